@@ -31,6 +31,29 @@ class Row(NamedTuple):
     borg_line: str
     kubernetes_line: str
 
+    @property
+    def texts(self) -> tuple[Words, ...]:
+        """The two concepts and the reason, in both languages."""
+        names = (Words(name, CHINESE.get(name, name)) for name in (self.borg, self.kubernetes))
+        return (*names, self.why)
+
+
+CHINESE = {
+    "pod": "Pod",
+    "job": "作业（job）",
+    "labels and selectors": "标签与选择算符",
+    "one IP per machine": "每台机器一个 IP",
+    "one IP per pod": "每个 Pod 一个 IP",
+    "priority band": "优先级段",
+    "hard constraint": "硬约束",
+    "node selector, affinity": "节点选择算符、亲和性",
+    "limit and reservation": "限制与预留",
+    "limits and requests": "限制与请求",
+    "API server and etcd": "API 服务器与 etcd",
+    "link shard": "链接分片",
+    "watch": "监视（watch）",
+}
+"""The concepts that have a Chinese name."""
 
 SETUP = '''
 from random import Random
@@ -69,7 +92,7 @@ ROWS = (
         "pod",
         Words(
             "reserves resources for related tasks; a Pod also has one address",
-            "给相互配合的进程一起预留资源；pod 还共用一个地址",
+            "给相互配合的进程一起预留资源；Pod 还共用一个地址",
         ),
         'borg.Task(borg.BorgJob("web", "ann", Resources.of(cpu="1100m", memory="1152Mi"),'
         " is_alloc_set=True), 0).limit[:2]",
@@ -80,7 +103,7 @@ ROWS = (
         "labels and selectors",
         Words(
             "a task belongs to one job; selectors match Pods by any label",
-            "任务只属于一个作业；pod 可带任意标签，谁都能选",
+            "任务只属于一个作业；选择算符可按任意标签选择 Pod",
         ),
         "[task.name for task in jobs.tasks_of(web)]",
         'kube.selectors.parse("app=web, tier in (front, back)").matches(pod.labels)',
@@ -100,7 +123,7 @@ ROWS = (
         "one IP per pod",
         Words(
             "ports are a scheduled resource; every Pod can use port 80",
-            "端口是要调度的资源；每个 pod 都可以用 80 端口",
+            "端口是要调度的资源；每个 Pod 都可以用 80 端口",
         ),
         "feasibility.reasons(cell, borg.Task(web._replace(ports=3), 0))",
         '[docker.Host(subnet=f"10.244.{node}.0/24").run(image="nginx", name="web").address for node'

@@ -31,6 +31,7 @@ from k8sedu.borg.views.cell_board import (
 from k8sedu.borg.views.consequences import AFTERMATH, consequence, outcome_of
 from k8sedu.borg.views.decisions import Decision
 from k8sedu.borg.views.schedule import DULL, Moments, at_rest, film_of, moments, shown_steps
+from k8sedu.borg.views.words import scorer_words
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import (
@@ -260,7 +261,9 @@ def _controls(plan: Plan, draft: Draft) -> Iterator[Control]:
     yield Slider("tasks", Words("tasks", "任务数"), low=1, high=12, step=1, value=draft.tasks)
     yield Button("kill_master", Words("Kill the master", "终止主控"), is_harmful=True)
     yield Button("kill_scheduler", Words("Stop or start the scheduler", "停止或启动调度器"))
-    scorers = tuple((name, name.replace("_", " ")) for name in SCORERS)
+    scorers = tuple(
+        (name, Words(name.replace("_", " "), scorer_words(name).zh)) for name in SCORERS
+    )
     yield Choice("scorer", Words("score machines by", "从现在起的打分方式"), scorers, plan.scorer)
     orders = (
         ("round robin", Words("round robin", "轮转")),

@@ -71,7 +71,7 @@ FOUNDATIONS = (
     Part(
         "etcd",
         Words("etcd", "etcd"),
-        Words("Revisions, MVCC, watches and leases", "版本号、MVCC、监视与租约"),
+        Words("Revisions, MVCC, watches and leases", "修订版本、MVCC、监视与租约"),
     ),
     Part(
         "managers",
@@ -158,7 +158,7 @@ PATHS = (
 
 CORE_SUBJECTS = {
     "raft_election": Words("Leader election", "领导者选举"),
-    "term_and_revision": Words("Term and revision", "任期与版本号"),
+    "term_and_revision": Words("Term and revision", "任期与修订版本"),
     "two_trees": Words("etcd's two trees", "etcd 的两棵树"),
     "lease": Words("Lease expiry", "租约过期"),
     "borg": Words("Borg scheduling", "Borg 的调度"),

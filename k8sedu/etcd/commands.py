@@ -38,6 +38,7 @@ from k8sedu.etcd.api import (
     prefix_end,
     to_bytes,
 )
+from k8sedu.language import Words, both
 from k8sedu.sim.grammar import split_script
 
 FORMS = {
@@ -72,7 +73,18 @@ _TARGETS = {
 
 
 class CommandError(K8sEduError, ValueError):
-    """The line is not a valid request."""
+    """The line is not a valid request; `words` says why in both languages."""
+
+    def __init__(self, words: str | Words) -> None:
+        self.words = both(words)
+        super().__init__(self.words.in_())
+
+
+def wrong_form(line: str, form: str) -> Words:
+    """Return the message for a known command that does not follow its syntax."""
+    return Words(
+        f"invalid command {line!r}, expected {form!r}.", f"命令 {line!r} 无效，格式应为 {form!r}。"
+    )
 
 
 def commands_in(lines: str | Iterable[str]) -> Iterator[str]:
@@ -100,13 +112,18 @@ def parse(line: str) -> Any:
     words = _WORD.findall(line)
     verb = words.pop(0) if words else ""
     if verb not in FORMS:
-        raise CommandError(f"unknown command {line!r}, expected one of {', '.join(FORMS)}.")
+        raise CommandError(
+            Words(
+                f"unknown command {line!r}, expected one of {', '.join(FORMS)}.",
+                f"无法识别命令 {line!r}，可用的命令有 {'、'.join(FORMS)}。",
+            )
+        )
     try:
         request = _READERS[verb](words)
     except (LookupError, ValueError):
         words = ["too", "much"]
     if words:
-        raise CommandError(f"invalid command {line!r}, expected {FORMS[verb]!r}.")
+        raise CommandError(wrong_form(line, FORMS[verb]))
     return request
 
 

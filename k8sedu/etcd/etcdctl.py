@@ -11,6 +11,7 @@ import shlex
 from contextlib import suppress
 
 from k8sedu.etcd.commands import CommandError, parse, words_of
+from k8sedu.language import Words, say
 
 _PROGRAM = r"(?:ETCDCTL_API=3\s+)?etcdctl\b"
 _COMPARE = re.compile(r'(\w+)\(("(?:[^"\\]|\\.)*")\)\s*(!=|[=<>])\s*(.+)')
@@ -70,7 +71,11 @@ def short_form(command: str) -> str:
     try:
         short = _translated(text)
     except ValueError as error:
-        raise CommandError(f"invalid command {text!r}: {str(error).rstrip('.')}.") from None
+        # The only other errors are those of `shlex`, about quotation marks and backslashes.
+        unclosed = Words(str(error), "引号或转义不完整")
+        why = error.words if isinstance(error, CommandError) else unclosed
+        message = say("invalid command {t!r}: {why}.", "命令 {t!r} 无效：{why}。", t=text, why=why)
+        raise CommandError(message) from None
     return command if short is None else short
 
 
@@ -108,9 +113,14 @@ def _either_condition(text: str) -> str:
         return _condition(line)
     short = _SHORT_COMPARE.fullmatch(line)
     if not short:
-        raise ValueError(f"got {text!r}, expected a condition such as: mod KEY = 2")
+        raise _not_a_condition(text, "mod KEY = 2")
     target, key, sign, operand = short.groups()
     return f"{_TARGETS.get(target, target)} {key} {sign} {words_of(*shlex.split(operand))}"
+
+
+def _not_a_condition(text: str, example: str) -> CommandError:
+    english = f"got {text!r}, expected a condition such as {example}"
+    return CommandError(Words(english, f"{text!r} 不是条件，条件的写法如 {example}"))
 
 
 def _either_request(text: str) -> str:
@@ -134,8 +144,11 @@ def _transaction(text: str) -> str:
         else:
             parts.append([])
     if len(parts) not in (2, 3):
-        raise ValueError(
-            "expected conditions, an empty line and requests, or 'txn if … then …' on one line"
+        raise CommandError(
+            Words(
+                "expected conditions, an empty line and requests, or 'txn if … then …' on one line",
+                "应依次写出条件、一个空行和请求，或者写成一行 'txn if … then …'",
+            )
         )
     conditions = " and ".join(map(_condition, parts[0]))
     branches = " else ".join(" and ".join(map(_request, part)) for part in parts[1:])
@@ -145,7 +158,7 @@ def _transaction(text: str) -> str:
 def _condition(line: str) -> str:
     found = _COMPARE.fullmatch(line)
     if not found:
-        raise ValueError(f'got {line!r}, expected a condition such as mod("key") = "2"')
+        raise _not_a_condition(line, 'mod("key") = "2"')
     target, key, sign, operand = found.groups()
     value = words_of(*shlex.split(operand))
     if target == "lease":
@@ -160,7 +173,8 @@ def _request(line: str) -> str:
     verb = _VERBS.get(name, name)
     for option in options:
         if option not in _OPTIONS.get(verb, ()):
-            raise ValueError(f"the model does not support the option {option} of {name}")
+            english = f"the model does not support the option {option} of {name}"
+            raise CommandError(Words(english, f"模型不支持 {name} 的 {option} 选项"))
     if verb in ("get", "delete", "watch") and len(arguments) == 2:
         arguments.insert(1, "to")
     elif verb == "grant":
@@ -196,11 +210,13 @@ def _keywords(verb: str, options: dict[str, str]) -> list[str]:
         words += ["lease", _lease_id(options["--lease"])]
     consistency = options.get("--consistency", "l")
     if consistency not in ("l", "s"):
-        raise ValueError(f"got the consistency {consistency!r}, expected l or s")
+        english = f"got the consistency {consistency!r}, expected l or s"
+        raise CommandError(Words(english, f"一致性级别是 {consistency!r}，应为 l 或 s"))
     return [*words, "serializable"] if consistency == "s" else words
 
 
 def _lease_id(text: str) -> str:
     if not re.fullmatch(r"[0-9a-fA-F]+", text):
-        raise ValueError(f"got the lease ID {text!r}, expected a hexadecimal number")
+        english = f"got the lease ID {text!r}, expected a hexadecimal number"
+        raise CommandError(Words(english, f"租约 ID 是 {text!r}，应为十六进制数"))
     return str(int(text, 16))

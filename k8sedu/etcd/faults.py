@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from k8sedu.etcd import commands
 from k8sedu.etcd.errors import UnhealthyError
 from k8sedu.etcd.etcdctl import short_form
+from k8sedu.language import Words
 from k8sedu.raft import faults as raft
 from k8sedu.raft.algorithm.quorum import majority
 from k8sedu.raft.faults import orders, servers
@@ -181,11 +182,14 @@ def check_line(fault: Fault, *, clients: tuple[str, ...]) -> None:
     verb, _, rest = line.partition(" ")
     if is_client and verb in OF_CLIENTS:
         if verb in ("keep", "leave") and not rest.isdecimal():
-            raise commands.CommandError(f"invalid command {line!r}, expected '{verb} ID'.")
+            raise commands.CommandError(commands.wrong_form(line, f"{verb} ID"))
         return
     commands.parse(line)
     if not is_client and verb in ("get", "watch", "time_to_live"):
         raise commands.CommandError(
-            f"the command {line!r} needs a client to receive the response; only writes can be sent"
-            " without one."
+            Words(
+                f"the command {line!r} needs a client to receive the response; only writes can be"
+                " sent without one.",
+                f"命令 {line!r} 需要客户端来接收响应；只有写请求可以不经客户端发送。",
+            )
         )

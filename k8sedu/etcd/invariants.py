@@ -262,7 +262,7 @@ pages.
 
 INVARIANTS: dict[str, Invariant] = {
     "revision_only_grows": Invariant(
-        Words("The revision never decreases.", "版本号从不变小。"),
+        Words("The revision never decreases.", "修订版本从不变小。"),
         Words(
             "a watcher would receive an old state as if it were new",
             "监视者会把旧状态当成新变化",
@@ -271,7 +271,7 @@ INVARIANTS: dict[str, Invariant] = {
         revision_only_grows,
     ),
     "one_transaction_one_revision": Invariant(
-        Words("A request creates at most one revision.", "一个请求最多产生一个版本号。"),
+        Words("A request creates at most one revision.", "一个请求最多产生一个修订版本。"),
         Words("a client could read half of a transaction", "客户端可能读到事务的一半"),
         "store",
         one_transaction_one_revision,
@@ -279,7 +279,7 @@ INVARIANTS: dict[str, Invariant] = {
     "no_revision_without_change": Invariant(
         Words(
             "Every revision has a record; a delete that finds nothing creates none.",
-            "每个版本都有记录；没有删除任何键就不产生版本号。",
+            "每个修订版本都有记录；没有删除任何键就不产生修订版本。",
         ),
         Words(
             "watchers would wait for a change that never happened", "监视者会等待一个不存在的变化"
@@ -292,14 +292,14 @@ INVARIANTS: dict[str, Invariant] = {
             "Records never change, and only compaction removes them.",
             "记录从不改变，只会因压缩而消失。",
         ),
-        Words("two reads at one revision could differ", "对同一版本的两次读取会得到不同的结果"),
+        Words("two reads at one revision could differ", "对同一修订版本的两次读取会得到不同的结果"),
         "store",
         the_past_does_not_change,
     ),
     "compaction_only_goes_on": Invariant(
         Words(
             "The compacted revision never decreases, and never exceeds the current one.",
-            "压缩点只增不减，且不会超过当前版本号。",
+            "压缩点只增不减，且不会超过当前修订版本。",
         ),
         Words(
             "a read could be rejected today and answered tomorrow", "今天被拒绝的读取明天却有答案"
@@ -310,7 +310,7 @@ INVARIANTS: dict[str, Invariant] = {
     "index_and_store_agree": Invariant(
         Words(
             "Every revision in the index has a record, and vice versa.",
-            "索引里的每个版本号都有记录，反之亦然。",
+            "索引里的每个修订版本都有记录，反之亦然。",
         ),
         Words("a key would be found, but not its value", "能找到键，却找不到值"),
         "store",
@@ -326,7 +326,7 @@ INVARIANTS: dict[str, Invariant] = {
         index_is_in_order,
     ),
     "pages_are_in_order": Invariant(
-        Words("The pages contain the revisions in order.", "各页按版本号顺序存放记录。"),
+        Words("The pages contain the revisions in order.", "各页按修订版本顺序存放记录。"),
         Words(
             "a watch would report changes in the wrong order", "监视（watch）会以错误的顺序报告变化"
         ),
@@ -336,7 +336,7 @@ INVARIANTS: dict[str, Invariant] = {
     "revisions_have_no_gaps_inside": Invariant(
         Words(
             "The records of one revision are numbered from 0 without gaps.",
-            "同一版本的各条记录从 0 起连续编号。",
+            "同一修订版本的各条记录从 0 起连续编号。",
         ),
         Words("a part of a transaction would be missing", "事务会缺一部分"),
         "store",
@@ -392,7 +392,7 @@ INVARIANTS: dict[str, Invariant] = {
     "revision_grows_across_terms": Invariant(
         Words(
             "Along the log, neither revision nor term ever decreases.",
-            "沿着日志，版本号和任期都从不变小。",
+            "沿着日志，修订版本和任期都从不变小。",
         ),
         Words("a new leader could undo acknowledged writes", "新的领导者会撤销已确认的写入"),
         "cluster",
@@ -407,7 +407,7 @@ INVARIANTS: dict[str, Invariant] = {
     "watch_exactly_once": Invariant(
         Words(
             "A watch receives every change once, in order, and each revision as a whole.",
-            "监视（watch）按顺序收到每个变化恰好一次，同一版本的变化一起送达。",
+            "监视（watch）按顺序收到每个变化恰好一次，同一修订版本的变化一起送达。",
         ),
         Words("a controller would act twice, or never", "控制器会重复执行操作，或从不执行"),
         "cluster",

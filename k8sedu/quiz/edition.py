@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from k8sedu.language import LANGUAGES, Words, in_language
+from k8sedu.quiz.former_words import in_former_words
 from k8sedu.quiz.model import Choice, Question, Text, Topic, Variant
 from k8sedu.quiz.variants import CURRENT, LEGACY
 from k8sedu.sim.seeds import derive
@@ -54,9 +55,11 @@ class Edition(NamedTuple):
         It is the same in both languages, and for any number of variants.
         """
         texts: list[Text] = []
-        for section in variant.sections:
+        pairs = zip(variant.sections, self.topic.parts or (self.topic,), strict=True)
+        sections = [in_former_words(section, topic) for section, topic in pairs]
+        for section in sections:
             texts += [section.situation, section.listing, section.description]
-        for asked in variant.questions:
+        for asked in (asked for section in sections for asked in section.questions):
             texts += [asked.text, *(choice.text for choice in asked.choices)]
         words = (in_language(text, language) for text in texts for language in LANGUAGES)
         return f"{self.code}-{derive(self.seed, 'sheet', *words) >> 48:04X}"

@@ -17,6 +17,7 @@ from itertools import count
 
 from k8sedu.language import Words, plural
 from k8sedu.quiz.balance import Balance
+from k8sedu.quiz.former_words import in_former_words
 from k8sedu.quiz.model import CHOICES, Question, QuizError, Topic, UnsuitableError, Variant
 from k8sedu.sim.seeds import stream
 
@@ -99,7 +100,8 @@ def variants_of(topic: Topic, seed: int, *, generator: int = CURRENT) -> Iterato
         if generator != LEGACY:
             questions = tuple(balances[asked.kind].pick_choices(asked) for asked in questions)
         questions = tuple(_arranged(asked, topic, seed, number) for asked in questions)
-        yield replace(variant, questions=questions)
+        variant = replace(variant, questions=questions)
+        yield in_former_words(variant, topic) if generator == LEGACY else variant
 
 
 def _new_variant(

@@ -305,7 +305,12 @@ def _stop_leader(trace: Trace, now_ms: float) -> list[Fault]:
         return [make.crash(leading[-1], at_ms=round(now_ms) + REIGN_MS if is_new else now_ms)]
     won = next((step for step in trace.where("become_leader") if step.time_ms > now_ms), None)
     if won is None:
-        raise ActionError("there is no leader to stop; restart servers or heal the network first.")
+        raise ActionError(
+            Words(
+                "there is no leader to stop; restart servers or heal the network first.",
+                "没有可停止的领导者，请先重启服务器或恢复网络。",
+            ).in_()
+        )
     at_us = min(won.time_us + heartbeat_us(trace) * 3 // 2, trace.duration_us)
     return [make.crash(won.actor, at_ms=at_us // 1000 + 1)]
 
@@ -314,7 +319,9 @@ def _restart_all(trace: Trace, now_ms: float) -> list[Fault]:
     nodes = frame_of(trace.at_ms(now_ms))["nodes"]
     stopped = [name for name, node in nodes.items() if node["status"] == "stopped"]
     if not stopped:
-        raise ActionError("no server is stopped at this moment.")
+        raise ActionError(
+            Words("no server is stopped at this moment.", "现在没有已停止的服务器。").in_()
+        )
     return [make.restart(name, at_ms=now_ms) for name in stopped]
 
 

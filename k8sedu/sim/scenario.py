@@ -3,7 +3,7 @@
     # The majority elects a new leader; the old one finds out when the partition heals.
     system raft
     title.en A leader alone
-    title.zh 孤立的 leader
+    title.zh 孤立的领导者
     size 5
     seed 7
     duration_ms 3000

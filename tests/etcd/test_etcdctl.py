@@ -7,6 +7,7 @@ import pytest
 from k8sedu import etcd
 from k8sedu.etcd.commands import CommandError, parse
 from k8sedu.etcd.etcdctl import short_form
+from k8sedu.language import speaking
 
 INPUT = 'mod("a") = "2"\nval("b") != "x y"\n\nput a 1\ndel b\n\nget a\n'
 TXN = 'txn if mod a = 2 and value b != "x y" then put a 1 and delete b else get a'
@@ -66,3 +67,20 @@ def test_the_lab_accepts_etcdctl() -> None:
     lab = etcd.lab(["etcdctl put a 1", "etcdctl del a"])
     lab.run("etcdctl get a --rev=2")
     assert lab.trace[-1].detail.value == "1"
+
+
+@pytest.mark.parametrize(
+    ("command", "reason"),
+    [
+        ("fetch a", "无法识别命令"),
+        ("put a", "格式应为"),
+        ("txn if a then put a 1", "不是条件"),
+        ("get a --limit=1", "不支持 get 的 --limit 选项"),
+        ("put a 1 --lease=xyz", "应为十六进制数"),
+        ("del 'a", "引号或转义不完整"),
+    ],
+)
+def test_an_error_is_in_the_chosen_language(command: str, reason: str) -> None:
+    """A Chinese lesson explains a mistake in Chinese."""
+    with speaking("zh"), pytest.raises(CommandError, match=reason):
+        parse(short_form(command))

@@ -89,7 +89,8 @@ def test_a_wrong_command_stays_in_the_prompt() -> None:
     control(laboratory, "command", "put a")
     prompt = next(each for each in laboratory.film.controls if each.id == "command")
     assert (prompt.value, prompt.failed, laboratory.lines) == ("put a", True, ("put a 1",))
-    assert "put KEY VALUE" in prompt.printed
+    assert "expected 'put KEY VALUE" in prompt.printed.en
+    assert "格式应为 'put KEY VALUE" in prompt.printed.zh
 
 
 def test_a_continued_film_equals_the_whole_one() -> None:

@@ -114,6 +114,7 @@ LAWS: dict[str, Law] = {
     "names say what is inside": code_style.empty_names,
     "modules and public names are documented": code_style.undocumented,
     "messages use the words of the manual": wording.replaced_words,
+    "Chinese texts use the words of the lessons": wording.replaced_chinese_words,
     "nouns agree with their counts": wording.fixed_plurals,
 }
 
@@ -247,6 +248,8 @@ VIOLATIONS: list[tuple[Law, dict[str, str]]] = [
     (portability.default_encodings, {"cli__vote": "subprocess.run(call, text=True)"}),
     (wording.replaced_words, {"stage__player": "f'step {step} is not in the film.'.strip()"}),
     (wording.replaced_words, {"cli__page": "@command\ndef page():\n    'Open a laboratory.'"}),
+    (wording.replaced_chinese_words, {"etcd__views": "text = f'版本号 {revision}'"}),
+    (wording.replaced_chinese_words, {"borg__views": "text = f'成为主控（term {term}）'"}),
     (wording.fixed_plurals, {"stage__player": "text = f'{len(frames)} steps'"}),
     (wording.fixed_plurals, {"cli__slides": "echo(f'{count} notebooks')"}),
     (code_style.long_functions, {"raft__algorithm__node": LONG}),

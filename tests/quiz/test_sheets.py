@@ -15,7 +15,7 @@ from k8sedu.quiz import make, sheets
 from k8sedu.quiz.edition import Edition
 from k8sedu.quiz.model import Text
 from k8sedu.quiz.typesetting import Block, Span, width
-from k8sedu.quiz.variants import TOPICS, topic_named
+from k8sedu.quiz.variants import TOPICS, combine_topics, topic_named, variants_of
 
 
 def pages_of(content: bytes, edition: Edition) -> list[str]:
@@ -113,6 +113,14 @@ def test_a_sheets_code_depends_on_its_questions(edition: Edition) -> None:
     for asked in (replace(first, text=others[0].text), replace(first, choices=first.choices[::-1])):
         assert edition.sheet_code(replace(variant, questions=(asked, *others))) != code
     assert edition._replace(language="zh", variants=(variant,)).sheet_code(variant) == code
+
+
+def test_a_sheet_of_0_5_0_keeps_its_code() -> None:
+    """The Chinese word for etcd's revision has changed since, but the questions are the same."""
+    names = ("revisions", "transactions", "leases", "rollouts")
+    exam = combine_topics([topic_named(name) for name in names])
+    variant = next(variants_of(exam, 7))
+    assert Edition(exam, (variant,), 7, "zh").sheet_code(variant) == "F1B204-E76E"
 
 
 def test_each_topic_of_an_exam_has_its_own_page(monkeypatch: pytest.MonkeyPatch) -> None:

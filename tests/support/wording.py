@@ -26,6 +26,17 @@ NOT_PROSE = ("k8sedu.loading.",)
 KEYS = {"handed in", "/* colours */"}
 """Strings that are looked up, in a class list and in a style sheet."""
 
+CHINESE_WORDS = {
+    "修订版本": r"(?<!修订)版本号",
+    "故障转移": r"故障切换",
+    "核心路线": r"核心路径",
+    "API 服务器": r"API server",
+    "the Chinese term": r"[的在是个] (?:term|revision|leader|link shard)\b|（term ",
+}
+"""What the Chinese lessons use → what it replaces."""
+OLDER_CHINESE = ("k8sedu.course.notes.", "k8sedu.quiz.former_words")
+"""Modules that quote a learner's notes, or the sheets of an earlier release."""
+
 ANY_PLURAL = re.compile(r" (more )?(?!Axes|takes)([A-Za-z]{2,}s|children|are|have|were)\b(?!\.\w)")
 COUNTED_BY_COMMANDS = re.compile(
     r" (more )?(animation|answer|cell|file|job|node|notebook|page|point|question|slide|step"
@@ -50,6 +61,19 @@ def replaced_words(modules: Mapping[str, Module]) -> list[str]:
         if not module.name.startswith(NOT_PROSE)
         for node, text in _sentences(module)
         if (word := REPLACED.search(text))
+    ]
+
+
+def replaced_chinese_words(modules: Mapping[str, Module]) -> list[str]:
+    """Find Chinese strings that use another word than the lessons."""
+    return [
+        f"{module.at(node)}: {word[0]!r}, expected {ours}"
+        for module in modules.values()
+        if not module.name.startswith(OLDER_CHINESE)
+        for node in module.nodes_of(ast.Constant)
+        if isinstance(node.value, str) and re.search(r"[\u4e00-\u9fff]", node.value)
+        for ours, other in CHINESE_WORDS.items()
+        if (word := re.search(other, node.value))
     ]
 
 

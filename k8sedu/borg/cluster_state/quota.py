@@ -19,6 +19,10 @@ from k8sedu.errors import K8sEduError
 
 FREE_PRIORITY = 0
 """At this priority, every user has infinite quota."""
+OVER_QUOTA = (
+    "the job {job!r} asks for {ask} {resource} at priority {priority}, but {user!r} has {have} left"
+    " of {whole}"
+)
 
 
 class QuotaError(K8sEduError, ValueError):
@@ -77,9 +81,9 @@ class Quota:
         left = tuple(map(sub, granted, self.used(job.user, job.priority)))
         for name, ask, have, whole in zip(COLUMNS, job.total(), left, granted, strict=True):
             if ask > have and ask:
-                return (
-                    f"the job {job.name!r} asks for {ask} {name} at priority {job.priority}, but"
-                    f" {job.user!r} has {have} left of {whole}"
+                amounts = {"resource": name, "ask": ask, "have": have, "whole": whole}
+                return OVER_QUOTA.format(
+                    job=job.name, user=job.user, priority=job.priority, **amounts
                 )
         return ""
 

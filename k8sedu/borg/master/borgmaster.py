@@ -35,6 +35,14 @@ from k8sedu.workload.resources import Resources
 REPLICAS = ("b1", "b2", "b3", "b4", "b5")
 """The five replicas of a Borgmaster."""
 
+# Why the master refuses an assignment.
+RUNS_ALREADY = "{task} runs on {machine} already"
+NOT_PENDING = "{task} does not wait any more"
+MACHINE_DOWN = "{machine} is down"
+CRASHED_BEFORE = "{task} has crashed on {machine} before"
+VICTIM_GONE = "{task} does not run on {machine} any more"
+NO_ROOM = "no room for {task} on {machine}: {lack}"
+
 
 class ChangeError(K8sEduError, ValueError):
     """Raised for a log line that is not a valid change."""
@@ -152,14 +160,14 @@ class CellState:
         victims = tuple(victims)
         if task not in self.pending:
             where = self.books.where(task)
-            return f"{task} runs on {where} already" if where else f"{task} does not wait any more"
+            return (RUNS_ALREADY if where else NOT_PENDING).format(task=task, machine=where)
         if machine not in self.books.machines or not self.books.is_up(machine):
-            return f"{machine} is down"
+            return MACHINE_DOWN.format(machine=machine)
         if (task, machine) in self.crashed:
-            return f"{task} has crashed on {machine} before"
+            return CRASHED_BEFORE.format(task=task, machine=machine)
         gone = next((victim for victim in victims if self.books.where(victim) != machine), None)
         if gone is not None:
-            return f"{gone} does not run on {machine} any more"
+            return VICTIM_GONE.format(task=gone, machine=machine)
         return self._why_no_room(task, machine, victims)
 
     def _why_no_room(self, task: str, machine: str, victims: tuple[str, ...]) -> str:
@@ -172,7 +180,9 @@ class CellState:
             ):
                 free = free.minus(placed.job.request)
         lacking = job.request.lacking(free)
-        return f"no room for {task} on {machine}: {too_little(lacking)}" if lacking else ""
+        return (
+            NO_ROOM.format(task=task, machine=machine, lack=too_little(lacking)) if lacking else ""
+        )
 
     def _stop_task(self, task: str, event: str) -> None:
         """Take a running task off its machine. Its life cycle decides whether it runs again."""

@@ -159,7 +159,7 @@ LEGEND = (
         Words("full report (line count)", "完整上报（行数）"), letter="7", role="grey", hollow=True
     ),
     Legend(Words("only changes (line count)", "只有变化的部分（行数）"), letter="2", role="orange"),
-    Legend(Words("a log entry and its copies", "日志中的一行及其副本"), letter="L", role="green"),
+    Legend(Words("a log entry and its copies", "正在复制的日志条目"), letter="L", role="green"),
     Legend(Words("an assignment by the scheduler", "调度器的分配"), letter="A", role="purple"),
     Legend(Words("the master", "主控"), icon="crown", role="blue"),
 )

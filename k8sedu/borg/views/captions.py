@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from k8sedu.language import Words, plural
+from k8sedu.borg.views.words import refusal_words, scorer_words, user_words
+from k8sedu.language import Words, plural, say
 from k8sedu.trace import Frozen, Step
 from k8sedu.workload.views.captions import caption as common
 
@@ -19,8 +20,8 @@ def caption(step: Step) -> Words:
     >>> caption(Step(0, 0, "master_lost", "b1", Frozen(), None)).en
     '**The master b1 is gone.** Tasks keep running, but polling stops, and no new tasks start.'
     """
-    say = SENTENCES.get(step.kind)
-    return say(step.detail, step.actor) if say else common(step)
+    sentence = SENTENCES.get(step.kind)
+    return sentence(step.detail, step.actor) if sentence else common(step)
 
 
 def _count(number: int, one: str, many: str) -> str:
@@ -37,9 +38,9 @@ def _poll(detail: Frozen, actor: str) -> Words:
     silent_zh = f" **{missed}** 没有回答。" if missed else ""
     return Words(
         f"**{actor} polls {plural(asked, 'borglet')}:** they report {plural(read, 'line')}, and"
-        f" the link shards forward {passed}.{silent_en}",
-        f"**{actor} 轮询 {asked} 个 borglet：** 上报 {read} 行，链接分片（link shard）只转发"
-        f" {passed} 行。{silent_zh}",
+        f" the link shards forward what is new: {passed}.{silent_en}",
+        f"**{actor} 轮询 {asked} 个 borglet：** 上报 {read} 行，链接分片（link shard）"
+        f"转发其中的新内容，共 {passed} 行。{silent_zh}",
     )
 
 
@@ -48,22 +49,26 @@ def _fetch(detail: Frozen, _: str) -> Words:
     return Words(
         f"**The scheduler fetches {changes}** and updates its copy;"
         f" {plural(detail.pending, 'task is', 'tasks are')} pending.",
-        f"**调度器取回 {detail.changes} 条变更，** 更新自己的副本；{detail.pending} 个任务在等待。",
+        f"**调度器取回 {detail.changes} 条变更，** 更新自己的缓存；{detail.pending} 个任务在等待。",
     )
 
 
 def _reject(detail: Frozen, _: str) -> Words:
+    why = refusal_words(detail.why)
     return Words(
-        f"**The master rejects {detail.task} on {detail.machine}:** {detail.why}. The scheduler's"
+        f"**The master rejects {detail.task} on {detail.machine}:** {why.en}. The scheduler's"
         " copy was out of date.",
-        f"**主控拒绝把 {detail.task} 放到 {detail.machine}：** {detail.why}。调度器的副本已经过时。",
+        f"**主控拒绝把 {detail.task} 放到 {detail.machine}：** {why.zh}。调度器的缓存已经过时。",
     )
 
 
 def _refuse_job(detail: Frozen, actor: str) -> Words:
-    return Words(
-        f"**{actor}'s job {detail.job} is rejected:** {detail.why}.",
-        f"**{actor} 的作业 {detail.job} 未被接纳：** {detail.why}。",
+    return say(
+        "**{user}'s job {job} is rejected:** {why}.",
+        "**{user} 的作业 {job} 未被接纳：** {why}。",
+        user=user_words(actor),
+        job=detail.job,
+        why=refusal_words(detail.why),
     )
 
 
@@ -128,7 +133,7 @@ def _ready(detail: Frozen, actor: str) -> Words:
     return Words(
         f"**{actor} is the master** of term {detail.term}: it has read the cell's state and can"
         " accept jobs.",
-        f"**{actor} 成为主控（term {detail.term}）：** 已读取单元的状态，可以接收作业。",
+        f"**{actor} 成为主控（任期 {detail.term}）：** 已读取单元的状态，可以接收作业。",
     )
 
 
@@ -154,6 +159,14 @@ def _replica_up(detail: Frozen, actor: str) -> Words:
         f" {plural(detail.log, 'change')}. The other replicas send it the rest.",
         f"**{actor} 从检查点（checkpoint）启动：** 到 {detail.snapshot} 的快照和 {detail.log}"
         " 条变更，其余由其他副本补上。",
+    )
+
+
+def _scorer(detail: Frozen, _: str) -> Words:
+    return say(
+        "**The scheduler now scores machines with {scorer}.**",
+        "**从现在起用 {scorer} 规则给机器打分。**",
+        scorer=scorer_words(detail.scorer),
     )
 
 
@@ -189,7 +202,7 @@ SENTENCES: dict[str, Say] = {
     "become_leader": _leader,
     "restore_snapshot": _plain(
         "**{actor} receives a full snapshot** up to {index}.",
-        "**{actor} 收到到 {index} 为止的整份快照。**",
+        "**{actor} 收到截至 {index} 的完整快照。**",
     ),
     "master_ready": _ready,
     "master_lost": _plain(
@@ -197,9 +210,11 @@ SENTENCES: dict[str, Say] = {
         " start.",
         "**主控 {actor} 不在了。** 任务照常运行，但轮询停止，也没有新任务启动。",
     ),
-    "no_master": _plain(
-        "**{actor} submits {job} but gets no response,** because there is no master.",
-        "**{actor} 提交 {job}，没有响应：** 现在没有主控。",
+    "no_master": lambda detail, actor: say(
+        "**{user} submits {job} but gets no response,** because there is no master.",
+        "**{user} 提交 {job}，没有响应：** 现在没有主控。",
+        user=user_words(actor),
+        job=detail.job,
     ),
     "replica_down": _replica_down,
     "replica_up": _replica_up,
@@ -210,18 +225,15 @@ SENTENCES: dict[str, Say] = {
     "heal": _plain("**All replicas can reach each other again.**", "**所有副本又能互通。**"),
     "checkpoint": _plain(
         "**A checkpoint:** the state after {changes} changes replaces the log up to {index}.",
-        "**检查点：** 用 {changes} 条变更之后的状态代替到 {index} 为止的日志。",
+        "**检查点：** 用 {changes} 条变更之后的状态代替截至 {index} 的日志。",
     ),
     "scheduler_down": _plain(
         "**The scheduler fails.** Everything else keeps working.", "**调度器失效。** 其余一切照常。"
     ),
     "scheduler_up": _plain(
-        "**The scheduler is back** and creates a new copy.", "**调度器恢复，** 重新建立副本。"
+        "**The scheduler is back** and creates a new copy.", "**调度器恢复，** 重新建立缓存。"
     ),
-    "scorer": _plain(
-        "**The scheduler now scores machines with {scorer}.**",
-        "**从现在起用 {scorer} 给机器打分。**",
-    ),
+    "scorer": _scorer,
     "end": _plain("**The run ends.**", "**运行结束。**"),
 }
 """Kind of step → function that returns its caption."""

@@ -10,6 +10,7 @@ from itertools import groupby
 
 from k8sedu.borg.cluster_state.bands import band_of
 from k8sedu.borg.frames import BorgletFrame, BorgParts, CellFrame, ReplicaFrame
+from k8sedu.borg.views.words import user_words
 from k8sedu.language import Words, plural, separated
 from k8sedu.trace import Frozen
 from k8sedu.workload.frames import MachineFrame
@@ -100,7 +101,7 @@ class CellBoards:
             request = runs.vector({**job.request, "ports": extras.get("ports", 0)}, self.resources)
             _, tag, role = BAND_LOOKS[band_of(job.priority).name]
             whose = Words(f"priority {job.priority}", f"优先级 {job.priority}")
-            about = separated((name, job.user, whose, needs(self.resources, request)))
+            about = separated((name, user_words(job.user), whose, needs(self.resources, request)))
             self._tasks[name] = Task(name, request, self._users.get(job.user, role), tag, "", about)
         return self._tasks[name]._replace(state=state) if state else self._tasks[name]
 
@@ -162,7 +163,7 @@ class CellBoards:
             group = list(members)
             tasks = tuple(
                 self.task(name)._replace(
-                    state=states.get(name, ""), tag=self.job(name).user, menu=menu
+                    state=states.get(name, ""), tag=user_words(self.job(name).user), menu=menu
                 )
                 for name in group
             )

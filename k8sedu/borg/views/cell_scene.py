@@ -24,7 +24,8 @@ from k8sedu.borg.views.layout import (
     Layout,
 )
 from k8sedu.borg.views.messages import Flying
-from k8sedu.language import Words, plural
+from k8sedu.borg.views.words import scorer_words
+from k8sedu.language import Words, plural, say
 from k8sedu.raft.views.words import term_role
 from k8sedu.stage.layout.named_box import TextRow, named_box
 from k8sedu.stage.layout.text_styles import body_text, bold_text, muted_right
@@ -71,7 +72,7 @@ def _rows(layout: Layout) -> Iterator[Shape]:
             Words("Borgmaster: five replicas, one log", "Borgmaster：五个副本，一份日志"),
             20.0,
         ),
-        "shards": (Words("link shards", "link shard"), SHARD_Y),
+        "shards": (Words("link shards", "链接分片"), SHARD_Y),
         "machines": (Words("machines, each with a borglet", "机器，各有一个 borglet"), HEIGHT - 11),
     }
     for name, (text, y) in titles.items():
@@ -92,11 +93,11 @@ def _desk(frame: CellFrame) -> Iterator[Shape]:
     desk, behind = frame.more.scheduler, frame.more.scheduler.behind
     rows = (
         Words(f"pending: {len(frame.queue)}", f"等待：{len(frame.queue)}"),
-        Words(f"scored by {desk.scorer}", f"打分：{desk.scorer}"),
+        say("scored by {scorer}", "打分：{scorer}", scorer=scorer_words(desk.scorer)),
         (
-            Words(f"copy is {behind} behind", f"副本落后 {behind} 条")
+            Words(f"copy is {behind} behind", f"缓存落后 {behind} 条")
             if behind
-            else Words("copy is up to date", "副本是最新的")
+            else Words("copy is up to date", "缓存是最新的")
         ),
     )
     box = Rect(
@@ -111,7 +112,7 @@ def _desk(frame: CellFrame) -> Iterator[Shape]:
         dashed=not desk.works,
         label=Words("scheduler", "调度器"),
         details=(
-            (Words("scored by", "打分方式"), desk.scorer),
+            (Words("scored by", "打分方式"), scorer_words(desk.scorer)),
             (Words("behind by", "落后"), str(behind)),
         ),
     )

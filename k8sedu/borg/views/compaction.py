@@ -20,11 +20,11 @@ NAMES = {
     "epvm": Words("E-PVM (spread)", "E-PVM（分散）"),
     "best_fit": Words("best fit", "最佳适应（best fit）"),
     "hybrid": Words("hybrid", "混合（hybrid）"),
-    "shared": Words("one cell for all", "所有任务共用一个 cell"),
-    "segregated": Words("separate cells for prod and non-prod", "prod 与 non-prod 分开"),
+    "shared": Words("one cell for all", "所有任务共用一个单元"),
+    "segregated": Words("separate cells for prod and non-prod", "生产与非生产任务分开"),
     "as requested": Words("as requested", "按实际请求"),
     "powers of two": Words("powers of two", "取整到 2 的幂"),
-    "1 cell": Words("1 cell", "1 个 cell"),
+    "1 cell": Words("1 cell", "1 个单元"),
     "all off": Words("all off", "全部关闭"),
     "all on": Words("all on", "全部打开"),
     "only score caching": Words("only score caching", "仅分数缓存"),
@@ -55,7 +55,7 @@ def compaction_chart(
         ),
         x=Words(
             f"% of the original cell, {plural(trials, 'trial')}",
-            f"占原 cell 的比例（%），{trials} 次试验",
+            f"占原单元的比例（%），{trials} 次试验",
         ).in_(language),
         size=(7.6, 1.3 + 0.55 * len(found)),
         theme=theme,
@@ -96,7 +96,7 @@ def switches_chart(
     ax = charts.axes(
         ax,
         title=Words(
-            "What each optimization saves: machine checks", "每个想法省下多少次机器检查"
+            "What each optimization saves: machine checks", "每项优化省下多少次机器检查"
         ).in_(language),
         x=Words("machine checks (feasibility and scoring)", "检查次数（可行性检查与打分）").in_(
             language
@@ -135,5 +135,5 @@ def _name_rows(ax: Axes, names: Sequence[str], language: str | None, theme: Them
 
 def _words(name: str) -> Words:
     if name.endswith(" cells"):
-        return Words(name, name.replace(" cells", " 个 cell"))
+        return Words(name, name.replace(" cells", " 个单元"))
     return NAMES.get(name, Words(name, name))

@@ -12,7 +12,7 @@ from k8sedu.borg.cluster_state.bands import band_of
 from k8sedu.borg.frames import CellFrame, frame_of
 from k8sedu.borg.views.cell_board import BAND_LOOKS, PLACING, PREEMPTING, CellBoards
 from k8sedu.borg.views.verdicts import Examination, signed
-from k8sedu.language import Words, inflected, plural, separated
+from k8sedu.language import Words, inflected, plural, say, separated
 from k8sedu.text.templates import values_of
 from k8sedu.trace import Step
 from k8sedu.workload.reasons import UNMET
@@ -154,9 +154,7 @@ class Decision:
             )
             return self._moment(kind, board._replace(outcome=note), title, caption)
         counts = Counter(_cause(reason) for reason, _ in self.verdicts.values()).most_common()
-        parts = [
-            Words(f"{said.en} ({count}×)", f"{count} 台{said.zh}") for said, count in counts[:3]
-        ]
+        parts = [say("{why} ({n}×)", "{n} 台机器 {why}", why=why, n=n) for why, n in counts[:3]]
         why = separated([*parts, *([Words("and others", "等")] if counts[3:] else [])])
         title = Words(
             f"{self.name} stays pending: no machine is feasible",

@@ -13,7 +13,7 @@ from k8sedu.borg.cluster_state.bands import PRODUCTION, band_of, is_prod, may_pr
 from k8sedu.borg.frames import CellFrame
 from k8sedu.borg.scheduling.weights import Weights
 from k8sedu.borg.views.cell_board import BAND_LOOKS, CellBoards
-from k8sedu.language import Words, plural, separated
+from k8sedu.language import Words, plural, say, separated
 from k8sedu.text.templates import values_of
 from k8sedu.workload import reasons
 from k8sedu.workload.views.decision.amounts import shortage
@@ -131,7 +131,7 @@ class Examination:
         }
         if len(taken) < len(lacking):
             said = reason_words(reason)
-            whole = Words(f"{said.en} in the scheduler's copy", f"调度器的副本中{said.zh}")
+            whole = say("{lack} in the scheduler's copy", "调度器的缓存中 {lack}", lack=said)
             return Verdict("cross", (whole,), said)
         verdict = shortage(self.boards.resources, self.task.request, row.capacity, taken)
         return self._with_rule(verdict, row, staying)

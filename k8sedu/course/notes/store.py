@@ -206,7 +206,7 @@ STORE = (
                 "two_trees",
                 Words(
                     "You can read both the latest value and the value at an earlier revision.",
-                    "和笔记里一样：最新的值，和较早 revision 时的值。",
+                    "和笔记里一样：最新的值，和较早修订版本的值。",
                 ),
                 """
                 >>> store.get("key").value, store.get("key", revision=3).value

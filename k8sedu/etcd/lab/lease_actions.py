@@ -19,6 +19,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import words_of
 from k8sedu.etcd.views.lease.moments import SECOND_US, Held, Moment
 from k8sedu.etcd.views.lease.scene import Window
+from k8sedu.language import Words
 from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault
 from k8sedu.stage.animation.document import Document
@@ -66,8 +67,11 @@ class Wish(NamedTuple):
         """Return the leader; raise a LaboratoryError if there is none."""
         if not self.now.leader:
             raise LaboratoryError(
-                f"there is no leader at {self.now_ms:g} ms; wait until one is elected, or restart"
-                " the members."
+                Words(
+                    f"there is no leader at {self.now_ms:g} ms; wait until one is elected, or restart"
+                    " the members.",
+                    f"{self.now_ms:g} ms 时没有领导者，请等待选举结束，或重启成员。",
+                ).in_()
             )
         return self.now.leader
 
@@ -79,7 +83,13 @@ class Wish(NamedTuple):
             found = [held for held in self.now.leases.values() if held.client == self.client]
         if not found:
             what = f"lease {self.name}" if self.name else f"lease of {self.client}"
-            raise LaboratoryError(f"there is no {what} at {self.now_ms:g} ms; grant one first.")
+            lack = f"没有租约 {self.name}" if self.name else f" {self.client} 没有租约"
+            raise LaboratoryError(
+                Words(
+                    f"there is no {what} at {self.now_ms:g} ms; grant one first.",
+                    f"{self.now_ms:g} ms 时{lack}，请先申请一个。",
+                ).in_()
+            )
         return found[-1]
 
     def is_stopped(self, client: str) -> bool:
@@ -94,7 +104,12 @@ class Wish(NamedTuple):
     def running(self, client: str) -> str:
         """Return a client; raise a LaboratoryError if it has crashed."""
         if self.is_stopped(client):
-            raise LaboratoryError(f"{client} is stopped at {self.now_ms:g} ms; restart it first.")
+            raise LaboratoryError(
+                Words(
+                    f"{client} is stopped at {self.now_ms:g} ms; restart it first.",
+                    f"{self.now_ms:g} ms 时 {client} 已停止，请先重启它。",
+                ).in_()
+            )
         return client
 
     def sender(self, held: Held) -> str:
@@ -102,7 +117,12 @@ class Wish(NamedTuple):
         clients = sorted(self.now.frame["clients"], key=lambda name: name != held.client)
         running = [name for name in clients if not self.is_stopped(name)]
         if not running:
-            raise LaboratoryError(f"no client is running at {self.now_ms:g} ms; restart one first.")
+            raise LaboratoryError(
+                Words(
+                    f"no client is running at {self.now_ms:g} ms; restart one first.",
+                    f"{self.now_ms:g} ms 时没有客户端在运行，请先重启一个。",
+                ).in_()
+            )
         return str(running[0])
 
 
@@ -120,7 +140,12 @@ def _restart_members(wish: Wish) -> list[Fault]:
         name for name in nodes if nodes[name]["status"] == "stopped" and wish.name in ("", name)
     ]
     if not names:
-        raise LaboratoryError(f"no member is stopped at {wish.now_ms:g} ms; stop one first.")
+        raise LaboratoryError(
+            Words(
+                f"no member is stopped at {wish.now_ms:g} ms; stop one first.",
+                f"{wish.now_ms:g} ms 时没有已停止的成员，请先停止一个。",
+            ).in_()
+        )
     return [make.restart(name, at_ms=wish.now_ms) for name in names]
 
 
@@ -132,7 +157,12 @@ def _restart_client(wish: Wish) -> list[Fault]:
     """Restart a client. It renews its leases, or registers again if they have ended."""
     client, now_ms = wish.client, wish.now_ms
     if not wish.is_stopped(client):
-        raise LaboratoryError(f"{client} is running at {now_ms:g} ms; kill it first.")
+        raise LaboratoryError(
+            Words(
+                f"{client} is running at {now_ms:g} ms; kill it first.",
+                f"{now_ms:g} ms 时 {client} 正在运行，请先终止它。",
+            ).in_()
+        )
     faults = [make.restart(client, at_ms=now_ms)]
     living = [held for held in wish.now.leases.values() if held.client == client]
     if living:
@@ -182,7 +212,12 @@ def _attach_key(wish: Wish) -> list[Fault]:
 def _detach_key(wish: Wish) -> list[Fault]:
     held = wish.held()
     if not held.keys:
-        raise LaboratoryError(f"lease {held.lease} has no key to detach; attach one first.")
+        raise LaboratoryError(
+            Words(
+                f"lease {held.lease} has no key to detach; attach one first.",
+                f"租约 {held.lease} 上没有可解绑的键，请先绑定一个。",
+            ).in_()
+        )
     return wish.requests(wish.sender(held), [words_of("put", held.keys[-1], "up")])
 
 
@@ -199,7 +234,12 @@ def _start_renewing(wish: Wish) -> list[Fault]:
 def _stop_renewing(wish: Wish) -> list[Fault]:
     held = wish.held()
     if held.renewal in ("unwanted", "stopped"):
-        raise LaboratoryError(f"no client is renewing lease {held.lease} at {wish.now_ms:g} ms.")
+        raise LaboratoryError(
+            Words(
+                f"no client is renewing lease {held.lease} at {wish.now_ms:g} ms.",
+                f"{wish.now_ms:g} ms 时没有客户端在为租约 {held.lease} 续约。",
+            ).in_()
+        )
     return [make.request(words_of("leave", held.lease), node=held.client, at_ms=wish.now_ms)]
 
 
@@ -305,7 +345,10 @@ class Crosses:
         low_us, high_us = self._limits(place)
         if not low_us < new.at_us < high_us:
             raise LaboratoryError(
-                f"{node} cannot crash at {to_ms:g} ms; keep its crash between its restarts."
+                Words(
+                    f"{node} cannot crash at {to_ms:g} ms; keep its crash between its restarts.",
+                    f"{node} 不能在 {to_ms:g} ms 崩溃，崩溃必须位于它的两次重启之间。",
+                ).in_()
             )
         fork_us = min(old.at_us, new.at_us) - 1
         plan = (new if fault is old else fault for fault in self.faults)

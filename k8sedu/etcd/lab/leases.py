@@ -198,7 +198,12 @@ class LeaseLaboratory(Explorer):
     def _told(self, command: str, client: str, now_ms: float) -> Fault:
         """Return the fault that lets a client run a command; the client must be running."""
         if client in stopped_at(self.trace, now_ms):
-            raise LaboratoryError(f"{client} is stopped at {now_ms:g} ms; restart it first.")
+            raise LaboratoryError(
+                Words(
+                    f"{client} is stopped at {now_ms:g} ms; restart it first.",
+                    f"{now_ms:g} ms 时 {client} 已停止，请先重启它。",
+                ).in_()
+            )
         return make.request(command, node=client, at_ms=now_ms)
 
     def _change(self, faults: list[Fault]) -> None:
@@ -441,7 +446,12 @@ def leader_at(trace: Trace, now_ms: float) -> str:
     """
     member = counting(cast("ClusterFrame", trace.at_ms(now_ms).frame or Frozen(nodes=Frozen())))
     if member is None:
-        raise LaboratoryError(f"there is no leader at {now_ms:g} ms; wait until one is elected.")
+        raise LaboratoryError(
+            Words(
+                f"there is no leader at {now_ms:g} ms; wait until one is elected.",
+                f"{now_ms:g} ms 时没有领导者，请等待选举结束。",
+            ).in_()
+        )
     return str(member["id"])
 
 

@@ -178,7 +178,7 @@ class Attached(Growing):
         more = " …" if len(kvs) > CHANGES_TOLD else ""
         caption = Words(
             f"**{changes}{more}:** a client created revision {revision}.",
-            f"**{changes}{more}：** 某个客户端产生了版本号 {revision}。",
+            f"**{changes}{more}：** 某个客户端产生了修订版本 {revision}。",
         )
         self.grow("change", frame, caption, key=readable(kvs[-1].key))
 
@@ -231,9 +231,9 @@ def _caption(request: Any, response: Any, *, is_group: bool) -> Words:
     if is_group:
         return Words(
             f"**{command}** is answered by {member} in term {term}; the store is at revision {revision}.",
-            f"**{command}** 由 {member} 在任期 {term} 答复；存储的版本号是 {revision}。",
+            f"**{command}** 由 {member} 在任期 {term} 答复；存储的修订版本是 {revision}。",
         )
     return Words(
         f"**{command}** succeeds; the store is at revision {revision}.",
-        f"**{command}** 得到答复；存储的版本号是 {revision}。",
+        f"**{command}** 得到答复；存储的修订版本是 {revision}。",
     )

@@ -80,7 +80,7 @@ SCENES: dict[str, tuple[Words, tuple[str, ...]]] = {
         ),
     ),
     "txn": (
-        Words("one transaction, one revision", "一个事务，一个版本号"),
+        Words("one transaction, one revision", "一个事务，一个修订版本"),
         (
             "put /nodes/a up",
             "txn if mod /nodes/a = 2 then put /nodes/a down and put /jobs v1 else get /nodes/a",
@@ -228,7 +228,7 @@ class Laboratory(Explorer):
         try:
             return self._added(*commands, event=event)
         except CommandError as error:
-            return self._film(self._prompt()._replace(value=text, printed=str(error), failed=True))
+            return self._film(self._prompt()._replace(value=text, printed=error.words, failed=True))
 
     def _added(self, *commands: str, event: Event) -> Document:
         """Run commands after all others, and play them to the last answer."""
@@ -291,7 +291,7 @@ class Laboratory(Explorer):
         last = self._story.moments[-1]
         revision = last.frame["revision"]
         at = min(last.read_at, revision) if last.verb == "get" else revision
-        reading = Slider(AT, Words("read at revision", "读取的版本号"), 1, revision, 1, at)
+        reading = Slider(AT, Words("read at revision", "读取的修订版本"), 1, revision, 1, at)
         scenes = tuple((name, words) for name, (words, _) in SCENES.items())
         return (
             *([reading] if revision > 1 else []),

@@ -31,7 +31,7 @@ from k8sedu.stage.widgets.history import UNDO, History, dropped
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
-TITLE = Words("Term and revision lab", "任期与版本号实验")
+TITLE = Words("Term and revision lab", "任期与修订版本实验")
 WRITER = Clients(
     writers=1,
     think_ms_min=650,

@@ -51,5 +51,5 @@ def _describe_result(command: str, answer: Frozen) -> Words:
     if command == "defrag" and answer.get("ok"):
         return Words("succeeds", "成功")
     if "revision" in answer:
-        return say("succeeds at revision {r}", "成功，版本号是 {r}", r=answer["revision"])
+        return say("succeeds at revision {r}", "成功，修订版本是 {r}", r=answer["revision"])
     return Words("gets no answer", "没有得到答复")

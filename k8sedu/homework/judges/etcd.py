@@ -198,7 +198,7 @@ def holds(
         if revision is not None and now != revision:
             return told(
                 f"ends at revision {now}, expected {revision}",
-                f"结束时版本号为 {now}，应为 {revision}",
+                f"结束时修订版本为 {now}，应为 {revision}",
             )
         return ""
 

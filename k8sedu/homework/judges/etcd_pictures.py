@@ -55,7 +55,7 @@ def picture(given: Mapping[str, Any], question: str) -> Picture:
     else:
         title = say(
             "The controller lists all Pods at revision {r}",
-            "控制器在版本号 {r} 列出所有 Pod",
+            "控制器在修订版本 {r} 列出所有 Pod",
             r=own["listed_at"],
         )
         return Picture(_pods_at(own["listed_at"]), title)
@@ -74,7 +74,7 @@ def draw_read(yours: Any, current: int, compacted: int, wanted: int) -> str:
     """Draw a read from a compacted store."""
     lines = model.read_commands(current, compacted, wanted)
     scene = with_answers(_trees(*lines), yours, model.read_result(lines), "etcd")
-    return Picture(scene, say("A read at revision {r}", "在版本号 {r} 处读取", r=wanted)).html()
+    return Picture(scene, say("A read at revision {r}", "在修订版本 {r} 处读取", r=wanted)).html()
 
 
 def draw_compaction(yours: Any, changes: Sequence[Sequence[Any]], compacted: int) -> str:
@@ -83,7 +83,7 @@ def draw_compaction(yours: Any, changes: Sequence[Sequence[Any]], compacted: int
     before = _trees(*lines[:-1], f"get a at {compacted}")
     title = say(
         "Which revisions of a does compact {r} keep?",
-        "compact {r} 会保留 a 的哪些版本号？",
+        "compact {r} 会保留 a 的哪些修订版本？",
         r=compacted,
     )
     return Picture(
@@ -101,18 +101,18 @@ def draw_watch(yours: Any, right: int) -> str:
     store = _pods_at(current, f"get /pods/ prefix at {right - 1}")
     scene = with_answers(store, events, list(range(right, current + 1)), "etcd")
     title = say(
-        "A watch from revision {r} misses changes", "从版本号 {r} 开始监视会漏掉修改", r=yours
+        "A watch from revision {r} misses changes", "从修订版本 {r} 开始监视会漏掉修改", r=yours
     )
     if 0 < yours < right:
         title = say(
             "A watch from revision {r} repeats changes",
-            "从版本号 {r} 开始监视会重复收到修改",
+            "从修订版本 {r} 开始监视会重复收到修改",
             r=yours,
         )
     caption = say(
         "The list includes revision {r}, and three Pods change before the watch starts. The last"
         " two rows show the revisions that your watch and the correct one report.",
-        "列表已包含版本号 {r}，监视开始前又有三个 Pod 被修改。最后两行是你的监视和正确的监视报告的版本号。",
+        "列表已包含修订版本 {r}，监视开始前又有三个 Pod 被修改。最后两行是你的监视和正确的监视报告的修订版本。",
         r=right - 1,
     )
     return Picture(scene, title, caption).html()

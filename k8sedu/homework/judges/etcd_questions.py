@@ -34,7 +34,9 @@ __all__ = [
 ]
 
 KEYS = ("a", "ab", "c")
-REVISION = [Criterion(("the answer is a revision", "答案是一个版本号"), etcd.revision(), weight=0)]
+REVISION = [
+    Criterion(("the answer is a revision", "答案是一个修订版本"), etcd.revision(), weight=0)
+]
 
 
 # -- revision and version --------------------------------------------------------------------------
@@ -71,7 +73,7 @@ NUMBERS = Exam(
             _writes,
             (
                 "revisions belong to the whole store, versions to one key",
-                "版本号属于整个存储，version 属于单个键",
+                "修订版本属于整个存储，version 属于单个键",
             ),
             2,
         ),
@@ -93,7 +95,7 @@ NUMBERS = Exam(
         "no key": Rule(
             ("deleting a key that does not exist", "删除不存在的键"),
             partial(_writes, deletes=0.4),
-            ("no change, no revision", "没有修改，就没有新版本号"),
+            ("no change, no revision", "没有修改，就没有新修订版本"),
             2,
             lambda lines: "no key" in _effects(lines),
         ),
@@ -323,7 +325,7 @@ ANSWER = Exam(
             partial(_read, is_recent=False),
         ),
         "recent": Rule(
-            ("reads near the current revision", "在当前版本号附近读取"),
+            ("reads near the current revision", "在当前修订版本附近读取"),
             partial(_read, is_recent=True),
         ),
     },

@@ -61,7 +61,7 @@ def film(
     )
     conflicts = tuple(step.index for step in trace if step.kind in {"conflict", "expired"})
     jumps = (Jump(Words("refusal", "拒绝"), conflicts),) if conflicts else ()
-    title = Words("The API server: one truth, many copies", "API server：一份真相，多份副本")
+    title = Words("The API server: one truth, many copies", "API 服务器：一份真相，多份副本")
     return Document(
         title=title,
         frames=frames,
@@ -86,7 +86,7 @@ LEGEND = (
         role="orange",
         hollow=True,
     ),
-    Legend(Words("a compacted revision", "已被压缩、不再可读的版本"), letter="", role="grey"),
+    Legend(Words("a compacted revision", "已被压缩、不再可读的修订版本"), letter="", role="grey"),
 )
 
 
@@ -111,7 +111,7 @@ def _top(place: int) -> float:
 
 
 def _server(frame: Frozen) -> Iterator[Shape]:
-    revision = Words(f"revision {frame.revision}", f"版本号 {frame.revision}")
+    revision = Words(f"revision {frame.revision}", f"修订版本 {frame.revision}")
     yield from named_box(
         Rect("server", *SERVER, r=8, fill="card", stroke="ink", width=2),
         TextRow("name", "API server", 22, left=16, weight=600, size=16),
@@ -241,7 +241,7 @@ def _strip(frame: Frozen, first: int) -> Iterator[Shape]:
     """Draw the revisions of this story, the newest on the right; compacted ones are empty and
     dashed.
     """
-    y, name = STRIP_Y + CELL / 2, Words("revisions", "版本号")
+    y, name = STRIP_Y + CELL / 2, Words("revisions", "修订版本")
     yield muted_text("strip/name", LEFT, y, name)
     shown = [entry for entry in frame.history if entry.revision > first][-CELLS:]
     for place, entry in enumerate(shown):
@@ -277,7 +277,7 @@ def caption(step: Step) -> Words:
 CAPTIONS = {
     "create": Words(
         "**{actor} creates {target}.** Its version is the etcd revision {version}.",
-        "**{actor} 创建 {target}。** 它的版本就是 etcd 的版本号：{version}。",
+        "**{actor} 创建 {target}。** 它的版本就是 etcd 的修订版本：{version}。",
     ),
     "read": Words(
         "**{actor} reads {target}** and keeps a copy of version {version}.",
@@ -303,12 +303,12 @@ CAPTIONS = {
     ),
     "delete": Words(
         "**{actor} deletes {target}.** The deletion also gets a revision: {version}.",
-        "**{actor} 删除 {target}。** 删除也是一个版本：{version}。",
+        "**{actor} 删除 {target}。** 删除也产生一个修订版本：{version}。",
     ),
     "list": Words(
         "**{actor} lists everything** as of revision {version}: {count} in total. A watch can"
         " continue from there.",
-        "**{actor} 列出全部对象：** 共 {count} 个，都是版本号 {version} 那一刻的样子。"
+        "**{actor} 列出全部对象：** 共 {count} 个，都是修订版本 {version} 那一刻的样子。"
         "监视（watch）可以从那里继续。",
     ),
     "watch": Words(
@@ -338,7 +338,7 @@ CAPTIONS = {
     "compact": Words(
         "**The server compacts** up to revision {version}: current objects stay, older versions can"
         " no longer be read.",
-        "**服务器压缩历史，** 到版本号 {version} 为止：当前对象保留，更早的版本不再可读。",
+        "**服务器压缩历史，** 到修订版本 {version} 为止：当前对象保留，更早的修订版本不再可读。",
     ),
     "not_found": Words(
         "**{target} does not exist:** {actor} gets 404.", "**没有 {target}：** {actor} 得到 404。"

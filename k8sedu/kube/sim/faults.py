@@ -387,7 +387,7 @@ def restart_after_write(cluster: Cluster, *, count: int, target: str) -> None:
     icon="cross",
     explanation=Words(
         "**Request {count} of {n} fails:** the API server is unavailable for a moment (503).",
-        "**{n} 的第 {count} 次请求失败：** API server 暂时不可用（503）。",
+        "**{n} 的第 {count} 次请求失败：** API 服务器暂时不可用（503）。",
     ),
 ).does
 def fail_request(cluster: Cluster, *, count: int, target: str) -> None:
@@ -403,7 +403,7 @@ def fail_request(cluster: Cluster, *, count: int, target: str) -> None:
     explanation=Words(
         "**The response to write {count} of {n} is lost.** The API server has carried it out, but"
         " {n} gets an error.",
-        "**{n} 第 {count} 次写入的响应丢失。** API server 已经执行，但 {n} 收到的是错误。",
+        "**{n} 第 {count} 次写入的响应丢失。** API 服务器已经执行，但 {n} 收到的是错误。",
     ),
 ).does
 def lose_response(cluster: Cluster, *, count: int, target: str) -> None:
@@ -450,12 +450,12 @@ def delay_notifications(cluster: Cluster, *, target: str, about: str, delay_us: 
 @Kind(
     "delay lists",
     (Part("target", "component", "to"), Part("delay_us", "time with unit", "by")),
-    Words("the API server of {n} is behind", "{n} 所连的 API server 落后"),
+    Words("the API server of {n} is behind", "{n} 所连的 API 服务器落后"),
     icon="clock",
     explanation=Words(
         "**The API server of {n} is {delay_s:g} s behind.** After a restart, the cache of {n} is"
         " that old.",
-        "**{n} 所连的 API server 落后 {delay_s:g} 秒。** {n} 重启以后，缓存也这么旧。",
+        "**{n} 所连的 API 服务器落后 {delay_s:g} 秒。** {n} 重启以后，缓存也这么旧。",
     ),
 ).does
 def delay_lists(cluster: Cluster, *, target: str, delay_us: int) -> None:

@@ -204,7 +204,7 @@ INVARIANTS = {
         Words("A Pod runs on one node only.", "一个 Pod 只在一个节点上运行。"), _one_node
     ),
     "one door": Invariant(
-        Words("Only the API server writes to etcd.", "只有 API server 写入 etcd。"), _one_door
+        Words("Only the API server writes to etcd.", "只有 API 服务器写入 etcd。"), _one_door
     ),
     "observed": Invariant(
         Words(

@@ -25,7 +25,7 @@ PARTS: dict[str, tuple[Place, float, Words]] = {
     "kubelet/n2": ((930, 420), 240, Words("kubelet", "kubelet")),
 }
 """Part → its place, width and name."""
-OPENING = Words("**Every part talks to the API server.**", "**所有组件都只和 API server 打交道。**")
+OPENING = Words("**Every part talks to the API server.**", "**所有组件都只和 API 服务器打交道。**")
 PODS = {"pending": "tint:grey", "bound": "tint:orange", "running": "good"}
 """State of the Pods → the color of their boxes."""
 

@@ -34,7 +34,7 @@ class Chapter(NamedTuple):
 
 STAGES = (
     Words("kubectl creates a Deployment", "kubectl 提交 Deployment"),
-    Words("the API server stores it", "API server 存入 etcd"),
+    Words("the API server stores it", "API 服务器存入 etcd"),
     Words("controllers create its Pods", "控制器创建 Pod"),
     Words("the scheduler binds each Pod", "调度器为 Pod 选定节点"),
     Words("the kubelet starts it", "kubelet 让容器跑起来"),
@@ -74,7 +74,7 @@ OVERVIEW = Chapter(
     Words(
         "**Every part talks to the API server, and only the API server talks to etcd.** "
         "No two other parts of the control plane talk to each other.",
-        "**所有组件都只和 API server 打交道，只有它访问 etcd。** 控制平面的其他组件之间不直接通信。",
+        "**所有组件都只和 API 服务器打交道，只有它访问 etcd。** 控制平面的其他组件之间不直接通信。",
     ),
 )
 EVERYTHING = Chapter(
@@ -86,7 +86,7 @@ EVERYTHING = Chapter(
     Words(
         "**No component gives orders:** each one watches the API server, does its own part, and"
         " writes the result back.",
-        "**没有人发号施令：** 每个组件都监视（watch）API server，做完自己的一步，再把结果写回去。",
+        "**没有人发号施令：** 每个组件都监视（watch）API 服务器，做完自己的一步，再把结果写回去。",
     ),
 )
 
@@ -101,7 +101,7 @@ CHAPTERS = (
         Words(
             "**kubectl sends a manifest.** The API server checks who sent it, whether that is"
             " allowed, and whether the object is valid.",
-            "**kubectl 提交一份清单（manifest）。** API server 先查是谁、有没有权限，再检查对象是否合法。",
+            "**kubectl 提交一份清单（manifest）。** API 服务器先查是谁、有没有权限，再检查对象是否合法。",
         ),
     ),
     Chapter(
@@ -113,7 +113,7 @@ CHAPTERS = (
         Words(
             "**The API server stores the object in etcd** and answers. The desired state is stored;"
             " nothing runs yet.",
-            "**API server 把对象存入 etcd，** 然后答复。此刻只保存了期望状态，什么都还没有运行。",
+            "**API 服务器把对象存入 etcd，** 然后答复。此刻只保存了期望状态，什么都还没有运行。",
         ),
     ),
     Chapter(

@@ -108,7 +108,7 @@ def _acts(trace: Trace, told: Sequence[Beat]) -> Iterator[Act]:
 
 SENTENCES = {
     ("kubectl", "create Deployment"): Words(
-        "**You apply it.** The API server only stores it.", "**你提交它。**API server 只是保存。"
+        "**You apply it.** The API server only stores it.", "**你提交它。**API 服务器只是保存。"
     ),
     ("deployment-controller", "create ReplicaSet"): Words(
         "**The Deployment controller** sees it and creates a ReplicaSet.",

@@ -150,7 +150,7 @@ def caption(moment: Moment) -> Words:
         "ask": Words(
             f"**You ask for {wanted}.** The API server stores this number. Nothing else happens"
             " yet.",
-            f"**你要 {wanted} 个。** API server 保存这个数，此刻没有别的事发生。",
+            f"**你要 {wanted} 个。** API 服务器保存这个数，此刻没有别的事发生。",
         ),
         "delete": Words(
             f"**You delete {names}.** You do not ask for a replacement. But now {moment.there}"

@@ -44,7 +44,7 @@ def revision_and_key(language: str) -> str:
     """Draw how Get(key, rev=5) finds value1 after value2 was put."""
     return _picture(
         REVISION_AND_KEY,
-        Words("Revision and key: old values stay readable", "版本号与键：历史依然可读"),
+        Words("Revision and key: old values stay readable", "修订版本与键：历史依然可读"),
         language,
     )
 
@@ -109,7 +109,7 @@ def transaction(language: str) -> str:
 
 def term_and_revision(language: str) -> str:
     """Draw the terms and revisions of a real cluster in which a member was killed five times."""
-    title = Words("Term and revision of a real cluster", "真实集群的任期与版本号")
+    title = Words("Term and revision of a real cluster", "真实集群的任期与修订版本")
     return still(term_revision_scene(etcd.specimens.responses()), title=title, language=language)
 
 
@@ -122,7 +122,7 @@ def api(language: str) -> str:
     caption = Words(
         "**One store answered all of this, in this order:** every change creates a revision; reads,"
         " watches and lease grants do not.",
-        "**同一个存储依次作答：** 每次改变是一个版本号；读取、watch 和授予租约都不是。",
+        "**同一个存储依次作答：** 每次修改产生一个修订版本；读取、监视和授予租约都不产生。",
     )
     return still(
         api_scene([*_key_cards(server), *_other_cards(server)], caption=caption),
@@ -175,14 +175,14 @@ def _key_cards(server: etcd.Server) -> Iterator[Card]:
     )
     yield Card(
         "Range",
-        Words("read keys, now or at a revision", "读取键：现在的，或某个版本号的"),
+        Words("read keys, now or at a revision", "读取键：现在的，或某个修订版本的"),
         "eye",
         "/v3/kv/range",
         reads,
     )
     yield Card(
         "Watch",
-        Words("changes since any revision", "任意版本号之后的变化"),
+        Words("changes since any revision", "任意修订版本之后的变化"),
         "flag",
         "/v3/watch",
         _watched(server),
@@ -318,7 +318,7 @@ FIGURES: dict[str, Draw] = {
         "A read at revision 5 finds value1 after value2 was put", partial(revision_and_key, "en")
     ),
     "etcd-revision-and-key-zh.svg": titled(
-        "写入 value2 之后，按版本号 5 仍能读到 value1", partial(revision_and_key, "zh")
+        "写入 value2 之后，按修订版本 5 仍能读到 value1", partial(revision_and_key, "zh")
     ),
     "etcd-two-trees.svg": titled(
         "The key index and the store after a compaction", partial(trees, "en")
@@ -329,7 +329,7 @@ FIGURES: dict[str, Draw] = {
         partial(term_and_revision, "en"),
     ),
     "etcd-term-and-revision-zh.svg": titled(
-        "反复杀掉领导者的真实集群：任期与版本号", partial(term_and_revision, "zh")
+        "反复杀掉领导者的真实集群：任期与修订版本", partial(term_and_revision, "zh")
     ),
     "etcd-api.svg": titled("The calls of the etcd API, each with a response", partial(api, "en")),
     "etcd-api-zh.svg": titled("etcd API 的各种请求及其答复", partial(api, "zh")),

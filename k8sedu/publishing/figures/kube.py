@@ -121,7 +121,7 @@ FIGURES: dict[str, Draw] = {
         partial(architecture, "en"),
     ),
     "kube-architecture-zh.svg": titled(
-        "Kubernetes 架构：所有组件只和 API server 打交道，只有它访问 etcd",
+        "Kubernetes 架构：所有组件只和 API 服务器打交道，只有它访问 etcd",
         partial(architecture, "zh"),
     ),
     "kube-cycle.svg": titled(

@@ -141,7 +141,7 @@ def _situation(timeline: Timeline) -> Words:
         f" one election timeout ({ELECTION_TIMEOUT_S} s) to the time that it gives a lease.",
         f"第 0 秒，一个三成员的 etcd 集群向客户端 c1 发放租约 1（TTL 为 {one.ttl_s} 秒），"
         f"向客户端 c2 发放租约 2（TTL 为 {two.ttl_s} 秒）。客户端随即把 {one.keys} 个键绑定到租约 1，"
-        f"把 {two.keys} 个键绑定到租约 2。此时存储的版本号（revision）是 {timeline.start}，"
+        f"把 {two.keys} 个键绑定到租约 2。此时存储的修订版本（revision）是 {timeline.start}，"
         "之后没有客户端再写入。图中画出了所有成功续约的 KeepAlive 和所有故障。\n"
         "忽略网络和处理延迟。租约检查点保持默认的关闭状态。"
         f"新领导者会在它给租约的时间上再加一个选举超时（{ELECTION_TIMEOUT_S} 秒）。",
@@ -336,12 +336,12 @@ def _final_revision(random: Random, timeline: Timeline, revision: int) -> Questi
     holders = (timeline.isolated, timeline.crashed)
     by_key = start + sum(holder.keys for holder in holders) + sum(timeline.other_keys)
     text = Words(
-        f"What is the store's revision at {END_S} s?", f"第 {END_S} 秒时，存储的版本号是多少？"
+        f"What is the store's revision at {END_S} s?", f"第 {END_S} 秒时，存储的修订版本是多少？"
     )
     rule = Words(
         f"Both leases expire, and each expiry deletes all its keys in one revision: {start} + 2 ="
         f" {revision}.",
-        f"两份租约都会到期，每次到期都在同一个版本号里删除它的所有键：{start} + 2 = {revision}。",
+        f"两份租约都会到期，每次到期都在同一个修订版本里删除它的所有键：{start} + 2 = {revision}。",
     )
     mistakes = {
         start: Words(
@@ -350,13 +350,13 @@ def _final_revision(random: Random, timeline: Timeline, revision: int) -> Questi
         revision - 1: Words(
             "Lease 2 expires under the new leader.", "租约 2 在新领导者任内照样会到期。"
         ),
-        revision + 1: Words("An election creates no revision.", "选举不产生版本号。"),
+        revision + 1: Words("An election creates no revision.", "选举不产生修订版本。"),
         by_key: Words(
             "Revisions count changes of the store, not keys.",
-            "版本号统计的是存储的修改次数，而不是键的个数。",
+            "修订版本统计的是存储的修改次数，而不是键的个数。",
         ),
         revision + sum(len(holder.renewals_s) for holder in holders): Words(
-            "A KeepAlive creates no revision.", "KeepAlive 不产生版本号。"
+            "A KeepAlive creates no revision.", "KeepAlive 不产生修订版本。"
         ),
     }
     if timeline.other_keys:
@@ -364,7 +364,7 @@ def _final_revision(random: Random, timeline: Timeline, revision: int) -> Questi
         total = f"{start} + {revision - start} = {revision}"
         rule = Words(
             f"All leases expire. Each one that has keys deletes them in one revision: {total}.",
-            f"所有租约都会到期，每份绑定了键的租约在同一个版本号里删除它的所有键：{total}。",
+            f"所有租约都会到期，每份绑定了键的租约在同一个修订版本里删除它的所有键：{total}。",
         )
         empty = Words("A lease without keys deletes nothing.", "没有键的租约不会删除任何内容。")
         mistakes.setdefault(revision + timeline.other_keys.count(0), empty)
@@ -378,7 +378,7 @@ def _other_leases(timeline: Timeline) -> Words:
     return Words(
         f"Suppose that at revision {timeline.start}, five more leases (TTL {OTHER_TTL_S} s) already"
         f" exist, with {keys.en} keys. They are never renewed.",
-        f"假设版本号为 {timeline.start} 时还存在另外五份租约（TTL 为 {OTHER_TTL_S} 秒），"
+        f"假设修订版本为 {timeline.start} 时还存在另外五份租约（TTL 为 {OTHER_TTL_S} 秒），"
         f"分别绑定了 {keys.zh} 个键，并且从不续约。",
     )
 

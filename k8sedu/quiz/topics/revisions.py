@@ -143,7 +143,7 @@ def _situation(history: History) -> Words:
         " figure, one after another (`del` is short for delete). No request fails, and no other"
         f" client writes. Between requests {history.election} and {history.election + 1}, the"
         " cluster elects a new leader. The history is not compacted unless a question says so.",
-        f"一个 etcd 存储当前的版本号（revision）是 {history.start}，图中的三个键都不存在。"
+        f"一个 etcd 存储当前的修订版本（revision）是 {history.start}，图中的三个键都不存在。"
         f"客户端依次发出图中的 {len(history.requests)} 个请求（`del` 表示删除）。"
         f"没有请求失败，也没有其他客户端写入。在请求 {history.election} 和请求"
         f" {history.election + 1} 之间，集群选出了新的领导者。除非题目另有说明，历史记录不会被压缩。",
@@ -186,14 +186,14 @@ def _final_revision(random: Random, history: History, run: Run) -> Question:
     )
     tombstone = Words(
         f"The delete of `{history.recreated}` writes a tombstone, which takes a revision.",
-        f"删除 `{history.recreated}` 会写入一个墓碑，同样占用一个版本号。",
+        f"删除 `{history.recreated}` 会写入一个墓碑，同样占用一个修订版本。",
     )
     idle = Words(
         "A read creates no revision, and neither does a delete that finds no key.",
-        "读请求不产生版本号，没有删掉任何键的删除请求也不产生。",
+        "读请求不产生修订版本，没有删掉任何键的删除请求也不产生。",
     )
     election = Words(
-        "An election increases the term, not the revision.", "选举增加的是任期，而不是版本号。"
+        "An election increases the term, not the revision.", "选举增加的是任期，而不是修订版本。"
     )
     changes = Words(
         f"All {count - 1} puts and the delete of `{history.recreated}` change the store:"
@@ -212,7 +212,7 @@ def _final_revision(random: Random, history: History, run: Run) -> Question:
     mistakes[trap] = idle
     text = Words(
         "What is the store's revision after the last request?",
-        "最后一个请求完成后，存储的版本号是多少？",
+        "最后一个请求完成后，存储的修订版本是多少？",
     )
     right = Choice(str(last), sentences(changes, idle, election), last)
     wrong = [Choice(str(number), reason, number) for number, reason in mistakes.items()]
@@ -231,12 +231,12 @@ def _past_read(random: Random, history: History, run: Run) -> Question:
     rule = Words(
         f"A read returns the key's newest change up to revision {at}, which is the put of `{value}`"
         f" at revision {found.mod_revision}.",
-        f"读请求返回这个键在版本号 {at} 及之前的最后一次修改，即版本号 {found.mod_revision}"
+        f"读请求返回这个键在修订版本 {at} 及之前的最后一次修改，即修订版本 {found.mod_revision}"
         f" 写入的 `{value}`。",
     )
     untouched = Words(
         f"Revision {at} changed `{other}`, but a revision identifies a state of the whole store.",
-        f"版本号 {at} 修改的是 `{other}`，但一个版本号对应的是整个存储的状态。",
+        f"修订版本 {at} 修改的是 `{other}`，但一个修订版本对应的是整个存储的状态。",
     )
     # The current value comes first, then the values that a miscount leads to.
     others = [later[-1], *sorted(puts, key=lambda revision: abs(revision - at))]
@@ -244,7 +244,7 @@ def _past_read(random: Random, history: History, run: Run) -> Question:
     wrong += [_other_value(puts[revision], revision, rule) for revision in others]
     text = Words(
         f"After the last request, the client reads `{key}` at revision {at}. What does it get?",
-        f"最后一个请求完成后，客户端读取 `{key}` 在版本号 {at} 时的值，会得到什么？",
+        f"最后一个请求完成后，客户端读取 `{key}` 在修订版本 {at} 时的值，会得到什么？",
     )
     asked = question("past-read", text, right=Choice(f"`{value}`", rule, value), wrong=wrong)
     return add_distractors(asked, [one for one in wrong if one.value != value])
@@ -252,7 +252,7 @@ def _past_read(random: Random, history: History, run: Run) -> Question:
 
 def _other_value(value: str, revision: int, rule: Words) -> Choice:
     written = Words(
-        f"This value was written at revision {revision}.", f"这个值是在版本号 {revision} 写入的。"
+        f"This value was written at revision {revision}.", f"这个值是在修订版本 {revision} 写入的。"
     )
     return Choice(f"`{value}`", sentences(written, rule), value)
 
@@ -263,7 +263,7 @@ def _recreated_key(history: History, run: Run) -> Question:
     created, version, puts = found.create_revision, found.version, len(changes) - 1
     again = Words(
         f"`{key}` was deleted, and the put at revision {created} created it again.",
-        f"`{key}` 曾被删除，版本号 {created} 的 put 重新创建了它。",
+        f"`{key}` 曾被删除，修订版本 {created} 的 put 重新创建了它。",
     )
     counted = Words(
         f"`version` counts only the {plural(version, 'put')} since the deletion.",
@@ -294,7 +294,7 @@ def _compaction(random: Random, history: History, run: Run) -> Question:
     numbers = listed(map(str, kept))
     rule = Words(
         f"Compaction keeps what reads at revision {at} or later need: the puts at {numbers.en}.",
-        f"压缩会保留读取版本号 {at} 及之后的状态所需的记录，即版本号 {numbers.zh} 的 put。",
+        f"压缩会保留读取修订版本 {at} 及之后的状态所需的记录，即修订版本 {numbers.zh} 的 put。",
     )
     older = Words("An older record stays if it was still current.", "当时仍然有效的旧记录会保留。")
     newer = Words("Compaction keeps more than the latest values.", "压缩并非只保留最新的值。")
@@ -303,8 +303,8 @@ def _compaction(random: Random, history: History, run: Run) -> Question:
     text = Words(
         "Each put creates a record. After the last request, the client compacts the history at"
         f" revision {at}. How many of these records can still be read, at one revision or another?",
-        f"每次 put 都产生一条记录。最后一个请求完成后，客户端在版本号 {at} 处压缩历史。"
-        "这些记录中，还有多少条能在某个版本号下读到？",
+        f"每次 put 都产生一条记录。最后一个请求完成后，客户端在修订版本 {at} 处压缩历史。"
+        "这些记录中，还有多少条能在某个修订版本下读到？",
     )
     wrong = [Choice(str(count), sentences(why, rule), count) for count, why in mistakes]
     right = Choice(str(len(kept)), rule, len(kept))
@@ -324,21 +324,21 @@ def _legacy_compaction(random: Random, history: History, run: Run) -> Question:
     kept = Words(
         f"Compaction keeps what a read at revision {at} needs, including the put of `{value}` at"
         f" revision {written}.",
-        f"压缩会保留读取版本号 {at} 所需的记录，包括版本号 {written} 写入的 `{value}`。",
+        f"压缩会保留读取修订版本 {at} 所需的记录，包括修订版本 {written} 写入的 `{value}`。",
     )
     refused = Words(
         f"etcd rejects every read before revision {at}, even if the record still exists.",
-        f"即使记录还在，etcd 也会拒绝读取 {at} 之前的任何版本号。",
+        f"即使记录还在，etcd 也会拒绝读取 {at} 之前的任何修订版本。",
     )
     too_new = Words(
         f"`{newer}` was not written until revision {rewritten}.",
-        f"`{newer}` 到版本号 {rewritten} 才写入。",
+        f"`{newer}` 到修订版本 {rewritten} 才写入。",
     )
     text = Words(
         f"After the last request, the client compacts the history at revision {at}. What is now the"
         f" oldest revision at which a read of `{key}` returns a value, and what is that value?",
-        f"最后一个请求完成后，客户端在版本号 {at} 处压缩历史。"
-        f"此后读取 `{key}` 时，能读到值的最早版本号是多少？读到的值是什么？",
+        f"最后一个请求完成后，客户端在修订版本 {at} 处压缩历史。"
+        f"此后读取 `{key}` 时，能读到值的最早修订版本是多少？读到的值是什么？",
     )
     wrong = [
         _reading(written, value, refused),
@@ -350,8 +350,8 @@ def _legacy_compaction(random: Random, history: History, run: Run) -> Question:
 
 
 def _reading(revision: int, value: str, reason: Words) -> Choice:
-    text = Words(f"revision {revision}, `{value}`", f"版本号 {revision}，`{value}`")
+    text = Words(f"revision {revision}, `{value}`", f"修订版本 {revision}，`{value}`")
     return Choice(text, reason, (revision, value))
 
 
-TOPIC = Topic("revisions", Words("Revisions and reads of the past", "版本号与历史读取"), draw)
+TOPIC = Topic("revisions", Words("Revisions and reads of the past", "修订版本与历史读取"), draw)

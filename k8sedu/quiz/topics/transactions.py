@@ -172,7 +172,7 @@ def _situation(sale: Sale) -> Words:
         f"An etcd store is at revision {sale.start}. The figure shows two of its keys; the other keys"
         " below do not exist. etcd applies the transactions in the order T1 to T7, and gets no"
         " other request. In a condition, `mod` is the key's `mod_revision`.",
-        f"一个 etcd 存储当前的版本号（revision）是 {sale.start}。图中是其中的两个键，下面出现的其他键都不存在。"
+        f"一个 etcd 存储当前的修订版本（revision）是 {sale.start}。图中是其中的两个键，下面出现的其他键都不存在。"
         "etcd 按 T1 到 T7 的顺序执行事务，此外没有任何请求。条件中的 `mod` 指键的 `mod_revision`。",
     )
 
@@ -186,7 +186,7 @@ def _legacy_situation(sale: Sale) -> Words:
         f" the number of tickets left beforehand, and want to sell {early} and {late} of them,"
         " respectively. No client sends anything else. In a condition, `mod` is the key's"
         " `mod_revision`.",
-        f"一个 etcd 存储当前的版本号（revision）是 {sale.start}。图中是其中的两个键；"
+        f"一个 etcd 存储当前的修订版本（revision）是 {sale.start}。图中是其中的两个键；"
         "`/buyer`、`/job` 和 `/lock` 都不存在。四个客户端各发出一个事务，etcd 按 T1 到 T4 的顺序执行。"
         f"{first} 和 {second} 来自两个售票员，他们事先都读取了余票数，分别要卖出 {early} 张和"
         f" {late} 张票。此外没有任何请求。条件中的 `mod` 指键的 `mod_revision`。",
@@ -225,7 +225,7 @@ def _stale(sale: Sale) -> Words:
     if not sale.outdated:
         return overtaken
     names = listed(each.name for each in sale.outdated)
-    older = say("{n} expect an older revision and fail.", "{n} 比较旧版本号，都会失败。", n=names)
+    older = say("{n} expect an older revision and fail.", "{n} 比较旧修订版本，都会失败。", n=names)
     return sentences(overtaken, older)
 
 
@@ -301,15 +301,15 @@ def _final_revision(
     writers = listed(name for name in responses if name not in readers)
     each = Words(
         f"{writers.en} write, and each creates one revision, however many keys it changes.",
-        f"{writers.zh} 有写入，无论修改几个键，每个事务都产生一个版本号。",
+        f"{writers.zh} 有写入，无论修改几个键，每个事务都产生一个修订版本。",
     )
     reads = Words(
         f"{readers[0]} fails and only reads, which creates no revision.",
-        f"{readers[0]} 失败后只执行读取，不产生版本号。",
+        f"{readers[0]} 失败后只执行读取，不产生修订版本。",
     )
     failed = Words(
         f"{writing[0]} fails, but its `else` branch writes, which creates a revision, too.",
-        f"{writing[0]} 虽然失败，但它的 `else` 分支有写入，同样产生一个版本号。",
+        f"{writing[0]} 虽然失败，但它的 `else` 分支有写入，同样产生一个修订版本。",
     )
     # In this order: all in one revision, then one for each success, transaction, put or operation.
     mistakes = {
@@ -321,7 +321,7 @@ def _final_revision(
     }
     text = Words(
         f"What is the store's revision after all {sale.total.en} transactions?",
-        f"{sale.total.zh}个事务都执行完后，存储的版本号是多少？",
+        f"{sale.total.zh}个事务都执行完后，存储的修订版本是多少？",
     )
     right = Choice(str(last), sentences(each, reads), last)
     wrong = [Choice(str(revision), why, revision) for revision, why in mistakes.items()]
@@ -334,7 +334,7 @@ def _shared_revision(sale: Sale, store: Store, responses: dict[str, TxnResponse]
     first, second = sale.first.name, sale.second.name
     atomic = Words(
         f"{first} writes both keys atomically, so both get the revision of {first}, {tickets}.",
-        f"{first} 原子地写入这两个键，所以它们都得到 {first} 的版本号 {tickets}。",
+        f"{first} 原子地写入这两个键，所以它们都得到 {first} 的修订版本 {tickets}。",
     )
     overwritten = responses[second].header.revision + 1
     lost = sentences(_stale(sale), atomic)

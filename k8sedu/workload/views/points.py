@@ -139,7 +139,7 @@ def _find_obstacle(frame: Frozen) -> Words | None:
     if "scheduler" in more and not more["scheduler"].works:
         return Words("The scheduler is down.", "调度器已停止。")
     if "apiserver" in more and not more["apiserver"].works:
-        return Words("The API server is down.", "API server 已停止。")
+        return Words("The API server is down.", "API 服务器已停止。")
     return None
 
 

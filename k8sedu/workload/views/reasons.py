@@ -6,7 +6,9 @@ the messages of Docker, are shown unchanged.
 
 from __future__ import annotations
 
-from k8sedu.language import Words
+from collections.abc import Iterable
+
+from k8sedu.language import Words, say
 from k8sedu.text.templates import in_words
 from k8sedu.workload.reasons import (
     AND,
@@ -33,9 +35,18 @@ def reason_words(reason: str) -> Words:
     ('CPU、内存不足', 'is not zone=a')
     """
     if resources := lacking_resources(reason):
-        names = (RESOURCES.get(name, name) for name in resources)
-        return Words(reason, f"{'、'.join(names)}不足")
+        return Words(reason, shortage_in_chinese(resources))
     return in_words(reason, REASONS) or Words(reason, reason)
+
+
+def shortage_in_chinese(resources: Iterable[str]) -> str:
+    """Return that these resources are lacking.
+
+    >>> shortage_in_chinese(["cpu"]), shortage_in_chinese(["memory"])
+    ('CPU 不足', '内存不足')
+    """
+    names = "、".join(RESOURCES.get(name, name) for name in resources)
+    return say("", "{names} 不足", names=names).zh
 
 
 def short_reason(reason: str) -> Words:

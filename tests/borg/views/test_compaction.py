@@ -21,7 +21,7 @@ COUNTS = [
     ("language", "names"),
     [
         ("en", ["E-PVM (spread)", "hybrid", "10 cells"]),
-        ("zh", ["E-PVM（分散）", "混合（hybrid）", "10 个 cell"]),
+        ("zh", ["E-PVM（分散）", "混合（hybrid）", "10 个单元"]),
     ],
 )
 def test_a_bar_per_way_with_its_percentile_and_whiskers(language: str, names: list[str]) -> None:

@@ -10,7 +10,7 @@ from k8sedu.workload.views.reasons import reason_words, short_reason
 @pytest.mark.parametrize(
     ("reason", "chinese", "short"),
     [
-        ("too little cpu", "CPU不足", "cpu"),
+        ("too little cpu", "CPU 不足", "cpu"),
         ("too little memory and ports", "内存、端口不足", "memory and ports"),
         ("down", "已宕机", "down"),
         ("is not zone=a", "不满足 zone=a", "is not zone=a"),

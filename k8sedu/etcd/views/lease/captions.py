@@ -107,7 +107,7 @@ def _end_headline(m: Moment) -> Words:
         )
     return Words(
         f"Lease {lease} {en}: one revision deleted its {count} keys",
-        f"租约 {lease} {zh}：一个版本号删除了它的 {count} 个键",
+        f"租约 {lease} {zh}：它的 {count} 个键在同一个修订版本中被删除",
     )
 
 
@@ -232,7 +232,7 @@ def _keys_change(m: Moment) -> Words:
         count = len({change.key for change in m.changes})
         return _said(
             (f"{count} keys join or leave a lease", f"{count} 个键绑定或脱离租约"),
-            (f"one request changes them in revision {revision}", f"同属版本号 {revision}"),
+            (f"one request changes them in revision {revision}", f"同属修订版本 {revision}"),
         )
     if last.how == "deleted":
         return _said(
@@ -412,13 +412,13 @@ def _revoked(m: Moment) -> Words:
         why = "the leader has revoked the expired lease", "领导者撤销了到期的租约"
     if not count:
         return _said(
-            (f"Lease {lease} ends with no new revision", f"租约 {lease} 结束，版本号不变"), why
+            (f"Lease {lease} ends with no new revision", f"租约 {lease} 结束，修订版本不变"), why
         )
     keys = "the key" if count == 1 else f"all {count} keys"
     return _said(
         (
             f"Revision {revision} deletes {keys} of lease {lease}",
-            f"版本号 {revision} 删除租约 {lease} 上的 {count} 个键",
+            f"租约 {lease} 的 {count} 个键在修订版本 {revision} 中被删除",
         ),
         why,
     )

@@ -399,8 +399,8 @@ class Lane:
         slot = self.slot
         jump = f"{revision - 1} → {revision}"
         wordings = [
-            Words(f"deleted in one revision: {jump}", f"在同一个版本号中删除：{jump}"),
-            Words(f"revision {jump}", f"版本号 {jump}"),
+            Words(f"deleted in one revision: {jump}", f"在同一个修订版本中删除：{jump}"),
+            Words(f"revision {jump}", f"修订版本 {jump}"),
         ]
         if not m.detail["changed"]:
             # No bar of a key shows that the lease outlasts its TTL until the leader's next check.

@@ -30,7 +30,7 @@ def sentence(steps: Sequence[Step]) -> Words | None:
         )
         return Words(
             f"**{applied[0].actor} applies entries {first} to {last}**: revision {revision}.",
-            f"**{applied[0].actor} 应用第 {first} 到 {last} 条日志**：版本号 {revision}。",
+            f"**{applied[0].actor} 应用第 {first} 到 {last} 条日志**：修订版本 {revision}。",
         )
     step = captioned[-1]
     return SENTENCES[step.kind](step.actor, step.detail)
@@ -51,7 +51,7 @@ def _applied(command: str) -> Say:
         stays = ("is now", "变为") if d["changed"] else ("stays", "仍是")
         return Words(
             f"**{actor} applies {line}**; its revision {stays[0]} {d['revision']}.",
-            f"**{actor} 应用 {line}**；它的版本号 {stays[1]} {d['revision']}。",
+            f"**{actor} 应用 {line}**；它的修订版本 {stays[1]} {d['revision']}。",
         )
 
     return say
@@ -69,14 +69,14 @@ def _txn(actor: str, d: Frozen) -> Words:
     return Words(
         f"**{actor} applies a transaction**: if {asked}, so {branch} runs; revision"
         f" {d['revision']}.",
-        f"**{actor} 应用一个事务**：if {asked}，执行 {branch}；版本号 {d['revision']}。",
+        f"**{actor} 应用一个事务**：if {asked}，执行 {branch}；修订版本 {d['revision']}。",
     )
 
 
 def _empty(actor: str, d: Frozen) -> Words:
     return Words(
         f"**{actor} applies an empty entry**: a new term, no new revision ({d['revision']}).",
-        f"**{actor} 应用空条目**：任期变了，版本号不变（{d['revision']}）。",
+        f"**{actor} 应用空条目**：任期变了，修订版本不变（{d['revision']}）。",
     )
 
 
@@ -106,7 +106,7 @@ def _event(actor: str, d: Frozen) -> Words:
     which = f"revision {first}" if first == last else f"revisions {first} to {last}"
     return Words(
         f"**{actor} receives {which}** from {d['member']}.",
-        f"**{actor} 从 {d['member']} 收到** 版本号 {first} 到 {last} 的变化。",
+        f"**{actor} 从 {d['member']} 收到**修订版本 {first} 到 {last} 的变化。",
     )
 
 
@@ -124,7 +124,7 @@ def _revoked(actor: str, d: Frozen) -> Words:
     return Words(
         f"**{actor} revokes lease {d['lease']}**: all its keys are deleted as revision"
         f" {d['revision']}.",
-        f"**{actor} 结束租约 {d['lease']}**：其上的键作为版本号 {d['revision']} 一起删除。",
+        f"**{actor} 结束租约 {d['lease']}**：其上的键在修订版本 {d['revision']} 中一起删除。",
     )
 
 
@@ -221,23 +221,23 @@ SENTENCES: dict[str, Say] = {
     "watch_event": _event,
     "watch_response": lambda actor, d: Words(
         f"**{actor} sends {d['client']} the changes** up to revision {d['last']}.",
-        f"**{actor} 向 {d['client']} 推送**到版本号 {d['last']} 的变化。",
+        f"**{actor} 向 {d['client']} 推送**到修订版本 {d['last']} 的变化。",
     ),
     "watch_created": lambda actor, d: Words(
         f"**The watch of {actor} is open**, starting at revision {d['start_revision']}.",
-        f"**{actor} 的 watch 已建立**，从版本号 {d['start_revision']} 开始。",
+        f"**{actor} 的监视（watch）已建立**，从修订版本 {d['start_revision']} 开始。",
     ),
     "watch_reconnect": lambda actor, d: Words(
         f"**{actor} moves its watch to {d['to']}** and resumes where it left off.",
-        f"**{actor} 把 watch 转到 {d['to']}**，从断点继续。",
+        f"**{actor} 把监视转到 {d['to']}**，从断点继续。",
     ),
     "watch_canceled": lambda actor, d: Words(
         f"**The watch of {actor} is cancelled**: {d['reason']}.",
-        f"**{actor} 的 watch 被取消**：{d['reason']}。",
+        f"**{actor} 的监视被取消**：{d['reason']}。",
     ),
     "snapshot_installed": lambda actor, d: Words(
         f"**{actor} loads the leader's snapshot**: revision {d['revision']}.",
-        f"**{actor} 载入领导者的快照**：版本号 {d['revision']}。",
+        f"**{actor} 载入领导者的快照**：修订版本 {d['revision']}。",
     ),
 }
 """Kind of etcd's own steps → its caption."""

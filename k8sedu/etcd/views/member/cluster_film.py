@@ -61,9 +61,9 @@ def members_film(
     )
 
 
-def _revision(server: NodeFrame) -> str:
-    node = cast("MemberFrame", server)
-    return f"revision {node['revision']}"
+def _revision(server: NodeFrame) -> Words:
+    revision = cast("MemberFrame", server)["revision"]
+    return Words(f"revision {revision}", f"修订版本 {revision}")
 
 
 def _details(server: NodeFrame) -> Detail:

@@ -18,8 +18,8 @@ from k8sedu.etcd.views.member.lecture import member_lecture
 from k8sedu.etcd.views.member.scene import member_scene
 from k8sedu.etcd.views.member.ways import APPLIED, Way, way_of
 from k8sedu.etcd.views.source import scenario_text
-from k8sedu.language import Words
-from k8sedu.raft.views.words import term_role
+from k8sedu.language import Words, say
+from k8sedu.raft.views.words import ROLE_NAMES, term_role
 from k8sedu.stage.animation.document import Band, Document, Frame, Jump, Legend, Mark
 from k8sedu.stage.animation.frame_progress import with_progress
 from k8sedu.stage.signatures import animation
@@ -100,7 +100,12 @@ def _frames(
             way.hops,
             client=client if any("client" in hop for hop in way.hops) else "",
             caption=way.said,
-            subtitle=f"term {node['term']} · revision {node['revision']}",
+            subtitle=say(
+                "term {term} · revision {revision}",
+                "任期 {term} · 修订版本 {revision}",
+                term=node["term"],
+                revision=node["revision"],
+            ),
         )
         yield Frame(
             step.time_us, step.kind, step.actor, scene, is_key=(step.time_us, step.kind) in keys
@@ -128,10 +133,10 @@ def _role(term: int, role: str) -> str:
     return term_role(term) if role != "stopped" else "grey"
 
 
-def _standing(term: int, role: str) -> Words | str:
+def _standing(term: int, role: str) -> Words:
     if role == "stopped":
         return Words("stopped", "已停止")
-    return f"{role.replace('_', ' ')} · term {term}"
+    return say("{role} · term {n}", "{role} · 任期 {n}", role=ROLE_NAMES[role], n=term)
 
 
 def _marks(shown: list[tuple[Step, Way]]) -> tuple[Mark, ...]:

@@ -238,11 +238,11 @@ def _lines(part: str, node: MemberFrame) -> tuple[str | Words, ...]:
         node["consistent_index"],
     )
     records, entries = node["wal"]["records"], node["wal"]["entries"]
-    return {
+    lines: dict[str, tuple[str | Words, ...]] = {
         "api": (),
         "raft": (),
         "store": (
-            f"revision {node['revision']}",
+            say("revision {n}", "修订版本 {n}", n=node["revision"]),
             Words(f"applied entry {applied}", f"已应用条目 {applied}"),
         ),
         "hub": (str(watchers),),
@@ -262,7 +262,8 @@ def _lines(part: str, node: MemberFrame) -> tuple[str | Words, ...]:
                 else Words("none yet", "还没有")
             ),
         ),
-    }[part]
+    }
+    return lines[part]
 
 
 def _spoken(part: str, node: MemberFrame) -> Words:

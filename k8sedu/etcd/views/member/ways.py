@@ -93,7 +93,7 @@ def _describe_end(step: Step, name: str) -> Words:
         )
     return say(
         "**In the end, {id} is at entry {consistent_index} and revision {revision}.**",
-        "**最后，{id} 应用到条目 {consistent_index}，版本号是 {revision}。**",
+        "**最后，{id} 应用到条目 {consistent_index}，修订版本是 {revision}。**",
         **node,
     )
 

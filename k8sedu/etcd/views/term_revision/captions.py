@@ -23,11 +23,11 @@ from k8sedu.stage.scenes.axis import duration
 
 THREE_NUMBERS = Words(
     "The term counts elections, the log index counts entries, the revision counts changes.",
-    "任期随选举增加，日志索引随条目增加，版本号随数据的改动增加。",
+    "任期随选举增加，日志索引随条目增加，修订版本随数据的改动增加。",
 )
 TWO_NUMBERS = Words(
     "The term counts elections, and the revision counts changes to the data.",
-    "任期随选举增加，版本号随数据的改动增加。",
+    "任期随选举增加，修订版本随数据的改动增加。",
 )
 
 
@@ -71,10 +71,10 @@ def _state(beat: Beat) -> Said:
     revision = beat.moment.entry.revision
     if beat.reign.is_gap:
         en = f"No leader, and the revision is {revision}"
-        zh = f"没有领导者，版本号是 {revision}"
+        zh = f"没有领导者，修订版本是 {revision}"
     else:
         en = f"{who} leads in term {term}, at revision {revision}"
-        zh = f"{who} 是任期 {term} 的领导者，版本号是 {revision}"
+        zh = f"{who} 是任期 {term} 的领导者，修订版本是 {revision}"
     is_stuck = beat.moment.has_quorum is False
     return Said(Words(en, zh), _head_count(beat.moment) if is_stuck else THREE_NUMBERS)
 
@@ -116,23 +116,23 @@ def _summary(beat: Beat) -> Said:
         zh = "运行到此结束：违反了不变量"
     elif beat.moment.fell_us >= 0:
         en = "Committed entries were lost, so the revision fell"
-        zh = "已提交的条目丢失，版本号因此回退"
+        zh = "已提交的条目丢失，修订版本因此回退"
     elif beat.term > last:
         en = f"Without a quorum, the term climbs to {beat.term}; the revision stays {revision}"
-        zh = f"凑不齐法定人数，任期升到 {beat.term}，版本号仍是 {revision}"
+        zh = f"凑不齐法定人数，任期升到 {beat.term}，修订版本仍是 {revision}"
     elif beat.moment.members and beat.moment.has_quorum is False:
         en = f"Without a quorum, the revision stays at {revision}"
-        zh = f"凑不齐法定人数，版本号停在 {revision}"
+        zh = f"凑不齐法定人数，修订版本停在 {revision}"
     elif lost := [each for each in beat.scripted if _is_missing(each)]:
         what = _spell_write(lost[-1], beat.labels)
         en = f"Revision {revision} does not include “{what}”"
-        zh = f"版本号 {revision} 不包含“{what}”"
+        zh = f"修订版本 {revision} 不包含“{what}”"
     elif first < last:
         en = f"From term {first} to term {last}, the revision never falls"
-        zh = f"从任期 {first} 到任期 {last}，版本号从不回退"
+        zh = f"从任期 {first} 到任期 {last}，修订版本从不回退"
     elif last and not (beat.reign.is_gap and beat.moment.members):
         en = f"In term {last}, the revision reaches {revision}"
-        zh = f"任期 {last} 内，版本号到达 {revision}"
+        zh = f"任期 {last} 内，修订版本到达 {revision}"
     else:
         en, zh = _state(beat).headline
     return Said(Words(en, zh), sentence)
@@ -145,7 +145,7 @@ def _entry(beat: Beat) -> Said:
     what = command_of(entry, beat.labels)
     if beat.moment.fell_us == entry.time_us:
         return Said(
-            Words(f"The revision falls to {revision}", f"版本号回退到 {revision}"),
+            Words(f"The revision falls to {revision}", f"修订版本回退到 {revision}"),
             Words(
                 "This leader lacks entries that had been committed.",
                 "这位领导者缺少一些已经提交的条目。",
@@ -165,7 +165,7 @@ def _entry(beat: Beat) -> Said:
         return Said(
             Words(
                 f"{what.en} makes no revision: it stays at {revision}",
-                f"{what.zh}不产生版本号，仍是 {revision}",
+                f"{what.zh}不产生修订版本，仍是 {revision}",
             ),
             Words(
                 f"The log index grows, but the data stays the same ({why.en}).",
@@ -174,7 +174,7 @@ def _entry(beat: Beat) -> Said:
         )
     if beat.result and entry.kind == "put" and (write := beat.moment.write):
         what = both(f"“{_spell_write(write, beat.labels)}”")
-    headline = Words(f"{what.en} makes revision {revision}", f"{what.zh} 产生版本号 {revision}")
+    headline = Words(f"{what.en} makes revision {revision}", f"{what.zh} 产生修订版本 {revision}")
     return Said(headline, _commit(beat.moment, beat.labels))
 
 
@@ -189,10 +189,10 @@ def _batch(beat: Beat) -> Said:
     after = last.revision
     headline = Words(
         f"{en} raise the revision from {before} to {after}",
-        f"{zh} 使版本号从 {before} 增加到 {after}",
+        f"{zh} 使修订版本从 {before} 增加到 {after}",
     )
     if not changes:
-        headline = Words(f"{en} leave the revision at {after}", f"{zh} 之后，版本号仍是 {after}")
+        headline = Words(f"{en} leave the revision at {after}", f"{zh} 之后，修订版本仍是 {after}")
     if late := [each for each in changes if each.late]:
         return Said(headline, _commit(late[0], beat.labels))
     idle = [each.entry for each in beat.entries if not each.entry.is_change]
@@ -200,7 +200,7 @@ def _batch(beat: Beat) -> Said:
         index = idle[0].number
         why = no_revision(idle[0], beat.labels)
         en = f"They are committed together. Entry {index} makes no revision ({why.en})."
-        return Said(headline, Words(en, f"它们一起提交。条目 {index} 不产生版本号（{why.zh}）。"))
+        return Said(headline, Words(en, f"它们一起提交。条目 {index} 不产生修订版本（{why.zh}）。"))
     count = len(beat.entries)
     en = f"They are committed together. Entries that change the data: {len(changes)} of {count}."
     return Said(
@@ -235,7 +235,7 @@ def _commit(moment: Moment, labels: Labels) -> Words:
             )
         return Words(
             f"After {span}, the write is committed as entry {index}, and the revision continues.",
-            f"等待 {span} 后，这次写入作为条目 {index} 提交，版本号继续增加。",
+            f"等待 {span} 后，这次写入作为条目 {index} 提交，修订版本继续增加。",
         )
     away = [each for each in moment.members if each.state != "up" and each.applied < index]
     if len(away) == 1:
@@ -244,7 +244,7 @@ def _commit(moment: Moment, labels: Labels) -> Words:
         revision = away[0].revision
         return Words(
             f"A quorum commits entry {index}, while {who} is {en} and stays at revision {revision}.",
-            f"多数派提交了条目 {index}；{who} {zh}，停在版本号 {revision}。",
+            f"多数派提交了条目 {index}；{who} {zh}，停在修订版本 {revision}。",
         )
     if away:
         return Words(
@@ -253,7 +253,7 @@ def _commit(moment: Moment, labels: Labels) -> Words:
         )
     return Words(
         f"Entry {index} is committed and changes the data, so the revision grows by one.",
-        f"条目 {index} 已提交并改动了数据，所以版本号加一。",
+        f"条目 {index} 已提交并改动了数据，所以修订版本加一。",
     )
 
 
@@ -318,20 +318,20 @@ def _caught_up(beat: Beat) -> Said:
         zh = f"条目 {last}"
     headline = Words(
         f"{who} catches up, from revision {missed[0]} to {member.revision}",
-        f"{who} 追了上来，版本号从 {missed[0]} 到 {member.revision}",
+        f"{who} 追了上来，修订版本从 {missed[0]} 到 {member.revision}",
     )
     if who == beat.reign.leader:
         return Said(
             Words(
                 f"{who} replays its own log, up to revision {member.revision}",
-                f"{who} 重放自己的日志，到达版本号 {member.revision}",
+                f"{who} 重放自己的日志，到达修订版本 {member.revision}",
             ),
             Words(f"Its log already had {en}.", f"它的日志里已有{zh}。"),
         )
     if missed[0] == member.revision:
         headline = Words(
             f"{who} catches up, still at revision {missed[0]}",
-            f"{who} 追了上来，版本号仍是 {missed[0]}",
+            f"{who} 追了上来，修订版本仍是 {missed[0]}",
         )
     return Said(
         headline,
@@ -353,12 +353,12 @@ def _elected(beat: Beat) -> Said:
             f"An election raises the term. It changes no data, so the revision stays at {revision}."
         )
         return Said(
-            headline, Words(en, f"选举使任期增加，但不改动数据，所以版本号仍是 {revision}。")
+            headline, Words(en, f"选举使任期增加，但不改动数据，所以修订版本仍是 {revision}。")
         )
     span = duration(beat.time_us - gap.start_us)
     en = f"After {span} without a leader, the term has grown, and the revision is still {revision}."
     return Said(
-        headline, Words(en, f"经过 {span} 没有领导者的时间，任期增加了，版本号仍是 {revision}。")
+        headline, Words(en, f"经过 {span} 没有领导者的时间，任期增加了，修订版本仍是 {revision}。")
     )
 
 
@@ -394,14 +394,14 @@ def _started(beat: Beat) -> Said:
     assert member is not None
     en, zh = beat.incident.text
     behind = beat.moment.entry.revision - member.revision
-    headline = Words(f"{en} at revision {member.revision}", f"{zh}，版本号是 {member.revision}")
+    headline = Words(f"{en} at revision {member.revision}", f"{zh}，修订版本是 {member.revision}")
     if beat.reign.is_gap or beat.moment.has_quorum is False:
         return Said(headline, _head_count(beat.moment))
     if behind <= 0:
-        return Said(headline, Words("It has not missed any revision.", "它没有错过任何版本。"))
+        return Said(headline, Words("It has not missed any revision.", "它没有错过任何修订版本。"))
     count = plural(behind, "revision")
     en = f"It is {count} behind, until a leader sends it the missing entries."
-    return Said(headline, Words(en, f"它落后 {behind} 个版本，要等领导者发来缺少的条目。"))
+    return Said(headline, Words(en, f"它落后 {behind} 个修订版本，要等领导者发来缺少的条目。"))
 
 
 def _network(beat: Beat) -> Said:
@@ -439,7 +439,7 @@ def _describe_same_revision(beat: Beat) -> Words:
     revision = beat.moment.entry.revision
     return Words(
         f"The revision is {revision}. Only a committed change raises it.",
-        f"版本号是 {revision}。只有已提交的改动才会使它增加。",
+        f"修订版本是 {revision}。只有已提交的改动才会使它增加。",
     )
 
 

@@ -94,4 +94,6 @@ def _draw_row_names(sheet: Sheet) -> Iterator[Shape]:
     for text, y in names:
         yield body_right(f"row/{text.en}", -9, y, text, weight=700)
     for name, lane in rows.lanes.items():
-        yield body_right(f"member/{name}", -9, lane.level, Words(f"{name} rev.", f"{name} 版本号"))
+        yield body_right(
+            f"member/{name}", -9, lane.level, Words(f"{name} rev.", f"{name} 修订版本")
+        )

@@ -44,12 +44,12 @@ BUTTON_WIDTH = 30
 
 NAMES = {
     "term": Words("term", "任期"),
-    "revision": Words("revision", "版本号"),
+    "revision": Words("revision", "修订版本"),
     "index": Words("log index", "日志索引"),
 }
 WRITES, LOG = Words("writes", "写入"), Words("log", "日志")
-MEMBERS = (Words("revision", "各成员的"), Words("per member", "版本号"))
-ALL_MEMBERS = Words("revision of each member", "各成员的版本号")
+MEMBERS = (Words("revision", "各成员的"), Words("per member", "修订版本"))
+ALL_MEMBERS = Words("revision of each member", "各成员的修订版本")
 STATES = {
     "up": Words("is running", "正在运行"),
     "stopped": Words("is down", "已停止"),

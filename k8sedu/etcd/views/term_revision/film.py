@@ -42,7 +42,7 @@ from k8sedu.stage.scenes.shapes import Group, Shape
 from k8sedu.stage.signatures import animation
 from k8sedu.trace import Trace
 
-TITLE = Words("Term, revision and log index", "任期、版本号与日志索引")
+TITLE = Words("Term, revision and log index", "任期、修订版本与日志索引")
 ENTRIES = 20
 """The number of entries that a window has room for."""
 OVERLAP = 0.4, 0.8
@@ -59,7 +59,7 @@ ROLES: dict[str, Role] = {
     "end": "ending",
 }
 LEGEND = (
-    Legend(Words("an entry that makes a revision", "产生版本号的条目"), role="ink"),
+    Legend(Words("an entry that makes a revision", "产生修订版本的条目"), role="ink"),
     Legend(Words("an entry that changes no data", "不改动数据的条目"), role="ink", hollow=True),
     Legend(Words("a write that waits", "等待中的写入"), role="orange"),
     Legend(

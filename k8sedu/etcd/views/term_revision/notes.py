@@ -14,7 +14,7 @@ from k8sedu.stage.scenes.axis import duration
 
 PATIENCE_US = 200_000
 """A write that takes longer is drawn as waiting, even if no obstacle is known."""
-NO_REVISION = Words("no new revision", "没有新版本号")
+NO_REVISION = Words("no new revision", "没有新修订版本")
 EMPTY = Words("empty entry", "空条目")
 RETRIED, GIVEN_UP = Words("retried later", "稍后重试"), Words("given up", "已放弃")
 CATCHES_UP = Words("catches up →", "追上 →")
@@ -44,7 +44,7 @@ OBSTACLES = {
             "{} knows no leader, so it holds the write.",
             "{} 不知道谁是领导者，于是先保留这次写入。",
         ),
-        Words("{} knows no leader", "{} 没有领导者"),
+        Words("{} knows no leader", "{} 找不到领导者"),
         Words("no leader", "无领导者"),
     ),
     "unaware": (
@@ -52,7 +52,7 @@ OBSTACLES = {
             "{} has not heard from the leader, so it holds the write.",
             "{} 没有收到领导者的消息，于是先保留这次写入。",
         ),
-        Words("{} has not heard from the leader", "{} 没有领导者的消息"),
+        Words("{} has not heard from the leader", "{} 未收到领导者消息"),
         Words("{} holds it", "{} 先保留"),
     ),
     "quorum": (
@@ -189,7 +189,7 @@ _UNCHANGED = {
 
 def entry_tip(entry: Entry, *, has_log: bool) -> Words:
     """Return the tooltip of an entry."""
-    made = f"revision {entry.revision}", f"版本号 {entry.revision}"
+    made = f"revision {entry.revision}", f"修订版本 {entry.revision}"
     en, zh = made if entry.is_change else NO_REVISION
     if not has_log:
         return Words(f"term {entry.term}: {en}", f"任期 {entry.term}：{zh}")
@@ -203,8 +203,10 @@ def entry_tip(entry: Entry, *, has_log: bool) -> Words:
 def cell_tip(name: str, first: int, last: int) -> Words:
     """Return the tooltip of a period in a member's lane."""
     if first == last:
-        return Words(f"{name} at revision {first}", f"{name} 的版本号是 {first}")
-    return Words(f"{name} from revision {first} to {last}", f"{name} 的版本号从 {first} 到 {last}")
+        return Words(f"{name} at revision {first}", f"{name} 的修订版本是 {first}")
+    return Words(
+        f"{name} from revision {first} to {last}", f"{name} 的修订版本从 {first} 到 {last}"
+    )
 
 
 def gap_note(gap: Reign, reign: Reign) -> list[str | Words]:

@@ -188,11 +188,11 @@ def _draw_watches(
 def _watch_title(trace: Trace, count: int) -> Words:
     """Say whether each watch received its events once and in order, and whether one was ended."""
     if not count:
-        return Words("No watcher received an event", "没有 watcher 收到事件")
+        return Words("No watcher received an event", "没有监视方收到事件")
     en = plural(count, "watcher")
-    zh = f"{count} 个 watcher"
+    zh = f"{count} 个监视方"
     if any(step.detail.get("compact_revision") for step in trace.where("watch_canceled")):
-        return Words(f"{en}: a compaction ended a watch", f"{zh}：压缩使一个 watch 终止")
+        return Words(f"{en}: a compaction ended a watch", f"{zh}：压缩使一个监视终止")
     seen: dict[tuple[str, int], int] = {}
     for step in trace.where("watch_event"):
         watch = step.actor, step.detail["watch"]

@@ -318,7 +318,7 @@ class Backend:
         above = areas.leaves.y - NAME_GAP
         spots = [Spot(TEXT_INSET, above), Spot(right, above, "end"), top_right]
         if areas.form.name == "page":
-            about.append(Words("revision → key, value", "版本号 → 键、值"))
+            about.append(Words("revision → key, value", "修订版本 → 键、值"))
             for number, text in enumerate(about):
                 line = [Spot(TEXT_INSET, top + ABOUT_Y + LINE * number)]
                 sheet.write(f"backend/about/{number}", [text], line, fill="muted")
@@ -490,5 +490,5 @@ def _draw_fold(slot: Slot, count: int, box: Box) -> Group:
     if count:
         parts.append(Label(f"{own}/count", 0, 17, f"+{count}", fill="muted"))
     span = f"{slot.first.main}–{slot.last.main}"
-    label = Words(f"revisions {span} are not shown", f"未显示版本号 {span}")
+    label = Words(f"revisions {span} are not shown", f"未显示修订版本 {span}")
     return Group(own, box.middle, box.level - 8, tuple(parts), layer=NODES, label=label)

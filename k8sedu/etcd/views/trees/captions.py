@@ -81,11 +81,13 @@ def _start(moment: Moment) -> Told:
     keys = len(moment.frame["keys"])
     if revision == 1:
         return Told(
-            Words("An empty store is at revision 1", "空存储的版本号是 1"),
-            Words("Each change will get the next revision.", "之后的每次修改都得到下一个版本号。"),
+            Words("An empty store is at revision 1", "空存储的修订版本是 1"),
+            Words(
+                "Each change will get the next revision.", "之后的每次修改都得到下一个修订版本。"
+            ),
         )
     return Told(
-        Words(f"The store is at revision {revision}", f"存储的版本号是 {revision}"),
+        Words(f"The store is at revision {revision}", f"存储的修订版本是 {revision}"),
         Words(
             f"The key index has {plural(keys, 'key')}, and the backend has their records.",
             f"键索引中有 {keys} 个键，后端保存它们的记录。",
@@ -96,7 +98,7 @@ def _start(moment: Moment) -> Told:
 ASKED = {
     "get": Words(
         "The backend is sorted by revision, so a read asks the key index first.",
-        "后端按版本号排序，所以读请求要先查键索引。",
+        "后端按修订版本排序，所以读请求要先查键索引。",
     ),
     "put": Words(
         "A put changes both trees: first the key index, then the backend.",
@@ -112,11 +114,11 @@ ASKED = {
     ),
     "compact": Words(
         "The client no longer needs to read anything before this revision.",
-        "客户端不再需要读取这个版本号之前的内容。",
+        "客户端不再需要读取这个修订版本之前的内容。",
     ),
     "watch": Words(
         "A watch follows the backend, where changes are in the order of their revisions.",
-        "监视（watch）沿着后端读取，那里的修改按版本号排列。",
+        "监视（watch）沿着后端读取，那里的修改按修订版本排列。",
     ),
     "revoke": Words(
         "Revoking a lease deletes all keys that are attached to it.",
@@ -156,9 +158,9 @@ def _index_walk(moment: Moment) -> Told:
         Words(f"The key index finds {key}", f"键索引找到 {key}"),
         Words(
             "The index holds no values, only the revisions at which each key changed.",
-            "索引不保存值，只保存每个键发生修改的版本号。",
+            "索引不保存值，只保存每个键发生修改的修订版本。",
         ),
-        Words("it holds revisions, not values", "其中只有版本号，没有值"),
+        Words("it holds revisions, not values", "其中只有修订版本，没有值"),
     )
 
 
@@ -169,20 +171,20 @@ def _key_found(moment: Moment) -> Told:
         return Told(
             Words(
                 f"{count} keys of the range exist at revision {at}",
-                f"在版本号 {at}，范围内有 {count} 个键",
+                f"在修订版本 {at}，范围内有 {count} 个键",
             ),
             Words(
                 f"For each key, the index picks the newest revision up to {at}.",
-                f"索引为每个键选出不大于 {at} 的最新版本号。",
+                f"索引为每个键选出不大于 {at} 的最新修订版本。",
             ),
         )
     key = spell_key(moment.key, moment.labels)
     found = _name(moment.anchor)
     return Told(
-        Words(f"The index picks revision {found}", f"索引选出版本号 {found}"),
+        Words(f"The index picks revision {found}", f"索引选出修订版本 {found}"),
         Words(
             f"Revision {found} is the last change of {key} up to revision {at}.",
-            f"截至版本号 {at}，{key} 的最后一次修改是版本号 {found}。",
+            f"截至修订版本 {at}，{key} 的最后一次修改是修订版本 {found}。",
         ),
         Words(f"the newest one up to {at}", f"不大于 {at} 的最新一个"),
     )
@@ -193,12 +195,12 @@ def _why_missing(moment: Moment) -> Words:
         return Words("no key in the range has a value then", "范围内的键当时都没有值")
     if moment.anchor is not None:
         found = _name(moment.anchor)
-        return Words(f"the key was deleted at {found}", f"这个键在版本号 {found} 被删除")
+        return Words(f"the key was deleted at {found}", f"这个键在修订版本 {found} 被删除")
     history = KeyHistory(moment.frame, moment.key)
     if history:
         first = _name(history[0])
         return Words(
-            f"its first revision in the index is {first}", f"它在索引中的第一个版本号是 {first}"
+            f"its first revision in the index is {first}", f"它在索引中的第一个修订版本是 {first}"
         )
     return Words("the key is not in the index", "索引中没有这个键")
 
@@ -206,12 +208,12 @@ def _why_missing(moment: Moment) -> Words:
 def _key_missing(moment: Moment) -> Told:
     at = moment.read_at
     why = _why_missing(moment)
-    title = Words(f"The index has no revision up to {at}", f"索引中没有不大于 {at} 的版本号")
+    title = Words(f"The index has no revision up to {at}", f"索引中没有不大于 {at} 的修订版本")
     if moment.is_range:
-        title = Words(f"The range is empty at revision {at}", f"在版本号 {at}，这个范围是空的")
+        title = Words(f"The range is empty at revision {at}", f"在修订版本 {at}，这个范围是空的")
     elif moment.anchor is not None:
         title = Words(
-            f"The newest revision up to {at} is a tombstone", f"不大于 {at} 的最新版本号是墓碑"
+            f"The newest revision up to {at} is a tombstone", f"不大于 {at} 的最新修订版本是墓碑"
         )
     return Told(title, Words(f"There is nothing to read: {why.en}.", f"没有可读的内容：{why.zh}。"))
 
@@ -220,13 +222,13 @@ def _store_walk(moment: Moment) -> Told:
     found = _name(moment.anchor)
     count = len(moment.records)
     title = Words(
-        f"The backend reads the record of revision {found}", f"后端读出版本号 {found} 的记录"
+        f"The backend reads the record of revision {found}", f"后端读出修订版本 {found} 的记录"
     )
     if count > 1:
         title = Words(f"The backend reads {count} records", f"后端读出 {count} 条记录")
     why = Words(
         "The backend is sorted by revision, so an old record is as easy to find as a new one.",
-        "后端按版本号排序，所以旧记录和新记录一样容易找到。",
+        "后端按修订版本排序，所以旧记录和新记录一样容易找到。",
     )
     return Told(title, why)
 
@@ -234,27 +236,29 @@ def _store_walk(moment: Moment) -> Told:
 def _index_change(moment: Moment) -> Told:
     main = moment.frame["revision"] + 1
     key = spell_key(moment.key, moment.labels)
-    title = Words(f"The index adds revision {main} to {key}", f"索引为 {key} 添加版本号 {main}")
+    title = Words(f"The index adds revision {main} to {key}", f"索引为 {key} 添加修订版本 {main}")
     history = KeyHistory(moment.frame, moment.key)
     why = Words(
-        "The older revisions of the key stay in the index.", "这个键较早的版本号仍留在索引中。"
+        "The older revisions of the key stay in the index.", "这个键较早的修订版本仍留在索引中。"
     )
     if len(moment.records) > 1:
         count = len(moment.records)
-        title = Words(f"{count} changes share revision {main}", f"{count} 个修改共用版本号 {main}")
+        title = Words(
+            f"{count} changes share revision {main}", f"{count} 个修改共用修订版本 {main}"
+        )
         why = Words(
             f"One request makes one revision, so sub-revisions order them: {main}.0, {main}.1.",
-            f"一个请求只产生一个版本号，修改的顺序由子版本号表示：{main}.0、{main}.1。",
+            f"一个请求只产生一个修订版本，修改的顺序由子编号表示：{main}.0、{main}.1。",
         )
     elif history and history.is_tombstone(len(history) - 1):
         why = Words(
             "This revision is a tombstone, which ends the generation.",
-            "这个版本号是墓碑，它结束了这一代。",
+            "这个修订版本是墓碑，它结束了这一代。",
         )
     elif len(history) < 2 or history.is_tombstone(len(history) - 2):
         why = Words(
             "The key did not exist, so this revision starts a generation.",
-            "这个键原本不存在，所以这个版本号开始新的一代（generation）。",
+            "这个键原本不存在，所以这个修订版本开始新的一代（generation）。",
         )
     if moment.risen:
         risen = label_key(moment.risen[-1], moment.labels)
@@ -274,7 +278,7 @@ def _pages_append(moment: Moment) -> Told:
         title = Words(f"The backend appends {count} records", f"后端追加 {count} 条记录")
     why = Words(
         "A new revision is always the largest, so it goes to the end of the last page.",
-        "新的版本号总是最大的，所以写在最后一页的末尾。",
+        "新的修订版本总是最大的，所以写在最后一页的末尾。",
     )
     if moment.detail.get("splits"):
         why = Words(
@@ -290,7 +294,7 @@ def _index_compact(moment: Moment) -> Told:
         Words(f"Compaction at {at} starts in the key index", f"压缩到 {at}：先处理键索引"),
         Words(
             f"Each key keeps its value at revision {at} and all later revisions.",
-            f"每个键保留它在版本号 {at} 的值，以及之后的所有版本号。",
+            f"每个键保留它在修订版本 {at} 的值，以及之后的所有修订版本。",
         ),
     )
 
@@ -301,12 +305,12 @@ def _pages_compact(moment: Moment) -> Told:
     if not count:
         why = Words(
             f"A read at revision {moment.at} or later can still need every record.",
-            f"读取版本号 {moment.at} 及之后的内容时，每条记录都还可能用到。",
+            f"读取修订版本 {moment.at} 及之后的内容时，每条记录都还可能用到。",
         )
         return Told(Words("The backend removes no record", "后端没有删除任何记录"), why)
     why = Words(
         "Holes remain in the revisions; the other records keep their numbers.",
-        "版本号中留下空洞，其余记录的编号不变。",
+        "修订版本不再连续，其余记录的编号不变。",
     )
     return Told(title, why)
 
@@ -341,7 +345,7 @@ def _answer(moment: Moment) -> Told:
     if moment.is_write:
         return _written(moment)
     revision = moment.frame["revision"]
-    stays = Words(f"the revision stays {revision}", f"版本号仍是 {revision}")
+    stays = Words(f"the revision stays {revision}", f"修订版本仍是 {revision}")
     title = Words(f"“{moment.verb}” changes no key", f"“{moment.verb}”不改动任何键")
     if moment.verb == "delete":
         title = Words("There is nothing to delete", "没有可删除的键")
@@ -350,12 +354,12 @@ def _answer(moment: Moment) -> Told:
         stays = Words(f"nothing is written, {stays.en}", f"没有写入，{stays.zh}")
         why = Words(
             f"The “else” branch changes no key, so the revision stays {revision}.",
-            f"else 分支没有修改任何键，所以版本号仍是 {revision}。",
+            f"else 分支没有修改任何键，所以修订版本仍是 {revision}。",
         )
         return Told(title, why, stays)
     why = Words(
         f"Only a change makes a revision, so {stays.en}.",
-        f"只有修改才产生版本号，所以 {stays.zh}。",
+        f"只有修改才产生修订版本，所以{stays.zh}。",
     )
     return Told(title, why, stays)
 
@@ -368,17 +372,17 @@ def _read(moment: Moment) -> Told:
         return Told(
             Words(
                 f"At revision {at}, the range has {plural(count, 'key')}",
-                f"在版本号 {at}，范围内有 {count} 个键",
+                f"在修订版本 {at}，范围内有 {count} 个键",
             ),
             Words(
                 "A range read sees all its keys at the same revision.",
-                "范围读取看到的所有键都处于同一个版本号。",
+                "范围读取看到的所有键都处于同一个修订版本。",
             ),
         )
     if not count:
         why = _why_missing(moment)
         return Told(
-            Words(f"At revision {at}, {key} does not exist", f"在版本号 {at}，{key} 不存在"),
+            Words(f"At revision {at}, {key} does not exist", f"在修订版本 {at}，{key} 不存在"),
             Words(
                 f"The read never reaches the disk: {why.en}.", f"这次读取没有访问磁盘：{why.zh}。"
             ),
@@ -387,12 +391,12 @@ def _read(moment: Moment) -> Told:
     value = _value(moment.records[0].value)
     written = moment.records[0].revision.main
     return Told(
-        Words(f"At revision {at}, {key} is {value}", f"在版本号 {at}，{key} 的值是 {value}"),
+        Words(f"At revision {at}, {key} is {value}", f"在修订版本 {at}，{key} 的值是 {value}"),
         Words(
             f"One read walks two trees, and finds the value that was written at revision {written}.",
-            f"一次读取经过两棵树，找到在版本号 {written} 写入的值。",
+            f"一次读取经过两棵树，找到在修订版本 {written} 写入的值。",
         ),
-        Words(f"written at {written}", f"写于版本号 {written}"),
+        Words(f"written at {written}", f"写于修订版本 {written}"),
     )
 
 
@@ -402,16 +406,16 @@ def _written(moment: Moment) -> Told:
     count = len(moment.records)
     if count > 1:
         return Told(
-            Words(f"Revision {main} makes {count} changes", f"版本号 {main} 包含 {count} 个修改"),
+            Words(f"Revision {main} makes {count} changes", f"修订版本 {main} 包含 {count} 个修改"),
             Words(
                 "They share one revision, so a reader sees all of them or none.",
-                "它们共用一个版本号，所以读者要么全部看到，要么全都看不到。",
+                "它们共用一个修订版本，所以客户端要么全部看到，要么全都看不到。",
             ),
-            Words("one request, one revision", "一个请求，一个版本号"),
+            Words("one request, one revision", "一个请求，一个修订版本"),
         )
     if moment.records[0].is_tombstone:
         return Told(
-            Words(f"Revision {main} deletes {key}", f"版本号 {main} 删除了 {key}"),
+            Words(f"Revision {main} deletes {key}", f"{key} 在修订版本 {main} 中被删除"),
             Words(
                 "The tombstone is a record, too, and earlier values can still be read.",
                 "墓碑也是一条记录，更早的值仍然可以读取。",
@@ -423,7 +427,7 @@ def _written(moment: Moment) -> Told:
     if moment.condition is not None and moment.condition["holds"]:
         brief = Words("the condition is true", "条件成立")
     return Told(
-        Words(f"Revision {main} sets {key} to {value}", f"版本号 {main} 把 {key} 设为 {value}"),
+        Words(f"Revision {main} sets {key} to {value}", f"在修订版本 {main}，{key} 被设为 {value}"),
         Words(
             "Nothing is overwritten: each change is a new record.",
             "没有覆盖任何内容：每次修改都是一条新记录。",
@@ -435,10 +439,10 @@ def _written(moment: Moment) -> Told:
 def _compacted(moment: Moment) -> Told:
     at = moment.frame["compact_revision"]
     return Told(
-        Words(f"The store is compacted at revision {at}", f"存储已压缩到版本号 {at}"),
+        Words(f"The store is compacted at revision {at}", f"存储已压缩到修订版本 {at}"),
         Words(
             f"Reads at revision {at} or later return what they did before; earlier reads fail.",
-            f"读取版本号 {at} 及之后的内容，结果不变；读取更早的内容会失败。",
+            f"读取修订版本 {at} 及之后的内容，结果不变；读取更早的内容会失败。",
         ),
         Words(f"what {at} can see stays", f"{at} 能看到的都保留"),
     )
@@ -455,13 +459,15 @@ def _refused(moment: Moment) -> Told:
     if message == CompactedError().message:
         why = Words(
             f"The store is compacted at revision {compacted}, so the history before it is gone.",
-            f"存储已压缩到版本号 {compacted}，在它之前的历史已经不存在。",
+            f"存储已压缩到修订版本 {compacted}，在它之前的历史已经不存在。",
         )
         brief = Words(
             f"the history before {compacted} is compacted", f"{compacted} 之前的历史已被压缩"
         )
     elif message == FutureRevisionError().message:
-        why = Words(f"The store is only at revision {revision}.", f"存储的版本号才到 {revision}。")
+        why = Words(
+            f"The store is only at revision {revision}.", f"存储的修订版本才到 {revision}。"
+        )
     return Told(title, why, brief)
 
 
@@ -488,9 +494,9 @@ SENTENCES: dict[str, Callable[[Moment], Told]] = {
 
 STAGES = {
     "index_walk": Words("1 find the key", "1 查找键"),
-    "key_found": Words("2 pick a revision", "2 选出版本号"),
-    "key_missing": Words("2 pick a revision", "2 选出版本号"),
-    "index_change": Words("2 add a revision", "2 添加版本号"),
+    "key_found": Words("2 pick a revision", "2 选出修订版本"),
+    "key_missing": Words("2 pick a revision", "2 选出修订版本"),
+    "index_change": Words("2 add a revision", "2 添加修订版本"),
     "store_walk": Words("3 read the record", "3 读取记录"),
     "pages_append": Words("3 append a record", "3 追加记录"),
     "index_compact": Words("key index", "键索引"),
@@ -511,13 +517,13 @@ def step_names(moment: Moment) -> dict[int, list[Words]]:
     """Return the labels of the three steps of the thread, each with shorter wordings after it."""
     names = {KEY: [Words("find the key", "查找键"), Words("key", "键")]}
     if moment.is_write:
-        names[REVISION] = [Words("add a revision", "添加版本号"), Words("add", "添加")]
+        names[REVISION] = [Words("add a revision", "添加修订版本"), Words("add", "添加")]
         names[RECORD] = [Words("append a record", "追加记录"), Words("append", "追加")]
         return names
     at = moment.read_at
     names[REVISION] = [
-        Words(f"take its newest revision up to {at}", f"取不大于 {at} 的最新版本号"),
-        Words("pick a revision", "选出版本号"),
+        Words(f"take its newest revision up to {at}", f"取不大于 {at} 的最新修订版本"),
+        Words("pick a revision", "选出修订版本"),
         Words("pick", "选出"),
     ]
     names[RECORD] = [Words("read the record", "读取记录"), Words("read", "读取")]
@@ -574,7 +580,7 @@ def answer_texts(moment: Moment) -> list[str | Words]:
     is_read = moment.verb == "get" or (moment.verb == "txn" and records and not moment.is_write)
     if not is_read:
         revision = moment.frame["revision"]
-        return [Words(f"answer: revision {revision}", f"答复：版本号 {revision}")]
+        return [Words(f"answer: revision {revision}", f"答复：修订版本 {revision}")]
     if not records:
         return [Words("answer: no such key", "答复：没有这个键")]
     count = Words(f"answer: {plural(len(records), 'key')}", f"答复：{len(records)} 个键")

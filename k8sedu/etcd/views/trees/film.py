@@ -36,7 +36,7 @@ STEP_US = 1_000_000
 OPEN = "open"
 """The action of a click on a key."""
 LEGEND = (
-    Legend(Words("a key in the index, with its revisions", "索引中的键及其版本号"), role="blue"),
+    Legend(Words("a key in the index, with its revisions", "索引中的键及其修订版本"), role="blue"),
     Legend(Words("a record in a page of the backend", "后端某一页中的记录"), role="grey"),
     Legend(Words("the path of the current request", "当前请求经过的路径"), role="orange"),
     Legend(Words("a tombstone: the key was deleted", "墓碑：键已被删除"), icon="tombstone"),

@@ -233,7 +233,7 @@ class Strip:
             Rect(f"{AT}/box", *box, r=LIMIT_RADIUS, fill="paper", stroke=role),
             Label(f"{AT}/text", 0, 0, text, weight=600),
         )
-        label = Words(f"read at revision {at}", f"读取版本号 {at}") if has_handle else None
+        label = Words(f"read at revision {at}", f"读取修订版本 {at}") if has_handle else None
         self.shapes.append(Group(AT, x, y, parts, layer=MARKS, label=label))
         line_x = min(max(stops[at], left - half + 6), right + half - 6)
         top = y + LIMIT_RADIUS
@@ -283,10 +283,10 @@ class Strip:
         elif moment.reached >= REVISION:
             sheet.sign("step/2", step_names(moment)[REVISION], spots, number=REVISION)
         elif is_open:
-            own = Words(f"revisions of {name}", f"{name} 的版本号")
+            own = Words(f"revisions of {name}", f"{name} 的修订版本")
             sheet.write("strip/title", [own, name], spots, fill="muted")
         else:
-            what = Words("the revisions of one key", "某个键的版本号")
+            what = Words("the revisions of one key", "某个键的修订版本")
             sheet.write("strip/title", [what], spots, fill="muted")
 
 

@@ -333,7 +333,7 @@ def _draw_cell(
         parts.append(Label(f"key-revisions/{key}", box.w / 2, box.h / 2 + 9, revisions, fill=ink))
     newest = ", ".join(text for life in lives for text in life).split(", ")[-6:]
     latest = (
-        Words("latest revisions (t: tombstone)", "最近的版本号（t：墓碑）"),
+        Words("latest revisions (t: tombstone)", "最近的修订版本（t：墓碑）"),
         ", ".join(newest),
     )
     return Group(
@@ -457,7 +457,7 @@ def _about(layout: IndexLayout, moment: Moment) -> list[Words]:
     """Return the lines under the title. What is folded comes first if room is short."""
     lines = [
         Words("B-tree, in memory", "B 树，在内存中"),
-        Words("key → its revisions", "键 → 版本号"),
+        Words("key → its revisions", "键 → 修订版本"),
     ]
     shown = sum(len(node.shown) for node in layout.placed.values())
     count = len(moment.frame["keys"])

@@ -74,5 +74,5 @@ def _without_revision(earlier: Sequence[Moment], moment: Moment) -> Words | None
     for other in reversed(earlier):
         if other.kind == "answer" and other.verb == "delete" and not other.is_write:
             command = label_command(other.command, other.labels)
-            return Words(f"“{command}” made no revision", f"“{command}”没有产生版本号")
+            return Words(f"“{command}” made no revision", f"“{command}”没有产生修订版本")
     return None

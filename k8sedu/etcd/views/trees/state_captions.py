@@ -15,9 +15,9 @@ def state_texts(moment: Moment, records: Records) -> list[Words]:
     at = moment.frame["compact_revision"]
     revision = moment.frame["revision"]
     if at < 1:
-        return [Words(f"The store is at revision {revision}", f"存储的版本号是 {revision}")]
+        return [Words(f"The store is at revision {revision}", f"存储的修订版本是 {revision}")]
     short = [
-        Words(f"Revision {revision}, compacted at {at}", f"版本号 {revision}，已压缩到 {at}"),
+        Words(f"Revision {revision}, compacted at {at}", f"修订版本 {revision}，已压缩到 {at}"),
         Words(f"Compacted at {at}", f"已压缩到 {at}"),
     ]
     if len(records.slots) - len(records.revisions) not in (1, 2, 3) or at > 40:
@@ -32,7 +32,7 @@ def state_texts(moment: Moment, records: Records) -> list[Words]:
     return [
         Words(
             f"Compaction up to {at} removed {noun} {listed.en}, no longer needed",
-            f"压缩到 {at} 时删除了版本 {listed.zh}：之后的读取用不到",
+            f"压缩到 {at} 时删除了修订版本 {listed.zh}：之后的读取用不到",
         ),
         *short,
     ]

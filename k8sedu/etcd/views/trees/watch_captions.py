@@ -20,7 +20,7 @@ def describe_watch(moment: Moment) -> tuple[Words, Words]:
     )
     return title, Words(
         "Each event is a record of the backend, in the order of the revisions.",
-        "每个事件都是后端的一条记录，按版本号排列。",
+        "每个事件都是后端的一条记录，按修订版本排列。",
     )
 
 

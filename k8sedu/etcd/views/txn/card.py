@@ -158,11 +158,11 @@ def summary(account: Account) -> Words:
     if after == before:
         return Words(
             f"**{way[0]}**, so {branch} runs; it writes nothing, and the revision stays {after}.",
-            f"**{way[1]}**，执行 {branch}；没有写入，版本号仍是 {after}。",
+            f"**{way[1]}**，执行 {branch}；没有写入，修订版本仍是 {after}。",
         )
     return Words(
         f"**{way[0]}**, so {branch} runs; all its writes have the same revision, {after}.",
-        f"**{way[1]}**，执行 {branch}；所有写入属于同一个版本号：{after}。",
+        f"**{way[1]}**，执行 {branch}；所有写入属于同一个修订版本：{after}。",
     )
 
 
@@ -181,7 +181,7 @@ def _comparisons(account: Account, now: Progress) -> Iterator[Shape]:
         revision = account["revision"]
         text = Words(
             f"every comparison sees the store at revision {revision}",
-            f"所有比较看到的都是版本号为 {revision} 的存储",
+            f"所有比较看到的都是修订版本 {revision} 时的存储",
         )
         yield muted_text("if/view", 48, 20, text)
     if now.is_chosen:
@@ -375,7 +375,7 @@ def _width(text: Words | str) -> float:
 def _foot(account: Account, now: Progress, y: float) -> Iterator[Shape]:
     if account["revision"] is None or not (now.compared or now.is_chosen):
         return
-    yield muted_text("revision/what", 8, y, "revision")
+    yield muted_text("revision/what", 8, y, Words("revision", "修订版本"))
     yield from _pill("revision/before", 78, y, account["revision"], is_new=False)
     if not now.is_over or account["after"] is None:
         return
@@ -383,14 +383,14 @@ def _foot(account: Account, now: Progress, y: float) -> Iterator[Shape]:
         yield Line("revision/way", 136, y, 166, y, stroke="orange", width=2, arrow=True)
         yield from _pill("revision/after", 172, y, account["after"], is_new=True)
         yield muted_text(
-            "revision/why", 236, y, Words("one transaction, one revision", "一个事务，一个版本号")
+            "revision/why", 236, y, Words("one transaction, one revision", "一个事务，一个修订版本")
         )
     else:
         yield muted_text(
             "revision/why",
             142,
             y,
-            Words("nothing was written: no new revision", "没有写入：版本号不变"),
+            Words("nothing was written: no new revision", "没有写入：修订版本不变"),
         )
 
 

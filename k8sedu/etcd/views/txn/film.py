@@ -192,7 +192,7 @@ def _ran(operation: Operation, *, is_first: bool) -> Words:
     return Words(
         f"**{text}** is {listed}: it has the same revision as the whole transaction, but its own"
         " sub-revision.",
-        f"**{text}** 记为 {listed}：与本事务的其他写入同属一个版本号，只是 sub 编号不同。",
+        f"**{text}** 记为 {listed}：与本事务的其他写入同属一个修订版本，只是子编号不同。",
     )
 
 

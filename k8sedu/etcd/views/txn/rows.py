@@ -91,9 +91,9 @@ def since_text(row: Comparison) -> Words | str:
         return "–" if row["holds"] is not None else ""
     newest = max(revision for _, _, revision in seen)
     return (
-        f"revision {newest}"
+        Words(f"revision {newest}", f"修订版本 {newest}")
         if len(seen) == 1
-        else Words(f"revision {newest} and before", f"版本号 {newest} 及以前")
+        else Words(f"revision {newest} and before", f"修订版本 {newest} 及以前")
     )
 
 

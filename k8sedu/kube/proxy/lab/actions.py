@@ -73,7 +73,12 @@ def _probe(state: LabState, event: Event) -> Chapter:
     elif event.value not in {"passes", "fails"}:
         raise LabError(f"got {event.value!r} for the probe, expected passes or fails")
     elif not state.living():
-        raise LabError("no Pod is running, so there is no probe; start a Pod first")
+        raise LabError(
+            Words(
+                "no Pod is running, so there is no probe; start a Pod first",
+                "没有 Pod 在运行，也就没有探针；请先启动一个 Pod",
+            ).in_()
+        )
     else:
         name, passes = state.living()[-1].name, event.value == "passes"
     state.probe(name, passes=passes)

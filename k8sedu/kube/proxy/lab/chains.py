@@ -35,7 +35,10 @@ def walk_to(state: LabState, endpoint: str) -> Walk:
     rules = state.routing().rules
     if endpoint not in rules.endpoints:
         raise LabError(
-            f"no rule leads to {endpoint} now; go to the last step and click a rule there"
+            Words(
+                f"no rule leads to {endpoint} now; go to the last step and click a rule there",
+                f"现在没有规则通向 {endpoint}；请转到最后一步，再点击其中的规则",
+            ).in_()
         )
     other = state.copied()
     packet = other.packet(is_outside=endpoint not in rules.inside)

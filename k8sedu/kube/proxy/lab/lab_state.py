@@ -39,6 +39,7 @@ from k8sedu.kube.proxy.views.service.moment import (
     rules_of,
 )
 from k8sedu.kube.sim.nodes import node_ip, pod_network, proxy_settings
+from k8sedu.language import Words
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen, freeze
 
@@ -129,7 +130,12 @@ class LabState:
         """
         pod = self._pod(name)
         if name in self.killed:
-            raise LabError(f"{name} is dead, so it has no probe; replace it with a new Pod first")
+            raise LabError(
+                Words(
+                    f"{name} is dead, so it has no probe; replace it with a new Pod first",
+                    f"{name} 已终止，没有探针；请先用新的 Pod 替换它",
+                ).in_()
+            )
         ready = Condition(type="Ready", status="True" if passes else "False")
         self.pods[name] = pod.evolve(status=pod.status.evolve(conditions=(ready,)))
         self.unready.pop(name, None)

@@ -24,6 +24,7 @@ from k8sedu.kube.scheduler.config.profiles import (
 )
 from k8sedu.kube.scheduler.state.cluster import Cluster
 from k8sedu.kube.validation.defaults import with_defaults
+from k8sedu.language import Words
 
 PROFILES: Mapping[str, Callable[[str], Profile]] = {
     "least": default_profile,
@@ -205,7 +206,11 @@ class LabState(NamedTuple):
             LabError: it is the last node.
         """
         if len(self.nodes) == 1:
-            raise LabError(f"cannot delete {name}: it is the last node")
+            raise LabError(
+                Words(
+                    f"cannot delete {name}: it is the last node", f"{name} 是最后一个节点，不能删除"
+                ).in_()
+            )
         kept = tuple(
             item
             for item in self.emptied(name).objects

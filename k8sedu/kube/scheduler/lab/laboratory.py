@@ -272,14 +272,24 @@ def _pick(kept: Chapters, event: Event) -> Chapters:
 def _place(kept: Chapters, _: Event) -> Chapters:
     last = kept[-1]
     if not last.explanation.node:
-        raise LabError(f"{last.explanation.pod.name} fits on no node, so it cannot be placed")
+        raise LabError(
+            Words(
+                f"{last.explanation.pod.name} fits on no node, so it cannot be placed",
+                f"没有节点放得下 {last.explanation.pod.name}，无法放置",
+            ).in_()
+        )
     return (*kept, Chapter.of(last.state.placed(last.explanation.node)))
 
 
 def _evict(kept: Chapters, _: Event) -> Chapters:
     last = kept[-1]
     if last.preemption is None or not last.preemption.victims:
-        raise LabError(f"{last.explanation.pod.name} has no victims to evict")
+        raise LabError(
+            Words(
+                f"{last.explanation.pod.name} has no victims to evict",
+                f"{last.explanation.pod.name} 没有可驱逐的 Pod",
+            ).in_()
+        )
     return (
         *kept,
         Chapter.of(last.state.evicted(last.preemption.victims, last.preemption.nominated_node)),

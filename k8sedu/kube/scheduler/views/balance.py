@@ -69,7 +69,7 @@ def _title(comparison: Comparison) -> Words:
     return Words(
         f"{moved} of {plural(pods, 'Pod is', 'Pods are')} on a different node; standard deviation"
         f" of cpu: {left:.0f} % and {other:.0f} %",
-        f"{pods} 个 Pod 中 {moved} 个所在节点不同；节点间 cpu 的标准差为 {left:.0f}% 与"
+        f"{pods} 个 Pod 中 {moved} 个所在节点不同；节点间 CPU 的标准差为 {left:.0f}% 与"
         f" {other:.0f}%",
     )
 

@@ -13,7 +13,7 @@ from k8sedu.kube.scheduler import reasons
 from k8sedu.kube.scheduler.views.cycle_words import listed
 from k8sedu.kube.scheduler.views.plugin_colors import brief, said, short_name
 from k8sedu.kube.scheduler.views.winning import Scores
-from k8sedu.language import Words, both, inflected, plural, separated
+from k8sedu.language import Words, both, inflected, plural, say, separated
 from k8sedu.text.templates import values_of
 from k8sedu.workload.views.decision.amounts import needs, shortage
 from k8sedu.workload.views.decision.board import Amounts, Row, Score, Section, Task, Terms, Verdict
@@ -165,7 +165,7 @@ def without(victims: Sequence[str], *, is_chosen: bool = False) -> Verdict:
 def outdone(victims: Sequence[str], why: Words) -> Verdict:
     """Return the verdict on a candidate that preemption has not chosen; `why` follows "but"."""
     fits = without(victims).reasons[0]
-    whole = Words(f"{fits.en}, but {why.en}", f"{fits.zh}，但{why.zh}")
+    whole = say("{fits}, but {why}", "{fits}，但 {why}", fits=fits, why=why)
     return Verdict("swap", (whole,), why)
 
 

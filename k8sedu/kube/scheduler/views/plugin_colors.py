@@ -15,6 +15,7 @@ from k8sedu.kube.scheduler import reasons
 from k8sedu.kube.views.looks import NODE_LOOKS
 from k8sedu.language import Words, separated
 from k8sedu.text.templates import in_words, values_of
+from k8sedu.workload.views.reasons import shortage_in_chinese
 
 COLOURS = {
     "TaintToleration": "orange",
@@ -139,12 +140,12 @@ def said(messages: tuple[str, ...]) -> Words:
     """Return messages as a few words. The message of your own plugin stays as it is.
 
     >>> said(("Insufficient cpu", "Insufficient memory"))
-    Words(en='not enough cpu, memory', zh='cpu、memory 不足')
+    Words(en='not enough cpu, memory', zh='CPU、内存不足')
     """
     lacking = [values_of(reasons.INSUFFICIENT, message) for message in messages]
     names = [values["resource"] for values in lacking if values]
     if names and len(names) == len(messages):
-        return Words(f"not enough {', '.join(names)}", f"{'、'.join(names)} 不足")
+        return Words(f"not enough {', '.join(names)}", shortage_in_chinese(names))
     parts = [in_words(message, FEW) or Words(message, message) for message in messages]
     return separated(parts)
 

@@ -40,7 +40,7 @@ MARKS = {
     "node_crash": ("cross", Words("a node fails", "节点失效")),
     "node_cut_off": ("wall", Words("a node is cut off", "节点失联")),
     "scheduler_down": ("cross", Words("the scheduler fails", "调度器失效")),
-    "apiserver_down": ("cross", Words("the API server fails", "API server 失效")),
+    "apiserver_down": ("cross", Words("the API server fails", "API 服务器失效")),
     "bind_failed": ("alert", Words("a binding failed", "绑定失败")),
     "order": ("person", Words("a manual change", "有人操作")),
     "machine_down": ("cross", Words("a node is marked as unreachable", "节点被判为不可达")),

@@ -141,7 +141,7 @@ class RunBoards:
 def _status(more: KubeParts) -> str | Words:
     if not more.scheduler.works:
         return Words("scheduler is down", "调度器已停止")
-    return "" if more.apiserver.works else Words("API server is down", "API server 已停止")
+    return "" if more.apiserver.works else Words("API server is down", "API 服务器已停止")
 
 
 def _special(node: NodeFrame | None, row: Row) -> Verdict | None:

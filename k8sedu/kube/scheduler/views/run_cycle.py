@@ -141,7 +141,7 @@ class RunCycle:
         now = self.boards.board(frame_of(step), step.time_us)
         self.board = self.board._replace(queue=now.queue, chosen=self.node)
         self._land(
-            self.pod._replace(state="acting"), Words("sent to the API server", "已发给 API server")
+            self.pod._replace(state="acting"), Words("sent to the API server", "已发给 API 服务器")
         )
         node = self.node
         title = Words(f"{self.name} is assumed on {node}", f"假定 {self.name} 在 {node} 上")

@@ -114,7 +114,7 @@ def _place(detail: Frozen, _: str) -> Words:
         )
     return Words(
         f"**{short(detail.pod)} is bound to {detail.machine}:** the API server has stored it.",
-        f"**{short(detail.pod)} 绑定到 {detail.machine}：** API server 已经记下。",
+        f"**{short(detail.pod)} 绑定到 {detail.machine}：** API 服务器已经记下。",
     )
 
 
@@ -307,9 +307,9 @@ SENTENCES: dict[str, Say] = {
     ),
     "apiserver_down": _plain(
         "**The API server fails.** No component receives any changes.",
-        "**API server 失效。** 所有组件都收不到变更。",
+        "**API 服务器失效。** 所有组件都收不到变更。",
     ),
-    "apiserver_up": _plain("**The API server is back.**", "**API server 恢复。**"),
+    "apiserver_up": _plain("**The API server is back.**", "**API 服务器恢复。**"),
     "delete": _delete,
     "end": _end,
 }

@@ -13,7 +13,7 @@ from k8sedu.kube.scheduler.preemption.candidates import choose
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
 from k8sedu.kube.scheduler.preemption.victims import NOT_YET_NS, priority_of
 from k8sedu.kube.scheduler.views.plugin_colors import short_name
-from k8sedu.language import Words, both, plural, separated
+from k8sedu.language import Words, both, plural, say, separated
 
 Weighted = Mapping[str, Mapping[str, int]]
 """Plugin → node → its weighted score."""
@@ -119,11 +119,11 @@ class Scores:
         is_part = self.gain(plugin, self.runner_up) < lead
         mainly = Words("mainly ", "主要") if is_part else Words("", "")
         name = short_name(plugin) if len(plugin) > 20 else plugin
-        merit = self._merit(plugin).better
+        because = say("because {merit}", "因为 {merit}", merit=self._merit(plugin).better)
         terms = separated(separated(term, both(" ")) for term in self.terms(self.runner_up, name))
         return Words(
-            f"{node} beats {rival} by {lead}, {mainly.en}because {merit.en} ({rival}: {terms.en}).",
-            f"{node} 比 {rival} 多 {lead} 分，{mainly.zh}因为{merit.zh}（{rival}：{terms.zh}）。",
+            f"{node} beats {rival} by {lead}, {mainly.en}{because.en} ({rival}: {terms.en}).",
+            f"{node} 比 {rival} 多 {lead} 分，{mainly.zh}{because.zh}（{rival}：{terms.zh}）。",
         )
 
     def terms(self, rival: str, name: str) -> tuple[tuple[str | Words, str], ...]:
@@ -143,8 +143,7 @@ class Scores:
         plugin = self.deciding(rival)
         if not plugin:
             return Words("passes, but loses the tie-break", "通过，但平局时未被选中")
-        merit = self._merit(plugin).worse
-        return Words(f"passes, but {merit.en}", f"通过，但{merit.zh}")
+        return say("passes, but {merit}", "通过，但 {merit}", merit=self._merit(plugin).worse)
 
     def gain(self, plugin: str, rival: str) -> int:
         """Return how many more points a plugin gives to the chosen node than to a rival."""

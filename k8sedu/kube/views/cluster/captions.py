@@ -87,7 +87,7 @@ def _create_deployment(trace: Trace, step: Step) -> Words:
     return does(
         step.actor,
         f"stores the Deployment {name} in the API server.{more.en}",
-        f"把 Deployment {name} 存到 API server。{more.zh}",
+        f"把 Deployment {name} 存到 API 服务器。{more.zh}",
     )
 
 
@@ -401,7 +401,7 @@ def _refused(_: Trace, step: Step) -> Words:
         )
     return Words(
         f"**The API server rejects this:** {step.detail.message}",
-        f"**API server 拒绝：** {step.detail.message}",
+        f"**API 服务器拒绝：** {step.detail.message}",
     )
 
 

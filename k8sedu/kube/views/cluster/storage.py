@@ -34,7 +34,7 @@ def create_stateful_set(trace: Trace, step: Step) -> Words:
     return does(
         step.actor,
         f"stores the StatefulSet {name} in the API server. It asks for {pods(wanted)}.",
-        f"把 StatefulSet {name} 存到 API server。期望 {wanted} 个 Pod。",
+        f"把 StatefulSet {name} 存到 API 服务器。期望 {wanted} 个 Pod。",
     )
 
 

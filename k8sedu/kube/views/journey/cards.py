@@ -50,7 +50,7 @@ def describe_object(facts: Facts, write: Version, before: Version | None) -> Car
         is_new = old is not None and old.get(field) != text
         rows.append(Row(field, text, NEW if is_new else "" if text else NOT_YET, is_new))
     name = f"Pod {facts.name}" if item.kind == "Pod" else item.kind
-    title = say("{name} at revision {n}", "{name}，版本号 {n}", name=name, n=write.revision)
+    title = say("{name} at revision {n}", "{name}，修订版本 {n}", name=name, n=write.revision)
     return Card(title, tuple(rows))
 
 
@@ -94,7 +94,7 @@ def explain_step(facts: Facts, station: Station) -> Card:
         Row(str(each.revision), name_object(each.object), is_marked=each is station.write)
         for each in sorted(own, key=lambda each: each.revision)
     ]
-    return Card(Words("What is sent, by revision", "发送的对象及其版本号"), tuple(rows))
+    return Card(Words("What is sent, by revision", "发送的对象及其修订版本"), tuple(rows))
 
 
 def _explain_controller(facts: Facts, seen: Version, write: Version) -> Card:
@@ -115,7 +115,7 @@ def _explain_controller(facts: Facts, seen: Version, write: Version) -> Card:
     rows = (
         Row(
             Words("watch", "监视"),
-            say("{kind}, revision {n}", "{kind}，版本号 {n}", kind=owner.kind, n=seen.revision),
+            say("{kind}, revision {n}", "{kind}，修订版本 {n}", kind=owner.kind, n=seen.revision),
         ),
         Row(Words("desired", "期望"), desired),
         Row(Words("actual", "当前"), f"{count} × {kind}", is_marked=True),

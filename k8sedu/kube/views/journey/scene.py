@@ -184,10 +184,10 @@ class Painter:
     def _draw_station(self, number: int, moment: Moment) -> Group:
         station = self.route.stations[number]
         box = self.boxes[number]
-        key = f"station/{_key(station)}"
         obstacle = self.route.obstacle if moment.number == self.route.passed else None
         is_stop = obstacle is not None and obstacle.station == station.name
         is_done = number <= moment.number and number < self.route.passed
+        key = f"{'station' if is_done or is_stop else 'upcoming'}/{_key(station)}"
         name, role = _name(station)
         look = _look(is_now=is_done and number == moment.number, is_done=is_done)
         shapes: list[Shape] = [Rect(f"{key}/box", *box, r=6, **look)]
@@ -236,7 +236,7 @@ class Painter:
             }
             shapes.append(Label(f"{key}/{row}", box.middle, y, fit(text, box.w - 2), **style))
         view = "trees" if write.object.kind == "Pod" else "terms"
-        name = say("Revision {n}", "版本号 {n}", n=write.revision)
+        name = say("Revision {n}", "修订版本 {n}", n=write.revision)
         return Group(key, 0, 0, tuple(shapes), **self._link(view, name, write.time_us))
 
     def _way_down(self, number: int) -> tuple[float, float, float, float]:

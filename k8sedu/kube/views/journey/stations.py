@@ -82,7 +82,7 @@ def _list_creators(facts: Facts) -> Iterator[Station]:
     )
     sentence = say(
         "Only the **API server** writes to etcd, where each write gets a **revision**: here {n}.",
-        "只有 **API 服务器**写 etcd，每次写入得到一个**版本号**（revision）：这次是 {n}。",
+        "只有 **API 服务器**写 etcd，每次写入得到一个**修订版本**（revision）：这次是 {n}。",
         n=first.revision,
     )
     yield Station("kubectl", first.time_us, first, headline, sentence)

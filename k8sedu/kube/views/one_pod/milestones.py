@@ -49,7 +49,7 @@ class Milestone(NamedTuple):
             status = pod_cells(item, 0).status
             values |= {"node": item.spec.node_name, "ip": item.status.pod_ip, "status": status}
         en, zh = CHANGES[self.kind][1]
-        return say("Revision {n}: {name} " + en, "版本号 {n}：{name} " + zh, **values)
+        return say("Revision {n}: {name} " + en, "修订版本 {n}：{name} " + zh, **values)
 
     @property
     def point(self) -> Point:
@@ -76,7 +76,7 @@ def summarize(milestones: Sequence[Milestone]) -> tuple[Words, Words]:
             state = CHANGES["unready"][0]
     title = say(
         "{name} ({state}) has {revisions} in etcd",
-        "{name}（{state}）在 etcd 中有 {count} 个版本号",
+        "{name}（{state}）在 etcd 中有 {count} 个修订版本",
         name=label_name(item.name, 130),
         state=state,
         revisions=plural(len(milestones), "revision"),
@@ -89,7 +89,7 @@ def summarize(milestones: Sequence[Milestone]) -> tuple[Words, Words]:
         labels[2:-2] = [say("{n} more", "另外 {n} 个", n=len(labels[2:-2]))]
     return title, say(
         "Its resourceVersion is its latest revision: {labels}.",
-        "resourceVersion 就是最近一次写入的版本号：{labels}。",
+        "resourceVersion 就是最近一次写入的修订版本：{labels}。",
         labels=separated(labels),
     )
 

@@ -59,7 +59,7 @@ def _moments_of(attempt: ObservedAttempt, pod: History, *, is_last: bool) -> lis
     binding = bindings[0]
     title = say(
         "{pod} is bound to {node} at revision {n}",
-        "{pod} 绑定到 {node}，版本号为 {n}",
+        "{pod} 绑定到 {node}，修订版本为 {n}",
         pod=label_name(binding.object.name, 130),
         node=binding.object.spec.node_name,
         n=binding.revision,

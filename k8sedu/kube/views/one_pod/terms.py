@@ -44,10 +44,10 @@ from k8sedu.stage.scenes.shapes import Circle
 BURST_US = 50_000
 MARGIN_US = 4_000
 COLUMN = 80.0
-OWN = Legend(Words("a revision of this object", "这个对象的版本号"), role="orange")
+OWN = Legend(Words("a revision of this object", "这个对象的修订版本"), role="orange")
 ENTRY = Words(
     "{leader} commits it as log entry {index} in term {term}. All keys share one revision counter.",
-    "{leader} 在任期 {term} 把它作为条目 {index} 提交。所有键共用一个版本号计数器。",
+    "{leader} 在任期 {term} 把它作为条目 {index} 提交。所有键共用一个修订版本计数器。",
 )
 
 
@@ -77,7 +77,7 @@ def terms_film(
         raise PeriodError(f"the period is empty, expected a part of the {now_us / 1e6:g} s run")
     milestones = [each for each in milestones_of(history) if each.version.time_us <= end_us]
     steps = list(_candidates(_read_course(log, (start_us, end_us)), milestones, start_us))
-    title = say("{name} among all revisions", "所有版本号中的 {name}", name=history.title)
+    title = say("{name} among all revisions", "{name} 在所有修订版本中的位置", name=history.title)
     return film_of(title, steps, (OWN, *(each for each in LEGEND if each.role != OWN.role)), PARTS)
 
 

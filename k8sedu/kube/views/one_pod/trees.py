@@ -104,7 +104,7 @@ def _describe(version: Version, before: Version | None) -> Words:
     count = version.revision - before.revision - 1 if before else 0
     forms = (
         "Since revision {n}: {writes} to other keys.",
-        "版本号 {n} 之后对其他键有 {count} 次写入。",
+        "修订版本 {n} 之后对其他键有 {count} 次写入。",
     )
     others = say(*forms, writes=plural(count, "write"), count=count, n=version.revision - count - 1)
     return sentences(sentence, others) if count else sentence

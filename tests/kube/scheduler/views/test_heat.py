@@ -37,7 +37,7 @@ def test_a_refused_node_has_its_reason_instead(placed: Explanation) -> None:
     )
     assert "not enough cpu" in english
     assert "cordoned" in english
-    assert "cpu 不足" in chinese
+    assert "CPU 不足" in chinese
 
 
 def test_a_pending_pod_has_a_map_of_reasons(pending: Explanation) -> None:

@@ -128,7 +128,7 @@ def _fault(outcome: Outcome, breach: Breach) -> Words | None:
         done = _done(before)
         return Words(
             f"**It got an error, although the API server had {done.en}.**",
-            f"**API server 已经{done.zh}，它却收到了错误。**",
+            f"**API 服务器已经{done.zh}，它却收到了错误。**",
         )
     late, about = duration(fault.arguments.get("delay_us", 0)), fault.arguments.get("about")
     return {
@@ -137,7 +137,7 @@ def _fault(outcome: Outcome, breach: Breach) -> Words | None:
             f"**关于 {about} 的通知晚到了 {late.zh}。**",
         ),
         "delay lists": Words(
-            f"**Its API server was {late.en} behind.**", f"**它所连的 API server 落后 {late.zh}。**"
+            f"**Its API server was {late.en} behind.**", f"**它所连的 API 服务器落后 {late.zh}。**"
         ),
         "repeat notifications": Words(
             "**It was called again, although nothing had changed.**",

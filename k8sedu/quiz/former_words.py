@@ -1,0 +1,36 @@
+"""The words of sheets that releases up to 0.5.0 have printed, and that must still match their key.
+
+Those releases had another Chinese word for etcd's revision.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from k8sedu.language import Words
+from k8sedu.quiz.model import Choice, Question, Topic, Variant
+
+ABOUT_ETCD = ("revisions", "transactions", "leases")
+"""A Deployment's revision has always had today's word."""
+
+
+def in_former_words(variant: Variant, topic: Topic) -> Variant:
+    """Return a variant of a single topic as those releases worded it."""
+    if topic.name not in ABOUT_ETCD:
+        return variant
+    questions = tuple(map(_former_question, variant.questions))
+    return replace(variant, situation=_former_text(variant.situation), questions=questions)
+
+
+def _former_question(asked: Question) -> Question:
+    choices = tuple(map(_former_choice, asked.choices))
+    return replace(asked, text=_former_text(asked.text), choices=choices)
+
+
+def _former_choice(choice: Choice) -> Choice:
+    text = _former_text(choice.text) if isinstance(choice.text, Words) else choice.text
+    return replace(choice, text=text, reason=_former_text(choice.reason))
+
+
+def _former_text(text: Words) -> Words:
+    return text._replace(zh=text.zh.replace("修订版本", "版本号"))
