@@ -228,7 +228,7 @@ def finish() -> None:
     progress = _Current.progress()
     if progress.is_on:
         written = _Current.written() if _Current.step else None
-        required = written.required if written else ()
+        required = written.required_ids if written else ()
         optional = {*written.questions, *written.tasks}.difference(required) if written else ()
         _Current.score = _Current.score or Score(progress, required, optional)
         _Current.score.follow(_Current.steps)

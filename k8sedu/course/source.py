@@ -135,7 +135,7 @@ class Source:
         return tuple(section.id for section in self.sections if "task" in section.calls)
 
     @property
-    def required(self) -> tuple[str, ...]:
+    def required_ids(self) -> tuple[str, ...]:
         """Return the ids of the questions and tasks above `lessons.finish()`."""
         above = takewhile(lambda section: "finish" not in section.calls, self.sections)
         return tuple(section.id for section in above if section.calls & {"ask", "task"})

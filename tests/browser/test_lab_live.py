@@ -227,7 +227,9 @@ def test_a_question_is_answered_by_keyboard_without_a_violation(in_lab: InLab) -
 
 @pytest.mark.usefixtures("laptop")
 def test_a_lab_with_a_prompt_fits_a_laptop(in_lab: InLab) -> None:
-    """The cluster lab has a card of its own, a column and a prompt; the up arrow stays there."""
+    """The cluster lab has a card of its own, a column and a prompt; the up arrow stays there, and
+    Escape leaves it.
+    """
     page = in_lab("cluster.ipynb", "from k8sedu import kube\nkube.lab()", "1 + 1").page
     page.wait_for_function(FITS)
     assert page.evaluate(f"parseFloat(getComputedStyle({PLAYER}.root).fontSize)") > 11.5
@@ -238,3 +240,5 @@ def test_a_lab_with_a_prompt_fits_a_laptop(in_lab: InLab) -> None:
     page.keyboard.press("ArrowUp")
     assert line.input_value() == "get pods"
     assert page.evaluate(FITS)
+    page.keyboard.press("Escape")
+    assert page.evaluate(f"{PLAYER}.root.matches(':focus')")

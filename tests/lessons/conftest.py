@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import ast
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from textwrap import dedent
 from typing import Any, NamedTuple
@@ -16,6 +17,7 @@ from unittest.mock import Mock
 
 import pytest
 from support.moves import PLACEHOLDER
+from support.picture_laws import said
 
 from k8sedu.course import lessons, source
 from k8sedu.course.steps import card, tasks
@@ -112,6 +114,41 @@ class Attempt:
         shown, values = names[question].reveal.call_args
         pictures = [each() if callable(each) else each for each in shown]
         return Revealed(values.pop("holds", True), values, pictures, names)
+
+    def run(self, cell: str, old: str = "", new: str = "") -> Any:
+        """Return the value of a step or a cell, or the first picture that it reveals. A cell can
+        be edited first.
+        """
+        (section,) = (each for each in self.lesson.sections if each.id == cell)
+        code = self.edited(cell, old, new)
+        questions = {name: Mock() for name in re.findall(r"(\w+)\.reveal\(", code)}
+        lessons.begin(self.lesson.name)
+        wanted = free_names(ast.parse(code).body) - questions.keys()
+        lines, _ = lines_for(wanted, self._before(cell, ()))
+        self.names.clear()
+        self.names |= {"lessons": lessons, **questions}
+        exec(compile(ast.Module(lines, []), "<lesson>", "exec"), self.names)
+        if section.kind == "cell":
+            return self.lesson.run(replace(section, code=code), "en", self.names)
+        value = lessons.step(cell)
+        return next((each.reveal.call_args.args[0] for each in questions.values()), value)
+
+    def find_missing(self, step: str, claims: Mapping[str, str]) -> list[str]:
+        """Return what a walkthrough says, but does not show at that sentence.
+
+        Args:
+            step: the id of the walkthrough.
+            claims: words of one sentence → labels of its picture, with `;` between them. With
+                `ID=` before it, a label must be that shape's.
+        """
+        frames = [frame for frame in self.run(step).film.frames if frame.is_key]
+        missing = []
+        for words, labels in claims.items():
+            (frame,) = (each for each in frames if words in each.scene.caption.en)
+            texts = said(frame)
+            seen = {*texts.values(), *(f"{name}={text}" for name, text in texts.items())}
+            missing += [f"{words}: {each}" for each in labels.split("; ") if each not in seen]
+        return missing
 
     def _posed(self, task: str) -> tasks.Task:
         (posed,) = (step for step in lessons._Current.steps if step.id == task)

@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
+
+from k8sedu.borg.master.polling import PollingError
 
 
 def submit(lab: str, priority: int) -> str:
@@ -68,3 +72,39 @@ def test_the_number_of_shards_is_the_smallest_that_is_enough(attempt, count, exp
     """The check measures a round with this number and with one fewer."""
     outcome = attempt("shards-task", f"shards = {count}")
     assert (outcome.is_done, outcome.case) == expected
+
+
+CLAIMS = {
+    "decision": {
+        "Your task needs": "web/0 needs 4 cores, 8 GiB, ssd=yes",
+        "meet the constraints": "machine/m1/verdict=constraint not met: ssd=yes",
+        "each preempted task": "packing; 1 victim",
+        "best effort": "production; best effort; logs/0 goes back to the queue",
+    },
+}
+
+
+@pytest.mark.parametrize("step", CLAIMS)
+def test_a_walkthrough_shows_what_it_says(attempt, step):
+    """The names and numbers in its sentences are typed, so the run has to agree with them."""
+    assert attempt.find_missing(step, CLAIMS[step]) == []
+
+
+def test_the_sketch_shows_when_bob_is_served(attempt):
+    """He comes second if users take turns, and last in the order of arrival."""
+    names = re.findall(">(Ann|Bob)<", attempt.run("bob-run").svg())
+    assert [place for place, name in enumerate(names) if name == "Bob"] == [1, 19]
+
+
+@pytest.mark.parametrize("seed", [2, 3])
+def test_the_experiment_has_a_wait_for_each_priority(attempt, seed):
+    """The text suggests other seeds."""
+    table = attempt.run("experiment-run", "seed=1", f"seed={seed}")
+    assert list(table.columns) == ["preemption=False", "preemption=True"]
+    assert table.notna().all(axis=None)
+
+
+def test_a_fraction_of_a_shard_is_named(attempt):
+    """620 / 100 is a natural first attempt."""
+    with pytest.raises(PollingError, match=r"shards is 6\.2, expected a whole number"):
+        attempt.run("shards-cell", "shards = 1", "shards = 6.2")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 ZONE = "topology.kubernetes.io/zone"
@@ -57,3 +59,39 @@ def test_a_misplaced_selector_is_named(attempt, indent):
     assert not outcome.is_done
     assert "nodeSelector" in outcome.reply
     assert "line 13" in outcome.reply
+
+
+CLAIMS = {
+    "cycle": {
+        "half a core": "web needs 0.5 cores, 1 GiB",
+        "too little": "node/a1/verdict=needs 0.5 cores, 0.2 free; node/c2/verdict=cordoned",
+        "keeps out": "node/a2/verdict=a taint it does not tolerate",
+        "best node": "spec.nodeName: b2",
+    },
+}
+
+
+@pytest.mark.parametrize("step", CLAIMS)
+def test_a_walkthrough_shows_what_it_says(attempt, step):
+    """The names and numbers in its sentences are typed, so the run has to agree with them."""
+    assert attempt.find_missing(step, CLAIMS[step]) == []
+
+
+def test_the_sketch_puts_each_pod_into_its_zone(attempt):
+    """Zones a and b get one Pod each."""
+    labels = re.findall(r">(zone [abc]|Pending|shop)[^<]*<", attempt.run("zones-table").svg())
+    assert labels[-10:] == ["zone a", "shop", "zone b", "shop", "zone c", "Pending", *["shop"] * 4]
+
+
+def test_the_pending_pod_does_not_name_its_remedy(attempt):
+    """The student has to find the node that has room, and what is special about it."""
+    picture = attempt.run("waits").still()
+    assert all(mark in picture for mark in (">taint: gpu<", ">cordoned<"))
+    assert "does not tolerate" not in re.sub("<title>.*?</title>|<desc>.*?</desc>", "", picture)
+
+
+@pytest.mark.parametrize(("pods", "nodes"), [(8, 2), (9, 3)])
+def test_packing_needs_nine_pods_to_use_every_node(attempt, pods, nodes):
+    """The experiment asks for this number."""
+    table = attempt.run("experiment-run", "range(6)", f"range({pods})")
+    assert (table.loc["MostAllocated"] > 0).sum() == nodes

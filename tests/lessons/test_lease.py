@@ -69,3 +69,37 @@ def test_the_task_write(attempt, answer, is_done, case):
 def test_the_answer_follows_an_edit(attempt, cell, old, new, holds):
     """The card keeps its explanation only if the edited run bears it out."""
     assert attempt.rerun(cell, old, new).holds is holds
+
+
+CLAIMS = {
+    "countdown": {
+        "here 5 seconds": "5 s",
+        "attaches its key": "/workers/c1",
+        "resets the remaining": "KeepAlive",
+        "KeepAlives stop": "expired",
+    },
+}
+
+
+@pytest.mark.parametrize("step", CLAIMS)
+def test_a_walkthrough_shows_what_it_says(attempt, step):
+    """The names and numbers in its sentences are typed, so the run has to agree with them."""
+    assert attempt.find_missing(step, CLAIMS[step]) == []
+
+
+def test_an_ordinary_key_outlives_its_client(attempt):
+    """The sketch draws the key up to the end of the run."""
+    attempt.run("forever")
+    run = attempt.names["plain"]
+    assert [
+        step.kind
+        for step in run
+        if step.actor == "n1" and step.kind in {"put", "delete", "lease_revoke"}
+    ] == ["put"]
+
+
+@pytest.mark.parametrize(("reign", "expires"), [("2s", False), ("7s", True)])
+def test_a_lease_expires_only_under_a_lasting_leader(attempt, reign, expires):
+    """The experiment asks how long a leader must last."""
+    attempt.run("experiment-run", 'sleep("3s")', f'sleep("{reign}")')
+    assert bool(attempt.names["unstable"].where("lease_revoke")) is expires

@@ -17,3 +17,35 @@ def test_the_gap_begins_at_the_edited_crash(attempt, crash_ms):
 def test_without_a_takeover_no_gap_is_claimed(attempt, script):
     """A follower crashes, a majority does, or no server."""
     assert not attempt.rerun("run", "at 900ms crash n5", script).holds
+
+
+CLAIMS = {
+    "journey": {
+        "stores both": "Deployment; replicas: 1; 16  Service web",
+        "writes a ReplicaSet": "ReplicaSet; watch",
+        "only a record": "Pod; no node",
+        "chooses a machine": "scheduler; node-1",
+        "ready to respond": "kubelet; Ready",
+        "Service's list": "EndpointSlice; 1 ready",
+    },
+}
+
+
+@pytest.mark.parametrize("step", CLAIMS)
+def test_a_walkthrough_shows_what_it_says(attempt, step):
+    """The names and numbers in its sentences are typed, so the run has to agree with them."""
+    assert attempt.find_missing(step, CLAIMS[step]) == []
+
+
+def test_a_station_appears_with_its_sentence(attempt):
+    """The first picture names nothing that has not been explained."""
+    picture = attempt.run("journey").still(0)
+    assert ">kubectl<" in picture
+    assert ">kubelet<" not in picture
+
+
+@pytest.mark.parametrize(("replicas", "is_done"), [(4, False), (5, True), (6, False)])
+def test_five_replicas_are_just_enough(attempt, replicas, is_done):
+    """The task states the customers, not the number."""
+    outcome = attempt("five", typed=[f"scale deployment/web --replicas={replicas}"])
+    assert outcome.is_done is is_done

@@ -118,3 +118,48 @@ def test_the_answer_opens_on_the_split_vote(attempt):
 def test_the_answer_follows_an_edit(attempt, cell, old, new, holds):
     """The card keeps its explanation only if the edited run bears it out."""
     assert attempt.rerun(cell, old, new).holds is holds
+
+
+CLAIMS = {
+    "one-film": {"single server": "web=3"},
+    "takeover": {
+        "n5 is the leader": "role/n5/role=leader",
+        "leader crashes": "role/n5/role=down",
+        "three of five": "quorum: 3 of 5; term 2: voting",
+        "majority of the votes": "term 2: n1 wins",
+    },
+    "tie-steps": {
+        "n1 and n3 time out": "role/n1/role=candidate; role/n3/role=candidate; term 2: voting",
+        "no votes are left": "term 2: split vote",
+        "only candidate": "term 3: voting",
+        "wins before": "term 3: n2 wins",
+    },
+}
+
+
+@pytest.mark.parametrize("step", CLAIMS)
+def test_a_walkthrough_shows_what_it_says(attempt, step):
+    """The names and numbers in its sentences are typed, so the run has to agree with them."""
+    assert attempt.find_missing(step, CLAIMS[step]) == []
+
+
+def test_the_numbers_of_the_election_are_those_of_the_run(attempt):
+    """The walkthrough speaks of heartbeats every 75 ms, and timeouts from 150 to 300 ms."""
+    attempt.run("takeover")
+    run = attempt.names["takeover"]
+    first, second = run.where("heartbeat_timeout")[:2]
+    assert second.time_ms - first.time_ms == pytest.approx(75)
+    assert (
+        run.digest()
+        == raft.simulate(
+            "at 900ms crash n5", size=5, seed=7, duration="1.3s", election_timeout_ms=(150, 300)
+        ).digest()
+    )
+
+
+def test_shorter_timeouts_shorten_the_failovers(attempt):
+    """The text invites this edit, and says that the real ones were measured 40 times."""
+    attempt.run("experiment-run", "(1000, 2000)", "(500, 1000)")
+    times = attempt.names["times"]
+    assert len(times) == 40
+    assert 0 < times.model.min() <= times.model.mean() < times["real"].mean() * 0.7

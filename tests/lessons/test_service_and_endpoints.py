@@ -124,3 +124,27 @@ def test_the_shop_must_answer_a_customer(attempt, edits, is_done, case):
     """Both faults have to be repaired, in any way."""
     code = "shop = shop" + "".join(f".replace{edit!r}" for edit in edits)
     assert attempt("shop-task", code)[:2] == (is_done, case)
+
+
+CLAIMS = {
+    "addresses": {
+        "remembers": "web-2; 10.244.2.10",
+        "web-2 dies": "web-4; 10.244.1.11; gone, 3 lost",
+        "one fixed address": "ClusterIP; app=web",
+        "port 8080": "10.244.1.11:8080",
+        "directory of names": "resolves to 10.96.0.7",
+    },
+}
+
+
+@pytest.mark.parametrize("step", CLAIMS)
+def test_a_walkthrough_shows_what_it_says(attempt, step):
+    """The names and numbers in its sentences are typed, so the run has to agree with them."""
+    assert attempt.find_missing(step, CLAIMS[step]) == []
+
+
+@pytest.mark.parametrize(("grace_ms", "loses"), [(400, False), (1, True)])
+def test_a_deletion_loses_requests_if_the_pod_stops_too_soon(attempt, grace_ms, loses):
+    """The experiment asks for the limit."""
+    table = attempt.run("experiment-run", "grace_ms=500", f"grace_ms={grace_ms}")
+    assert bool((table.loc["delete"] > 0).sum() > 1) is loses

@@ -24,13 +24,15 @@ def test_the_task_six(attempt, answer, is_done, case):
 @pytest.mark.parametrize(
     ("answer", "is_done", "case"),
     [
-        ("lab.stop()", False, "down"),
-        ("lab.stop('n2'); lab.start()", False, "early"),
+        ("lab.wait(2)", False, ""),
+        ("lab.stop('n2'); lab.wait(3)", False, "behind"),
+        ("lab.stop('n2'); lab.stop('n3'); lab.wait(3)", False, "early"),
+        ("lab.isolate('n3'); lab.wait(3); lab.reconnect('n3'); lab.wait(2)", True, ""),
         ("lab.stop('n2'); lab.wait(3); lab.start(); lab.wait(1)", True, ""),
     ],
 )
 def test_the_task_lagging(attempt, answer, is_done, case):
-    """A follower may be stopped, too, but it has to miss three revisions and return."""
+    """Any member may be stopped or isolated, but it has to miss three revisions and return."""
     outcome = attempt("lagging-task", answer)
     assert (outcome.is_done, outcome.case) == (is_done, case)
     assert "The check stopped" not in outcome.reply
@@ -79,3 +81,44 @@ def test_another_outcome_loses_the_answer_and_its_heading(attempt, cell, old, ne
     assert not any(
         words in str(revealed.pictures[0].film.title) for words in ("new term b", "forces")
     )
+
+
+CLAIMS = {
+    "cluster": {
+        "raised it to 2": "put web; now/revision=2",
+        "raise it to 4": "put cart; put db; now/revision=4",
+    },
+    "commit": {
+        "still empty": "c1; role/n1/note=empty",
+        "appends the request": "t1; web=3: on 1 of 3, no majority",
+        "n2 is lost": "web=3: on 2 of 3, not committed",
+        "Two of three": "web=3: on 2 of 3, committed; role/n1/note=web=3; role/n3/note=empty",
+        "every store": "role/n2/note=web=3; role/n3/note=web=3",
+    },
+    "rollback": {
+        "sends web=9": "web=9: on 1 of 3, no majority",
+        "web=5": "web=5: on 2 of 3, committed",
+        "steps down": "role/n1=term 2; web=9",
+        "All logs agree": "web=5: on 3 of 3, committed",
+    },
+}
+
+
+@pytest.mark.parametrize("step", CLAIMS)
+def test_a_walkthrough_shows_what_it_says(attempt, step):
+    """The names and numbers in its sentences are typed, so the run has to agree with them."""
+    assert attempt.find_missing(step, CLAIMS[step]) == []
+
+
+def test_only_the_committed_write_gets_a_reply(attempt):
+    """The walkthrough says that web=9 was never confirmed."""
+    attempt.run("rollback")
+    replies = attempt.names["diverging"].where("client_reply")
+    assert [step.detail.command for step in replies] == ["web=3"]
+
+
+@pytest.mark.parametrize(("until", "is_disrupted"), [("6.5s", False), ("10s", True)])
+def test_a_short_partition_keeps_term_1(attempt, until, is_disrupted):
+    """The experiment asks how short it has to be."""
+    terms = attempt.run("experiment-run", "until 14s", f"until {until}").term
+    assert (terms["pre_vote=False"] > 1, terms["pre_vote=True"]) == (is_disrupted, 1)

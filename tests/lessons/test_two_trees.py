@@ -81,3 +81,24 @@ def test_the_lost_value_appears_only_after_a_read(attempt):
     assert "10.96.4.21" not in lab.still()
     lab.run("get /svc/web at 4")
     assert "10.96.4.21" in lab.still(-1)
+
+
+CLAIMS = {
+    "lookup": {
+        "two records": "v1; v2",
+        "maps each key": "2, 9",
+        "Finally": "answer: /svc/web = v1",
+    },
+}
+
+
+@pytest.mark.parametrize("step", CLAIMS)
+def test_a_walkthrough_shows_what_it_says(attempt, step):
+    """The names and numbers in its sentences are typed, so the run has to agree with them."""
+    assert attempt.find_missing(step, CLAIMS[step]) == []
+
+
+def test_compaction_keeps_a_record_for_each_key(attempt):
+    """The experiment suggests this edit."""
+    table = attempt.run("experiment-run", "/status {n}", "/status/{n} up")
+    assert set(table.records) == {41}

@@ -20,6 +20,7 @@ The two costs and the share of changing tasks are our assumptions.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from numbers import Integral
 from random import Random
 from typing import Any, NamedTuple
 
@@ -106,15 +107,19 @@ def load(
         differences: whether shards forward only changes.
 
     Raises:
-        PollingError: there is no machine or no round, or the share is not between 0 and 1.
+        PollingError: a count is not a whole number, there is no machine or no round, or the share
+            is not between 0 and 1.
     """
-    if (
-        machines < 1
-        or rounds < 1
-        or tasks_per_machine < 0
-        or shards < 0
-        or not 0 <= change_share <= 1
-    ):
+    counts = {
+        "shards": shards,
+        "machines": machines,
+        "tasks_per_machine": tasks_per_machine,
+        "rounds": rounds,
+    }
+    for name, count in counts.items():
+        if not isinstance(count, Integral) or int(count) < 0:
+            raise PollingError(f"{name} is {count!r}, expected a whole number, 0 or more")
+    if machines < 1 or rounds < 1 or not 0 <= change_share <= 1:
         raise PollingError(
             f"got {machines} machines, {rounds} rounds and a change share of {change_share},"
             " expected at least 1 machine, at least 1 round, and a share from 0 to 1"

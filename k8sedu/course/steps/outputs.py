@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from itertools import chain, repeat
 from typing import Any
 
 from k8sedu.course.steps.predictions import display
@@ -25,10 +27,21 @@ def displayable(shown: object) -> Any:
     return value
 
 
-def captured(value: object) -> list[dict[str, Any]]:
+def capture_outputs(value: object) -> list[dict[str, Any]]:
     """Return what `display` would show, as a list of outputs."""
     from IPython.utils.capture import capture_output
 
     with capture_output(stdout=False, stderr=False) as capture:
         display(value)
     return [dict(output.data) for output in capture.outputs]
+
+
+def reserve_places(pictures: int) -> list[Any]:
+    """Add empty outputs for this many pictures to the running cell, and return their handles."""
+    return [display(EMPTY, raw=True, display_id=True) for _ in range(FORMS_PER_OUTPUT * pictures)]
+
+
+def fill_places(places: list[Any], outputs: Iterable[dict[str, Any]]) -> None:
+    """Put outputs into reserved places, and empty the remaining ones."""
+    for place, output in zip(places, chain(outputs, repeat(EMPTY)), strict=False):
+        place.update(output, raw=True)

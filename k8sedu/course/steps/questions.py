@@ -18,7 +18,7 @@ from k8sedu.course.steps.beside import Beside, Posed
 from k8sedu.course.steps.card import Card
 from k8sedu.course.steps.forms import Form, StepError, form_of, html, is_right, with_values
 from k8sedu.course.steps.markup import parts
-from k8sedu.course.steps.outputs import EMPTY, FORMS_PER_OUTPUT, captured, displayable
+from k8sedu.course.steps.outputs import capture_outputs, displayable, fill_places, reserve_places
 from k8sedu.course.steps.predictions import BLANK, display
 from k8sedu.course.steps.progress import Progress
 from k8sedu.language import Words
@@ -204,8 +204,7 @@ class Reveal:
                 display(picture)
             self._open(pictures)
         else:
-            count = FORMS_PER_OUTPUT * len(self.shown)
-            self.places = [display(EMPTY, raw=True, display_id=True) for _ in range(count)]
+            self.places = reserve_places(len(self.shown))
             self._follow()
         self.card.show()
         self.question.listeners.append(self._follow)
@@ -237,9 +236,8 @@ class Reveal:
         self.card.change(answer=state.get("answer"), skipped=state.get("skipped"))
         if self.is_due and not self.card.state.get("open"):
             pictures = self._pictures()
-            outputs = [output for picture in pictures for output in captured(picture)]
-            for place, output in zip(self.places, outputs, strict=False):
-                place.update(output, raw=True)
+            outputs = [output for picture in pictures for output in capture_outputs(picture)]
+            fill_places(self.places, outputs)
             self._open(pictures)
 
     def _open(self, pictures: list[Any]) -> None:

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from itertools import chain, repeat
 from typing import Any
 
-from k8sedu.course.steps.outputs import EMPTY, FORMS_PER_OUTPUT, captured, displayable
-from k8sedu.course.steps.predictions import display
+from k8sedu.course.steps.outputs import capture_outputs, displayable, fill_places, reserve_places
 
 
 class ResultPicture:
@@ -28,27 +26,31 @@ class ResultPicture:
     def show(self) -> None:
         """Reserve the picture's place in the current cell, and put the latest picture there."""
         if self.draw is not None:
-            self._places = [
-                display(EMPTY, raw=True, display_id=True) for _ in range(FORMS_PER_OUTPUT)
-            ]
-            self._fill_places()
+            self._places = reserve_places(1)
+            fill_places(self._places, self._outputs)
 
     def redraw(self, value: object) -> None:
         """Replace the picture with that of a new value."""
         if self.draw is None or not self._places:
             return
         try:
-            self._outputs = captured(displayable(self.draw(value)))
+            self._outputs = capture_outputs(displayable(self.draw(value)))
         except Exception:  # a reader's value can be anything, and the card says what is wrong
             self._outputs = []
-        self._fill_places()
+        fill_places(self._places, self._outputs)
 
     def clear(self) -> None:
         """Remove the picture, which would now show an earlier attempt."""
         self._outputs = []
-        self._fill_places()
+        fill_places(self._places, self._outputs)
 
-    def _fill_places(self) -> None:
-        outputs = chain(self._outputs, repeat(EMPTY))
-        for place, output in zip(self._places, outputs, strict=False):
-            place.update(output, raw=True)
+    def find_problem(self, solution: object) -> str:
+        """Return why a right value cannot be drawn. Readers never see this error, so its author
+        has to.
+        """
+        try:
+            if self.draw is not None:
+                displayable(self.draw(solution))
+        except Exception as error:  # a lesson's code can raise anything
+            return f"{type(error).__name__}: {error}"
+        return ""

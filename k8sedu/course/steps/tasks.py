@@ -331,6 +331,8 @@ class Task:
             self._due_step = self._on.pause_step
         if not self.judge().is_done:
             found.append(f"{self.name!r} is not solved by its own solution")
+        elif isinstance(self._on, str) and (why := self.result.find_problem(self.names[self._on])):
+            found.append(f"{self.name!r} cannot draw its own solution: {why}")
         return found
 
 

@@ -104,7 +104,7 @@ def _unfinished(path: Path, start: str, done: Mapping[str, Any]) -> Lesson | Non
 
 def _share(lesson: Lesson, entry: Mapping[str, Any]) -> float:
     """Return the share of a lesson's required questions and tasks that the reader has done."""
-    required = source.of(lesson.name).required
+    required = source.of(lesson.name).required_ids
     done = {*entry.get("answers", ()), *entry.get("tasks", ())}
     return len(done.intersection(required)) / max(1, len(required))
 

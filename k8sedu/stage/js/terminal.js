@@ -126,6 +126,7 @@ export class Terminal {
     if (event.key === "Enter") this.submit();
     else if (event.key === "ArrowUp") this.turn(-1);
     else if (event.key === "ArrowDown") this.turn(1);
+    else if (event.key === "Escape") this.player.root.focus({ preventScroll: true });
     else return;
     event.preventDefault();
   }

@@ -13,10 +13,13 @@ from pathlib import Path
 from typing import Any, NotRequired, TypedDict, cast
 
 from k8sedu.course import lessons
+from k8sedu.course.sketch.picture import Sketch
 from k8sedu.course.steps.progress import Progress
 from k8sedu.course.steps.tasks import FAILED, Check, Task
 from k8sedu.markup.needed import free_names, lines_for
+from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.widgets.explore import Explorer
+from k8sedu.stage.widgets.player import Player
 from k8sedu.web.live.cells import CELL, LESSON, Show, form, names_for, report, sentence
 from k8sedu.web.live.limits import CellError
 
@@ -102,13 +105,21 @@ def _names_used_by(task: PageTask) -> set[str]:
 
 
 def _show_result(task: PageTask, names: dict[str, Any], show: Show) -> None:
-    """Show the animation of the reader's value. A page cannot show other pictures."""
+    """Show the animation or the sketch of the reader's value. A page cannot draw charts."""
     if "draw" not in task:
         return
     with suppress(Exception):  # the value can be anything, and the card says what is wrong with it
-        kind, picture = form(eval(task["draw"], names)(names[task["on"]]))
+        picture = eval(task["draw"], names)(names[task["on"]])
+        kind, film = form(_as_player(picture) if isinstance(picture, Sketch) else picture)
         if kind == "film":
-            show(kind, picture)
+            show(kind, film)
+
+
+def _as_player(sketch: Sketch) -> Player:
+    """Return a sketch as an animation of one step, because a page accepts no markup from Python."""
+    page = (Frame(0, "sketch", "", sketch.scene),)
+    phone = (Frame(0, "sketch", "", sketch.phone),)
+    return Player(Document(title=sketch.scene.title, frames=page, phone=phone, pace="step"))
 
 
 def _run_line(line: ast.stmt, names: dict[str, Any], show: Show) -> object:

@@ -142,3 +142,12 @@ def test_each_attempt_is_drawn_once_right_or_wrong(shell):
         shell.run_cell('lessons.step("five")', cell_id="five")
         states.append(bool(task.card.state.get("is_drawn")))
     assert (states, drawn) == ([False, True, False, True, False], [3, 1])
+
+
+def test_an_author_learns_that_the_solution_cannot_be_drawn(shell):
+    """A reader sees no picture in that case, and no error."""
+    text = TEXT.replace("solution: 5", "solution: Five:\n    ```python\n    size = 5\n    ```")
+    shell.user_ns["size"] = 1
+    task = lessons.task(text, lambda size: size == 5, on="size", draw=lambda size: size.plot())
+    (problem,) = task.problems
+    assert "cannot draw its own solution: AttributeError" in problem

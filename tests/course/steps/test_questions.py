@@ -12,7 +12,7 @@ import pytest
 from IPython.core.formatters import DisplayFormatter
 
 from k8sedu import raft
-from k8sedu.course.steps import card, questions
+from k8sedu.course.steps import card, outputs, questions
 from k8sedu.course.steps.forms import StepError
 from k8sedu.course.steps.progress import FILE, Progress
 from k8sedu.course.steps.questions import Question, Reveal
@@ -54,9 +54,9 @@ def cell(monkeypatch: pytest.MonkeyPatch) -> list[Place]:
         places.append(Place(shown, **how))
         return places[-1]
 
-    for module in (card, questions):
+    for module in (card, outputs, questions):
         monkeypatch.setattr(module, "display", display)
-    monkeypatch.setattr(questions, "captured", lambda value: [{"text/plain": repr(value)}])
+    monkeypatch.setattr(questions, "capture_outputs", lambda value: [{"text/plain": repr(value)}])
     monkeypatch.setattr(Progress, "is_on", True)
     return places
 

@@ -50,6 +50,18 @@ def test_the_readers_code_gets_a_verdict(code, verdict, reply):
     assert reply in state["reply"]
 
 
+@pytest.mark.parametrize(("size", "kinds"), [(3, ["film", "verdict"]), (0, ["verdict"])])
+def test_a_wrong_value_is_drawn_if_it_can_be(size, kinds):
+    """A sketch arrives as an animation. Without a picture, there is still a verdict."""
+    draw = 'draw=lambda size: sketch.bars("Share", {"": {"yours": 12 // size}})'
+    lesson = ["from k8sedu.course import sketch\ngoal = 5", "size = 1", f"{STEP[:-1]}, {draw})"]
+    (data,) = re.findall(r'data-tasks="([^"]*)"', page_with(lesson)[1])
+    question = {"code": f"size = {size}", "spoken": "en", "lesson": lesson, "beside": None}
+    messages = []
+    Room(messages.append).hear(json.dumps(["cell-0", "", 0, question, json.loads(unescape(data))]))
+    assert [json.loads(message)[1] for message in messages] == kinds
+
+
 def test_a_task_that_a_page_cannot_check_says_so():
     """It gets no editor."""
     parts = page_with(["import pandas\ngoal = pandas.NA", "size = 1", STEP])

@@ -8,12 +8,14 @@ from typing import Any
 
 from k8sedu.kube.scheduler.explain.explanation import Explanation
 from k8sedu.kube.scheduler.preemption.victims import NO_VICTIMS_STATUS
+from k8sedu.kube.scheduler.reasons import CORDONED
 from k8sedu.kube.scheduler.views import node_rows as nodes
 from k8sedu.kube.scheduler.views.chosen import shown_nodes
 from k8sedu.kube.scheduler.views.moment import Moment
 from k8sedu.kube.scheduler.views.plugin_colors import short_name
 from k8sedu.kube.scheduler.views.run_words import short
 from k8sedu.kube.scheduler.views.winning import Scores, harm_done, why_not_nominated
+from k8sedu.kube.views.looks import NODE_LOOKS
 from k8sedu.language import Words, both, separated
 from k8sedu.workload.views.decision.amounts import needs
 from k8sedu.workload.views.decision.board import (
@@ -133,6 +135,8 @@ class CycleBoards:
             row = nodes.node_row(name, capacity, tasks, has_priorities=has_priorities)
             if keys := ", ".join(taint.key for taint in found.taints.get(name, ())):
                 row = row._replace(aside=row.aside or Words(f"taint: {keys}", f"污点：{keys}"))
+            if any(message == CORDONED for _, message in results):
+                row = row._replace(aside=row.aside or NODE_LOOKS["cordoned"].words)
             details: tuple[tuple[str | Words, str | Words], ...] = (*zone, *results)
             yield row._replace(details=details, menu=menus.get(name), needs_tags=has_priorities)
 

@@ -5,6 +5,7 @@ from k8sedu.stage.scenes.parts import Parts
 PARTS = Parts(
     {
         "stations": "station",
+        "upcoming": "upcoming",
         "api": "api",
         "etcd": "etcd|record",
         "writes": "write",
@@ -14,6 +15,6 @@ PARTS = Parts(
         "verdict": "verdict",
         "verdict stations": "station/[^/]+/mark",
     },
-    needs={"writes": "stations api etcd", "watches": "stations api etcd"},
-    things={"station/([^/]+)/name": "(station|record|write|watch)/{}"},
+    needs={"upcoming": "stations", "writes": "stations api etcd", "watches": "stations api etcd"},
+    things={"(?:station|upcoming)/([^/]+)/name": "(station|upcoming|record|write|watch)/{}"},
 )

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from k8sedu.language import Words
 from k8sedu.raft.frames import NodeFrame
+from k8sedu.raft.views.election.details import state_text
 from k8sedu.raft.views.election.events import Event
 from k8sedu.stage.scenes.shapes import Detail
 
@@ -25,3 +26,10 @@ class Extras(NamedTuple):
 
 
 NO_EXTRAS = Extras()
+
+
+def describe_values(node: NodeFrame) -> str | Words:
+    """Return what a server has applied, as its note."""
+    if node["status"] == "stopped":
+        return ""  # a crash clears the state machine, but the log on the disk will restore it
+    return state_text(node["machine"]) if node["machine"] else Words("empty", "空")

@@ -19,7 +19,7 @@ from k8sedu.raft.views.election.account import HEARD, Account
 from k8sedu.raft.views.election.bands import JUMPS_MAX, bands, jumps, marks
 from k8sedu.raft.views.election.endings import find_obstacle
 from k8sedu.raft.views.election.events import Event, between, events
-from k8sedu.raft.views.election.extras import NO_EXTRAS, Extras
+from k8sedu.raft.views.election.extras import NO_EXTRAS, Extras, describe_values
 from k8sedu.raft.views.election.headlines import leaders
 from k8sedu.raft.views.election.lanes import Course
 from k8sedu.raft.views.election.lecture import lecture_film
@@ -60,7 +60,7 @@ SINGLE = 2
 
 
 @animation
-@takes("has_short", unlisted=["is_live", "source", "extras"])
+@takes("has_short", "shows_values", unlisted=["is_live", "source", "extras"])
 def film(
     trace: Trace,
     *,
@@ -73,6 +73,7 @@ def film(
     source: str = "",
     extras: Extras = NO_EXTRAS,
     has_short: bool = True,
+    shows_values: bool = False,
 ) -> Document:
     """Show a run as an animation.
 
@@ -80,13 +81,15 @@ def film(
     With `start_ms` and `end_ms`, the animation shows only a part of the run. A `title` takes the
     place of the headline that says what has happened. `source` is the text that reproduces the run,
     if that is not a Raft scenario, and `extras` is what another system adds to the picture.
-    Without `has_short`, slides and full screen show every step instead of a short version.
+    Without `has_short`, slides and full screen show every step instead of a short version. With
+    `shows_values`, each server is labeled with the values that it has applied.
 
     Raises:
         FramesError: the run was recorded with frames=False, or nothing happens in the time range.
     """
     with collector_asleep():
-        setting = setting_of(trace, is_live=is_live, extras=extras)
+        additions = extras._replace(note=describe_values) if shows_values else extras
+        setting = setting_of(trace, is_live=is_live, extras=additions)
         script = Script(trace, setting, *_cut(trace, setting, start_ms, end_ms))
         # Other systems and labs name the whole film, and still want to say what has happened.
         script.has_headlines = title is None or is_live or extras is not NO_EXTRAS

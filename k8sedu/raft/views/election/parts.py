@@ -4,7 +4,7 @@ from k8sedu.stage.scenes.parts import Parts
 
 PARTS = Parts(
     {
-        "servers": "node|role/[^/]+/role|servers|halo|card",
+        "servers": "node|role/[^/]+/(role|note)|servers|halo|card",
         "messages": "message|lost|clients",
         "timers": "timer|left|role/[^/]+/timeout",
         "votes": "vote|votes$|ballot|count/votes",

@@ -228,7 +228,8 @@ def draw_description(look: Look, ring: Ring, *, is_brief: bool) -> tuple[Shape, 
         x, y = _term_at(look.name, ring)
         room = 2 * min(x - ring.box.x, ring.box.x + ring.box.w - x)
         text = fit(look.note or _term(look.term), room + 4)
-        return (Label(own, x, y, text, fill="muted", halo="paper", layer=5),)
+        label_id = f"{own}/note" if look.note else own
+        return (Label(label_id, x, y, text, fill="muted", halo="paper", layer=5),)
     if ring.labels != "beside":
         return ()
     x, y, anchor = _text_start(look.name, ring)
@@ -239,6 +240,8 @@ def draw_description(look: Look, ring: Ring, *, is_brief: bool) -> tuple[Shape, 
     parts = [Label(f"{own}/role", x, y, ROLES[look.role], weight=600, anchor=anchor, fill=look.ink)]
     for number, line in enumerate(lines, start=1):
         name = "timeout" if counts_down(look, is_brief=is_brief) else number
+        if line is look.note:
+            name = "note"
         parts.append(Label(f"{own}/{name}", x, y + number * LINE, line, anchor=anchor, fill=ink))
     return (Group(own, 0, 0, tuple(parts)),)
 

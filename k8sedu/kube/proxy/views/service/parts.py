@@ -17,7 +17,7 @@ PARTS = Parts(
         "notes": "signposts|arrows|clock",
         "endpoints service": "arrow/slice|selects",
         "dns service": "arrow/dns",
-        "dns clients": "step/1/(arrow|back)",
+        "dns clients": "step/1/(arrow|back)|client/command",
         "rules endpoints": "arrow/rules|writes",
         "connections clients": "nodeport|step/2/address",
         "counters nodes": "others/[^/]+/(sent|lost|mark)",
