@@ -123,10 +123,10 @@ def test_the_answer_follows_an_edit(attempt, cell, old, new, holds):
 CLAIMS = {
     "one-film": {"single server": "web=3"},
     "takeover": {
-        "n5 is the leader": "role/n5/role=leader",
+        "first election": "role/n5/role=leader",
         "leader crashes": "role/n5/role=down",
         "three of five": "quorum: 3 of 5; term 2: voting",
-        "majority of the votes": "term 2: n1 wins",
+        "majority of the votes": "quorum: 3 of 5",
     },
     "tie-steps": {
         "n1 and n3 time out": "role/n1/role=candidate; role/n3/role=candidate; term 2: voting",
@@ -152,7 +152,7 @@ def test_the_numbers_of_the_election_are_those_of_the_run(attempt):
     assert (
         run.digest()
         == raft.simulate(
-            "at 900ms crash n5", size=5, seed=7, duration="1.3s", election_timeout_ms=(150, 300)
+            "at 450ms crash n5", size=5, seed=7, duration="800ms", election_timeout_ms=(150, 300)
         ).digest()
     )
 
