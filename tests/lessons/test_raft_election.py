@@ -126,7 +126,7 @@ CLAIMS = {
         "first election": "role/n5/role=leader",
         "leader crashes": "role/n5/role=down",
         "three of five": "quorum: 3 of 5; term 2: voting",
-        "majority of the votes": "quorum: 3 of 5",
+        "majority of the votes": "term 2: n4 wins",
     },
     "tie-steps": {
         "n1 and n3 time out": "role/n1/role=candidate; role/n3/role=candidate; term 2: voting",

@@ -93,8 +93,8 @@ CLAIMS = {
         "appends it": "t1; web=3: on 1 of 3, no majority",
         "n2 is lost": "web=3: on 2 of 3, not committed",
         "now knows": "web=3: on 2 of 3, committed; role/n1/note=web=3; role/n3/note=empty",
-        "announces the commit": "role/n3/note=web=3; role/n2/note=empty",
         "second write": "role/n1/note=web=9; role/n2/note=web=9; role/n3/note=web=9",
+        "announces the commit": "role/n3/note=web=3; role/n2/note=empty",
         "every store": "role/n2/note=web=3; role/n3/note=web=3",
     },
     "rollback": {
