@@ -110,7 +110,7 @@ def load(
         PollingError: a count is not a whole number, there is no machine or no round, or the share
             is not between 0 and 1.
     """
-    counts = {
+    counts: dict[str, object] = {
         "shards": shards,
         "machines": machines,
         "tasks_per_machine": tasks_per_machine,

@@ -71,5 +71,5 @@ def test_a_cell_in_which_nothing_happens_tells_the_master_nothing() -> None:
 )
 def test_an_experiment_without_sense_is_refused(name: str, value: float) -> None:
     """The error contains the invalid value."""
-    with pytest.raises(PollingError, match="expected at least 1"):
+    with pytest.raises(PollingError, match=f"{value}.*, expected"):
         load(**{**SMALL, name: value})
