@@ -6,10 +6,12 @@ dependencies:
   - python>=3.11,<3.16
   - anywidget>=0.9.13
   - click>=8.2
+  - cloudpickle>=3
   - cryptography>=45.0.5
   - fonttools>=4.55
   - ipython>=7.34
   - ipywidgets>=7.7.1
+  - loky>=3.5,<4
   - matplotlib-base>=3.10
   - mistune>=3
   - networkx>=3.3
@@ -17,7 +19,7 @@ dependencies:
   - pandas>=2.2.2
   - pillow>=10.1
   - pyyaml>=6
-  - simpy>=4.1
+  - simpy>=4.1,<4.2
   - tqdm>=4.66
   - traitlets>=5.7.1
   - ipykernel>=6.29

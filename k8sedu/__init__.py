@@ -57,6 +57,7 @@ if TYPE_CHECKING:
     from k8sedu.language import Words as Words
     from k8sedu.language import language as language
     from k8sedu.stage.comparison import compare as compare
+    from k8sedu.stage.sweeps import sweep as sweep
     from k8sedu.stage.walkthroughs.sentences import Say as Say
     from k8sedu.trace import Trace as Trace
     from k8sedu.versions import show_versions as show_versions

@@ -11,6 +11,7 @@ Each module defines its own errors. They also inherit the matching built-in clas
 from __future__ import annotations
 
 import sys
+import warnings
 from collections.abc import Iterable, Iterator
 
 
@@ -55,6 +56,22 @@ def _users_lines(error: BaseException | None) -> Iterator[str]:
         function = "" if code.co_name.startswith("<") else f", in {code.co_name}"
         text = linecache.getline(code.co_filename, number).strip()
         yield f"{file}line {number}{function}: {text}"
+
+
+def warn_user(
+    sentence: str, category: type[Warning] = UserWarning, *, through: tuple[str, ...] = ("k8sedu.",)
+) -> None:
+    """Issue a warning that points to the user's own line. `through` are the modules that may pass
+    the user's call on. If the call comes from another part of k8sedu, the user cannot change it,
+    and gets no warning.
+    """
+    frame = sys._getframe(1)
+    level = 2
+    while frame.f_back and str(frame.f_globals.get("__name__")).startswith(through):
+        frame = frame.f_back
+        level += 1
+    if not str(frame.f_globals.get("__name__")).startswith("k8sedu."):
+        warnings.warn(sentence, category, stacklevel=level)
 
 
 def choices(known: Iterable[object], *, nothing: str) -> str:

@@ -85,6 +85,12 @@ NODES = Limit("nodes of a simulated Kubernetes cluster", 5_000, "nodes")
 LAB_NODES = Limit("nodes of a Kubernetes lab", 200, "nodes")
 PROXY_NODES = Limit("nodes of a kube-proxy run", 20, "nodes")
 PROXY_PODS = Limit("Pods of a kube-proxy run", 100, "Pods")
+PROXY_REQUESTS = Limit(
+    "requests of a kube-proxy run, including those on long-lived connections",
+    1_000_000,
+    "requests",
+    "use fewer requests per second, or a shorter time",
+)
 ENDPOINTS = Limit("endpoints of all Services in `kube.proxy.scaling`", 1_000_000, "endpoints")
 REPLICAS = Limit(
     "replicas of one workload in `kube schedule`, `kube route`, `kube.autoscale`, a scheduler run"
@@ -105,7 +111,9 @@ LAB_REPLICAS = Limit(
 LAB_WAIT = Limit(
     "simulated time that one line in a Kubernetes lab may skip", 900_000, "ms", _SHORTER
 )
-TRIALS = Limit("trials of a Raft experiment, and schedules of a search", 1_000_000, "trials")
+TRIALS = Limit(
+    "trials of a Raft experiment, runs of a sweep, and schedules of a search", 1_000_000, "trials"
+)
 REPETITIONS = Limit(
     "trials, passes and cells of a Borg experiment; seeds of a packing experiment; tries of a"
     " Kubernetes search; steps of a Raft schedule",

@@ -10,7 +10,9 @@ import re
 import shlex
 from contextlib import suppress
 
+from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import CommandError, parse, words_of
+from k8sedu.sim.settings import whole
 
 _PROGRAM = r"(?:ETCDCTL_API=3\s+)?etcdctl\b"
 _COMPARE = re.compile(r'(\w+)\(("(?:[^"\\]|\\.)*")\)\s*(!=|[=<>])\s*(.+)')
@@ -55,6 +57,9 @@ def short_form(command: str) -> str:
     >>> short_form("etcdctl get /pods/ --prefix --rev=5")
     'get /pods/ prefix at 5'
 
+    >>> short_form("grant 7 2m")
+    'grant 7 120'
+
     A transaction on one line may mix both syntaxes:
 
     >>> short_form("txn if create_revision /lock == 0 then put /lock me --lease=7")
@@ -67,6 +72,9 @@ def short_form(command: str) -> str:
     with suppress(CommandError):
         parse(text)
         return command
+    if grant := re.fullmatch(r"(grant\s+\S+)\s+(.+)", text):
+        with suppress(K8sEduError):
+            return f"{grant[1]} {whole()('ttl_s', grant[2])}"
     try:
         short = _translated(text)
     except ValueError as error:

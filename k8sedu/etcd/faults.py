@@ -27,6 +27,8 @@ if TYPE_CHECKING:
 
 OF_CLIENTS = ("keep", "leave", "unwatch", "use")
 """Commands for clients, besides those in `k8sedu.etcd.commands`."""
+UNANSWERED = ("keep ", "leave ", "unwatch", "use ", "watch ")
+"""The beginnings of the commands for which a client awaits no reply."""
 VERBS = (*commands.FORMS, *OF_CLIENTS)
 CLIENT = "client"
 """The name that a script uses for the client that sends its commands."""

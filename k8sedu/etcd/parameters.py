@@ -15,9 +15,17 @@ from k8sedu.loading.settings_classes import documents_fields, settings_class
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
 from k8sedu.raft.faults.roles import ROLES
-from k8sedu.raft.parameters import ClientsError, check_limits, check_size, expect, frozen, thawed
+from k8sedu.raft.parameters import (
+    SHARED_RULES,
+    ClientsError,
+    check_limits,
+    check_size,
+    frozen,
+    thawed,
+)
 from k8sedu.sim.faults import Fault, FaultError, check_faults
 from k8sedu.sim.network import Network
+from k8sedu.sim.settings import Reader, SimulationError, instance, switch, whole
 from k8sedu.trace import Frozen
 
 MEMBERS_MAX = 9
@@ -25,6 +33,15 @@ BEHAVIORS = ("writer", "watcher", "keeper", "counter", "guest", "operator")
 """The behaviors of clients."""
 OF_CLIENTS = ("crash", "restart", "pause", "resume", "partition", "block", "drop_next")
 """The faults that can name a client, besides requests."""
+READER = Reader(
+    SimulationError,
+    **SHARED_RULES,
+    **dict.fromkeys(("quota_bytes", "snapshot_count", "catch_up_entries"), whole()),
+    **dict.fromkeys(("order", "page_records"), whole(3)),
+    **dict.fromkeys(("lease_checkpoints", "strict_reconfig_check"), switch),
+    min_ttl_s=whole(1),
+    release=instance(str),
+)
 
 
 @settings_class
@@ -176,45 +193,20 @@ class Parameters(NamedTuple):
         """
         if not self.clients.operators and any(map(_needs_operator, self.faults)):
             return self._replace(clients=self.clients._replace(operators=1)).checked()
-        check_limits(self)
-        check_size(self, MEMBERS_MAX, "members")
-        expect(self.quota_bytes >= 0, f"quota_bytes is {self.quota_bytes}", "0 or more")
-        expect(
-            self.duration_us > 0, f"duration_ms is {self.duration_us / 1000:g}", "a positive number"
-        )
-        expect(self.tick_us >= 1, f"tick_us is {self.tick_us}", "at least 1")
-        expect(
-            0 <= self.disk_us[0] <= self.disk_us[1],
-            f"disk_us is {self.disk_us}",
-            "0 <= shortest <= longest",
-        )
-        expect(self.min_ttl_s >= 1, f"min_ttl_s is {self.min_ttl_s}", "at least 1")
-        expect(
-            self.snapshot_count >= 0,
-            f"snapshot_count is {self.snapshot_count}",
-            "0 for never, or a number of entries",
-        )
-        expect(
-            self.catch_up_entries >= 0,
-            f"catch_up_entries is {self.catch_up_entries}",
-            "0 for none, or a number of entries",
-        )
-        expect(
-            min(self.order, self.page_records) >= 3,
-            f"order and page_records are {self.order} and {self.page_records}",
-            "at least 3",
-        )
-        Release.parse(self.release)
-        self.config.checked()
-        clients = tuple(self.clients.checked().names)
-        if self.clients.operators:
+        plain = READER.read_group(self)
+        check_limits(plain)
+        check_size(plain, MEMBERS_MAX, "members")
+        Release.parse(plain.release)
+        plain.config.checked()
+        clients = tuple(plain.clients.checked().names)
+        if plain.clients.operators:
             clients += (CLIENT,)
-        members = self.names
-        late = (fault for fault in self.faults if fault.at_us > self.duration_us)
-        check_faults(late, nodes=(*members, *clients), duration_us=self.duration_us, system="etcd")
-        for fault in self.faults:
+        members = plain.names
+        late = (fault for fault in plain.faults if fault.at_us > plain.duration_us)
+        check_faults(late, nodes=(*members, *clients), duration_us=plain.duration_us, system="etcd")
+        for fault in plain.faults:
             _check_fault(fault, members, clients)
-        return self
+        return plain
 
     def frozen(self) -> Frozen:
         """Convert to plain values, for the trace."""

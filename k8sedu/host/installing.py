@@ -47,6 +47,7 @@ LOWER_BOUNDS = {
     "cel-python": ">=0.4",
     "chardet": ">=5.2",
     "click": ">=8.2",
+    "cloudpickle": ">=3",
     "cryptography": ">=45.0.5",
     "deno": ">=2.9.8",
     "distributed": ">=2024.8",
@@ -58,6 +59,7 @@ LOWER_BOUNDS = {
     "ipywidgets": ">=7.7.1",
     "jupyterlab": ">=4.2",
     "kubernetes": ">=31",
+    "loky": ">=3.5",
     "matplotlib": ">=3.10",
     "mistune": ">=3",
     "myst-parser": ">=5",
@@ -87,11 +89,13 @@ UPPER_BOUNDS = {
     "cel-python": "<0.6",
     "deno": "<3",
     "jupyterlab": "<5",
+    "loky": "<4",
     "python-pptx": "<2",
+    "simpy": "<4.2",
     "sphinx-immaterial": "<0.14",
     "sphinx-revealjs": "<4",
 }
-"""Packages whose next major version is expected not to work."""
+"""Packages whose later versions are expected not to work."""
 CONDA_NAMES = {"kubernetes": "python-kubernetes", "matplotlib": "matplotlib-base"}
 """Packages that have a different name on conda-forge."""
 PIP_ONLY = {

@@ -455,6 +455,12 @@ def has_process_groups() -> bool:
     return hasattr(os, "killpg")
 
 
+def kill_process(pid: int) -> None:
+    """Kill a process, if it still runs. On Windows, every signal does that."""
+    with suppress(ProcessLookupError, PermissionError):
+        os.kill(pid, getattr(signal, "SIGKILL", signal.SIGTERM))
+
+
 def kill_group(process: subprocess.Popen[bytes]) -> None:
     """Kill a process that was started in a new session, with its process group if the system has
     such groups.

@@ -6,6 +6,9 @@ Workers do not share locks, so you can kill one at any time without a deadlock; 
 call is lost. Workers of `concurrent.futures` share locks, and if one is interrupted at a bad
 moment, all others may hang. So all pools in this package come from here.
 
+A worker that is not a copy of this process is started by loky, which does not run the user's script
+again. Calls and results travel by cloudpickle, which can send the functions of a notebook.
+
 Ctrl-C reaches all processes of a terminal at once. Here, only the parent handles it and kills its
 workers without waiting for their current calls.
 
@@ -23,7 +26,6 @@ import os
 import pickle
 import queue
 import signal
-import sys
 import threading
 import time
 import traceback
@@ -37,7 +39,14 @@ from typing import Any, NamedTuple, TypeVar
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.interrupts import undisturbed
-from k8sedu.host.operating_system import GLANCE_S, block_ctrl_c, can_fork, usable_cpus
+from k8sedu.host.operating_system import (
+    GLANCE_S,
+    block_ctrl_c,
+    can_fork,
+    has_process_groups,
+    kill_process,
+    usable_cpus,
+)
 from k8sedu.limits import WORKERS
 
 GRACE_S = 0.5
@@ -65,8 +74,7 @@ def pool(workers: int, *, fork: bool = False) -> Iterator[Executor]:
     Args:
         workers: number of processes.
         fork: whether workers are copies of this process, where the operating system supports it.
-            This starts fast and works for scripts without a `__main__` guard. Otherwise, workers do
-            not share the parent's memory.
+            This starts fast. Otherwise, workers do not share the parent's memory.
 
     Raises:
         LimitError: there are too many workers.
@@ -76,7 +84,7 @@ def pool(workers: int, *, fork: bool = False) -> Iterator[Executor]:
     made = _Pool()
     try:
         with undisturbed(), _packages_first():
-            made.begin(workers, "fork" if fork and can_fork() else _method())
+            made.begin(workers, forks=fork and can_fork())
         yield made
         made.shutdown()
     except BaseException:
@@ -98,7 +106,8 @@ def chosen(
         runs: number of runs; the pool never has more processes.
     """
     count = min(processors() if workers is None else max(workers, 1), runs)
-    if executor is not None or count <= 1:
+    # A worker may not start processes of its own.
+    if executor is not None or count <= 1 or multiprocessing.current_process().daemon:
         yield executor
         return
     with pool(count, fork=True) as processes:
@@ -108,6 +117,14 @@ def chosen(
 def processors() -> int:
     """Return the default number of workers: one for each CPU that this process may use."""
     return min(usable_cpus(), WORKERS.most)
+
+
+def pack(value: object) -> bytes:
+    """Pickle a value for another process, including functions that it cannot import."""
+    import cloudpickle  # a live page has no processes, and lacks this package
+
+    packed: bytes = cloudpickle.dumps(value)
+    return packed
 
 
 def end_all() -> None:
@@ -124,7 +141,8 @@ def _end(processes: Iterable[BaseProcess]) -> None:
     for process in started:
         process.join(max(0.0, last - time.monotonic()))
     for process in started:
-        process.kill()  # has no effect on a process that has exited
+        if process.pid and process.is_alive():
+            kill_process(process.pid)  # loky's processes lack `kill`
         process.join()
 
 
@@ -133,26 +151,28 @@ def _packages_first() -> Iterator[None]:
     """Make new Python processes find the standard modules first, not a `random.py` in the current
     folder.
     """
-    if sys.flags.safe_path:
+    if "PYTHONSAFEPATH" in os.environ:
         yield
         return
-    os.putenv("PYTHONSAFEPATH", "1")
+    os.environ["PYTHONSAFEPATH"] = "1"
     try:
         yield
     finally:
-        os.unsetenv("PYTHONSAFEPATH")
+        del os.environ["PYTHONSAFEPATH"]
 
 
-def _method() -> str:
-    """Return the start method for worker processes that are not copies of this process."""
-    if "forkserver" not in multiprocessing.get_all_start_methods():
-        return "spawn"
-    from multiprocessing import resource_tracker
+def _loky_context() -> Any:
+    """Return the context that starts workers which are not copies of this process."""
+    from multiprocessing import resource_tracker as python_tracker
 
-    with contextlib.suppress(OSError):
-        # Start the tracker now, because its start unblocks Ctrl-C in some versions of Python.
-        resource_tracker.ensure_running()
-    return "forkserver"
+    from loky.backend import get_context, resource_tracker
+
+    # Start loky's trackers now, because their start unblocks Ctrl-C for the workers after them.
+    resource_tracker.ensure_running()
+    if has_process_groups():  # Windows has only loky's
+        python_tracker.ensure_running()
+    block_ctrl_c(is_blocked=True)
+    return get_context("loky")
 
 
 # -- parent process --------------------------------------------------------------------------------
@@ -189,14 +209,16 @@ class _Pool(Executor):
     def __init__(self) -> None:
         self._calls: queue.SimpleQueue[_Call | None] = queue.SimpleQueue()
         self._workers: list[tuple[BaseProcess, Connection]] = []
+        self._lifeline: list[Connection] = []
+        """The ends of an unused pipe. The workers see it close when this process dies."""
         self._threads: list[threading.Thread] = []
         self._lock = threading.Lock()
         self._serving = 0
 
-    def begin(self, workers: int, method: str) -> None:
+    def begin(self, workers: int, *, forks: bool) -> None:
         """Start the pool. If this fails, raise an error with the reason."""
         try:
-            self.start(workers, method)
+            self.start(workers, forks=forks)
         except (BlockingIOError, RuntimeError) as error:
             if isinstance(error, RuntimeError) and "new thread" not in str(error):
                 raise
@@ -205,17 +227,19 @@ class _Pool(Executor):
                 f"{met}; close other programs, or raise the user's limit: ulimit -u 4096"
             ) from None
 
-    def start(self, workers: int, method: str) -> None:
+    def start(self, workers: int, *, forks: bool) -> None:
         """Start all processes before the threads. A copy of a process with threads may inherit a
         lock that is never released.
         """
-        context: Any = multiprocessing.get_context(method)
+        context: Any = multiprocessing.get_context("fork") if forks else _loky_context()
+        lifeline, held = context.Pipe(duplex=False)
+        self._lifeline += (lifeline, held)
         # garbage collection in the copies would modify the shared memory
         gc.freeze()
         for _ in range(workers):
             ours, theirs = context.Pipe()
-            inherited = [pipe for _, pipe in self._workers] + [ours] if method == "fork" else []
-            process = context.Process(target=_work, args=(theirs, inherited), daemon=True)
+            inherited = [pipe for _, pipe in self._workers] + [ours, held] if forks else []
+            process = context.Process(target=_work, args=(theirs, lifeline, inherited), daemon=True)
             process.start()
             theirs.close()
             self._workers.append((process, ours))
@@ -263,7 +287,10 @@ class _Pool(Executor):
         while self._workers:
             process, _ = self._workers.pop()
             process.join()
-            process.close()
+            with contextlib.suppress(AttributeError):  # loky's processes lack this, too
+                process.close()
+        while self._lifeline:
+            self._lifeline.pop().close()
 
     def _serve(self, process: BaseProcess, pipe: Connection) -> None:
         """Send one worker one call after the other, in a thread. A worker exits when its pipe is
@@ -293,7 +320,7 @@ class _Pool(Executor):
 def _answered(call: _Call, process: BaseProcess, pipe: Connection) -> bool:
     """Run a call in a worker. Return False if the worker has died."""
     try:
-        pipe.send(call.work)
+        pipe.send_bytes(pack(call.work))
         wait([pipe, process.sentinel])
         if not pipe.poll():
             raise EOFError
@@ -318,13 +345,13 @@ class _Ended(BaseException):
     """Raised in a worker when the parent process wants it to exit."""
 
 
-def _work(pipe: Connection, inherited: list[Connection]) -> None:
+def _work(pipe: Connection, lifeline: Connection, inherited: list[Connection]) -> None:
     """The main function of a worker."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     block_ctrl_c(is_blocked=False)  # a program started here may enable Ctrl-C again
     for other in inherited:
         other.close()  # so that the worker notices a closed pipe
-    threading.Thread(target=_end_with_starter, daemon=True).start()
+    threading.Thread(target=_end_with_starter, args=(lifeline,), daemon=True).start()
     try:
         signal.signal(signal.SIGTERM, _raise_ended)
         while _make_a_call(pipe):
@@ -333,11 +360,9 @@ def _work(pipe: Connection, inherited: list[Connection]) -> None:
         pass
 
 
-def _end_with_starter() -> None:
-    starter = multiprocessing.parent_process()
-    if starter is not None:
-        wait([starter.sentinel])
-        os._exit(1)
+def _end_with_starter(lifeline: Connection) -> None:
+    wait([lifeline])
+    os._exit(1)
 
 
 def _raise_ended(*_: object) -> None:
@@ -353,7 +378,7 @@ def _make_a_call(pipe: Connection) -> bool:
         return False
     answer = _answer(message)
     try:
-        pipe.send(answer)
+        pipe.send_bytes(pack(answer))
     except OSError:
         return False
     except Exception as error:  # what cannot be pickled

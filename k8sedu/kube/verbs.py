@@ -8,6 +8,7 @@ VERBS = Verbs(
             animation="k8sedu.kube.views.films:film_with_lecture",
             chart="k8sedu.kube.views:pod_timeline",
             table="k8sedu.kube.views:table",
+            lab="k8sedu.kube.lab.laboratory:continue_run",
         ),
         "scaling": View(
             animation="k8sedu.kube.views:scaling_film", chart="k8sedu.kube.views:scaling_timeline"
@@ -28,6 +29,7 @@ VERBS = Verbs(
         ),
         "causes": View(graph="k8sedu.kube.views.graphs:causes_until"),
     },
+    fork="k8sedu.kube.sim.forks:fork",
     default=lambda run: "scaling" if "hpa" in run.parameters else "cluster",
     left_out={
         "election": (

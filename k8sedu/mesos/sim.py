@@ -23,14 +23,13 @@ from typing import Any, Literal
 import simpy
 
 from k8sedu.errors import K8sEduError
-from k8sedu.limits import check_numbers
 from k8sedu.mesos.delay import DelayRule
 from k8sedu.mesos.master import Master, Offer
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
-from k8sedu.sim.seeds import stream
+from k8sedu.sim.settings import Reader, choice, number, positive
 from k8sedu.trace import Frozen, Trace, freeze
-from k8sedu.workload.arrivals import Mix, make
+from k8sedu.workload.arrivals import make_default
 from k8sedu.workload.cluster import Cluster, Placed
 from k8sedu.workload.jobs import Job, Workload, check_run
 from k8sedu.workload.resources import Resources
@@ -43,6 +42,16 @@ class MesosRunError(K8sEduError, ValueError):
     """Raised for invalid arguments: a fault for an unknown machine, or a duration of 0."""
 
 
+READER = Reader(
+    MesosRunError,
+    **dict.fromkeys(("duration_ms", "offer_every_ms"), positive),
+    **dict.fromkeys(("think_ms", "refuse_ms", "offer_timeout_ms"), number()),
+    **dict.fromkeys(("failover_ms", "patience_ms"), number()),
+    frameworks=choice(("users", "kinds")),
+)
+
+
+@READER.serves()
 def simulate(
     workload: Workload | None = None,
     *,
@@ -76,11 +85,11 @@ def simulate(
         MesosRunError: a fault names an unknown machine, or the duration is not above 0. FaultError:
             a fault is not valid.
     """
-    check_run(workload, duration_ms=duration_ms, seed=seed)
+    check_run(workload, duration_ms=duration_ms)
     if workload is None:
-        workload = make(stream(seed, "workload"), Mix(machines=6, jobs=18, users=3))
+        workload = make_default(seed)
     planned = read_faults(faults)
-    _check(workload, planned, duration_ms)
+    _check(workload, planned)
     settings: dict[str, Any] = {
         "duration_ms": duration_ms,
         "offer_every_ms": offer_every_ms,
@@ -93,7 +102,6 @@ def simulate(
         "frameworks": frameworks,
         "faults": tuple(fault.format() for fault in planned),
     }
-    _check_times(settings)
     recorder = Recorder(
         "mesos", seed=seed, parameters=parameters_of(workload, **settings), frames=frames
     )
@@ -108,9 +116,7 @@ def simulate(
     return recorder.trace()
 
 
-def _check(workload: Workload, faults: tuple[Fault, ...], duration_ms: int) -> None:
-    if duration_ms <= 0:
-        raise MesosRunError(f"duration_ms is {duration_ms}, expected a positive number")
+def _check(workload: Workload, faults: tuple[Fault, ...]) -> None:
     known = {MASTER, *(machine.name for machine in workload.machines)}
     for fault in faults:
         node = fault.arguments.get("node")
@@ -119,14 +125,6 @@ def _check(workload: Workload, faults: tuple[Fault, ...], duration_ms: int) -> N
                 f"invalid fault {fault.format()!r}, expected 'crash' or 'restart' of an agent"
                 " or of 'master'"
             )
-
-
-def _check_times(settings: dict[str, Any]) -> None:
-    check_numbers(**settings)
-    if settings["offer_every_ms"] <= 0:  # simulated time would stand still
-        raise MesosRunError(
-            f"offer_every_ms is {settings['offer_every_ms']}, expected a positive number"
-        )
 
 
 class _Run:

@@ -3,16 +3,20 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from numbers import Real
 from typing import Any, TypeAlias
 
-from k8sedu.limits import check_numbers
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.parameters import exact_us, expect
 from k8sedu.sim.network import Network
+from k8sedu.sim.settings import Need
 
 Range: TypeAlias = float | tuple[float, float]
 """A number, or a minimum and a maximum."""
+SENDS_MESSAGES = Need(
+    "delay_ms loss duplication network",
+    lambda run, given: run.parameters.size + given["spares"] > 1 or run.where("client_request"),
+    "a single server without clients sends no messages",
+)
 
 
 def change_config(
@@ -31,13 +35,9 @@ def change_config(
     (50, 100, 1)
 
     Raises:
-        SimulationError: a value has the wrong type, or a time is not a whole number of ticks.
+        SimulationError: a time is not a whole number of ticks, or the heartbeat is too slow.
     """
-    changes: dict[str, Any] = {}
-    for name, on in switches.items():
-        if on is not None:
-            expect(on in (True, False), f"{name} is {on!r}", "True or False")
-            changes[name] = bool(on)
+    changes: dict[str, Any] = {name: on for name, on in switches.items() if on is not None}
     config = config._replace(**changes)
     if election_timeout_ms is None and heartbeat_ms is None:
         return config
@@ -45,10 +45,9 @@ def change_config(
         config = config._replace(heartbeat_ticks=_to_ticks("heartbeat_ms", heartbeat_ms, tick_us))
     if election_timeout_ms is not None:
         name = "election_timeout_ms"
-        given = _read_range(name, election_timeout_ms)
+        given = election_timeout_ms
         ends_ms = given if isinstance(given, tuple) else (given, 2 * given)
         low, high = (_to_ticks(name, end_ms, tick_us) for end_ms in ends_ms)
-        expect(low <= high, f"{name} is {given}", "the shorter time first")
         config = config._replace(election_ticks_min=low, election_ticks_max=high)
     expect(
         config.heartbeat_ticks < config.election_ticks_min,
@@ -58,36 +57,17 @@ def change_config(
     return config
 
 
-def change_network(network: Network, *, delay_ms: Range | None, **ratios: float | None) -> Network:
+def change_network(network: Network, **settings: Any) -> Network:
     """Return the network with the settings that are not None.
 
     Raises:
-        SimulationError, NetworkError: a value is not valid.
+        NetworkError: a value is not valid.
     """
-    changes: dict[str, Any] = {
-        name: _read_number(name, ratio) for name, ratio in ratios.items() if ratio is not None
-    }
-    if delay_ms is not None:
-        changes["delay_ms"] = _read_range("delay_ms", delay_ms)
-    return replace(network, **changes)
-
-
-def _read_number(name: str, value: Any) -> float:
-    expect(isinstance(value, Real), f"{name} is {value!r}", "a number")
-    check_numbers(**{name: value})
-    # A sweep passes NumPy's numbers, which a trace cannot store.
-    return value if isinstance(value, int) else float(value)
-
-
-def _read_range(name: str, value: Any) -> Range:
-    if not isinstance(value, tuple | list):
-        return _read_number(name, value)
-    expect(len(value) == 2, f"{name} is {value!r}", "a number, or a minimum and a maximum")
-    return _read_number(name, value[0]), _read_number(name, value[1])
+    return replace(network, **{name: new for name, new in settings.items() if new is not None})
 
 
 def _to_ticks(name: str, time_ms: float, tick_us: int) -> int:
-    ticks, rest_us = divmod(exact_us(_read_number(name, time_ms), name), tick_us)
+    ticks, rest_us = divmod(exact_us(time_ms, name), tick_us)
     expect(
         ticks > 0 and not rest_us,
         f"{name} is {time_ms:g}",

@@ -29,7 +29,19 @@ from k8sedu.raft.situations.situation import Situation
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, check_faults, read_faults
 from k8sedu.sim.grammar import check_name
 from k8sedu.sim.network import Network
-from k8sedu.sim.scenario import SimulationError
+from k8sedu.sim.settings import (
+    Reader,
+    SimulationError,
+    instance,
+    number,
+    positive,
+    read_value,
+    real,
+    span,
+    switch,
+    whole,
+)
+from k8sedu.sim.settings import expect as expect  # noqa: PLC0414 (exported from here)
 from k8sedu.trace import Frozen
 
 SERVERS_MAX = SERVERS.most
@@ -154,24 +166,16 @@ class Parameters(NamedTuple):
             ImpossibleLogsError: no run of Raft leads to the given logs.
             FaultError: an unknown node, or a fault after the end.
         """
-        check_limits(self)
-        check_size(self, SERVERS.most, "servers")
-        expect(
-            self.duration_us > 0, f"duration_ms is {self.duration_us / 1000:g}", "a positive number"
-        )
-        expect(self.tick_us >= 1, f"tick_us is {self.tick_us}", "at least 1")
-        expect(
-            0 <= self.disk_us[0] <= self.disk_us[1],
-            f"disk_us is {self.disk_us}",
-            "0 <= shortest <= longest",
-        )
-        self._check_start()
-        self.config.checked()
-        self.clients.checked()
-        check_faults(self.faults, nodes=(*self.names, *ROLES), duration_us=self.duration_us)
-        for fault in self.faults:
+        plain = READER.read_group(self)
+        check_limits(plain)
+        check_size(plain, SERVERS.most, "servers")
+        plain._check_start()
+        plain.config.checked()
+        plain.clients.checked()
+        check_faults(plain.faults, nodes=(*plain.names, *ROLES), duration_us=plain.duration_us)
+        for fault in plain.faults:
             check_command(fault)
-        return self
+        return plain
 
     def _check_start(self) -> None:
         for name, terms in self.logs:
@@ -222,6 +226,19 @@ class Parameters(NamedTuple):
 
 SETTINGS = (Config, Network, Rules)
 """The types of parameters that are a group of settings."""
+SHARED_RULES = {
+    **{kind.__name__.lower(): instance(kind) for kind in SETTINGS},
+    **dict.fromkeys(("size", "spares"), whole(-math.inf)),  # `check_size` knows their range
+    **dict.fromkeys(("pre_vote", "check_quorum", "check"), switch),
+    **dict.fromkeys(("heartbeat_ms", "duration_ms"), positive),
+    **dict.fromkeys(("loss", "duplication"), real),
+    "election_timeout_ms": span(positive),
+    "delay_ms": span(real),
+    "disk_ms": span(number()),
+    "disk_us": span(whole()),
+    "tick_us": whole(1),
+}
+READER = Reader(SimulationError, **SHARED_RULES, logs=instance(object))
 
 
 def gather(
@@ -241,23 +258,16 @@ def gather(
         SimulationError: a value has the wrong type, or is not valid.
     """
     usual: Any = kind()
-    if duration_ms is None:
-        duration_ms = usual.duration_us / 1000
-    check_numbers(duration_ms=duration_ms, disk_ms=disk_ms, clients=clients, **rest)
-    for name, value in rest.items():
-        if type(getattr(usual, name)) is int and type(value) is not int:
-            raise SimulationError(f"{name} is {value!r}, expected a whole number.")
-        if isinstance(getattr(usual, name), SETTINGS):
-            _expect_kind(name, value, type(getattr(usual, name)))
-    low_ms, high_ms = disk_ms if isinstance(disk_ms, Sequence) else (disk_ms, disk_ms)
-    clients = type(usual.clients)(clients) if isinstance(clients, int) else clients
-    _expect_kind("clients", clients, type(usual.clients))
+    duration_ms = usual.duration_us / 1000 if duration_ms is None else duration_ms
+    low_ms, high_ms = span(number(), is_pair=True)("disk_ms", disk_ms)
+    if not isinstance(clients, tuple):
+        clients = type(usual.clients)(whole(-math.inf)("clients", clients))
     parameters: P = usual._replace(
         duration_us=exact_us(duration_ms, "duration_ms"),
         faults=read_faults(faults, system),
-        clients=clients,
+        clients=instance(type(usual.clients))("clients", clients),
         disk_us=(exact_us(low_ms, "disk_ms"), exact_us(high_ms, "disk_ms")),
-        **rest,
+        **{name: read_value(name, value) for name, value in rest.items()},
     ).checked()
     return parameters
 
@@ -266,10 +276,11 @@ def check_limits(parameters: Any) -> None:
     """Check the numbers of a run against `k8sedu.limits`.
 
     Raises:
-        LimitError: a number is not finite, or the run is too long.
+        LimitError, SimulationError: a number is not finite, or the run is too long or empty.
     """
     check_numbers(**parameters._replace(faults=())._asdict())
     RAFT_DURATION.check("duration_ms", parameters.duration_us / 1000)
+    positive("duration_ms", parameters.duration_us / 1000)
 
 
 def check_size(parameters: Any, most: int, unit: str) -> None:
@@ -398,20 +409,5 @@ def exact_us(value: object, name: str) -> int:
     Raises:
         SimulationError: the value is not a number.
     """
-    if isinstance(value, bool) or not isinstance(value, int | float) or not math.isfinite(value):
-        raise SimulationError(f"{name} is {value!r}, expected a number of milliseconds.")
-    return round(value * 1000)
-
-
-def _expect_kind(name: str, value: object, kind: type) -> None:
-    expect(isinstance(value, kind), f"{name} is {value!r}", f"a value of type {kind.__name__}")
-
-
-def expect(holds: bool, met: str, expected: str) -> None:  # noqa: FBT001  # reads as a sentence
-    """Raise an error if a condition does not hold.
-
-    Raises:
-        SimulationError: the condition does not hold.
-    """
-    if not holds:
-        raise SimulationError(f"{met}, expected {expected}.")
+    time_us: int = round(real(name, value) * 1000)
+    return time_us

@@ -4,6 +4,9 @@ A message or a timer is one call of one function, not a process, because a check
 a generator (`k8sedu.sim.saved_state`). SimPy orders the calls by time, then by priority, then in
 the order of scheduling.
 
+SimPy has no public way to trigger an event with a priority and a delay, or to name its counter of
+events. This module uses `Event._ok` and `Environment._eid`, so pyproject.toml bounds the version.
+
 Left out: users' processes; `k8sedu.sim.processes` adds them.
 """
 
@@ -35,6 +38,7 @@ class _Call(simpy.Event):
     _ok = True
     due_us: int
     action: Callable[[Any], object]
+    argument: Any
 
 
 class Agenda:
@@ -54,8 +58,6 @@ class Agenda:
         self.env = simpy.Environment()
         self.now_us = 0
         """The same as `env.now`, but an integer for type checkers, and faster to read."""
-        self.calls = self.env._queue
-        """SimPy's pending events."""
         self.numbers = self.env._eid
         """SimPy's counter of events, which a checkpoint has to leave out."""
         self._callbacks: list[Any] = [self._make_call]
@@ -76,7 +78,7 @@ class Agenda:
         call.callbacks = self._callbacks
         call.due_us = self.now_us + delay_us
         call.action = action
-        call._value = value
+        call.argument = value
         self.env.schedule(call, priority, delay_us)
 
     def run(self, until_us: int) -> None:
@@ -100,4 +102,4 @@ class Agenda:
 
     def _make_call(self, call: _Call) -> None:
         self.now_us = call.due_us
-        call.action(call._value)
+        call.action(call.argument)

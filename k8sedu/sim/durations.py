@@ -3,15 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import SupportsFloat, TypeAlias
 
-from k8sedu.limits import check_numbers
 from k8sedu.sim.faults import Fault
-from k8sedu.sim.grammar import FaultError, parse_time
-from k8sedu.sim.scenario import SimulationError
-
-Duration: TypeAlias = float | str
-"""Milliseconds, or a text with a unit, such as "10s"."""
+from k8sedu.sim.settings import expect, real
+from k8sedu.trace.scalars import Duration as Duration  # noqa: PLC0414 (exported from here)
 
 
 def read_duration_ms(duration: Duration | None, duration_ms: float | None = None) -> float | None:
@@ -25,17 +20,8 @@ def read_duration_ms(duration: Duration | None, duration_ms: float | None = None
     """
     if duration is None:
         return duration_ms
-    if duration_ms is not None:
-        raise SimulationError("got both duration and duration_ms, expected only one of them.")
-    check_numbers(duration=duration)
-    if isinstance(duration, SupportsFloat) and not isinstance(duration, bool | str):
-        return _to_ms(round(float(duration) * 1000))
-    try:
-        return _to_ms(parse_time(str(duration).replace(" ", "")))
-    except FaultError:
-        raise SimulationError(
-            f"duration is {duration!r}, expected milliseconds, or a time such as '10s' or '2m'."
-        ) from None
+    expect(duration_ms is None, "got both duration and duration_ms", "only one of them")
+    return _to_ms(round(real("duration", duration) * 1000))
 
 
 def covering_ms(faults: Iterable[Fault], *, least_ms: float, margin_ms: float) -> float:

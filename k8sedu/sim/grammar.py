@@ -2,7 +2,8 @@
 
 A line consists of words separated by spaces; a word that contains spaces or special characters is
 in double quotes, as in JSON. Times are milliseconds, or have a unit (`20s`, `1.5s`, `500ms`, `2m`);
-the simulation counts whole microseconds, so the conversion is exact.
+the simulation counts whole microseconds, so the conversion is exact. A timedelta in an f-string is
+a time, too.
 
 An argument of a fault has one of the `FORMS`. The form parses it, formats it, and checks values
 passed by programs.
@@ -21,6 +22,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.limits import LimitError, check_digits, check_numbers
+from k8sedu.trace.scalars import to_plain
 
 
 class FaultError(K8sEduError, ValueError):
@@ -37,8 +39,20 @@ _QUOTED = r""""(?:[^"\\]|\\.)*"|(?<!\w)'[^']*'"""
 _SHELL_COMMAND = r"\bexec\s(?:(?!;\s*at\s).)*"
 _SEPARATOR = re.compile(rf"({_QUOTED}|{_SHELL_COMMAND})|;(?=\s|$|at\s)|(?<!\S)#.*")
 """A semicolon between lines, or a comment. The group matches text in which neither counts."""
-_TIME = re.compile(r"([0-9]+)(?:\.([0-9]{1,9}))?(ms|s|m|h|)", re.IGNORECASE)
-_UNITS_US = {"h": 3_600_000_000, "m": 60_000_000, "s": 1_000_000, "ms": 1_000, "": 1_000}
+_UNITS_US = {
+    **dict.fromkeys(("h", "hours"), 3_600_000_000),
+    **dict.fromkeys(("m", "min", "minutes"), 60_000_000),
+    **dict.fromkeys(("s", "seconds"), 1_000_000),
+    **dict.fromkeys(("ms", "milliseconds"), 1_000),
+    **dict.fromkeys(("us", "µs", "microseconds"), 1),
+}
+"""The long names are those with which NumPy prints a timedelta."""
+TIME = re.compile(
+    rf"(?:(?:0 days )?([0-9]+):([0-9]{{2}}):)?([0-9]+)(?:\.([0-9]+))?(?: ?({'|'.join(_UNITS_US)}))?",
+    re.IGNORECASE,
+)
+"""A number with an optional unit, or `0:00:01.5`, as Python and pandas print a timedelta."""
+_EXACT_DECIMALS = 9
 
 # -- words and times -------------------------------------------------------------------------------
 
@@ -114,8 +128,8 @@ def format_time(time_us: int) -> str:
     return f"{format_ms(time_us)}ms" if time_us % 100_000 else f"{format_ms(time_us // 1_000)}s"
 
 
-def parse_time(word: str) -> int:
-    """Parse a time, in milliseconds or with a unit, as exact microseconds.
+def parse_time(word: str, *, unit_us: int = 1_000) -> int:
+    """Parse a time as exact microseconds. A bare number is in milliseconds, or in `unit_us`.
 
     >>> [parse_time(word) for word in ("900", "0.5", "500ms", "1.5s", "2m")]
     [900000, 500, 500000, 1500000, 120000000]
@@ -124,18 +138,26 @@ def parse_time(word: str) -> int:
         FaultError: the word is not a time, or the time is finer than a microsecond.
     """
     _check_digits(word)
-    match = _TIME.fullmatch(word)
-    if match is not None:
-        whole, decimals, unit = match.groups(default="")
+    match = TIME.fullmatch(word)
+    if match is not None and not (match[1] and match[5]):
+        hours, minutes, whole, decimals, unit = match.groups(default="")
+        unit_us = _UNITS_US.get("s" if hours else unit.lower(), unit_us)
         # Only integers are used, because floats are not exact: 1.001 * 1000 is not 1001.
         scale: int = 10 ** len(decimals)
-        time_us, remainder = divmod(int(whole + decimals) * _UNITS_US[unit.lower()], scale)
-        if not remainder:
-            return time_us
+        time_us, remainder = divmod(int(whole + decimals) * unit_us, scale)
+        # So many decimals come from a computed float, such as 0.1 + 0.2, which is rounded.
+        if not remainder or len(decimals) > _EXACT_DECIMALS:
+            minutes_us = (int(hours or 0) * 60 + int(minutes or 0)) * _UNITS_US["m"]
+            return minutes_us + time_us + (2 * remainder >= scale)
     raise FaultError(
         f"the time is {word!r}, expected 0 or more milliseconds with at most three decimals, or a"
         " unit as in 20s, 1.5s, 2m"
     )
+
+
+def _count_time_words(left: list[str]) -> int:
+    """Return how many of these words make up the time at their beginning, as in `1.5 s`."""
+    return next((n for n in (3, 2) if len(left) >= n and TIME.fullmatch(" ".join(left[:n]))), 1)
 
 
 def _check_digits(word: str) -> None:
@@ -155,14 +177,15 @@ def split_time(line: str) -> tuple[int, str]:
     Raises:
         FaultError: the line does not begin with `at TIME`, or nothing follows.
     """
-    match line.split(maxsplit=2):
-        case [_, time, rest] if has_time(line):
-            return parse_time(time), rest
+    length = _count_time_words(line.split(maxsplit=4)[1:4])
+    match line.split(maxsplit=length + 1):
+        case [_, *time, rest] if has_time(line) and len(time) == length:
+            return parse_time(" ".join(time)), rest
     raise FaultError(f"{line.strip()!r} is not a fault, expected 'at MS KIND …'")
 
 
 def exact_us(time_ms: object) -> int:
-    """Convert milliseconds, as programs pass them, to whole microseconds.
+    """Convert milliseconds, a text with a unit or a timedelta to whole microseconds.
 
     >>> exact_us(0.5), exact_us(900)
     (500, 900000)
@@ -170,6 +193,9 @@ def exact_us(time_ms: object) -> int:
     Raises:
         FaultError: the time is not a number, is negative, or is finer than a microsecond.
     """
+    time_ms = to_plain(time_ms)
+    if isinstance(time_ms, str):
+        return parse_time(time_ms)
     # Python refuses to print a huge integer, so the message below could not show one.
     if isinstance(time_ms, int):
         check_numbers(time_ms=time_ms)
@@ -241,7 +267,9 @@ class Part(NamedTuple):
         elif self.keyword:
             raise FaultError(f"{self.usage()!r} is missing")
         form = FORMS[self.form]
-        taken = list(takewhile(lambda word: word not in stops, left)) if form.is_long else left[:1]
+        taken = left[: _count_time_words(left) if form.read is parse_time else 1]
+        if form.is_long:
+            taken = list(takewhile(lambda word: word not in stops, left))
         if not taken:
             raise FaultError(f"{self.usage()!r} is missing")
         del left[: len(taken)]
@@ -259,6 +287,7 @@ class Part(NamedTuple):
         Raises:
             FaultError: the value does not have this form.
         """
+        value = to_plain(value)
         return value if self.optional and value == self.default else FORMS[self.form].take(value)
 
 

@@ -22,6 +22,7 @@ from typing import NamedTuple
 from k8sedu.errors import K8sEduError
 from k8sedu.limits import check_numbers, shown
 from k8sedu.loading.settings_classes import settings_class
+from k8sedu.sim.settings import read_value
 
 Link = tuple[str, str]
 """A link, from a sender to a receiver."""
@@ -69,6 +70,9 @@ class Network:
     slow_links: Mapping[Link, float | tuple[float, float]] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
+        for name in ("delay_ms", "loss", "duplication", "reordering"):
+            object.__setattr__(self, name, read_value(name, getattr(self, name)))
+        object.__setattr__(self, "slow_links", read_value("delay_ms", self.slow_links))
         for name in ("loss", "duplication"):
             if not 0 <= getattr(self, name) <= 1:
                 raise NetworkError(

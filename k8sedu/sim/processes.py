@@ -50,12 +50,26 @@ class ProcessEnvironment(simpy.Environment):
         self._waiting: dict[simpy.Event, Callable[[Step], bool]] = {}
         self._instant_us = 0
         self._actions = 0
+        self._running = 0
+        self._last_end_us = 0
+
+    @property
+    def active_until_us(self) -> int:
+        """When the last process ended; if one is still waiting, a time after the present."""
+        return self._agenda.now_us + 1 if self._running else self._last_end_us
 
     def process(self, generator: Events) -> simpy.Process:
         """Start a process."""
         if not isinstance(generator, Generator):
             raise ProcessError(f"got {generator!r}, expected the call of a function with `yield`")
-        return simpy.Process(self, self._supervise(generator))
+        process = simpy.Process(self, self._supervise(generator))
+        self._running += 1
+        process.callbacks.append(self._note_end)
+        return process
+
+    def _note_end(self, _: simpy.Event) -> None:
+        self._running -= 1
+        self._last_end_us = self._agenda.now_us
 
     def schedule(
         self, event: simpy.Event, priority: EventPriority = NORMAL, delay: float = 0
@@ -74,10 +88,12 @@ class ProcessEnvironment(simpy.Environment):
         """Refuse to run, because the agenda advances the time."""
         raise ProcessError("the simulation is already running; use `yield` instead of env.run()")
 
-    def wait_for(self, matches: Callable[[Step], bool]) -> simpy.Event:
-        """Return an event whose value is the next step that matches."""
+    def wait_for(
+        self, matches: Callable[[Step], bool], event: simpy.Event | None = None
+    ) -> simpy.Event:
+        """Return an event, by default a new one, whose value is the next step that matches."""
         self.count_action()
-        event = self.event()
+        event = self.event() if event is None else event
         self._waiting[event] = matches
         return event
 

@@ -24,17 +24,16 @@ from itertools import zip_longest
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol, SupportsIndex
 
+from k8sedu.errors import warn_user
 from k8sedu.loading.suggestions import expected, suggests_keywords
 from k8sedu.sim.checkpoints import Checkpoints
-from k8sedu.sim.durations import covering_ms
+from k8sedu.sim.durations import covering_ms, read_duration_ms
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.sim.saved_state import Accesses
 from k8sedu.sim.scenario import Scenario, SimulationError, read
+from k8sedu.sim.settings import SettingWarning, UnknownParameterError, read_seed, read_value
 from k8sedu.trace import Step, Trace, TraceStepError
-
-
-class UnknownParameterError(SimulationError, TypeError):
-    """A run has no parameter with this name. Since Python 3.13, programs expect a TypeError."""
+from k8sedu.trace.moments import with_unit
 
 
 class DifferentPastError(SimulationError):
@@ -129,6 +128,12 @@ class Reruns(NamedTuple):
         kept = tuple(fault for fault in kept if fault.at_us <= duration_us)
         parameters = old._replace(faults=kept + added, duration_us=duration_us).checked()
         future_us = min([start_us, *(fault.at_us for fault in added)])
+        if future_us < min(trace.processes_until_us, duration_us) and parameters != old:
+            warn_user(
+                f"Your processes do not run in this fork: from {with_unit(future_us)} on, it only"
+                " has the lines of its script; to let them react, call simulate with processes=.",
+                SettingWarning,
+            )
         return self._continue_run(trace, parameters, future_us)
 
     @suggests_keywords
@@ -164,6 +169,7 @@ class Reruns(NamedTuple):
         added = read_faults(faults, self.system, start_us=at_us)
         self._check_not_before(added, at_us)
         kept = tuple(fault for fault in old.faults if fault.at_us <= at_us)
+        duration_ms = read_duration_ms(duration_ms)
         duration_us = old.duration_us if duration_ms is None else round(duration_ms * 1000)
         parameters = old._replace(faults=kept + added, duration_us=duration_us).checked()
         # The steps at `at_us` belong to the past, unless a new fault happens at that very time.
@@ -191,8 +197,9 @@ class Reruns(NamedTuple):
         if unknown is not None:
             end = expected(unknown, old._fields, also=["seed"])
             raise UnknownParameterError(f"unknown parameter {unknown!r}{end}")
+        changes = {name: read_value(name, value) for name, value in changes.items()}
         parameters = old._replace(**changes).checked()
-        seed = trace.seed if seed is None else seed
+        seed = trace.seed if seed is None else read_seed("seed", seed)
         # Any change but that of the duration makes a new run, which shares no past with this one.
         if seed != trace.seed or parameters._replace(duration_us=old.duration_us) != old:
             return self.run(parameters, seed=seed, frames=trace[0].frame is not None, check=None)

@@ -38,6 +38,7 @@ from k8sedu.limits import LINES, MIB, SCENARIO_SIZE, LimitError, check_digits, c
 from k8sedu.loading.settings_classes import settings_class
 from k8sedu.sim.faults import Fault, read_faults
 from k8sedu.sim.grammar import FaultError, quote, unquote
+from k8sedu.sim.settings import SimulationError as SimulationError  # noqa: PLC0414 (exported from here)
 from k8sedu.sim.vocabulary import is_system
 from k8sedu.text.decoding import TextInputError
 from k8sedu.trace import Frozen, freeze
@@ -57,10 +58,6 @@ class ScenarioError(K8sEduError, ValueError):
     """Raised for a scenario that cannot be read or written. The message names the file and the
     line.
     """
-
-
-class SimulationError(K8sEduError, ValueError):
-    """Raised if the parameters of a run are not valid."""
 
 
 @settings_class

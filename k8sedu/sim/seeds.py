@@ -15,6 +15,8 @@ import json
 from functools import lru_cache
 from random import Random
 
+from k8sedu.trace.scalars import to_plain
+
 
 def stream(seed: int, *names: str | int) -> Random:
     """Return the random number generator of one actor in the run with this seed.
@@ -35,5 +37,5 @@ def derive(seed: int, *names: str | int) -> int:
     >>> derive(0, "trial", 12)
     5981003273568423034
     """
-    text = json.dumps([seed, *names])
+    text = json.dumps([seed, *names], default=to_plain)
     return int.from_bytes(hashlib.sha256(text.encode()).digest()[:8], "big")

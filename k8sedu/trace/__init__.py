@@ -10,7 +10,8 @@ order:
 5. `lines`: the file format of a trace, and its errors
 6. `summary`, `data_frame`: a trace in a notebook; `misspellings`, `step_kinds`: help after a typo
 7. `linearizability`: whether the answers that clients got are those of a single store
-8. `verbs`, `moments`: how `play`, `plot` and the other verbs find a view, and read a time
+8. `verbs`, `moments`: how `play`, `plot` and the other verbs find a view, and read a time;
+   `scalars`: NumPy's values and timedeltas as plain ones
 
     trace = Trace.load("election.trace")
     trace.where("become_leader")[0].frame.nodes.n3.term

@@ -4,11 +4,16 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping
+from contextlib import suppress
 from numbers import Real
 from typing import Any, Protocol
 
-from k8sedu.errors import K8sEduError
+from k8sedu.errors import K8sEduError, warn_user
 from k8sedu.trace.frozen import short
+from k8sedu.trace.scalars import to_plain
+
+_VERBS = ("k8sedu.trace.", "k8sedu.stage.verbs", "k8sedu.stage.comparison", "k8sedu.loading.")
+"""The modules that pass a user's moment on."""
 
 
 class MomentError(K8sEduError, ValueError):
@@ -27,8 +32,9 @@ class Timed(Protocol):
         """The settings of the run."""
 
 
-def read_time_us(name: str, moment: object) -> int:
-    """Return a moment in microseconds. `name` is the argument that an error names.
+def read_time_us(name: str, moment: object, *, unit_us: int = 1_000) -> int:
+    """Return a moment in microseconds. `name` is the argument that an error names, and
+    `unit_us` the unit of a bare number.
 
     >>> read_time_us("at", 1500), read_time_us("at", "1.5 s")
     (1500000, 1500000)
@@ -38,22 +44,33 @@ def read_time_us(name: str, moment: object) -> int:
     """
     from k8sedu.sim.grammar import parse_time  # most programs never name a moment
 
-    error = MomentError(
-        f"{name} is {short(moment)}, expected 0 or more milliseconds, a time with a unit such as"
-        " '1.5s', or one step of the run"
-    )
-    if isinstance(moment, str):
-        try:
-            return parse_time(moment.replace(" ", ""))
-        except K8sEduError:
-            raise error from None
-    if isinstance(time_us := getattr(moment, "time_us", None), int):
+    plain = to_plain(moment)
+    if isinstance(plain, str):
+        with suppress(K8sEduError):
+            return parse_time(plain.strip(), unit_us=unit_us)
+    elif isinstance(time_us := getattr(plain, "time_us", None), int):
         return time_us
-    if isinstance(moment, bool) or not isinstance(moment, Real):
-        raise error
-    if not 0 <= float(moment) * 1000 < math.inf:
-        raise error
-    return round(float(moment) * 1000)
+    elif _is_bare(plain) and 0 <= plain * unit_us < math.inf:
+        return round(float(plain) * unit_us)
+    raise MomentError(
+        f"{name} is {short(moment)}, expected 0 or more {'milli' if unit_us > 1 else 'micro'}seconds,"
+        " a time with a unit such as '1.5s', or one step of the run"
+    )
+
+
+def _is_bare(moment: object) -> bool:
+    plain = to_plain(moment)
+    return isinstance(plain, Real) and not isinstance(plain, bool)
+
+
+def warn_of_unit(name: str, moment: Any, time_us: int, *, most_us: float) -> None:
+    """Warn if a bare number means a time up to `most_us`, which is too short to be intended."""
+    if 0 < time_us <= most_us and _is_bare(moment):
+        warn_user(
+            f"{name}={moment} means {with_unit(time_us)}; for another unit, write a text such as"
+            f" '{moment}{'s' if time_us > moment else 'ms'}'.",
+            through=_VERBS,
+        )
 
 
 def end_of(run: Timed) -> int:
@@ -64,8 +81,9 @@ def end_of(run: Timed) -> int:
     return max(run.duration_us, round(planned_us))
 
 
-def time_in(run: Timed, name: str, moment: object) -> int:
-    """Return a moment of a run in microseconds.
+def time_in(run: Timed, name: str, moment: object, *, warns: bool = True) -> int:
+    """Return a moment of a run in microseconds. If it `warns`, it does so for a bare number that
+    would also be in the run as seconds, the unit of a time axis.
 
     Raises:
         MomentError: the value is not a time, or the run ends before it.
@@ -76,6 +94,8 @@ def time_in(run: Timed, name: str, moment: object) -> int:
             f"{name} is {with_unit(time_us)}, expected a moment of the run, which ends at"
             f" {with_unit(end_of(run))}"
         )
+    if warns:
+        warn_of_unit(name, moment, time_us, most_us=end_of(run) / 1000)
     return time_us
 
 
@@ -85,7 +105,8 @@ def read_period(run: Timed, start: object, end: object) -> dict[str, float]:
     Raises:
         MomentError: a moment is not in the run, or the period is empty.
     """
-    start_us = 0 if start is None else time_in(run, "start", start)
+    # If both are bare numbers, the end shows which unit the user has in mind.
+    start_us = 0 if start is None else time_in(run, "start", start, warns=not _is_bare(end))
     end_us = end_of(run) if end is None else time_in(run, "end", end)
     period = {}
     if start is not None:

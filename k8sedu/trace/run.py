@@ -40,7 +40,8 @@ from k8sedu.language import Words, plural
 from k8sedu.loading.suggestions import no_attribute, suggests_keywords
 from k8sedu.trace import lines
 from k8sedu.trace.frozen import Frozen
-from k8sedu.trace.moments import read_period, read_time_us, time_in
+from k8sedu.trace.moments import end_of, read_period, read_time_us, time_in, warn_of_unit
+from k8sedu.trace.scalars import Duration
 from k8sedu.trace.verbs import VerbError, collect_options, find_fork, find_view
 
 if TYPE_CHECKING:
@@ -101,8 +102,8 @@ class Step(NamedTuple):
         return self.frame
 
 
-Moment: TypeAlias = float | str | Step
-"""Milliseconds, a time with a unit such as "1.5s", or a step of the run."""
+Moment: TypeAlias = Duration | Step
+"""Milliseconds, a time with a unit such as "1.5s", a timedelta, or a step of the run."""
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -133,6 +134,8 @@ class Trace:
     """Whether only the owner can read the saved file. The session of a served cluster is private,
     because it can contain real passwords; so is a trace from a private file.
     """
+    processes_until_us: int = field(default=0, compare=False, kw_only=True)
+    """How long the user's processes took part in the run. A fork does not run them."""
     resumption: Any = field(default=None, compare=False, init=False)
     """What a fork of this run can resume from; see `k8sedu.sim.reruns`. Copies omit it."""
     _kinds: dict[str, tuple[int, tuple[Step, ...]]] = field(
@@ -142,7 +145,7 @@ class Trace:
 
     def __reduce__(self) -> tuple[Any, ...]:
         # Checkpoints belong to a live simulation, so pickles and copies leave them out.
-        new = partial(Trace, is_private=self.is_private)
+        new = partial(Trace, is_private=self.is_private, processes_until_us=self.processes_until_us)
         return new, (self.system, self.seed, self.parameters, self.steps)
 
     def forked_from(self, before: Trace, *, at_us: int, resumption: Any) -> Trace:
@@ -205,21 +208,35 @@ class Trace:
         """The time of the last step."""
         return self.steps[-1].time_us if self.steps else 0
 
-    def at(self, time_us: int) -> Step:
-        """Return the last step at or before this time, the one that an animation shows then.
+    def at(self, time_us: Moment) -> Step:
+        """Return the last step at or before a time such as "1.5s", the one that an animation shows
+        then. Here and in `between`, a bare number means microseconds.
 
         Raises:
             LookupError: the time is before the first step.
         """
+        return self._find_step(self._read_us("time_us", time_us))
+
+    def _find_step(self, time_us: int) -> Step:
         position = bisect_right(self.steps, time_us, key=_TIME)
         if position == 0:
             begins = f"it begins at {self.steps[0].time_us} µs" if self.steps else "it has no steps"
             raise LookupError(f"this trace has nothing at {time_us} µs: {begins}")
         return self.steps[position - 1]
 
-    def at_ms(self, time_ms: float) -> Step:
+    def at_ms(self, time_ms: Moment) -> Step:
         """Return the last step at or before this time, given in milliseconds."""
-        return self.at(round(time_ms * 1000))
+        if isinstance(time_ms, int | float):
+            return self._find_step(round(time_ms * 1000))
+        return self._find_step(read_time_us("time_ms", time_ms))
+
+    def _read_us(self, name: str, moment: Moment, *, warns: bool = True) -> int:
+        # Views also ask for negative and infinite times.
+        is_bare = isinstance(moment, int | float)
+        time_us: Any = moment if is_bare else read_time_us(name, moment, unit_us=1)
+        if warns and time_us * 1000 <= self.duration_us:
+            warn_of_unit(name, moment, time_us, most_us=time_us)
+        return time_us  # type: ignore[no-any-return]  # a float compares as well
 
     def where(
         self, kind: str | None = None, *, actor: str | None = None, **detail: Any
@@ -409,7 +426,7 @@ class Trace:
         """
         chosen = find_view(self, view, "graph")
         time_us = self.duration_us if at is None else time_in(self, "at", at)
-        step = at if isinstance(at, Step) else self.at(max(time_us, self.step(0).time_us))
+        step = at if isinstance(at, Step) else self._find_step(max(time_us, self.step(0).time_us))
         graph: Graph[Any] = chosen.call(self, step)
         return graph
 
@@ -431,7 +448,7 @@ class Trace:
         script: str | Fault | Iterable[str | Fault] = "",
         *,
         at: Moment | None = None,
-        duration: float | str | None = None,
+        duration: Duration | None = None,
     ) -> Trace:
         """Return a changed or longer run with the same seed and settings.
 
@@ -442,7 +459,11 @@ class Trace:
                 prolonged only if a line lies beyond its end.
         """
         at_ms = None if at is None else time_in(self, "at", at) / 1000
-        duration_ms = None if duration is None else read_time_us("duration", duration) / 1000
+        duration_ms = None
+        if duration is not None:
+            duration_us = read_time_us("duration", duration)
+            warn_of_unit("duration", duration, duration_us, most_us=end_of(self) / 100)
+            duration_ms = duration_us / 1000
         fork: Trace = find_fork(self)(self, script, at_ms=at_ms, duration_ms=duration_ms)
         return replace(fork, is_private=True) if self.is_private else fork
 
@@ -453,10 +474,10 @@ class Trace:
             self._kinds[kind] = len(self.steps), matches
         return matches
 
-    def between(self, start_us: int, end_us: int) -> tuple[Step, ...]:
+    def between(self, start_us: Moment, end_us: Moment) -> tuple[Step, ...]:
         """Return the steps from the start up to, but not including, the end."""
-        first = bisect_right(self.steps, start_us - 1, key=_TIME)
-        end = bisect_right(self.steps, end_us - 1, key=_TIME)
+        first = bisect_left(self.steps, self._read_us("start_us", start_us, warns=False), key=_TIME)
+        end = bisect_left(self.steps, self._read_us("end_us", end_us), key=_TIME)
         return self.steps[first:end]
 
     def fork_point(self, other: Trace) -> int:
@@ -495,6 +516,8 @@ class Trace:
         """
         header = {"system": self.system, "seed": self.seed, "parameters": self.parameters}
         header |= {"steps": len(self), "digest": self.digest()}
+        if self.processes_until_us:
+            header["processes_until_us"] = self.processes_until_us
         lines.write(path, header, self.steps, private=self.is_private)
 
     @classmethod
@@ -511,6 +534,8 @@ class Trace:
         steps = tuple(map(Step._make, rows))
         is_private = not Path(path).stat().st_mode & (stat.S_IRGRP | stat.S_IROTH)
         trace = cls(header.system, header.seed, header.parameters, steps, is_private=is_private)
+        if isinstance(until_us := header.get("processes_until_us"), int):
+            trace = replace(trace, processes_until_us=until_us)
         if trace.digest() != header.digest:
             raise lines.TraceFormatError(
                 f"{Path(path).name}, line 1: the digest is {header.digest}, expected"

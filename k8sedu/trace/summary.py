@@ -1,5 +1,5 @@
-"""The summary of a trace that a notebook shows: the run, its faults, its kinds of steps, and the
-calls with which to look closer.
+"""The summary of a trace that a notebook shows: the run, its faults, its views with their verbs,
+and its kinds of steps.
 
 Left out: what the steps mean. Only the views of a system know that.
 """
@@ -14,15 +14,13 @@ from typing import Any, Protocol
 
 from k8sedu.language import Words, inflected
 from k8sedu.trace.frozen import Frozen, short
+from k8sedu.trace.verbs import VERB_OF, verbs_of
 
 MOST_LISTED = 8
 """The number of faults, actors or keys that one cell lists."""
 LINE_LENGTH = 100
 MOST_ROWS = 20
 """The number of kinds of steps that are visible at first; a click shows the others."""
-PLAYED = ("raft", "etcd", "docker", "mesos", "swarm", "borg", "kube")
-PLAYED_IN_KUBE = ("kube.apiserver", "kube.kubelet", "kube.proxy", "kube.scheduler")
-"""With `PLAYED`, the systems whose `views.play` takes a trace."""
 
 TITLE = Words("{}, seed {}: {:,} {steps} in {} ms", "{}，种子 {}：{:,} 步，{} ms")
 FAULTS = Words("Faults and commands:", "故障与命令：")
@@ -36,6 +34,7 @@ HEADS = (
 )
 MORE = Words("Other kinds of steps ({})", "其他类型的步骤（{}）")
 PARAMETERS = Words("Parameters", "参数")
+VIEW_HEADS = (Words("view", "视图"), Words("verbs", "方法"))
 NEXT = Words("Try: ", "试一试：")
 LEFT = "style='text-align:left'"
 RIGHT = "style='text-align:right'"
@@ -79,9 +78,10 @@ def summary(run: Run, digest: str) -> str:
     parts = [
         f"<p><b>{escape(title)}</b></p>",
         *_incidents(run, by_kind.get("violation", [])),
+        f"<p>{NEXT.in_()}{' · '.join(map(_code, _example_calls(run.system, by_kind)))}</p>",
+        *_list_views(run.system),
         *_tables(list(by_kind.values())),
         _collapsible(PARAMETERS.in_(), "<br>".join(map(_code, [*settings, f"digest = {digest}"]))),
-        f"<p>{NEXT.in_()}{' · '.join(map(_code, _example_calls(run.system, by_kind)))}</p>",
     ]
     return f"<div {LEFT}>{''.join(parts)}</div>"
 
@@ -98,8 +98,25 @@ def _incidents(run: Run, violations: Sequence[Any]) -> Iterator[str]:
     if violations:
         step = violations[0]
         heading = VIOLATION.in_().format(_format_ms(step.time_us))
-        expression = f"trace[{step.index}].detail"
+        expression = f"run[{step.index}].detail"
         yield f"<p><b>{heading}</b>{_code(expression)}</p>"
+
+
+def _list_views(system: str) -> Iterator[str]:
+    """Yield a table of the views, in which those with the same verbs share a row."""
+    by_verbs: dict[str, list[str]] = {}
+    for name, view in verbs_of(system).views.items():
+        # `plot` can draw a moment of any animation.
+        forms = view._replace(chart=view.chart or view.animation)
+        verbs = ", ".join(verb for form, verb in VERB_OF.items() if getattr(forms, form))
+        by_verbs.setdefault(verbs, []).append(_code(f'"{name}"'))
+    head = "".join(f"<th {LEFT}>{name.in_()}</th>" for name in VIEW_HEADS)
+    rows = "".join(
+        f"<tr><td {LEFT}>{' '.join(names)}</td><td {LEFT}>{verbs}</td></tr>"
+        for verbs, names in by_verbs.items()
+    )
+    if rows:
+        yield f"<table><thead><tr>{head}</tr></thead><tbody>{rows}</tbody></table>"
 
 
 def _tables(kinds: list[list[Any]]) -> Iterator[str]:
@@ -141,13 +158,16 @@ def _row(steps: list[Any]) -> tuple[str, ...]:
 def _example_calls(system: str, by_kind: dict[str, list[Any]]) -> Iterator[str]:
     """Yield calls that work with this trace. The example of `where` takes a rare kind of step."""
     has_frames = any(steps[-1].frame is not None for steps in by_kind.values())
-    if has_frames and system in {*PLAYED, *PLAYED_IN_KUBE}:
-        yield f"{system}.views.play(trace)"
+    verbs = verbs_of(system)
+    if has_frames and any(view.animation for view in verbs.views.values()):
+        yield "run.play()"
+    if verbs.fork:
+        yield "run.fork()"
     if by_kind:
         kinds = [kind for kind in by_kind if kind not in {"start", "end"}] or list(by_kind)
         rarest = min(kinds, key=lambda kind: len(by_kind[kind]))
-        yield f'trace.where("{rarest}")'
-    yield "trace.to_dataframe()"
+        yield f'run.where("{rarest}")'
+    yield "run.to_dataframe()"
 
 
 def _truncate(names: list[str]) -> list[str]:

@@ -15,8 +15,10 @@ from __future__ import annotations
 from random import Random
 from typing import NamedTuple
 
-from k8sedu.limits import MACHINES, TASKS, check_numbers
+from k8sedu.limits import MACHINES, TASKS
 from k8sedu.loading.settings_classes import settings_class
+from k8sedu.sim.seeds import stream
+from k8sedu.sim.settings import instance
 from k8sedu.trace import Frozen
 from k8sedu.workload.jobs import Job, Machine, Workload
 from k8sedu.workload.resources import GIB, Resources
@@ -66,7 +68,7 @@ def make(rng: Random, mix: Mix = Mix()) -> Workload:  # noqa: B008  # a NamedTup
     >>> len(workload.machines), len(workload.jobs), workload == make(Random(7))
     (12, 30, True)
     """
-    check_numbers(mix=mix)
+    mix = instance(Mix)("mix", mix)
     MACHINES.check("machines", mix.machines)
     TASKS.check("jobs", mix.jobs)
     TASKS.check("tasks_max", mix.tasks_max)
@@ -77,6 +79,17 @@ def make(rng: Random, mix: Mix = Mix()) -> Workload:  # noqa: B008  # a NamedTup
         make_job = _service if rng.random() < mix.service_share else _batch
         jobs.append(make_job(number, arrival_ms, rng, mix))
     return Workload.of(machines, jobs)
+
+
+def make_default(seed: int, machines: int | None = None) -> Workload:
+    """Return the workload of a run that is given none. Its jobs are the same for any number of
+    machines, so that only the size of the cell varies.
+    """
+    workload = make(stream(seed, "workload"), Mix(machines=6, jobs=18, users=3))
+    if machines is None:
+        return workload
+    cell = make(stream(seed, "workload"), Mix(machines=machines, jobs=0))
+    return workload._replace(machines=cell.machines)
 
 
 def _machine(number: int, rng: Random, mix: Mix) -> Machine:

@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 from k8sedu.errors import K8sEduError
 from k8sedu.limits import DURATION, MACHINES, TASKS, check_numbers
 from k8sedu.loading.settings_classes import documents_fields, settings_class
+from k8sedu.sim.settings import read_value
 from k8sedu.trace import Frozen
 from k8sedu.workload.resources import Resources
 
@@ -121,7 +122,8 @@ class Workload(NamedTuple):
         Raises:
             WorkloadError: see the class.
         """
-        workload = cls(tuple(machines), tuple(sorted(jobs, key=lambda job: job.arrival_ms)))
+        ordered = sorted(map(_read_job, jobs), key=lambda job: job.arrival_ms)
+        workload = cls(tuple(machines), tuple(ordered))
         for kind, names in (
             ("machine", [m.name for m in workload.machines]),
             ("job", [job.name for job in workload.jobs]),
@@ -159,6 +161,12 @@ def check_run(workload: Workload | None, *, duration_ms: float, **settings: Any)
     if workload is not None:
         MACHINES.check("the number of machines", len(workload.machines))
         TASKS.check("the number of tasks", sum(job.tasks for job in workload.jobs))
+
+
+def _read_job(job: Job) -> Job:
+    # A real trace has a million jobs, whose numbers are plain already.
+    numbers = (job.tasks, job.priority, job.arrival_ms, job.duration_ms or 0)
+    return job if set(map(type, numbers)) == {int} else read_value("job", job)
 
 
 def _refuse_twins(what: str, names: list[str]) -> None:

@@ -137,7 +137,7 @@ def amount(text: str, kind: str) -> int:
     k8sedu.workload.resources.ResourcesError: the amount '1Gb' has the unit 'Gb', expected no unit
     or k, M, G, T, P, Ki, Mi, Gi, Ti, Pi
     """
-    match = _AMOUNT.fullmatch(text)
+    match = _AMOUNT.fullmatch(str(text))  # a sweep passes numbers
     if match is None:
         raise ResourcesError(f"invalid quantity {text!r}", "a value such as '250m' or '1Gi'")
     number, unit = match.groups()

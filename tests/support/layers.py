@@ -79,6 +79,7 @@ PLANS = {
         "network_faults",
         "scenario",
         "seeds",
+        "settings",
         "shared_faults",
         "shrinking",
         "vocabulary",
@@ -197,7 +198,8 @@ def _allowed(module: Module, declared: set[str]) -> set[str]:
     here = layer(module)
     columns = {"numpy"} if module.name.startswith(COLUMNS) and here in {"core", "sim"} else set()
     parser = {PARSERS[module.name]} if module.name in PARSERS else set()
-    return (declared if here == "top" else PACKAGES[here]) | columns | parser
+    workers = {"cloudpickle", "loky"} if module.name == "k8sedu.host.processes" else set()
+    return (declared if here == "top" else PACKAGES[here]) | columns | parser | workers
 
 
 def unused_packages(modules: Mapping[str, Module], *, declared: set[str]) -> list[str]:

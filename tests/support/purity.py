@@ -70,6 +70,8 @@ EDGES = {
     "k8sedu.host.http_server": "serves models over HTTP",
     "k8sedu.host.interrupts": "handles Ctrl-C",
     "k8sedu.host.processes": "starts worker processes for long jobs",
+    "k8sedu.host.batches": "measures the first calls of a sweep, and sends the others to workers",
+    "k8sedu.trace.scalars": "uses `datetime` for values only, and reads no clock",
     "k8sedu.errors": "finds the user's own lines in a traceback",
     "k8sedu.versions": "looks up the installed packages",
     "k8sedu.loading.lazy": "imports modules on first use",

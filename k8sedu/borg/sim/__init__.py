@@ -22,27 +22,35 @@ from collections.abc import Iterable, Mapping
 from functools import partial
 from os import PathLike
 from pkgutil import resolve_name
-from typing import Any, Never
+from typing import Any
 
 from k8sedu.borg.cluster_state.quota import Grant
 from k8sedu.borg.machine.reclamation import Estimation
 from k8sedu.borg.scheduling.scheduler import ALL_ON, Switches
-from k8sedu.borg.sim.settings import BorgRunError, Settings, planned, rebuild_settings
+from k8sedu.borg.sim.settings import (
+    READER,
+    BorgRunError,
+    Settings,
+    planned,
+    read_script,
+    rebuild_settings,
+)
 from k8sedu.borg.sim.world import World
 from k8sedu.host.gc_pauses import collector_asleep
-from k8sedu.loading.suggestions import expected, keywords
 from k8sedu.sim.durations import Duration
 from k8sedu.sim.faults import OneOrMoreFaults
 from k8sedu.sim.recorder import Recorder
-from k8sedu.sim.seeds import stream
+from k8sedu.sim.settings import Need
 from k8sedu.trace import Frozen, Trace
-from k8sedu.workload.arrivals import Mix, make
+from k8sedu.workload.arrivals import make_default
 from k8sedu.workload.jobs import Workload, check_run
 from k8sedu.workload.sim import parameters_of
 from k8sedu.workload.sim.reruns import (
+    SETS_NODES,
     Call,
     choose_duration_ms,
     find_call,
+    has_machine_fault,
     rebuild_workload,
     split_arguments,
 )
@@ -54,12 +62,20 @@ READ_MANIFESTS = "k8sedu.kube.scheduler.sim.manifests:read_workload"
 """Loaded only for a run with `objects`, so that the model of Borg does not need Kubernetes."""
 
 
+@READER.serves(
+    SETS_NODES,
+    Need("estimation", lambda _, given: given["reclamation"], "it needs reclamation=True"),
+    Need("avoid_crashed_pairs", lambda _, given: given["crashes"], "no task is listed in crashes="),
+    Need("missed_max drain_every_ms", has_machine_fault, "no machine fails in the script"),
+    short_ms=1_000,
+)
 def simulate(
     workload: Workload | OneOrMoreFaults | None = None,
     script: OneOrMoreFaults = (),
     *,
     objects: str | PathLike[str] | Iterable[Any] | None = None,
     arrivals: Iterable[tuple[int | str, Any]] = (),
+    nodes: int | None = None,
     seed: int = 0,
     duration: Duration | None = None,
     scorer: str = "hybrid",
@@ -84,7 +100,6 @@ def simulate(
     duration_ms: int | None = None,
     faults: OneOrMoreFaults = (),
     frames: bool = True,
-    **unknown: Never,
 ) -> Trace:
     """Run a workload under Borg.
 
@@ -95,6 +110,7 @@ def simulate(
     The first argument is a `Workload` or the script; by default, the seed generates a workload.
     Instead, `objects` can be Kubernetes manifests (a text, a path, or objects), and `arrivals`
     later ones: `[("5s", manifest)]`. Borg uses their requests, priorities and node selectors.
+    `nodes` is the number of machines if neither names any: 6 by default, and 3 for `objects`.
     Without `duration`, a run lasts 30 s, or longer if its script needs it. `faults` adds lines.
 
     A script has lines such as "at 9s crash m2" (a machine fails) or "at 9s pause m2" (it is
@@ -111,21 +127,20 @@ def simulate(
         BorgRunError, FaultError: see the classes.
     """
     settings = {name: value for name, value in locals().items() if name in SETTINGS}
-    for name in unknown:
-        end = expected(name, Settings._fields, also=keywords(simulate))
-        raise BorgRunError(f"unknown setting {name!r}{end}")
     cell, lines = split_arguments(workload, script)
     if objects is not None or arrivals:
         if cell is not None:
             raise BorgRunError("give either a workload or objects, not both")
-        cell = resolve_name(READ_MANIFESTS)(objects, arrivals)
+        cell = resolve_name(READ_MANIFESTS)(objects, arrivals, nodes)
     plan = planned(lines)
     duration_ms = choose_duration_ms(plan, duration, duration_ms)
-    check_run(cell, duration_ms=duration_ms, seed=seed, settings=settings)
-    cell = cell or make(stream(seed, "workload"), Mix(machines=6, jobs=18, users=3))
+    check_run(cell, duration_ms=duration_ms)
+    cell = cell or make_default(seed, nodes)
     plan = planned(plan + planned(faults))
     chosen = Settings(duration_ms=duration_ms, faults=plan, **settings).checked(cell)
-    call = Call(partial(simulate, workload=cell, **settings), plan, duration_ms * 1_000)
+    call = Call(
+        partial(simulate, workload=cell, **settings), plan, duration_ms * 1_000, read_script
+    )
     return call.attach_to(_record_run(cell, chosen, seed=seed, frames=frames))
 
 

@@ -14,7 +14,8 @@ from k8sedu.borg.scheduling.scoring import SCORERS
 from k8sedu.errors import K8sEduError
 from k8sedu.language import plural
 from k8sedu.loading.settings_classes import settings_class
-from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
+from k8sedu.sim.faults import Fault, FaultError, OneOrMoreFaults, read_faults
+from k8sedu.sim.settings import Reader, choice, instance, number, positive, switch, whole
 from k8sedu.trace import Frozen
 from k8sedu.workload.jobs import Workload
 from k8sedu.workload.resources import Resources
@@ -30,6 +31,28 @@ class BorgRunError(K8sEduError, ValueError):
     """Raised for invalid settings: a fault for an unknown machine, an unknown order or scorer, or a
     duration of 0.
     """
+
+
+def _read_scorers(_: str, pairs: Iterable[tuple[Any, str]]) -> tuple[tuple[int, str], ...]:
+    return tuple((number()("from_ms", at), choice(SCORERS)("scorer", name)) for at, name in pairs)
+
+
+READER = Reader(
+    BorgRunError,
+    **dict.fromkeys(("duration_ms", "poll_every_ms", "pass_every_ms"), positive),
+    **dict.fromkeys(("missed_max", "checkpoint_every_ms"), positive),
+    **dict.fromkeys(("drain_every_ms", "think_ms", "fetch_every_ms"), number()),
+    **dict.fromkeys(("preemption", "reclamation", "avoid_crashed_pairs"), switch),
+    **dict.fromkeys(("extras", "crashes"), instance(Mapping)),
+    nodes=whole(1),
+    ports=number(0, 65_535),
+    order=choice(ORDERS),
+    scorer=choice(SCORERS),
+    scorers=_read_scorers,
+    estimation=instance(Estimation),
+    switches=instance(Switches),
+    quota=instance(Iterable),
+)
 
 
 @settings_class
@@ -91,26 +114,7 @@ class Settings(NamedTuple):
         Raises:
             BorgRunError: see the class.
         """
-        positive = (
-            "duration_ms",
-            "poll_every_ms",
-            "pass_every_ms",
-            "missed_max",
-            "checkpoint_every_ms",
-        )
-        for name in positive:
-            if getattr(self, name) <= 0:
-                raise BorgRunError(f"{name} is {getattr(self, name)}, expected a positive number")
-        for name in ("drain_every_ms", "think_ms", "fetch_every_ms", "ports"):
-            if getattr(self, name) < 0:
-                raise BorgRunError(f"{name} is {getattr(self, name)}, expected 0 or more")
-        if self.ports > 65_535:
-            raise BorgRunError(f"ports is {self.ports}, expected at most 65535")
-        if self.order not in ORDERS:
-            raise BorgRunError(f"order is {self.order!r}, expected one of {', '.join(ORDERS)}")
-        for scorer in (self.scorer, *(name for _, name in self.scorers)):
-            if scorer not in SCORERS:
-                raise BorgRunError(f"scorer is {scorer!r}, expected one of {', '.join(SCORERS)}")
+        READER.read_group(self)
         _check_names(workload, self.extras, self.crashes)
         _check_faults(workload, self.faults, self.duration_ms)
         return self
@@ -164,9 +168,21 @@ def _rebuild_extra(field: str, value: Any) -> Any:
     return Resources(*value) if field == "limit" else value
 
 
+def read_script(script: OneOrMoreFaults, *, start_us: int = 0) -> tuple[Fault, ...]:
+    """Parse a script. An unknown fault is answered with those of Borg, not with all that exist."""
+    try:
+        return read_faults(script, start_us=start_us)
+    except FaultError as error:
+        problem, is_listed, _ = str(error).partition(", expected one of")
+        if not is_listed or not problem.startswith("unknown fault"):
+            raise
+        kinds = ", ".join(sorted(OF_MACHINES | OF_REPLICAS))
+        raise FaultError(f"{problem}, expected one of {kinds}") from None
+
+
 def planned(faults: OneOrMoreFaults) -> tuple[Fault, ...]:
     """Parse the faults and sort them by time. Faults at the same time keep their order."""
-    return tuple(sorted(read_faults(faults), key=lambda fault: fault.at_us))
+    return tuple(sorted(read_script(faults), key=lambda fault: fault.at_us))
 
 
 def _check_names(

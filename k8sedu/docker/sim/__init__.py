@@ -20,12 +20,13 @@ from pathlib import Path
 from k8sedu.docker.commands import PEERS, Command, commands_of_users, read
 from k8sedu.docker.sim.run import Run, Setting
 from k8sedu.errors import K8sEduError
-from k8sedu.limits import DURATION, check_numbers
+from k8sedu.limits import DURATION
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.scenario import Scenario
 from k8sedu.sim.scenario import read as read_scenario
 from k8sedu.sim.seeds import stream
+from k8sedu.sim.settings import Need, Reader, positive, switch, whole
 from k8sedu.sim.shared_faults import request
 from k8sedu.trace import Frozen, Trace
 
@@ -39,6 +40,14 @@ class DockerRunError(K8sEduError, ValueError):
     """Raised for a fault that this model does not support, or a duration of 0."""
 
 
+READER = Reader(
+    DockerRunError, containers=whole(), every_ms=positive, duration_ms=positive, insist=switch
+)
+
+
+@READER.serves(
+    Need("containers", lambda _, given: given["commands"] is None, "commands replace it")
+)
 def simulate(
     commands: Iterable[str] | None = None,
     *,
@@ -80,15 +89,12 @@ def simulate(
     Raises:
         CommandError, PortError, FaultError, DockerRunError: a line is not valid or cannot be run.
     """
-    check_numbers(seed=seed, every_ms=every_ms, containers=containers)
     if commands is None:
         commands = (
             PEERS
             if containers is None
             else commands_of_users(stream(seed, "crowd").choice, containers=containers)
         )
-    if every_ms <= 0:
-        raise DockerRunError(f"every_ms is {every_ms}, expected a positive number")
     typed = read_faults(
         request(line, at_ms=every_ms * number) for number, line in enumerate(commands, start=1)
     )
@@ -110,7 +116,7 @@ def run_scenario(scenario: Scenario | str | Path, *, frames: bool = True) -> Tra
             support its setting or fault.
     """
     given = scenario if isinstance(scenario, Scenario) else read_scenario(scenario)
-    settings = dict(given.parameters)
+    settings = READER.read(given.parameters)
     seed, duration_ms = settings.pop("seed", 0), settings.pop("duration_ms", None)
     unknown = next((name for name in settings if name not in Setting._fields), None)
     if given.system != "docker" or unknown is not None:
@@ -146,10 +152,7 @@ def _simulate(
     orders = [_checked(fault) for fault in ordered]
     last_ms = -(-max((fault.at_us for fault in ordered), default=0) // 1_000)
     whole_ms = last_ms + AFTER_MS if duration_ms is None else duration_ms
-    check_numbers(duration_ms=whole_ms)
     DURATION.check("duration_ms" if duration_ms else "the end of the plan", whole_ms)
-    if whole_ms <= 0:
-        raise DockerRunError(f"duration_ms is {duration_ms}, expected a positive number")
     parameters = {
         **setting._asdict(),
         "duration_ms": whole_ms,

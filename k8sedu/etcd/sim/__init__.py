@@ -18,24 +18,25 @@ every machine.
 from __future__ import annotations
 
 import re
-import warnings
+from collections.abc import Callable
+from dataclasses import replace
 from functools import partial
 
+from k8sedu.errors import warn_user
 from k8sedu.etcd.agreement import Agreement, Applied
 from k8sedu.etcd.api import KeyValue
-from k8sedu.etcd.faults import FAULTS
-from k8sedu.etcd.parameters import Clients, Parameters
+from k8sedu.etcd.faults import CLIENT, FAULTS, UNANSWERED
+from k8sedu.etcd.parameters import READER, Clients, Parameters
 from k8sedu.etcd.revision import Revision
 from k8sedu.etcd.sim.clients import Client, Operator
 from k8sedu.etcd.sim.member import Member, Wal
 from k8sedu.etcd.sim.replay import run_commands
 from k8sedu.etcd.sim.wal_recovery import write_log
 from k8sedu.etcd.sim.world import Cluster
-from k8sedu.limits import check_numbers
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.messages import Entry, Message, Snapshot
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
-from k8sedu.raft.flat_settings import Range, change_config, change_network
+from k8sedu.raft.flat_settings import SENDS_MESSAGES, Range, change_config, change_network
 from k8sedu.raft.parameters import ClientsError, check_steps, gather
 from k8sedu.raft.safety.checker import Checker
 from k8sedu.raft.scenario_settings import read_settings, write_settings
@@ -45,12 +46,14 @@ from k8sedu.raft.sim.processes import Processes, add_process_lines
 from k8sedu.sim.durations import Duration, read_duration_ms
 from k8sedu.sim.faults import Fault, OneOrMoreFaults
 from k8sedu.sim.network import Network, Wire
+from k8sedu.sim.processes import ProcessError
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.reruns import Fork, Reruns, Resumable
 from k8sedu.sim.saved_state import Accesses
 from k8sedu.sim.scenario import Scenario, SimulationError
 from k8sedu.sim.seeds import stream
-from k8sedu.trace import Trace
+from k8sedu.sim.settings import Need
+from k8sedu.trace import Step, Trace
 
 __all__ = [
     "Clients",
@@ -67,6 +70,21 @@ __all__ = [
 ]
 
 
+@READER.serves(
+    SENDS_MESSAGES,
+    Need(
+        "min_ttl_s lease_checkpoints",
+        lambda run, _: run.where("lease_grant"),
+        "no lease is granted",
+    ),
+    Need("catch_up_entries", lambda run, _: run.where("snapshot"), "no member takes a snapshot"),
+    Need(
+        "strict_reconfig_check",
+        lambda run, _: any(" change " in line for line in run.parameters.faults),
+        "the script has no `change` of members",
+    ),
+    short_ms=500,
+)
 def simulate(
     script: OneOrMoreFaults = (),
     *,
@@ -177,12 +195,12 @@ def simulate(
     parameters = parameters._replace(config=config, network=network)
     parameters = PACING.add_script(script, parameters, seed=seed, prolongs=duration_ms is None)
     _warn_of_raft_timers(parameters)
-    parameters = add_process_lines(
+    parameters, until_us = add_process_lines(
         processes, PACING, parameters, seed=seed, frames=frames, check=check
     )
     trace = _run(parameters, seed=seed, frames=frames, check=check)
     warn_of_vacant_roles(trace)
-    return trace
+    return replace(trace, processes_until_us=until_us)
 
 
 def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
@@ -202,7 +220,6 @@ def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
 def _run(
     parameters: Parameters, *, seed: int, frames: bool, check: bool | None, fork: Fork | None = None
 ) -> Trace:
-    check_numbers(seed=seed)
     recorder = Recorder("etcd", seed=seed, parameters=parameters.frozen(), frames=frames)
     busy_clients = parameters.clients.writers + parameters.clients.counters
     check_steps(parameters, recorder.step_limit, busy_clients=busy_clients)
@@ -271,10 +288,9 @@ def _warn_of_raft_timers(parameters: Parameters) -> None:
     """Warn if a `Config` that was made for one switch has also replaced etcd's timers."""
     has_raft_timers = parameters.config[:3] == Config()[:3]
     if has_raft_timers and parameters.tick_us == Parameters().tick_us:
-        warnings.warn(
+        warn_user(
             "This config has Raft's timers, which mean an election timeout of 15 to 30 s in etcd's"
-            " ticks; to change one setting, pass it directly, as in pre_vote=False.",
-            stacklevel=4,  # the package wraps `simulate` to suggest keywords
+            " ticks; to change one setting, pass it directly, as in pre_vote=False."
         )
 
 
@@ -287,6 +303,21 @@ def _margin_ms(fault: Fault) -> float:
 
 def _awaits_answer(world: Cluster) -> bool:
     return any(isinstance(each, Operator) and each.command for each in world.people.values())
+
+
+def _match_reply(world: Cluster, request: Fault) -> Callable[[Step], bool]:
+    """A client numbers its requests as it sends them, and this one is the last in its queue."""
+    command = request.arguments.data
+    name = FAULTS.find_holders(world, request).get(CLIENT, request.arguments.node)
+    if name not in world.people or command.startswith(UNANSWERED):
+        raise ProcessError(f"{command!r} gets no reply, expected a client's request; use do")
+    client = world.people[name]
+    serial = client.serial + sum(not line.startswith(UNANSWERED) for line in client.todo)
+    return lambda step: (
+        step.kind in ("client_reply", "client_gives_up")
+        and (step.actor, step.detail.command) == (name, command)
+        and step.detail.serial >= serial
+    )
 
 
 def _add_operator(parameters: Parameters) -> Parameters:
@@ -307,6 +338,7 @@ PACING = Pacing(
     _world,
     gap_us=250_000,
     margin_ms=_margin_ms,
+    match_reply=_match_reply,
     is_busy=_awaits_answer,
     with_client=_add_operator,
 )

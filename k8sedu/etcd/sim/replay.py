@@ -11,6 +11,7 @@ Left out: time. Every step lasts one second.
 
 from __future__ import annotations
 
+import math
 from bisect import bisect_left
 from collections.abc import Iterable
 from contextlib import suppress
@@ -40,6 +41,7 @@ from k8sedu.etcd.sim.step_details import event_row
 from k8sedu.etcd.store.ranges import bounds
 from k8sedu.loading.suggestions import suggests_keywords
 from k8sedu.sim.scenario import SimulationError
+from k8sedu.sim.settings import Reader, whole
 from k8sedu.trace import Frozen, Step, Trace
 
 STEP_US = 1_000_000
@@ -47,6 +49,7 @@ SYSTEM = "etcd-store"
 
 
 @suggests_keywords
+@Reader(SimulationError, order=whole(-math.inf), page_records=whole(-math.inf)).serves()
 def run_commands(
     lines: str | Iterable[str], *, order: int = 4, page_records: int = 4, release: str = "3.5.1"
 ) -> Trace:

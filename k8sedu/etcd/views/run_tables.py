@@ -14,6 +14,9 @@ from k8sedu.etcd.views.stores import records, store_at
 from k8sedu.raft.views import run_tables as raft
 from k8sedu.raft.views.run_tables import Row, ending, pending_row, typed_table
 from k8sedu.trace import Step, Trace
+from k8sedu.trace.moments import time_in
+from k8sedu.trace.run import Moment
+from k8sedu.trace.view_options import takes
 
 ANSWERS = {"revision": "Int64", "events": "object"}
 COMMANDS = {name: raft.REQUESTS[name] for name in ("time_ms", "command", "outcome", "result")}
@@ -121,9 +124,13 @@ def lease_table(trace: Trace) -> pd.DataFrame:
     return typed_table(rows, LEASES)
 
 
-def record_table(trace: Trace) -> pd.DataFrame:
-    """Return one row for each record in the backend at the end of the run. Lease 0 means none."""
-    return typed_table(records(store_at(trace[-1])).values(), RECORDS)
+@takes("at")
+def record_table(trace: Trace, *, at: Moment | None = None) -> pd.DataFrame:
+    """Return one row for each record in the backend, by default at the end. Lease 0 means none."""
+    step = trace[-1] if at is None else at
+    if not isinstance(step, Step):
+        step = trace.at(max(time_in(trace, "at", step), trace[0].time_us))
+    return typed_table(records(store_at(step)).values(), RECORDS)
 
 
 def _applications(trace: Trace) -> list[Step]:

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from functools import lru_cache
+from typing import Any
 
 from k8sedu.kube.apiserver.capacity import RUNS_AT_MOST
+from k8sedu.kube.kubectl.preparation import NODES
 from k8sedu.kube.sim.lines import SYSTEM
+from k8sedu.kube.sim.settings import Settings
 from k8sedu.limits import LAB_REPLICAS
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.scenario import Scenario
@@ -26,7 +29,7 @@ def scenario_of(trace: Trace) -> Scenario:
             nodes=parameters.nodes,
             seed=trace.seed,
             duration_ms=parameters.duration_ms,
-            **_quota(trace),
+            **_other_settings(trace),
         ),
         lines,
     )
@@ -53,18 +56,23 @@ def program(trace: Trace) -> str:
     parameters = trace.parameters
     files = "".join(f"    {name!r}: {_quoted(text)},\n" for name, text in _files(trace))
     lines = "".join(f"    {line!r},\n" for line in parameters.lines)
-    quota = "".join(f", {name}={value}" for name, value in _quota(trace).items())
+    others = "".join(f", {name}={value!r}" for name, value in _other_settings(trace).items())
     return (
         f"from k8sedu import kube\n\nfiles = {{\n{files}}}\nlines = [\n{lines}]\ntrace ="
         f" kube.simulate(files, commands=lines, nodes={parameters.nodes}, seed={trace.seed},"
-        f" duration_s={parameters.duration_ms / 1_000:g}{quota})\nkube.views.play(trace)\n"
+        f" duration_s={parameters.duration_ms / 1_000:g}{others})\nkube.views.play(trace)\n"
     )
 
 
-def _quota(trace: Trace) -> dict[str, int]:
-    """Return the setting with which a copy refuses the same lines as the laboratory, if any."""
+def _other_settings(trace: Trace) -> dict[str, Any]:
+    """Return the settings that differ from their defaults, and the quota with which a copy refuses
+    the same lines as the laboratory.
+    """
+    usual = {**Settings()._asdict(), "without": ()}
+    stored = {name: trace.parameters.get(name) for name in usual if name not in BEGIN}
+    settings = {name: value for name, value in stored.items() if value not in (usual[name], None)}
     was_refused = any(RUNS_AT_MOST in step.detail.problem for step in trace.where("answer"))
-    return {"replica_quota": LAB_REPLICAS.most} if was_refused else {}
+    return settings | ({"replica_quota": LAB_REPLICAS.most} if was_refused else {})
 
 
 def _quoted(text: str) -> str:
@@ -79,5 +87,5 @@ def _files(trace: Trace) -> list[tuple[str, str]]:
     return [
         (name, text)
         for name, text in trace.parameters.files.items()
-        if any(name in line for line in trace.parameters.lines)
+        if name == NODES or any(name in line for line in trace.parameters.lines)
     ]

@@ -41,7 +41,7 @@ from k8sedu.kube.views.scaling_run import ScalingError
 from k8sedu.language import LANGUAGES, Words, say, speaking
 from k8sedu.limits import LAB_NODES
 from k8sedu.loading.suggestions import expected, keywords
-from k8sedu.sim.faults import Fault
+from k8sedu.sim.faults import Fault, read_faults
 from k8sedu.sim.grammar import format_time
 from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.animation.document import Button, Control, Document, Prompt, Slider, TextBox
@@ -49,6 +49,8 @@ from k8sedu.stage.animation.excerpts import cut_film
 from k8sedu.stage.widgets.explore import Event, Explorer, opens
 from k8sedu.stage.widgets.history import UNDO, History, dropped
 from k8sedu.trace import Frozen, Trace
+from k8sedu.trace.moments import end_of
+from k8sedu.trace.view_options import takes
 
 GO_ON_US = 10 * SECOND_US
 """The simulated time for which a run continues after an action."""
@@ -103,9 +105,10 @@ class Laboratory(Explorer):
         prepared: Sequence[str] = (),
         view: str = "cluster",
         only: str | None = None,
+        run: Trace | None = None,
     ) -> None:
         """Create the cluster, wait until nothing changes in it, and run the prepared lines. The
-        film begins after these lines have run.
+        film begins after these lines have run. With a `run`, continue that run instead.
         """
         LAB_NODES.check("nodes", settings.nodes)
         self.language = language
@@ -124,7 +127,9 @@ class Laboratory(Explorer):
         """
         self._drawing: Drawing | None = None
         self._runs = Runs(settings, seed=seed)
-        plan, self._since_us = self._opening(manifest, prepared)
+        plan, self._since_us = (
+            self._opening(manifest, prepared) if run is None else self._repeat(run)
+        )
         """The film leaves out everything before this time."""
         self.history = History(plan, self._runs.run)
         opening = replace(self._film(), lasts_s=OPENING_S)
@@ -136,6 +141,20 @@ class Laboratory(Explorer):
         for line in prepared:
             plan = plan.then(_line_of(line, plan.end_us), run_us=GO_ON_US)
         return plan, plan.end_us if prepared else 0
+
+    def _repeat(self, run: Trace) -> tuple[Plan, int]:
+        """Return the plan of an earlier run, and 0, because the film shows all of it."""
+        stored = run.parameters
+        self._runs = Runs(
+            self._runs.settings, seed=run.seed, files=stored.files, without=stored.without
+        )
+        plan = Plan(read_faults(stored.lines, SYSTEM), Frozen(stored.files), end_of(run))
+        if self._runs.run(plan).fork_point(run) < len(run):
+            raise ClusterError(
+                "a lab cannot repeat this run, because it has controllers= or more replicas than a"
+                " lab allows, or is from a served cluster or another release; try run.fork()"
+            )
+        return plan, 0
 
     def _applied(self, manifest: str) -> Plan:
         """Return the plan of a run in which a user applies a manifest. With the default manifest,
@@ -450,6 +469,17 @@ def _line_of(text: str, now_us: int) -> Fault:
             f"{text!r} is in the past; use {format_time(now_us)} or later, or leave the time out"
         )
     return line
+
+
+@takes("language", "shows")
+@doing(STARTING)
+def continue_run(run: Trace, **options: Any) -> Laboratory:
+    """Open a laboratory at the end of a run; this is `Trace.lab`."""
+    stored = run.parameters
+    if "lines" not in stored or "files" not in stored:
+        raise ClusterError("this run has no cluster, expected a run of kube.simulate or kube.lab")
+    settings = Settings(**{name: stored[name] for name in Settings._fields if name in stored})
+    return Laboratory(settings=settings, run=run, **options)
 
 
 def _plain(argument: object) -> object:

@@ -84,8 +84,9 @@ class Runs:
     6000.0
     """
 
-    def __init__(self, settings: Settings, *, seed: int) -> None:
-        """Use these settings and this seed for all plans."""
+    def __init__(self, settings: Settings, *, seed: int, **start: Any) -> None:
+        """Use these settings, this seed and these arguments of `LiveCluster` for all plans."""
+        self._start = start
         self.settings, self.seed = settings, seed
         self.capacity = Capacity(LAB_REPLICAS.most)
         self._running: Running | None = None
@@ -139,7 +140,13 @@ class Runs:
         running: Running | None = self._checkpoints.resume(now_us, faults=lines)[0]
         observers = tuple(kind() for kind in self._observers)
         return running or Running(
-            LiveCluster(self.settings, seed=self.seed, capacity=self.capacity, observers=observers),
+            LiveCluster(
+                self.settings,
+                seed=self.seed,
+                capacity=self.capacity,
+                observers=observers,
+                **self._start,
+            ),
             [],
         )
 

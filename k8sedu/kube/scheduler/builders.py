@@ -21,10 +21,13 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from k8sedu.errors import K8sEduError
+from k8sedu.errors import K8sEduError, warn_user
 from k8sedu.kube.api import times
 from k8sedu.kube.api.objects import Node, Pod, PodDisruptionBudget
+from k8sedu.kube.api.schema.unknown import unknown_fields
 from k8sedu.kube.validation.defaults import with_defaults
+from k8sedu.loading.suggestions import did_you_mean, keywords
+from k8sedu.sim.settings import SettingWarning, read_value
 
 ZONE = "topology.kubernetes.io/zone"
 HOSTNAME = "kubernetes.io/hostname"
@@ -78,8 +81,8 @@ def node(
     if unschedulable:
         spec["unschedulable"] = True
     amounts = {
-        "cpu": cpu,
-        "memory": memory,
+        "cpu": read_value("cpu", cpu),
+        "memory": read_value("memory", memory),
         "pods": str(pods),
         **{key: str(value) for key, value in (resources or {}).items()},
     }
@@ -121,13 +124,13 @@ def pod(
         tolerations: "gpu=yes:NoSchedule"; "gpu" tolerates every value of the key, "" every taint.
         started_ms: the start time; preemption prefers victims that started later.
         namespace: the Pod's namespace; any other than the default is also part of the UID.
-        spec: any field of the Pod's spec under the API's name: `priority=100`, `nodeSelector={…}`,
-            `topologySpreadConstraints=[…]`.
+        spec: any field of the Pod's spec: `priority=100`, `nodeSelector={…}` or
+            `node_selector={…}`. An unknown field gets a warning.
 
     Raises:
         BuilderError: an invalid toleration.
     """
-    asked = {**({"cpu": cpu} if cpu else {}), **({"memory": memory} if memory else {})}
+    asked = {name: read_value(name, n) for name, n in (("cpu", cpu), ("memory", memory)) if n}
     asked |= {key: str(value) for key, value in (resources or {}).items()}
     container = {
         "name": "main",
@@ -148,11 +151,15 @@ def pod(
             "containers": [container],
             "tolerations": borne,
             **({"nodeName": node} if node else {}),
-            **spec,
+            **_read_spec(spec),
         },
         "status": {
             "phase": "Running" if node else "Pending",
-            **({} if started_ms is None else {"startTime": times.to_text(started_ms)}),
+            **(
+                {}
+                if started_ms is None
+                else {"startTime": times.to_text(read_value("started_ms", started_ms))}
+            ),
         },
     }
     return with_defaults(Pod.of(document))
@@ -173,6 +180,19 @@ def budget(name: str, labels: Mapping[str, str], *, allowed: int) -> PodDisrupti
             "status": {"disruptionsAllowed": allowed},
         }
     )
+
+
+def _read_spec(given: Mapping[str, Any]) -> dict[str, Any]:
+    """Return keywords as fields of a Pod's spec, and warn about those that the API lacks."""
+    spec = {
+        re.sub("_([a-z])", lambda match: match[1].upper(), name): read_value(name, value)
+        for name, value in given.items()
+    }
+    for field in unknown_fields({"apiVersion": "v1", "kind": "Pod", "spec": spec}) if spec else ():
+        name = field.path.removeprefix("spec.")
+        hint = did_you_mean(name, keywords(pod)) or field.hint
+        warn_user(f"{name} has no effect, because a Pod has no such field{hint}", SettingWarning)
+    return spec
 
 
 def _whole(resources: Mapping[str, Any] | None) -> dict[str, str]:

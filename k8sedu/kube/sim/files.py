@@ -22,20 +22,20 @@ def manifests_of(lines: Iterable[Fault], folder: Path) -> dict[str, str]:
     Raises:
         ClusterError: a file does not exist or is not a text file.
     """
-    names = [
-        name
-        for line in lines
-        if line.kind == "command"
-        for name in _NAMED.findall(line.arguments.text)
-    ]
+    names = [name for line in lines for name in names_in(line)]
     return {name: _read(folder, name) for name in dict.fromkeys(names)}
+
+
+def names_in(line: Fault) -> list[str]:
+    """Return the names of the manifests that a line uses."""
+    return _NAMED.findall(line.arguments.text) if line.kind == "command" else []
 
 
 def _read(folder: Path, name: str) -> str:
     try:
         return read_text(folder / name)
     except (OSError, TextInputError) as error:
+        place = "scenario's" if folder.parts else "current"
         raise ClusterError(
-            f"{name} is not in the scenario's folder or cannot be read, expected a manifest"
-            f" ({error})"
+            f"{name} is not in the {place} folder or cannot be read, expected a manifest ({error})"
         ) from None

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Mapping
+from functools import partial
 from operator import attrgetter
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 
 from k8sedu.host.progress import doing
 from k8sedu.kube.api.reader import USUAL_NODES, warn
@@ -18,24 +20,30 @@ from k8sedu.kube.sim.files import manifests_of
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.live import LiveCluster, capacity_of
 from k8sedu.kube.sim.rules import checked
-from k8sedu.kube.sim.settings import Settings
+from k8sedu.kube.sim.scripts import is_script, read_named_files
+from k8sedu.kube.sim.settings import READER, Settings
 from k8sedu.language import Words, plural
-from k8sedu.limits import DURATION, LINES, check_digits, check_numbers, shown
-from k8sedu.loading.suggestions import expected, keywords
-from k8sedu.sim.faults import Fault, OneOrMoreFaults, each_fault, read_faults
+from k8sedu.limits import DURATION, LINES, check_digits, shown
+from k8sedu.sim.durations import Duration, read_duration_ms
+from k8sedu.sim.faults import Fault, OneOrMoreFaults, each_fault, read_faults, script_lines
 from k8sedu.sim.scenario import Scenario
 from k8sedu.sim.scenario import read as read_scenario
 from k8sedu.trace import Trace
+from k8sedu.workload.sim.reruns import Call
 
 USUAL_MS, REST_MS = 60_000, 30_000
 STARTING = Words("Starting the cluster", "正在启动集群")
 
 
+@READER.serves(more=Settings._fields, short_ms=1_000)
 def simulate(
-    manifests: Objects | Mapping[str, str] = "",
+    manifests: Objects | Mapping[str, str] | OneOrMoreFaults = "",
+    script: OneOrMoreFaults = (),
     *,
+    objects: Objects = (),
     nodes: int = 3,
     seed: int = 0,
+    duration: Duration | None = None,
     duration_s: float | None = None,
     faults: OneOrMoreFaults = (),
     commands: OneOrMoreFaults = (),
@@ -48,24 +56,24 @@ def simulate(
 ) -> Trace:
     """Run a cluster.
 
-    >>> trace = simulate(
-    ...     commands=["at 1s create deployment web --image=web:1 --replicas=2"], duration_s=10
-    ... )
+    >>> trace = simulate("at 1s create deployment web --image=web:1 --replicas=2", duration="10s")
     >>> [pod.phase for pod in trace[-1].frame.pods.values()]
     ['Running', 'Running']
 
     Args:
         manifests: what to apply at the start: text, a file, a folder, or a list of these. Missing
             namespaces are created. A mapping of file names to texts is not applied, but serves
-            commands such as `apply -f web.yaml`.
+            commands such as `apply -f web.yaml`. Without manifests, the script may come first.
+        script: commands and faults, as a list or as one text: "at 20s set image deployment/web
+            web=web:2; at 30s crash node-2". `apply -f web.yaml` reads a file in the current folder.
+        objects: the manifests, if the script comes first.
         nodes: the number of nodes, if the manifests have no Node.
         seed: the seed of all generated names and delays.
-        duration_s: the duration of the run in simulated seconds. The default is one minute, or
-            longer if necessary to continue for half a minute after the last line.
-        faults: the faults, written as lines: "at 30s crash node-2", "at 60s stop kube-scheduler
-            until 80s".
-        commands: the commands, written as lines: "at 20s set image deployment/web web=web:2". Both
-            arguments accept both kinds of lines, as a list or as one text.
+        duration: such as "90s". The default is one minute, or longer if necessary to continue for
+            half a minute after the last line.
+        duration_s: the duration as a number.
+        faults: more lines of the script. They read no files from disk.
+        commands: the same.
         controllers: a `kube.Controller` with your own function, or several.
         frames: whether to record the state after each step, which pictures need. If so, each step
             is also checked against `kube.sim.invariants`.
@@ -80,45 +88,62 @@ def simulate(
         ClusterError, ManifestError: a line, a setting or a manifest is not valid.
         LimitError: a workload asks for too many replicas, or the run is too long.
     """
-    unknown = next((name for name in settings if name not in Settings._fields), None)
-    if unknown is not None:
-        end = expected(unknown, Settings._fields, also=keywords(simulate))
-        raise ClusterError(f"got the setting {unknown!r}{end}")
-    check_numbers(seed=seed, duration_s=duration_s, replica_quota=replica_quota)
-    Settings(nodes=nodes).checked()
-    files, first = prepare(manifests, nodes=nodes, is_checked=check)
+    if is_script(manifests):
+        script = [*script_lines(cast("Any", manifests)), *script_lines(script)]
+        manifests = ""
+    if objects and manifests:
+        raise ClusterError("got both manifests and objects, expected only one of them")
+    script = script_lines(script)
+    files, first = prepare(objects or manifests, nodes=nodes, is_checked=check)
     if own := len(read_own_nodes(files)):
         if nodes not in {own, USUAL_NODES}:
             warn(f"nodes={nodes} is ignored, because the manifests have {plural(own, 'Node')}")
         nodes = own
-    plan_lines = (*first, *each_fault(commands), *each_fault(faults))
+    plan_lines = (*first, *script, *each_fault(commands), *each_fault(faults))
     LINES.check("the number of commands and faults", len(plan_lines))
     for line in plan_lines:
         if isinstance(line, str):
             check_digits(line)
     lines = tuple(sorted(read_faults(plan_lines, SYSTEM), key=attrgetter("at_us")))
-    if duration_s is not None:
-        if duration_s * 1_000 > DURATION.most:
-            raise DURATION.error(f"duration_s is {shown(duration_s)} s")
-        settings["duration_ms"] = round(duration_s * 1_000)
-    elif "duration_ms" not in settings:
-        settings["duration_ms"] = _duration_ms(lines)
-    chosen = Settings(nodes=nodes, **settings).checked()
+    given_ms = _read_duration_ms(duration, duration_s, settings.pop("duration_ms", None))
+    duration_ms = _duration_ms(lines) if given_ms is None else given_ms
+    call = create_call(
+        Settings(nodes=nodes, duration_ms=duration_ms, **settings).checked(),
+        lines,
+        files=read_named_files(script, files),
+        without=checked(without),
+        controllers=tuple(controllers) if isinstance(controllers, Iterable) else controllers,
+        replica_quota=replica_quota,
+    )
+    return call.run(seed=seed, frames=frames)
+
+
+def create_call(settings: Settings, lines: tuple[Fault, ...], **inputs: Any) -> Call:
+    """Return the call that runs a cluster, which a fork repeats. `inputs` are those of `_run`."""
+    read_script = partial(read_faults, system=SYSTEM)
+    run = partial(_run, settings, **inputs)
+    return Call(run, lines, settings.duration_ms * 1_000, read_script, REST_MS)
+
+
+def _run(
+    settings: Settings,
+    *,
+    faults: tuple[Fault, ...],
+    duration_ms: int,
+    seed: int,
+    frames: bool,
+    **inputs: Any,
+) -> Trace:
+    chosen = settings._replace(duration_ms=duration_ms).checked()
+    lines = tuple(sorted(faults, key=attrgetter("at_us")))
     _check(lines, chosen)
+    call = create_call(chosen, lines, **inputs)
+    capacity = _capacity(chosen, inputs.pop("replica_quota", None))
     with doing(STARTING):
-        cluster = LiveCluster(
-            chosen,
-            seed=seed,
-            files=files,
-            without=checked(without),
-            frames=frames,
-            controllers=controllers,
-            capacity=_capacity(chosen, replica_quota),
-        )
-        until_us = chosen.duration_ms * 1_000
-        with cluster.cluster.recording.recorder.running(until_us, lambda: cluster.now_us):
-            cluster.go_on(lines, until_us=until_us)
-    return cluster.finish()
+        cluster = LiveCluster(chosen, seed=seed, frames=frames, capacity=capacity, **inputs)
+        with cluster.cluster.recording.recorder.running(call.duration_us, lambda: cluster.now_us):
+            cluster.go_on(lines, until_us=call.duration_us)
+    return call.attach_to(cluster.finish())
 
 
 def run_scenario(
@@ -146,6 +171,20 @@ def run_scenario(
     return simulate(known, faults=plan.faults, frames=frames, **settings)
 
 
+def _read_duration_ms(
+    duration: Duration | None, duration_s: float | None, duration_ms: int | None
+) -> int | None:
+    """Return the duration that one of these arguments gives."""
+    if duration_s is None:
+        given_ms = read_duration_ms(duration, duration_ms)
+        return None if given_ms is None else math.ceil(given_ms)
+    if duration is not None or duration_ms is not None:
+        raise ClusterError("got duration_s and another duration, expected only one of them")
+    if duration_s * 1_000 > DURATION.most:
+        raise DURATION.error(f"duration_s is {shown(duration_s)} s")
+    return round(duration_s * 1_000)
+
+
 def _duration_ms(lines: tuple[Fault, ...]) -> int:
     """Return the duration of a run that does not state one."""
     last = max(lines, key=attrgetter("end_us"), default=None)
@@ -165,7 +204,7 @@ def _capacity(settings: Settings, replica_quota: int | None) -> Capacity:
     if replica_quota is None:
         # system objects are the mark of a served cluster
         return usual if settings.system_objects else StrictCapacity(usual.replicas)
-    if type(replica_quota) is not int or not 1 <= replica_quota <= usual.replicas:
+    if replica_quota > usual.replicas:
         raise ClusterError(
             f"replica_quota is {replica_quota!r:.60}, expected a whole number from 1 to"
             f" {usual.replicas}"

@@ -9,11 +9,27 @@ from typing import NamedTuple
 
 from k8sedu.kube.scheduler.config.profiles import Profile, default_profile
 from k8sedu.kube.sim.errors import ClusterError
-from k8sedu.limits import DURATION, NODES, check_numbers
+from k8sedu.limits import DURATION, HOUR_MS, NODES
 from k8sedu.loading.settings_classes import settings_class
+from k8sedu.sim.settings import Reader, choice, positive, switch, whole
 
 MOST_NODES, MOST_SERVERS = NODES.most, 5
 ETCD_SIZES = (0, 1, 3, 5)
+READER = Reader(
+    ClusterError,
+    **dict.fromkeys(("request_ms", "watch_ms", "start_ms", "stop_ms"), whole(0, HOUR_MS)),
+    **dict.fromkeys(("job_ms", "proxy_sync_ms"), whole(0, HOUR_MS)),
+    **dict.fromkeys(("heartbeat_ms", "list_ms"), whole(1, HOUR_MS)),
+    **dict.fromkeys(("system_objects", "check"), switch),
+    nodes=whole(1, NODES.most),
+    apiservers=whole(1, MOST_SERVERS),
+    etcd_members=choice(ETCD_SIZES),
+    duration_ms=whole(1, DURATION.most),
+    duration_s=positive,
+    requests_per_s=whole(0, 1_000),
+    metrics_ms=whole(1_000, HOUR_MS),
+    replica_quota=whole(1),
+)
 
 
 @settings_class
@@ -63,37 +79,14 @@ class Settings(NamedTuple):
     system_objects: bool = False
 
     def checked(self) -> Settings:
-        """Return the same settings, or raise an error if one is not valid.
+        """Return the settings as plain values, or raise an error if one is not valid.
 
         >>> Settings(etcd_members=2).checked()
         Traceback (most recent call last):
             ...
         k8sedu.kube.sim.errors.ClusterError: etcd_members is 2, expected one of 0, 1, 3, 5
         """
-        check_numbers(settings=self)
-        if self.etcd_members not in ETCD_SIZES:
-            raise ClusterError(
-                f"etcd_members is {self.etcd_members}, expected one of"
-                f" {', '.join(map(str, ETCD_SIZES))}"
-            )
-        if not isinstance(self.system_objects, bool):
-            raise ClusterError(f"system_objects is {self.system_objects!r}, expected True or False")
-        limits = {
-            "nodes": (1, NODES.most),
-            "apiservers": (1, MOST_SERVERS),
-            "duration_ms": (1, DURATION.most),
-            "requests_per_s": (0, 1_000),
-            "heartbeat_ms": (1, 3_600_000),
-            "list_ms": (1, 3_600_000),
-            "metrics_ms": (1_000, 3_600_000),
-        }
-        for name, value in self._replace(system_objects=0)._asdict().items():  # type: ignore[arg-type]  # only the numbers are checked
-            least, most = limits.get(name, (0, 3_600_000))
-            if isinstance(value, bool) or not isinstance(value, int) or not least <= value <= most:
-                raise ClusterError(
-                    f"{name} is {value!r}, expected a whole number from {least} to {most}"
-                )
-        return self
+        return READER.read_group(self)
 
 
 @settings_class

@@ -10,7 +10,7 @@ from dataclasses import replace
 from functools import partial
 
 from k8sedu.language import Words
-from k8sedu.limits import DURATION, check_numbers
+from k8sedu.limits import DURATION
 from k8sedu.protocol.errors import BrokenError
 from k8sedu.protocol.examples.catalog import system_of
 from k8sedu.protocol.faults import FAULTS
@@ -20,10 +20,11 @@ from k8sedu.protocol.sim.world import World
 from k8sedu.protocol.system import System
 from k8sedu.sim.faults import Fault, FaultError, OneOrMoreFaults, read_faults
 from k8sedu.sim.network import Network
-from k8sedu.sim.scenario import SimulationError
+from k8sedu.sim.settings import Reader, SimulationError, expect, instance, positive
 from k8sedu.trace import Trace
 
 
+@Reader(SimulationError, duration_ms=positive, network=instance(Network)).serves()
 def simulate(
     system: System | str,
     *,
@@ -51,7 +52,9 @@ def simulate(
         SimulationError, FaultError: a setting or a fault is not valid.
     """
     system = system_of(system)
-    until_us = _until_us(duration_ms, seed)
+    expect(isinstance(seed, int), f"seed is {seed!r}", "a whole number")
+    DURATION.check("duration_ms", duration_ms)
+    until_us = round(duration_ms * 1000)
     plan = read_faults(faults, "protocol")
     for fault in plan:
         _check(fault, system, until_us)
@@ -64,16 +67,6 @@ def simulate(
     with recording.recorder.running(until_us):
         _live(world, plan, until_us)
     return recording.recorder.trace()
-
-
-def _until_us(duration_ms: object, seed: object) -> int:
-    check_numbers(duration_ms=duration_ms, seed=seed)
-    if not isinstance(seed, int):
-        raise SimulationError(f"seed is {seed!r}, expected a whole number.")
-    if not isinstance(duration_ms, int | float) or duration_ms <= 0:
-        raise SimulationError(f"duration_ms is {duration_ms!r}, expected a number above 0.")
-    DURATION.check("duration_ms", duration_ms)
-    return round(duration_ms * 1000)
 
 
 def _check(fault: Fault, system: System, until_us: int) -> None:

@@ -13,18 +13,18 @@ The same seed and parameters give the same trace on every machine.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from itertools import chain
 
-from k8sedu.limits import check_numbers
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.messages import Entry, Message
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
 from k8sedu.raft.algorithm.storage import Storage
 from k8sedu.raft.faults import FAULTS
-from k8sedu.raft.flat_settings import Range, change_config, change_network
-from k8sedu.raft.parameters import Clients, Parameters, check_steps, gather
+from k8sedu.raft.flat_settings import SENDS_MESSAGES, Range, change_config, change_network
+from k8sedu.raft.parameters import READER, Clients, Parameters, check_steps, gather
 from k8sedu.raft.safety.checker import Checker
 from k8sedu.raft.scenario_settings import read_settings, write_settings
 from k8sedu.raft.sim.clients import Client
@@ -36,14 +36,15 @@ from k8sedu.raft.sim.server import Server
 from k8sedu.raft.sim.world import World
 from k8sedu.raft.situations.situation import Situation
 from k8sedu.sim.durations import Duration, read_duration_ms
-from k8sedu.sim.faults import OneOrMoreFaults, each_fault
+from k8sedu.sim.faults import Fault, OneOrMoreFaults, each_fault
 from k8sedu.sim.network import Network, Wire
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.reruns import Fork, Reruns, Resumable
 from k8sedu.sim.saved_state import Accesses
 from k8sedu.sim.scenario import Scenario, SimulationError
 from k8sedu.sim.seeds import stream
-from k8sedu.trace import Trace
+from k8sedu.sim.settings import Need
+from k8sedu.trace import Step, Trace
 
 __all__ = [
     "Clients",
@@ -57,6 +58,13 @@ __all__ = [
 ]
 
 
+@READER.serves(
+    Need(
+        "size", lambda run, given: run.parameters.size == given["size"], "situation= sets the size"
+    ),
+    SENDS_MESSAGES,
+    short_ms=150,
+)
 def simulate(
     script: OneOrMoreFaults = (),
     *,
@@ -157,12 +165,12 @@ def simulate(
     network = change_network(network, delay_ms=delay_ms, loss=loss, duplication=duplication)
     parameters = parameters._replace(config=config, network=network)
     parameters = PACING.add_script(script, parameters, seed=seed, prolongs=duration_ms is None)
-    parameters = add_process_lines(
+    parameters, until_us = add_process_lines(
         processes, PACING, parameters, seed=seed, frames=frames, check=check
     )
     trace = _run(parameters, seed=seed, frames=frames, check=check)
     warn_of_vacant_roles(trace)
-    return trace
+    return replace(trace, processes_until_us=until_us)
 
 
 def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
@@ -182,7 +190,6 @@ def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
 def _run(
     parameters: Parameters, *, seed: int, frames: bool, check: bool | None, fork: Fork | None = None
 ) -> Trace:
-    check_numbers(seed=seed)
     recorder = Recorder("raft", seed=seed, parameters=parameters.frozen(), frames=frames)
     busy_clients = parameters.clients.count
     check_steps(parameters, recorder.step_limit, busy_clients=busy_clients)
@@ -230,10 +237,37 @@ def _create_server(name: str, storage: Storage, parameters: Parameters, seed: in
     )
 
 
+def _match_reply(_: World, request: Fault) -> Callable[[Step], bool]:
+    """A write in a script has no client, so it ends when its leader commits it, or cannot."""
+    accepted: list[Step] = []
+
+    def ends_request(step: Step) -> bool:
+        if not accepted:
+            if step.kind != "client_request" or "accepted" not in step.detail:
+                return False
+            if step.detail.command == request.arguments.data:
+                accepted.append(step)
+            return bool(accepted) and not step.detail.accepted
+        if step.actor != accepted[0].actor:
+            return False
+        if step.kind == "commit":
+            return bool(step.detail["index"] >= accepted[0].detail["index"])
+        return step.kind in ("become_follower", "crash")
+
+    return ends_request
+
+
 ACCESSES = Accesses(Entry, Message, Rules, Network)
 MARGIN_MS = 1_000
 """How long a run lasts after its last line: enough for an election with split votes."""
-PACING = Pacing("raft", FAULTS, _create_world, gap_us=100_000, margin_ms=lambda _: MARGIN_MS)
+PACING = Pacing(
+    "raft",
+    FAULTS,
+    _create_world,
+    gap_us=100_000,
+    margin_ms=lambda _: MARGIN_MS,
+    match_reply=_match_reply,
+)
 RERUNS = Reruns(
     "raft",
     Parameters.thaw,

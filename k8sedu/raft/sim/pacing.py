@@ -7,10 +7,10 @@ forked like any other.
 
 from __future__ import annotations
 
-import warnings
 from collections.abc import Callable
 from typing import Any, NamedTuple
 
+from k8sedu.errors import warn_user
 from k8sedu.raft.faults.orders import current_leader
 from k8sedu.raft.faults.roles import ROLES, GroupFaults
 from k8sedu.raft.sim.driver import schedule_faults
@@ -18,7 +18,7 @@ from k8sedu.raft.sim.world import World
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults, script_lines
 from k8sedu.sim.grammar import has_time
 from k8sedu.sim.recorder import Recorder
-from k8sedu.trace import Trace
+from k8sedu.trace import Step, Trace
 
 PATIENCE_TIMEOUTS = 5
 """After this many of the longest election timeouts, a line stops waiting and runs anyway."""
@@ -34,6 +34,8 @@ class Pacing(NamedTuple):
     """The time between two lines, and between two checks whether a line can run."""
     margin_ms: Callable[[Fault], float]
     """Returns how long a run must go on after a line to show its consequences."""
+    match_reply: Callable[[Any, Fault], Callable[[Step], bool]]
+    """`(world, request)`, called just after that line has run; returns the test for its reply."""
     is_busy: Callable[[Any], bool] = lambda _: False
     """Returns whether an earlier command of the script still waits for its answer in a world."""
     with_client: Callable[[Any], Any] = lambda parameters: parameters
@@ -120,10 +122,9 @@ def warn_of_vacant_roles(trace: Trace) -> None:
     for step in trace.where("client_request"):
         role = step.detail.get("why", "").removeprefix("no ")
         if role in ROLES and role in step.detail.command.split():
-            warnings.warn(
+            warn_user(
                 f"{step.detail.command!r} did nothing, because there was no {role} at"
-                f" {step.time_ms:g} ms; a line without a time waits for the election.",
-                stacklevel=4,  # the package wraps `simulate` to suggest keywords
+                f" {step.time_ms:g} ms; a line without a time waits for the election."
             )
             return
 

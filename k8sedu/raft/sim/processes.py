@@ -13,13 +13,14 @@ from typing import Any, TypeAlias
 
 import simpy
 
-from k8sedu.limits import LINES, check_numbers
+from k8sedu.limits import LINES
 from k8sedu.loading.suggestions import did_you_mean
 from k8sedu.raft.faults.orders import current_leader
 from k8sedu.raft.parameters import check_steps
 from k8sedu.raft.sim.driver import judged_invariants, schedule_faults
 from k8sedu.raft.sim.pacing import Pacing
 from k8sedu.raft.sim.world import World
+from k8sedu.sim.agenda import AFTER_ALL
 from k8sedu.sim.durations import Duration, read_duration_ms
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.sim.processes import Events, ProcessEnvironment, ProcessError
@@ -87,8 +88,7 @@ class Controls:
     def do(self, script: OneOrMoreFaults) -> simpy.Event:
         """Add lines to the script. Without a time, they run as soon as the process yields.
 
-        The returned event follows the last line, but not its answer: for that, use
-        `wait_for("client_reply")`.
+        The returned event follows the last line, but not its answer: for that, use `ask`.
         """
         world = self._world
         system = self._pacing.system
@@ -103,6 +103,26 @@ class Controls:
             world.checker.restrict(invariants)
         schedule_faults(world, self._pacing.kinds, faults)
         return self._env.timeout(max((fault.at_us - world.now_us for fault in faults), default=0))
+
+    def ask(self, command: str) -> simpy.Event:
+        """Send one request, such as "get a" or "x=4". The event's value is the step that ends it.
+
+        In etcd, that is `client_reply` or `client_gives_up`. In Raft, it is the `commit` of the
+        write, a refused `client_request`, or the step at which its leader loses office.
+        """
+        world = self._world
+        faults = read_faults(command, self._pacing.system, start_us=world.now_us)
+        if [fault.kind for fault in faults] != ["request"]:
+            raise ProcessError(f"ask got {command!r}, expected one request; for a fault, use do")
+        self.do(faults)
+        reply = self._env.event()
+
+        def await_reply(request: Fault) -> None:
+            self._env.wait_for(self._pacing.match_reply(world, request), reply)
+
+        # This call directly follows the line, so it sees where the request stands in a queue.
+        world.after(faults[0].at_us - world.now_us, await_reply, faults[0], priority=AFTER_ALL)
+        return reply
 
 
 Process: TypeAlias = Callable[[simpy.Environment, Controls], Events]
@@ -130,16 +150,16 @@ def add_process_lines(
     seed: int,
     frames: bool,
     check: bool | None,
-) -> Any:
-    """Rehearse a run with these processes, and return its parameters with their lines.
+) -> tuple[Any, int]:
+    """Rehearse a run with these processes. Return its parameters with their lines, and the time
+    until which they took part.
 
     Raises:
         ProcessError: a process is not a generator function, or fails.
     """
     functions = _list_functions(processes)
     if not functions:
-        return parameters
-    check_numbers(seed=seed)
+        return parameters, 0
     recorder = _Announcer(pacing.system, seed=seed, parameters=parameters.frozen(), frames=frames)
     check_steps(parameters, recorder.step_limit, busy_clients=0)
     checks = frames if check is None else check
@@ -155,7 +175,7 @@ def add_process_lines(
         schedule_faults(world, pacing.kinds, parameters.faults)
         world.run(parameters.duration_us)
     # The world is not cleared, because the `finally` block of a waiting process may still use it.
-    return parameters._replace(faults=tuple(controls._faults)).checked()
+    return parameters._replace(faults=tuple(controls._faults)).checked(), env.active_until_us
 
 
 def _list_functions(processes: Any) -> list[Process]:

@@ -15,16 +15,16 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from k8sedu.limits import MACHINES, check_numbers
+from k8sedu.limits import MACHINES
 from k8sedu.sim.faults import OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
-from k8sedu.sim.seeds import stream
+from k8sedu.sim.settings import Need, Reader, choice, number, positive, switch, whole
 from k8sedu.swarm.errors import SwarmError
 from k8sedu.swarm.mode.service import Restart, Service, Spec
 from k8sedu.swarm.sim import classic, services
 from k8sedu.swarm.sim.orders import Order, create, drain, rollback, scale, update
 from k8sedu.trace import Frozen, Trace
-from k8sedu.workload.arrivals import Mix, make
+from k8sedu.workload.arrivals import make_default
 from k8sedu.workload.jobs import Job, Machine, Workload, check_run
 from k8sedu.workload.resources import Resources
 from k8sedu.workload.sim import parameters_of
@@ -43,6 +43,25 @@ __all__ = [
 ]
 
 
+READER = Reader(
+    SwarmError,
+    **dict.fromkeys(("duration_ms", "retry_every_ms", "tick_ms"), positive),
+    **dict.fromkeys(("detect_ms", "refresh_ms", "prepare_ms", "start_ms"), number()),
+    **dict.fromkeys(("removes_finished", "tells_states"), switch),
+    mode=choice(("classic", "swarm")),
+    managers=whole(1),
+    nodes=lambda name, nodes: nodes if isinstance(nodes, Iterable) else whole(1)(name, nodes),
+)
+
+
+@READER.serves(
+    Need(
+        "strategy reschedule",
+        lambda _, given: given["mode"] == "classic",
+        "it is for classic Swarm",
+    ),
+    more=(*classic.SETTINGS, *services.SETTINGS),
+)
 def simulate(
     workload: Workload | None = None,
     *,
@@ -76,11 +95,9 @@ def simulate(
     Raises:
         SwarmError, FaultError: see the classes.
     """
-    check_run(workload, duration_ms=duration_ms, seed=seed, settings=settings)
+    check_run(workload, duration_ms=duration_ms)
     if workload is None:
-        workload = make(stream(seed, "workload"), Mix(machines=6, jobs=18, users=3))
-    if mode not in {"classic", "swarm"}:
-        raise SwarmError(f"unknown mode {mode!r}, expected 'classic' or 'swarm'")
+        workload = make_default(seed)
     planned = read_faults(faults)
     common = {
         "duration_ms": duration_ms,
@@ -112,6 +129,7 @@ def simulate(
     )
 
 
+@READER.serves(more=services.SETTINGS)
 def simulate_services(
     wished: Iterable[Service] = (),
     *,
@@ -143,7 +161,6 @@ def simulate_services(
     Raises:
         SwarmError, FaultError: see the classes.
     """
-    check_numbers(**settings)
     machines = fleet(nodes) if isinstance(nodes, int) else tuple(nodes)
     plan = sorted(
         [*(create(service, at_ms=1_000) for service in wished), *orders],
@@ -158,7 +175,7 @@ def simulate_services(
     }
     commands = tuple(order.text for order in plan)
     workload = Workload(machines, tuple(jobs.values()))
-    check_run(workload, duration_ms=duration_ms, seed=seed)
+    check_run(workload, duration_ms=duration_ms)
     recorder = Recorder(
         "swarm",
         seed=seed,

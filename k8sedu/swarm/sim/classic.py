@@ -68,8 +68,6 @@ def settings(*, strategy: str, reschedule: str, **more: Any) -> dict[str, Any]:
         if name not in SETTINGS:
             end = expected(name, SETTINGS, also=("seed", "duration_ms", "faults", "frames"))
             raise SwarmError(f"unknown setting {name!r}{end}")
-    if more.get("retry_every_ms", 1) <= 0:  # simulated time would stand still
-        raise SwarmError(f"retry_every_ms is {more['retry_every_ms']}, expected a positive number")
     return {"strategy": strategy, "reschedule": reschedule, **SETTINGS, **more}
 
 

@@ -86,11 +86,6 @@ def settings(**more: Any) -> dict[str, Any]:
             raise SwarmError(f"unknown setting {name!r}{end}")
     chosen = {**SETTINGS, **more}
     SERVERS.check("managers", chosen["managers"])
-    if chosen["managers"] < 1 or chosen["tick_ms"] < 1:
-        raise SwarmError(
-            f"got {chosen['managers']} managers and ticks of {chosen['tick_ms']} ms, expected 1 or"
-            " more of each"
-        )
     return chosen
 
 

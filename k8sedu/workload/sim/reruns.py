@@ -16,6 +16,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.sim.durations import Duration, covering_ms, read_duration_ms
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults, script_lines
 from k8sedu.sim.reruns import DifferentPastError, Reruns
+from k8sedu.sim.settings import Need
 from k8sedu.trace import Frozen, Trace
 from k8sedu.workload.jobs import Job, Machine, Workload
 from k8sedu.workload.resources import NAMES, Resources
@@ -46,8 +47,8 @@ class Call(NamedTuple):
 
     def run(self, *, seed: int, frames: bool = True, **_: Any) -> Trace:
         """Simulate the run."""
-        duration = self.duration_us / 1000
-        return self.simulate(faults=self.faults, duration=duration, seed=seed, frames=frames)
+        duration_ms = -(-self.duration_us // 1000)
+        return self.simulate(faults=self.faults, duration_ms=duration_ms, seed=seed, frames=frames)
 
     def attach_to(self, run: Trace) -> Trace:
         """Return the run, carrying this call."""
@@ -109,6 +110,19 @@ def split_arguments(
     if first is None or isinstance(first, Workload):
         return first, script_lines(script)
     return None, [*script_lines(first), *script_lines(script)]
+
+
+def has_machine_fault(run: Trace, _: object = None) -> bool:
+    """Return whether the script of a run lets a machine fail."""
+    faults = read_faults(run.parameters.faults)
+    return any(name in run.parameters.machines for fault in faults for name in fault.names())
+
+
+SETS_NODES = Need(
+    "nodes",
+    lambda run, given: len(run.parameters.machines) == given["nodes"],
+    "the workload or the objects have their own machines",
+)
 
 
 def choose_duration_ms(

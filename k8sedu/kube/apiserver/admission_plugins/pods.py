@@ -186,7 +186,9 @@ def _patient(spec: PodSpec) -> PodSpec:
     return spec if tolerations == spec.tolerations else spec.evolve(tolerations=tolerations)
 
 
-def tolerating(tolerations: tuple[Toleration, ...]) -> tuple[Toleration, ...]:
+def tolerating(
+    tolerations: tuple[Toleration, ...], seconds: int = PATIENCE_S
+) -> tuple[Toleration, ...]:
     """Return the tolerations, including the default ones for unreachable nodes."""
     lacking = (
         key
@@ -199,9 +201,7 @@ def tolerating(tolerations: tuple[Toleration, ...]) -> tuple[Toleration, ...]:
     return (
         *tolerations,
         *(
-            Toleration(
-                key=key, operator="Exists", effect="NoExecute", toleration_seconds=PATIENCE_S
-            )
+            Toleration(key=key, operator="Exists", effect="NoExecute", toleration_seconds=seconds)
             for key in lacking
         ),
     )

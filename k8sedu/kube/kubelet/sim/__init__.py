@@ -34,11 +34,12 @@ from k8sedu.kube.kubelet.sim.manifest import check_names, read_pods, read_settin
 from k8sedu.kube.kubelet.sim.node_run import NodeRun
 from k8sedu.kube.kubelet.sim.node_state import NodeRunError
 from k8sedu.kube.kubelet.words import read_scenario
-from k8sedu.limits import DURATION, check_numbers
+from k8sedu.limits import DURATION
 from k8sedu.sim.faults import OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.scenario import Scenario as Plan
 from k8sedu.sim.scenario import read as read_plan
+from k8sedu.sim.settings import Reader, positive, switch
 from k8sedu.trace import Trace
 
 __all__ = ["NodeRunError", "run_scenario", "simulate"]
@@ -46,6 +47,7 @@ __all__ = ["NodeRunError", "run_scenario", "simulate"]
 MOST_S = DURATION.most // 1_000
 
 
+@Reader(NodeRunError, duration_s=positive, all_probes=switch).serves()
 def simulate(
     manifest: str,
     behavior: str = "",
@@ -91,11 +93,8 @@ def simulate(
     """
     (pods, files), scenario = read_pods(manifest), read_scenario(behavior)
     check_names(scenario, pods)
-    check_numbers(seed=seed, duration_s=duration_s)
-    if not 0 < duration_s <= DURATION.most / 1_000:
-        raise NodeRunError(
-            f"the run lasts {duration_s:g} s, expected more than 0 s and at most a day"
-        )
+    if duration_s > MOST_S:
+        raise NodeRunError(f"the run lasts {duration_s:g} s, expected at most a day")
     lines = tuple(sorted(read_faults(faults, SYSTEM), key=attrgetter("at_us")))
     late = next((line for line in lines if line.at_us > round(duration_s * 1e6)), None)
     if late is not None:

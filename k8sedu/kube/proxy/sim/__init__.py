@@ -16,7 +16,7 @@ Left out: the network between the nodes. A packet arrives immediately if the Pod
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -28,10 +28,11 @@ from k8sedu.kube.proxy.sim.published import PUBLISHED, Published, published_seco
 from k8sedu.kube.proxy.sim.runs import MARGIN_MS, RERUNS, Parameters, run
 from k8sedu.kube.proxy.sim.scaling import Cost, scaling
 from k8sedu.kube.proxy.sim.scenario import scenario_of
-from k8sedu.kube.proxy.sim.settings import ProxyRunError, RunSettings
+from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings
 from k8sedu.sim.durations import Duration, covering_ms, read_duration_ms
 from k8sedu.sim.faults import OneOrMoreFaults
 from k8sedu.sim.scenario import Scenario
+from k8sedu.sim.settings import Need
 from k8sedu.trace import Trace
 
 if TYPE_CHECKING:
@@ -82,6 +83,31 @@ _TCP = _DefaultText("TCP")
 _CLUSTER = _DefaultText("Cluster")
 
 
+def _has_line(*kinds: str) -> Callable[[Trace, object], bool]:
+    """Return the test whether a run's script has a line of one of these kinds."""
+    return lambda run, _: any(line.kind in kinds for line in read_script(run.parameters.plan))
+
+
+@READER.serves(
+    Need("scheduler", lambda run, _: run.parameters.mode == "ipvs", 'it needs mode="ipvs"'),
+    Need("service_name", lambda _, given: given["objects"], "it chooses among objects="),
+    Need("external_policy", lambda _, given: given["outside_per_s"], "outside_per_s is 0"),
+    Need(
+        "grace_ms", _has_line("delete", "scale", "rollout"), "the script deletes no Pod gracefully"
+    ),
+    Need("start_ms", _has_line("start", "scale", "rollout"), "the script starts no Pod"),
+    Need(
+        "endpoints_delay_ms watch_delay_ms min_sync_ms services",
+        lambda run, _: run.parameters.plan,
+        "the script changes no Pod",
+    ),
+    Need(
+        "services",
+        lambda run, _: published_seconds(run.parameters.mode, 1) is not None,
+        "the duration of a sync is published only for iptables and ipvs",
+    ),
+    short_ms=300,
+)
 def simulate(
     script: OneOrMoreFaults = USUAL,
     *,
@@ -137,9 +163,9 @@ def simulate(
         affinity_seconds: session affinity by client; 0 for none.
         internal_policy: Cluster or Local.
         scheduler: the scheduler of IPVS mode.
-        endpoints_delay_ms: minimum and maximum time from a Pod's change until the controller has
-            updated the EndpointSlice.
-        watch_delay_ms: minimum and maximum time from that update until a node is notified.
+        endpoints_delay_ms: the time from a Pod's change until the controller has updated the
+            EndpointSlice: one time, or a minimum and a maximum.
+        watch_delay_ms: the same for the time from that update until a node is notified.
         min_sync_ms: the minimum time between two syncs of a node, with a burst of two.
         services: the total number of Services in the cluster, which determines the duration of a
             sync, based on published measurements.
@@ -170,7 +196,6 @@ def simulate(
         length_ms = covering_ms(late, least_ms=usual_ms, margin_ms=MARGIN_MS)
     given["duration_ms"] = length_ms
     settings = RunSettings(**given)
-    settings.check()
     topology = EXAMPLE
     if objects is not None:
         from k8sedu.kube.proxy.sim.manifests import read_manifests

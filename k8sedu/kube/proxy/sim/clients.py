@@ -55,7 +55,7 @@ class Client:
         """Keep opening new connections, at slightly random intervals."""
         port = 20_000
         while per_s:
-            pause_us = 1_000_000 // per_s
+            pause_us = int(1_000_000 // per_s)
             yield self.cluster.env.timeout(
                 self.times.randint(pause_us // 2, pause_us + pause_us // 2)
             )
@@ -85,7 +85,7 @@ class Client:
                 if self.given.protocol == "TCP":
                     self._close(packet, is_reset=True)
                     port += 1
-            yield self.cluster.env.timeout(1_000_000 // max(1, self.given.requests_per_s))
+            yield self.cluster.env.timeout(int(1_000_000 // max(1, self.given.requests_per_s)))
 
     def _packet(self, port: int) -> Packet:
         return Packet(self.ip, port, ADDRESS, self.cluster.topology.port, self.given.protocol)  # type: ignore[arg-type]  # checked

@@ -60,6 +60,10 @@ class People:
             for pod in self.pods()
             if pod.key in self.cluster.kubelets.on[pod.spec.node_name].runs
         }
+        if name in self.cluster.nodes:
+            raise ProxyRunError(
+                f"{name} is a node, expected a Pod; only kube.simulate lets a Service lose a node"
+            )
         if name not in running:
             names = ", ".join(running) or "none"
             raise ProxyRunError(f"{name} is not running at that time; running: {names}")

@@ -9,8 +9,7 @@ from k8sedu.kube.proxy.example_service import EXAMPLE, Topology, topology_of
 from k8sedu.kube.proxy.faults import SYSTEM
 from k8sedu.kube.proxy.sim.plan import read_script
 from k8sedu.kube.proxy.sim.scenario import told
-from k8sedu.kube.proxy.sim.settings import ProxyRunError, RunSettings
-from k8sedu.limits import check_numbers
+from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.reruns import Reruns
@@ -33,8 +32,7 @@ class Parameters(NamedTuple):
     def thaw(cls, stored: Mapping[str, Any]) -> Parameters:
         """Return the parameters that a trace or a scenario has."""
         flat = {name: value for name, value in stored.items() if name not in ("plan", "objects")}
-        settings = RunSettings(**flat)
-        settings.check()
+        settings = READER.read_group(RunSettings(**flat))
         faults = read_script(stored["plan"])
         return cls(settings, topology_of(stored), faults, round(settings.duration_ms * 1_000))
 
@@ -64,12 +62,12 @@ def run(parameters: Parameters, *, seed: int, frames: bool, check: bool | None =
     from k8sedu.kube.proxy.sim.cluster import ServiceCluster
     from k8sedu.kube.proxy.sim.people import People
 
-    check_numbers(seed=seed)
     settings, topology, faults, duration_us = parameters
     stored = {**settings.recorded(), "plan": tuple(fault.format(SYSTEM) for fault in faults)}
     if topology != EXAMPLE:
         stored["objects"] = topology.to_parameters()
     recorder = Recorder(SYSTEM, seed=seed, parameters=stored, frames=frames)
+    settings.check_work(recorder.step_limit)
     cluster = ServiceCluster(settings, recorder, seed=seed, topology=topology)
     People(cluster).plan(faults)
     with recorder.running(duration_us):

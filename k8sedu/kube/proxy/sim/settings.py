@@ -2,18 +2,38 @@
 
 from __future__ import annotations
 
-from numbers import Real
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
+from k8sedu.kube.proxy.ipvs.schedulers import SCHEDULERS
 from k8sedu.kube.proxy.node import MODES
 from k8sedu.kube.proxy.sim.published import published_seconds
-from k8sedu.limits import PROXY_DURATION, PROXY_NODES, PROXY_PODS, check_numbers
+from k8sedu.limits import PROXY_DURATION, PROXY_NODES, PROXY_PODS, PROXY_REQUESTS, Limit
 from k8sedu.loading.settings_classes import documents_fields
+from k8sedu.sim.settings import Reader, choice, number, span, whole
 
 
 class ProxyRunError(K8sEduError, ValueError):
     """Raised if a setting of a run is not valid."""
+
+
+READER = Reader(
+    ProxyRunError,
+    **dict.fromkeys(("requests_per_s", "outside_per_s"), number(0, 1_000)),
+    **dict.fromkeys(("min_sync_ms", "grace_ms", "start_ms"), whole(0, 60_000)),
+    **dict.fromkeys(("endpoints_delay_ms", "watch_delay_ms"), span(whole(), is_pair=True)),
+    mode=choice(MODES),
+    scheduler=choice(SCHEDULERS),
+    protocol=choice(("TCP", "UDP")),
+    internal_policy=choice(("Cluster", "Local")),
+    external_policy=choice(("", "Cluster", "Local")),
+    nodes=whole(1, PROXY_NODES.most),
+    pods=whole(0, PROXY_PODS.most),
+    duration_ms=number(1, PROXY_DURATION.most),
+    keep_open=whole(0, 20),
+    services=number(1, 1_000_000),
+    affinity_seconds=whole(),
+)
 
 
 @documents_fields
@@ -65,43 +85,24 @@ class RunSettings(NamedTuple):
 
     def check(self) -> None:
         """Raise ProxyRunError if a setting is not valid."""
-        check_numbers(settings=self)
-        if self.external_policy not in {"", "Cluster", "Local"}:
-            raise ProxyRunError(
-                f"external_policy is {self.external_policy!r}, expected Cluster or Local"
+        READER.read_group(self)
+
+    def check_work(self, step_limit: Limit) -> None:
+        """Refuse a run at once if its requests would exceed a limit. Each short one is a step.
+
+        Raises:
+            LimitError: there are too many.
+        """
+        duration_s = self.duration_ms / 1_000
+        short = round((self.nodes * self.requests_per_s + self.outside_per_s) * duration_s)
+        on_open = round(self.nodes * self.keep_open * max(1, self.requests_per_s) * duration_s)
+        if short + on_open > PROXY_REQUESTS.most:
+            raise PROXY_REQUESTS.error(
+                f"the run would have about {short:,} short requests and {on_open:,} on long-lived"
+                " connections"
             )
-        if self.mode not in MODES:
-            raise ProxyRunError(f"mode is {self.mode!r}, expected one of {', '.join(MODES)}")
-        if self.protocol not in {"TCP", "UDP"}:
-            raise ProxyRunError(f"protocol is {self.protocol!r}, expected TCP or UDP")
-        if self.internal_policy not in {"Cluster", "Local"}:
-            raise ProxyRunError(
-                f"internal_policy is {self.internal_policy!r}, expected Cluster or Local"
-            )
-        limits = {
-            "nodes": (1, PROXY_NODES.most),
-            "pods": (0, PROXY_PODS.most),
-            "duration_ms": (1, PROXY_DURATION.most),
-            "requests_per_s": (0, 1_000),
-            "outside_per_s": (0, 1_000),
-            "keep_open": (0, 20),
-            "min_sync_ms": (0, 60_000),
-            "services": (1, 1_000_000),
-            "grace_ms": (0, 60_000),
-            "start_ms": (0, 60_000),
-        }
-        for name, (least, most) in limits.items():
-            value = getattr(self, name)
-            if not isinstance(value, Real) or not least <= float(value) <= most:
-                raise ProxyRunError(f"{name} is {value!r}, expected {least} to {most}")
-        for name in ("endpoints_delay_ms", "watch_delay_ms"):
-            match getattr(self, name):
-                case [Real() as first, Real() as last] if 0 <= float(first) <= float(last):
-                    pass
-                case span:
-                    raise ProxyRunError(
-                        f"{name} is {span!r}, expected two times, the smaller one first"
-                    )
+        if short > step_limit.most:
+            raise step_limit.error(f"the run would have about {short:,} requests, each a step")
 
     def recorded(self) -> dict[str, object]:
         """Return the settings that a trace records. The outside client is among them only if there

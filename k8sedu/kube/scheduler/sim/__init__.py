@@ -22,12 +22,13 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import Any, Never
+from typing import Any
 
 from k8sedu.host.gc_pauses import collector_asleep
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.sources import Objects
 from k8sedu.kube.scheduler.config.profiles import Profile
+from k8sedu.kube.scheduler.framework.sampling import MIN_FEASIBLE_NODES_TO_FIND
 from k8sedu.kube.scheduler.sim.cluster import ScheduleCluster
 from k8sedu.kube.scheduler.sim.experiments import throughput
 from k8sedu.kube.scheduler.sim.faults import Faults
@@ -35,33 +36,78 @@ from k8sedu.kube.scheduler.sim.inputs import Inputs, of_objects, of_workload
 from k8sedu.kube.scheduler.sim.manifests import Arrivals, read_inputs
 from k8sedu.kube.scheduler.sim.orders import OrderError, read_script
 from k8sedu.kube.scheduler.sim.scenarios import given_by
-from k8sedu.kube.scheduler.sim.settings import Arrival, RunError, Settings, planned
+from k8sedu.kube.scheduler.sim.settings import READER, Arrival, RunError, Settings, planned
 from k8sedu.kube.scheduler.sim.sources import read_source, write_source
 from k8sedu.limits import NODES, PODS
-from k8sedu.loading.suggestions import expected, keywords
 from k8sedu.sim.durations import Duration
 from k8sedu.sim.faults import OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.scenario import Scenario
 from k8sedu.sim.scenario import read as read_scenario
-from k8sedu.sim.seeds import stream
+from k8sedu.sim.settings import Need
 from k8sedu.trace import Frozen, Trace
-from k8sedu.workload.arrivals import Mix, make
+from k8sedu.workload.arrivals import make_default
 from k8sedu.workload.jobs import Workload, check_run
 from k8sedu.workload.sim import parameters_of
-from k8sedu.workload.sim.reruns import Call, choose_duration_ms, find_call, split_arguments
+from k8sedu.workload.sim.reruns import (
+    SETS_NODES,
+    Call,
+    choose_duration_ms,
+    find_call,
+    has_machine_fault,
+    split_arguments,
+)
 
 __all__ = ["OrderError", "RunError", "Settings", "run_scenario", "simulate", "throughput"]
 
 SETTINGS = frozenset(Settings._fields) - {"duration_ms", "faults", "changes"}
 
 
+def _outlasts_toleration(run: Trace, given: Mapping[str, Any]) -> bool:
+    """A run also shows the effect if it ends after the default toleration, but before this one."""
+    wait_us = min(given["toleration_s"], Settings().toleration_s) * 1_000_000
+    return any(step.time_us + wait_us <= run.duration_us for step in run.where("machine_down"))
+
+
+def _finds_extras(run: Trace, given: Mapping[str, Any]) -> bool:
+    names = {*run.parameters.jobs, *run.parameters.machines}
+    return not given["objects"] and not given["arrivals"] and names >= given["extras"].keys()
+
+
+@READER.serves(
+    SETS_NODES,
+    Need("strategy", lambda _, given: given["profile"] is None, "profile= has its own strategy"),
+    Need("extras", _finds_extras, "it can name only the jobs and machines of a workload"),
+    Need(
+        "percentage_of_nodes_to_score",
+        lambda run, _: len(run.parameters.machines) > MIN_FEASIBLE_NODES_TO_FIND,
+        f"kube-scheduler looks for at least {MIN_FEASIBLE_NODES_TO_FIND} nodes; raise nodes=",
+    ),
+    Need("client_burst", lambda _, given: given["client_qps"], "client_qps=0 lifts the limit"),
+    Need(
+        "initial_backoff_ms max_backoff_ms",
+        lambda run, _: run.where("refuse") or run.where("bind_failed"),
+        "every Pod is scheduled at its first attempt",
+    ),
+    Need(
+        "toleration_s grace_period_ms monitor_ms heartbeat_ms",
+        has_machine_fault,
+        "no node fails in the script",
+    ),
+    Need(
+        "toleration_s",
+        _outlasts_toleration,
+        "the run ends before a failed node is noticed and that time has passed; raise duration=",
+    ),
+    short_ms=1_000,
+)
 def simulate(
     workload: Workload | OneOrMoreFaults | None = None,
     script: OneOrMoreFaults = (),
     *,
     objects: Objects = (),
     arrivals: Arrivals = (),
+    nodes: int | None = None,
     seed: int = 0,
     duration: Duration | None = None,
     release: str = "1.35",
@@ -88,7 +134,6 @@ def simulate(
     duration_ms: int | None = None,
     faults: OneOrMoreFaults = (),
     frames: bool = True,
-    **unknown: Never,
 ) -> Trace:
     """Run a workload or your own objects with the Kubernetes scheduler.
 
@@ -99,7 +144,8 @@ def simulate(
     The first argument is a `Workload` or the script; by default, the seed generates a workload.
     Instead, `objects` can be manifests (a text, a path, or objects): nodes, Pods (those with a
     `nodeName` are already running), Services, PodDisruptionBudgets, Deployments. `arrivals` are
-    created later: `[("5s", manifest)]`. A saved run contains its objects.
+    created later: `[("5s", manifest)]`. A saved run contains its objects. `nodes` is the number of
+    nodes if neither names any: 6 by default, and 3 for `objects`.
 
     A script has commands such as "at 9s taint n1 gpu=yes:NoSchedule" (see `orders`), and faults:
     "crash n2" (the node fails) or "pause n2" (it is unreachable, and its Pods keep running), which
@@ -112,18 +158,16 @@ def simulate(
         RunError, OrderError, FaultError: a setting, a change or a fault is not valid.
     """
     settings = {name: value for name, value in locals().items() if name in SETTINGS}
-    for name in unknown:
-        end = expected(name, Settings._fields, also=keywords(simulate))
-        raise RunError(f"got the setting {name!r}{end}")
     cell, lines = split_arguments(workload, script)
     plan = read_script(lines)
     duration_ms = choose_duration_ms(plan, duration, duration_ms)
-    check_run(cell, duration_ms=duration_ms, seed=seed, settings=settings)
+    check_run(cell, duration_ms=duration_ms)
+    NODES.check("nodes", nodes or 0)
     broken, orders = planned(plan + read_faults(faults), changes)
     chosen = Settings(duration_ms=duration_ms, faults=broken, changes=orders, **settings)
-    given, later = read_inputs(objects, arrivals)
-    inputs = _choose_inputs(cell, given, later, chosen, seed=seed)
-    again = partial(simulate, workload=cell, objects=given, arrivals=later, **settings)
+    given, later = read_inputs(objects, arrivals, nodes)
+    inputs = _choose_inputs(cell, given, later, chosen, seed=seed, nodes=nodes)
+    again = partial(simulate, workload=cell, objects=given, arrivals=later, nodes=nodes, **settings)
     plan = (*broken, *(order.as_fault() for order in orders))
     call = Call(again, plan, duration_ms * 1_000, read_script)
     run = _record_run(inputs, chosen, call, seed=seed, frames=frames)
@@ -138,12 +182,13 @@ def _choose_inputs(
     chosen: Settings,
     *,
     seed: int,
+    nodes: int | None,
 ) -> Inputs:
     if given or later:
         if workload is not None:
             raise RunError("give either a workload or objects, not both")
-        return of_objects(given, later)
-    workload = workload or make(stream(seed, "workload"), Mix(machines=6, jobs=18, users=3))
+        return of_objects(given, later, toleration_s=chosen.toleration_s)
+    workload = workload or make_default(seed, nodes)
     # Here each machine is a node, and each task is a Pod.
     NODES.check("the number of machines", len(workload.machines))
     PODS.check("the number of tasks", sum(job.tasks for job in workload.jobs))

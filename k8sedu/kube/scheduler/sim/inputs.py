@@ -14,17 +14,20 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
+from k8sedu.errors import warn_user
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects import ApiObject, Namespace, Node, Pod, PriorityClass, ReplicaSet
 from k8sedu.kube.api.objects import Job as KubeJob
 from k8sedu.kube.api.patches import merge
 from k8sedu.kube.api.pod_resources import whole
 from k8sedu.kube.api.replicas import check_replicas
+from k8sedu.kube.apiserver.admission_plugins.pods import BAD_NODES, PATIENCE_S, tolerating
 from k8sedu.kube.apiserver.server import NAMESPACES
 from k8sedu.kube.scheduler.dry_run.expansion import expanded
 from k8sedu.kube.scheduler.sim.settings import Arrival, RunError, Settings
 from k8sedu.kube.scheduler.state.pods import amounts_of
 from k8sedu.kube.sim.container_behavior import RUNS_MS
+from k8sedu.sim.settings import SettingWarning
 from k8sedu.trace import Frozen
 from k8sedu.workload.jobs import Job, Machine, Workload
 from k8sedu.workload.resources import Resources
@@ -83,7 +86,9 @@ def of_workload(workload: Workload, settings: Settings) -> Inputs:
     return Inputs(workload, (*map(_class, classes.items()), *nodes), (), tuple(entrances), classes)
 
 
-def of_objects(objects: Iterable[ApiObject], arrivals: Iterable[Arrival]) -> Inputs:
+def of_objects(
+    objects: Iterable[ApiObject], arrivals: Iterable[Arrival], *, toleration_s: int = PATIENCE_S
+) -> Inputs:
     """Return the inputs for manifests. Deployments and Jobs are replaced by their Pods.
 
     Raises:
@@ -114,7 +119,7 @@ def of_objects(objects: Iterable[ApiObject], arrivals: Iterable[Arrival]) -> Inp
     others: list[Document] = []
     for at_ms, item in sorted(made, key=lambda pair: pair[0]):
         if isinstance(item, Pod):
-            part = _part(item, at_ms, classes)
+            part = _part(_tolerate(item, toleration_s), at_ms, classes)
             if item.spec.node_name and not at_ms:
                 running.append(part)
             else:
@@ -282,6 +287,18 @@ def _machine(node: Node) -> Machine:
         if "kubernetes.io/" not in key or key == ZONE
     }
     return Machine(node.name, _resources(whole(node.status.allocatable)), Frozen(shown))
+
+
+def _tolerate(pod: Pod, toleration_s: int) -> Pod:
+    """Return a Pod as admission leaves it if the cluster's default toleration is this one."""
+    if toleration_s == PATIENCE_S:
+        return pod
+    tolerations = tolerating(pod.spec.tolerations, toleration_s)
+    if len(tolerations) < len(pod.spec.tolerations) + len(BAD_NODES):
+        # As in Kubernetes, a Pod's own toleration wins. A Pod from a dump always has one.
+        sentence = "toleration_s= has no effect on Pods with their own toleration for a lost node."
+        warn_user(sentence, SettingWarning)
+    return pod.evolve(spec=pod.spec.evolve(tolerations=tolerations))
 
 
 def _part(pod: Pod, at_ms: int, classes: Mapping[int, str]) -> Part:

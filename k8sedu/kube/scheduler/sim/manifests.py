@@ -2,24 +2,26 @@
 
 from __future__ import annotations
 
-import warnings
 from collections.abc import Iterable
 from typing import Any, TypeAlias
 
+from k8sedu.errors import warn_user
 from k8sedu.kube.api.dumps import is_exported, reduce_dump
 from k8sedu.kube.api.kinds import WITH_TEMPLATE
 from k8sedu.kube.api.objects import ApiObject, Node, PriorityClass
-from k8sedu.kube.api.reader import describe_invented, invent_nodes, read_objects, warn
+from k8sedu.kube.api.reader import USUAL_NODES, describe_invented, invent_nodes, read_objects, warn
 from k8sedu.kube.api.sources import Objects, list_sources
 from k8sedu.kube.scheduler.dry_run.expansion import SYSTEM_CLASSES
 from k8sedu.kube.scheduler.sim.inputs import of_objects
 from k8sedu.kube.scheduler.sim.settings import Arrival, RunError
+from k8sedu.limits import NODES
 from k8sedu.loading.suggestions import expected
 from k8sedu.trace import Frozen
 from k8sedu.trace.moments import read_time_us
+from k8sedu.trace.scalars import Duration
 from k8sedu.workload.jobs import Workload
 
-Arrivals: TypeAlias = Iterable[tuple[int | str, Objects]]
+Arrivals: TypeAlias = Iterable[tuple[Duration, Objects]]
 
 NOT_IN_BORG = (
     "nodeName",
@@ -32,7 +34,11 @@ NOT_IN_BORG = (
 
 
 def read_inputs(
-    objects: Objects, arrivals: Arrivals, *, resolves_classes: bool = False
+    objects: Objects,
+    arrivals: Arrivals,
+    nodes: int | None = None,
+    *,
+    resolves_classes: bool = False,
 ) -> tuple[list[ApiObject], list[Arrival]]:
     """Return the objects that exist at the start, and the later ones with their times.
 
@@ -44,12 +50,14 @@ def read_inputs(
     """
     sources: list[tuple[int | None, list[object]]] = [(None, list_sources(objects))]
     for time, later in map(_read_pair, arrivals):
-        time_ms = read_time_us("an arrival", time) // 1000 if isinstance(time, str) else time
+        time_ms = time if type(time) in (int, float) else read_time_us("an arrival", time) // 1000
         sources.append((time_ms, list_sources(later)))
     timed = [(at_ms, item) for at_ms, source in sources for item in _read_applied(source)]
     if timed and not any(isinstance(item, Node) for _, item in timed):
-        warn(f"the objects include no Node, so this run assumes {describe_invented().en}")
-        timed += [(None, node) for node in invent_nodes()]
+        if nodes is None:
+            warn(f"the objects include no Node, so this run assumes {describe_invented().en}")
+        NODES.check("nodes", nodes or 0)
+        timed += [(None, node) for node in invent_nodes(nodes or USUAL_NODES)]
     has_text = not all(isinstance(each, ApiObject) for _, source in sources for each in source)
     if resolves_classes or has_text:
         classes = [item for _, item in timed if isinstance(item, PriorityClass)]
@@ -92,16 +100,16 @@ def _with_priority(item: ApiObject, classes: list[PriorityClass]) -> ApiObject:
     return type(item).of(document)
 
 
-def read_workload(objects: Objects, arrivals: Arrivals) -> Workload:
+def read_workload(objects: Objects, arrivals: Arrivals, nodes: int | None = None) -> Workload:
     """Return manifests as machines and jobs for Borg. A warning names the fields that get lost."""
-    first, later = read_inputs(objects, arrivals, resolves_classes=True)
+    first, later = read_inputs(objects, arrivals, nodes, resolves_classes=True)
     if any(isinstance(item, Node) for _, item in later):
         raise RunError("a node is among the arrivals, but Borg needs all machines at the start")
     inputs = of_objects(first, later)
     parts = [*inputs.running, *(part for each in inputs.entrances for part in each.parts)]
     specs = [each.get("spec", {}) for each in (*inputs.objects, *(p.document for p in parts))]
     if lost := [field for field in NOT_IN_BORG if any(spec.get(field) for spec in specs)]:
-        warnings.warn(f"Borg ignores these fields: {', '.join(lost)}.", stacklevel=3)
+        warn_user(f"Borg ignores these fields: {', '.join(lost)}.")
     labels = {item.name: Frozen(item.labels) for item in first if isinstance(item, Node)}
     machines = (each._replace(attributes=labels[each.name]) for each in inputs.workload.machines)
     jobs = (

@@ -15,6 +15,7 @@ from k8sedu.kube.scheduler.statuses import SchedulerError
 from k8sedu.kube.sim.settings import SchedulerSettings
 from k8sedu.loading.settings_classes import settings_class
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
+from k8sedu.sim.settings import Reader, choice, instance, number, positive, whole
 
 SCHEDULER, APISERVER, CONTROLLER, USER = "scheduler", "apiserver", "controllers", "user"
 OF_NODES = frozenset({"crash", "restart", "pause", "resume"})
@@ -30,6 +31,19 @@ class RunError(SchedulerError):
     """Raised for a run that is not possible: a fault for an unknown node, an invalid setting, or no
     duration.
     """
+
+
+READER = Reader(
+    RunError,
+    **dict.fromkeys(("duration_ms", "cycle_us", "initial_backoff_ms", "max_backoff_ms"), positive),
+    **dict.fromkeys(("node_us", "bind_ms", "client_qps", "client_burst", "watch_ms"), number()),
+    **dict.fromkeys(("start_ms", "stop_ms", "toleration_s", "grace_period_ms"), whole()),
+    **dict.fromkeys(("nodes", "heartbeat_ms", "monitor_ms"), whole(1)),
+    percentage_of_nodes_to_score=number(0, 100),
+    strategy=choice(STRATEGIES),
+    tie_break=choice(("", "first", "random", "heap")),
+    extras=instance(Mapping),
+)
 
 
 @settings_class
@@ -126,41 +140,7 @@ class Settings(NamedTuple):
                 " number, 1.30 equals 1.3)"
             )
         minor(self.release)
-        positive = (
-            "duration_ms",
-            "cycle_us",
-            "initial_backoff_ms",
-            "max_backoff_ms",
-            "heartbeat_ms",
-            "monitor_ms",
-        )
-        for name in positive:
-            if getattr(self, name) <= 0:
-                raise RunError(f"{name} must be positive, got {getattr(self, name)}")
-        never_less = (
-            "node_us",
-            "bind_ms",
-            "client_qps",
-            "client_burst",
-            "watch_ms",
-            "start_ms",
-            "stop_ms",
-            "toleration_s",
-        )
-        for name in (
-            *never_less,
-            *(("grace_period_ms",) if self.grace_period_ms is not None else ()),
-        ):
-            if getattr(self, name) < 0:
-                raise RunError(f"{name} is {getattr(self, name)}, expected 0 or more")
-        if self.strategy not in STRATEGIES:
-            raise RunError(
-                f"the strategy is {self.strategy!r}, expected one of {', '.join(STRATEGIES)}"
-            )
-        if self.tie_break not in {"", "first", "random", "heap"}:
-            raise RunError(
-                f"the tie-break is {self.tie_break!r}, expected one of first, random, heap"
-            )
+        READER.read_group(self)
         _check_faults(list(nodes), self)
         return self
 

@@ -1,0 +1,329 @@
+"""The reader of settings, which serves every `simulate`.
+
+A model declares a rule for each of its settings. The reader converts NumPy's values and times with
+a unit, applies the rules, and warns about a likely slip or a setting that cannot take effect. A
+bare number has the unit in its setting's name.
+
+Left out: checks that involve several settings or a script. Each model has its own.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from contextlib import suppress
+from functools import cache, wraps
+from inspect import signature
+from typing import Any, NamedTuple, ParamSpec, TypeAlias, TypeVar
+
+from k8sedu.errors import K8sEduError, warn_user
+from k8sedu.limits import check_numbers
+from k8sedu.loading.suggestions import expected
+from k8sedu.sim.grammar import TIME, FaultError, parse_time
+from k8sedu.trace import Frozen, Trace
+from k8sedu.trace.frozen import short
+from k8sedu.trace.scalars import to_plain
+
+P = ParamSpec("P")
+GroupT = TypeVar("GroupT")
+Rule: TypeAlias = Callable[[str, Any], Any]
+"""`(name, value) -> plain value`; raises a SimulationError if the value is not valid."""
+
+_UNIT = re.compile(r"(?<!_per)_(us|ms|s|seconds)(?:_min|_max)?$")
+_UNITS_US = {"us": 1, "ms": 1_000, "s": 1_000_000, "seconds": 1_000_000}
+_LINE_TIME = re.compile(rf"(?:^|;)\s*at\s+({TIME.pattern})\s(?!timeout)", re.MULTILINE)
+"""The time of a line. `at 1 timeout n1` is left out: it is the usual way to choose a leader."""
+_WRAPPERS = (__name__, "k8sedu.loading.")
+
+
+class SimulationError(K8sEduError, ValueError):
+    """Raised if the parameters of a run are not valid."""
+
+
+class UnknownParameterError(SimulationError, TypeError):
+    """A run has no parameter with this name. Since Python 3.13, programs expect a TypeError."""
+
+
+class SettingWarning(UserWarning):
+    """A setting has no effect, or is probably not what the user meant."""
+
+
+def expect(holds: bool, met: str, expected: str) -> None:  # noqa: FBT001  # reads as a sentence
+    """Raise a SimulationError if a condition does not hold."""
+    if not holds:
+        raise SimulationError(f"{met}, expected {expected}.")
+
+
+# -- values ----------------------------------------------------------------------------------------
+
+
+def read_value(name: str, value: Any) -> Any:
+    """Return a value, or a group of them, as plain ones. A time gets the unit in its name.
+
+    >>> read_value("delay_ms", ("500us", "0.2s")), read_value("ttl_s", "2m")
+    ((0.5, 200), 120)
+    """
+    value = to_plain(value)
+    if isinstance(value, str):
+        return _read_time(name, value)
+    if isinstance(value, tuple) and hasattr(value, "_fields"):
+        return type(value)(*map(read_value, value._fields, value))
+    if type(value) in (tuple, list):
+        return type(value)(read_value(name, item) for item in value)
+    if type(value) in (dict, Frozen):
+        # The keys are the user's own, so they name no unit.
+        return type(value)({key: read_value(name, item) for key, item in value.items()})
+    return value
+
+
+@cache
+def _unit_us(name: str) -> int:
+    unit = _UNIT.search(name)
+    if unit is None:
+        return 1_000 if name == "duration" else 0
+    return _UNITS_US[unit[1]]
+
+
+def _read_time(name: str, text: str) -> Any:
+    unit_us = _unit_us(name)
+    if not unit_us:
+        return text
+    with suppress(FaultError):
+        time_us = parse_time(text.strip(), unit_us=unit_us)
+        # A trace stores 2000 and 2000.0 differently, and "2s" must give the same run as 2000.
+        return time_us / unit_us if time_us % unit_us else time_us // unit_us
+    raise SimulationError(f"{name} is {short(text)}, expected a number, or a time such as '1.5s'.")
+
+
+def _read_number(name: str, value: Any) -> Any:
+    plain = read_value(name, value)
+    check_numbers(**{name: plain})
+    expect(isinstance(plain, int | float), f"{name} is {short(value)}", "a number")
+    expect(not isinstance(plain, bool), f"{name} is {plain}", "a number")
+    return plain
+
+
+def _drop_point(value: Any, plain: Any) -> Any:
+    """Return NumPy's 3.0 as 3: `linspace` and a row of a DataFrame turn integers into floats."""
+    is_whole = hasattr(value, "dtype") and isinstance(plain, float) and plain.is_integer()
+    return int(plain) if is_whole else plain
+
+
+# -- rules -----------------------------------------------------------------------------------------
+
+
+def number(least: float = 0, most: float = math.inf, *, is_whole: bool = False) -> Rule:
+    """Return the rule for a number or a time in this range."""
+    bounds = f"{least} or more" if most == math.inf else f"{least} to {most}"
+
+    def read(name: str, value: Any) -> Any:
+        plain = _drop_point(value, _read_number(name, value))
+        expect(not is_whole or plain == int(plain), f"{name} is {plain}", "a whole number")
+        expect(least <= plain <= most, f"{name} is {plain}", bounds)
+        return int(plain) if is_whole else plain
+
+    return read
+
+
+def whole(least: float = 0, most: float = math.inf) -> Rule:
+    """Return the rule for a whole number in this range.
+
+    >>> whole(1, 9)("size", 3.0)
+    3
+    """
+    return number(least, most, is_whole=True)
+
+
+def positive(name: str, value: Any) -> Any:
+    """The rule for a number or a time above 0."""
+    plain = number(-math.inf)(name, value)
+    expect(plain > 0, f"{name} is {plain}", "a positive number")
+    return plain
+
+
+def real(name: str, value: Any) -> Any:
+    """The rule for a number that a trace stores as a float. Its model checks the range."""
+    return _read_number(name, value)
+
+
+def span(end: Rule, *, is_pair: bool = False) -> Rule:
+    """Return the rule for a minimum and a maximum, or one number; `is_pair` repeats that number."""
+
+    def read(name: str, value: Any) -> Any:
+        if not isinstance(to_plain(value), tuple | list):
+            return (end(name, value),) * 2 if is_pair else end(name, value)
+        ends = tuple(end(name, each) for each in value)
+        is_valid = len(ends) == 2 and ends[0] <= ends[1]
+        expect(is_valid, f"{name} is {short(ends)}", "a time, or two with the shorter one first")
+        return ends
+
+    return read
+
+
+def switch(name: str, value: Any) -> bool:
+    """The rule for True or False."""
+    plain = to_plain(value)
+    is_valid = isinstance(plain, int | float) and plain in (0, 1)
+    expect(is_valid, f"{name} is {short(value)}", "True or False")
+    return bool(plain)
+
+
+def choice(names: Collection[Any]) -> Rule:
+    """Return the rule for one of these values."""
+
+    def read(name: str, value: Any) -> Any:
+        listed = ", ".join(str(each) for each in names if each != "")
+        plain = to_plain(value)
+        is_valid = isinstance(plain, str | int | float) and plain in names
+        expect(is_valid, f"{name} is {short(plain)}", f"one of {listed}")
+        return next(each for each in names if each == plain)
+
+    return read
+
+
+def instance(kind: type) -> Rule:
+    """Return the rule for a value of this class, such as a group of settings."""
+
+    def read(name: str, value: Any) -> Any:
+        plain = read_value(name, value)
+        check_numbers(**{name: plain})
+        wanted = f"a value of type {kind.__name__}"
+        expect(isinstance(plain, kind), f"{name} is {short(value)}", wanted)
+        return plain
+
+    return read
+
+
+def read_seed(name: str, value: Any) -> Any:
+    """The rule for a seed. Programs of earlier releases also use texts, floats and None."""
+    plain = _drop_point(value, to_plain(value))
+    check_numbers(**{name: plain})
+    is_valid = isinstance(plain, int | float | str | tuple | None)
+    expect(is_valid, f"{name} is {short(value)}", "a whole number")
+    return read_value(name, plain)
+
+
+# -- the reader ------------------------------------------------------------------------------------
+
+
+class Need(NamedTuple):
+    """What some settings need in order to take effect."""
+
+    names: str
+    """The settings, separated by spaces."""
+    is_met: Callable[[Trace, Mapping[str, Any]], object]
+    """`(run, arguments of simulate)`"""
+    otherwise: str
+    """The end of the sentence "It has no effect, because …"."""
+
+
+class Reader:
+    """The settings of one model.
+
+    >>> Reader(SimulationError, size=whole(1), grace_ms=whole()).read({"grace_ms": "2s"})
+    {'grace_ms': 2000}
+    """
+
+    def __init__(self, error: type[K8sEduError], /, **rules: Rule) -> None:
+        """Report mistakes as this error. All models share the rules for `seed` and `frames`."""
+        self.error = error
+        self.rules = {"seed": read_seed, "frames": switch, **rules}
+
+    def read(self, given: Mapping[str, Any], defaults: Mapping[str, Any] = Frozen()) -> Any:
+        """Return the settings as plain, checked values. Those without a rule stay as they are, and
+        so does a default itself, such as None.
+        """
+        values = dict(given)
+        try:
+            for name, value in given.items():
+                if name in self.rules and not (name in defaults and value is defaults[name]):
+                    values[name] = self.rules[name](name, value)
+        except SimulationError as error:
+            raise self.error(str(error)) from None
+        return values
+
+    def read_group(self, group: GroupT) -> GroupT:
+        """Return a named tuple of settings with plain, checked values."""
+        fields: Any = group
+        return type(group)(**self.read(fields._asdict(), fields._field_defaults))
+
+    def serves(
+        self, *needs: Need, more: Iterable[str] = (), short_ms: float = 0
+    ) -> Callable[[Callable[P, Trace]], Callable[P, Trace]]:
+        """Read the keywords of a `simulate` before it runs; a decorator.
+
+        Args:
+            needs: what some settings need in order to take effect.
+            more: the names that its `**settings` accepts.
+            short_ms: a bare `duration` below this was probably meant in seconds, and so was a
+                script whose times are all below a tenth of it.
+        """
+
+        def decorate(simulate: Callable[P, Trace]) -> Callable[P, Trace]:
+            parameters = signature(simulate).parameters.values()
+            defaults = {p.name: p.default for p in parameters if p.kind != p.VAR_KEYWORD}
+            known = dict.fromkeys([*defaults, *more])
+            positional = [p.name for p in parameters if p.kind == p.POSITIONAL_OR_KEYWORD]
+
+            @wraps(simulate)
+            def read_and_run(*args: P.args, **kwargs: P.kwargs) -> Trace:
+                for name in kwargs:
+                    if name not in known:
+                        sentence = f"unknown setting {name!r}{expected(name, known)}"
+                        raise _create_unknown_error(self.error, sentence)
+                values = self.read(kwargs, defaults)
+                given = dict(zip(positional, args, strict=False)) | values
+                for sentence in _find_slips(given, short_ms):
+                    warn_user(sentence, SettingWarning, through=_WRAPPERS)
+                run = simulate(*args, **values)
+                for sentence in _find_unused(run, needs, given, defaults):
+                    warn_user(sentence, SettingWarning, through=_WRAPPERS)
+                return run
+
+            return read_and_run
+
+        return decorate
+
+
+def _create_unknown_error(own: type[K8sEduError], sentence: str) -> K8sEduError:
+    """Return an UnknownParameterError that is also the model's own error, as programs expect."""
+    if issubclass(UnknownParameterError, own):
+        return UnknownParameterError(sentence)
+    members = {"__reduce__": lambda _: (_create_unknown_error, (own, sentence))}
+    error: K8sEduError = type("UnknownParameterError", (UnknownParameterError, own), members)(
+        sentence
+    )
+    return error
+
+
+def _find_slips(given: Mapping[str, Any], short_ms: float) -> Iterator[str]:
+    """Yield a sentence for each valid argument that probably means something else."""
+    seed = given.get("seed", 0)
+    if seed is None:
+        yield "seed=None is one fixed seed, not a random one; pass a number for each run."
+    elif isinstance(seed, float) and seed.is_integer():
+        yield f"seed={seed} gives another run than seed={seed:.0f}; pass an int."
+    duration = to_plain(given.get("duration"))
+    if isinstance(duration, int | float) and 0 < duration < short_ms:
+        yield f"duration={duration:g} means {duration:g} ms; for seconds, write '{duration:g}s'."
+    scripts = [given.get(name) for name in ("script", "workload", "manifests")]
+    lines = [line for each in scripts for line in (each if type(each) is list else [each])]
+    text = "\n".join(line for line in lines if isinstance(line, str))
+    times = [match[1] for match in _LINE_TIME.finditer(text)]
+    if times and all(time.replace(".", "").isdecimal() for time in times):
+        last = max(times, key=float)
+        if 0 < float(last) < short_ms / 10:
+            yield f"'at {last}' means {last} ms; for seconds, write 'at {last}s'."
+
+
+def _find_unused(
+    run: Trace, needs: Iterable[Need], given: Mapping[str, Any], defaults: Mapping[str, Any]
+) -> Iterator[str]:
+    """Yield a sentence for each setting that the user has changed in vain."""
+    changed = {name for name in given if given[name] is not defaults.get(name)}
+    for need in needs:
+        for name in filter(changed.__contains__, need.names.split()):
+            if given[name] != defaults.get(name) and not need.is_met(run, {**defaults, **given}):
+                changed.remove(name)
+                yield f"{name}= has no effect, because {need.otherwise}."

@@ -1,0 +1,29 @@
+"""Convert the values of NumPy and pandas, and timedeltas, to plain ones that a trace can store.
+
+Neither library is imported: their values are recognized by their attributes.
+"""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from typing import Any, TypeAlias
+
+Duration: TypeAlias = float | str | timedelta
+"""Milliseconds, a text with a unit such as "10s", or a timedelta."""
+
+
+def to_plain(value: Any) -> Any:
+    """Return a scalar as Python's own, an array as a tuple, and a timedelta as a text with a unit.
+
+    >>> to_plain(timedelta(seconds=1.5)), to_plain(7)
+    ('1500000us', 7)
+    """
+    if hasattr(value, "dtype") and hasattr(value, "tolist"):
+        if value.ndim:
+            return tuple(map(to_plain, value))
+        # In nanoseconds, the unit of pandas, `item` would return a bare integer.
+        is_time = value.dtype.kind == "m"
+        value = (value.astype("timedelta64[us]") if is_time else value).item()
+    if isinstance(value, timedelta):
+        return f"{value // timedelta(microseconds=1)}us"
+    return value
