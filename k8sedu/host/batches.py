@@ -119,8 +119,10 @@ def call_all(grid: Grid, *, executor: Any, workers: int | None, progress: bool |
 def _call_first(grid: Grid, outcomes: list[Outcome]) -> float:
     """Make the first calls, which also load what workers need. Return the mean time of one."""
     begun_s = time.monotonic()
-    while len(outcomes) < grid.size and time.monotonic() - begun_s < TRIAL_S:
-        outcomes.append(grid.call(len(outcomes)))
+    for number in range(grid.size):
+        outcomes.append(grid.call(number))
+        if time.monotonic() - begun_s >= TRIAL_S:
+            break
     return (time.monotonic() - begun_s) / len(outcomes)
 
 

@@ -119,7 +119,14 @@ def _reading_order(name: str) -> tuple[bool, bool, str]:
     return not name.isupper(), not name[0].isupper(), name
 
 
-class _Package(ModuleType):
+class _Importable(ModuleType):
+    """A module that a function can take to a worker. cloudpickle knows only `ModuleType` itself."""
+
+    def __reduce__(self) -> tuple[object, ...]:
+        return importlib.import_module, (self.__name__,)
+
+
+class _Package(_Importable):
     """A package whose public names take precedence over modules with the same name.
 
     After an import, Python sets the module as an attribute of its package. This package ignores the
@@ -153,7 +160,7 @@ class _Package(ModuleType):
             loaded.__class__ = _PictureFolder
 
 
-class _PictureFolder(ModuleType):
+class _PictureFolder(_Importable):
     """A folder inside `views` or `stage`. Its public names are listed by its parent."""
 
     def __setattr__(self, name: str, value: object) -> None:

@@ -298,7 +298,7 @@ def check_size(parameters: Any, most: int, unit: str) -> None:
     )
 
 
-def check_steps(parameters: Any, limit: Limit, *, busy_clients: int) -> None:
+def check_steps(parameters: Any, limit: Limit, *, busy_clients: int | None = None) -> None:
     """Refuse a run at once if its heartbeats and requests alone would exceed the limit on steps.
 
     The estimate is low on purpose. The recorder stops the runs that it misses.
@@ -308,6 +308,10 @@ def check_steps(parameters: Any, limit: Limit, *, busy_clients: int) -> None:
     """
     clients, followers = parameters.clients, parameters.size - 1
     heartbeats = parameters.duration_us / (parameters.config.heartbeat_ticks * parameters.tick_us)
+    if busy_clients is None:
+        busy_clients = (
+            clients.count if isinstance(clients, Clients) else clients.writers + clients.counters
+        )
     patience_ms = clients.retry_ms if isinstance(clients, Clients) else clients.timeout_ms
     requests = busy_clients * parameters.duration_us / 1000 / (clients.think_ms_max + patience_ms)
     # the leader's own step, and for each follower, the message and its reply

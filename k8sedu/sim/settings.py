@@ -32,8 +32,8 @@ Rule: TypeAlias = Callable[[str, Any], Any]
 
 _UNIT = re.compile(r"(?<!_per)_(us|ms|s|seconds)(?:_min|_max)?$")
 _UNITS_US = {"us": 1, "ms": 1_000, "s": 1_000_000, "seconds": 1_000_000}
-_LINE_TIME = re.compile(rf"(?:^|;)\s*at\s+({TIME.pattern})\s(?!timeout)", re.MULTILINE)
-"""The time of a line. `at 1 timeout n1` is left out: it is the usual way to choose a leader."""
+_LINE_TIME = re.compile(rf"(?:^|;)\s*at\s+({TIME.pattern})\s(?!\w*time)", re.MULTILINE)
+"""The time of a line. Those about timers, such as `at 1 timeout n1`, are usually that early."""
 _WRAPPERS = (__name__, "k8sedu.loading.")
 
 
@@ -96,14 +96,6 @@ def _read_time(name: str, text: str) -> Any:
     raise SimulationError(f"{name} is {short(text)}, expected a number, or a time such as '1.5s'.")
 
 
-def _read_number(name: str, value: Any) -> Any:
-    plain = read_value(name, value)
-    check_numbers(**{name: plain})
-    expect(isinstance(plain, int | float), f"{name} is {short(value)}", "a number")
-    expect(not isinstance(plain, bool), f"{name} is {plain}", "a number")
-    return plain
-
-
 def _drop_point(value: Any, plain: Any) -> Any:
     """Return NumPy's 3.0 as 3: `linspace` and a row of a DataFrame turn integers into floats."""
     is_whole = hasattr(value, "dtype") and isinstance(plain, float) and plain.is_integer()
@@ -116,10 +108,11 @@ def _drop_point(value: Any, plain: Any) -> Any:
 def number(least: float = 0, most: float = math.inf, *, is_whole: bool = False) -> Rule:
     """Return the rule for a number or a time in this range."""
     bounds = f"{least} or more" if most == math.inf else f"{least} to {most}"
+    wanted = "a whole number" if is_whole else "a number"
 
     def read(name: str, value: Any) -> Any:
-        plain = _drop_point(value, _read_number(name, value))
-        expect(not is_whole or plain == int(plain), f"{name} is {plain}", "a whole number")
+        plain = _drop_point(value, real(name, value, wanted=wanted))
+        expect(not is_whole or plain == int(plain), f"{name} is {plain}", wanted)
         expect(least <= plain <= most, f"{name} is {plain}", bounds)
         return int(plain) if is_whole else plain
 
@@ -142,9 +135,13 @@ def positive(name: str, value: Any) -> Any:
     return plain
 
 
-def real(name: str, value: Any) -> Any:
-    """The rule for a number that a trace stores as a float. Its model checks the range."""
-    return _read_number(name, value)
+def real(name: str, value: Any, *, wanted: str = "a number") -> Any:
+    """The rule for any finite number or time. A float stays one."""
+    plain = read_value(name, value)
+    check_numbers(**{name: plain})
+    is_number = isinstance(plain, int | float) and not isinstance(plain, bool)
+    expect(is_number, f"{name} is {short(value)}", wanted)
+    return plain
 
 
 def span(end: Rule, *, is_pair: bool = False) -> Rule:

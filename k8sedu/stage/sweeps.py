@@ -51,7 +51,7 @@ def sweep(
         SweepError: a call fails; the message names its settings.
         LimitError: there are too many combinations.
     """
-    if not callable(function) or isinstance(function, Trace):
+    if isinstance(function, Trace | pd.DataFrame) or not callable(function):
         raise SweepError(f"sweep got {short(function)}, expected a function of the settings")
     if executor is not None and not hasattr(executor, "submit"):
         raise SweepError(f"executor is {short(executor)}, expected a Dask client or an Executor")

@@ -136,7 +136,7 @@ def test_what_was_asked_is_done_before_the_pool_closes() -> None:
 def test_a_call_that_cannot_be_sent_is_an_error_of_that_call() -> None:
     """If the arguments or the result of a call cannot be pickled, only this call fails."""
     with pool(1, fork=True) as processes:
-        assert processes.submit(lambda: 1).exception() is not None
+        assert processes.submit(id, threading.Lock()).exception() is not None
         assert "cannot be sent" in str(processes.submit(threading.Lock).exception())
         assert processes.submit(abs, -1).result() == 1
 

@@ -104,6 +104,8 @@ def test_a_call_refuses_what_no_machine_could_do(name: str) -> None:
         (lambda: raft.simulate(seed=10**5000), "the limit is 100 digits"),
         (lambda: Network(delay_ms=(1, 10**5000)), "delay_ms is about 1e.5000"),
         (lambda: raft.simulate(clients=1_000, duration_ms=600_000), "would have about"),
+        (lambda: raft.simulate("at 599s heal; heal", clients=1_000), "would have about"),
+        (lambda: borg.simulate(poll_every_ms=1, duration="1h"), "would have about"),
         (lambda: etcd.simulate(clients=1_000, duration_ms=600_000), "would have about"),
     ],
 )

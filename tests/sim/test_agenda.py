@@ -37,3 +37,13 @@ def test_a_call_may_ask_for_further_calls_and_stop_the_run() -> None:
     agenda.after(100, tell, "later")
     agenda.run(until_us=200)
     assert told[4:6] == [(130, "later"), (140, "again")]
+
+
+def test_the_private_attributes_of_simpy_still_serve() -> None:
+    """A new release of SimPy must pass this before the bound in pyproject.toml is raised."""
+    agenda = Agenda()
+    first = next(agenda.numbers)
+    agenda.after(1, id)
+    assert next(agenda.numbers) == first + 2
+    agenda.env.step()  # fails for an event without `_ok`
+    assert agenda.now_us == 1

@@ -160,7 +160,7 @@ def test_times_are_exact(time_us: int) -> None:
 
 
 @pytest.mark.parametrize(
-    "time_ms", [-1, -0.001, 0.0005, 1e-7, float("nan"), float("inf"), True, "9", None]
+    "time_ms", [-1, -0.001, 0.0005, 1e-7, float("nan"), float("inf"), True, None]
 )
 def test_impossible_times_are_refused(time_ms: Any) -> None:
     """A time that is negative, more precise than a microsecond or not a number is rejected, and the

@@ -247,9 +247,9 @@ def _last_name(node: ast.expr) -> str:
 def environment_reads(modules: Mapping[str, Module]) -> list[str]:
     """Return reads of environment variables below the top layer: the same call must give the same
     result on every machine. Only the host names that a server accepts belong to the machine, and
-    the real programs of a practice task inherit its environment.
+    workers and the real programs of a practice task inherit its environment.
     """
-    exempt = {"k8sedu.host.http_hosts", "k8sedu.kube.practice.programs"}
+    exempt = {"k8sedu.host.http_hosts", "k8sedu.host.processes", "k8sedu.kube.practice.programs"}
     return [
         f"{module.at(node)}: {dotted(node)} makes the answer depend on the machine"
         for module in modules.values()

@@ -5,11 +5,9 @@ from __future__ import annotations
 import re
 from collections import Counter
 from dataclasses import replace
-from pkgutil import resolve_name
 
 from k8sedu import raft
 from k8sedu.trace import Frozen, Step, Trace
-from k8sedu.trace.summary import PLAYED, PLAYED_IN_KUBE
 
 
 def test_the_summary_agrees_with_the_run() -> None:
@@ -20,7 +18,8 @@ def test_the_summary_agrees_with_the_run() -> None:
     assert {kind: int(count) for kind, count in rows} == Counter(step.kind for step in trace)
     assert "<code>at 900 crash n1</code>" in html
     assert "commands:" not in replace(trace, is_private=True)._repr_html_()
-    assert "raft.views.play(trace)" in html
+    assert "run.play()" in html
+    assert re.search(r"terms&quot;</code></td><td[^>]*>play, plot, to_dataframe, to_net", html)
 
 
 def test_a_violation_is_named_and_only_working_calls_are_suggested() -> None:
@@ -28,5 +27,4 @@ def test_a_violation_is_named_and_only_working_calls_are_suggested() -> None:
     steps = (Step(0, 2_500, "violation", "", Frozen(), None),)
     html = Trace("raft", 0, Frozen(), steps)._repr_html_()
     assert "violated at 2.5 ms" in html
-    assert "play" not in html
-    assert all(resolve_name(f"k8sedu.{name}:views.play") for name in (*PLAYED, *PLAYED_IN_KUBE))
+    assert "run.play" not in html

@@ -65,6 +65,12 @@ READ_MANIFESTS = "k8sedu.kube.scheduler.sim.manifests:read_workload"
 @READER.serves(
     SETS_NODES,
     Need("estimation", lambda _, given: given["reclamation"], "it needs reclamation=True"),
+    Need(
+        "reclamation",
+        lambda run, given: run.duration_us >= given["estimation"].startup_s * 1_000_000,
+        "a new task keeps its whole reservation for 300 s (estimation.startup_s); use a longer"
+        " duration",
+    ),
     Need("avoid_crashed_pairs", lambda _, given: given["crashes"], "no task is listed in crashes="),
     Need("missed_max drain_every_ms", has_machine_fault, "no machine fails in the script"),
     short_ms=1_000,
@@ -148,6 +154,10 @@ def _record_run(workload: Workload, chosen: Settings, *, seed: int, frames: bool
     recorder = Recorder(
         "borg", seed=seed, parameters=parameters_of(workload, **chosen.plain()), frames=frames
     )
+    polls = round(chosen.duration_ms / chosen.poll_every_ms)
+    # Each round of polls is a step, unless a fault leaves the cell without a master.
+    if polls > recorder.step_limit.most and not chosen.faults:
+        raise recorder.step_limit.error(f"the run would have about {polls:,} polls, each a step")
     with collector_asleep():
         world = World(workload, chosen, recorder, seed=seed)
         with recorder.running(chosen.duration_ms * 1_000, lambda: world.env.now):

@@ -221,8 +221,7 @@ def _run(
     parameters: Parameters, *, seed: int, frames: bool, check: bool | None, fork: Fork | None = None
 ) -> Trace:
     recorder = Recorder("etcd", seed=seed, parameters=parameters.frozen(), frames=frames)
-    busy_clients = parameters.clients.writers + parameters.clients.counters
-    check_steps(parameters, recorder.step_limit, busy_clients=busy_clients)
+    check_steps(parameters, recorder.step_limit)
     checks = frames if check is None else check
     new_world = partial(_world, parameters, recorder, seed=seed, checks=checks)
     return drive(new_world, parameters, FAULTS, fork)
@@ -309,9 +308,9 @@ def _match_reply(world: Cluster, request: Fault) -> Callable[[Step], bool]:
     """A client numbers its requests as it sends them, and this one is the last in its queue."""
     command = request.arguments.data
     name = FAULTS.find_holders(world, request).get(CLIENT, request.arguments.node)
-    if name not in world.people or command.startswith(UNANSWERED):
+    client = world.people.get(name)
+    if not isinstance(client, Client) or command.startswith(UNANSWERED):
         raise ProcessError(f"{command!r} gets no reply, expected a client's request; use do")
-    client = world.people[name]
     serial = client.serial + sum(not line.startswith(UNANSWERED) for line in client.todo)
     return lambda step: (
         step.kind in ("client_reply", "client_gives_up")

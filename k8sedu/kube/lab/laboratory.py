@@ -146,7 +146,7 @@ class Laboratory(Explorer):
         """Return the plan of an earlier run, and 0, because the film shows all of it."""
         stored = run.parameters
         self._runs = Runs(
-            self._runs.settings, seed=run.seed, files=stored.files, without=stored.without
+            self._runs.settings, seed=run.seed, files=stored.files, without=stored["without"]
         )
         plan = Plan(read_faults(stored.lines, SYSTEM), Frozen(stored.files), end_of(run))
         if self._runs.run(plan).fork_point(run) < len(run):

@@ -191,8 +191,7 @@ def _run(
     parameters: Parameters, *, seed: int, frames: bool, check: bool | None, fork: Fork | None = None
 ) -> Trace:
     recorder = Recorder("raft", seed=seed, parameters=parameters.frozen(), frames=frames)
-    busy_clients = parameters.clients.count
-    check_steps(parameters, recorder.step_limit, busy_clients=busy_clients)
+    check_steps(parameters, recorder.step_limit)
     checks = frames if check is None else check
     new_world = partial(_create_world, parameters, recorder, seed=seed, checks=checks)
     return drive(new_world, parameters, FAULTS, fork)

@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 from k8sedu.errors import warn_user
 from k8sedu.raft.faults.orders import current_leader
 from k8sedu.raft.faults.roles import ROLES, GroupFaults
+from k8sedu.raft.parameters import check_steps
 from k8sedu.raft.sim.driver import schedule_faults
 from k8sedu.raft.sim.world import World
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults, script_lines
@@ -67,6 +68,7 @@ class Pacing(NamedTuple):
         whole = parameters._replace(faults=parameters.faults + earliest, duration_us=end_us)
         whole = whole.checked()
         recorder = Recorder(self.system, seed=seed, parameters=whole.frozen(), frames=False)
+        check_steps(whole, recorder.step_limit)
         world = self.create_world(whole, recorder, seed=seed, checks=False)
         patience_us = PATIENCE_TIMEOUTS * whole.config.election_ticks_max * whole.tick_us
         with recorder.running(end_us):

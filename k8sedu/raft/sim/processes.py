@@ -161,7 +161,7 @@ def add_process_lines(
     if not functions:
         return parameters, 0
     recorder = _Announcer(pacing.system, seed=seed, parameters=parameters.frozen(), frames=frames)
-    check_steps(parameters, recorder.step_limit, busy_clients=0)
+    check_steps(parameters, recorder.step_limit)
     checks = frames if check is None else check
     # An idle client causes no step, so the run itself has one only if a line needs it.
     world = pacing.create_world(pacing.with_client(parameters), recorder, seed=seed, checks=checks)

@@ -18,7 +18,7 @@ from typing import Any
 from k8sedu.limits import MACHINES
 from k8sedu.sim.faults import OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
-from k8sedu.sim.settings import Need, Reader, choice, number, positive, switch, whole
+from k8sedu.sim.settings import Need, Reader, choice, instance, number, positive, switch, whole
 from k8sedu.swarm.errors import SwarmError
 from k8sedu.swarm.mode.service import Restart, Service, Spec
 from k8sedu.swarm.sim import classic, services
@@ -43,6 +43,12 @@ __all__ = [
 ]
 
 
+def _read_nodes(name: str, nodes: Any) -> Any:
+    if isinstance(nodes, str) or not isinstance(nodes, Iterable):
+        return whole(1)(name, nodes)
+    return tuple(instance(Machine)(name, machine) for machine in nodes)
+
+
 READER = Reader(
     SwarmError,
     **dict.fromkeys(("duration_ms", "retry_every_ms", "tick_ms"), positive),
@@ -50,7 +56,7 @@ READER = Reader(
     **dict.fromkeys(("removes_finished", "tells_states"), switch),
     mode=choice(("classic", "swarm")),
     managers=whole(1),
-    nodes=lambda name, nodes: nodes if isinstance(nodes, Iterable) else whole(1)(name, nodes),
+    nodes=_read_nodes,
 )
 
 

@@ -49,7 +49,8 @@ def test_a_run_needs_no_code_to_repeat(system: Any, seed: int, tmp_path: Path) -
     assert system.simulate(run.parameters.faults, **settings).digest() == run.digest()
     assert system.run_scenario(system.scenario_of(run)).digest() == run.digest()
     run.save(tmp_path / "run.jsonl")
-    fork = Trace.load(tmp_path / "run.jsonl").fork("at 1s crash n3").fork("at 1500 restart n3")
+    with pytest.warns(UserWarning, match="processes do not run in this fork"):
+        fork = Trace.load(tmp_path / "run.jsonl").fork("at 1s crash n3").fork("at 1500 restart n3")
     lines = [*run.parameters.faults, "at 1s crash n3", "at 1500 restart n3"]
     assert fork.digest() == system.simulate(lines, **settings).digest()
 
@@ -93,7 +94,7 @@ def test_processes_start_and_interrupt_each_other() -> None:
         process.interrupt("crash n2")
         cluster.do((yield process))
 
-    assert raft.simulate(duration=5, processes=[parent]).parameters.faults == ("at 5 crash n2",)
+    assert raft.simulate(duration_ms=5, processes=[parent]).parameters.faults == ("at 5 crash n2",)
 
 
 def test_an_unsafe_disk_does_not_end_the_processes() -> None:
@@ -146,3 +147,62 @@ def test_only_generator_functions_are_processes(processes: Any) -> None:
     """Anything else is refused in one sentence."""
     with pytest.raises(ProcessError, match=r"expected a (generator )?function"):
         raft.simulate(processes=processes)
+
+
+def test_a_process_gets_the_reply_to_its_own_request() -> None:
+    """That holds behind an equal request in the queue, and if the client gives up."""
+    replies: list[Step] = []
+
+    def read(_: simpy.Environment, cluster: Controls) -> Events:
+        yield cluster.ask("at 3s put a 1")
+        cluster.do("get a; put a 2")
+        replies.append((yield cluster.ask("get a")))
+        cluster.do("pause n1 n2 n3")
+        replies.append((yield cluster.ask("get a")))
+
+    etcd.simulate(processes=read, duration="6s", frames=False)
+    assert (replies[0].detail.answer, replies[1].kind) == ("2", "client_gives_up")
+
+
+def test_a_write_in_raft_ends_with_its_commit_or_its_failure() -> None:
+    """There is no leader at first, and the last leader is deposed."""
+    replies: list[Step] = []
+
+    def write(_: simpy.Environment, cluster: Controls) -> Events:
+        replies.append((yield cluster.ask("x=0")))
+        replies.append((yield cluster.ask("at 1s x=1")))
+        cluster.do("partition leader until 2s")
+        replies.append((yield cluster.ask("x=2")))
+
+    run = raft.simulate(processes=write, frames=False)
+    assert [step.kind for step in replies] == ["client_request", "commit", "become_follower"]
+    assert replies[1].detail["index"] == run.where(command="x=1")[0].detail["index"]
+
+
+@pytest.mark.parametrize("line", ["crash n1", "watch a", "put a 1; get a"])
+def test_only_one_request_has_a_reply(line: str) -> None:
+    """Anything else is refused, instead of waiting forever."""
+
+    def ask(_: simpy.Environment, cluster: Controls) -> Events:
+        yield cluster.ask(line)
+
+    with pytest.raises(ProcessError, match="use do"):
+        etcd.simulate(processes=ask, duration="1s")
+
+
+def test_a_fork_warns_if_a_process_could_still_react(tmp_path: Path) -> None:
+    """A loaded run does so, too. After the end of the process, there is nothing to warn about."""
+
+    def crash_once(_: simpy.Environment, cluster: Controls) -> Events:
+        yield cluster.sleep("500ms")
+        cluster.do("crash n1")
+
+    endless = raft.simulate(processes=partial(observe, []), duration="1s")
+    endless.save(tmp_path / "run.json")
+    for run in (endless, Trace.load(tmp_path / "run.json")):
+        with pytest.warns(UserWarning, match="processes do not run in this fork: from 1 s on"):
+            run.fork(duration="2s")
+    ended = raft.simulate(processes=crash_once, duration="1s")
+    assert ended.fork("at 600 crash n2", duration="2s").duration_us == 2_000_000
+    with pytest.warns(UserWarning, match="from 300 ms on"):
+        ended.fork("at 300 crash n2")

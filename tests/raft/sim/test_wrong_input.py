@@ -23,8 +23,8 @@ WRONG: dict[str, tuple[Any, str]] = {
         "duration_ms is -5, expected a positive number",
     ),
     "duration a text": (
-        lambda: raft.simulate(duration_ms="3s"),
-        "duration_ms is '3s', expected a number",
+        lambda: raft.simulate(duration_ms="long"),
+        "duration_ms is 'long', expected a number",
     ),  # type: ignore[arg-type]
     "negative fault time": (
         lambda: raft.simulate(faults=[crash("n1", at_ms=-1)]),
@@ -56,8 +56,8 @@ WRONG: dict[str, tuple[Any, str]] = {
         lambda: raft.simulate(config=Config(heartbeat_ticks=200)),
         "heartbeat_ticks is 200, expected less than",
     ),
-    "tick of nothing": (lambda: raft.simulate(tick_us=0), "tick_us is 0, expected at least 1"),
-    "disk of nothing": (lambda: raft.simulate(disk_ms=(5, 1)), "expected 0 <= shortest <= longest"),
+    "tick of nothing": (lambda: raft.simulate(tick_us=0), "tick_us is 0, expected 1 or more"),
+    "disk of nothing": (lambda: raft.simulate(disk_ms=(5, 1)), "the shorter one first"),
     "loss of 200 %": (
         lambda: raft.simulate(network=Network(loss=2)),
         "loss is 2, expected a ratio",

@@ -81,7 +81,7 @@ def _finds_extras(run: Trace, given: Mapping[str, Any]) -> bool:
     Need(
         "percentage_of_nodes_to_score",
         lambda run, _: len(run.parameters.machines) > MIN_FEASIBLE_NODES_TO_FIND,
-        f"kube-scheduler looks for at least {MIN_FEASIBLE_NODES_TO_FIND} nodes; raise nodes=",
+        f"kube-scheduler looks for at least {MIN_FEASIBLE_NODES_TO_FIND} nodes; use a larger cluster",
     ),
     Need("client_burst", lambda _, given: given["client_qps"], "client_qps=0 lifts the limit"),
     Need(
@@ -97,7 +97,7 @@ def _finds_extras(run: Trace, given: Mapping[str, Any]) -> bool:
     Need(
         "toleration_s",
         _outlasts_toleration,
-        "the run ends before a failed node is noticed and that time has passed; raise duration=",
+        "the run ends before a failed node is noticed and that time has passed; use a longer duration",
     ),
     short_ms=1_000,
 )

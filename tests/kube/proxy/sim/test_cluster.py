@@ -269,10 +269,10 @@ def test_pause_between_syncs() -> None:
     [
         ([], {"mode": "ebpf"}, "mode is 'ebpf', expected one of iptables"),
         ([], {"pods": -1}, "pods is -1, expected 0 to 100"),
-        ([], {"protocol": "SCTP"}, "protocol is 'SCTP', expected TCP or UDP"),
-        ([], {"watch_delay_ms": (9, 2)}, r"watch_delay_ms is \(9, 2\), expected two times"),
+        ([], {"protocol": "SCTP"}, "protocol is 'SCTP', expected one of TCP, UDP"),
+        ([], {"watch_delay_ms": (9, 2)}, r"watch_delay_ms is \(9, 2\), expected a time, or two"),
         (
-            ["at 10 kill web-9"],
+            ["at 10ms kill web-9"],
             {},
             ("'at 10 kill web-9': web-9 is not running at that time; running: web-1, web-2, web-3"),
         ),

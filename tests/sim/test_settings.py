@@ -1,0 +1,420 @@
+"""Every `simulate` reads its settings alike, and no setting is ignored silently."""
+
+from __future__ import annotations
+
+import pickle
+import re
+import warnings
+from collections.abc import Callable, Iterator
+from datetime import timedelta
+from functools import partial
+from inspect import signature
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pytest
+
+from k8sedu import (
+    K8sEduError,
+    Trace,
+    borg,
+    docker,
+    etcd,
+    kube,
+    mesos,
+    protocol,
+    raft,
+    scheduler,
+    service,
+    swarm,
+)
+from k8sedu.borg.machine.reclamation import Estimation
+from k8sedu.kube.scheduler.builders import node, pod
+from k8sedu.limits import LimitError
+from k8sedu.sim import Network, crash
+from k8sedu.sim.settings import SettingWarning, UnknownParameterError
+from k8sedu.workload import Job, Machine, Resources, Workload
+
+PAGE = (Path(__file__).parents[2] / "docs" / "python.md").read_text(encoding="utf-8")
+POD = "{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {containers: [{name: a, image: a}]}}"
+MODELS = {"raft": raft, "etcd": etcd, "borg": borg, "scheduler": scheduler, "service": service}
+SIMULATES: dict[str, Callable[..., Trace]] = {
+    **{
+        model.__name__: partial(model.simulate, duration_ms=1_500)
+        for model in (*MODELS.values(), kube, docker, mesos, swarm)
+    },
+    "services of swarm": partial(swarm.simulate_services, duration_ms=1_500),
+    "protocol": partial(protocol.simulate, "bully", duration_ms=100),
+    "kubelet": partial(kube.kubelet.simulate, POD, duration_s=1),
+}
+
+
+def deployment(name: str, replicas: int, cpu: str, priority: int = 0) -> str:
+    container = f"{{name: a, image: a, resources: {{requests: {{cpu: '{cpu}', memory: 1Gi}}}}}}"
+    return f"""
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{name: {name}}}
+spec:
+  replicas: {replicas}
+  selector: {{matchLabels: {{app: {name}}}}}
+  template:
+    metadata: {{labels: {{app: {name}}}}}
+    spec: {{priority: {priority}, containers: [{container}]}}
+"""
+
+
+def list_forms(name: str, value: Any) -> list[Any]:
+    """Return the ways in which a scientist may pass the value of a setting."""
+    if isinstance(value, tuple):
+        pairs = zip(*(list_forms(name, end) for end in value), strict=True)
+        return [*pairs, list(value), np.array(value)]
+    forms = [np.array([value])[0], pd.Series([value]).iloc[0]]
+    if type(value) is int:
+        forms += [np.int32(value), np.float64(value)]
+    if unit := re.search(r"(?<!per)_(ms|s|seconds)$", name):
+        ms = value if unit[1] == "ms" else value * 1_000
+        forms += [f"{ms}ms", f"{ms / 1000} s", timedelta(milliseconds=ms), pd.Timedelta(ms, "ms")]
+        forms.append(np.timedelta64(ms * 10**6, "ns"))
+    return forms
+
+
+# -- each documented setting, with each form of input ----------------------------------------------
+
+SERVICE = """
+apiVersion: v1
+kind: Service
+metadata: {name: web}
+spec: {type: NodePort, selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}
+"""
+JOBS = (("batch", 5, "2", 0, 0), ("side", 2, "1", 0, 0), ("web", 2, "3", 200, 1_500))
+SIZES = {"m1": "4", "m2": "8", "m3": "3"}
+INPUTS: dict[str, dict[str, dict[str, Any]]] = {
+    "raft": {"script": {}},
+    "etcd": {"script": {}},
+    "service": {"default": {}, "objects": {"objects": SERVICE}},
+    "borg": (
+        {
+            "default": {},
+            "workload": {
+                "workload": Workload.of(
+                    [Machine(m, Resources.of(cpu=cpu, memory="8Gi")) for m, cpu in SIZES.items()],
+                    [
+                        Job(name, name, Resources.of(cpu=cpu, memory="1Gi"), tasks, priority, at_ms)
+                        for name, tasks, cpu, priority, at_ms in JOBS
+                    ],
+                )
+            },
+            "objects": {
+                "objects": [
+                    *(node(name, cpu=cpu) for name, cpu in SIZES.items()),
+                    *(deployment(*job[:4]) for job in JOBS[:2]),
+                ],
+                "arrivals": [("1.5s", deployment(*JOBS[2][:4]))],
+            },
+        }
+    ),
+}
+INPUTS["scheduler"] = INPUTS["borg"]
+CROWDED = {"nodes": 2}
+USUAL: dict[str, dict[str, Any]] = {
+    "raft": {"script": "at 400 partition leader", "duration": "1.2s"},
+    "etcd": {"script": "at 0 timeout n1; at 300 put a 1; at 500 partition n1", "duration": "4s"},
+    "borg": {"script": "at 2s pause m1", "duration": "10s"},
+    "scheduler": {"duration": "4s"},
+    "service": {"script": "at 100 kill web-1; at 200 rollout", "duration": "4s"},
+}
+PUTS = "; ".join(f"at {300 + 20 * n} put k{n} v" for n in range(8))
+RAFT = {
+    "size": 4,
+    "election_timeout_ms": (200, 400),
+    "heartbeat_ms": 50,
+    "delay_ms": (2, 9),
+    "loss": 0.25,
+    "disk_ms": 3,
+    "clients": 1,
+    "spares": (1, {"script": "at 0 timeout n1; at 500 snapshot n1", "frames": True}),
+}
+OTHER_VALUES: dict[str, dict[str, Any]] = {
+    "raft": {**RAFT, "pre_vote": True, "check_quorum": True},
+    "etcd": {
+        **RAFT,
+        "pre_vote": False,
+        "check_quorum": False,
+        "heartbeat_ms": 200,
+        "election_timeout_ms": (500, 900),
+        "release": (
+            "3.6.0",
+            {"script": "at 0 timeout n1; put a 1; delete a; compact 3; watch a from 3"},
+        ),
+        "min_ttl_s": (3, {"script": "at 0 timeout n1; grant 7 1"}),
+        "lease_checkpoints": (
+            True,
+            {"script": "at 0 timeout n1; grant 7 900", "duration": "310s", "size": 1},
+        ),
+        "quota_bytes": 1,
+        "snapshot_count": 1,
+        "order": (3, {"script": f"at 0 timeout n1; {PUTS}", "frames": True}),
+        "page_records": (3, {"script": f"at 0 timeout n1; {PUTS}", "frames": True}),
+    },
+    "borg": {
+        "nodes": 4,
+        "scorer": "epvm",
+        "order": "blocking",
+        "preemption": False,
+        "reclamation": (True, {"script": "", "estimation": Estimation(0, decay_percent=90)}),
+        "poll_every_ms": 1_000,
+        "missed_max": 1,
+    },
+    "scheduler": {
+        "nodes": 4,
+        "strategy": "MostAllocated",
+        "percentage_of_nodes_to_score": (100, {"nodes": 130, "duration": "1s"}),
+        "max_backoff_ms": (300, {"duration": "9s"}),
+        "toleration_s": (
+            2,
+            {
+                "script": "at 3s crash m2",
+                "duration": "14s",
+                "grace_period_ms": 900,
+                "heartbeat_ms": 500,
+            },
+        ),
+    },
+    "service": {
+        "nodes": 2,
+        "pods": 2,
+        "mode": "ipvs",
+        "scheduler": ("sh", {"mode": "ipvs"}),
+        "protocol": "UDP",
+        "services": 5_000,
+        "requests_per_s": 4,
+        "keep_open": 2,
+        "outside_per_s": 5,
+        "affinity_seconds": 60,
+        "internal_policy": "Local",
+        "external_policy": ("Local", {"outside_per_s": 5}),
+        "grace_ms": 100,
+        "start_ms": 100,
+        "endpoints_delay_ms": (300, 400),
+        "watch_delay_ms": (300, 400),
+        "min_sync_ms": 3_000,
+    },
+}
+"""Setting → a value other than its default, and what else the run needs, if anything."""
+
+
+def list_documented() -> Iterator[tuple[str, str]]:
+    for table in re.findall(r"settings, with their defaults \|\n.*\n((?:\|.*\n)+)", PAGE):
+        for models, cell in (line.strip("| ").split(" | ") for line in table.splitlines()):
+            for model in models.split(", "):
+                yield from ((model, name) for name in re.findall(r"`(\w+)=", cell))
+
+
+def split_case(model: str, name: str) -> tuple[Any, dict[str, Any]]:
+    case = OTHER_VALUES[model][name]
+    return case if isinstance(case, tuple) and isinstance(case[1], dict) else (case, {})
+
+
+@pytest.mark.parametrize(("model", "name"), list(list_documented()))
+def test_a_documented_setting_changes_the_steps(model: str, name: str) -> None:
+    """It does so with a generated workload, with your own, and with manifests. Only the number of
+    nodes cannot change an input that has its own, and a warning says so.
+    """
+    value, needs = split_case(model, name)
+    for form, inputs in INPUTS[model].items():
+        crowded = CROWDED if form == "default" and model != "service" else {}
+        given = {"frames": False, **USUAL[model], **crowded, **inputs, **needs}
+        simulate = partial(MODELS[model].simulate, **given)
+        if "nodes" in (name, *needs) and form != "default" and model != "service":
+            with pytest.warns(SettingWarning, match="has no effect") as caught:
+                simulate(**{name: value})
+            assert any(str(each.message).startswith(f"{name}=") for each in caught)
+        else:
+            changed = simulate(**{name: value})
+            # Without this setting, those that go with it may have no effect.
+            with warnings.catch_warnings(action="ignore", category=SettingWarning):
+                assert changed.steps != simulate().steps, form
+
+
+@pytest.mark.filterwarnings("ignore::k8sedu.sim.settings.SettingWarning")
+@pytest.mark.parametrize("model", MODELS)
+def test_each_form_of_a_value_gives_the_same_run(model: str) -> None:
+    """The digest covers the stored settings, so it also shows that they are plain values."""
+    values = {name: split_case(model, name)[0] for name in OTHER_VALUES[model]}
+    values |= {"seed": 3, "duration_ms": 200}
+    simulate = partial(MODELS[model].simulate, (), frames=False)
+    forms = {name: list_forms(name, value) for name, value in values.items()}
+    # The network stores floats as they are, so 2.0 is not stored as 2.
+    forms.get("delay_ms", [None] * 4).pop(3)
+    digest = simulate(**values).digest()
+    for turn in range(max(map(len, forms.values()))):
+        given = {name: each[turn % len(each)] for name, each in forms.items()}
+        assert simulate(**given).digest() == digest, given
+
+
+@pytest.mark.parametrize("name", SIMULATES)
+def test_every_simulate_uses_the_reader(name: str) -> None:
+    """Each takes NumPy's seeds and a timedelta, and has one error for an unknown setting."""
+    simulate = SIMULATES[name]
+    ((key, length),) = simulate.keywords.items()
+    as_delta = {key: list_forms(key, length)[-2]}
+    assert simulate(seed=np.int64(1), **as_delta).digest() == simulate(seed=1).digest()
+    with pytest.raises(UnknownParameterError, match="'sede'; did you mean 'seed'") as caught:
+        simulate(sede=1)
+    assert type(pickle.loads(pickle.dumps(caught.value))).__bases__ == type(caught.value).__bases__
+
+
+@pytest.mark.parametrize("name", SIMULATES)
+def test_a_wrong_value_gets_one_sentence(name: str) -> None:
+    """This holds for every setting whose default is a number or a switch."""
+    simulate = SIMULATES[name]
+    for key, parameter in signature(simulate).parameters.items():
+        if isinstance(parameter.default, int | float) and key != "seed":
+            for wrong in ("many", pd.NA, np.nan, np.timedelta64("NaT", "s"), -1, [1, 2, 3]):
+                with pytest.raises(K8sEduError, match=r"^[^\n]{10,200}$"):
+                    simulate(**{key: wrong})
+
+
+def test_groups_of_settings_take_the_same_forms() -> None:
+    """So do jobs, builders, faults and reruns."""
+    two = np.int64(2)
+    clients = etcd.Clients(keepers=two, ttl_s="4s", think_ms_min=timedelta(seconds=0.2))
+    run = etcd.simulate(clients=clients, network=Network(delay_ms=("1ms", two)), duration="1s")
+    plain = etcd.simulate(
+        clients=etcd.Clients(keepers=2, ttl_s=4, think_ms_min=200), delay_ms=(1, 2), duration="1s"
+    )
+    assert run.digest() == plain.digest()
+    assert etcd.rerun(run, size=two, seed=two).digest() == etcd.rerun(run, size=2, seed=2).digest()
+    job = Job("a", "ann", Resources.of(cpu=two), tasks=two, duration_ms="9s")
+    (read,) = Workload.of([Machine("m", Resources.of(cpu=4))], [job]).jobs
+    assert repr(read) == repr(Job("a", "ann", Resources.of(cpu="2"), tasks=2, duration_ms=9_000))
+    assert pod("a", cpu=two, priority=two) == pod("a", cpu=2, priority=2)
+    assert node("a", cpu=two, pods=two) == node("a", cpu=2, pods=2)
+    assert crash("n1", at_ms="2s") == crash("n1", at_ms=two * 1_000) == crash("n1", at_ms=2_000)
+
+
+# -- times -----------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    "time", [*list_forms("time_ms", 1_500)[4:-1], np.timedelta64(1_500, "ms")], ids=repr
+)
+def test_a_time_has_the_same_forms_everywhere(time: Any) -> None:
+    """That is in scripts, and in the verbs of a run."""
+    run = raft.simulate(f"at 1s pause n1 until {time}; at {time} crash n2 n3", duration=time)
+    assert run == raft.simulate("at 1000 pause n1 until 1500; at 1500 crash n2 n3", duration=1_500)
+    assert run.at(time) is run.at(1_500_000) is run.at_ms(time)
+    assert run.between("1s", time) == run.between(1_000_000, 1_500_000) != ()
+    assert run.fork(at=time, duration=time) == run.fork(at=1_500, duration=1_500)
+
+
+def test_a_ttl_and_a_computed_time_are_read() -> None:
+    """A bare TTL stays in seconds, and the error of a float is rounded away."""
+    run = etcd.simulate(f"at {0.1 + 0.2}s grant 7 {timedelta(seconds=5)}; at 1s grant 8 2s")
+    assert run.parameters.faults == ("at 300 grant 7 5", "at 1000 grant 8 2")
+
+
+def test_the_table_of_the_trees_takes_a_moment() -> None:
+    """It has the records up to then."""
+    run = etcd.simulate("at 3s put a 1; at 4s put b 2", duration="5s")
+    assert run.to_dataframe("trees", at="3.5s").key.tolist() == ["a"]
+
+
+# -- warnings --------------------------------------------------------------------------------------
+
+SHORT = {"duration": "1s", "frames": False}
+OWN_TOLERATION = [node("n1"), pod("a", tolerations=[""])]
+
+
+@pytest.mark.parametrize(
+    ("call", "sentence"),
+    [
+        (lambda: raft.simulate().play(start=0.8, end=1.5), "end=1.5 means 1.5 ms; .* '1.5s'"),
+        (lambda: raft.simulate().to_networkx(at=2), "at=2 means 2 ms"),
+        (lambda: raft.simulate().at(1000), "time_us=1000 means 1 ms; .* '1000ms'"),
+        (lambda: raft.simulate().between(900, 1200), "end_us=1200 means 1.2 ms"),
+        (lambda: raft.simulate().fork(duration=9), "duration=9 means 9 ms"),
+        (lambda: raft.simulate(duration=10), "duration=10 means 10 ms"),
+        (lambda: raft.simulate("at 1.5 crash n1"), "'at 1.5' means 1.5 ms"),
+        (lambda: kube.simulate("at 30 crash node-1", **SHORT), "'at 30' means 30 ms"),
+        (lambda: raft.simulate(seed=None), "one fixed seed"),
+        (lambda: raft.simulate(seed=3.0), "another run than seed=3"),
+        (lambda: raft.simulate(size=1, loss=0.5), "loss= .* sends no messages"),
+        (lambda: etcd.simulate(min_ttl_s=9, **SHORT), "no lease is granted"),
+        (lambda: etcd.simulate(catch_up_entries=9, **SHORT), "no member takes a snapshot"),
+        (lambda: borg.simulate(reclamation=True, **SHORT), "for 300 s"),
+        (lambda: borg.simulate(missed_max=9, **SHORT), "no machine fails"),
+        (lambda: scheduler.simulate(toleration_s=9, **SHORT), "no node fails"),
+        (
+            lambda: scheduler.simulate("at 1s crash m1", toleration_s=9, **SHORT),
+            "a longer duration",
+        ),
+        (lambda: scheduler.simulate(extras={"wbe": {}}, **SHORT), "extras= has no effect"),
+        (lambda: service.simulate("", scheduler="lc", **SHORT), 'it needs mode="ipvs"'),
+        (lambda: service.simulate(grace_ms=0, duration="2s"), "deletes no Pod gracefully"),
+        (lambda: swarm.simulate(mode="swarm", strategy="binpack", duration_ms=9), "classic"),
+        (lambda: pod("a", mem="9Gi"), "mem has no effect, .* did you mean 'memory'"),
+        (lambda: pod("a", affinity={"node_affinity": {}}), 'did you mean "nodeAffinity"'),
+    ],
+)
+def test_a_slip_gets_one_warning_at_the_users_line(call: Callable[[], Any], sentence: str) -> None:
+    """The warning says what the value means, or why it has no effect."""
+    with pytest.warns(UserWarning, match=sentence) as caught:
+        call()
+    assert [each.filename for each in caught] == [__file__]
+
+
+def test_a_fork_does_not_repeat_a_warning() -> None:
+    """The user has not passed the setting again."""
+    with warnings.catch_warnings(action="ignore"):
+        run = borg.simulate(missed_max=9, **SHORT)
+    assert run.fork(duration="2s").parameters.missed_max == 9
+
+
+def test_a_pods_own_toleration_wins() -> None:
+    """That is Kubernetes' rule, and a warning says so."""
+    with pytest.warns(SettingWarning) as caught:
+        scheduler.simulate(objects=OWN_TOLERATION, toleration_s=9, **SHORT)
+    assert "their own toleration" in str(caught[0].message)
+
+
+def test_a_builder_takes_pythons_spelling() -> None:
+    """`node_selector` is `nodeSelector`."""
+    assert pod("a", node_selector={"a_b": "c"}) == pod("a", nodeSelector={"a_b": "c"}) != pod("a")
+
+
+@pytest.mark.parametrize("model", [borg, scheduler])
+def test_nodes_changes_only_the_machines(model: Any) -> None:
+    """The jobs stay the same, and manifests without a Node get that many."""
+    usual = model.simulate(**SHORT).parameters
+    larger = model.simulate(nodes=9, **SHORT)
+    assert (len(larger.parameters.machines), larger.parameters.jobs) == (9, usual.jobs)
+    assert larger.fork(duration="2s").parameters.machines == larger.parameters.machines
+    assert len(model.simulate(objects=POD, nodes=5, **SHORT).parameters.machines) == 5
+
+
+@pytest.mark.timeout(60)
+@pytest.mark.parametrize(
+    ("settings", "sentence"),
+    [
+        ({"duration": "600s"}, "1,800,000 short requests"),
+        ({"duration": "600s", "frames": False}, "1,800,000 short requests"),
+        ({"duration": "100s"}, "300,000 requests, each a step"),
+        ({"duration": "20s", "keep_open": 20}, "1,200,000 on long-lived"),
+    ],
+)
+def test_too_many_requests_are_refused_at_once(settings: dict[str, Any], sentence: str) -> None:
+    """A Service run is estimated before it starts."""
+    with pytest.raises(LimitError, match=sentence):
+        service.simulate(requests_per_s=1_000, **settings)
+
+
+def test_a_wrong_fault_is_answered_for_its_own_model() -> None:
+    """Borg lists its own faults, and a Service does not claim that a node is down."""
+    with pytest.raises(K8sEduError, match=r"of crash, heal, partition, pause, restart, resume$"):
+        borg.simulate("at 1s drain m1")
+    with pytest.raises(K8sEduError, match="node-1 is a node, expected a Pod"):
+        service.simulate("at 200 crash node-1")

@@ -1,0 +1,182 @@
+from __future__ import annotations
+
+import gc
+import os
+import subprocess
+import sys
+import threading
+import time
+import warnings
+from concurrent.futures import ThreadPoolExecutor
+from itertools import count
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pytest
+
+from k8sedu import raft, service, sweep
+from k8sedu.host import batches
+from k8sedu.host.batches import SweepError
+from k8sedu.limits import LimitError
+
+WITHOUT_FORK = """
+import multiprocessing, os
+from k8sedu.host import batches, processes
+
+if hasattr(os, "fork"):
+    del os.fork
+processes.usable_cpus = lambda: 2
+batches.SPAWN_S = 0
+batches.TRIAL_S = 1e-9
+from k8sedu import sweep
+from k8sedu.raft.sim.experiments import fig16, runner
+
+runner.BIG_TRIALS = 0
+
+print("start", flush=True)
+FACTOR = 3
+
+def measure(n):
+    return {"product": FACTOR * n, "is_worker": multiprocessing.parent_process() is not None}
+
+print(sweep(measure, n=range(4)).values.tolist())
+print(len(fig16(["150-200", "150-300"], trials=2, progress=False)))
+"""
+
+
+@pytest.fixture
+def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let all calls after the first one run on two workers."""
+    monkeypatch.setattr(batches, "TRIAL_S", 0)
+    monkeypatch.setattr(batches, "FORK_S", -1)
+    monkeypatch.setattr(batches, "SPAWN_S", -1)
+    monkeypatch.setattr("k8sedu.host.processes.usable_cpus", lambda: 2)
+
+
+def list_terms(size: int, seed: int) -> pd.DataFrame:
+    run = raft.simulate("at 500 crash leader", size=size, seed=seed, duration="1s")
+    return run.to_dataframe("terms")
+
+
+def test_the_rows_are_those_of_a_plain_loop(at_once: None) -> None:
+    """They are the same in this process, on workers, and with an executor."""
+    grid = {"size": np.array([3, 5]), "seed": range(3)}
+    tables = [list_terms(n, seed).assign(size=n, seed=seed) for n in (3, 5) for seed in range(3)]
+    loop = pd.concat(tables, ignore_index=True)
+    loop = loop[["size", "seed", *loop.columns[:-2]]]
+    with ThreadPoolExecutor(2) as threads:
+        for how in ({"workers": 1}, {}, {"executor": threads}):
+            pd.testing.assert_frame_equal(sweep(list_terms, **grid, **how), loop)
+    assert gc.isenabled()
+
+
+def test_dask_gives_the_same_rows() -> None:
+    """The function is one that no worker could import."""
+    distributed = pytest.importorskip("distributed")
+    options = {"processes": False, "dashboard_address": None, "protocol": "inproc://"}
+    with distributed.Client(n_workers=1, **options) as client:
+        table = sweep(lambda a, b: a * b, a=[1, 2], b=[3, 4], executor=client)
+    assert table.result.tolist() == [3, 4, 6, 8]
+
+
+@pytest.mark.parametrize(
+    ("result", "columns"),
+    [
+        (np.float64(1.5), {"result": [1.5]}),
+        ({"a": 1, "b": "x"}, {"a": [1], "b": ["x"]}),
+        ({"n": 7, "a": 1}, {"a": [1]}),
+        ({"n": 8}, {"result_n": [8]}),
+        ([1, 2], {"result": [1, 2]}),
+        ([{"a": 1}, {"a": 2}], {"a": [1, 2]}),
+        (pd.Series({"a": 1, "b": 2}), {"a": [1], "b": [2]}),
+        (pd.Series(["x", "x"], name="pod").value_counts(), {"pod": ["x"], "count": [2]}),
+        (pd.DataFrame({"a": [1, 2]}, index=[5, 9]), {"a": [1, 2]}),
+        (pd.DataFrame({"a": []}), {"a": []}),
+    ],
+)
+def test_each_kind_of_result(result: Any, columns: dict[str, list[Any]]) -> None:
+    """The setting stands in front of each of its rows."""
+    rows = len(next(iter(columns.values())))
+    assert sweep(lambda n: result, n=7).to_dict("list") == {"n": [7] * rows, **columns}
+
+
+def test_each_kind_of_setting() -> None:
+    """Texts and groups of settings are single values, and pairs can be grouped by."""
+    clients = raft.Clients(2)
+    table = sweep(lambda **_: 1, a="xy", b=clients, c=[[1, 2], (3, 4)], d={10, 9}, e=iter([0.5]))
+    assert table.values.tolist()[1] == ["xy", clients, (1, 2), 10, 0.5, 1]
+    assert table.groupby("c").result.sum().tolist() == [2, 2]
+
+
+def test_only_long_work_starts_workers(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Short work stays in this process."""
+    monkeypatch.setattr("k8sedu.host.processes.usable_cpus", lambda: 2)
+    monkeypatch.setattr(batches, "SPAWN_S", batches.FORK_S)
+    assert set(sweep(lambda n: os.getpid(), n=range(3)).result) == {os.getpid()}
+    pids = sweep(lambda n: time.sleep(0.05) or os.getpid(), n=range(12)).result
+    assert pids.iloc[0] == os.getpid() != pids.iloc[-1]
+
+
+@pytest.mark.parametrize("workers", [1, 2])
+def test_an_error_names_the_first_settings_that_fail(at_once: None, workers: int) -> None:
+    """A notebook also shows the line of the mistake."""
+    with pytest.raises(SweepError, match="with a=2, b=0 failed: ZeroDivisionError") as caught:
+        sweep(lambda a, b: int(a) / b, a=np.arange(2, 9), b=[1, 0], workers=workers)
+    assert "lambda a, b: int(a) / b" in "".join(caught.value._render_traceback_())
+
+
+def test_a_dead_worker_is_reported_with_its_settings(at_once: None) -> None:
+    """The sweep does not wait for it."""
+    with pytest.raises(SweepError, match=r"with n=3, .* worker process died"):
+        sweep(lambda n: n == 3 and os._exit(1), n=range(5))
+
+
+def test_each_warning_comes_once(at_once: None) -> None:
+    """It also comes from a worker, and names the runs."""
+
+    def measure(mode: str, seed: int) -> int:
+        return len(service.simulate("", mode=mode, scheduler="lc", seed=seed, duration="0.3s"))
+
+    with pytest.warns(UserWarning, match="in 2 of 4 runs, first with mode='nftables'") as caught:
+        sweep(measure, mode=["ipvs", "nftables"], seed=range(2))
+    assert [each.filename for each in caught] == [__file__]
+
+
+def test_a_function_that_cannot_be_sent_runs_here(at_once: None) -> None:
+    """A warning says why. A sweep inside a worker also stays in its process."""
+    lock = threading.Lock()
+    with pytest.warns(UserWarning, match="uses one core"):
+        assert sweep(lambda n: n + lock.locked(), n=range(3)).result.tolist() == [0, 1, 2]
+    with warnings.catch_warnings(action="error"):
+        table = sweep(lambda n: sweep(lambda m: n * m, m=[1, 2, 3]).result.sum(), n=range(3))
+    assert table.result.tolist() == [0, 6, 12]
+
+
+def test_progress_is_shown(capsys: pytest.CaptureFixture[str]) -> None:
+    """It counts the runs."""
+    sweep(lambda n: n, n=range(3), progress=True)
+    assert "Sweeping: 0% (0/3 runs)" in capsys.readouterr().err
+
+
+def test_mistakes_are_refused_with_a_sentence() -> None:
+    """Too many combinations never start."""
+    with pytest.raises(LimitError, match="combinations is 100,000,000"):
+        sweep(pytest.fail, a=range(10_000), b=range(10_000))
+    with pytest.raises(LimitError, match="a has more than"):
+        sweep(pytest.fail, a=count())
+    with pytest.raises(SweepError, match="a has no values"):
+        sweep(pytest.fail, a=[])
+    with pytest.raises(SweepError, match="returns a run"):
+        sweep(raft.simulate, size=[1])
+
+
+def test_a_script_needs_no_guard_where_processes_cannot_fork(tmp_path: Path) -> None:
+    """The script runs once, and its function reaches the workers."""
+    (tmp_path / "script.py").write_text(WITHOUT_FORK, encoding="utf-8")
+    done = subprocess.run(
+        [sys.executable, "script.py"], cwd=tmp_path, capture_output=True, text=True, check=False
+    )
+    rows = [[n, 3 * n, n > 0] for n in range(4)]
+    assert (done.stdout, done.stderr) == (f"start\n{rows}\n2\n", "")
