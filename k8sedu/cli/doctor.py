@@ -150,10 +150,12 @@ def parts() -> list[Part]:
 REQUIRED = {
     "anywidget": "live animations and labs",
     "click": "the command line",
+    "cloudpickle": "a notebook's functions in worker processes",
     "cryptography": "the certificates of a served cluster",
     "fonttools": "pictures as figures for papers",
     "ipython": "output in notebooks",
     "ipywidgets": "the controls of labs",
+    "loky": "worker processes",
     "matplotlib": "charts",
     "mistune": "the questions and tasks of lessons",
     "networkx": "graphs",

@@ -89,13 +89,11 @@ UPPER_BOUNDS = {
     "cel-python": "<0.6",
     "deno": "<3",
     "jupyterlab": "<5",
-    "loky": "<4",
     "python-pptx": "<2",
-    "simpy": "<4.2",
     "sphinx-immaterial": "<0.14",
     "sphinx-revealjs": "<4",
 }
-"""Packages whose later versions are expected not to work."""
+"""Packages whose next major version is expected not to work."""
 CONDA_NAMES = {"kubernetes": "python-kubernetes", "matplotlib": "matplotlib-base"}
 """Packages that have a different name on conda-forge."""
 PIP_ONLY = {

@@ -8,7 +8,7 @@ from typing import Any, TypeAlias
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.parameters import exact_us, expect
 from k8sedu.sim.network import Network
-from k8sedu.sim.settings import Need
+from k8sedu.sim.settings import Need, round_ms
 
 Range: TypeAlias = float | tuple[float, float]
 """A number, or a minimum and a maximum."""
@@ -67,6 +67,8 @@ def change_network(network: Network, **settings: Any) -> Network:
 
 
 def _to_ticks(name: str, time_ms: float, tick_us: int) -> int:
+    if tick_us % 1_000 == 0:
+        time_ms = round_ms(time_ms)
     ticks, rest_us = divmod(exact_us(time_ms, name), tick_us)
     expect(
         ticks > 0 and not rest_us,

@@ -102,6 +102,11 @@ def _drop_point(value: Any, plain: Any) -> Any:
     return int(plain) if is_whole else plain
 
 
+def round_ms(time_ms: float) -> float:
+    """Round a time such as `linspace`'s 333.33 to milliseconds, if it changes by at most 1%."""
+    return round(time_ms) if math.isclose(time_ms, round(time_ms), rel_tol=0.01) else time_ms
+
+
 # -- rules -----------------------------------------------------------------------------------------
 
 
@@ -112,6 +117,8 @@ def number(least: float = 0, most: float = math.inf, *, is_whole: bool = False) 
 
     def read(name: str, value: Any) -> Any:
         plain = _drop_point(value, real(name, value, wanted=wanted))
+        if is_whole and _unit_us(name) == 1_000:
+            plain = round_ms(plain)
         expect(not is_whole or plain == int(plain), f"{name} is {plain}", wanted)
         expect(least <= plain <= most, f"{name} is {plain}", bounds)
         return int(plain) if is_whole else plain

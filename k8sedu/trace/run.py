@@ -230,12 +230,15 @@ class Trace:
             return self._find_step(round(time_ms * 1000))
         return self._find_step(read_time_us("time_ms", time_ms))
 
-    def _read_us(self, name: str, moment: Moment, *, warns: bool = True) -> int:
+    def _read_us(self, name: str, moment: Moment, *, near: tuple[int, ...] = (0, 1)) -> int:
         # Views also ask for negative and infinite times.
         is_bare = isinstance(moment, int | float)
         time_us: Any = moment if is_bare else read_time_us(name, moment, unit_us=1)
-        if warns and time_us * 1000 <= self.duration_us:
-            warn_of_unit(name, moment, time_us, most_us=time_us)
+        if near and 0 < time_us * 1000 <= self.duration_us:
+            # A time that is `near` that of a step was taken from the run, and is no slip.
+            first = bisect_left(self.steps, time_us + near[0], key=_TIME)
+            if self.steps[first].time_us > time_us + near[-1]:
+                warn_of_unit(name, moment, time_us, most_us=time_us)
         return time_us  # type: ignore[no-any-return]  # a float compares as well
 
     def where(
@@ -476,8 +479,8 @@ class Trace:
 
     def between(self, start_us: Moment, end_us: Moment) -> tuple[Step, ...]:
         """Return the steps from the start up to, but not including, the end."""
-        first = bisect_left(self.steps, self._read_us("start_us", start_us, warns=False), key=_TIME)
-        end = bisect_left(self.steps, self._read_us("end_us", end_us), key=_TIME)
+        first = bisect_left(self.steps, self._read_us("start_us", start_us, near=()), key=_TIME)
+        end = bisect_left(self.steps, self._read_us("end_us", end_us, near=(-1, 0)), key=_TIME)
         return self.steps[first:end]
 
     def fork_point(self, other: Trace) -> int:

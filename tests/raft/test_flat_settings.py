@@ -19,7 +19,7 @@ def test_a_setting_changes_no_other() -> None:
 def test_raft_timers_in_etcd_cause_a_warning() -> None:
     """A configuration that makes elections take 15 s by accident does not pass silently."""
     with pytest.warns(UserWarning, match="pre_vote=False"):
-        etcd.simulate(duration=1, config=raft.Config(pre_vote=False))
+        etcd.simulate(duration_ms=1, config=raft.Config(pre_vote=False))
 
 
 @pytest.mark.parametrize(

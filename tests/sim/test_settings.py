@@ -315,6 +315,9 @@ def test_a_ttl_and_a_computed_time_are_read() -> None:
     """A bare TTL stays in seconds, and the error of a float is rounded away."""
     run = etcd.simulate(f"at {0.1 + 0.2}s grant 7 {timedelta(seconds=5)}; at 1s grant 8 2s")
     assert run.parameters.faults == ("at 300 grant 7 5", "at 1000 grant 8 2")
+    assert raft.simulate(heartbeat_ms=200 / 3).parameters.config.heartbeat_ticks == 67
+    run = service.simulate("at 100 kill web-1", watch_delay_ms=200 / 3, duration="0.3s")
+    assert run.parameters.watch_delay_ms == (67, 67)
 
 
 def test_the_table_of_the_trees_takes_a_moment() -> None:

@@ -13,6 +13,7 @@ Left out: failing Pods and full nodes.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
@@ -39,9 +40,10 @@ from k8sedu.kube.sim.recording import decision_of
 from k8sedu.kube.sim.traffic import TELL_MS, TICK_MS, told
 from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.kube.validation.validation import problems_of
-from k8sedu.limits import DURATION, REPLICAS, check_numbers
+from k8sedu.limits import DURATION, REPLICAS
 from k8sedu.loading.settings_classes import settings_class
 from k8sedu.sim.recorder import Recorder
+from k8sedu.sim.settings import Reader, number
 from k8sedu.trace import Frozen, Trace
 
 SYSTEM = "kube"
@@ -53,6 +55,7 @@ RULE = ("cpu", "min_replicas", "max_replicas", "up_window_s", "down_window_s")
 """The parameters that define an autoscaler if there is no manifest."""
 
 
+TIMES = ("duration_s", "start_s", "metric_resolution_s", "sync_period_s")
 OLDER = {
     "least": "min_replicas",
     "most": "max_replicas",
@@ -118,6 +121,9 @@ def autoscaler(
     }
 
 
+@Reader(ClusterError, **dict.fromkeys((*RULE, *OLDER, *TIMES), number(-math.inf))).serves(
+    more=(*RULE, *OLDER)
+)
 def autoscale(
     load: str = LOAD,
     hpa: str | Mapping[str, Any] | None = None,
@@ -158,16 +164,13 @@ def autoscale(
         rule.pop("metric_resolution_s", metric_resolution_s),
         rule.pop("sync_period_s", sync_period_s),
     )
-    check_numbers(duration_s=duration_s, delays=delays, **rule)
     DURATION.check("the duration in milliseconds", duration_s * 1_000)
     if min(delays[1:]) < 1 or start_s < 0 or duration_s < 1:
         raise ClusterError(
             f"got the delays {', '.join(map(str, delays))}, expected whole seconds, 1 or more"
         )
-    unknown = next((name for name in rule if hpa is not None or name not in RULE), None)
-    if unknown is not None:
-        expected = "a manifest alone" if hpa is not None else f"one of {', '.join(RULE)}"
-        raise ClusterError(f"got the rule {unknown!r}, expected {expected}")
+    if rule and hpa is not None:
+        raise ClusterError(f"got the rule {next(iter(rule))!r}, expected a manifest alone")
     scaler = _read(hpa if hpa is not None else autoscaler(**rule))
     resources = {"requests": {"cpu": requests}, "limits": {"cpu": limit}}
     spec = PodSpec.of({"containers": [{"name": "web", "image": "web:1", "resources": resources}]})

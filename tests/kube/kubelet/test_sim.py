@@ -268,7 +268,7 @@ def test_what_was_done_without_the_cable_comes_to_the_node_later() -> None:
         ({"settings": "evictionhard: {}"}, "expected evictionHard"),
         ({"settings": "evictionSoft: {memory.available: 1Gi}"}, "without a grace period"),
         ({"settings": "soon"}, "are not a mapping"),
-        ({"duration_s": 0}, "the run lasts 0 s"),
+        ({"duration_s": 0}, "duration_s is 0"),
         ({"memory": "a lot"}, "a lot"),
     ],
 )

@@ -275,7 +275,7 @@ def test_a_pod_that_went_on_unseen_is_stopped_when_its_successor_runs() -> None:
     )
     end = trace[-1].frame
     assert end is not None
-    assert {key: found.node for key, found in end.more.pods.items()} == {"default/web": "n1"}
+    assert {key: found.node for key, found in end.more.pods.items()} == {"default/web-2": "n2"}
     late = simulate(
         objects=[node("n1"), node("n2"), owned(pod("web", node="n1"))],
         faults=["at 5000 pause n1", "at 400000 resume n1"],

@@ -36,7 +36,7 @@ def test_roles_in_groups_and_lists() -> None:
 def test_a_vacant_role_is_reported() -> None:
     """Before the election, the line does nothing, and both a step and a warning say so."""
     with pytest.warns(UserWarning, match="no leader at 10 ms"):
-        run = raft.simulate("at 10 crash leader until 20", duration=50)
+        run = raft.simulate("at 10ms crash leader until 20", duration_ms=50)
     assert not run.where("crash")
     assert run.where("client_request")[0].detail.why == "no leader"
 
