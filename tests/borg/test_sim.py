@@ -343,6 +343,7 @@ def test_a_job_beyond_its_users_quota_is_refused_when_it_is_submitted() -> None:
 
 
 @pytest.mark.parametrize("seed", range(2))
+@pytest.mark.filterwarnings("ignore:estimation= has no effect")  # in the run for comparison
 def test_reclamation_lends_what_production_does_not_use(seed: int) -> None:
     """More batch tasks run than the limits would allow; production still fits within its limits,
     even after a change of the master.
@@ -393,7 +394,7 @@ def test_reclamation_lends_what_production_does_not_use(seed: int) -> None:
         ({"extras": {"nobody": {}}}, "unknown job 'nobody'"),
         ({"crashes": {"web": ("m9",)}}, "unknown machine 'm9' in crashes"),
         ({"extras": {"web": {"colour": 1}}}, "are not valid"),
-        ({"offers": 5}, "unknown setting 'offers', expected one of duration_ms"),
+        ({"offers": 5}, "unknown setting 'offers', expected one of .*poll_every_ms"),
     ],
 )
 def test_a_run_that_cannot_be_is_refused(settings: dict[str, Any], sentence: str) -> None:

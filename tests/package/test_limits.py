@@ -166,7 +166,7 @@ RUNS: dict[str, Callable[[], object]] = {
     "borg": borg.simulate,
     "kube": lambda: kube.simulate(commands=["at 1s create deployment a --image=a --replicas=9"]),
     "scheduler": scheduler.simulate,
-    "proxy": proxy.simulate,
+    "proxy": lambda: proxy.simulate("at 1s rollout", requests_per_s=0),
     "kubelet": lambda: kubelet.simulate(POD, "a: exits 1 at 1s", duration_s=3_000),
 }
 

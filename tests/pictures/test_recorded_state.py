@@ -58,6 +58,7 @@ NODE_FAULTS = ["crash m1", "restart m1", "pause m2", "resume m2"]
 ORDERS = ["drain m1", "delete batch/0", "taint m3 a=b:NoExecute"]
 
 
+@pytest.mark.filterwarnings("ignore:toleration_s= has no effect")  # not every script fails a node
 @user_scripts.examples(4)
 @example(["at 10s crash m1"])
 @example(["at 10s pause m2 until 70s"])

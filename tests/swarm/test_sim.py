@@ -353,7 +353,7 @@ def test_whatever_goes_wrong_the_promises_hold_and_the_wish_comes_true(seed: int
 @pytest.mark.parametrize(
     ("call", "says"),
     [
-        ({"mode": "cloud"}, "expected 'classic' or 'swarm'"),
+        ({"mode": "cloud"}, "expected one of classic, swarm"),
         ({"strategy": "fastest"}, "expected one of spread, binpack, random"),
         ({"reschedule": "always"}, "expected '' or 'on-node-failure'"),
         ({"managers": 3}, "unknown setting 'managers'"),

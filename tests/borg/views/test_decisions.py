@@ -127,6 +127,7 @@ def test_the_stages_come_in_order_and_tell_no_more_than_has_happened() -> None:
         (16, "", {"reclamation": True, "faults": ["at 5500 crash masters"]}),
     ],
 )
+@pytest.mark.filterwarnings("ignore:reclamation= has no effect")
 def test_an_awkward_cell_is_legible_and_whole(machines: int, name: str, settings: dict) -> None:
     """In every form, the rows and the count of the others are all machines, with the winner."""
     film = borg.views.film(random_run(1, machines=machines, name=name, **settings))

@@ -16,7 +16,7 @@ Left out: the network between the nodes. A packet arrives immediately if the Pod
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -88,13 +88,17 @@ def _has_line(*kinds: str) -> Callable[[Trace, object], bool]:
     return lambda run, _: any(line.kind in kinds for line in read_script(run.parameters.plan))
 
 
+def _stops_a_pod(run: Trace, given: Mapping[str, Any]) -> bool:
+    """A user's own `kill` counts, because it is what a graceful `delete` is compared with."""
+    kill = () if given["script"] is USUAL else ("kill",)
+    return _has_line("delete", "scale", "rollout", *kill)(run, given)
+
+
 @READER.serves(
     Need("scheduler", lambda run, _: run.parameters.mode == "ipvs", 'it needs mode="ipvs"'),
     Need("service_name", lambda _, given: given["objects"], "it chooses among objects="),
     Need("external_policy", lambda _, given: given["outside_per_s"], "outside_per_s is 0"),
-    Need(
-        "grace_ms", _has_line("delete", "scale", "rollout"), "the script deletes no Pod gracefully"
-    ),
+    Need("grace_ms", _stops_a_pod, "the script deletes no Pod gracefully"),
     Need("start_ms", _has_line("start", "scale", "rollout"), "the script starts no Pod"),
     Need(
         "endpoints_delay_ms watch_delay_ms min_sync_ms services",
