@@ -162,4 +162,4 @@ def test_the_verdict_as_data_and_for_other_runs():
         (30, "app: shpo"),
     ]
     with pytest.raises(K8sEduError, match="follow"):
-        raft.simulate(duration=10).verdict()
+        raft.simulate(duration_ms=10).verdict()
