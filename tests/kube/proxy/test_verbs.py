@@ -143,7 +143,7 @@ def test_the_lab_continues_a_loaded_run(run: Trace) -> None:
         ({"objects": SHOP, "nodes": 1}, "at least the 2 in objects"),
         ({"objects": SHOP.replace("name: https", "name: tls")}, "targetPort is 'https'"),
         ({"duration": "1s", "duration_ms": 6_000}, "got both"),
-        ({"grace_ms": "2s"}, "grace_ms is '2s', expected 0 to"),
+        ({"grace_ms": "2m"}, "grace_ms is 120000, expected 0 to"),
     ],
 )
 def test_a_mistake_gives_one_sentence(settings: dict[str, Any], sentence: str) -> None:

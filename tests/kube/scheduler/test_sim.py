@@ -448,6 +448,9 @@ CELL = Workload.of(
 
 @settings(max_examples=6, deadline=None)
 @given(FAULTS, ORDERS, st.sampled_from(["1.24", "1.32", "1.35"]), st.integers(0, 10**6))
+@pytest.mark.filterwarnings(
+    "ignore::k8sedu.sim.settings.SettingWarning"
+)  # not every plan fails a node
 def test_whatever_happens_every_promise_is_kept(
     faults: list[tuple[int, str, str, int]], orders: list[tuple[int, str]], release: str, seed: int
 ) -> None:

@@ -59,7 +59,10 @@ def test_a_manifest_is_taken_as_it_stands() -> None:
         ({"cpu": 0}, "averageUtilization: Invalid value: 0: must be greater than 0"),
         ({"min_replicas": 5, "max_replicas": 2}, "must be greater than or equal to `minReplicas`"),
         ({"limit": "0"}, "expected more than 0"),
-        ({"minimum": 2}, "expected one of cpu, min_replicas, max_replicas"),
+        (
+            {"minimum": 2},
+            "unknown setting 'minimum', expected one of .*cpu, min_replicas, max_replicas",
+        ),
         ({"hpa": autoscaler(), "cpu": 50}, "expected a manifest alone"),
     ],
 )

@@ -103,6 +103,7 @@ def check_state(frame: Frame, step: Step, trace: Trace) -> None:
 
 
 @pytest.mark.parametrize("seed", range(8))
+@pytest.mark.filterwarnings("ignore:.*has no effect")  # the settings are random
 def test_the_picture_agrees_with_the_run(seed: int) -> None:
     """In a random run, every frame is legible in every form, and says what the trace says."""
     trace = random_run(seed)
@@ -119,6 +120,7 @@ def test_the_picture_agrees_with_the_run(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(8))
+@pytest.mark.filterwarnings("ignore:.*has no effect")  # the settings are random
 def test_every_form_draws_its_counts(seed: int) -> None:
     """A sentence counts no connections that the picture does not, and at the end the clients show
     all that were sent and lost.
