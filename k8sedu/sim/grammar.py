@@ -44,12 +44,12 @@ _UNITS_US = {
     **dict.fromkeys(("m", "min", "minutes"), 60_000_000),
     **dict.fromkeys(("s", "seconds"), 1_000_000),
     **dict.fromkeys(("ms", "milliseconds"), 1_000),
-    **dict.fromkeys(("us", "µs", "microseconds"), 1),
+    **dict.fromkeys(("us", "µs", "μs", "microseconds"), 1),
 }
-"""The long names are those with which NumPy prints a timedelta."""
+"""The long names are those with which NumPy prints a timedelta. Unicode has two letters mu."""
 TIME = re.compile(
     rf"(?:(?:0 days )?([0-9]+):([0-9]{{2}}):)?([0-9]+)(?:\.([0-9]+))?(?: ?({'|'.join(_UNITS_US)}))?",
-    re.IGNORECASE,
+    re.IGNORECASE | re.ASCII,
 )
 """A number with an optional unit, or `0:00:01.5`, as Python and pandas print a timedelta."""
 _EXACT_DECIMALS = 9
