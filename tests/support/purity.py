@@ -70,6 +70,8 @@ EDGES = {
     "k8sedu.host.http_server": "serves models over HTTP",
     "k8sedu.host.interrupts": "handles Ctrl-C",
     "k8sedu.host.processes": "starts worker processes for long jobs",
+    "k8sedu.host.batches": "measures the first calls of a sweep, and sends the others to workers",
+    "k8sedu.trace.scalars": "uses `datetime` for values only, and reads no clock",
     "k8sedu.errors": "finds the user's own lines in a traceback",
     "k8sedu.versions": "looks up the installed packages",
     "k8sedu.loading.lazy": "imports modules on first use",
@@ -245,9 +247,9 @@ def _last_name(node: ast.expr) -> str:
 def environment_reads(modules: Mapping[str, Module]) -> list[str]:
     """Return reads of environment variables below the top layer: the same call must give the same
     result on every machine. Only the host names that a server accepts belong to the machine, and
-    the real programs of a practice task inherit its environment.
+    workers and the real programs of a practice task inherit its environment.
     """
-    exempt = {"k8sedu.host.http_hosts", "k8sedu.kube.practice.programs"}
+    exempt = {"k8sedu.host.http_hosts", "k8sedu.host.processes", "k8sedu.kube.practice.programs"}
     return [
         f"{module.at(node)}: {dotted(node)} makes the answer depend on the machine"
         for module in modules.values()

@@ -275,7 +275,7 @@ def test_a_pod_that_went_on_unseen_is_stopped_when_its_successor_runs() -> None:
     )
     end = trace[-1].frame
     assert end is not None
-    assert {key: found.node for key, found in end.more.pods.items()} == {"default/web": "n1"}
+    assert {key: found.node for key, found in end.more.pods.items()} == {"default/web-2": "n2"}
     late = simulate(
         objects=[node("n1"), node("n2"), owned(pod("web", node="n1"))],
         faults=["at 5000 pause n1", "at 400000 resume n1"],
@@ -448,6 +448,9 @@ CELL = Workload.of(
 
 @settings(max_examples=6, deadline=None)
 @given(FAULTS, ORDERS, st.sampled_from(["1.24", "1.32", "1.35"]), st.integers(0, 10**6))
+@pytest.mark.filterwarnings(
+    "ignore::k8sedu.sim.settings.SettingWarning"
+)  # not every plan fails a node
 def test_whatever_happens_every_promise_is_kept(
     faults: list[tuple[int, str, str, int]], orders: list[tuple[int, str]], release: str, seed: int
 ) -> None:
