@@ -9,12 +9,14 @@ from __future__ import annotations
 
 import json
 import sys
+from contextlib import suppress
 from pathlib import Path
-from typing import Any, cast
+from typing import TYPE_CHECKING, Any, cast
 
 import click
 
 from k8sedu.cli.options import (
+    INPUT_FILE,
     OUTPUT_FILE,
     json_flag,
     language_option,
@@ -23,8 +25,12 @@ from k8sedu.cli.options import (
     theme_option,
     unmeasured_option,
 )
-from k8sedu.cli.output import claim, file_option, outputs
+from k8sedu.cli.output import claim, file_option, note, outputs
 from k8sedu.language import plural
+from k8sedu.text.control_characters import escaped
+
+if TYPE_CHECKING:
+    from k8sedu.slides.lessons.running import Runs
 
 PATH = click.Path(path_type=Path, dir_okay=False)
 
@@ -44,6 +50,12 @@ PATH = click.Path(path_type=Path, dir_okay=False)
     type=PATH,
     help="Also write a PowerPoint file: editable text and shapes, a slide per step.",
 )
+@click.option(
+    "--template",
+    type=INPUT_FILE,
+    help="A .pptx or .potx file whose layouts and fonts the PowerPoint file uses.",
+)
+@file_option("--handout", "handout", "PDF", type=PATH, help="Also write a PDF without the answers.")
 @theme_option("The color theme.", "light", "dark")
 @language_option("Use the notebook's translation into this language.")
 @click.option("--no-notes", is_flag=True, help="Omit the speaker notes, for a handout.")
@@ -54,9 +66,16 @@ PATH = click.Path(path_type=Path, dir_okay=False)
     is_flag=True,
     help="Fail if a slide is too full, instead of splitting or scaling it.",
 )
+@click.option(
+    "--watch",
+    is_flag=True,
+    help="Build again whenever the file is saved; the code runs only if it has changed.",
+)
 @click.option("--list", "listed", is_flag=True, help="List the built-in decks.")
 @json_flag()
-def command(notebook: tuple[str, ...], listed: bool, as_json: bool, **options: Any) -> None:
+def command(
+    notebook: tuple[str, ...], listed: bool, as_json: bool, watch: bool, **options: Any
+) -> None:
     """Build slides from a notebook, or a built-in deck by name.
 
     A lesson, or the .md source of your own lesson, becomes a lecture. Several names or files, a
@@ -80,16 +99,47 @@ def command(notebook: tuple[str, ...], listed: bool, as_json: bool, **options: A
         raise click.UsageError(
             "expected a notebook or the name of a built-in deck; --list shows all decks"
         )
+    if options["template"] and not options["pptx"]:
+        raise click.UsageError("--template is for a PowerPoint file; add --pptx FILE")
+    if watch and options["pptx"]:
+        raise click.UsageError("--watch would overwrite your edits in PowerPoint; leave out --pptx")
     paths = [path for word in notebook for path in _find_notebooks(word, options["language"])]
     if options["saved"] and any(path.suffix.lower() == ".md" for path in paths):
         raise click.UsageError("the source of a lesson has no saved outputs; leave out --saved")
     outputs().reads(*paths, *map(Path, notebook))
     name = "slides" if notebook[1:] else notebook[0]
     options["output"] = claim(options["output"] or _page_for(name), PAGE)
-    summary = build(paths, name, **options)
-    remarks = cast(list[str], summary["remarks"])
-    for remark in remarks:
-        click.echo(f"note: {remark}", err=True)
+    if watch:
+        _watch(paths, name, options, as_json=as_json)
+    else:
+        _report(build(paths, name, **options), as_json=as_json)
+
+
+def _watch(paths: list[Path], name: str, options: dict[str, Any], *, as_json: bool) -> None:
+    """Build after each change until Ctrl-C. A failed build keeps the last deck."""
+    from k8sedu.errors import K8sEduError
+    from k8sedu.slides.watching import await_changes
+
+    # The browser takes longer than all the rest, so the lecturer gets the deck before it starts.
+    quick = options | {"unmeasured": True, "pdf": None, "handout": None}
+    rounds = [options] if options["strict"] or quick == options else [quick, options]
+    click.echo(f"Watching {', '.join(map(str, paths))}; Ctrl-C stops.", err=True)
+    with suppress(KeyboardInterrupt):
+        for runs in await_changes(paths):
+            try:
+                summary = build(paths, name, runs=runs, **rounds[0])
+                _report(summary, as_json=as_json)
+                for later in rounds[1:]:
+                    for remark in build(paths, name, runs=runs, **later)["remarks"]:
+                        if remark not in summary["remarks"]:
+                            note(remark)
+            except (K8sEduError, OSError) as error:
+                click.echo(f"Error: {escaped(str(error))}", err=True)
+
+
+def _report(summary: dict[str, Any], *, as_json: bool) -> None:
+    for remark in summary["remarks"]:
+        note(remark)
     slides = plural(cast(int, summary["slides"]), "slide")
     animations = plural(cast(int, summary["films"]), "animation")
     told_short = f"{summary['file']}: {slides}, {animations}, {summary['bytes'] // 1000} kB"
@@ -103,6 +153,7 @@ def build(
     output: Path | None,
     no_notes: bool,
     unmeasured: bool,
+    runs: Runs | None = None,
     **more: Any,
 ) -> dict[str, Any]:
     """Build one deck with a progress bar; return the facts to print."""
@@ -118,7 +169,8 @@ def build(
             bar.total = of
             bar.update(done - bar.n)
 
-        deck = slides.build_series(path if isinstance(path, list) else [path], order, told=told)
+        paths = path if isinstance(path, list) else [path]
+        deck = slides.build_series(paths, order, told=told, runs=runs)
     counts = {"slides": len(deck.slides), "films": deck.films, "bytes": target.stat().st_size}
     return {"file": str(target), **counts, "remarks": list(deck.remarks)}
 

@@ -13,6 +13,7 @@ HIDDEN_INPUT = ("hide-input", "remove-input", "hide_input", "remove_input")
 HIDDEN_OUTPUT = ("hide-output", "remove-output", "hide_output", "remove_output")
 LEFT_OUT = ("remove-cell", "remove_cell")
 """Tags of cells that are left out, in the spellings that Jupyter's tools use."""
+KEPT_STDERR = ("keep-stderr", "keep_stderr")
 
 
 class NotebookError(K8sEduError, ValueError):

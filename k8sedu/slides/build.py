@@ -4,13 +4,13 @@ the deck.
 The deck is first written to a temporary file and measured. It replaces an older deck only if the
 build succeeds, so a lecturer who builds it the night before always has a working deck.
 
-Left out: caching outputs between builds. A run takes seconds, and outdated outputs would be wrong.
+Left out: keeping outputs on disk, where they would become outdated. Only `watching` reuses them.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
-from contextlib import ExitStack
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
@@ -19,10 +19,11 @@ from k8sedu.host.files import write_whole
 from k8sedu.markup.branding import branding_of
 from k8sedu.markup.browser import PATIENCE_MS, BrowserError, Visit, chromium, folder_in_reach
 from k8sedu.markup.notebook import Notebook
-from k8sedu.slides import fit, paper, powerpoint
+from k8sedu.slides import fit, handout, paper, powerpoint
 from k8sedu.slides.deck import html_of
-from k8sedu.slides.lessons.running import run_for_deck
+from k8sedu.slides.lessons.running import Runs, run_for_deck
 from k8sedu.slides.structure import Deck, deck_of
+from k8sedu.stage.export.template import load_template
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.web.pages.execution import as_saved, suggest_saved_outputs, unheard
 
@@ -53,6 +54,10 @@ class Order:
     """Whether to show the outputs that were saved in the notebook, instead of running it."""
     logo: Path | None = None
     footer: str | None = None
+    template: Path | None = None
+    """A .pptx or .potx file whose layouts the PPTX uses."""
+    handout: Path | None = None
+    """A PDF without the answers."""
 
 
 def build(path: Path, order: Order, *, told: Callable[[int, int], None] = unheard) -> Deck:
@@ -67,20 +72,30 @@ def build(path: Path, order: Order, *, told: Callable[[int, int], None] = unhear
 
 
 def build_series(
-    paths: Sequence[Path], order: Order, *, told: Callable[[int, int], None] = unheard
+    paths: Sequence[Path],
+    order: Order,
+    *,
+    told: Callable[[int, int], None] = unheard,
+    runs: Runs | None = None,
 ) -> Deck:
-    """Write one deck with the slides of several notebooks or lessons; see `build`."""
-    decks = [_arrange(_load_notebook(path, order, told), order) for path in paths]
+    """Write one deck with the slides of several notebooks or lessons; see `build`. `runs` keeps
+    their outputs for the next build.
+    """
+    if order.template:
+        load_template(order.template)  # refuse an unsuitable one before the notebooks run
+    decks = [_arrange(_load_notebook(path, order, told, runs), order) for path in paths]
     deck, page = _render(_join(decks) if decks[1:] else decks[0], order)
     write_whole(order.html, page)
     return deck
 
 
-def _load_notebook(path: Path, order: Order, told: Callable[[int, int], None]) -> Notebook:
+def _load_notebook(
+    path: Path, order: Order, told: Callable[[int, int], None], runs: Runs | None
+) -> Notebook:
     if order.saved:
         return as_saved(path)
     with suggest_saved_outputs(path):
-        return run_for_deck(path, language=order.language, told=told)
+        return run_for_deck(path, language=order.language, told=told, runs=runs)
 
 
 def _join(decks: Sequence[Deck]) -> Deck:
@@ -116,7 +131,7 @@ def _arrange(notebook: Notebook, order: Order) -> Deck:
 
 def _render(deck: Deck, order: Order) -> tuple[Deck, str]:
     page = html_of(deck, theme=order.theme, notes=order.notes, targets=order.targets)
-    needs_browser = order.strict or order.pdf or order.pptx
+    needs_browser = order.strict or order.pdf or order.pptx or order.handout
     if not (order.measured or needs_browser):
         return deck, page
     with ExitStack() as stack:
@@ -139,8 +154,46 @@ def inspect(deck: Deck, html: str, order: Order, browser: Any) -> list[str]:
 
 def _measure_and_print(deck: Deck, html: str, order: Order, browser: Any) -> Deck:
     remarks: list[str] = []
+    with _visit(html, browser) as visit:
+        try:
+            visit.check(str(order.html))
+        except BrowserError as error:  # such as an output's script that needs Jupyter
+            if order.strict:
+                raise
+            remarks.append(str(error))
+        if order.strict:
+            fit.check(visit.page, str(order.html))
+        fitted = fit.fitted_deck(visit.page, deck)
+        if order.pdf:
+            paper.prepare(visit.page)
+            paper.save(visit.page, order.pdf)
+    if order.handout:
+        questions = handout.without_answers(deck)
+        page = html_of(questions, theme=order.theme, notes=False, targets=order.targets)
+        with _visit(page, browser) as visit:
+            paper.prepare(visit.page)
+            paper.save(visit.page, order.handout)
+    if order.pptx:
+        remarks += _save_pptx(deck, html, order, order.pptx, browser)
+    return replace(fitted, remarks=(*fitted.remarks, *remarks))
+
+
+def _save_pptx(deck: Deck, html: str, order: Order, target: Path, browser: Any) -> list[str]:
+    """A template has its own room for content, so the slides are fitted again."""
+    template = load_template(order.template, order.theme)
+    with _visit(powerpoint.lay_out(html, template), browser, fineness=FINENESS) as visit:
+        fitted = fit.fitted_deck(visit.page, deck)
+        paper.prepare(visit.page)
+        return powerpoint.save(
+            fitted, visit.page, target, theme=order.theme, notes=order.notes, template=template
+        )
+
+
+@contextmanager
+def _visit(html: str, browser: Any, *, fineness: float = 1) -> Iterator[Visit]:
+    """Open a deck in print layout."""
     context = browser.new_context(
-        viewport={"width": 1280, "height": 720}, device_scale_factor=FINENESS if order.pptx else 1
+        viewport={"width": 1280, "height": 720}, device_scale_factor=fineness
     )
     context.set_default_timeout(PATIENCE_MS)
     visit = Visit(context.new_page())
@@ -148,24 +201,7 @@ def _measure_and_print(deck: Deck, html: str, order: Order, browser: Any) -> Dec
         with folder_in_reach() as folder:
             file = folder / "deck.html"
             file.write_text(html, encoding="utf-8")
-            page = fit.open_deck(visit, file)
-            try:
-                visit.check(str(order.html))
-            except BrowserError as error:  # such as an output's script that needs Jupyter
-                if order.strict:
-                    raise
-                remarks.append(str(error))
-            if order.strict:
-                fit.check(page, str(order.html))
-            deck = fit.fitted_deck(page, deck)
-            if order.pdf or order.pptx:
-                paper.prepare(page)
-            if order.pptx:  # first, because printing lays out the page again
-                remarks += powerpoint.save(
-                    deck, page, order.pptx, theme=order.theme, notes=order.notes
-                )
-            if order.pdf:
-                paper.save(page, order.pdf)
+            fit.open_deck(visit, file)
+            yield visit
     finally:
         context.close()
-    return replace(deck, remarks=(*deck.remarks, *remarks))

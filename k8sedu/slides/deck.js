@@ -1,11 +1,11 @@
-// A deck in the reader's browser: the room of films, and whose keys are whose. `fitSheets` comes from fit.js.
+// A deck in the reader's browser: the room of films, and the start of reveal.js. It follows split.js, fit.js and steps.js in one script.
 // `window.k8seduDeck.overflowing()` tells which slides are too full; the build asks it.
 
 (() => {
   const SMALLEST_FILM = 0.55; // of 960 px, where a film's smallest letters are 12 px
+  const KEY_N = 78, KEY_P = 80;
   const sheets = () => [...document.querySelectorAll(".slides section > .sheet")];
   const films = () => [...document.querySelectorAll(".frame > .k8sedu-film")];
-  const playerOf = (film) => film.querySelector(":scope > div")?.k8sedu;
 
   // ---- a heading that asks states the answer once the film has ended, or with the last fragment
 
@@ -34,53 +34,34 @@
   }
 
   function hold(film) {
-    const watch = new ResizeObserver(() => {
-      const player = playerOf(film);
-      if (player && !player.clock.oneByOne && !film.dataset.isReady) player.setOneByOne(true);
-      if (player) film.dataset.isReady = "yes";
-      place(film);
-    });
+    const watch = new ResizeObserver(() => place(film));
     watch.observe(film);
     watch.observe(film.closest(".film"));
-    film.addEventListener("k8sedu-step", () => answer(film.closest(".sheet")));
+    // Dragging the scrubber is not a swipe.
+    film.addEventListener("pointermove", (event) => event.composedPath().includes(playerOf(film)?.transport.element) && event.stopPropagation());
   }
 
-  // ---- keys: a clicker goes from sentence to sentence, through the film of a slide and then on to the next slide
+  // ---- steps: a clicker goes from sentence to sentence, through the film of a slide and then on to the next slide
 
-  const TURNS = { ArrowRight: 1, PageDown: 1, " ": 1, ArrowLeft: -1, PageUp: -1 };
-  const filmWithKeys = () => document.activeElement?.closest?.(".k8sedu-film");
-  const isOpen = (film) => playerOf(film)?.root.querySelector(".over > *");
-  const isShown = (film) => film.closest("section").classList.contains("present") && !film.closest(".fragment:not(.visible)");
-
-  function key(event) {
-    const shown = filmWithKeys() ? [filmWithKeys()] : films().filter(isShown), film = shown[0], turn = TURNS[event.key];
-    if (!film || event.ctrlKey || event.metaKey || event.altKey || Reveal.isOverview() || isOpen(film)) return;
-    if (event.key === "Escape" && filmWithKeys()) document.activeElement.blur();
-    else if (!turn || event.composedPath()[0].matches("input, select, textarea")) return;
-    else if (!(turn > 0 ? shown : shown.reverse()).some((each) => step(each, turn))) {
-      if (!filmWithKeys()) return;
-      if (turn > 0) Reveal.next();
-      else Reveal.prev();
-    }
-    event.preventDefault();
-    event.stopPropagation();
+  function follow(slide) {
+    all(slide, ".film").forEach(followFragments);
+    all(slide, ".sheet").forEach(answer);
   }
 
-  // One step of a film; none if it has ended, or if going back would undo what an earlier visit has shown.
-  function step(film, turn) {
-    const player = playerOf(film), has = Boolean(player) && (turn > 0 || film.dataset.visited === "yes") && player.advance(turn);
-    if (has) film.dataset.visited = "yes";
-    return has;
-  }
-
-  function leave() {
-    if (filmWithKeys()) document.activeElement.blur();
-    for (const film of films()) {
-      const player = playerOf(film);
-      film.dataset.visited = "";
-      if (player?.clock.playing && !film.closest("section").classList.contains("present")) player.toggle();
-    }
-    films().forEach(place);
+  function connectSteps() {
+    Reveal.on("slidechanged", ({ previousSlide, currentSlide }) => {
+      if (document.activeElement?.closest(".film")) document.activeElement.blur();
+      if (previousSlide) all(previousSlide, ".film").forEach(leaveFilm);
+      all(currentSlide, ".frame > .k8sedu-film").forEach(place);
+      follow(currentSlide);
+    });
+    for (const change of ["fragmentshown", "fragmenthidden"]) Reveal.on(change, ({ fragment }) => follow(fragment.closest("section")));
+    document.addEventListener("k8sedu-step", ({ target }) => {
+      const box = target.closest(".film");
+      if (!box || !Reveal.getCurrentSlide()?.contains(box)) return;
+      followPlayer(box);
+      answer(box.closest(".sheet"));
+    });
   }
 
   // ---- what the build asks
@@ -109,8 +90,14 @@
     const charts = window.k8seduCharts?.(); // while every slide has its size
     document.body.classList.remove("measuring");
     films().forEach(hold);
-    document.addEventListener("keydown", key, true);
+    if (!/print-pdf/.test(location.search)) { // paper.js chooses the steps for paper
+      sheets().forEach(addSteps);
+      connectSteps();
+    }
+    // A preview's address lacks the step, and going there would rewind the projector. So it asks for the whole state once it is ready.
+    if (isPreview) history.replaceState(null, "", location.href.split("#")[0]);
     await Promise.all([Reveal.initialize(settings), charts]);
+    if (isPreview) parent.postMessage(JSON.stringify({ namespace: "reveal", eventName: "ready" }), "*");
   }
 
   const ready = start({
@@ -129,10 +116,8 @@
     pdfMaxPagesPerSlide: 1,
     showNotes: false,
     navigationMode: "linear", // the right arrow reaches every slide
-    keyboardCondition: () => !filmWithKeys(),
+    keyboard: { [KEY_N]: () => Reveal.next({ skipFragments: true }), [KEY_P]: () => Reveal.prev({ skipFragments: true }) },
     plugins: window.RevealNotes ? [RevealNotes] : [],
   });
-  Reveal.on("slidechanged", leave);
-  for (const change of ["slidechanged", "fragmentshown", "fragmenthidden"]) Reveal.on(change, () => sheets().forEach(answer));
-  window.k8seduDeck = { overflowing, ready, films, playerOf };
+  window.k8seduDeck = { overflowing, ready, films, playerOf, abridge };
 })();

@@ -1,8 +1,8 @@
 """A deck as one self-contained HTML file.
 
 Each slide is a sheet of 1280 × 720, laid out by `deck.css`. When the deck opens, `fit.js` and
-`split.js` make each slide fit, and `deck.js` gives a film the remaining space. The file contains
-the player only once.
+`split.js` make each slide fit, and `deck.js` gives a film the remaining space. `steps.js` makes its
+steps fragments of reveal.js. The file contains the player only once.
 
 Left out: custom themes. As everywhere in k8sedu, there is a light and a dark theme.
 """
@@ -20,6 +20,7 @@ from k8sedu.markup.branding import Branding
 from k8sedu.markup.prose import plain, without_network
 from k8sedu.slides import reveal
 from k8sedu.slides.structure import Block, Deck, Slide
+from k8sedu.stage.browser.embedding import read_page_part
 from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.web.pages.page import linked, players
@@ -82,7 +83,7 @@ def html_of(
 
 def _script() -> str:
     """Join the deck's modules into a plain script, which a site can also load from a USB drive."""
-    modules = "".join(_read(f"slides/{name}.js") for name in ("split", "fit", "deck"))
+    modules = "".join(_read(f"slides/{name}.js") for name in ("split", "fit", "steps", "deck"))
     script = re.sub(r"(?m)^(?:import .*|export )", "", modules)
     return f"(() => {{\n{script}}})();"
 
@@ -144,8 +145,10 @@ def _section(slide: Slide, deck: Deck, *, notes: bool) -> str:
     body = _in_order(_columns(slide.blocks))
     if slide.question and not any(block.kind == "film" or block.fragment for block in slide.blocks):
         body += '<span class="fragment"></span>'  # the answer waits for a key
+    # In an address, reveal.js would take an id of digits for the number of a slide.
+    name = f"cell-{slide.cell}" if slide.cell.isdigit() else slide.cell
     return (
-        f'<section id="{escape(slide.cell, quote=True)}"><div class="sheet {_kind(slide, deck)}">'
+        f'<section id="{escape(name, quote=True)}"><div class="sheet {_kind(slide, deck)}">'
         f'{heading if slide.heading else ""}<div class="body">{body}</div>'
         f"{Branding(deck.logo, deck.footer).html()}</div>{aside}</section>"
     )
@@ -194,5 +197,18 @@ def _drawn(block: Block) -> str:
         start = f'<div class="{block.kind} fragment"{step}'
     if block.kind == "film":
         still = "" if block.still is None else f' data-still="{int(block.still)}"'
-        return f'{start} data-prevent-swipe{still}><div class="frame">{block.html}</div></div>'
+        stops = " ".join(map(str, _find_stops(block.html)))
+        return f'{start} data-stops="{stops}"{still}><div class="frame">{block.html}</div></div>'
     return f"{start}>{block.html}</div>"
+
+
+def _find_stops(player: str) -> list[int]:
+    """Return the frames at which a film waits for a click. reveal.js needs them when it starts,
+    which is before the players do.
+    """
+    whole = read_page_part(player)
+    film = whole.get("lecture") or whole
+    first = (whole.get("start") or 0) if film is whole else 0
+    pauses = {number for number, (read_ms, _) in enumerate(film.get("stops", ())) if read_ms}
+    last = len(film.get("frames", ())) - 1
+    return [first, *sorted(number for number in {*pauses, last} if number > first)]

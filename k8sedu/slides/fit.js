@@ -33,7 +33,7 @@ function overflowOf(sheet) {
 /** @param {HTMLElement} sheet */
 function touchesNumber(sheet) {
   const { left, top } = sheet.getBoundingClientRect();
-  return all(sheet, ".body :is(p, li, td, pre, img)").some((part) => {
+  return all(sheet, ".body :is(p, li, td, pre, img):not(.scrolled *)").some((part) => {
     const box = part.getBoundingClientRect();
     return box.height && box.left - left < NUMBER.right && box.bottom - top > NUMBER.top;
   });
@@ -156,7 +156,7 @@ function splitAndScale(sheet) {
  */
 function fitSheet(sheet) {
   claimRoom(sheet);
-  const sizes = sheet.querySelector(".picture, .film, .chart") ? TYPE_WITH_PICTURE : TYPE;
+  const sizes = sheet.querySelector(".picture, .film, .chart, .scrolled") ? TYPE_WITH_PICTURE : TYPE;
   if (setTypeForCode(sheet, sizes) || setType(sheet, sizes)) return { by: "", parts: [sheet], scale: 1, rest: "" };
   const by = overflowOf(sheet);
   const fonts = all(sheet, ":scope > :is(.heading, .footer)").map(shrinkFont);

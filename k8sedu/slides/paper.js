@@ -19,6 +19,7 @@ async () => {
 
   // Nobody can click on paper. The deck has left room for what is folded.
   for (const fold of document.querySelectorAll("details[data-folded]")) fold.open = true;
+  document.querySelectorAll(".sheet .scrolled").forEach(k8seduDeck.abridge);
 
   // The deck hides one of the two again at every step of a film, so a rule keeps them.
   const style = document.createElement("style");
@@ -30,7 +31,9 @@ async () => {
   document.querySelectorAll(".sheet .heading").forEach(askAndAnswer);
   for (const film of k8seduDeck.films()) {
     const player = k8seduDeck.playerOf(film), { still } = film.closest(".film").dataset;
-    player.freeze(still === undefined ? player.clock.last : player.placeOf(Number(still)));
+    const isStep = still in player.model.get("document").frames;
+    if (still === "0") player.freeze(0); // later steps of a short film can share its instant
+    else player.freeze(isStep ? player.placeOf(Number(still)) : player.clock.last);
   }
   await drawn();
   await drawn(); // a film is placed after its size has changed

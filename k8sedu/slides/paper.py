@@ -34,10 +34,7 @@ def prepare(page: Any) -> list[str]:
 def pdf_of(page: Any) -> bytes:
     """Return a deck as PDF. The page must show the deck in print layout."""
     page.evaluate((files("k8sedu.slides") / "sentences.js").read_text(encoding="utf-8"))
-    printed: bytes = page.pdf(prefer_css_page_size=True, print_background=True)
-    # The same page can still become a PPTX.
-    page.locator(".earlier-sentence").evaluate_all("(all) => all.forEach((one) => one.remove())")
-    return printed
+    return bytes(page.pdf(prefer_css_page_size=True, print_background=True))
 
 
 def save(page: Any, target: Path) -> None:

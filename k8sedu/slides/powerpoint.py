@@ -1,8 +1,9 @@
 """Export a deck to PowerPoint, for lecturers who must submit, edit or combine slides.
 
-The browser has laid out the deck, and `survey.js` reports what is where. Headings, paragraphs,
-lists, code and tables become editable text, and films become shapes. Everything else, such as a
-formula or a chart, becomes a picture with alternative text.
+The browser lays out the deck in the content area of a template, and `survey.js` reports what is
+where. Titles and prose go into the template's placeholders. Code and tables become editable text,
+and a film becomes a group of shapes. Everything else, such as a formula or a chart, becomes a
+picture with alternative text.
 
 Each press of the clicker is a slide: first the steps of a film, then the fragments. A heading asks
 its question until the last of these slides, which adds the answer.
@@ -26,25 +27,33 @@ from k8sedu.host.files import write_whole
 from k8sedu.markup.prose import plain
 from k8sedu.slides.structure import Deck
 from k8sedu.stage.browser.decoding import decode
-from k8sedu.stage.export.drawingml import Box, Cell, Paragraph, Run, Table, TextBox
+from k8sedu.stage.export.drawingml import (
+    NATURAL_LEADING,
+    Box,
+    Cell,
+    Paragraph,
+    Placeholder,
+    Run,
+    Table,
+    TextBox,
+)
 from k8sedu.stage.export.options import Options
 from k8sedu.stage.export.pages import Pages
-from k8sedu.stage.export.powerpoint import Pictures
-from k8sedu.stage.export.presentation import (
-    HEIGHT,
-    WIDTH,
-    Item,
-    Picture,
-    Slide,
-    Transition,
-    presentation,
-)
+from k8sedu.stage.export.powerpoint import RIM, Pictures
+from k8sedu.stage.export.presentation import Item, Picture, Slide, Transition, presentation
+from k8sedu.stage.export.template import HEIGHT, WIDTH, Layout, Template, load_template
+from k8sedu.stage.scenes.text_metrics import BOLD, wrap
 from k8sedu.stage.scenes.theme import Theme
 
 Found = Mapping[str, Any]
 """One thing that `survey.js` has found on a slide."""
 
 LONGEST_ALT = 1_000
+LARGEST_TYPE = 40
+"""The first font size that `fit.js` tries."""
+SMALLEST_TITLE = 12
+LEADING = 1.42
+"""As in `deck.css`. It leaves room for a template's gaps between paragraphs."""
 END_OF_LINE = re.compile(r"</(?:p|li|h\d|tr|pre)>|<br ?/?>")
 INDENT = "\ue002"
 """Stands for one level of indentation while spaces are stripped. It is for private use."""
@@ -59,24 +68,34 @@ SCROLL_TO = """(number) => {
 
 
 class _Film(NamedTuple):
-    """A film on a slide, with the place and the font size of its caption."""
+    """A film on a slide, with the place, the size and the font of its caption."""
 
     pictures: Pictures
+    name: str
     caption: Box
     size: float
+    font: str
 
-    def items(self, place: int) -> list[Item]:
+    def items(self, place: int) -> Iterator[Item]:
         step = self.pictures.steps[place]
-        return [*self.pictures.shapes(step), *self.pictures.caption(step, self.caption, self.size)]
+        yield self.pictures.group(step)
+        for text in self.pictures.caption(step, self.caption, self.size):
+            runs = tuple(replace(run, font=self.font) for run in text.paragraphs[0].runs)
+            yield replace(text, name=self.name, paragraphs=(Paragraph(runs),))
 
 
 @dataclass(slots=True)
 class _Sheet:
-    """One slide of the deck. Each part has the number of the fragment that reveals it, or -1."""
+    """One slide of the deck. Each part has the number of the fragment that reveals it, or -1. It
+    replaces an earlier part of the same name.
+    """
 
+    layout: Layout
     parts: list[tuple[int, Item | _Film]] = field(default_factory=list)
     heading: list[Item] = field(default_factory=list)
     question: list[Item] = field(default_factory=list)
+    placeholders: dict[str, Placeholder] = field(default_factory=dict)
+    """The name of a text → the placeholder that it fills."""
 
     def slides(self, notes: str) -> Iterator[Slide]:
         """Yield a slide for each press of the clicker."""
@@ -89,7 +108,13 @@ class _Sheet:
             for index, (revealed, part) in enumerate(self.parts):
                 if revealed <= fragment:
                     items += part.items(places.get(index, 0)) if isinstance(part, _Film) else [part]
-            yield Slide(items, notes, transition)
+            latest = {item.name: self._in_placeholder(item) for item in items}
+            yield Slide(list(latest.values()), notes, transition, self.layout)
+
+    def _in_placeholder(self, item: Item) -> Item:
+        if isinstance(item, TextBox) and item.name in self.placeholders:
+            return replace(item, placeholder=self.placeholders[item.name])
+        return item
 
     def _clicks(self) -> Iterator[tuple[int, dict[int, int], Transition]]:
         """Yield the last visible fragment, how far each film has come, and the transition."""
@@ -103,26 +128,79 @@ class _Sheet:
                         yield fragment, dict(places), part.pictures.transition
 
 
-def save(deck: Deck, page: Any, target: Path, *, theme: Theme, notes: bool) -> list[str]:
+def lay_out(html: str, template: Template) -> str:
+    """Return a deck whose slides have the room and the font of a template."""
+    zoom = _find_zoom(template)
+    width, height = (side / zoom for side in template.size)
+    font = re.sub(r"[^\w -]", "", template.font_name)
+    rules = [
+        (files("k8sedu.slides") / "template.css").read_text("utf-8"),
+        f'.sheet {{ --font: "{font}"; --beside: {WIDTH - width}px; --below: {HEIGHT - height}px }}',
+        # Our colors for text may be unreadable on another background.
+        "" if template.is_own else ".sheet { --accent: var(--ink); --muted: var(--ink) }",
+    ]
+    for name, layout in _layouts(template).items():
+        body = (*layout.bodies, *template.content.bodies)[0]
+        size = body.size / zoom
+        rules.append(
+            f".sheet.{name} {{ --title: {_margins(layout.title.box, zoom)};"
+            f" --room: {_margins(body.box, zoom)}; --height: {body.box.height / zoom}px;"
+            f" --size: {size}px; --growth: {max(1, size / LARGEST_TYPE)};"
+            f" --leading: {LEADING * max(1, body.spacing)} }}"
+        )
+    return html.replace("</style></head>", f"{' '.join(rules)}</style></head>", 1)
+
+
+def _layouts(template: Template) -> dict[str, Layout]:
+    return {"plain": template.content, "title": template.opening, "part": template.section}
+
+
+def _find_zoom(template: Template) -> float:
+    """Return how much larger a template's slide is than its image on a sheet of the deck."""
+    width, height = template.size
+    return max(width / WIDTH, height / HEIGHT)
+
+
+def _margins(box: Box, zoom: float) -> str:
+    x, y, width, height = (length / zoom for length in box)
+    sides = (y, WIDTH - x - width, HEIGHT - y - height, x)
+    return " ".join(f"{max(side, 0)}px" for side in sides)
+
+
+def save(
+    deck: Deck,
+    page: Any,
+    target: Path,
+    *,
+    theme: Theme,
+    notes: bool,
+    template: Template | None = None,
+) -> list[str]:
     """Write the PPTX atomically, and return remarks on what it cannot play.
 
-    `page` is a browser page with the deck, after `paper.prepare`; `deck` is from `fit.fitted_deck`.
+    `page` is a browser page with the deck from `lay_out`, after `paper.prepare`; `deck` is from
+    `fit.fitted_deck`.
 
     Raises:
         ExportError: python-pptx is not installed.
     """
-    survey = page.evaluate((files("k8sedu.slides") / "survey.js").read_text("utf-8"))
+    template = template or load_template(theme=theme)
+    script = (files("k8sedu.slides") / "survey.js").read_text("utf-8")
+    survey = page.evaluate(script, _find_zoom(template))
     slides: list[Slide] = []
     remarks: list[str] = []
     for number, (slide, found) in enumerate(zip(deck.slides, survey, strict=True)):
         said = "\n\n".join(map(_lines, slide.notes)) if notes else ""
-        slides += _Reader(page, number, theme).sheet(found).slides(said)
+        slides += _Reader(page, number, theme, template).sheet(found).slides(said)
         remarks += [
             f"slide {number + 1}: {target.name} has only a picture of its <{each['played']}>"
-            for each in found
+            for each in found["items"]
             if each.get("played")
         ]
-    write_whole(target, presentation(slides, title=deck.title, language=deck.language, theme=theme))
+    data = presentation(
+        slides, title=deck.title, language=deck.language, theme=theme, template=template
+    )
+    write_whole(target, data)
     return remarks
 
 
@@ -155,30 +233,51 @@ def _with_markers(html: str) -> str:
 class _Reader:
     """Turns what the browser has found on one slide into PowerPoint's items."""
 
-    def __init__(self, page: Any, number: int, theme: Theme) -> None:
-        self.page, self.number, self.theme = page, number, theme
+    def __init__(self, page: Any, number: int, theme: Theme, template: Template) -> None:
+        self.page = page
+        self.number = number
+        self.theme = theme
+        self.template = template
+        self.font = template.content.bodies[0].font
 
-    def sheet(self, survey: list[Found]) -> _Sheet:
-        sheet = _Sheet()
-        readers = {"text": self.text, "table": self.table, "picture": self.picture}
-        for index, found in enumerate(survey):
-            if found["kind"] == "heading":
-                sheet.heading = self.heading(found)
+    def sheet(self, survey: Found) -> _Sheet:
+        # Morph keeps an item in place if it has the same name on the next slide.
+        named = {f"!!{each['kind']} {index}": each for index, each in enumerate(survey["items"])}
+        texts = [name for name, found in named.items() if found.get("is_prose")]
+        texts += [name for name, found in named.items() if found["kind"] == "film"]
+        layout = _layouts(self.template)[survey["layout"]]
+        if layout is self.template.content and len(texts) > 1:
+            layout = self.template.two_contents
+        # The further placeholders of a title slide are for a name or a date.
+        bodies = layout.bodies if survey["layout"] == "plain" else layout.bodies[:1]
+        sheet = _Sheet(layout, placeholders=dict(zip(texts, bodies, strict=False)))
+        content = [name for name, found in named.items() if found.get("is_content")]
+        for name, found in named.items():
+            if found.get("is_footer") and self.template.content.footer:
+                if layout.footer:  # a title slide often has none
+                    words = self.plain_text(found["paragraphs"][0], layout.footer, name)
+                    sheet.parts.append((-1, words))
+            elif found["kind"] == "heading":
+                sheet.heading = self.heading(found, layout.title)
                 if found["question"]:
-                    sheet.question = [self.title(found, found["question"])]
-            elif found["kind"] == "film":
-                sheet.parts.append((found["fragment"], self.film(found, f"{index}/")))
+                    sheet.question = [self.plain_text(found["question"], layout.title, "!!title")]
+            elif found["kind"] == "text":
+                is_alone = content == texts == [name] and bool(bodies)
+                sheet.parts += self.text(found, name, bodies[0].box if is_alone else None)
             else:
-                # Morph keeps an item in place if it has the same name on the next slide.
-                name = f"!!{found['kind']} {index}"
+                readers = {"film": self.film, "table": self.table, "picture": self.picture}
                 sheet.parts.append((found["fragment"], readers[found["kind"]](found, name)))
         return sheet
 
-    def title(self, found: Found, words: Found) -> TextBox:
-        return TextBox("!!title", Box(*found["box"]), (self.paragraph(words),), is_title=True)
+    def plain_text(self, found: Found, own: Placeholder, name: str) -> TextBox:
+        """Return a title or a footer in the style of its placeholder, but smaller if necessary."""
+        runs = self.paragraph(found).runs
+        size = _fit_size("".join(run.text for run in runs), own)
+        runs = tuple(replace(run, size=size, color=None, is_bold=False) for run in runs)
+        return TextBox(name, own.box, (Paragraph(runs),), placeholder=own)
 
-    def heading(self, found: Found) -> list[Item]:
-        title = self.title(found, found["paragraphs"][0])
+    def heading(self, found: Found, own: Placeholder) -> list[Item]:
+        title = self.plain_text(found["paragraphs"][0], own, "!!title")
         if not found["picture"]:
             return [title]
         # A heading with a formula is a picture. Above the slide, its text still names the slide.
@@ -187,14 +286,19 @@ class _Reader:
 
     def paragraph(self, found: Found, left: float = 0) -> Paragraph:
         """Return a paragraph of a box that begins at `left`."""
-        runs = tuple(Run(**_known(Run, run)) for run in found["runs"])
+        runs = tuple(Run(**_known(Run, run), font=self.font) for run in found["runs"])
         indent = found.get("left", left) - left
         return Paragraph(**_known(Paragraph, found) | {"runs": runs, "left": indent})
 
-    def text(self, found: Found, name: str) -> Item:
+    def text(self, found: Found, name: str, room: Box | None) -> Iterator[tuple[int, Item]]:
+        """Yield a text again for each fragment that adds paragraphs to it."""
         box = Box(*found["box"])
-        words = tuple(self.paragraph(each, box.x) for each in found["paragraphs"])
-        return TextBox(name, **_known(TextBox, found) | {"box": box, "paragraphs": words})
+        first = found["fragment"]
+        paragraphs = [(each.get("fragment", first), each) for each in found["paragraphs"]]
+        for last in sorted({first, *(fragment for fragment, _ in paragraphs)}):
+            words = tuple(self.paragraph(each, box.x) for at, each in paragraphs if at <= last)
+            values = _known(TextBox, found) | {"box": room or box, "paragraphs": words}
+            yield last, TextBox(name, **values)
 
     def table(self, found: Found, name: str) -> Item:
         def cell(each: Found) -> Cell:
@@ -208,18 +312,39 @@ class _Reader:
         if "data" in found:
             return Picture(name, box, base64.b64decode(found["data"]), alt)
         # A screenshot has whole pixels, and ends at the edge of the slide.
+        zoom = _find_zoom(self.template)
+        box = Box(*(length / zoom for length in box))
         x, y = max(int(box.x), 0), max(int(box.y), 0)
         right, bottom = int(box.x + box.width + 1), int(box.y + box.height + 1)
         box = Box(x, y, min(right, WIDTH) - x, min(bottom, HEIGHT) - y)
         left, top = self.page.evaluate(SCROLL_TO, self.number)
-        clip = box._replace(x=left + x, y=top + y)._asdict()
-        return Picture(name, box, self.page.screenshot(clip=clip, style=NO_NUMBER), alt)
+        data = self.page.screenshot(
+            clip=box._replace(x=left + x, y=top + y)._asdict(), style=NO_NUMBER
+        )
+        return Picture(name, Box(*(length * zoom for length in box)), data, alt)
 
-    def film(self, found: Found, prefix: str) -> _Film:
+    def film(self, found: Found, name: str) -> _Film:
         options = Options(theme=self.theme, short=found["is_short"], step=found["still"])
         pages = Pages(decode(json.loads(found["film"])), options)
-        pictures = Pictures(pages, Box(*found["box"]), prefix=prefix)
-        return _Film(pictures, Box(*found["caption"]["box"]), found["caption"]["size"])
+        x, y, width, height = found["box"]
+        room = Box(x + RIM, y + RIM, width - 2 * RIM, height - 2 * RIM)
+        pictures = Pictures(pages, room, prefix=f"{name.rpartition(' ')[2]}/")
+        caption = found["caption"]
+        return _Film(pictures, name, Box(*caption["box"]), caption["size"], self.font)
+
+
+def _fit_size(text: str, own: Placeholder) -> float:
+    """Return the largest font size at which a text fits a placeholder, up to that one's own.
+    PowerPoint shrinks a text only after someone edits it.
+    """
+    text = text.upper() if own.has_capitals else text
+    size = own.size
+    while size > SMALLEST_TITLE:
+        lines = len(wrap(text, own.box.width / BOLD, size))
+        if lines == 1 or lines * size * NATURAL_LEADING * own.spacing <= own.box.height:
+            break
+        size -= 1
+    return size
 
 
 def _known(kind: type[Any], found: Found) -> dict[str, Any]:

@@ -10,7 +10,6 @@ async () => {
     page.querySelectorAll("*").forEach(({ shadowRoot }, number) => {
       if (shadowRoot) twins[number].attachShadow({ mode: "open" }).append(...[...shadowRoot.children].map((child) => child.cloneNode(true)));
     });
-    copy.classList.add("earlier-sentence");
     return copy;
   }
 

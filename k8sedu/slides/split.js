@@ -3,7 +3,7 @@
 /** @typedef {{node: Node, offset: number, top: number, bottom: number}} Atom Content that stays together, such as a line of code. */
 /** @typedef {{atom: Atom, before: Atom, top: number, bottom: number, cost: number}} Break One slide ends at `bottom`; the next starts at `top`. */
 
-const ATOMS = `.film, .picture, .chart, .columns, .choices, .k8sedu-plotly, .k8sedu-missing, img, svg, canvas, video, audio, iframe, object, embed,
+const ATOMS = `.film, .picture, .chart, .scrolled, .columns, .choices, .k8sedu-plotly, .k8sedu-missing, img, svg, canvas, video, audio, iframe, object, embed,
   mjx-container, math, tr, input, select, textarea, button, details:not([open])`;
 const INTRODUCTIONS = "h1, h2, h3, h4, h5, h6, thead, caption, summary, dt";
 const LINES = /[^\n]+/g;
@@ -108,6 +108,25 @@ export function chooseBreaks(sheet) {
   const chosen = [];
   for (let index = best[best.length - 1].start; index; index = best[index].start) chosen.push(breaks[index]);
   return chosen;
+}
+
+// ---- scrolled outputs
+
+/** Paper cannot scroll, so cut what is out of sight, and say how much that is. @param {HTMLElement} box */
+export function abridge(box) {
+  if (box.scrollHeight <= box.clientHeight + 1) return;
+  const note = Object.assign(document.createElement("p"), { className: "omitted", textContent: "…" });
+  box.append(note);
+  const end = box.getBoundingClientRect().bottom - note.getBoundingClientRect().height - PADDING;
+  const hidden = [...box.childNodes].flatMap((child) => [...atomsOf(child)]).slice(1, -1).filter(({ bottom }) => bottom > end);
+  if (!hidden.length) return note.remove();
+  const [{ node, offset }] = hidden;
+  const lines = new Set(hidden.map(({ top }) => Math.round(top))).size;
+  note.textContent = document.documentElement.lang === "en" ? `… ${lines} more` : `……还有 ${lines} 行`;
+  if (node instanceof Text) range.setStart(node, offset);
+  else range.setStartBefore(node);
+  range.setEndBefore(note);
+  range.deleteContents();
 }
 
 // ---- tables with too many columns

@@ -27,7 +27,7 @@ from k8sedu.markup.prose import closed, coloured, plain
 from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.web.pages.cells import Content, contents_of
-from k8sedu.web.pages.outputs import Shown, without_data
+from k8sedu.web.pages.outputs import PLAYER, Shown, without_data
 
 ROOM = 16.0
 """Estimated number of lines that fit on a slide, for notebooks without metadata."""
@@ -35,8 +35,12 @@ ROOM = 16.0
 ABOVE_FILM = 6
 """Maximum number of lines of code that share a slide with their film."""
 
+SCROLLED = ("scroll-output", "output_scroll")
+"""The tags with which Jupyter Book marks an output as scrolled."""
+SCROLLABLE = {"text", "table", "prose", "formula", "html", "picture", "missing"}
+ONE_FILM = re.compile(r'<div class="k8sedu-film".*?</noscript></div>', re.DOTALL)
+
 LINE_EM = 46.0
-BELOW = {"slideshow": {"slide_type": "subslide"}}
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +56,8 @@ class Block:
     """The step of a film that is shown on paper."""
     step: int = 0
     """The number of the fragment with which the block appears; 0 if it is there at once."""
+    is_answer: bool = False
+    """Whether a handout leaves the block out."""
 
 
 FOUND = " → "
@@ -87,6 +93,7 @@ class Slide:
     blocks: list[Block] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
     question: str = ""
+    is_answer: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -175,6 +182,7 @@ def _gathered(pieces: Sequence[Piece], *, by_hand: bool) -> list[Slide]:
         opens, below = _opens(piece, by_hand=by_hand, full=full)
         if opens or not slides:
             slides.append(_opened(piece, slides, below=below and bool(slides)))
+            slides[-1].is_answer = piece.cell.says("answer")
             column, step, lines = 0, 0, 0.0
         column += piece.cell.says("column")
         step += piece.cell.says("fragment")
@@ -182,7 +190,13 @@ def _gathered(pieces: Sequence[Piece], *, by_hand: bool) -> list[Slide]:
         inner = piece.heading and slides[-1].cell != piece.cell.id
         extra = (Block("prose", f"<h3>{piece.heading}</h3>", piece.cell.id),) if inner else ()
         slides[-1].blocks += [
-            replace(block, fragment=step > 0, step=step, column=column)
+            replace(
+                block,
+                fragment=step > 0,
+                step=step,
+                column=column,
+                is_answer=piece.cell.says("answer"),
+            )
             for block in (*extra, *piece.blocks)
         ]
     if slides:
@@ -269,7 +283,7 @@ def _pieces(content: Content, code_language: str, *, by_hand: bool) -> Iterator[
         first, *others = [html] if by_hand else _sections(html)
         yield _prose(cell, first)
         for number, section in enumerate(others, start=2):
-            yield _prose(replace(cell, id=f"{cell.id}-{number}", metadata={}), section)
+            yield _prose(_continue_cell(cell, str(number)), section)
     elif cell.kind == "code":
         yield from _parted(_code(cell, results, code_language))
 
@@ -277,16 +291,31 @@ def _pieces(content: Content, code_language: str, *, by_hand: bool) -> Iterator[
 def _code(cell: Cell, results: Sequence[Shown], code_language: str) -> Piece:
     # A view marks the details below its film, for which a slide has no room.
     results = [result for result in results if 'class="k8sedu-details"' not in result.html[:200]]
+    results = [each for result in results for each in _separate_films(result)]
+    lines = sum(_height(result) for result in results)
+    is_scrolled = cell.metadata.get("scrolled") is True or cell.says(*SCROLLED)
+    if is_scrolled and lines > ROOM and all(result.kind in SCROLLABLE for result in results):
+        html = "".join(f'<div class="{each.kind}">{each.html}</div>' for each in results)
+        results = [Shown("scrolled", html)]
+        lines = _height(results[0])
     blocks = [
         Block(result.kind, without_data(result.html), cell.id, still=cell.metadata.get("still"))
         for result in results
         if result.kind != "fold"
     ]
-    lines = sum(_height(result) for result in results)
     if not cell.says(*HIDDEN_INPUT) and cell.source.strip():
         blocks.insert(0, Block("code", coloured(_bare(cell.source), code_language), cell.id))
         lines += 0.7 * (cell.source.count("\n") + 1) + 0.6
     return Piece(cell, 0, "", "", tuple(blocks), "", lines, ())
+
+
+def _separate_films(result: Shown) -> list[Shown]:
+    """Return each film of a row, as from `together`, by itself. In a row, they are too small."""
+    films = ONE_FILM.findall(result.html) if result.kind == "film" else []
+    if len(films) < 2:
+        return [result]
+    alone = (re.sub(r' data-clock="[^"]*"', "", film).replace(PLAYER, "") for film in films)
+    return [result._replace(html=film) for film in alone]
 
 
 def _parted(piece: Piece) -> Iterator[Piece]:
@@ -310,13 +339,13 @@ def _parted(piece: Piece) -> Iterator[Piece]:
 
 
 def _by_picture(piece: Piece) -> Iterator[Piece]:
-    """Yield a piece, with a subslide for each further picture, because two do not fit above each
-    other. A picture whose author has set its size stays where it is.
+    """Yield a piece, with a subslide for each further picture or film, because two do not fit above
+    each other. A picture whose author has set its size stays where it is.
     """
     starts = [
         place
         for place, block in enumerate(piece.blocks)
-        if block.kind == "picture" and "data-sized" not in block.html
+        if block.kind in {"picture", "film"} and "data-sized" not in block.html
     ]
     first, *others = pairwise((0, *starts[1:], len(piece.blocks)))
     yield replace(piece, blocks=piece.blocks[slice(*first)])
@@ -326,8 +355,14 @@ def _by_picture(piece: Piece) -> Iterator[Piece]:
 
 def _below(piece: Piece, name: str, blocks: tuple[Block, ...], *, lines: float) -> Piece:
     """Return some blocks of a cell as a subslide."""
-    cell = replace(piece.cell, id=f"{piece.cell.id}-{name}", metadata=BELOW)
+    cell = _continue_cell(piece.cell, name, "subslide")
     return replace(piece, cell=cell, blocks=blocks, lines=lines, remarks=())
+
+
+def _continue_cell(cell: Cell, name: str, *tags: str) -> Cell:
+    """Return a further part of a cell. It has its own place, but is an answer if the cell is."""
+    kept = cell.tags & {"answer"}
+    return replace(cell, id=f"{cell.id}-{name}", metadata={"tags": [*tags, *kept]})
 
 
 def _bare(source: str) -> str:
@@ -380,7 +415,7 @@ def _text_height(html: str) -> float:
 
 def _height(one: Shown) -> float:
     """Return the estimated height of an output in lines of a slide."""
-    if one.kind in {"film", "picture", "chart"}:
+    if one.kind in {"film", "picture", "chart", "scrolled"}:
         return 15.0 if one.kind == "film" else 11.0
     if one.kind == "table":
         return 0.9 * one.html.count("<tr")

@@ -1,7 +1,7 @@
-// Read a deck in print layout, and return what each slide shows: text, tables, pictures, panels and films, with their places in px.
+// Read a deck in print layout, and return what each slide shows: text, tables, pictures, panels and films, with their places in px, times `zoom`.
 // Whatever cannot be text is returned as a picture, so nothing is lost. The build evaluates this function; it is not part of the deck.
 
-() => {
+(zoom) => {
   const DRAWN = "img, svg, canvas, video, audio, iframe, object, embed, math, mjx-container, .katex, [data-tex], input, select, textarea, button, details, .html, .formula, .k8sedu-plotly";
   const PLAYED = "video, audio, iframe, object, embed";
   const PLAIN_FORMULA = /^[A-Za-z0-9+\-=<>(),./ ]+$/; // such as n or 2f + 1, which needs no typesetting
@@ -12,7 +12,7 @@
   const pixel = new OffscreenCanvas(1, 1).getContext("2d", { willReadFrequently: true });
   const colors = new Map();
   let sheet, origin, paper, items, flow;
-  let shrunk = 1; // the scale of the element that is being read
+  let shrunk = zoom; // the scale of the element that is being read
 
   // ---- places and colors
 
@@ -23,7 +23,7 @@
 
   function boxOf(thing) {
     const { left, top, width, height } = thing.getBoundingClientRect();
-    return [left - origin.left, top - origin.top, width, height];
+    return [left - origin.left, top - origin.top, width, height].map((length) => length * zoom);
   }
 
   // A canvas reads every notation of a color, and blends a translucent one with the paper.
@@ -44,7 +44,7 @@
 
   function add(element, item) {
     flow = undefined;
-    items.push({ fragment: fragmentOf(element), ...item });
+    items.push({ fragment: fragmentOf(element), is_content: Boolean(element.closest(".body")), ...item });
     return items.at(-1);
   }
 
@@ -130,15 +130,16 @@
       return addPicture(block, box, runs.map((run) => run.text).join(""));
     }
     const gap = flow ? y - flow.bottom : 0, home = block.closest(".column, .body");
-    if (!home || flow?.home !== home || flow.item.fragment !== fragmentOf(block) || gap < -2) {
-      const text = add(block, { kind: "text", paragraphs: [] });
+    const fragment = fragmentOf(block), is_prose = Boolean(home) && !isOnPanel(block);
+    if (!home || flow?.home !== home || flow.fragment > fragment || flow.item.is_prose !== is_prose || gap < -2) {
+      const text = add(block, { kind: "text", paragraphs: [], is_prose, is_footer: block.matches(".footer") });
       flow = { item: text, home, top: y, bottom: y, left: Infinity, right, starts: new Map() };
     }
     const marker = isFirst ? markerOf(item) : {}, depth = listsAround(block);
     // A further paragraph of an item is one level deeper; on the same level, it would restart the numbers.
     const level = depth - Number(Boolean(isFirst));
-    flow.item.paragraphs.push({ ...paragraphOf(block, runs), ...marker, left, hanging, level, above: Math.max(0, y - flow.bottom) });
-    Object.assign(flow, { bottom: y + height, left: Math.min(flow.left, left - hanging), right: Math.max(flow.right, right) });
+    flow.item.paragraphs.push({ ...paragraphOf(block, runs), ...marker, fragment, left, hanging, level, above: Math.max(0, y - flow.bottom) });
+    Object.assign(flow, { fragment, bottom: y + height, left: Math.min(flow.left, left - hanging), right: Math.max(flow.right, right) });
     flow.item.box = [flow.left, flow.top, flow.right - flow.left, flow.bottom - flow.top];
   }
 
@@ -164,11 +165,10 @@
     add(pre, { kind: "text", box: boxOf(pre), paragraphs: lines.map((runs) => paragraphOf(pre, runs)), stroke, ...look });
   }
 
-  // A heading that asks also gets its question alone, in the style of the answer.
+  // A heading that asks also gets its question alone.
   function addHeading(heading) {
     const runs = trimmed([...runsOf(heading.childNodes, heading)]), found = heading.querySelector(".found");
-    const { color, is_bold } = runOf("", heading, heading);
-    const asked = found && trimmed([...runsOf([heading.firstElementChild], heading)]).map((run) => ({ ...run, color, is_bold }));
+    const asked = found && trimmed([...runsOf([heading.firstElementChild], heading)]);
     const picture = runs.some((run) => run.isDrawn) ? { box: boxOf(heading), alt: runs.map((run) => run.text).join("") } : null;
     add(heading, { kind: "heading", box: boxOf(heading), paragraphs: [paragraphOf(heading, runs)], question: asked && paragraphOf(heading, asked), picture });
   }
@@ -206,7 +206,7 @@
 
   function addPicture(element, box, alt) {
     const [x, y, width, height] = box;
-    if (Math.min(x + width, origin.width) - Math.max(x, 0) < 1 || Math.min(y + height, origin.height) - Math.max(y, 0) < 1) return; // the deck does not show it either
+    if (Math.min(x + width, origin.width * zoom) - Math.max(x, 0) < 1 || Math.min(y + height, origin.height * zoom) - Math.max(y, 0) < 1) return; // the deck does not show it either
     const played = element.matches(PLAYED) ? element : element.querySelector(PLAYED);
     add(element, { kind: "picture", box, alt, played: played?.localName ?? "" });
   }
@@ -283,6 +283,6 @@
   return [...document.querySelectorAll(".slides section > .sheet")].map((each) => {
     [sheet, origin, paper, items, flow] = [each, each.getBoundingClientRect(), css(each).backgroundColor, [], undefined];
     visit(sheet);
-    return items;
+    return { layout: ["title", "part"].find((name) => sheet.classList.contains(name)) ?? "plain", items };
   });
 }

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -137,3 +138,22 @@ def test_powerpoint_has_every_word_on_a_slide(built: tuple[Path, list[str]]) -> 
     assert 0.6 * line.font.size * len(line.text) < pods.width
     for slide in slides:
         assert slide.has_notes_slide == (slide.shapes.title.text == "List")
+
+
+@pytest.mark.needs("poppler")
+@pytest.mark.parametrize("mime", ["text/plain", "text/html"])
+def test_a_scrolled_output_takes_one_slide(browser: Any, tmp_path: Path, mime: str) -> None:
+    """The deck has all of it. On paper, the lines that are shown and the note add up."""
+    rows = words("S", 200, "<tr><td>{}</td></tr>")
+    data = f"<table>{rows}</table>" if mime == "text/html" else words("S", 200)
+    cell = replace(output("long", mime, data), metadata={"scrolled": True})
+    deck = deck_of(Notebook(tmp_path / "a.ipynb", (prose("head", "## Ports"), cell)))
+    order = Order(html=tmp_path / "a.html", pdf=tmp_path / "a.pdf", pptx=tmp_path / "a.pptx")
+    assert inspect(deck, html_of(deck), replace(order, strict=True), browser) == []
+    assert (
+        len(WORD.findall(html_of(deck).partition("<section")[2].partition("</section")[0])) == 200
+    )
+    (slide,) = slides_of(order.pptx)
+    for text in (*pdf_texts(order.pdf), " ".join(slide.element.xpath(".//a:t/text()"))):
+        (omitted,) = re.findall(r"… (\d+) more", text)
+        assert 5 < len(WORD.findall(text)) == 200 - int(omitted)

@@ -150,7 +150,7 @@ def test_a_pptx_has_a_slide_for_each_step(titled: dict[str, list[Any]]) -> None:
 def test_prose_is_editable_and_a_fragment_waits(titled: dict[str, list[Any]]) -> None:
     """Paragraphs and lists share a text box. A paragraph with a fraction is a described picture."""
     before, after = titled["Text"]
-    _, prose, formula = before.shapes
+    _, prose, formula, _ = before.shapes
     paragraphs = prose.text_frame.paragraphs
     assert [(each.text, each.level) for each in paragraphs] == [
         ("Some bold, code and a link, for 2f + 1 servers.", 0),
@@ -164,12 +164,12 @@ def test_prose_is_editable_and_a_fragment_waits(titled: dict[str, list[Any]]) ->
     assert runs["link"].hyperlink.address == "https://example.org/a?b&c"
     assert formula.element.xpath(".//@descr") == ["A fraction \\frac{n}{2} is drawn."]
     assert Image.open(io.BytesIO(formula.image.blob)).convert("L").getextrema()[0] < 100
-    assert after.shapes[-1].text_frame.text == "Only after a key."
+    assert after.shapes[-2].text_frame.text == "Only after a key."
 
 
 def test_code_and_tables_are_editable(titled: dict[str, list[Any]]) -> None:
     """Code keeps its indentation, and a table its merged cells and colors."""
-    ((_, code, *_, frame),) = (slide.shapes for slide in titled["Outputs"])
+    ((_, code, *_, frame, _),) = (slide.shapes for slide in titled["Outputs"])
     assert code.text_frame.text == "for n in range(3):\n    print(n)"
     cells = list(frame.table.iter_cells())
     assert [each.text for each in cells] == ["both", "", "a", "b < c"]
@@ -180,7 +180,7 @@ def test_the_rest_becomes_pictures(
     built: tuple[Order, list[str]], titled: dict[str, list[Any]]
 ) -> None:
     """A bitmap keeps its bytes and proportions, HTML is a picture, and the build names a video."""
-    ((_, image, html),) = (slide.shapes for slide in titled["Media"])
+    ((_, image, html, _),) = (slide.shapes for slide in titled["Media"])
     assert image.image.blob == bitmap()
     assert image.width / image.height == pytest.approx(2, abs=0.01)
     assert [each.element.xpath(".//@descr") for each in (image, html)] == [["a red box"], ["Watch"]]

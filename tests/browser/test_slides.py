@@ -126,7 +126,7 @@ def test_a_deck_asks_for_nothing(watch: Watch, deck: Path) -> None:
     an error.
     """
     watched = opened(watch, deck)
-    for expected in ("film", "formula", "formula", "chart", "table"):
+    for expected in ("film", "formula", "chart", "table"):
         watched.page.keyboard.press("n")
         assert at(watched) == expected
     assert (
@@ -138,7 +138,7 @@ def test_a_deck_asks_for_nothing(watch: Watch, deck: Path) -> None:
 def test_a_fragment_waits_for_a_key(watch: Watch, deck: Path) -> None:
     """A fragment is hidden until the next key press."""
     watched = opened(watch, deck, "#/formula")
-    seen = "getComputedStyle(document.querySelector('.fragment')).visibility"
+    seen = "getComputedStyle(document.querySelector('#formula .fragment')).visibility"
     assert watched.page.evaluate(seen) == "hidden"
     watched.page.keyboard.press("ArrowRight")
     watched.page.wait_for_function(f"() => {seen} === 'visible'")
@@ -177,9 +177,12 @@ def test_a_clicker_is_enough_for_a_lecture(watch: Watch, deck: Path) -> None:
         page.wait_for_function(rests)
     assert at(watched) == "formula"
     assert len(told) == page.evaluate(f"{CLOCK}.film.stops.filter(([read]) => read).length")
+    for caption in reversed(told):
+        page.keyboard.press("PageUp")
+        page.wait_for_function(f"(told) => {PLAYER}.caption.textContent === told", arg=caption)
+        assert at(watched) == "film"
     page.keyboard.press("PageUp")
-    page.keyboard.press("PageUp")
-    assert at(watched) == "title", "a film that was seen does not stand in the way back"
+    assert at(watched) == "title"
 
 
 def test_every_caption_can_be_read(watch: Watch, deck: Path) -> None:
@@ -188,11 +191,14 @@ def test_every_caption_can_be_read(watch: Watch, deck: Path) -> None:
 
 
 def test_a_slide_with_a_film_can_be_skipped(watch: Watch, deck: Path) -> None:
-    """The key N moves to the next slide during a film."""
+    """The keys N and P move by a whole slide during a film."""
     watched = opened(watch, deck, "#/film")
     watched.page.keyboard.press("ArrowRight")
     watched.page.keyboard.press("n")
     assert at(watched) == "formula"
+    watched.page.keyboard.press("p")
+    watched.page.keyboard.press("p")
+    assert at(watched) == "title"
 
 
 def test_a_film_rests_when_its_slide_is_left(watch: Watch, deck: Path) -> None:
@@ -202,7 +208,7 @@ def test_a_film_rests_when_its_slide_is_left(watch: Watch, deck: Path) -> None:
     watched.page.locator(".play").click()
     assert watched.page.evaluate(f"{CLOCK}.playing")
     watched.page.keyboard.press("Escape")
-    watched.page.keyboard.press("PageDown")
+    watched.page.keyboard.press("n")
     assert not watched.page.evaluate(f"{CLOCK}.playing")
 
 

@@ -102,3 +102,25 @@ def test_a_word_can_select_several_lessons() -> None:
     assert [path.parent.name for path in _find_notebooks("7-9", "zh")] == ["zh"] * 3
     assert [path.name for path in _find_notebooks("raft", None)] == ["raft.ipynb"]
     assert "neither a file" in CliRunner().invoke(main, ["slides", "lease.md"]).output
+
+
+@pytest.mark.parametrize(
+    ("options", "sentence"),
+    [
+        ("--template notes.txt", "add --pptx FILE"),
+        ("--template notes.txt --pptx a.pptx", "notes.txt cannot be read as a template"),
+        ("--template own.pptx --pptx own.pptx --force", "is never replaced"),
+        ("--watch --pptx a.pptx", "leave out --pptx"),
+    ],
+)
+def test_a_bad_call_writes_nothing(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, options: str, sentence: str
+) -> None:
+    """It is refused before the notebook runs."""
+    monkeypatch.chdir(tmp_path)
+    for name in ("notes.txt", "own.pptx"):
+        Path(name).write_text("hello")
+    answer = CliRunner().invoke(main, ["slides", "raft", *options.split()])
+    assert answer.exit_code in {1, 2}
+    assert sentence in answer.stderr
+    assert len(list(tmp_path.iterdir())) == 2

@@ -38,6 +38,7 @@ def test_eslint_finds_nothing() -> None:
         "k8sedu/slides/fit.js",
         "k8sedu/slides/sentences.js",
         "k8sedu/slides/split.js",
+        "k8sedu/slides/steps.js",
         "tests/js",
     )
     result = run("eslint/bin/eslint.js", *settings, *folders)

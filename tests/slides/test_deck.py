@@ -107,3 +107,30 @@ def test_only_a_short_text_makes_a_later_title_slide() -> None:
     cells = (Cell(f"c{number}", "markdown", f"# T\n{text}") for number, text in enumerate(texts))
     layouts = re.findall(r'<div class="sheet (\w+)"', html_of(deck(*cells)))
     assert layouts == ["title", "title", "plain", "plain", "plain"]
+
+
+@pytest.mark.parametrize("tags", [[], ["keep-stderr"]])
+def test_a_tag_keeps_stderr(tags: list[str]) -> None:
+    """Without the tag, the warning becomes a remark."""
+    warning = {"output_type": "stream", "name": "stderr", "text": "unused variable"}
+    slides = deck(Cell("c", "code", "compile()", {"tags": tags}, (warning,)))
+    assert ("unused variable" in html_of(slides)) == bool(tags) != bool(slides.remarks)
+
+
+@pytest.mark.parametrize(
+    ("text", "is_shown"),
+    [
+        ("<Axes: title={'left': 'n5 leads'}>", False),
+        ("array([[<Axes: >, <Axes: >]], dtype=object)", False),
+        ("[<matplotlib.lines.Line2D at 0x7f>]", False),
+        ("Text(0.5, 1.0, 'Terms')", False),
+        ("[3, 5]", True),
+    ],
+)
+def test_a_chart_comes_without_the_text_for_its_axes(text: str, is_shown: bool) -> None:
+    """Another value stays, and so does this text in a cell without a chart."""
+    value = {"output_type": "execute_result", "data": {"text/plain": text}}
+    chart = {"output_type": "display_data", "data": {"image/png": "AA=="}}
+    for outputs, expected in (((value, chart), is_shown), ((value,), True)):
+        (slide,) = deck(Cell("c", "code", "plot()", {}, outputs)).slides
+        assert any(block.kind == "text" for block in slide.blocks) == expected

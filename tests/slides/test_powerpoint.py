@@ -26,8 +26,12 @@ SURVEY = [
 """What a browser reports of the slide; `tests/browser/test_paper.py` has a real one."""
 
 
+def page_with(items: list[Any]) -> SimpleNamespace:
+    return SimpleNamespace(evaluate=lambda *_: [{"layout": "plain", "items": items}])
+
+
 def saved(path: Path, *, notes: bool) -> list[Any]:
-    page = SimpleNamespace(evaluate=lambda _: [SURVEY])
+    page = page_with(SURVEY)
     assert powerpoint.save(DECK, page, path, theme="dark", notes=notes) == []
     return slides_of(path)
 
@@ -41,16 +45,15 @@ def test_fragments_come_in_their_order(tmp_path: Path) -> None:
         ["谁？→ n1", "second", "first"],
     ]
     assert {slide.notes_slide.notes_text_frame.text for slide in slides} == {"say this"}
-    title = slides[0].shapes.title
-    assert (title.left, title.top) == (64 * 9525, 44 * 9525)
-    assert title.text_frame.paragraphs[0].runs[0].font.size.pt == 30
+    inherited = slides[0].shapes.title.element.xpath(".//a:xfrm | .//@sz | .//a:latin")
+    assert inherited == [], "the title has the place and the font of its placeholder"
 
 
 def test_lists_in_notes_keep_their_markers(tmp_path: Path) -> None:
     """Numbers begin where the list begins, and continue after a nested list."""
     notes, _ = html_of("Steps:\n\n3. vote\n   - once\n\n4. count\n\nDone.")
     deck = Deck("Raft", "en", (Slide("a", notes=[notes]),))
-    page = SimpleNamespace(evaluate=lambda _: [SURVEY])
+    page = page_with(SURVEY)
     powerpoint.save(deck, page, tmp_path / "a.pptx", theme="light", notes=True)
     text = slides_of(tmp_path / "a.pptx")[0].notes_slide.notes_text_frame.text
     assert text == "Steps:\n3. vote\n    • once\n4. count\nDone."
@@ -63,7 +66,7 @@ def test_a_handout_has_no_notes(tmp_path: Path) -> None:
 
 def test_an_answer_waits_for_a_click(tmp_path: Path) -> None:
     """A question without fragments or a film gets a slide before its answer."""
-    page = SimpleNamespace(evaluate=lambda _: [SURVEY[:1]])
+    page = page_with(SURVEY[:1])
     powerpoint.save(DECK, page, tmp_path / "a.pptx", theme="light", notes=False)
     titles = [slide.shapes.title.text for slide in slides_of(tmp_path / "a.pptx")]
     assert titles == ["谁？", "谁？→ n1"]

@@ -24,6 +24,7 @@ RUN = f"ln {FILL} highlight latin ea cs hlinkClick"
 ORDER = {
     "presentation": "sldMasterIdLst notesMasterIdLst sldIdLst sldSz notesSz defaultTextStyle",
     "sld": "cSld clrMapOvr transition AlternateContent timing",
+    "nvGrpSpPr": "cNvPr cNvGrpSpPr nvPr",
     "sp": "nvSpPr spPr style txBody",
     "nvSpPr": "cNvPr cNvSpPr nvPr",
     "pic": "nvPicPr blipFill spPr",
@@ -36,7 +37,7 @@ ORDER = {
     "custGeom": "avLst gdLst ahLst cxnLst rect pathLst",
     "ln": f"{FILL} prstDash custDash round headEnd tailEnd",
     "txBody": "bodyPr lstStyle p",
-    "pPr": "lnSpc spcBef spcAft buClr buFont buNone buAutoNum buChar",
+    "pPr": "lnSpc spcBef spcAft buClr buFontTx buNone buAutoNum buChar",
     "r": "rPr t",
     "rPr": RUN,
     "tbl": "tblPr tblGrid tr",
@@ -106,15 +107,26 @@ def slides_of(pptx: Path) -> list[Any]:
     assert list(misordered(pptx)) == []
     slides = list(Presentation(str(pptx)).slides)
     for slide in slides:
-        assert len({shape.shape_id for shape in slide.shapes}) == len(slide.shapes)
-        assert len({shape.name for shape in slide.shapes}) == len(slide.shapes)
-        assert all(shape.width >= 0 and shape.height >= 0 for shape in slide.shapes)
+        shapes = list(shapes_of(slide))
+        assert len({shape.shape_id for shape in shapes}) == len(shapes)
+        assert len({shape.name for shape in shapes}) == len(shapes)
+        assert all(shape.width >= 0 and shape.height >= 0 for shape in shapes)
     return slides
 
 
+def shapes_of(owner: Any) -> Iterator[Any]:
+    """Yield the shapes of a slide, including those in groups."""
+    for shape in owner.shapes:
+        yield shape
+        if hasattr(shape, "shapes"):
+            yield from shapes_of(shape)
+
+
 def slide_texts(slide: Any) -> dict[str, str]:
-    """Return the text of each shape that has one, by its name."""
-    written = (shape for shape in slide.shapes if shape.element.xpath("p:txBody"))
+    """Return the text of each shape by its name, except for the slide's number."""
+    written = (
+        shape for shape in shapes_of(slide) if shape.element.xpath("p:txBody[not(.//a:fld)]")
+    )
     return {shape.name: shape.text_frame.text for shape in written}
 
 

@@ -1,6 +1,7 @@
 """Choose the words of a lesson's text that belong on a slide.
 
 A lesson sets each new term, question and finding in bold, so those sentences are its key sentences.
+A list is an exhibit, like a table: a slide shows all its items or none.
 """
 
 from __future__ import annotations
@@ -10,12 +11,22 @@ from collections.abc import Sequence
 from itertools import pairwise
 from unicodedata import east_asian_width
 
-BLOCK = re.compile(r"^```.*?^```|^\$\$.*?\$\$|^ *\S.*?(?=\n\n|\n```|\Z)", re.DOTALL | re.MULTILINE)
-EXHIBIT = re.compile(r"\A(?:```| {4}|\||<(?:div|table|svg|video)|\\begin|\\\[)|\$\$|!\[|<img")
+MARKER = r"(?:[-*+]|\d+[.)]) +"
+LIST = re.compile(
+    rf"^{MARKER}[^\n]*(?:\n+(?:{MARKER}| {{2,}}\S)[^\n]*|\n(?!```)[^\s#][^\n]*)*", re.MULTILINE
+)
+"""Matches a whole list, with its blank lines, nested lists and wrapped lines."""
+BLOCK = re.compile(
+    rf"^```.*?^```|^\$\$.*?\$\$|{LIST.pattern}|^ *\S.*?(?=\n\n|\n```|\n(?:[-*+]|1[.)]) |\Z)",
+    re.DOTALL | re.MULTILINE,
+)
+EXHIBIT = re.compile(
+    rf"\A(?:```| {{4}}|\||<(?:div|table|svg|video)|\\begin|\\\[|{MARKER})|\$\$|!\[|<img"
+)
 IMAGE = re.compile(r"!\[|<img")
 FIGURE = re.compile(rf"\$\$|\\begin|\\\[|{IMAGE.pattern}")
 """Matches the start of a formula or a picture."""
-ITEM = re.compile(r"^(?:[-*]|\d+\.) +", re.MULTILINE)
+ITEM = re.compile(rf"^( *{MARKER})", re.MULTILINE)
 SENTENCE_END = re.compile(
     r"`[^`]*`|\$[^$]*\$|\[[^\]]*\]\([^)]*\)|\([^()]*\)|（[^（）]*）|\b(?:e\.g|i\.e|vs|Fig)\."
     r"|(?P<end>[.?!][”\"]?(?:\*\*)?\s+|[。？！]”?(?:\*\*(?=\s|$))?\s*)"
@@ -31,11 +42,48 @@ REFERS_BACK = re.compile(r"(?:This|That|These|It|They|Its|Such|For that)\b|[这�
 
 
 def split_blocks(markdown: str) -> tuple[list[str], list[str]]:
-    """Return the paragraphs and list items of a text, and its code, tables and pictures."""
+    """Return the paragraphs of a text, and its lists, code, tables and pictures."""
     blocks = BLOCK.findall(markdown)
-    prose = [block for block in blocks if not EXHIBIT.search(block)]
-    paragraphs = [item.strip() for block in prose for item in ITEM.split(block) if item.strip()]
-    return paragraphs, [block for block in blocks if block not in prose]
+    paragraphs = [block.strip() for block in blocks if not EXHIBIT.search(block)]
+    return paragraphs, [block for block in blocks if EXHIBIT.search(block)]
+
+
+def split_at_lists(markdown: str) -> list[tuple[str, str]]:
+    r"""Return each list after the text that leads up to it, and finally the rest without a list.
+
+    >>> split_at_lists("Two roles:\n- leader\n\n- follower\n\nBoth vote.")
+    [('Two roles:', '- leader\n\n- follower'), ('Both vote.', '')]
+    """
+    passages = []
+    before: list[str] = []
+    for block in BLOCK.findall(markdown):
+        if LIST.match(block):
+            passages.append(("\n\n".join(before), block))
+            before = []
+        else:
+            before.append(block)
+    return [*passages, ("\n\n".join(before), "")]
+
+
+def shorten_list(items: str, room: int) -> str:
+    r"""Return every item of a list. If they do not fit, each keeps only its first sentences.
+
+    >>> shorten_list("1. A leader leads. It is alone.\n2. A follower waits. It is quiet.", 40)
+    '1. A leader leads.\n2. A follower waits.'
+    """
+    if width_of(items) <= room or re.search(rf"```|\n *\||{FIGURE.pattern}", items):
+        return items
+    _, *pieces = ITEM.split(items)
+    markers = pieces[::2]
+    lines = []
+    for marker, item in zip(markers, pieces[1::2], strict=True):
+        label, *rest = split_sentences(re.sub(r"\s*\n\s*", " ", item)) or [""]
+        # A bold label alone says nothing about its item.
+        sentences = (
+            [join([label, *rest[:1]]), *rest[1:]] if label.endswith("**") else [label, *rest]
+        )
+        lines.append(marker + join(take_first(sentences, room // len(markers))))
+    return "\n".join(lines)
 
 
 def group_exhibits(markdown: str) -> list[tuple[str, str]]:
@@ -105,10 +153,8 @@ def summarize(markdown: str, room: int) -> str:
 
 
 def opening_sentences(markdown: str, room: int) -> list[str]:
-    """Return how a text without key sentences begins, or how each item of its list begins."""
-    paragraphs, exhibits = split_blocks(markdown)
-    if ITEM.search(re.sub(r"(?s)```.*?```", "", markdown)):
-        return [first for each in paragraphs for first in spoken_sentences(each)[:1]]
+    """Return how a text without key sentences begins."""
+    exhibits = split_blocks(markdown)[1]
     # What follows an exhibit would come between the exhibit and the words that announce it.
     introduction = markdown.partition(exhibits[0])[0] if exhibits else markdown
     return take_first(spoken_sentences(introduction) or spoken_sentences(markdown), room)

@@ -7,7 +7,6 @@ typesets them like any other text.
 from __future__ import annotations
 
 import json
-import re
 import sys
 from collections.abc import Mapping
 from contextlib import redirect_stdout
@@ -24,7 +23,6 @@ from k8sedu.course.steps.predictions import display
 from k8sedu.course.steps.questions import Question
 from k8sedu.course.steps.tasks import Task
 from k8sedu.language import in_language
-from k8sedu.markup import formulas
 from k8sedu.markup.needed import assigned_names
 from k8sedu.slides.lessons.pictures import draw_lab, show_film, show_player, write_table
 from k8sedu.slides.lessons.results import show_result, show_run
@@ -55,17 +53,17 @@ class Lecturer:
                 _demonstrate(step)
 
     def _report_question(self, question: Question, *, is_new: bool) -> None:
-        text = _fill_in(question.source, question.values or {})
+        fields = {"question": question.id, "values": _write_values(question.values or {})}
         if is_new and question.lab_pause:
             lab, pause_us = question.lab_pause
             show_film(draw_lab(lab, 0, pause_us), is_lab=True)
-            _publish("question", text, question=question.id)
+            _publish("question", question.id, question.source, **fields)
             show_film(draw_lab(lab, pause_us, lab.film.last_us))
         elif is_new:
-            _publish("question", text, question=question.id)
+            _publish("question", question.id, question.source, **fields)
         if question.values is not None and question.id not in self._answered:
             self._answered.add(question.id)
-            _publish("answer", text, question=question.id)
+            _publish("answer", question.id, question.source, **fields)
 
 
 def _demonstrate(task: Task) -> None:
@@ -75,12 +73,12 @@ def _demonstrate(task: Task) -> None:
     code = ""
     if isinstance(subject, Explorer):
         show_player(subject)
-        _publish("task", text)
+        _publish("task", task.id, text)
         terminal = _solve_in_lab(task, subject)
     else:
         start = "\n\n".join(each for each in task.own_code if subject in assigned_names(each))
         has_picture = show_run(task, task.names.get(str(subject)), is_lab=True)
-        _publish("task", text, code="" if has_picture else start)
+        _publish("task", task.id, text, code="" if has_picture else start)
         _solve(task)
         lines = parts(text).text("solution").splitlines()
         if task.slide is None and show_run(task, task.names.get(str(subject))):
@@ -92,7 +90,8 @@ def _demonstrate(task: Task) -> None:
     verdict = task.judge()
     if not verdict.is_done:
         sys.stderr.write("the task is not solved by its own solution\n")
-    _publish("solution", _fill_in(text, verdict.values), code=code, terminal=terminal)
+    values = _write_values(verdict.values)
+    _publish("solution", task.id, text, values=values, code=code, terminal=terminal)
 
 
 def _solve(task: Task) -> None:
@@ -135,13 +134,11 @@ def _solve_in_lab(task: Task, lab: Explorer) -> list[tuple[str, str]]:
     return terminal
 
 
-def _fill_in(markdown: str, values: Mapping[str, object]) -> str:
-    # In a formula, only double braces stand for a value.
-    escaped = formulas.replaced(
-        markdown.replace("&", "&amp;"), lambda tex, _, **__: re.sub(r"(?<!\{)\{", "&#123;", tex)
-    )
-    return unescape(with_values(escaped, values))
+def _write_values(values: Mapping[str, object]) -> dict[str, str]:
+    """Return the values of a run as a text shows them."""
+    return {name: unescape(with_values("{it}", {"it": value})) for name, value in values.items()}
 
 
-def _publish(kind: str, text: str, **more: object) -> None:
-    display({"text/plain": ""}, raw=True, metadata={"part": {"kind": kind, "text": text, **more}})
+def _publish(kind: str, step: str, text: str, **more: object) -> None:
+    part = {"kind": kind, "step": step, "text": text, **more}
+    display({"text/plain": ""}, raw=True, metadata={"part": part})

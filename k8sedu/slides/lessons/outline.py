@@ -1,6 +1,7 @@
 """Turn a lesson that has run into the slides of a lecture, as the cells of a new notebook.
 
-A text keeps its heading, its key sentences and a picture, and goes to the speaker notes as a whole.
+A text keeps its heading, its key sentences and its lists, and goes to the speaker notes as a whole.
+It shares a slide only with the picture that it names, or with the one next to it in the source.
 The text and the picture that lead up to a question or a task are its facts.
 """
 
@@ -29,6 +30,8 @@ SHORT_LISTING = 6
 """Longer code stands beside the words of its slide."""
 COLUMN = 45
 MOST_LINES = 17
+LIST_ROOM = 6 * LINE - 50
+"""How many letters a list and the words above it may have."""
 RUN_IT = re.compile(
     r",? (?:and|then|and then) run (?:it|both cells|the cell|your version)(?: again)?"
     r"|，(?:然后|再|并)(?:重新)?运行(?:\w*单元格|它|一次|你的版本)?(?=[。*])"
@@ -67,16 +70,19 @@ class _Outline:
     def __init__(self, parts: Sequence[Part], title: str) -> None:
         self.cells: list[Cell] = []
         self.heading = title
-        self.pictures = {part.cell: part for part in parts if part.kind == "picture"}
+        self.used_headings = {title}
+        self.pictures = {part.cell: part for part in reversed(parts) if part.kind == "picture"}
+        """The latest picture of each cell. For a cell ahead it is the first, without the answer."""
         self.spelled_out = {part.cell for part in parts if part.code or part.terminal}
         """The tasks whose solution is written above its animation."""
         self.lead: list[Part] = []
         """The texts and pictures that have no slide yet."""
         self.notes: list[str] = []
         """The speaker notes for the next slide."""
-        self.backdrop: Part | None = None
-        """The picture that a text without its own picture talks about."""
-        self.is_answered = False
+        self.unanswered = 0
+        """While a question or a task is open, other slides may give its answer away."""
+        self.unposed: set[str] = set()
+        """The tasks without a slide of their own. Only their demonstration's heading sets them."""
         self.lines = 0
         """The estimated height of the last slide."""
 
@@ -90,92 +96,120 @@ class _Outline:
             self.lead.append(replace(part, text=rest))
 
     def add(self, part: Part) -> None:
+        if part.kind == "picture":
+            self.pictures[part.cell] = part
         if part.kind in {"question", "task"}:
             self._pose(part)
+            self.unanswered += 1
         elif part.kind in {"answer", "solution"}:
             results = [each for each in self.lead if each.cell == part.cell]
             self.lead = [each for each in self.lead if each.cell != part.cell]
             self.explain_lead()
-            self.is_answered = part.kind == "answer"
-            (self._answer if self.is_answered else self._demonstrate)(part, results)
+            (self._answer if part.kind == "answer" else self._demonstrate)(part, results)
+            self.unanswered -= 1
         elif heading := heading_of(part.text)[1]:
             self.explain_lead()
             self.heading = heading
-            if self.is_answered:  # the picture of an answer says nothing about the next topic
-                self.backdrop = None
             self.lead.append(part)
         else:
             self.lead.append(part)
 
-    def explain_lead(self, situation: Part | None = None) -> None:
+    def explain_lead(self) -> None:
         """Give the waiting texts and pictures their slides."""
         while self.lead:
             part = self.lead.pop(0)
             if part.kind == "facts":
                 self.notes.append(part.text)
             elif part.is_walkthrough:
-                self._add_slide(part, self.heading, "", part)
+                # A heading that a slide has used already was written for other words.
+                is_used = self.heading in self.used_headings
+                title = part.marks.get("title") if is_used else None
+                self._add_slide(part, title or self.heading, "", part)
             elif part.kind == "text" and self.lead and self.lead[0].is_walkthrough:
                 self._explain_before_walkthrough(part)
-            elif part.output and [each.kind for each in self.lead[:2]] in (["text"], ["text"] * 2):
-                self._explain(self.lead.pop(0), part, is_own=True)
+            elif (
+                part.output
+                and self.lead
+                and _takes_picture(self.lead[0])
+                and not any(each.output for each in self.lead[1:2])
+            ):
+                self._explain(self.lead.pop(0), part)
             elif part.output:
                 self._add_slide(part, self.heading, "", part)
-            elif part.kind == "text" and self.lead and self.lead[0].output:
-                self._explain(part, self.lead.pop(0), is_own=True)
+            elif _takes_picture(part) and self.lead and self.lead[0].output:
+                self._explain(part, self.lead.pop(0))
             else:
-                ahead = next((each for each in self.lead if each.kind == "picture"), situation)
-                picture = (ahead if part.text.startswith("#") else None) or self.backdrop or ahead
-                self._explain(part, picture and picture.still, is_own=False)
+                self._explain(part, None)
 
     def _explain_before_walkthrough(self, part: Part) -> None:
         """A walkthrough fills its slide, so the text before it is mostly spoken."""
         body = heading_of(part.text)[2]
         if part.cues or prose.key_sentences(body) or prose.group_exhibits(body):
-            self._explain(part, None, is_own=False)
+            self._explain(part, None)
         else:
             self.notes.append(body)
 
-    def _explain(self, part: Part, picture: Part | None, *, is_own: bool) -> None:
+    def _explain(self, part: Part, neighbor: Part | None) -> None:
         _, heading, body = heading_of(part.text)
-        exhibits = prose.group_exhibits(body)
         _, own_heading, cues = heading_of("\n".join(part.cues))
         self.heading = own_heading or self.heading
-        keys = cues.splitlines() or prose.key_sentences(body)
-        has_list = bool(prose.ITEM.search(body))
-        is_list = all(map(prose.ITEM.match, body.splitlines()))
-        if (
-            part.kind == "notes"
-            or not body
-            or not (keys or exhibits or heading or is_own or has_list)
-        ):
+        has_content = cues or prose.key_sentences(body) or prose.group_exhibits(body)
+        if part.kind == "notes" or not body or not (has_content or heading or neighbor):
             self._add_cell(part.cell, body, "notes")
-            self.lead[:0] = [picture] if picture and is_own else []
+            self.lead[:0] = [neighbor] if neighbor else []
             return
         self.notes.append(body)
-        if heading and is_list and not (keys or is_own):  # a summary
-            self._add_slide(part, heading, body)
-            return
-        if not is_own and (chosen := self.pictures.get(part.picture)):
+        picture = neighbor
+        if chosen := self.pictures.get(part.picture):
             picture = chosen if part.plays else chosen.still
-            exhibits = []
-        elif exhibits and not is_own:
-            picture = None
-        keys = keys or prose.opening_sentences(body, LINE * (2 if picture or exhibits else 3))
+        *lists, (rest, _) = prose.split_at_lists(body)
+        if cues:  # the author's words replace the lists, too
+            rest = "\n\n".join([*(before for before, _ in lists), rest])
+            lists = []
+        for before, items in lists:
+            self._add_list(part, before, items)
+        exhibits = [] if chosen else prose.group_exhibits(rest)
+        keys = cues.splitlines() or prose.key_sentences(rest)
+        if not (keys or lists):
+            keys = prose.opening_sentences(rest, LINE * (2 if picture or exhibits else 3))
+        self._add_words(part, keys, exhibits, picture)
+
+    def _add_list(self, part: Part, before: str, items: str) -> None:
+        """Add a list below the sentence that announces it."""
+        keys = prose.key_sentences(before)
+        exhibits = prose.group_exhibits(before)
+        last = "".join(prose.spoken_sentences(before)[-1:])
+        if last not in "".join(keys):
+            keys.append(last)
+        above = prose.take_first(keys[::-1], 0 if exhibits else 2 * LINE)[::-1]
+        self._add_words(part, keys[: len(keys) - len(above)], exhibits, None)
+        # A summary is already as short as it can be.
+        shown = (
+            prose.shorten_list(items, LIST_ROOM - sum(map(prose.width_of, above)))
+            if before
+            else items
+        )
+        self._add_slide(part, self.heading, "\n\n".join([*above, shown]).strip())
+
+    def _add_words(
+        self, part: Part, keys: list[str], exhibits: list[tuple[str, str]], picture: Part | None
+    ) -> None:
+        """Spread sentences over slides: first above the exhibits, and then above the picture."""
+        is_picture_shown = False
         while keys or exhibits:
             first = prose.take_first(keys, LINE * (3 if picture or exhibits else 5) - 30)
             keys = keys[len(first) :]
             words = "\n\n".join(first)
             if exhibits:
                 introduction, exhibit = exhibits.pop(0)
-                if not cues and introduction not in "".join([*first, *keys]):
+                if not part.cues and introduction not in "".join([*first, *keys]):
                     words = f"{words}\n\n{introduction}".strip()
                 self._add_slide(part, self.heading, words, exhibit=exhibit)
             else:
                 self._add_slide(part, self.heading, words, picture)
                 picture = picture and picture.still
-                is_own = False
-        if is_own:
+                is_picture_shown = True
+        if picture and not is_picture_shown:
             self._add_slide(part, self.heading, "", picture)
 
     def _pose(self, part: Part) -> None:
@@ -184,7 +218,8 @@ class _Outline:
         heading, facts = _split_prompt(part)
         exhibits = prose.split_blocks(marked.body)[1]
         figures = [each for each in self.lead if each.output]
-        situation = figures[-1] if figures and not part.code else None
+        is_listed = bool(part.code) and part.code.count("\n") < MOST_LINES
+        situation = figures[-1] if figures and not is_listed else None
         is_still = (
             situation and situation.marks.get("steps", 1) <= 2 and not situation.is_walkthrough
         )
@@ -193,12 +228,10 @@ class _Outline:
         self.lead = [each for each in self.lead if not each.marks.get("is_lab")]
         if part.kind == "question" and part.picture:
             situation = self.pictures.get(part.picture, situation)
-        elif part.kind == "question" and not (situation or self.lead or exhibits):
-            situation = self.backdrop  # the question continues from the last slide
         has_picture = situation is not None and situation.kind == "picture"
         room = LINE * (3 if has_picture else 5) - prose.width_of(prose.join(facts))
         before, exhibit = self._take_facts(room, has_room=not (situation or exhibits or part.code))
-        self.explain_lead(situation if has_picture else None)
+        self.explain_lead()
         words = prose.join(facts if part.cues else [*before, *facts])
         self.notes += [marked.body]
         self.notes += [item.whole for item in marked.under("hint")]
@@ -207,12 +240,13 @@ class _Outline:
             still = situation and situation.still
             self._add_slide(part, heading, words, still, exhibit, below=write_choices(marked))
         elif situation is None:
-            is_short = part.code and part.code.count("\n") < MOST_LINES
-            listing = write_listing(part.code) if is_short else exhibit
+            listing = write_listing(part.code) if is_listed else exhibit
             self._add_slide(part, heading, words, exhibit="\n\n".join(exhibits) or listing)
         elif words or part.cell in self.spelled_out:  # else the demonstration opens with the task
             exhibit = "" if part.cues else "\n\n".join(exhibits)
             self._add_slide(part, heading, words, situation.still, exhibit)
+        else:
+            self.unposed.add(part.cell)
 
     def _take_facts(self, room: int, *, has_room: bool) -> tuple[list[str], str]:
         """Return the last sentences and the last exhibit before a question. The rest of that text
@@ -252,9 +286,15 @@ class _Outline:
         heading = next(filter(_is_headline, prose.spoken_sentences(finding)), topic)
         rest = (each.replace(heading, "") if "**" in heading else each for each in paragraphs)
         first, *later = [each for each in rest if each.strip()] or [""]
+        # A list keeps the sentence that announces it.
+        lists = prose.split_at_lists(marked.answer)[:-1]
+        announced = [each for before, _ in lists for each in prose.spoken_sentences(before)[-1:]]
         room = LINE * (2 if results else 4) - LINE * (prose.width_of(heading) > HEADING_LINE)
         words = prose.summarize(first, room)
         if exhibits or (marked.answer and not results):
+            words = prose.join(
+                [words, *(each for each in announced if each not in heading + words)]
+            )
             self._add_slide(part, heading, words, exhibit="\n\n".join(exhibits))
             words = prose.summarize(later.pop(0), room) if later and results else ""
         for result in results:  # the words sum up all results, and may be untrue of a single one
@@ -283,7 +323,7 @@ class _Outline:
             solution = ""
         for result in results:
             self._add_slide(part, heading, words, result, solution)
-        self._add_cell(part.cell, wrap("cue finding", finding), "fragment")
+        self._add_cell(part.cell, wrap("cue finding", finding), "fragment", "answer")
 
     def _add_solution(
         self, part: Part, heading: str, code: str, output: str = "", finding: str = ""
@@ -291,7 +331,8 @@ class _Outline:
         """Add code and its output to the slide of their task if they fit, or else to new slides."""
         whole = f"{code}\n\n{output}".strip()
         if part.code and self.lines + whole.count("\n") <= MOST_LINES - 4:
-            self._add_cell(part.cell, wrap("cue finding", f"{whole}\n\n{finding}"), "fragment")
+            solved = wrap("cue finding", f"{whole}\n\n{finding}")
+            self._add_cell(part.cell, solved, "fragment", "answer")
             self._add_notes(part)
             return
         listings = _split_listing(whole)
@@ -312,20 +353,28 @@ class _Outline:
         below: str = "",
     ) -> None:
         title = heading.replace("**", "").replace("， ", "，").rstrip(".。:： ")
+        if prose.LIST.fullmatch(exhibit):  # a list is set like the words above it
+            is_posed = part.kind in {"question", "task"}  # its answer may depend on every word
+            words += "\n\n" + (exhibit if is_posed else prose.shorten_list(exhibit, LIST_ROOM))
+            exhibit = ""
         lines = exhibit.splitlines()
         is_beside = len(lines) > SHORT_LISTING + 2 and max(map(prose.width_of, lines)) <= COLUMN
-        self._add_cell(part.cell, f"## {title}", "slide")
+        self.used_headings.add(heading)
+        tags = ("answer",) if self.unanswered and part.kind not in {"question", "task"} else ()
+        self._add_cell(
+            part.cell, f"## {title}", "slide", *(() if part.cell in self.unposed else tags)
+        )
+        self.unposed.discard(part.cell)
         if is_beside and (words or figure or part.kind != "solution"):
-            self._add_cell(part.cell, exhibit)
-            self._add_cell(part.cell, wrap("cue", prose.close_colons(words)), "column")
+            self._add_cell(part.cell, exhibit, *tags)
+            self._add_cell(part.cell, wrap("cue", prose.close_colons(words)), "column", *tags)
             self.lines = 4 * prose.width_of(words) // LINE
         else:
-            self._add_cell(part.cell, wrap("cue", words))
-            self._add_cell(part.cell, exhibit)
+            self._add_cell(part.cell, wrap("cue", words), *tags)
+            self._add_cell(part.cell, exhibit, *tags)
             self.lines = len(lines) + 2 * prose.width_of(title + words) // LINE
         if figure is not None and figure.output is not None:
-            self.cells.append(Cell(figure.cell, "code", "", outputs=(figure.output,)))
-            self.backdrop = figure if figure.kind == "picture" else None
+            self.cells.append(Cell(figure.cell, "code", "", {"tags": tags}, (figure.output,)))
             self.lines = MOST_LINES
         self._add_cell(part.cell, below)
         self._add_notes(part)
@@ -339,6 +388,11 @@ class _Outline:
             # A deck has no glossary beside it, and a link would look like a key term.
             text = re.sub(r"\[([^\]]*)\]\(glossary\.ipynb(?:[^)\"]|\"[^\"]*\")*\)", r"\1", markdown)
             self.cells.append(Cell(f"{name}-{len(self.cells)}", "markdown", text, {"tags": tags}))
+
+
+def _takes_picture(part: Part) -> bool:
+    """Return whether a part is a text that has not chosen a picture elsewhere."""
+    return part.kind == "text" and not part.picture
 
 
 def _is_headline(sentence: str) -> bool:

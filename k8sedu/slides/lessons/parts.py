@@ -5,16 +5,20 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
+from html import unescape
 from typing import Any, TypeAlias
 
-from k8sedu.course.source import Source
+from k8sedu.course.source import Section, Source
+from k8sedu.course.steps.forms import with_values
 from k8sedu.course.steps.instructions import cells_to_edit
+from k8sedu.markup import formulas
 from k8sedu.markup.notebook import HIDDEN_INPUT, HIDDEN_OUTPUT, LEFT_OUT, Cell, Notebook
 from k8sedu.web.pages.outputs import CARD, FOLD, unfinished
 
 Output: TypeAlias = Mapping[str, Any]
 ONE_TEXT = re.compile(r"""\w+ \+?= (("{3}|'{3}|")(?:(?!\2).)*\2)""", re.DOTALL)
+POSES_TEXT = re.compile(r"lessons\.(?:ask|task)\(\s*TEXT\s*[,)]")
 DEFINITION = re.compile(r"(?:@.*\n)*(?:def|class) .*(?:\n(?: .*)?)*")
 
 
@@ -33,6 +37,10 @@ class Part:
     plays: bool = False
     question: str = ""
     """The id that a question shares with its answer."""
+    step: str = ""
+    """The id of the step that has posed a question or a task."""
+    values: Mapping[str, str] = field(default_factory=dict)
+    """What a run has found for each `{name}` in the text."""
     output: Output | None = None
     code: str = ""
     """The code with which a task begins, or its solution as Markdown."""
@@ -93,7 +101,30 @@ def read_parts(
             parts += results
         elif parts and parts[-1].kind == "text" and _is_subject(cell):
             parts[-1] = replace(parts[-1], text=f"{parts[-1].text}\n\n{write_listing(cell.source)}")
+    # The outputs may be older than the words; see `running`.
+    texts = {
+        each.id: lesson.text(each, language) for each in lesson.sections if only_poses_text(each)
+    }
+    parts = [
+        replace(part, text=_fill_in(texts.get(part.step, part.text), part.values))
+        if part.step
+        else part
+        for part in parts
+    ]
     return list(_with_answers(parts))
+
+
+def only_poses_text(step: Section) -> bool:
+    """Return whether a step does nothing with its text but ask it or set it as a task."""
+    return step.code.count("TEXT") == 1 and bool(POSES_TEXT.search(step.code))
+
+
+def _fill_in(markdown: str, values: Mapping[str, object]) -> str:
+    # In a formula, only double braces stand for a value.
+    escaped = formulas.replaced(
+        markdown.replace("&", "&amp;"), lambda tex, _, **__: re.sub(r"(?<!\{)\{", "&#123;", tex)
+    )
+    return unescape(with_values(escaped, values))
 
 
 def _with_answers(parts: Sequence[Part]) -> Iterator[Part]:

@@ -57,7 +57,7 @@ def show_film(film: Document, *, is_lab: bool = False) -> None:
     last = short.frames[-1]
     marks = {"still": _draw_still(last, film), "is_lab": is_lab, "steps": len(short.frames)}
     if film.is_walkthrough:
-        marks["is_walkthrough"] = True
+        marks |= {"is_walkthrough": True, "title": in_language(film.title, None)}
     elif last.scene.width in (SLIDE.width, WIDTH):
         # The player fills a slide only with a `lecture`, and the film around it is never seen.
         short = Document(title=short.title, frames=(last,), lecture=short)

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeAlias
 
 from k8sedu.course import lesson_cells, source
-from k8sedu.markup.notebook import Notebook, of_json
+from k8sedu.course.steps.markup import parts
+from k8sedu.markup.notebook import Cell, Notebook, of_json
 from k8sedu.slides.lessons.outline import lecture_of
+from k8sedu.slides.lessons.parts import only_poses_text
 from k8sedu.web.pages.execution import execute, unheard
 from k8sedu.web.pages.notebook import read
 
@@ -16,14 +19,24 @@ ENTER = (
     "from k8sedu.slides.lessons.lecturer import Lecturer as _Lecturer\n"
     "_lecturer = _Lecturer(get_ipython())"
 )
+RUN_TAGS = {"raises-exception", "skip-execution"}
+"""The tags that change how a cell runs."""
+
+Runs: TypeAlias = dict[Path, tuple[object, Sequence[Cell]]]
+"""A notebook → all that its last run depended on, and its code cells with their outputs."""
 
 
 def run_for_deck(
-    path: Path, *, language: str | None = None, told: Callable[[int, int], None] = unheard
+    path: Path,
+    *,
+    language: str | None = None,
+    told: Callable[[int, int], None] = unheard,
+    runs: Runs | None = None,
 ) -> Notebook:
     """Return the cells of a deck with their outputs: a lesson as a lecture, and any other notebook
-    as its author has arranged it.
+    as its author has arranged it. If `runs` has the outputs of the same code, nothing runs.
     """
+    runs = {} if runs is None else runs
     lesson: source.Source | None
     if path.suffix.lower() == ".md":
         lesson = source.read(path)
@@ -33,18 +46,49 @@ def run_for_deck(
     else:
         notebook = read(path)
         lesson = lesson_cells.source_of(notebook)
+    code = [cell for cell in notebook.cells if _has_code(cell)]
+    inputs: list[object] = [(cell.source, cell.tags & RUN_TAGS) for cell in code]
+    last_inputs, ran = runs.get(path, (None, ()))
     if lesson is None:
-        return execute(path, language=language, is_deck=True, told=told)
+        if inputs == last_inputs:
+            return _with_outputs(notebook, ran)
+        # The file may be saved again at any time, so only the run knows which code it has seen.
+        notebook = execute(path, language=language, is_deck=True, told=told)
+        ran = [cell for cell in notebook.cells if _has_code(cell)]
+        runs[path] = [(cell.source, cell.tags & RUN_TAGS) for cell in ran], ran
+        return notebook
     language = lesson_cells.language_of(notebook)
-    cells = [_code_cell("k8sedu-lecturer", ENTER)]
-    for number, cell in enumerate(notebook.cells):
-        if cell.kind == "code":
+    steps = (section for section in lesson.sections if section.kind == "step")
+    inputs += [(step.code, _text_in_run(lesson, step, language)) for step in steps]
+    if inputs != last_inputs:
+        cells = [_code_cell("k8sedu-lecturer", ENTER)]
+        for number, cell in enumerate(code):
             cells.append(_code_cell(cell.id, cell.source) | {"metadata": cell.metadata})
             cells.append(_code_cell(f"{cell.id[:40]}-solution-{number}", "_lecturer.report()"))
-    ran = execute(notebook.path, language=language, is_deck=True, told=told, cells=cells).cells
-    pairs = zip(ran[1::2], ran[2::2], strict=True)
-    outputs = {cell.id: (*cell.outputs, *report.outputs) for cell, report in pairs}
+        ran = execute(notebook.path, language=language, is_deck=True, told=told, cells=cells).cells
+        runs[path] = inputs, ran
+    triples = zip(code, ran[1::2], ran[2::2], strict=True)
+    outputs = {cell.id: (*done.outputs, *report.outputs) for cell, done, report in triples}
     return lecture_of(notebook, outputs, lesson, language)
+
+
+def _text_in_run(lesson: source.Source, step: source.Section, language: str) -> str:
+    """Return the part of a step's text on which outputs depend, such as a walkthrough."""
+    text = lesson.text(step, language) if step.texts else ""
+    return parts(text).text("solution") if only_poses_text(step) else text
+
+
+def _has_code(cell: Cell) -> bool:
+    return cell.kind == "code" and bool(cell.source.strip())
+
+
+def _with_outputs(notebook: Notebook, ran: Sequence[Cell]) -> Notebook:
+    outputs = (cell.outputs for cell in ran)
+    cells = (
+        replace(cell, outputs=next(outputs) if _has_code(cell) else (), has_run=True)
+        for cell in notebook.cells
+    )
+    return lesson_cells.for_showing(replace(notebook, cells=tuple(cells)))
 
 
 def _notebook_of(lesson: source.Source, language: str) -> Notebook:

@@ -8,6 +8,7 @@ Left out: the cards beside older pictures, and the bands of the scrubber.
 
 from __future__ import annotations
 
+import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -20,7 +21,7 @@ from k8sedu.stage.animation.excerpts import add_label
 from k8sedu.stage.animation.lecture import lecture
 from k8sedu.stage.animation.montage import freeze_shape
 from k8sedu.stage.layout.text_styles import body_text, bold_text
-from k8sedu.stage.scenes.forms import LETTER, PAGE, PHONE
+from k8sedu.stage.scenes.forms import LETTER, PAGE, PHONE, SLIDE
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Group, Line, Shape
 from k8sedu.stage.scenes.text_metrics import BOLD, fit, wrap
@@ -33,6 +34,7 @@ RULE_Y = 23
 HEADLINE_YS = (35, 52)
 HEAD = 64
 """The height above each picture, for its label and its headline."""
+AFTER_HEADLINE = re.compile(r"(?<=[.。]\*\*)[^\[*]*(?=\[|$)")
 
 
 class _Instant(NamedTuple):
@@ -85,7 +87,18 @@ def _find_slides(films: Sequence[Document], frames: FramesOnDemand) -> list[Fram
     """Return the key frames. Only those at the time of a slide have to be drawn for that."""
     wanted = {slide.time_us for film in films if film.lecture for slide in film.lecture.frames}
     candidates = (frames[n] for n, time_us in enumerate(frames.times_us) if time_us in wanted)
-    return [frame for frame in candidates if frame.is_key]
+    return [frame._replace(scene=_for_slide(frame.scene)) for frame in candidates if frame.is_key]
+
+
+def _for_slide(scene: Scene) -> Scene:
+    """Center a tall picture on paper as wide as a slide. Its caption, which speaks of several runs,
+    keeps only their bold sentences, or it would take the picture's room.
+    """
+    caption = Words(*(AFTER_HEADLINE.sub(" ", text).strip() for text in both(scene.caption)))
+    width = max(scene.width, scene.height * SLIDE.width / SLIDE.height)
+    margin = (width - scene.width) / 2
+    cells = (replace(each, x=each.x + margin) for each in scene.shapes if isinstance(each, Group))
+    return replace(scene, shapes=tuple(cells), width=width, caption=caption)
 
 
 def _label_marks(films: Sequence[tuple[str, Document]]) -> Iterator[Mark]:

@@ -12,6 +12,7 @@ from __future__ import annotations
 import base64
 import gzip
 import json
+import re
 from dataclasses import replace
 from html import escape
 from typing import Any
@@ -73,6 +74,12 @@ def page_part(
         f' type="module">\n{page_script()}</script><noscript>{escape(summary_of(document))}: this'
         " animation needs JavaScript.</noscript></div>"
     )
+
+
+def read_page_part(html: str) -> dict[str, Any]:
+    """Return the encoded film in a result of `page_part`; nothing if its scripts were removed."""
+    packed = re.search(r'class="k8sedu-data">([^<]+)', html)
+    return json.loads(gzip.decompress(base64.b64decode(packed[1]))) if packed else {}
 
 
 def summary_of(document: Document) -> str:

@@ -1,8 +1,9 @@
 """Text boxes and tables as DrawingML, the XML in which PowerPoint stores its shapes.
 
-Every size, font, inset and alignment is written out. A slide that is pasted into another talk takes
-all other values from that talk's master. Only text directly on the slide's background has no color
-of its own, so that it stays readable on any background.
+Text in a placeholder inherits its look from the template. For all other text, every size, font,
+inset and alignment is written out, since a slide that is pasted into another talk would take them
+from that talk's master. Only text directly on the slide's background has no color of its own, so
+that it stays readable on any background.
 
 Source: ECMA-376, part 1, sections 19 (PresentationML) and 20 and 21 (DrawingML). PowerPoint rejects
 elements that are not in the order of that schema.
@@ -13,7 +14,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from html import escape
 from itertools import pairwise
 from typing import NamedTuple
@@ -34,6 +35,7 @@ DECORATIVE = (
 )
 PLAIN_TABLE = "{2D5ABB26-0587-4C30-8999-92F81FD0307C}"
 """PowerPoint's table style "No Style, No Grid"."""
+NUMBER_FIELD = "{6B7A1C52-3D0E-4F78-9A41-8C25E0D7B3F6}"
 NOT_XML = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 HAN = re.compile("[\u2e80-\u9fff\uff00-\uffef]")
 
@@ -42,12 +44,27 @@ Link = Callable[[str], str]
 
 
 class Box(NamedTuple):
-    """A place on a slide of 1280 × 720 px."""
+    """A place on a slide, in px. Without a template, a slide has 1280 × 720."""
 
     x: float
     y: float
     width: float
     height: float
+
+
+class Placeholder(NamedTuple):
+    """A place for text in a template, and the style of its first level."""
+
+    role: str
+    """The attributes by which a shape refers to it."""
+    box: Box
+    """The room inside its margins."""
+    size: float
+    font: str
+    spacing: float
+    """The distance between lines; 1 is single spacing."""
+    has_bullets: bool
+    has_capitals: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,6 +84,7 @@ class Run:
     highlight: str | None = None
     shift: int = 0
     link: str = ""
+    font: str = SANS
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,6 +118,7 @@ class TextBox:
         padding: at the sides, and above and below.
         anchor: "t" for text at the top, "ctr" in the middle.
         is_title: whether this is the slide's title, which the outline and screen readers use.
+        placeholder: the placeholder that the text fills. It is moved if `box` is not its own.
     """
 
     name: str
@@ -112,6 +131,7 @@ class TextBox:
     anchor: str = "t"
     is_title: bool = False
     alt: str = ""
+    placeholder: Placeholder | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -190,6 +210,8 @@ def identity(number: int, name: str, *, alt: str = "", is_decoration: bool = Fal
 
 def text_box(number: int, text: TextBox, link: Link, *, opacity: float = 1) -> str:
     """Return a text box, a title or a panel as a shape."""
+    if text.placeholder:
+        return _fill_placeholder(number, text, text.placeholder, link)
     who = identity(number, text.name, alt=text.alt, is_decoration=not (text.paragraphs or text.alt))
     role = '<p:cNvSpPr txBox="1"/><p:nvPr/>' if text.paragraphs else "<p:cNvSpPr/><p:nvPr/>"
     if text.is_title:
@@ -208,17 +230,60 @@ def text_box(number: int, text: TextBox, link: Link, *, opacity: float = 1) -> s
     )
 
 
+def _fill_placeholder(number: int, text: TextBox, own: Placeholder, link: Link) -> str:
+    is_moved = text.box != own.box
+    paragraphs = []
+    for paragraph in text.paragraphs:
+        # A moved placeholder is only as high as its text, so the spacing must be the measured one.
+        inside = _spacing(replace(paragraph, leading=NATURAL_LEADING)) if is_moved else ""
+        attributes = f' algn="{paragraph.align}"' if paragraph.align != "l" else ""
+        if paragraph.marker != "•" or not own.has_bullets:
+            attributes += _indents(paragraph)
+            inside += _marker(paragraph)
+        runs = "".join(_run(run, link, 1, own) for run in paragraph.runs)
+        level = min(paragraph.level, 8)
+        paragraphs.append(f'<a:p><a:pPr lvl="{level}"{attributes}>{inside}</a:pPr>{runs}</a:p>')
+    place = f"<a:xfrm>{placed(text.box)}</a:xfrm>" if is_moved else ""
+    frame = ' lIns="0" tIns="0" rIns="0" bIns="0" anchor="t"' if is_moved else ""
+    body = f"<a:bodyPr{frame}><a:normAutofit/></a:bodyPr><a:lstStyle/>{''.join(paragraphs)}"
+    return _placeholder_shape(identity(number, text.name), own, place, body)
+
+
+def slide_number(number: int, own: Placeholder, value: int) -> str:
+    """Return a placeholder with the slide's number, which PowerPoint keeps up to date."""
+    field = f'<a:fld id="{NUMBER_FIELD}" type="slidenum"><a:t>{value}</a:t></a:fld>'
+    body = f"<a:bodyPr/><a:lstStyle/><a:p>{field}</a:p>"
+    return _placeholder_shape(identity(number, "number"), own, "", body)
+
+
+def _placeholder_shape(who: str, own: Placeholder, place: str, body: str) -> str:
+    return (
+        f'<p:sp><p:nvSpPr>{who}<p:cNvSpPr><a:spLocks noGrp="1"/></p:cNvSpPr><p:nvPr>'
+        f"<p:ph{own.role}/></p:nvPr></p:nvSpPr><p:spPr>{place}</p:spPr>"
+        f"<p:txBody>{body}</p:txBody></p:sp>"
+    )
+
+
 def _paragraph(paragraph: Paragraph, link: Link, opacity: float = 1, *, size: float = 16) -> str:
-    spacing = round(paragraph.leading / NATURAL_LEADING * 100) * 1000
     runs = "".join(_run(run, link, opacity) for run in paragraph.runs)
     last = paragraph.runs[-1].size if paragraph.runs else size
     return (
-        f'<a:p><a:pPr marL="{max(emu(paragraph.left), 0)}" indent="{-emu(paragraph.hanging)}"'
-        f' lvl="{min(paragraph.level, 8)}" algn="{paragraph.align}">'
-        f'<a:lnSpc><a:spcPct val="{spacing}"/></a:lnSpc>'
-        f'<a:spcBef><a:spcPts val="{round(paragraph.above * 75)}"/></a:spcBef>'
-        f'<a:spcAft><a:spcPts val="0"/></a:spcAft>{_marker(paragraph)}</a:pPr>'
+        f'<a:p><a:pPr{_indents(paragraph)} lvl="{min(paragraph.level, 8)}"'
+        f' algn="{paragraph.align}">{_spacing(paragraph)}{_marker(paragraph)}</a:pPr>'
         f'{runs}<a:endParaRPr sz="{_points(last)}"/></a:p>'
+    )
+
+
+def _indents(paragraph: Paragraph) -> str:
+    return f' marL="{max(emu(paragraph.left), 0)}" indent="{-emu(paragraph.hanging)}"'
+
+
+def _spacing(paragraph: Paragraph) -> str:
+    lines = round(paragraph.leading / NATURAL_LEADING * 100) * 1000
+    return (
+        f'<a:lnSpc><a:spcPct val="{lines}"/></a:lnSpc>'
+        f'<a:spcBef><a:spcPts val="{round(paragraph.above * 75)}"/></a:spcBef>'
+        '<a:spcAft><a:spcPts val="0"/></a:spcAft>'
     )
 
 
@@ -230,7 +295,7 @@ def _marker(paragraph: Paragraph) -> str:
         sign = f'<a:buChar char="{paragraph.marker}"/>'
     color = paragraph.marker_color
     colored = f'<a:buClr><a:srgbClr val="{color[1:]}"/></a:buClr>' if color else ""
-    return f'{colored}<a:buFont typeface="{SANS}"/>{sign}'
+    return f"{colored}<a:buFontTx/>{sign}"
 
 
 def _points(size: float) -> int:
@@ -238,14 +303,19 @@ def _points(size: float) -> int:
     return min(max(round(size * 7.5) * 10, 100), 400_000)
 
 
-def _run(run: Run, link: Link, opacity: float) -> str:
-    ink = '<a:solidFill><a:schemeClr val="tx1"/></a:solidFill>'
+def _run(run: Run, link: Link, opacity: float, own: Placeholder | None = None) -> str:
+    """Return a run. In a placeholder, it names only what differs from plain text."""
+    ink = "" if own else '<a:solidFill><a:schemeClr val="tx1"/></a:solidFill>'
     marked = f'<a:highlight><a:srgbClr val="{(run.highlight or "#")[1:]}"/></a:highlight>'
+    has_own_size = own is not None and abs(run.size - own.size) < 0.5
     style = "".join(
         (
             f'<a:rPr lang="{"zh-CN" if HAN.search(run.text) else "en-US"}"',
-            f' sz="{_points(run.size)}" b="{run.is_bold:d}" i="{run.is_italic:d}"',
-            f' u="{"sng" if run.is_underlined else "none"}" cap="none" spc="0"',
+            "" if has_own_size else f' sz="{_points(run.size)}"',
+            f' b="{run.is_bold:d}"' if run.is_bold or not own else "",
+            f' i="{run.is_italic:d}"' if run.is_italic or not own else "",
+            ' u="sng"' if run.is_underlined else "",
+            ' cap="none" spc="0"' if run.is_code or not own else "",
             ' strike="sngStrike"' if run.is_struck else "",
             f' baseline="{run.shift * 30_000}"' if run.shift else "",
             ' noProof="1">' if run.is_code else ">",
@@ -253,8 +323,8 @@ def _run(run: Run, link: Link, opacity: float) -> str:
             marked if run.highlight else "",
             # A program that lacks the font looks for one of the same pitch.
             f'<a:latin typeface="{CODE}" pitchFamily="49"/>' if run.is_code else "",
-            "" if run.is_code else f'<a:latin typeface="{SANS}"/>',
-            f'<a:ea typeface="{CHINESE}"/>',
+            "" if run.is_code or own else f'<a:latin typeface="{escape(run.font)}"/>',
+            f'<a:ea typeface="{CHINESE}"/>' if run.font == SANS and not own else "",
             f'<a:hlinkClick r:id="{link(run.link)}"/>' if run.link else "",
             "</a:rPr>",
         )

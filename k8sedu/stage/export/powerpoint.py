@@ -17,7 +17,8 @@ from k8sedu.stage.animation.document import Document
 from k8sedu.stage.export.drawingml import NATURAL_LEADING, Box, Paragraph, Run, TextBox
 from k8sedu.stage.export.native_shapes import Drawn
 from k8sedu.stage.export.pages import Pages
-from k8sedu.stage.export.presentation import HEIGHT, WIDTH, Item, Slide, Transition, presentation
+from k8sedu.stage.export.presentation import Group, Item, Slide, Transition, presentation
+from k8sedu.stage.export.template import HEIGHT, WIDTH
 from k8sedu.stage.rendering.card import full_width
 from k8sedu.stage.rendering.marks import Pen
 from k8sedu.stage.rendering.svg import beside_title
@@ -68,6 +69,14 @@ class Pictures:
         yield TextBox(f"{self._prefix}#paper", self._box, fill=self._pages.paper, alt=alt)
         for mark in page.marks[1:]:
             yield Drawn(self._prefix + mark.id, mark, self._origin, self._scale)
+
+    def group(self, step: int) -> Group:
+        """Return the background and the shapes of a step as one group."""
+        paper, *shapes = self.shapes(step)
+        assert isinstance(paper, TextBox)
+        return Group(
+            f"{self._prefix}#picture", self._box, (replace(paper, alt=""), *shapes), paper.alt
+        )
 
     def said(self, step: int) -> str:
         """Return the caption of a step, with `**` around its bold parts."""

@@ -1,4 +1,4 @@
-"""A PowerPoint file of 16:9 slides, for an exported animation and for a whole deck.
+"""A PowerPoint file, for an exported animation and for a whole deck.
 
 python-pptx writes the package. It has no transitions, so their XML is added here.
 
@@ -8,24 +8,21 @@ Source: ECMA-376, part 1, section 19.3; [MS-PPTX] for the transition Morph.
 from __future__ import annotations
 
 import io
-import re
 import zlib
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import count
 from typing import Any, Literal, TypeAlias
 
-from k8sedu.host.installing import for_packages
 from k8sedu.stage.export import drawingml, native_shapes
-from k8sedu.stage.export.drawingml import SPACES, Box, Table, TextBox, emu, writable
+from k8sedu.stage.export.drawingml import SPACES, Box, Table, TextBox, writable
 from k8sedu.stage.export.native_shapes import Drawn
-from k8sedu.stage.export.options import ExportError
+from k8sedu.stage.export.template import RELATED, Layout, Template, load_template
 from k8sedu.stage.rendering.fonts import report_missing, unlisted_letters
-from k8sedu.stage.scenes.theme import Theme, colour
+from k8sedu.stage.scenes.theme import Theme
 
-WIDTH, HEIGHT = 1280, 720
 TITLE_ONLY, BLANK = 5, 6
 """The numbers of two layouts in python-pptx's template."""
-RELATED = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 FADE = f'<p:transition {SPACES} spd="fast"><p:fade/></p:transition>'
 MORPH = (
     '<mc:AlternateContent xmlns:mc="http://schemas.openxmlformats.org/markup-compatibility/2006"'
@@ -34,21 +31,6 @@ MORPH = (
     '<p:transition spd="med"><p159:morph option="byObject"/></p:transition></mc:Choice>'
     f"<mc:Fallback>{FADE}</mc:Fallback></mc:AlternateContent>"
 )
-THEME_ROLES = {
-    "dk1": "ink",
-    "lt1": "paper",
-    "dk2": "muted",
-    "lt2": "card",
-    "accent1": "blue",
-    "accent2": "orange",
-    "accent3": "green",
-    "accent4": "vermillion",
-    "accent5": "purple",
-    "accent6": "sky",
-    "hlink": "text:blue",
-    "folHlink": "text:purple",
-}
-"""The colors that PowerPoint offers for new shapes."""
 
 Transition: TypeAlias = Literal["none", "fade", "morph"]
 
@@ -63,7 +45,17 @@ class Picture:
     alt: str
 
 
-Item: TypeAlias = TextBox | Table | Picture | Drawn
+@dataclass(frozen=True, slots=True)
+class Group:
+    """Shapes that move and scale as one."""
+
+    name: str
+    box: Box
+    items: Sequence[Item]
+    alt: str
+
+
+Item: TypeAlias = TextBox | Table | Picture | Drawn | Group
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,27 +65,27 @@ class Slide:
     items: Sequence[Item]
     notes: str = ""
     transition: Transition = "none"
+    layout: Layout | None = None
+    """The layout whose placeholders the items fill. Without it, a slide has at most a title."""
 
 
-def presentation(slides: Iterable[Slide], *, title: str, language: str, theme: Theme) -> bytes:
+def presentation(
+    slides: Iterable[Slide],
+    *,
+    title: str,
+    language: str,
+    theme: Theme,
+    template: Template | None = None,
+) -> bytes:
     """Return the content of a PPTX file.
 
     Raises:
         ExportError: python-pptx is not installed.
     """
-    try:
-        from pptx import Presentation
-    except ImportError as error:
-        raise ExportError(
-            "python-pptx, which writes PowerPoint files, is not installed:"
-            f" {for_packages('python-pptx')}"
-        ) from error
-    show = Presentation()
-    _widen(show)
-    _recolor(show, theme)
+    show = (template or load_template(theme=theme)).show
     _describe(show, title, language)
-    for slide in slides:
-        _add(show, slide)
+    for number, slide in enumerate(slides, start=1):
+        _add(show, slide, number)
     texts = (text for page in show.slides for text in page.element.xpath(".//a:t/text()"))
     report_missing(unlisted_letters("".join(texts)))
     _list_notes_master(show)
@@ -113,31 +105,15 @@ def fingerprint(checksums: Mapping[str, int]) -> str:
     return f"k8sedu {zlib.crc32(str(sorted(checksums[name] for name in own)).encode()):08x}"
 
 
-def _widen(show: Any) -> None:
-    """Turn the template from 4:3 into 16:9, also for the slides that a lecturer adds."""
-    factor = emu(WIDTH) / show.slide_width
-    for template in (show.slide_master, *show.slide_layouts):
-        for place in template.element.xpath(".//p:spPr/a:xfrm"):
-            place.x, place.cx = round(place.x * factor), round(place.cx * factor)
-    show.slide_width, show.slide_height = emu(WIDTH), emu(HEIGHT)
-    show.element.sldSz.attrib.pop("type", None)
-
-
-def _recolor(show: Any, theme: Theme) -> None:
-    part = show.slide_master.part.part_related_by(f"{RELATED}/theme")
-    xml = part.blob.decode().replace('"Calibri"', f'"{drawingml.SANS}"')
-    for name, role in THEME_ROLES.items():
-        color = f'<a:{name}><a:srgbClr val="{colour(role, theme)[1:]}"/></a:{name}>'
-        xml = re.sub(f"<a:{name}>.*?</a:{name}>", color, xml)
-    part.blob = xml.encode()
-
-
 def _describe(show: Any, title: str, language: str) -> None:
     """Replace what the template says about itself."""
     properties = show.core_properties
     properties.title = writable(title)[:255]
     properties.language = "zh-CN" if language == "zh" else "en"
-    properties.last_modified_by = "k8sedu"
+    properties.author = properties.last_modified_by = "k8sedu"
+    # `outputs/kinds.py` recognizes an unedited deck by these two.
+    properties.comments = "generated using python-pptx"
+    properties.revision = 1
     for date in properties.part._element.xpath("*[contains(name(), 'dcterms:')]"):
         date.getparent().remove(date)
 
@@ -149,31 +125,52 @@ def _list_notes_master(show: Any) -> None:
     from pptx.oxml import parse_xml
 
     for key, relation in show.part.rels.items():
-        if relation.reltype == f"{RELATED}/notesMaster":
+        if relation.reltype.endswith("/notesMaster") and not show.element.xpath(
+            "p:notesMasterIdLst"
+        ):
             listed = f'<p:notesMasterIdLst {SPACES}><p:notesMasterId r:id="{key}"/>'
             show.element.sldMasterIdLst.addnext(parse_xml(f"{listed}</p:notesMasterIdLst>"))
 
 
-def _add(show: Any, slide: Slide) -> None:
+def _add(show: Any, slide: Slide, slide_number: int) -> None:
+    from pptx.enum.shapes import PP_PLACEHOLDER
     from pptx.oxml import parse_xml
 
     has_title = any(isinstance(item, TextBox) and item.is_title for item in slide.items)
-    page = show.slides.add_slide(show.slide_layouts[TITLE_ONLY if has_title else BLANK])
+    bare = TITLE_ONLY if has_title else BLANK
+    page = show.slides.add_slide(slide.layout.source if slide.layout else show.slide_layouts[bare])
     tree = page.element.cSld.spTree
     for empty in list(page.placeholders):
         tree.remove(empty.element)
-    shapes = (_xml(number, item, page.part) for number, item in enumerate(slide.items, 2))
+    numbers = count(2)
+    shapes = [_xml(numbers, item, page.part) for item in slide.items]
+    if slide.layout and slide.layout.number:
+        shapes.append(drawingml.slide_number(next(numbers), slide.layout.number, slide_number))
     tree.extend(parse_xml(f"<p:spTree {SPACES}>{''.join(shapes)}</p:spTree>"))
     if slide.transition != "none":
         page.element.append(parse_xml(MORPH if slide.transition == "morph" else FADE))
     if slide.notes:
-        page.notes_slide.notes_text_frame.text = writable(slide.notes)
+        notes = page.notes_slide
+        if notes.notes_text_frame is None:  # the template's notes have no place for text
+            notes.shapes._spTree.add_placeholder(
+                99, "Notes", PP_PLACEHOLDER.BODY, "horz", "full", 1
+            )
+        notes.notes_text_frame.text = writable(slide.notes)
 
 
-def _xml(number: int, item: Item, part: Any) -> str:
+def _xml(numbers: Iterator[int], item: Item, part: Any) -> str:
     def link(address: str) -> str:
         return str(part.relate_to(address, f"{RELATED}/hyperlink", is_external=True))
 
+    number = next(numbers)
+    if isinstance(item, Group):
+        place = drawingml.placed(item.box)
+        inner = place.replace("a:off", "a:chOff").replace("a:ext", "a:chExt")
+        return (
+            f"<p:grpSp><p:nvGrpSpPr>{drawingml.identity(number, item.name, alt=item.alt)}"
+            f"<p:cNvGrpSpPr/><p:nvPr/></p:nvGrpSpPr><p:grpSpPr><a:xfrm>{place}{inner}</a:xfrm>"
+            f"</p:grpSpPr>{''.join(_xml(numbers, each, part) for each in item.items)}</p:grpSp>"
+        )
     if isinstance(item, Drawn):
         return native_shapes.shape(number, item)
     if isinstance(item, TextBox):

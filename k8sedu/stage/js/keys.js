@@ -1,11 +1,16 @@
-// Keys work only while the player has the focus, and they never go further.
+// Keys work only while the player has the focus, and they never go further. On a slide, the keys of a clicker belong to the deck.
+
+const DECK_TURNS = [" ", "ArrowLeft", "ArrowRight", "PageUp", "PageDown"];
 
 export function press(player, event) {
+  const path = event.composedPath(), target = path[0], isOnSlide = player.el.closest(".frame");
+  const isForControl = target.matches("input, select, textarea, .log") || path.includes(player.boxes.element);
+  if (isOnSlide && !isForControl && DECK_TURNS.includes(event.key)) return;
   event.stopPropagation();
   if (event.ctrlKey || event.metaKey || event.altKey) return;
+  if (event.key === "Escape" && isOnSlide && !isForControl) target.blur();
   if (event.key === "Escape") return player.pointing.clear(), player.boxes.shut();
-  const path = event.composedPath(), target = path[0];
-  if (target.matches("input, select, textarea, .log") || path.includes(player.boxes.element)) return;
+  if (isForControl) return;
   if (target.sprite && player.handles.press(target.sprite, event)) return event.preventDefault();
   const act = actions(player, event.shiftKey ? 10 : 1)[event.key.length === 1 ? event.key.toLowerCase() : event.key];
   const isPress = event.key === " " || event.key === "Enter";

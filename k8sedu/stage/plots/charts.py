@@ -72,7 +72,9 @@ def enlarge_letters() -> None:
     """
     global _shares
     _shares = ON_SLIDES
-    mpl.rcParams.update(settings())
+    # These must still follow a style or a font size that the author sets for one chart.
+    follows = {"savefig.facecolor", "axes.titlecolor", "axes.titlesize"}
+    mpl.rcParams.update({name: value for name, value in settings().items() if name not in follows})
 
 
 def is_for_slides() -> bool:

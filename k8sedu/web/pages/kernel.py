@@ -13,11 +13,12 @@ from typing import Any
 
 from matplotlib.figure import Figure
 
-from k8sedu.course.steps.predictions import Memory
+from k8sedu.course.steps.predictions import Memory, display
 from k8sedu.course.steps.progress import Progress
 from k8sedu.host import progress
 from k8sedu.language import language as choose
 from k8sedu.stage.plots import charts
+from k8sedu.stage.scenes.theme import colour
 
 
 def speak(language: str | None) -> None:
@@ -32,10 +33,14 @@ def speak(language: str | None) -> None:
 
 def describe_charts(shell: Any, *, is_deck: bool = False) -> None:
     """Make the shell show matplotlib figures only as SVG with alternative text. In a deck, their
-    letters are larger, and the author's own charts look like the others.
+    letters are larger, the author's own charts look like the others, and graphs and sliders show a
+    picture.
     """
     if is_deck:
         charts.enlarge_letters()
+        shows = shell.display_formatter.ipython_display_formatter
+        shows.for_type_by_name("networkx.classes.graph", "Graph", _draw_graph)
+        shows.for_type_by_name("ipywidgets.widgets.interaction", "interactive", _show_first_result)
     formatters = shell.display_formatter.formatters
     for formatter in formatters.values():
         formatter.pop(Figure, None)
@@ -43,6 +48,29 @@ def describe_charts(shell: Any, *, is_deck: bool = False) -> None:
         Figure, lambda _: None
     )  # otherwise a chart would show its light and its dark version
     formatters["image/svg+xml"].for_type(Figure, described)
+
+
+def _draw_graph(graph: Any) -> None:
+    """Draw a graph of networkx, whose own text is only its address in memory."""
+    import networkx as nx
+
+    axes = charts.axes(title=graph.name)
+    look = {"node_color": colour("tint:blue", "light"), "edge_color": colour("muted", "light")}
+    places = nx.circular_layout(graph) if len(graph) <= 12 else nx.spring_layout(graph, seed=0)
+    nx.draw_networkx(graph, places, ax=axes, node_size=900, font_size=10, **look)
+    axes.margins(0.12)
+    axes.set_axis_off()
+    display(axes.figure, metadata={"alt": str(graph)})
+    charts.plt.close(axes.figure)
+
+
+def _show_first_result(interactive: Any) -> None:
+    """Sliders need a kernel, so show what `interact` shows before anyone moves them."""
+    values = {each._kwarg: each.get_interact_value() for each in interactive.kwargs_widgets}
+    settings = ", ".join(f"{name} = {value!r}" for name, value in values.items())
+    display({"text/plain": settings}, raw=True)
+    if (result := interactive.f(**values)) is not None:
+        display(result)
 
 
 def described(figure: Figure) -> tuple[str, dict[str, str]]:

@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 from k8sedu.course.steps.card import PAGE_SCRIPT
 from k8sedu.markup import charts, diagrams, formulas, terminal
 from k8sedu.markup.embedding import data_uri, script_on_server
-from k8sedu.markup.notebook import Cell, joined
+from k8sedu.markup.notebook import KEPT_STDERR, Cell, joined
 from k8sedu.markup.notices import missing, source
 from k8sedu.markup.prose import Prose, closed, finished, plain
 from k8sedu.stage.browser.source import page_script
@@ -40,6 +40,12 @@ BOTH_PAPERS = re.compile(
     re.DOTALL,
 )
 """Matches a picture that contains one drawing for light pages and one for dark pages."""
+
+ARTISTS = re.compile(
+    r"(?:[\[(\s]|array\(|\{[^:<]*:)*"
+    r"(?:<(?:Axes\w*:|\w*Axes:|matplotlib\.|seaborn\.|Figure size|\w+Container object)|Text\()"
+)
+"""Matches the text for matplotlib's objects, alone or in a container."""
 
 TERMINAL_COLOUR = re.compile("\x1b" + r"\[[0-9;]*[A-Za-z]")
 BITMAPS = ("image/png", "image/jpeg", "image/gif", "image/webp")
@@ -74,8 +80,13 @@ def unfinished(cell: Cell, theme: Theme) -> list[Shown]:
     outputs: list[Shown] = []
     alts = _alts(cell)
     was_stream = False
+    has_chart = any(output["output_type"] == "display_data" for output in cell.outputs)
     for output in cell.outputs:
         is_stream = output["output_type"] == "stream"
+        if _is_stderr(output) and not cell.says(*KEPT_STDERR):
+            continue
+        if has_chart and _only_names_artists(output):
+            continue
         output_shown = _one(output, theme, alts)
         if output_shown is None:
             continue
@@ -90,13 +101,21 @@ def unfinished(cell: Cell, theme: Theme) -> list[Shown]:
     return list(map(_render_text, outputs))
 
 
+def _is_stderr(output: Mapping[str, Any]) -> bool:
+    return output.get("name") == "stderr"
+
+
+def _only_names_artists(output: Mapping[str, Any]) -> bool:
+    """Return whether an output is Python's text for what a call such as `plot()` returns."""
+    data = output.get("data", {})
+    is_value = output["output_type"] == "execute_result" and data.keys() == {"text/plain"}
+    return is_value and bool(ARTISTS.match(joined(data["text/plain"])))
+
+
 def complaints(cell: Cell) -> list[str]:
-    """Return the first line of each text that a cell wrote to stderr, which pages do not show."""
-    texts = [
-        TERMINAL_COLOUR.sub("", joined(out["text"])).strip()
-        for out in cell.outputs
-        if out["output_type"] == "stream" and out["name"] == "stderr"
-    ]
+    """Return the first line of each text that a cell wrote to stderr, unless a tag keeps it."""
+    warnings = () if cell.says(*KEPT_STDERR) else filter(_is_stderr, cell.outputs)
+    texts = [TERMINAL_COLOUR.sub("", joined(out["text"])).strip() for out in warnings]
     return [f"cell {cell.id!r} printed a warning: {text.splitlines()[0]}" for text in texts if text]
 
 
@@ -109,7 +128,7 @@ def _alts(cell: Cell) -> list[str]:
 def _one(output: Mapping[str, Any], theme: Theme, alts: list[str]) -> Shown | None:
     kind = output["output_type"]
     if kind == "stream":
-        return _text(joined(output["text"])) if output["name"] == "stdout" else None
+        return _text(joined(output["text"]))
     if kind == "error":
         return _text(f"{output['ename']}: {output['evalue']}")
     data = output.get("data", {})

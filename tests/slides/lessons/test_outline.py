@@ -11,7 +11,7 @@ from k8sedu.course import source
 from k8sedu.course.steps.markup import parts
 from k8sedu.markup.notebook import Cell, Notebook
 from k8sedu.markup.prose import heading_of
-from k8sedu.slides.lessons.key_sentences import width_of
+from k8sedu.slides.lessons.key_sentences import split_at_lists, width_of
 from k8sedu.slides.lessons.outline import LINE, lecture_of
 
 PICTURE = {"output_type": "display_data", "data": {"image/png": "AA=="}}
@@ -94,3 +94,52 @@ def test_a_question_shows_the_picture_that_it_names() -> None:
     cells = lecture_of(Notebook(lesson.path, written), outputs, lesson, "en").cells
     place = next(place for place, cell in enumerate(cells) if 'class="choices"' in cell.source)
     assert cells[place - 1].outputs == (chosen,)
+
+
+def slides_of(*texts: str, **outputs: list[Any]) -> list[list[Cell]]:
+    """Return the visible cells of each slide after the title. An output's name is a code cell."""
+    written = [
+        Cell(text, "code", "") if text in outputs else Cell(f"t{number}", "markdown", text)
+        for number, text in enumerate(("# A", *texts))
+    ]
+    lesson = source.of("pod")
+    slides: list[list[Cell]] = []
+    for cell in lecture_of(Notebook(lesson.path, tuple(written)), outputs, lesson, "en").cells:
+        slides += [[]] * cell.says("slide")
+        slides[-1] += [] if cell.says("notes") else [cell]
+    return slides[1:]
+
+
+@pytest.mark.parametrize("gap", ["\n", "\n\n"], ids=["tight", "loose"])
+@pytest.mark.parametrize("marker", ["-", "*", "1."])
+@pytest.mark.parametrize("more", [0, 40], ids=["short", "long"])
+def test_a_list_stays_whole(gap: str, marker: str, more: int) -> None:
+    """It follows its announcement. A long one is shortened within its items."""
+    items = ("A follower waits.", "A **candidate** asks.", "A leader\n   leads.")
+    written = gap.join(f"{marker} {item}{' It is so.' * more}" for item in items)
+    text = f"## Roles\n\nThere are three roles:{gap}{written}\n\nEach has a **term**."
+    first, second = ("".join(cell.source for cell in slide) for slide in slides_of(text))
+    assert re.search(r"(?s)three roles:.*follower.*candidate.*leader\s+leads", first)
+    assert first.count(f"\n{marker} A") == 3
+    assert width_of(first) < 7 * LINE
+    assert "**term**" in second
+
+
+@pytest.mark.parametrize("language", source.LANGUAGES)
+def test_no_lesson_shows_a_part_of_a_list(language: str) -> None:
+    """One slide has the beginning of every item."""
+    for lesson in map(source.of, source.names()):
+        for section in (each for each in lesson.sections if each.kind == "text"):
+            text = lesson.text(section, language)
+            for _, items in split_at_lists(text)[:-1]:
+                starts = re.findall(r"(?m)^(?:-|\d+\.) [^\[\n]{0,8}", items)
+                pages = ["".join(cell.source for cell in slide) for slide in slides_of(text)]
+                assert any(all(each in page for each in starts) for page in pages), section.id
+
+
+def test_a_text_borrows_no_picture() -> None:
+    """Only a picture's neighbor shares its slide; a question does not reuse an earlier one."""
+    question = {"metadata": {"part": {"kind": "question", "text": "**How many?**\n\n= 3"}}}
+    texts = ("## One\n\nA **vote**.", "run", "## Two\n\nA **term**.", "## Three\n\nA **log**.")
+    slides = slides_of(*texts, "ask", run=[PICTURE], ask=[question])
+    assert [any(cell.outputs for cell in slide) for slide in slides] == [True, False, False]

@@ -2,9 +2,16 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
+from typing import Any
+
+import pytest
+from support.documents import pdf_texts
 
 from k8sedu.markup.prose import plain
-from k8sedu.slides.build import Order, build_series
+from k8sedu.slides.build import Order, build_series, inspect
+from k8sedu.slides.deck import html_of
+from k8sedu.slides.lessons.running import run_for_deck
+from k8sedu.slides.structure import deck_of
 
 OWN = r"""<!-- text title -->
 # Quorums
@@ -82,3 +89,21 @@ def test_own_sources_make_one_lecture(tmp_path: Path) -> None:
     assert (demonstration.title, end.title, deck.films) == ("Who takes over?", "The end", 1)
     assert demonstration.blocks[-1].fragment
     assert plain(demonstration.blocks[-1].html) == "Another server leads."
+
+
+@pytest.mark.needs("chromium", "poppler")
+@pytest.mark.usefixtures("quick_kernels")
+def test_a_handout_has_only_the_questions(browser: Any, tmp_path: Path) -> None:
+    """The PDF of the same build has the answers."""
+    (tmp_path / "racks.svg").write_text('<svg xmlns="http://www.w3.org/2000/svg"/>', "utf-8")
+    (tmp_path / "quorum.md").write_text(OWN, "utf-8")
+    deck = deck_of(run_for_deck(tmp_path / "quorum.md"))
+    files = tmp_path / "talk.pdf", tmp_path / "handout.pdf"
+    order = Order(html=tmp_path / "deck.html", pdf=files[0], handout=files[1])
+    inspect(deck, html_of(deck), order, browser)
+    talk, handout = (" ".join(" ".join(pdf_texts(file)).split()) for file in files)
+    for question in ("How large is a quorum?", "tolerate 8 crashes?", "Who takes over?"):
+        assert question in handout
+    for answer in ("✓", "Two quorums", "17 servers", "Nine remain", "Another server", "follower"):
+        assert answer in talk
+        assert answer not in handout

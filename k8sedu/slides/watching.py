@@ -1,0 +1,51 @@
+"""Wait for changes to the files of a deck.
+
+The files are polled, which works on every system, on network drives, and with editors that save by
+renaming.
+
+Left out: data files that the code reads. After they change, change a cell or start again.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from pathlib import Path
+from time import sleep
+
+from k8sedu.slides.lessons.running import Runs
+
+POLL_S = 0.1
+
+
+def await_changes(paths: Sequence[Path]) -> Iterator[Runs]:
+    """Yield at once, and again after each change, the runs whose outputs may be reused."""
+    runs: Runs = {}
+    built = previous = _read_versions(paths)
+    yield runs
+    while True:
+        sleep(POLL_S)
+        versions = _read_versions(paths)
+        # While an editor is still saving, a file is missing or differs from the last poll.
+        if versions == previous != built and all(path.exists() for path in paths):
+            if versions[1] != built[1]:
+                runs.clear()
+            built = versions
+            yield runs
+        previous = versions
+
+
+def _read_versions(paths: Sequence[Path]) -> tuple[object, object]:
+    """Return the state of the notebooks and lessons, and of the modules that they can import."""
+    folders = {path.parent for path in paths}
+    # The notebook of an author's own lesson reads its source.
+    texts = [*paths, *(file for folder in folders for file in folder.glob("*.md"))]
+    modules = [file for folder in folders for file in folder.glob("*.py")]
+    return dict(_stat_files(texts)), dict(_stat_files(modules))
+
+
+def _stat_files(paths: Iterable[Path]) -> Iterator[tuple[Path, tuple[int, int]]]:
+    for path in paths:
+        with suppress(OSError):
+            status = path.stat()
+            yield path, (status.st_mtime_ns, status.st_size)

@@ -1,0 +1,298 @@
+"""A PowerPoint template: the layouts that a deck uses, and where their placeholders are.
+
+Layouts are chosen by their type and their placeholders, because their names are translated. A
+placeholder inherits what it does not set from the master's placeholder, and then from the master's
+text styles.
+
+Source: ECMA-376, part 1, section 19.3.1.36 (placeholders) and 19.7.15 (types of layouts).
+Left out: the template's own slides, which are removed.
+"""
+
+from __future__ import annotations
+
+import re
+import zipfile
+import zlib
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from k8sedu.host.installing import for_packages
+from k8sedu.stage.export.drawingml import CHINESE, EMU_PER_PX, SANS, SPACES, Box, Placeholder, emu
+from k8sedu.stage.export.options import ExportError
+from k8sedu.stage.scenes.theme import Theme, colour
+
+WIDTH, HEIGHT = 1280, 720
+RELATED = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
+MAIN_PART = "application/vnd.openxmlformats-officedocument.presentationml.{}.main+xml"
+ON_MASTER = {"ctrTitle": "title", "subTitle": "body", "obj": "body"}
+"""The type of the master's placeholder from which one in a layout inherits, if it differs."""
+INSETS_EMU = {"lIns": 91_440, "tIns": 45_720, "rIns": 91_440, "bIns": 45_720}
+SMALLEST_SHARE = 0.4
+"""Of the slide's width and height. A smaller placeholder is for a subtitle or a remark."""
+
+THEME_ROLES = {
+    "dk1": "ink",
+    "lt1": "paper",
+    "dk2": "muted",
+    "lt2": "card",
+    "accent1": "blue",
+    "accent2": "orange",
+    "accent3": "green",
+    "accent4": "vermillion",
+    "accent5": "purple",
+    "accent6": "sky",
+    "hlink": "text:blue",
+    "folHlink": "text:purple",
+}
+"""The colors that PowerPoint offers for new shapes."""
+OWN_LOOK = (
+    (None, "title", Box(40, 12, 1200, 72), 32, "ctr"),
+    (None, "body", Box(40, 88, 1200, 598), 32, "t"),
+    (None, "sldNum", Box(20, 690, 80, 22), 15, "ctr"),
+    (None, "ftr", Box(240, 690, 900, 22), 18, "ctr"),
+    (None, "dt", Box(100, 690, 140, 22), 15, "ctr"),
+    (0, "ctrTitle", Box(110, 130, 1060, 220), 64, "b"),
+    (0, "subTitle", Box(110, 380, 1060, 280), 32, "t"),
+    (2, "title", Box(110, 230, 1060, 260), 56, "ctr"),
+    (2, "body", Box(110, 500, 1060, 160), 28, "t"),
+)
+"""Our changes to python-pptx's template: the number of the layout (None for the master), and the
+type, box, font size and anchor of its placeholder.
+"""
+
+
+class Layout(NamedTuple):
+    """A layout of python-pptx, and its placeholders."""
+
+    source: Any
+    title: Placeholder
+    bodies: tuple[Placeholder, ...]
+    footer: Placeholder | None
+    number: Placeholder | None
+
+
+@dataclass(frozen=True, slots=True)
+class Template:
+    """An empty presentation of python-pptx, to which one deck is added."""
+
+    show: Any
+    content: Layout
+    two_contents: Layout
+    """It looks like `content`, and has a second placeholder if the template allows that."""
+    opening: Layout
+    section: Layout
+    is_own: bool
+
+    @property
+    def size(self) -> tuple[float, float]:
+        """The width and the height of a slide in px."""
+        return self.show.slide_width / EMU_PER_PX, self.show.slide_height / EMU_PER_PX
+
+    @property
+    def font_name(self) -> str:
+        """The font of the text, even if its placeholder only refers to the theme."""
+        font = self.content.bodies[0].font
+        group = "majorFont" if font.startswith("+mj") else "minorFont"
+        theme = _theme_part(self.content.source.slide_master).blob.decode(errors="replace")
+        named = re.search(rf'{group}>\s*<a:latin typeface="([^"]*)', theme)
+        return named[1] if named and font.startswith("+") else font
+
+
+def load_template(path: Path | None = None, theme: Theme = "light") -> Template:
+    """Return the template in a .pptx or .potx file, or else our own in the colors of a theme.
+
+    Raises:
+        ExportError: the file is unsuitable, or python-pptx is not installed.
+    """
+    try:
+        from pptx import Presentation
+    except ImportError as error:
+        raise ExportError(
+            "python-pptx, which writes PowerPoint files, is not installed:"
+            f" {for_packages('python-pptx')}"
+        ) from error
+    if path is None:
+        show = Presentation()
+        _widen(show)
+        _recolor(show, theme)
+        _restyle(show)
+        return _choose_layouts(show, None)
+    try:
+        return _choose_layouts(_open_empty(path), path)
+    except ExportError:
+        raise
+    except (zipfile.BadZipFile, zlib.error, SyntaxError, LookupError, ValueError) as error:
+        raise ExportError(
+            f"{path} cannot be read as a template; save it in PowerPoint as .pptx or .potx,"
+            " without macros or a password"
+        ) from error
+
+
+def _open_empty(path: Path) -> Any:
+    """Open a file, and remove its slides and all that describes them."""
+    from pptx.package import Package
+
+    with path.open("rb") as stream:
+        package = Package.open(stream)
+    part: Any = package.main_document_part
+    if part._content_type not in map(MAIN_PART.format, ("presentation", "template")):
+        raise ValueError(part._content_type)
+    part._content_type = MAIN_PART.format("presentation")  # nothing else marks a .potx
+    show = part.presentation
+    for listed in show.element.xpath("p:sldIdLst/* | p:custShowLst | p:extLst"):
+        listed.getparent().remove(listed)
+    for owner in (part, package):
+        for key, relation in list(owner._rels.items()):
+            if relation.reltype.endswith(("/slide", "/viewProps", "/thumbnail", "d-properties")):
+                owner._rels.pop(key)
+    return show
+
+
+def _choose_layouts(show: Any, path: Path | None) -> Template:
+    layouts = [layout for master in show.slide_masters for layout in _read_layouts(master)]
+    least_width = SMALLEST_SHARE * (show.slide_width or 0) / EMU_PER_PX
+    least_height = SMALLEST_SHARE * (show.slide_height or 0) / EMU_PER_PX
+    roomy = [
+        layout
+        for layout in layouts
+        if layout.bodies and not _is_opening(layout) and _type_of(layout) != "secHead"
+        if layout.bodies[0].box.width >= least_width and layout.bodies[0].box.height >= least_height
+    ]
+    if not (roomy and least_width):
+        raise ExportError(
+            f"{path} has no layout with a title and a large placeholder for content; add one,"
+            " such as Title and Content, under View > Slide Master"
+        )
+    content = min(roomy, key=lambda each: (_type_of(each) not in {"obj", "tx"}, len(each.bodies)))
+    twins = (
+        layout
+        for layout in layouts
+        if len(layout.bodies) == 2 and _look_of(layout) == _look_of(content)
+    )
+    openings = (layout for layout in layouts if _is_opening(layout) and layout.bodies)
+    sections = (layout for layout in layouts if _type_of(layout) == "secHead")
+    opening = next(openings, content)
+    content = content._replace(bodies=content.bodies[:1])
+    return Template(show, content, next(twins, content), opening, next(sections, opening), not path)
+
+
+def _type_of(layout: Layout) -> str:
+    return str(layout.source.element.get("type", ""))
+
+
+def _is_opening(layout: Layout) -> bool:
+    return _type_of(layout) == "title" or "ctrTitle" in layout.title.role
+
+
+def _look_of(layout: Layout) -> tuple[object, ...]:
+    """Return what two layouts must share, so that nobody notices a change between them."""
+    source = layout.source
+    decorations = source.element.xpath("p:cSld/p:spTree/*[not(.//p:ph)]//a:off/@*")
+    colors = source.element.xpath("p:cSld/p:bg//@val")
+    return source.slide_master.part, layout.title, layout.number is None, decorations, colors
+
+
+def _read_layouts(master: Any) -> Iterator[Layout]:
+    """Yield the layouts that have a title. Their first body is the subtitle, or the largest."""
+    for source in master.slide_layouts:
+        titles = _read_placeholders(source, "title", "ctrTitle")
+        if not titles or source.element.xpath(".//p:ph[@orient='vert']"):
+            continue
+        texts = _read_placeholders(source, "body", "obj")
+        texts.sort(key=lambda text: -round(text.box.width) * round(text.box.height))
+        footer = next(iter(_read_placeholders(source, "ftr")), None)
+        number = next(iter(_read_placeholders(source, "sldNum")), None)
+        bodies = (*_read_placeholders(source, "subTitle"), *texts)
+        yield Layout(source, titles[0], bodies, footer, number)
+
+
+def _find_shapes(owner: Any, *types: str) -> list[Any]:
+    """Return the XML of the placeholders of some types in a layout or a master."""
+    shapes = owner.element.xpath("p:cSld/p:spTree/p:sp[p:nvSpPr/p:nvPr/p:ph]")
+    return [shape for shape in shapes if shape.ph.get("type", "obj") in types]
+
+
+def _read_placeholders(layout: Any, *types: str) -> list[Placeholder]:
+    placeholders = (_read_placeholder(layout, shape) for shape in _find_shapes(layout, *types))
+    return [each for each in placeholders if each.box.width > 0 and each.box.height > 0]
+
+
+def _read_placeholder(layout: Any, shape: Any) -> Placeholder:
+    kind = shape.ph.get("type", "obj")
+    kind = ON_MASTER.get(kind, kind)
+    master = layout.slide_master
+    shapes = [shape, *_find_shapes(master, kind)]
+
+    def inherit(path: str, default: Any) -> Any:
+        return next((value for each in shapes for value in each.xpath(path)), default)
+
+    def inherit_style(path: str, default: Any) -> Any:
+        general = master.element.xpath(f"p:txStyles/p:{kind}Style/a:lvl1pPr/{path}")
+        return inherit(f"p:txBody/a:lstStyle/a:lvl1pPr/{path}", next(iter(general), default))
+
+    x, y, width, height = (
+        int(inherit(f"p:spPr/a:xfrm/*/@{name}", 0)) for name in ("x", "y", "cx", "cy")
+    )
+    left, top, right, bottom = (
+        int(inherit(f"p:txBody/a:bodyPr/@{name}", usual)) for name, usual in INSETS_EMU.items()
+    )
+    inside = (x + left, y + top, width - left - right, height - top - bottom)
+    bullet = inherit_style("*[self::a:buNone or self::a:buChar or self::a:buBlip]", None)
+    return Placeholder(
+        role="".join(
+            f' {key}="{shape.ph.get(key)}"' for key in ("type", "idx") if shape.ph.get(key)
+        ),
+        box=Box(*(length / EMU_PER_PX for length in inside)),
+        size=int(inherit_style("a:defRPr/@sz", 1800)) / 75,
+        font=str(inherit_style("a:defRPr/a:latin/@typeface", "+mn-lt")),
+        spacing=int(inherit_style("a:lnSpc/a:spcPct/@val", 100_000)) / 100_000,
+        has_bullets=bullet is not None and not bullet.tag.endswith("buNone"),
+        has_capitals=inherit_style("a:defRPr/@cap", "none") != "none",
+    )
+
+
+def _theme_part(master: Any) -> Any:
+    return master.part.part_related_by(f"{RELATED}/theme")
+
+
+def _widen(show: Any) -> None:
+    """Turn the template from 4:3 into 16:9, also for the slides that a lecturer adds."""
+    factor = emu(WIDTH) / show.slide_width
+    for template in (show.slide_master, *show.slide_layouts):
+        for place in template.element.xpath(".//p:spPr/a:xfrm"):
+            place.x, place.cx = round(place.x * factor), round(place.cx * factor)
+    show.slide_width, show.slide_height = emu(WIDTH), emu(HEIGHT)
+    show.element.sldSz.attrib.pop("type", None)
+
+
+def _recolor(show: Any, theme: Theme) -> None:
+    part = _theme_part(show.slide_master)
+    xml = part.blob.decode().replace('"Calibri"', f'"{SANS}"').replace('"宋体"', f'"{CHINESE}"')
+    for name, role in THEME_ROLES.items():
+        color = f'<a:{name}><a:srgbClr val="{colour(role, theme)[1:]}"/></a:{name}>'
+        xml = re.sub(f"<a:{name}>.*?</a:{name}>", color, xml)
+    part.blob = xml.encode()
+
+
+def _restyle(show: Any) -> None:
+    """Make the placeholders look like the slides of a deck."""
+    from pptx.oxml import parse_xml
+
+    for number, kind, box, size, anchor in OWN_LOOK:
+        owner = show.slide_master if number is None else show.slide_layouts[number]
+        (shape,) = _find_shapes(owner, kind)
+        shape.x, shape.y, shape.cx, shape.cy = map(emu, box)
+        shape.txBody.bodyPr.attrib.update({"anchor": anchor, **dict.fromkeys(INSETS_EMU, "0")})
+        is_title = ON_MASTER.get(kind, kind) == "title"
+        no_bullet = "<a:buNone/>" if number is not None else ""
+        indent = 'marL="0" indent="0"' if no_bullet else ""
+        style = (
+            f'<a:lstStyle {SPACES}><a:lvl1pPr {indent} algn="{"ctr" if kind == "ftr" else "l"}">'
+            f'{no_bullet}<a:defRPr sz="{size * 75}" b="{is_title:d}"/></a:lvl1pPr></a:lstStyle>'
+        )
+        shape.txBody.replace(shape.xpath("p:txBody/a:lstStyle")[0], parse_xml(style))
+    # The deeper levels of a list must not be larger than the first one.
+    for style in show.slide_master.element.xpath("p:txStyles/p:bodyStyle/*/a:defRPr"):
+        style.set("sz", "2000")
