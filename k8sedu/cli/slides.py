@@ -58,7 +58,7 @@ PATH = click.Path(path_type=Path, dir_okay=False)
 @file_option("--handout", "handout", "PDF", type=PATH, help="Also write a PDF without the answers.")
 @theme_option("The color theme.", "light", "dark")
 @language_option("Use the notebook's translation into this language.")
-@click.option("--no-notes", is_flag=True, help="Omit the speaker notes, for a handout.")
+@click.option("--no-notes", is_flag=True, help="Omit the speaker notes.")
 @notebook_options
 @unmeasured_option
 @click.option(

@@ -17,6 +17,7 @@ from k8sedu.slides.deck import html_of
 from k8sedu.slides.fit import SlideOverflowError
 from k8sedu.slides.structure import deck_of
 from k8sedu.stage import Player
+from k8sedu.stage.export import Pages
 from k8sedu.stage.plots import charts
 from k8sedu.web.pages.execution import execute
 from k8sedu.web.pages.page import page_of
@@ -176,7 +177,7 @@ def test_a_clicker_is_enough_for_a_lecture(watch: Watch, deck: Path) -> None:
         page.keyboard.press("PageDown")
         page.wait_for_function(rests)
     assert at(watched) == "formula"
-    assert len(told) == page.evaluate(f"{CLOCK}.film.stops.filter(([read]) => read).length")
+    assert len(told) == len(Pages(specimen()))
     for caption in reversed(told):
         page.keyboard.press("PageUp")
         page.wait_for_function(f"(told) => {PLAYER}.caption.textContent === told", arg=caption)

@@ -62,6 +62,7 @@ PARSERS = {
     "k8sedu.text.code_pages": "chardet",
     "k8sedu.trace.data_frame": "pandas",
     "k8sedu.stage.export.presentation": "pptx",
+    "k8sedu.stage.export.template": "pptx",
     "k8sedu.kube.sim.custom.routine": "greenlet",
 }
 """Files that read a format, speak a protocol or switch stacks, which no lesson is about, each with

@@ -272,8 +272,9 @@ class _Outline:
         exhibit = exhibits.pop() if exhibits and has_room else ""
         if not (exhibits or text.cues) and prose.join(facts) == prose.join(sentences):
             self.lead[-1] = replace(text, kind="facts")
-        if has_exhibit:  # it moves from between the paragraphs to below them
-            facts[:-1] = map(prose.close_colons, facts[:-1])
+        if has_exhibit:  # it moves from between the paragraphs to below them, or stays behind
+            closed = slice(-1 if exhibit else None)
+            facts[closed] = map(prose.close_colons, facts[closed])
         return facts, exhibit
 
     def _answer(self, part: Part, results: Sequence[Part]) -> None:
@@ -308,7 +309,8 @@ class _Outline:
         marked = read_marks(part.text)
         done = marked.text("done")
         self.notes += [marked.text("solution"), done]
-        finding = prose.summarize(done, 2 * LINE - 15)
+        lists = (items for _, items in prose.split_at_lists(done))
+        finding = "\n\n".join([prose.summarize(done, 2 * LINE - 15), *lists]).strip()
         heading = _split_prompt(part)[0]
         listings = [write_listing(dedent(each["code"])) for each in CODE.finditer(part.code)]
         commands = dict.fromkeys(command for command, _ in part.terminal if command)

@@ -97,7 +97,9 @@ def _for_slide(scene: Scene) -> Scene:
     caption = Words(*(AFTER_HEADLINE.sub(" ", text).strip() for text in both(scene.caption)))
     width = max(scene.width, scene.height * SLIDE.width / SLIDE.height)
     margin = (width - scene.width) / 2
-    cells = (replace(each, x=each.x + margin) for each in scene.shapes if isinstance(each, Group))
+    cells = (
+        Group(f"centered/{each.id}", margin, 0, (each,), layer=each.layer) for each in scene.shapes
+    )
     return replace(scene, shapes=tuple(cells), width=width, caption=caption)
 
 

@@ -8,6 +8,7 @@ Read in this order:
 - `letters`, `canvas`: fonts, and marks drawn with matplotlib
 - `playback`: the pictures between the steps; `tracks`: the same as elements that move
 - `drawingml`, `native_shapes`, `presentation`: text, shapes and slides in PowerPoint's XML
+- `template`: the layouts and placeholders that the slides fill
 - `png`, `svg`, `gif`, `mp4`, `pdf`, `powerpoint`, `embed` (HTML): writers
 """
 

@@ -54,14 +54,12 @@ def _draw_graph(graph: Any) -> None:
     """Draw a graph of networkx, whose own text is only its address in memory."""
     import networkx as nx
 
-    axes = charts.axes(title=graph.name)
-    look = {"node_color": colour("tint:blue", "light"), "edge_color": colour("muted", "light")}
+    axes = charts.axes(title=str(graph))
     places = nx.circular_layout(graph) if len(graph) <= 12 else nx.spring_layout(graph, seed=0)
-    nx.draw_networkx(graph, places, ax=axes, node_size=900, font_size=10, **look)
+    fill = colour("tint:blue", "light")
+    nx.draw_networkx(graph, places, ax=axes, node_size=900, node_color=fill, font_size=10)
     axes.margins(0.12)
     axes.set_axis_off()
-    display(axes.figure, metadata={"alt": str(graph)})
-    charts.plt.close(axes.figure)
 
 
 def _show_first_result(interactive: Any) -> None:
