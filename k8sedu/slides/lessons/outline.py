@@ -81,6 +81,7 @@ class _Outline:
         """The speaker notes for the next slide."""
         self.unanswered = 0
         """While a question or a task is open, other slides may give its answer away."""
+        self.answer_pictures: set[str] = set()
         self.unposed: set[str] = set()
         """The tasks without a slide of their own. Only their demonstration's heading sets them."""
         self.lines = 0
@@ -376,6 +377,9 @@ class _Outline:
             self._add_cell(part.cell, exhibit, *tags)
             self.lines = len(lines) + 2 * prose.width_of(title + words) // LINE
         if figure is not None and figure.output is not None:
+            self.answer_pictures |= {figure.cell} if tags else set()
+            if part.kind == "text" and figure.cell in self.answer_pictures:
+                tags = ("answer",)  # a later text shows it again
             self.cells.append(Cell(figure.cell, "code", "", {"tags": tags}, (figure.output,)))
             self.lines = MOST_LINES
         self._add_cell(part.cell, below)

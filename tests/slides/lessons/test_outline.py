@@ -143,3 +143,17 @@ def test_a_text_borrows_no_picture() -> None:
     texts = ("## One\n\nA **vote**.", "run", "## Two\n\nA **term**.", "## Three\n\nA **log**.")
     slides = slides_of(*texts, "ask", run=[PICTURE], ask=[question])
     assert [any(cell.outputs for cell in slide) for slide in slides] == [True, False, False]
+
+
+def test_the_picture_of_an_answer_stays_an_answer() -> None:
+    """A later text that names it must not bring it into the handout."""
+    lesson = source.of("pod")
+    text = next(each for each in lesson.sections if each.kind == "text" and each.picture)
+    question, answer = (
+        {"metadata": {"part": {"kind": kind, "text": "**How many?**\n\n= 3"}}}
+        for kind in ("question", "answer")
+    )
+    written = (Cell(text.picture, "code", ""), Cell(text.id, "markdown", "## So\n\nA **term**."))
+    outputs = {text.picture: [question, PICTURE, answer]}
+    cells = lecture_of(Notebook(lesson.path, written), outputs, lesson, "en").cells
+    assert [cell.says("answer") for cell in cells if cell.outputs] == [True, True]
