@@ -52,6 +52,7 @@ SLOW = {
     "slides raft --output out": "out",
     "slides raft --pdf out": "out",
     "slides raft --pptx out": "out",
+    "slides raft --handout out": "out",
     "site --output out": "out/zh/index.html",
     "site": "site/sitemap.xml",
     "figures --output out": "out/borg-architecture.svg",
