@@ -17,8 +17,9 @@ Read the files in this order:
    answers graded by hand
 7. `feedback`, `export`, `gradebook`, `similarity` - feedback pages, exports to learning platforms,
    and a search for copied code
-8. `drafts`, `trial`, `sweep`, `mistakes`, `variants` - writing an assignment, and testing it before
-   a class gets it; `from_nbgrader`, `importing` - notebooks of other tools
+8. `drafts`, `stills`, `parts`, `trial`, `sweep`, `mistakes`, `variants` - writing an assignment,
+   and testing it before a class gets it; `from_nbgrader`, `importing` - notebooks of other
+   tools
 
 >>> from k8sedu import homework
 >>> homework.check("a majority of five", lambda: 5 // 2 + 1, 3)
@@ -36,9 +37,13 @@ if TYPE_CHECKING:
     from k8sedu.homework import judges as judges
     from k8sedu.homework.assignment.checking import check as check
     from k8sedu.homework.assignment.checking import earned as earned
+    from k8sedu.homework.assignment.checking import judged_by as judged_by
     from k8sedu.homework.assignment.judging import all_of as all_of
     from k8sedu.homework.assignment.judging import any_order as any_order
     from k8sedu.homework.assignment.judging import close_to as close_to
     from k8sedu.homework.assignment.judging import one_of as one_of
+    from k8sedu.homework.assignment.stills import picture as picture
+    from k8sedu.homework.judges.examiner import Exam as Exam
+    from k8sedu.homework.judges.examiner import Rule as Rule
 
 attach(__name__)

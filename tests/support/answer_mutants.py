@@ -11,7 +11,7 @@ from contextlib import suppress
 from typing import Any
 
 from k8sedu.homework.assignment.assignment import Assignment
-from k8sedu.homework.assignment.checking import Claim, ask, asking
+from k8sedu.homework.assignment.checking import Claim, Finding, ask, asking, with_blame
 from k8sedu.host.endless_loops import EndlessLoopError, at_most
 
 PATIENCE_S = 2.0
@@ -70,6 +70,11 @@ def _count_rounds(answer: str) -> str:
 
 def failed_checks(assignment: Assignment, grade_id: str, answer: str, seed: int = 0) -> list[str]:
     """Return the label of each check with weight that an answer fails, hidden ones included."""
+    return list(faults_of(assignment, grade_id, answer, seed))
+
+
+def faults_of(assignment: Assignment, grade_id: str, answer: str, seed: int = 0) -> dict[str, str]:
+    """Return the label and the fault of each of these checks."""
     names: dict[str, Any] = assignment.namespace(student="ada", seed=seed)
     for cell in assignment.notebook.cells:
         if cell.grade_id == grade_id:
@@ -80,21 +85,21 @@ def failed_checks(assignment: Assignment, grade_id: str, answer: str, seed: int 
     with suppress(Exception, EndlessLoopError), at_most(PATIENCE_S):
         exec(_count_rounds(answer), names)
     [question] = (one for one in assignment.questions if one.id == cell.question)
-    failed: list[str] = []
+    findings: list[Finding] = []
 
     def run_check(claim: Claim) -> None:
         if not claim.weight:
             return
         rounds.left = MOST_ROUNDS
+        finding = Finding(claim.label, "never ends")
         with suppress(EndlessLoopError), at_most(PATIENCE_S):
-            if not ask(claim.label, claim.call, claim.judge).fault:
-                return
-        failed.append(claim.label)
+            finding = ask(claim.label, claim.call, claim.judge)
+        findings.append(finding)
 
     for test in question.tests:
         with asking(run_check):
             exec(test.source, names)
-    return failed
+    return {finding.label: finding.fault for finding in with_blame(findings) if finding.fault}
 
 
 def grade_mutants(assignment: Assignment, *grade_ids: str) -> dict[str, bool]:

@@ -102,11 +102,7 @@ def command(
     known, strangers = export.of_class(store.latest(), listed, store.students())
     results = export.finished(known, open_as_zero=options["open_as_zero"])
     _print_skipped(strangers, results, listed)
-    pending = export.without_time(results, datetime.now(UTC))
-    results = [result for result in results if result not in pending]
-    for result in pending:
-        until = f"until {result.due[:10]} {result.due[11:16]}" if result.deadline else "at any time"
-        click.echo(f"unchanged: {result.student!r} can submit {until}", err=True)
+    results = _without_pending(results, listed if students else (), store)
     results = _with_one_maximum(results, store, scale=options["scale"])
     if form == "gradescope-autograder":
         from k8sedu.homework.marking.editions import load_kept
@@ -126,6 +122,22 @@ def command(
         click.echo(f"{gradebook}: {plural(count, 'submission')}")
     elif not _filled(form, results, students or store.class_list, output, store, options):
         _table(output or Path(f"{form}.csv"), form, results, listed, store, options["column"])
+
+
+def _without_pending(
+    results: list[Result], listed: Sequence[Student], store: Store
+) -> list[Result]:
+    """Leave out the students who can still submit, by their results or by a newer class list."""
+    from k8sedu.homework.reports import export
+    from k8sedu.homework.submissions.times import zone_of
+
+    zone = store.rule.get("zone")
+    results = export.with_later_deadlines(results, listed, zone_of(zone) if zone else None)
+    pending = export.without_time(results, datetime.now(UTC))
+    for result in pending:
+        until = f"until {result.due[:10]} {result.due[11:16]}" if result.deadline else "at any time"
+        click.echo(f"unchanged: {result.student!r} can submit {until}", err=True)
+    return [result for result in results if result not in pending]
 
 
 def _with_one_maximum(results: list[Result], store: Store, *, scale: bool) -> list[Result]:

@@ -45,6 +45,7 @@ def command(
     """
     from k8sedu.homework.judges import remembered
     from k8sedu.homework.marking.editions import load_kept
+    from k8sedu.homework.marking.groups import has_group_column
     from k8sedu.homework.reports import disclosed, feedback, own_files, sending
     from k8sedu.homework.submissions.students import place_name
     from k8sedu.outputs.kinds import PAGE
@@ -73,10 +74,9 @@ def command(
         )
         click.echo(f"{output}: {plural(_number(pages, len(results), 'page'), 'page')}")
         return
-    returned, target = (
-        sending.addressed(platform, results, store.students()),
-        claim(output.with_name(f"{output.name}.zip"), own_files.FEEDBACK_ARCHIVE),
-    )
+    has_groups = has_group_column(store.class_list)
+    returned = sending.addressed(platform, results, store.students(), has_groups=has_groups)
+    target = claim(output.with_name(f"{output.name}.zip"), own_files.FEEDBACK_ARCHIVE)
     written = sending.write(
         target,
         platform,
@@ -92,8 +92,9 @@ def command(
         f" {platform.title()}"
     )
     if returned.left_out:
+        what = "notebook" if platform == "canvas" else "folder with a participant or group id"
         met = (
-            f"{platform.title()}'s download has no notebook from these students:"
+            f"{platform.title()}'s download has no {what} from these students:"
             f" {', '.join(returned.left_out)}"
         )
         click.echo(f"left out: {met}; without --for, `feedback` also writes their pages", err=True)

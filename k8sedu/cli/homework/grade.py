@@ -178,7 +178,6 @@ def command(
     from k8sedu.homework.marking.marking import Settings
     from k8sedu.homework.marking.results import Store
     from k8sedu.homework.submissions import notes, owners, roster
-    from k8sedu.homework.tables.written_tables import write_table
 
     noted, store = notes.read(folder), Store(grade.results_folder(output))
     students = _reuse_options(store, output, students, options, noted.sent)
@@ -233,9 +232,21 @@ def command(
             err=True,
         )
         sys.exit(INTERRUPTED)
-    write_table(table, grade.table(graded.results, listed))
+    _write_table(table, grade.table(graded.results, listed), store)
     print_summary(output, graded, before, listed, store.now, continued=runs)
     check_times_and_failures(graded, settings.policy)
+
+
+def _write_table(path: Path, text: str, store: Store) -> None:
+    """Write the table. If that fails, `export` must not hand out points that it does not show."""
+    from k8sedu.homework.marking import unfinished
+    from k8sedu.homework.tables.written_tables import write_table
+
+    try:
+        write_table(path, text)
+    except OSError:
+        unfinished.begin(store)
+        raise
 
 
 def _groups(

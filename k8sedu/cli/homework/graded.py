@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from itertools import chain, count
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -82,6 +83,7 @@ def claim_table(grades: Path, store: Store) -> Path:
             f"{grades} is not a file, but the results are stored beside the table; choose a name"
             " such as grades.csv"
         )
+    _expect_closed(grades)
     is_changed = is_edited(grades, own_files.GRADES)
     is_intact = is_unchanged(grades, own_files.GRADES)
     path = claim(grades, own_files.GRADES)
@@ -93,6 +95,19 @@ def claim_table(grades: Path, store: Store) -> Path:
             f"note: {grades} was changed by hand{what}. The old file is now {kept}", err=True
         )
     return path
+
+
+def _expect_closed(table: Path) -> None:
+    """Raise an error if Windows would refuse to replace the table, before any grade changes."""
+    if not table.is_file() or not os.access(table, os.W_OK):
+        return
+    try:
+        table.open("r+b").close()
+    except PermissionError:
+        raise click.ClickException(
+            f"{table} is open in another program, such as Excel, so nothing was changed; close it"
+            " and run the command again"
+        ) from None
 
 
 def table_for(assignment: str) -> Path:

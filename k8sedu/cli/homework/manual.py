@@ -109,8 +109,9 @@ def bring_in(grades: Path, filled: Path, students: Path | None, by: str) -> None
     for note in saved.notes:
         click.echo(f"note: {note}", err=True)
     before = {result.student: (result.points, result.open) for result in store.all()}
-    changed = manual.bring_in(saved.text, store, name=filled.name, by=by)
-    _write(table, store, students_of(students, store))
+    with store.all_or_nothing():
+        changed = manual.bring_in(saved.text, store, name=filled.name, by=by)
+        _write(table, store, students_of(students, store))
     waiting = sum(len(result.open) for result in store.latest())
     commented = sum((result.points, result.open) == before[result.student] for result in changed)
     comments = f"{plural(commented, 'has', 'have')} only new comments, " if commented else ""
@@ -163,20 +164,21 @@ def set_points(grades: Path, student: str, question: str, points: str, why: str,
         if matched or is_auto or result.status != "missing"
     ]
     changes = [hands.changed(result, question, points, why=why, by=by) for result in chosen]
-    for old, new in zip(chosen, changes, strict=True):
-        if new != old:
-            store.write(new)
-    _write(table, store, store.students())
+    with store.all_or_nothing():
+        for old, new in zip(chosen, changes, strict=True):
+            if new != old:
+                store.write(new)
+        for result in [] if matched else list(results.values())[:1]:
+            name = hands.name_of(result, question)
+            example = hands.changed(result, name, points, why=why, by=by)
+            store.set_for_everyone(name, example.changes.get(name))
+        _write(table, store, store.students())
     for result in changes[:1] if matched else ():
         click.echo(
             f"{grades}: {result.student} has {result.points:g} of {result.max:g}"
             f" {inflected(result.max, 'point')} in total"
         )
     if not matched:
-        for result in list(results.values())[:1]:
-            name = hands.name_of(result, question)
-            example = hands.changed(result, name, points, why=why, by=by)
-            store.set_for_everyone(name, example.changes.get(name))
         later = len(results) - len(changes)
         more = f"; those without a submission ({later}) get them when they submit" if later else ""
         click.echo(f"{grades}: points changed for {plural(len(changes), 'student')}{more}")

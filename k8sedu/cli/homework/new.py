@@ -25,8 +25,8 @@ def command(text: Path) -> None:
     """Create the instructor's notebook from a Markdown TEXT, in the same folder: rain.ipynb from
     rain.md.
 
-    Call it again after you have changed the text. A notebook that you have edited is replaced only
-    with --force.
+    Call it again after you have changed the text. A notebook whose cells or metadata you have
+    edited is replaced only with --force.
     """
     from k8sedu.homework.assignment import drafts, notebook
     from k8sedu.homework.reports.own_files import DRAFT

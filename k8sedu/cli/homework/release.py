@@ -19,11 +19,13 @@ from k8sedu.cli.options import (
 )
 from k8sedu.cli.output import claim, note, outputs
 from k8sedu.cli.progress import counted
+from k8sedu.host.files import write_whole
 from k8sedu.language import inflected, plural
 
 if TYPE_CHECKING:
     from k8sedu.homework.assignment.assignment import Assignment
     from k8sedu.homework.reports.trial import Tried
+    from k8sedu.homework.submissions.students import Student
 
 
 @click.command("release", short_help="Create the students' notebooks.")
@@ -40,6 +42,14 @@ if TYPE_CHECKING:
     type=click.Choice(["moodle"]),
     help="Also write OUTPUT.zip, from which Moodle gives each student their notebook.",
 )
+@click.option(
+    "--question",
+    "--questions",
+    "questions",
+    multiple=True,
+    metavar="IDS",
+    help="Release only these questions, such as q1,q2; can be repeated.",
+)
 @click.option("--check", is_flag=True, help="Only check the assignment; write nothing.")
 @click.option(
     "--seeds",
@@ -55,6 +65,7 @@ def command(
     names: tuple[str, ...],
     output: Path,
     secret: Path,
+    questions: tuple[str, ...],
     check: bool,
     seed_count: int | None,
     language: str,
@@ -70,38 +81,37 @@ def command(
     already in OUTPUT. If you have changed your own NOTEBOOK since, name that student with --student
     instead of the class list.
 
+    With --question, the part becomes an assignment of its own, such as core-q1-q2. Its instructor's
+    notebook is written to the current folder, where `grade` finds it.
+
     With --for moodle, upload the archive to the assignment with "Upload multiple feedback files in
     a zip".
     """
-    from k8sedu.homework.assignment import assignment, seeds
+    from k8sedu.homework.assignment import assignment, parts, seeds
     from k8sedu.homework.assignment.beside import files_of, paths_of
-    from k8sedu.homework.reports import own_files, release, trial
-    from k8sedu.homework.submissions import class_list, owners, roster, sources
+    from k8sedu.homework.reports import own_files, release, sending, trial
+    from k8sedu.homework.submissions import owners, roster
 
-    if seed_count and not check:
-        raise click.UsageError("--seeds needs --check")
-    path = sources.find(notebook, language=language)
-    if path.suffix == ".md":
-        raise click.ClickException(
-            f"{path} is a text file, not a notebook; convert it with k8sedu homework new {path}"
-        )
+    _expect_usable(check=check, seed_count=seed_count, questions=questions)
+    path = _find(notebook, language)
     if check:
         _expect_no_faults(path, _all_faults(path, seed_count))
         return
     if not Path(notebook).is_file() and not outputs().force:
         path = _edition_of_class(path, output, language)
     loaded = assignment.load(path)
+    if questions:
+        loaded = parts.part_of(loaded, questions, suffix="zh" if language == "zh" else "")
     _expect_no_faults(path, assignment.rehearse(loaded))
-    listed_class = class_list.read_class(students) if students else class_list.ClassList(())
-    for guess in listed_class.notes:
-        note(guess)
-    wanted = [*(student.id for student in listed_class.students), *names] or [roster.EVERYONE]
+    listed = _read_class(students, platform)
+    wanted = [*(student.id for student in listed), *names] or [roster.EVERYONE]
     owners.expect_first_secret(secret, output)
     outputs().reads(*paths_of(loaded.notebook, path))
     target = output.with_name(f"{output.name}.zip") if platform else None
     target = target and claim(target, own_files.NOTEBOOKS_ARCHIVE)
     _claim_notebooks(loaded, wanted, output)
-    if Path(notebook).is_file() and loaded.splits:
+    part = claim(Path(loaded.notebook.name), own_files.PART) if questions else None
+    if (part or Path(notebook).is_file()) and loaded.splits:
         for sentence in trial.notes_on_solutions(loaded, with_faults=True):
             note(sentence)
     if not secret.exists():
@@ -114,11 +124,50 @@ def command(
         f"{output}: {plural(len(written), 'notebook')} of {loaded.name}, {loaded.points:g}"
         f" {inflected(loaded.points, 'point')}, edition {loaded.edition}{_with_files(loaded)}"
     )
+    if part:
+        write_whole(part, loaded.notebook.content)
+        note(f"created {part}, which has the solutions. Keep it: you need it to grade this part")
     if target:
-        from k8sedu.homework.reports import sending
-
-        count = sending.hand_out(target, written, listed_class.students, files_of(loaded.notebook))
+        count = sending.hand_out(target, written, listed, files_of(loaded.notebook))
         click.echo(f"{target}: {plural(count, 'notebook')} for Moodle to distribute")
+
+
+def _expect_usable(*, check: bool, seed_count: int | None, questions: tuple[str, ...]) -> None:
+    if seed_count and not check:
+        raise click.UsageError("--seeds needs --check")
+    if check and questions:
+        raise click.UsageError("--check tests all questions; leave out --question")
+
+
+def _find(notebook: str, language: str) -> Path:
+    """Return the instructor's notebook with this path or name."""
+    from k8sedu.homework.submissions import sources
+
+    path = sources.find(notebook, language=language)
+    if path.suffix == ".md":
+        raise click.ClickException(
+            f"{path} is a text file, not a notebook; convert it with k8sedu homework new {path}"
+        )
+    return path
+
+
+def _read_class(path: Path | None, platform: str | None) -> tuple[Student, ...]:
+    """Return the students of a class list, if the platform can give each of them a notebook."""
+    if path is None:
+        return ()
+    from k8sedu.homework.marking.groups import has_group_column
+    from k8sedu.homework.reports.sending import GROUP_IDS
+    from k8sedu.homework.submissions.class_list import read_class
+
+    students, notes, _ = read_class(path)
+    for guess in notes:
+        note(guess)
+    if platform and has_group_column(path) and any("Moodle" in one.others for one in students):
+        raise click.ClickException(
+            f"{path} has a column for groups: {GROUP_IDS}; hand out the notebooks in another way,"
+            " or use the worksheet of an assignment without groups"
+        )
+    return students
 
 
 def _edition_of_class(current: Path, folder: Path, language: str) -> Path:
@@ -194,7 +243,7 @@ def _faults(loaded: Assignment, path: Path, count: int | None) -> list[str]:
         f"{loaded.name}: {plural(len(loaded.questions), 'question')}, {loaded.points:g}"
         f" {inflected(loaded.points, 'point')}, edition {loaded.edition}{_with_files(loaded)}"
     )
-    wrong = rehearse(loaded)
+    wrong = [*rehearse(loaded), *_picture_faults(loaded)]
     if free := [one.id for one in loaded.questions if not (one.tests or one.manual)]:
         click.echo(f"note: no test and no person awards points for {', '.join(free)}")
     wrong_answers = trial.wrong_answers(path)
@@ -227,6 +276,19 @@ def _faults(loaded: Assignment, path: Path, count: int | None) -> list[str]:
     if not wrong:
         click.echo("no faults found")
     return wrong
+
+
+def _picture_faults(loaded: Assignment) -> list[str]:
+    """Return why a picture cannot be drawn, which would otherwise stop only the real release."""
+    from k8sedu.homework.assignment.assignment import REFERENCE, AssignmentError
+    from k8sedu.homework.reports.release import draw_pictures
+
+    blank: dict[str, list[dict[str, object]]] = {"cells": [{} for _ in loaded.notebook.cells]}
+    try:
+        draw_pictures(loaded, blank, student=REFERENCE[0], seed=REFERENCE[1])
+    except AssignmentError as error:
+        return [str(error)]
+    return []
 
 
 def _told(tried: list[Tried]) -> list[str]:

@@ -21,7 +21,7 @@ from k8sedu.homework.answers.names import asked, names_of
 from k8sedu.homework.answers.outputs import ran_without_error
 from k8sedu.homework.answers.places import Places, code_for_a_person, places
 from k8sedu.homework.assignment.assignment import Assignment, is_trusted
-from k8sedu.homework.assignment.notebook import Cell, Notebook
+from k8sedu.homework.assignment.notebook import PICTURE_IMPORT, Cell, Notebook
 from k8sedu.homework.assignment.split import tree_of
 
 
@@ -141,7 +141,11 @@ def _pieces(assignment: Assignment, submitted: Notebook) -> Iterator[Piece]:
         role = None if place is None else known.cells[place]
         is_untouched = place is not None and known.is_untouched(cell, place)
         if role and role.is_picture and is_untouched:
-            continue  # it would fail, because the sandbox has no judges to draw with
+            # Nothing is drawn here, but an answer may use the names that the cell has bound.
+            *above, _ = getattr(tree_of(cell.source), "body", None) or [None]
+            lines = (ast.unparse(one) for one in above)
+            yield Piece(f"#{number}", "\n".join(one for one in lines if one != PICTURE_IMPORT))
+            continue
         released = cell.source if place is None or is_untouched else known.texts[place]
         name = role.grade_id if role and role.solution else f"#{number}"
         if cell.kind != "code":

@@ -19,6 +19,7 @@ from k8sedu.homework.answers.as_python import (
     with_last_value,
     without_checks,
 )
+from k8sedu.homework.answers.models import describe_borrowing, models_of
 from k8sedu.homework.answers.names import names_of
 from k8sedu.homework.answers.own_code import Piece, lenient, own_code, stops_early
 from k8sedu.homework.answers.plots import plots
@@ -129,6 +130,7 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
         *(lenient if is_lenient else own_code)(assignment, submitted),
     ]
     chosen = tuple((piece.name, piece.own) for piece in code if piece.own)
+    own_texts = [source for _, source in chosen]
     uses_last = any(
         "_" in names.needs - names.gives for _, source in chosen for names in [names_of(source)]
     )
@@ -136,16 +138,18 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
         with_last_value(piece.source) if uses_last or piece.draws else piece.source
         for piece in code
     ]
+    models = models_of(assignment)
+    cells = [models.guard_cell(text, piece.role) for text, piece in zip(cells, code, strict=True)]
     manual = written(assignment, submitted)
     is_same = submitted.homework.get("edition") in (None, "", assignment.edition)
     answered = {*manual, *(name for name, _ in chosen)}
-    files = {**files_of(submitted), **files_of(assignment.notebook)}
+    files = {**files_of(submitted), **models.guard_files(files_of(assignment.notebook))}
     return Prepared(
         with_local_paths(cells, files) if is_lenient else tuple(cells),
         tuple(piece.name for piece in code),
         manual,
         (*_notes(submitted, known, answered, is_same=is_same), *_notes_on_pictures(manual)),
-        tuple(_flags(assignment, submitted)),
+        (*_flags(assignment, submitted), *describe_borrowing(assignment, own_texts)),
         (*chosen, *_modules(assignment, submitted)),
         dict(_places_of_tests(assignment, code)),
         tuple(_share(piece, assignment) for piece in code),

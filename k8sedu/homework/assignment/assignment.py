@@ -190,6 +190,11 @@ class Assignment(NamedTuple):
             except Exception as error:
                 met = f"the locked cell {name!r} fails with {type(error).__name__}: {error}"
                 raise AssignmentError(f"{met}, expected it to run with every seed") from error
+        # An exam remembers what its model has computed, so the class shares the first one.
+        exams = _exams_of_class(self.notebook.digest, self.notebook.cells)
+        for name in _same_for_all(self.notebook.cells):
+            if hasattr(type(names.get(name)), "hidden_checks"):
+                names[name] = exams.setdefault(name, names[name])
         return names
 
     def seed_line(self, *, student: str, seed: int) -> str:
@@ -214,6 +219,21 @@ class Assignment(NamedTuple):
             re.MULTILINE,
         )
         return tuple(RubricItem(float(points), says.strip()) for points, says in items)
+
+
+@lru_cache(maxsize=4)
+def _exams_of_class(*_edition: object) -> dict[str, Any]:
+    return {}
+
+
+@lru_cache(maxsize=16)
+def _same_for_all(cells: tuple[Cell, ...]) -> frozenset[str]:
+    """Return the variables of the locked cells that do not depend on a student's parameters."""
+    lines = [line for cell in prepared_cells(cells) for line in statements(cell.source)]
+    varying = {"STUDENT", "SEED", "given"}
+    for _ in lines:  # a function may use a name that is bound below it
+        varying.update(*(line.binds | line.changes for line in lines if line.reads & varying))
+    return frozenset[str]().union(*(line.binds for line in lines if not line.is_import)) - varying
 
 
 @lru_cache(maxsize=64)

@@ -20,6 +20,7 @@ Left out: counting attempts. Hints help students learn, and hidden checks make g
 
 from __future__ import annotations
 
+import re
 import sys
 from contextlib import contextmanager
 from contextvars import ContextVar
@@ -32,6 +33,7 @@ from types import FunctionType
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias, cast
 
 from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment.blame import Results, corrected_faults
 from k8sedu.homework.assignment.check_data import Data
 from k8sedu.homework.assignment.constants import Given, as_text, question_in, unearned
 from k8sedu.homework.assignment.judging import (
@@ -46,13 +48,14 @@ from k8sedu.homework.assignment.judging import (
 )
 from k8sedu.homework.assignment.notebook import HIDDEN, region_lines
 from k8sedu.homework.assignment.sent_values import Batch, sent
+from k8sedu.homework.assignment.stills import as_html
 from k8sedu.homework.assignment.unanswered import go_on
 from k8sedu.homework.sandbox.inside.batches import call_each
 from k8sedu.homework.sandbox.inside.labelled_values import BYTES_MAX
 from k8sedu.language import Words, inflected, plural
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
+    from collections.abc import Callable, Iterable, Iterator, Sequence
 
 NOT_GIVEN: Any = object()
 
@@ -65,6 +68,8 @@ class CheckError(K8sEduError, ValueError):
 
 
 UNANSWERED = Words("is not answered yet", "尚未作答")
+TEMPLATE_ERROR = re.compile(r"\bNotImplementedError:?\s*(?:\([^()]*line \d+\))?$")
+"""Matches the error of an untouched answer. A library's error of this class has a message."""
 TOO_LARGE = Words("gave a value that is too large to be compared", "给出的值太大，无法比较")
 
 
@@ -185,6 +190,7 @@ class Finding(NamedTuple):
     """Data shown next to the fault."""
     draw: Callable[[], str] | None = None
     """Returns a picture of the fault, as HTML."""
+    results: Results | None = None
 
 
 class Asked(NamedTuple):
@@ -324,6 +330,47 @@ def spoken(text: Text) -> str:
     return Words(*text).in_()
 
 
+class JudgedBy(Judge):
+    """Asks an author's function what is wrong with a value."""
+
+    draws_right_answers = False
+
+    def __init__(
+        self, find: Callable[[Any], Text | None], draw: Callable[[Any], Any] | None
+    ) -> None:
+        self._find = find
+        self._draw = draw
+
+    def fault(self, value: Any) -> str:
+        """Return the function's words, or those with which a model rejects the value."""
+        try:
+            text = self._find(value)
+        except K8sEduError as error:
+            return Words(f"cannot run: {error}", f"无法运行：{error}").in_()
+        return "" if text is None else spoken(text)
+
+    def picture(self, value: Any) -> str:
+        """Draw what the value does."""
+        return as_html(self._draw(value)) if self._draw else ""
+
+
+def judged_by(
+    find: Callable[[Any], Text | None], *, draw: Callable[[Any], Any] | None = None
+) -> Judge:
+    """Return a judge for a question with many right answers, such as a script of faults.
+
+    >>> odd = judged_by(lambda size: None if size % 2 else "is even, expected an odd size")
+    >>> odd.fault(5), odd.fault(4)
+    ('', 'is even, expected an odd size')
+
+    Args:
+        find: takes the answer as a plain value. It returns None if that is right, and otherwise
+            what is wrong, as the second half of a sentence.
+        draw: takes a wrong answer, and returns anything that `picture` accepts.
+    """
+    return JudgedBy(find, draw)
+
+
 def earned(question: str, points: float) -> Earned:
     """Return the points for the checks since the last question. Call this in the last line of each
     test cell.
@@ -341,10 +388,20 @@ def earned(question: str, points: float) -> Earned:
             " check(…) above it"
         )
     ledger.earned.append((question, points))
-    findings, ledger.findings = without_constants(ledger.findings), []
+    findings, ledger.findings = without_constants(with_blame(ledger.findings)), []
     if not ledger.records_only:
         ledger.asked[question] = Asked(findings, _source_of_this_cell())
     return Earned.of(question, points, findings)
+
+
+def with_blame(findings: Sequence[Finding]) -> list[Finding]:
+    """Return the findings, with each difference charged only to the rule that causes it."""
+    blamed = list(findings)
+    for at, fault in corrected_faults([finding.results for finding in findings]).items():
+        old = findings[at]
+        given = old.given._replace(is_right=not fault)
+        blamed[at] = Finding(old.label, fault, weight=old.weight, given=given)
+    return blamed
 
 
 def without_constants(findings: Iterable[Finding]) -> tuple[Finding, ...]:
@@ -375,9 +432,8 @@ def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 
         value = plain(_apart(call)() if callable(call) else call, is_labelled=judge.reads_labels)
     except AnswerError as error:
         result = Verdict(Words(f"the value {error}", f"返回值 {error}").in_())
-    except (NotImplementedError, NameError) as error:
-        more = Words(f": {error}", f"：{error}").in_() if isinstance(error, NameError) else ""
-        result = Verdict(UNANSWERED.in_() + more)
+    except NameError as error:
+        result = Verdict(UNANSWERED.in_() + Words(f": {error}", f"：{error}").in_())
     except Exception as error:
         says = f"{type(error).__name__}: {error}"
         lacks, raised = (
@@ -387,11 +443,12 @@ def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 
             Words(f"raised {says}", f"出错：{says}"),
         )
         is_missing = isinstance(error, LookupError) and not function
-        result = Verdict((lacks if is_missing else raised).in_())
+        words = lacks if is_missing else raised
+        result = Verdict((UNANSWERED if TEMPLATE_ERROR.search(says) else words).in_())
     else:
         answer = as_text(value)
         result = verdict(judge, value) if len(answer) <= BYTES_MAX else Verdict(TOO_LARGE.in_())
-        if judge.batch and result.fault:
+        if result.fault and (judge.batch or isinstance(judge, JudgedBy)):
             draw = partial(picture_of, judge, excerpt_of(judge, value))
     is_hidden = isinstance(written, FunctionType) and _is_hidden(written)
     return Finding(
@@ -402,6 +459,7 @@ def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 
         Given(function, arguments, answer or result.fault, not result.fault, is_hidden, weight),
         result.data,
         draw,
+        result.results,
     )
 
 

@@ -16,8 +16,9 @@ In a Markdown text, the first line of a code block contains this information:
 
 Names that end in `-tests` are checks. Any other cell with points is marked by a person; a cell
 without points is an answer that the checks judge. `setup` generates the parameters, and `locked`
-after a name means that students cannot change the cell. A code block without a name is part of the
-text. If the text does not import `check`, the notebook does.
+after a name means that students cannot change the cell; `folded` also hides its code until they
+click it. A block called `picture` is drawn for each student. A code block without a name is part of
+the text. If the text does not import `check`, the notebook does.
 
 >>> data = notebook("# One\n```text q1-why 2 points\nBecause\n```")
 >>> [cell["source"] for cell in data["cells"]]
@@ -26,17 +27,21 @@ text. If the text does not import `check`, the notebook does.
 
 from __future__ import annotations
 
+import ast
 import hashlib
+import json
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from k8sedu.homework.assignment.assignment import REFERENCE, AssignmentError, seed_line
 from k8sedu.homework.assignment.markers import is_near
-from k8sedu.homework.assignment.notebook import SCHEMA_VERSION, SOLUTION
+from k8sedu.homework.assignment.notebook import PICTURE_IMPORT, SCHEMA_VERSION, SOLUTION
+from k8sedu.homework.assignment.statements import name_of
 
 BLOCK = re.compile(r"^```(\w+) +(\S[^\n]*)\n(.*?)^```[^\S\n]*$", re.MULTILINE | re.DOTALL)
-HEAD = re.compile(r"([A-Za-z0-9][\w-]*)(?:,? +(\d+(?:\.\d+)?)(?: points?)?| +(locked))?")
+HEAD = re.compile(r"([A-Za-z0-9][\w-]*)(?:,? +(\d+(?:\.\d+)?)(?: points?)?| +(locked|folded))?")
+LIMIT = re.compile(r" +(\w+)=(\d+)")
 OPEN = re.compile(r"^```\w+ +\S.*", re.MULTILINE)
 MISWRITTEN = re.compile(
     r"^[ \t]*(?:`{3,}|~{3,})[ \t]*(?:\{?(?:python|text|markdown)\}?,?[ \t]+\w|q\d|.*\d points?$).*",
@@ -47,6 +52,14 @@ IMPORT = "from k8sedu.homework import any_order, check, close_to, earned, one_of
 """The older path, so that a lecturer's text gives the same edition as before an upgrade."""
 KINDS = {"python": "code", "text": "markdown", "markdown": "markdown"}
 CHECKS = "-tests"
+FOLDED = {"jupyter": {"source_hidden": True}}
+AUTOMATIC = frozenset(
+    {"kernelspec", "language_info", "widgets", "execution", "collapsed", "scrolled", "trusted"}
+    | {"ExecuteTime", "vscode", "colab", "id", "outputId", "executionInfo"}
+)
+"""Metadata that editors write when they only run and save a notebook."""
+DEFAULTS: dict[str, Any] = {"editable": True, "slideshow": {"slide_type": ""}, "tags": []}
+"""JupyterLab adds these to each cell that is shown in its property inspector."""
 
 
 def notebook(text: str) -> dict[str, Any]:
@@ -72,28 +85,53 @@ def notebook(text: str) -> dict[str, Any]:
         line = seed_line(student=REFERENCE[0], seed=REFERENCE[1], language=language)
         seed = _cell("code", "seed", line) | {"metadata": {"k8sedu": {"homework": "seed"}}}
         cells.insert(names.index("setup"), seed)
-    return {
-        "cells": cells,
-        "metadata": {
-            "k8sedu": {"homework": {"text": digest(cells)}},
-            "kernelspec": {"display_name": "Python 3", "language": "python", "name": "python3"},
-            "language_info": {"name": "python"},
-        },
-        "nbformat": 4,
-        "nbformat_minor": 5,
+    metadata = {
+        "k8sedu": {"homework": {}},
+        "kernelspec": {"display_name": "Python 3", "language": "python", "name": "python3"},
+        "language_info": {"name": "python"},
     }
+    return sealed({"cells": cells, "metadata": metadata, "nbformat": 4, "nbformat_minor": 5})
+
+
+def sealed(data: dict[str, Any]) -> dict[str, Any]:
+    """Add the hashes to a new notebook that later show whether it was edited."""
+    seal = {"text": digest(data["cells"]), "settings": _hash(json.dumps(_settings(data)))}
+    data["metadata"]["k8sedu"]["homework"] |= seal
+    return data
 
 
 def digest(cells: list[Any]) -> str:
     """Return a short hash of the cells' text, which shows whether a notebook was edited."""
-    sources = ["".join(cell["source"]) for cell in cells]
-    return hashlib.sha256("\0".join(sources).encode()).hexdigest()[:12]
+    return _hash("\0".join("".join(cell["source"]) for cell in cells))
+
+
+def _hash(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:12]
+
+
+def _settings(data: Mapping[str, Any]) -> list[str]:
+    """Return the metadata that a person may have set: the notebook's, and then each cell's."""
+    own = data["metadata"]["k8sedu"]
+    homework = {key: one for key, one in own["homework"].items() if key not in ("text", "settings")}
+    first = {**data["metadata"], "k8sedu": {**own, "homework": homework}}
+    texts = []
+    for metadata in (first, *(cell["metadata"] for cell in data["cells"])):
+        kept = {key: one for key, one in metadata.items() if DEFAULTS.get(key, ...) != one}
+        text = json.dumps({key: kept[key] for key in kept.keys() - AUTOMATIC}, sort_keys=True)
+        texts.append(re.sub(r"(?<=\d)\.0\b", "", text))  # a browser saves 4.0 points as 4
+    return texts
 
 
 def is_edited(data: Mapping[str, Any]) -> bool:
-    """Return True if the notebook was edited after it was created from a text."""
+    """Return True if the notebook's text or metadata was edited after it was created."""
     homework = data.get("metadata", {}).get("k8sedu", {}).get("homework", {})
-    return bool(homework.get("text") != digest(data["cells"]))
+    if homework.get("text") != digest(data["cells"]):
+        return True
+    if "settings" in homework:
+        return bool(homework["settings"] != _hash(json.dumps(_settings(data))))
+    # Up to 0.5.0, only the text had a hash. These settings could only be made by hand.
+    by_hand = r'"(?:picture|limits|assert|question|tags|jupyter|hidden_files|files)": '
+    return "imported" not in homework and bool(re.search(by_hand, "".join(_settings(data))))
 
 
 def _cells(text: str) -> Iterator[dict[str, Any]]:
@@ -101,7 +139,11 @@ def _cells(text: str) -> Iterator[dict[str, Any]]:
     end = 0
     for number, block in enumerate(BLOCK.finditer(text)):
         yield from _prose(text, end, block.start(), name=f"text-{number}")
-        yield _named(*block.groups(), line=text.count("\n", 0, block.start()) + 1)
+        line = text.count("\n", 0, block.start()) + 1
+        if (block[1], block[2].strip()) == ("python", "picture") and "picture-tests" not in text:
+            yield _picture(block[3], name=f"picture-{number}", line=line)
+        else:
+            yield _named(*block.groups(), line=line)
         end = block.end()
     yield from _prose(text, end, len(text), name="text-end")
 
@@ -120,9 +162,31 @@ def _prose(text: str, start: int, end: int, *, name: str) -> Iterator[dict[str, 
         yield _cell("markdown", name, prose)
 
 
+def _picture(source: str, *, name: str, line: int) -> dict[str, Any]:
+    """Return a picture cell. If a student runs it, it shows the same still image again."""
+    try:
+        last = next(reversed(ast.parse(source).body), None)
+    except SyntaxError as error:
+        place = line + (error.lineno or 1)
+        raise AssignmentError(f"line {place} is not valid Python ({error.msg})") from None
+    if not isinstance(last, ast.Expr):
+        raise AssignmentError(
+            f"the picture on line {line} shows nothing; end it with an expression such as run.plot()"
+        )
+    if name_of(last.value) != "picture":
+        expression = ast.get_source_segment(source, last) or ""
+        start = len("".join(source.splitlines(keepends=True)[: last.lineno - 1]))
+        source = source[:start] + source[start:].replace(expression, f"picture({expression})", 1)
+    cell = _cell("code", name, f"{PICTURE_IMPORT}\n\n{source.rstrip().rstrip(';')}")
+    return cell | {"metadata": {"k8sedu": {"picture": True}, **FOLDED}}
+
+
 def _named(language: str, head: str, source: str, *, line: int) -> dict[str, Any]:
     """Return the cell of one code block."""
-    match = HEAD.fullmatch(head.strip())
+    limits = {key: int(number) for key, number in LIMIT.findall(head)}
+    match = HEAD.fullmatch(
+        LIMIT.sub("", head).strip() if head.startswith("setup ") else head.strip()
+    )
     if match is None or language not in KINDS:
         raise AssignmentError(
             f"line {line} is ```{language} {head}, expected a form such as ```python q1, ```python"
@@ -151,8 +215,10 @@ def _named(language: str, head: str, source: str, *, line: int) -> dict[str, Any
         **({"points": float(points)} if points else {}),
     }
     cell = _cell(KINDS[language], name, source)
-    purpose = {"k8sedu": {"homework": "setup"}} if name == "setup" else {}
-    return cell | {"metadata": {"nbgrader": nbgrader, **purpose}}
+    metadata: dict[str, Any] = {"nbgrader": nbgrader}
+    if name == "setup":
+        metadata["k8sedu"] = {"homework": "setup"} | ({"limits": limits} if limits else {})
+    return cell | {"metadata": metadata | (FOLDED if locked == "folded" else {})}
 
 
 def _meant(name: str, source: str) -> str:

@@ -24,6 +24,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment import shown_values
+from k8sedu.homework.assignment.blame import Results
 from k8sedu.homework.assignment.check_data import Data, Table
 from k8sedu.homework.assignment.equality import (
     TOLERANCE,
@@ -89,6 +90,10 @@ class Judge:
     def data(self, value: Any) -> tuple[Data, ...]:  # noqa: ARG002  # subclasses look at it
         """Return data to show to the student next to the fault."""
         return ()
+
+    def results(self, value: Any) -> Results | None:  # noqa: ARG002  # subclasses look at it
+        """Return a wrong function's result for each input, if other rules may be to blame."""
+        return None
 
     def excerpt(self, value: Any) -> Any:
         """Return the part of the value that is stored with the result, and that `picture` gets."""
@@ -232,6 +237,7 @@ class Verdict(NamedTuple):
 
     fault: str = ""
     data: tuple[Data, ...] = ()
+    results: Results | None = None
 
 
 def verdict(judge: Judge, value: Any) -> Verdict:
@@ -239,13 +245,13 @@ def verdict(judge: Judge, value: Any) -> Verdict:
     or exceeds its time limit, the value counts as wrong.
 
     >>> verdict(judge_of(3), 2)
-    Verdict(fault='gave 2, expected 3', data=())
+    Verdict(fault='gave 2, expected 3', data=(), results=None)
     """
     try:
         with at_most(JUDGING_S):
             value = _for(judge, value)
             fault = judge.fault(value)[:1_000]
-            return Verdict(fault, judge.data(value) if fault else ())
+            return Verdict(fault, judge.data(value), judge.results(value)) if fault else Verdict()
     except Exception as error:
         kind = type(error).__name__
         text = Words(f"gave a value that cannot be judged ({kind})", f"给出的值无法判定（{kind}）")

@@ -44,6 +44,7 @@ CELLS_MAX = 1_000
 CODE_STUB = "# YOUR CODE HERE\nraise NotImplementedError()"
 TEXT_STUB = "YOUR ANSWER HERE"
 """The placeholder for a written answer; this is nbgrader's own text."""
+PICTURE_IMPORT = "from k8sedu.homework import picture"
 
 SCHEMA_VERSION = 3
 

@@ -18,7 +18,7 @@ from k8sedu.homework.assignment.judging import Judge, JudgeError, any_order, tol
 from k8sedu.homework.judges import etcd, etcd_pictures
 from k8sedu.homework.judges.etcd import carry_out, compaction_commands, read_commands
 from k8sedu.homework.judges.etcd_pictures import picture
-from k8sedu.homework.judges.examiner import Arguments, Exam, Rule
+from k8sedu.homework.judges.examiner import Arguments, Exam, PublishedExam, Rule
 from k8sedu.homework.judges.lines import text_of
 from k8sedu.homework.judges.pictures import Illustrated
 
@@ -63,7 +63,11 @@ def _effects(lines: Sequence[str]) -> list[str]:
     return effects
 
 
-NUMBERS = Exam(
+def _has_effect(effect: str, lines: Sequence[str]) -> bool:
+    return effect in _effects(lines)
+
+
+NUMBERS = PublishedExam(
     etcd.numbers_after,
     {
         "put": Rule(
@@ -100,6 +104,9 @@ NUMBERS = Exam(
     },
     etcd_pictures.draw_numbers,
     count=10,
+    exercises={
+        effect: partial(_has_effect, effect) for effect in ("same value", "delete", "no key")
+    },
 )
 
 
@@ -258,7 +265,7 @@ def _follows_a_put(verb: str, lines: Sequence[str]) -> bool:
     return verb in " ".join(lines).partition(" lease ")[2]
 
 
-ALIVE = Exam(
+ALIVE = PublishedExam(
     _alive,
     {
         "expiry": Rule(
@@ -297,6 +304,11 @@ ALIVE = Exam(
     },
     etcd_pictures.draw_leases,
     count=24,
+    exercises={
+        "keep_alive": partial(_follows_a_put, "keep_alive"),
+        "put": _overwrites,
+        "revoke": partial(_follows_a_put, "revoke"),
+    },
 )
 
 
@@ -347,7 +359,7 @@ def _left(changes: Sequence[Sequence[Any]], compacted: int) -> Judge:
     return any_order(etcd.revisions_after(compaction_commands(changes, compacted), "a"))
 
 
-LEFT = Exam(
+LEFT = PublishedExam(
     _left,
     {
         "puts": Rule(
@@ -372,6 +384,7 @@ LEFT = Exam(
         ),
     },
     etcd_pictures.draw_compaction,
+    exercises={"deletions": lambda changes, _: any(value is None for _, value in changes)},
 )
 
 

@@ -13,7 +13,7 @@ q1: 0 of 1 check passes
   ✗ the highest term: for terms = [], raised ValueError: max() ...
 
 The inputs do not depend on a student's seed, so the same answer gets the same verdict for everyone,
-and the model runs once for a whole class.
+and the model runs once for a whole class, unless it depends on `given`.
 
 The sandbox gets all inputs at once and must not learn which results are wrong. So inputs are shrunk
 in advance: each one is reduced step by step, every step is an input, too, and the smallest ones
@@ -26,14 +26,18 @@ import inspect
 import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from random import Random
 from typing import Any, NamedTuple, TypeAlias
 
 from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment.blame import Result, Results
 from k8sedu.homework.assignment.check_data import Data, Table
-from k8sedu.homework.assignment.checking import Criterion, Text
+from k8sedu.homework.assignment.checking import Criterion, Text, spoken
+from k8sedu.homework.assignment.constants import as_text
 from k8sedu.homework.assignment.judging import Judge, JudgeError, judge_of, told
 from k8sedu.homework.assignment.sent_values import Batch
+from k8sedu.homework.assignment.stills import as_html
 from k8sedu.homework.sandbox.inside.batches import ERROR
 
 Arguments: TypeAlias = tuple[Any, ...]
@@ -67,6 +71,10 @@ class Rule(NamedTuple):
     weight: float = 1
     applies: Callable[..., bool] = lambda *_: True
     """Returns whether arguments belong to this rule. Shrinking never leaves them."""
+    exercises: Callable[..., object] | None = None
+    """Returns whether any arguments need this rule, even those of another one. A mistake in this
+    rule then costs no other rule's points. By default, all arguments need it.
+    """
 
 
 class Case(NamedTuple):
@@ -84,7 +92,8 @@ class Exam:
         model: takes the arguments of the student's function, and returns the right value or a judge
             of it. It must not change them. If it raises a `K8sEduError`, the input is not used.
         rules: name → rule.
-        draw: takes the student's value and then the arguments, and returns HTML.
+        draw: takes the student's value and then the arguments, and returns HTML or anything that
+            `picture` accepts.
         shrink: takes arguments, and yields slightly smaller ones.
         count: the number of inputs to generate for each rule, before they are shrunk.
         present: converts arguments to the form that the student's function gets, if that differs.
@@ -92,7 +101,7 @@ class Exam:
 
     model: Callable[..., Any]
     rules: Mapping[str, Rule]
-    draw: Callable[..., str] | None = None
+    draw: Callable[..., Any] | None = None
     shrink: Callable[..., Iterator[Arguments]] = without_one_item
     count: int = 16
     present: Callable[..., Arguments] = lambda *arguments: arguments
@@ -120,20 +129,32 @@ class Exam:
         earns nothing (`k8sedu.homework.assignment.constants`).
         """
         mixed = (case for name in self.rules for case in self._generate(name, "mixed", self.count))
-        criteria = [Criterion(UNSEEN, self._examiner("", mixed), weight=weight)]
+        criteria = [Criterion(UNSEEN, self._examiner("", mixed, "mixed"), weight=weight)]
         for name, rule in self.rules.items():
             english, chinese = (rule.label,) * 2 if isinstance(rule.label, str) else rule.label
             label = (f"{english} (other inputs)", f"{chinese}（换一批输入）")
             cases = self._generate(name, "again", REPEATED_INPUTS)
-            criteria.append(Criterion(label, self._examiner(f"{name} again", cases), weight=0))
+            criteria.append(Criterion(label, self._examiner(name, cases, "again"), weight=0))
         return criteria
 
-    def _examiner(self, key: str, cases: Iterator[Case]) -> Examiner:
-        """Return the cached judge; `cases` is consumed only the first time."""
+    def exercised_by(self, arguments: Arguments) -> frozenset[str]:
+        """Return the rules that these arguments need."""
+        return frozenset(
+            name
+            for name, rule in self.rules.items()
+            if rule.exercises is None or rule.exercises(*arguments)
+        )
+
+    def _examiner(self, rule: str, cases: Iterator[Case], stream: str = "visible") -> Examiner:
+        """Return the cached judge; `cases` is consumed only the first time. The inputs that need
+        the fewest rules come first, and among them the smallest.
+        """
+        key = f"{rule} {stream}"
         if key not in self._examiners:
             unique = {repr(case.arguments): case for case in cases}
-            order = sorted(unique, key=lambda text: (len(text), text))
-            self._examiners[key] = Examiner(self, [unique[text] for text in order])
+            needs = {text: self.exercised_by(case.arguments) for text, case in unique.items()}
+            order = sorted(unique, key=lambda text: (len(needs[text]), len(text), text))
+            self._examiners[key] = Examiner(self, [unique[text] for text in order], rule, stream)
         return self._examiners[key]
 
     def _generate(self, name: str, stream: str, count: int) -> Iterator[Case]:
@@ -174,13 +195,38 @@ class Exam:
         return self._cases[key]
 
 
+@dataclass(frozen=True)
+class PublishedExam(Exam):
+    """An exam of the course's assignments. The editions of 0.5.0 call it directly, and must keep
+    their points: there, a rule fails for any difference in its inputs. Later ones use `revised`.
+    """
+
+    exercises: Mapping[str, Callable[..., object]] = field(default_factory=dict)
+    """The name of a rule → its `exercises` in the revised exam."""
+    corrections: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
+    """The name of a rule → its other fields that differ there."""
+
+    @cached_property
+    def revised(self) -> Exam:
+        """The exam of the current edition."""
+        rules = {
+            name: rule._replace(
+                exercises=self.exercises.get(name), **self.corrections.get(name, {})
+            )
+            for name, rule in self.rules.items()
+        }
+        return Exam(self.model, rules, self.draw, self.shrink, self.count, self.present)
+
+
 class Examiner(Judge):
     """Judges the list of values that a function has returned for the inputs of one check."""
 
     draws_right_answers = False
 
-    def __init__(self, exam: Exam, cases: Sequence[Case]) -> None:
+    def __init__(self, exam: Exam, cases: Sequence[Case], rule: str = "", stream: str = "") -> None:
         self.exam = exam
+        self._rule = rule
+        self._stream = stream
         self.cases = cases
         self.batch = Batch([exam.present(*case.arguments) for case in cases])
         self._judges = [judge_of(case.expected) for case in cases]
@@ -210,6 +256,22 @@ class Examiner(Judge):
         columns = told("argument", "参数"), told("value", "值")
         return (Table(columns, self._named_arguments(index)), *details)
 
+    def results(self, value: Any) -> Results | None:
+        """Return the result for each input. An error has ended the list early."""
+        if not self._rule:
+            return None
+        results = [
+            Result(
+                self.exam.exercised_by(case.arguments),
+                None if self._fault_at(index, own) else as_text(own),
+            )
+            for index, (case, own) in enumerate(zip(self.cases, value, strict=False))
+        ]
+        if all(result.answer is not None for result in results):
+            return None
+        label = spoken(self.exam.rules[self._rule].label)
+        return Results((id(self.exam), self._stream), self._rule, label, results)
+
     def excerpt(self, value: Any) -> Any:
         """Return only the first difference: its arguments as text, and the student's value."""
         index = self._first_difference(value)
@@ -221,7 +283,7 @@ class Examiner(Judge):
             return ""
         text, yours = value
         case = next((case for case in self.cases if repr(case.arguments) == text), None)
-        return self.exam.draw(yours, *case.arguments) if case else ""
+        return as_html(self.exam.draw(yours, *case.arguments)) if case else ""
 
     def _first_difference(self, values: Any) -> int | None:
         text = json.dumps(values)

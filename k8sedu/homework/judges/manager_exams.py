@@ -13,7 +13,7 @@ from typing import Any
 from k8sedu.homework.assignment.judging import Judge, any_order
 from k8sedu.homework.judges import manager_pictures as pictures
 from k8sedu.homework.judges.among import among
-from k8sedu.homework.judges.examiner import Arguments, Exam, Rule
+from k8sedu.homework.judges.examiner import Arguments, Exam, PublishedExam, Rule
 from k8sedu.homework.judges.managers import (
     Cell,
     admitted,
@@ -39,7 +39,10 @@ KNOWN_SEED = 54
 
 
 def _small_cell(random: Random, topic: str) -> Arguments:
-    cores = random.choice((16, 32, 64))
+    return _cell_about(topic, cores=random.choice((16, 32, 64)))
+
+
+def _cell_about(topic: str, *, cores: int) -> Arguments:
     if topic == "large":
         return (large_after_small(cores=cores, machines=4, halves=4),)
     cell = two_shapes(cores=cores) if topic == "shapes" else cores_and_gigabytes(cores=cores)
@@ -59,7 +62,14 @@ def _fill_judge(cell: Cell) -> Judge:
     return fills(cell, at_least=len(cell["tasks"]) if is_small else enough(cell))
 
 
-PLACE = Exam(
+def _is_cell_about(topics: Sequence[str], cell: Cell) -> bool:
+    """Return True for the small cell of one of these topics. A whole cell needs every rule."""
+    cores = cell["machines"][0]["capacity"][0]
+    is_whole = len(cell["machines"]) >= 12
+    return is_whole or any(_cell_about(topic, cores=cores) == (cell,) for topic in topics)
+
+
+PLACE = PublishedExam(
     _fill_judge,
     {
         "large": Rule(
@@ -96,6 +106,14 @@ PLACE = Exam(
     },
     lambda yours, cell: _fill_judge(cell).picture(yours),
     count=1,
+    exercises={
+        "large": partial(_is_cell_about, ["large", "units"]),  # spreading fails both cells
+        "shapes": partial(_is_cell_about, ["shapes"]),
+        "units": partial(_is_cell_about, ["units"]),
+        "whole": partial(_is_cell_about, []),
+    },
+    # Adding cores to gigabytes is only one way to fail this cell.
+    corrections={"units": {"label": ("a machine's last core is used", "机器的最后一个核也能用上")}},
 )
 """Many scorers are right, so the model judges the placement and not the scores."""
 
@@ -123,7 +141,7 @@ def _is_turn_about(
     return topic == "share" and 3 * lowest >= 2 * second
 
 
-NEXT_TURN = Exam(
+NEXT_TURN = PublishedExam(
     next_turn,
     {
         topic: Rule(label, _users, hint, weight, partial(_is_turn_about, topic))
@@ -151,6 +169,7 @@ NEXT_TURN = Exam(
     },
     draw_beside(next_turn, pictures.draw_turn),
     count=24,
+    exercises={topic: partial(_is_turn_about, topic) for topic in ("tie", "full")},
 )
 
 
@@ -166,7 +185,7 @@ def _queue(users: Sequence[str], priorities: Sequence[int], random: Random) -> A
     return ([[*job, random.choices((1, 2, 3, 11), (6, 6, 4, 1))[0]] for job in jobs],)
 
 
-SCAN = Exam(
+SCAN = PublishedExam(
     scan,
     {
         "priority": Rule(
@@ -188,6 +207,13 @@ SCAN = Exam(
         ),
     },
     draw_beside(scan, pictures.draw_scan),
+    exercises={
+        "priority": lambda jobs: len({priority for _, _, priority, _ in jobs}) > 1,
+        "turns": lambda jobs: (
+            len({job[2] for job in jobs}) < len({tuple(job[1:3]) for job in jobs})
+        ),
+        "jobs": lambda jobs: len({job[1] for job in jobs}) < len(jobs),
+    },
 )
 
 
@@ -203,7 +229,7 @@ def _submissions(users: Sequence[str], priorities: Sequence[int], random: Random
     return jobs, grants
 
 
-ADMITTED = Exam(
+ADMITTED = PublishedExam(
     admitted,
     {
         "one": Rule(
@@ -226,6 +252,10 @@ ADMITTED = Exam(
         ),
     },
     draw_beside(admitted, pictures.draw_quota),
+    exercises={
+        "own": lambda jobs, _: len({(user, priority) for user, priority, _ in jobs}) > 1,
+        "none": lambda jobs, grants: any(str(job[1]) not in grants.get(job[0], {}) for job in jobs),
+    },
 )
 
 
@@ -235,7 +265,7 @@ def _containers(addresses: Sequence[str], random: Random) -> Arguments:
     return ([[name, random.choice(options)] for name in random.sample(NAMES, 5)],)
 
 
-STARTED = Exam(
+STARTED = PublishedExam(
     started,
     {
         "ports": Rule(
@@ -255,6 +285,7 @@ STARTED = Exam(
     },
     pictures.draw_start,
     count=24,
+    exercises={"addresses": lambda containers: any("." in option for _, option in containers)},
 )
 
 
@@ -273,7 +304,7 @@ def _request(addresses: Sequence[str], random: Random, *, is_outside: bool = Fal
     return containers, [sender, random.choice(addresses), random.choice((80, 80, 3000, 8080))]
 
 
-WHO_ANSWERS = Exam(
+WHO_ANSWERS = PublishedExam(
     who_answers,
     {
         "outside": Rule(
@@ -297,6 +328,11 @@ WHO_ANSWERS = Exam(
     pictures.draw_request,
     shrink=lambda *_: iter(()),  # two containers are already the smallest host
     count=32,
+    exercises={
+        "outside": lambda _, request: request[0] == "outside",
+        "bridge": lambda _, request: request[0] != "outside",
+        "itself": lambda _, request: request[0] != "outside" and request[1] == "127.0.0.1",
+    },
 )
 
 

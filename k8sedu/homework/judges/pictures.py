@@ -7,13 +7,12 @@ reveal an answer. It is an `<img>`, which Jupyter shows even in a notebook that 
 
 from __future__ import annotations
 
-from base64 import b64encode
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
-from html import escape
 from typing import TYPE_CHECKING, Any, Literal
 
 from k8sedu.homework.assignment.judging import Judge, judge_of, shown
+from k8sedu.homework.assignment.stills import image
 from k8sedu.language import Words, language
 
 if TYPE_CHECKING:
@@ -63,10 +62,7 @@ class Picture:
         return f'<picture style="{style}">{self._repr_html_()}</picture>'
 
     def _repr_html_(self) -> str:
-        from k8sedu.stage.rendering.dark_theme import in_both_themes
-
-        url = _url(in_both_themes(self.svg(), self.svg("dark")))
-        return f'<img alt="{escape(self.title)}" style="max-width:100%" src="{url}">'
+        return image(self.svg(), self.svg("dark"), self.title)
 
     def __repr__(self) -> str:
         return self.title
@@ -172,7 +168,3 @@ def _item_texts(value: Any) -> list[str]:
     else:
         texts = [shown(item) for item in (value if isinstance(value, list) else [value])]
     return texts if len(texts) <= BOXES_MAX else [*texts[:BOXES_MAX], "…"]
-
-
-def _url(svg: str) -> str:
-    return f"data:image/svg+xml;base64,{b64encode(svg.encode()).decode()}"

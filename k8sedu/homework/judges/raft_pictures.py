@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from functools import lru_cache
-from math import inf
 from typing import TYPE_CHECKING, Any
 
 from k8sedu import raft
@@ -25,6 +24,7 @@ from k8sedu.homework.judges.raft import Table
 from k8sedu.language import Words, joined, say
 from k8sedu.raft.algorithm.messages import Entry
 from k8sedu.raft.counterexamples.schedule_trace import retell
+from k8sedu.raft.situations.given import recency, shared
 from k8sedu.raft.written.figure_2 import decide
 from k8sedu.raft.written.server import AppendRequest, Decision, Request, State, VoteRequest
 
@@ -146,17 +146,17 @@ def draw_possible(
 
 
 def draw_safe(yours: Any, right: int, logs: Logs) -> str:
-    """Draw the logs twice: with the indexes that the student calls safe, and with the safe ones."""
-    dashed = Words("The entries after this index are dashed.", "这个索引之后的条目画成虚线。")
-    winners = say(
-        "{n} can win the next election.",
-        "{n} 能赢得下一次选举。",
-        n=joined(raft.Situation(logs).electable),
-    )
+    """Draw the logs twice: with the entries that the student calls safe, and with the safe ones."""
+    dashed = Words("The other entries are dashed.", "其余条目画成虚线。")
+    electable = raft.Situation(logs).electable
+    winners = say("{n} can win the next election.", "{n} 能赢得下一次选举。", n=joined(electable))
+    # An index alone names no entry, because the logs may differ there.
+    newest = max((tuple(logs[name]) for name in electable), key=recency)
+    claimed = newest[: max(yours, 0) if type(yours) is int else 0]
     title = say("Your answer: {i}", "你的回答：{i}", i=shown(yours))
     return side_by_side(
-        Picture(_logs(logs, safe=yours if type(yours) is int else 0), title, dashed),
-        Picture(_logs(logs, safe=right), say("Raft: {i}", "Raft：{i}", i=right), winners),
+        Picture(_logs(logs, safe=claimed), title, dashed),
+        Picture(_logs(logs, safe=newest[:right]), say("Raft: {i}", "Raft：{i}", i=right), winners),
     )
 
 
@@ -244,8 +244,12 @@ def _numbered_logs(logs: Sequence[Sequence[Sequence[int]]]) -> Scene:
     return _logs(terms, indexes=[[index for index, _ in log] for log in logs])
 
 
-def _logs(logs: Logs, *, safe: float = inf, indexes: Sequence[Sequence[int]] = ()) -> Scene:
-    """Draw a row for each log. Unlike `situation_figure`, this accepts logs that cannot exist."""
+def _logs(
+    logs: Logs, *, safe: Sequence[int] | None = None, indexes: Sequence[Sequence[int]] = ()
+) -> Scene:
+    """Draw a row for each log. Unlike `situation_figure`, this accepts logs that cannot exist.
+    If `safe` has the terms of the safe entries, all others are dashed.
+    """
     from k8sedu.raft.views.paper_figures.log_pictures import Block
     from k8sedu.stage.layout.text_styles import bold_right, muted_text
     from k8sedu.stage.scenes.scene import Scene
@@ -257,7 +261,8 @@ def _logs(logs: Logs, *, safe: float = inf, indexes: Sequence[Sequence[int]] = (
         shapes.append(bold_right(f"name/{row}", LEFT - 12, middle, name, size=14))
         if not log:
             shapes.append(muted_text(f"log/{row}/empty", LEFT, middle, Words("empty", "空")))
+        solid = len(log if safe is None else shared(tuple(log), tuple(safe)))
         for place, term in enumerate(log, 1):
             index = f"#{indexes[row][place - 1]}" if indexes else ""
-            shapes += block.box(row, place, term, is_doomed=place > safe, command=index)
+            shapes += block.box(row, place, term, is_doomed=place > solid, command=index)
     return Scene(shapes=tuple(shapes), width=WIDTH, height=block.corner(len(logs), 1)[1])

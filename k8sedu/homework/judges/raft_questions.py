@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial, reduce
-from itertools import accumulate
+from itertools import accumulate, pairwise
 from math import ceil
 from operator import eq
 from random import Random
@@ -19,7 +19,7 @@ from typing import Any
 from k8sedu.homework.assignment.checking import Criterion, Text
 from k8sedu.homework.assignment.judging import JudgeError, all_of, letter
 from k8sedu.homework.judges import raft, raft_pictures
-from k8sedu.homework.judges.examiner import Arguments, Exam, Rule, without_one_item
+from k8sedu.homework.judges.examiner import Arguments, PublishedExam, Rule, without_one_item
 from k8sedu.homework.judges.pictures import Illustrated
 from k8sedu.homework.judges.raft_pictures import Logs, picture, watch
 from k8sedu.raft.algorithm.quorum import VoteResult, joint_vote_result, majority
@@ -88,7 +88,21 @@ def _legal(logs: Sequence[Sequence[Sequence[int]]]) -> list[bool]:
     ]
 
 
-LEGAL = Exam(
+def _has_wrong_index(logs: Sequence[Sequence[Sequence[int]]]) -> bool:
+    return any(index != at for log in logs for at, (index, _) in enumerate(log, 1))
+
+
+def _term_steps(logs: Sequence[Sequence[Sequence[int]]]) -> list[int]:
+    """Return by how much the term grows from each entry to the next, beginning at 0."""
+    pairs = (pair for log in logs for pair in pairwise([0, *(term for _, term in log)]))
+    return [term - before for before, term in pairs]
+
+
+def _logs_with_skips(random: Random) -> Arguments:
+    return _numbered_logs(random, flaws=[random.choice(("indexes", "terms"))], stride=2)
+
+
+LEGAL = PublishedExam(
     _legal,
     {
         "indexes": Rule(
@@ -120,6 +134,12 @@ LEGAL = Exam(
     },
     lambda yours, logs: raft_pictures.draw_legal(yours, _legal(logs), logs),
     _smaller_logs,
+    exercises={
+        "indexes": _has_wrong_index,
+        "terms": lambda logs: any(step < 0 for step in _term_steps(logs)),
+        "skipped": lambda logs: not all(logs) or max(_term_steps(logs)) > 1,
+    },
+    corrections={"skipped": {"generate": _logs_with_skips}},
 )
 
 
@@ -143,19 +163,18 @@ def _follower_rule(kind: str, label: Text, hint: Text) -> Rule:
         pair = {"alone": [prefix, falling], "extra": [follower, falling]}
         return leader, random.sample(pair.get(kind, [follower, prefix]), 2)
 
-    return Rule(
-        label,
-        generate,
-        hint,
-        applies=lambda leader, logs: kind in (_kind(leader, log) for log in logs),
-    )
+    return Rule(label, generate, hint, applies=partial(_has_kind, kind))
+
+
+def _has_kind(kind: str, leader: Sequence[int], followers: Sequence[Sequence[int]]) -> bool:
+    return kind in (_kind(leader, log) for log in followers)
 
 
 def _possible(leader: Sequence[int], followers: Sequence[Sequence[int]]) -> list[bool]:
     return [_can_coexist(leader, follower) for follower in followers]
 
 
-POSSIBLE = Exam(
+POSSIBLE = PublishedExam(
     _possible,
     {
         "alone": _follower_rule(
@@ -191,6 +210,7 @@ POSSIBLE = Exam(
     lambda yours, *logs: raft_pictures.draw_possible(yours, _possible(*logs), *logs),
     _smaller_logs,
     count=12,
+    exercises={kind: partial(_has_kind, kind) for kind in ("extra", "matching", "start")},
 )
 
 
@@ -243,7 +263,28 @@ def _has_long_stale_log(logs: Logs) -> bool:
     return len(ranked[0]) >= len(ranked[-1]) and ranked[0] != ranked[-1] and not _is_figure_8(logs)
 
 
-SAFE = Exam(
+def _has_outvoted_rival(logs: Logs) -> bool:
+    """Return True if a log ends in a later term than a safe entry that it lacks, but cannot win."""
+    longest = max(logs.values(), key=lambda log: recency(tuple(log)))
+    safe = list(longest[: _kept_by_next_leader(logs, majority(len(logs)))])
+    rivals = (log for log in logs.values() if log and list(log[: len(safe)]) != safe)
+    return any(log[-1] > safe[-1] for log in rivals)
+
+
+def _group_with_rival(random: Random) -> Arguments:
+    """Return logs in which the rival of an old entry may win, or has been overtaken."""
+    if random.random() < 0.6:
+        return _group(random)
+    base = [1] * random.randint(0, 1)
+    logs = [[*base, 2, random.choice((4, 5))] for _ in range(3)] + [[*base, 3], base]
+    return ({f"n{at}": log for at, log in enumerate(random.sample(logs, 5), 1)},)
+
+
+def _has_rival(logs: Logs) -> bool:
+    return _is_figure_8(logs) or _has_outvoted_rival(logs)
+
+
+SAFE = PublishedExam(
     _safe,
     {
         "lag": Rule(
@@ -274,6 +315,8 @@ SAFE = Exam(
     },
     lambda yours, logs: raft_pictures.draw_safe(yours, _safe(logs), logs),
     _shorter_group,
+    exercises={"stale": _has_long_stale_log, "figure 8": _has_rival},
+    corrections={"figure 8": {"generate": _group_with_rival, "applies": _has_rival}},
 )
 
 
@@ -299,7 +342,7 @@ def _wins(
     )
 
 
-WINS = Exam(
+WINS = PublishedExam(
     _wins,
     {
         "separate": Rule(
@@ -321,6 +364,10 @@ WINS = Exam(
     lambda yours, *groups: raft_pictures.draw_votes(yours, _wins(*groups), *groups),
     lambda votes, *groups: ((*fewer, *groups) for fewer in without_one_item(votes)),
     count=20,
+    exercises={
+        "even": lambda _, old, new: len(old) % 2 == 0 or len(new) % 2 == 0,
+        "overlap": lambda _, old, new: set(old) & set(new),
+    },
 )
 
 
@@ -443,10 +490,10 @@ WINS_TWO_THIRDS = replace(
 
 
 @cache
-def safe_with_quorum(share: float) -> Exam:
+def safe_with_quorum(share: float) -> PublishedExam:
     """Return `SAFE` for a group in which a candidate needs this share of the votes."""
     rules = {"lag": SAFE.rules["lag"]._replace(hint=""), "stale": SAFE.rules["stale"]}
-    return Exam(
+    return PublishedExam(
         lambda logs: _kept_by_next_leader(logs, ceil(share * len(logs))),
         rules,
         shrink=lambda _: iter(()),

@@ -171,6 +171,7 @@ class Conversation:
             walk = _Walk(job, link, tests, self._questions)
             with suppress(Stopped, StrangeLineError):
                 walk.through(self._tests(has_hidden=has_hidden), has_hidden=has_hidden)
+            link.is_open = False
         if talk.outcome.ended == "crashed" and not unsandboxed:
             sandbox.expect()  # the cause may be the machine, not the notebook
         self._forged.update(["forged result"] * link.is_forged)

@@ -81,13 +81,14 @@ def with_comparison_of_class(
     kept = store.folder / sources.KEPT
     if "older_asserts" in store.rule:
         return older if store.rule["older_asserts"] else loaded
-    if kept.is_file():  # an earlier release has graded this class
-        return older if has_only_direct_calls(nb.read(kept)) else loaded
     votes: Counter[bool] = Counter()
     for path in notebooks:
         with suppress(K8sEduError, OSError):  # grading reports the error
             homework = nb.read(path).homework
             votes.update(["assert" not in homework] if "edition" in homework else [])
+    # An earlier release has graded this class. It may have been a colleague's, after a newer one.
+    if kept.is_file() and votes[True] >= votes[False]:
+        return older if has_only_direct_calls(nb.read(kept)) else loaded
     is_older = votes[True] > votes[False] and has_only_direct_calls(loaded.notebook)
     return older if is_older else loaded
 

@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.homework import sandbox
 from k8sedu.homework.answers.submission import PRELUDE_ID, Prepared
-from k8sedu.homework.assignment.checking import UNANSWERED, Answer
+from k8sedu.homework.assignment.checking import TEMPLATE_ERROR, UNANSWERED, Answer
 from k8sedu.homework.assignment.split import bound_names
 from k8sedu.homework.marking.results import DRAWN_PICTURE
 from k8sedu.homework.sandbox.inside import FIGURES
@@ -303,7 +303,7 @@ def _has_failed(cell: sandbox.CellReport) -> bool:
     """Return True if a cell started and failed. An answer that the student has not written yet does
     not count.
     """
-    is_own = cell.id != PRELUDE_ID and "NotImplementedError" not in cell.says
+    is_own = cell.id != PRELUDE_ID and not TEMPLATE_ERROR.search(cell.says)
     return is_own and cell.status not in ("ok", "not reached")
 
 
@@ -337,7 +337,7 @@ def _found(
         return Found(fault=OUT_OF_TIME.in_())
     if answer.reason == "no name" and (fault := _lacking(unmade, answer, call)):
         return Found(fault=fault)
-    if answer.reason == "no name" or "NotImplementedError" in answer.says:
+    if answer.reason == "no name" or TEMPLATE_ERROR.search(answer.says):
         return Found(fault=UNANSWERED.in_())
     more = answer.says.removeprefix(sandbox.REASONS.get(answer.reason, ""))
     chinese = f"没有给出值：{REASONS.get(answer.reason, answer.reason)}{more}"

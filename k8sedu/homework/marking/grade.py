@@ -39,7 +39,7 @@ from k8sedu.homework.marking.own_edition import Editions, with_current_notes
 from k8sedu.homework.marking.parameters import handed_out
 from k8sedu.homework.marking.results import NO_DEADLINE, Result, ResultError, Store
 from k8sedu.homework.sandbox.time_left import BUSY
-from k8sedu.homework.submissions.roster import LATE, Student, Submission
+from k8sedu.homework.submissions.roster import DRAFT, LATE, Student, Submission
 from k8sedu.homework.tables.written_tables import as_id, as_text, harmless
 from k8sedu.host.processes import pool, processors
 from k8sedu.text.control_characters import one_line
@@ -201,7 +201,11 @@ def _with_facts(result: Result, submission: Submission, settings: Settings) -> R
     """
     due, came = settings.policy.due_for(result.student), submission.submitted
     submitted = came.astimezone(due.tzinfo).isoformat() if came and due else result.submitted
-    flags = tuple(flag for flag in result.flags if flag != LATE or LATE in submission.remarks)
+    # These remarks can come and go while the notebook stays the same.
+    outdated = {LATE, DRAFT} - set(submission.remarks)
+    flags = tuple(flag for flag in result.flags if flag not in outdated)
+    if DRAFT in submission.remarks and DRAFT not in flags:
+        flags = (*flags, DRAFT)
     flags = tuple(flag for flag in flags if not flag.startswith(NOT_HERE) or not submission.path)
     date = due.isoformat() if due else NO_DEADLINE if settings.policy.due else ""
     return result._replace(

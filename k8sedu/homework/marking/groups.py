@@ -18,6 +18,7 @@ from pathlib import Path
 
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.submissions.class_columns import COLUMNS
+from k8sedu.homework.submissions.class_list import opened
 from k8sedu.homework.submissions.students import Directory, RosterError, Student
 from k8sedu.homework.tables.saved_tables import read_saved
 from k8sedu.text.csv_tables import CellError, Column, Table, TableError, is_sum
@@ -112,6 +113,16 @@ def groups_in(class_list: Path, students: Sequence[Student]) -> dict[str, tuple[
         return read_groups(class_list, students)
     except RosterError:
         return {}
+
+
+def has_group_column(class_list: Path | None) -> bool:
+    """Return True if a class list has a column for groups. Moodle's grading worksheet has one
+    exactly if students submit in groups.
+    """
+    names = set(map(folded, (GROUP.name, *CALLED)))
+    return class_list is not None and not names.isdisjoint(
+        map(folded, opened(class_list)[1].header)
+    )
 
 
 def _called(group: str) -> str:

@@ -20,9 +20,11 @@ from math import ceil
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.marking.results import Late
+from k8sedu.homework.marking.results import Late, Result
 from k8sedu.homework.submissions.times import iso, placed, read_written
-from k8sedu.language import plural
+from k8sedu.language import Words, plural
+
+PENALTY = Words("Submitted {} hours late: {} of the points count.", "迟交 {} 小时：按 {} 计分。")
 
 
 class LateError(K8sEduError, ValueError):
@@ -82,6 +84,12 @@ class LatePolicy(NamedTuple):
         return Late(
             ceil((submitted - due).total_seconds()), round(max(left, self.at_least, 0) / 100, 4)
         )
+
+
+def describe_penalty(result: Result, language: str) -> str:
+    """Return a sentence for a student who submitted late, or else an empty string."""
+    seconds, factor = result.late
+    return PENALTY.in_(language).format(f"{seconds / 3600:.1f}", f"{factor:.0%}") if seconds else ""
 
 
 def days_begun(due: datetime, submitted: datetime) -> int:

@@ -35,6 +35,7 @@ from k8sedu.homework.assignment.assignment import (
     Question,
     assemble,
 )
+from k8sedu.homework.assignment.blame import corrected_faults, is_blocked
 from k8sedu.homework.assignment.checking import Claim
 from k8sedu.homework.assignment.constants import Given, as_text, unearned
 from k8sedu.homework.assignment.judging import Judge, Verdict, excerpt_of, verdict
@@ -58,6 +59,7 @@ from k8sedu.homework.marking.results import (
 from k8sedu.homework.marking.steady import steady
 from k8sedu.homework.marking.tries import Try, counted, is_alike, passed, rank, wavers
 from k8sedu.homework.marking.weak_tests import describe_doubts
+from k8sedu.homework.proxies.link import FOR_THE_AUTHOR
 from k8sedu.homework.sandbox import time_for_all
 from k8sedu.homework.sandbox.inside.labelled_values import item_of
 from k8sedu.homework.submissions.owners import Owner, is_genuine
@@ -336,7 +338,8 @@ def mark(
             questions.append(counted(result.questions[at], visible, best.result))
             flags += [WAVERS.format(question.id)] * wavers(question, best, tries)
             tests = [cell.grade_id for cell in question.tests]
-            flags += describe_doubts(assignment, best.examined.doubts, tests)
+            doubts = frozenset(one for one in best.examined.doubts if one[1] not in FOR_THE_AUTHOR)
+            flags += describe_doubts(assignment, doubts, tests)
         flags += passed_at_home(assignment, submitted, questions)
         return result._replace(
             student=student, seed=seed, questions=tuple(questions), flags=tuple(flags)
@@ -450,13 +453,15 @@ def judged_cell(asked: Checks, points: float, found: dict[str, Found]) -> list[C
     spoiled = asked.is_strict and any(verdict.fault for verdict in verdicts)
     share = 1.0 if asked.most is None or not points else min(max(asked.most / points, 0), 1)
     results = []
-    for claim, hidden, (fault, data) in zip(asked.claims, asked.hidden, verdicts, strict=True):
+    for claim, hidden, (fault, data, _) in zip(asked.claims, asked.hidden, verdicts, strict=True):
         worth = (
             points * claim.weight / total if total else 0.0
         )  # the visible checks of a released notebook may all have weight 0
         value = excerpt_of(claim.judge, found[key_of(claim.call)].value)
-        kept = value if len(json.dumps(value)) <= VALUE_MAX else None
-        key = (fault and steady(fault), claim.hint if fault else "", _cut(repr(claim.call)))
+        is_own = not is_blocked(fault)  # otherwise, another check has the hint and the picture
+        kept = value if is_own and len(json.dumps(value)) <= VALUE_MAX else None
+        hint = claim.hint if fault and is_own else ""
+        key = (fault and steady(fault), hint, _cut(repr(claim.call)))
         results.append(
             CheckResult(
                 claim.label,
@@ -476,6 +481,8 @@ def _verdicts(asked: Checks, found: dict[str, Found]) -> list[Verdict]:
     wrong.
     """
     verdicts = [_verdict(claim, found[key_of(claim.call)]) for claim in asked.claims]
+    for at, fault in corrected_faults([one.results for one in verdicts]).items():
+        verdicts[at] = Verdict(fault)
     judged = list(zip(asked.claims, verdicts, asked.hidden, strict=True))
     why = unearned(
         _given(claim, found[key_of(claim.call)], verdict.fault, is_hidden=hidden)

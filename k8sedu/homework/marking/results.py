@@ -15,7 +15,7 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from datetime import datetime
 from pathlib import Path
 from typing import Any, Literal, NamedTuple, Protocol, TypeAlias
@@ -272,6 +272,8 @@ CLASS = "_class.json"
 """The file that records who was graded last, and the names from the class list. The folder also
 contains results of earlier runs and of students who have left.
 """
+CLASS_FORMAT = 2
+"""Format 1 has no number. Its readers would drop the meaning of `assert`, and fail on drafts."""
 
 
 class Store:
@@ -283,6 +285,29 @@ class Store:
         """The time that one command records for all its changes, so that a spreadsheet can select
         them.
         """
+        self._replaced: dict[Path, bytes | None] | None = None
+        """During `all_or_nothing`, the previous content of each file that was written."""
+
+    @contextmanager
+    def all_or_nothing(self) -> Iterator[None]:
+        """Undo all changes to the results if the block fails or is interrupted."""
+        self._replaced = {}
+        try:
+            yield
+        except BaseException:
+            for path, content in self._replaced.items():
+                if content is None:
+                    path.unlink(missing_ok=True)
+                elif path.read_bytes() != content:  # the file that failed is still intact
+                    write_whole(path, content)
+            raise
+        finally:
+            self._replaced = None
+
+    def _write(self, path: Path, text: str) -> None:
+        if self._replaced is not None and path not in self._replaced:
+            self._replaced[path] = path.read_bytes() if path.exists() else None
+        write_whole(path, text)
 
     def path(self, student: str) -> Path:
         """Return the path of a student's results."""
@@ -320,7 +345,7 @@ class Store:
             else stored["history"]
         )
         self.folder.mkdir(parents=True, exist_ok=True)
-        write_whole(
+        self._write(
             path,
             json.dumps(
                 {"format": FORMAT, "result": as_json(result), "history": older}, ensure_ascii=False
@@ -401,7 +426,8 @@ class Store:
         )
 
     def _write_facts(self, facts: Mapping[str, Any]) -> None:
-        write_whole(self.folder / CLASS, json.dumps(facts, ensure_ascii=False, indent=1))
+        numbered = {**facts, "format": CLASS_FORMAT}
+        self._write(self.folder / CLASS, json.dumps(numbered, ensure_ascii=False, indent=1))
 
     @property
     def for_everyone(self) -> dict[str, HandMark]:
@@ -445,7 +471,7 @@ class Store:
 
     def _told(self) -> dict[str, Any]:
         try:
-            return read_record(self.folder / CLASS)
+            return read_record(self.folder / CLASS, CLASS_FORMAT)
         except OSError:
             return {}
 

@@ -21,8 +21,12 @@ from k8sedu.homework.sandbox.inside.serving import BORROWED
 from k8sedu.homework.sandbox.inside.tagged_values import name_of_nan
 
 PLAIN = frozenset({type(None), bool, int, float, str, bytes, tuple})
-OF_THE_TEST = frozenset({"__main__", "k8sedu", "unittest", "mock", "_io", "io", "tempfile"})
-"""Packages whose objects stay here."""
+OF_THE_TEST = frozenset(
+    {"__main__", "k8sedu", "simpy", "unittest", "mock", "_io", "io", "tempfile"}
+)
+"""Packages whose objects stay here. A copy of a simulation's event would never happen."""
+EVENT_STATE = ("_ok", "_value", "_defused")
+"""The private attributes of an event that SimPy's own classes use, in the sandbox, too."""
 INSIDES = (types.FrameType, types.CodeType, types.TracebackType, types.ModuleType, types.CellType)
 """Objects through which all names of the test can be reached."""
 PRIVATE = ("_", "gi_", "cr_", "ag_")
@@ -36,6 +40,8 @@ class Lender:
         self._folder = folder
         self.has_lent_instance = False
         """True if the test has handed over an object of a class that it defines."""
+        self.has_failed_to_copy = False
+        """True if the test has tried to hand over an object such as a thread pool."""
         self.objects: list[Any] = []
         self._numbers: dict[int, int] = {}
 
@@ -52,7 +58,11 @@ class Lender:
             return ("shared", shared[id(one)]) if id(one) in shared else self._key(one)
 
         file = io.BytesIO()
-        _Writer(file, key).dump(value)
+        try:
+            _Writer(file, key).dump(value)
+        except (pickle.PicklingError, TypeError, NotImplementedError) as error:
+            self.has_failed_to_copy = True
+            raise TypeError(f"the test's argument cannot be sent to the sandbox: {error}") from None
         return file.getvalue()
 
     def has_proxies(self, value: Any) -> bool:
@@ -92,6 +102,8 @@ class Lender:
             return not isinstance(value.__self__, types.ModuleType | type | None)
         named = value if isinstance(value, types.FunctionType | type) else type(value)
         module = str(named.__module__)
+        if module == "simpy.exceptions":  # `except simpy.Interrupt` needs the sandbox's class
+            return False
         file = getattr(sys.modules.get(module), "__file__", None) or ""
         is_local = "<" in named.__qualname__ or module not in sys.modules
         return is_local or module.partition(".")[0] in OF_THE_TEST or file.startswith(self._folder)
@@ -100,7 +112,9 @@ class Lender:
         """Do with an object what the student's code has asked for, if that is allowed."""
         target = self.objects[number]
         if verb in ("getattr", "setattr"):
-            if type(arguments[0]) is not str or arguments[0].startswith(PRIVATE):
+            is_event = type(target).__module__.startswith("simpy.")
+            name = arguments[0] if type(arguments[0]) is str else "_"
+            if name.startswith(PRIVATE) and not (is_event and name in EVENT_STATE):
                 raise AttributeError("the objects of a test have only public attributes")
             value = (getattr if verb == "getattr" else setattr)(target, *arguments)
         elif verb == "__call__":

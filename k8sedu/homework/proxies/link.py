@@ -8,6 +8,7 @@ The other side is `k8sedu.homework.sandbox.inside.serving`.
 
 from __future__ import annotations
 
+import gc
 import json
 import math
 import sys
@@ -30,6 +31,7 @@ from k8sedu.homework.proxies.proxies import NUMBER, TEXT, Mirror, mirrored, own
 from k8sedu.homework.sandbox.inside.labelled_values import BYTES_MAX
 from k8sedu.homework.sandbox.inside.serving import ORIGINAL
 from k8sedu.homework.sandbox.inside.shared_containers import SharedContainers, containers_in, fill
+from k8sedu.homework.sandbox.inside.tagged_values import loses_views
 from k8sedu.homework.sandbox.job import Refusal, Value, missing
 from k8sedu.homework.sandbox.reply import answer_in
 
@@ -44,6 +46,11 @@ COST_MAX = 40_000_000
 """After a test has compared this many items in search of changes, its containers become copies."""
 TOO_MANY = "shares too much data with the notebook, so some changes to it may have gone unnoticed"
 USES_COPY = "hands over a copy of a library's object, which the student's code changes or returns"
+LOOSE_VIEW = "gets a view of its array or table as a copy, so a change to one misses the other"
+LOSES_VIEWS = "hands over an array that is over 8 MB or not in C order, so a view of it would arrive as a copy"
+TOO_LARGE = "uses its own copy of your large data, so it would not see a student's changes to it"
+FOR_THE_AUTHOR = (LOSES_VIEWS, TOO_LARGE)
+"""These doubts are the same for every answer, so only `release` reports them."""
 RAISES = "raises an error that ends a loop or Python"
 WHERE = "_k8sedu_where"
 
@@ -91,6 +98,19 @@ class Stopped(BaseException):
         self.refusal = refusal
 
 
+class _Collector:
+    """Knows whether Python's garbage collector is running."""
+
+    is_running = False
+
+    def note(self, phase: str, _: object) -> None:
+        self.is_running = phase == "start"
+
+
+_collector = _Collector()
+gc.callbacks.append(_collector.note)
+
+
 class Link:
     """The trusted end of one conversation. `exchange` sends a line and returns the reply, or None
     if the notebook has ended.
@@ -135,17 +155,28 @@ class Link:
         self._allowed_s = seconds
         self._shared.cost = 0
         self.lender.has_lent_instance = False
+        self.lender.has_failed_to_copy = False
         self._last_s = time.process_time() + seconds
 
     def ask(self, verb: str, *arguments: Any) -> Any:
         """Send a request, and return its result or raise its error."""
         self._step(())
-        is_next = verb == "special" and arguments[1] == "__next__"
+        is_next = verb == "special" and arguments[1] in ("__next__", "send", "throw")
         return self._result(self.reply(verb, arguments), may_end=is_next)
+
+    def close(self, generator: Any) -> None:
+        """Close a generator in the sandbox. Python does so whenever it frees one that waits for it:
+        after the notebook has ended, or from the garbage collector in the middle of a message.
+        """
+        if self.is_open and not _collector.is_running:
+            with suppress(Stopped):
+                self.ask("special", generator, "close")
 
     def call(self, function: Any, arguments: tuple[Any, ...], options: dict[str, Any]) -> Any:
         """Call a function in the sandbox."""
         self._step((*arguments, *options.values()))
+        if any(map(loses_views, (*arguments, *options.values()))):
+            self.rules.doubts.add(current_site(LOSES_VIEWS))
         reply = self.reply("call", (function, arguments, options))
         with self._in_step():
             self.after()
@@ -197,6 +228,8 @@ class Link:
         reply = self._exchanged(verb, self._pack(arguments, by_value=bool(by_value)))
         while "asks" in reply:
             reply = self._exchanged("resume", self._answer(reply.get("value")))
+        if reply.get("has_loose_view"):
+            self.rules.doubts.add(current_site(LOOSE_VIEW))
         if "stopped" in reply:
             with self._reading():
                 refusal = answer_in({key: reply["stopped"][key] for key in ("reason", "says")})

@@ -17,6 +17,7 @@ import sys
 import types
 from collections.abc import Callable, Iterable
 from contextlib import suppress
+from functools import partial
 from typing import Any, Protocol
 
 COMPARISONS = ("eq", "ne", "lt", "le", "gt", "ge")
@@ -61,6 +62,9 @@ class Remote(Protocol):
 
     def call(self, function: Any, arguments: tuple[Any, ...], options: dict[str, Any]) -> Any:
         """Call a function in the sandbox."""
+
+    def close(self, generator: Any) -> None:
+        """Close a generator in the sandbox."""
 
     def permits(self, operation: str) -> bool:
         """Return True if the running line of the test may hand a value to this method."""
@@ -122,9 +126,18 @@ def _attribute(self: Any, name: str) -> Any:
         return vars(kind).get(REAL) or vars(kind).get(LIKE) or kind
     if name.startswith(NEVER) or name in _LOCAL:
         return object.__getattribute__(self, name)
+    if vars(kind).get(REAL) is types.GeneratorType and name in ("send", "throw", "close"):
+        # A simulation drives a process with these, and expects StopIteration at its end.
+        link = _link(self)
+        return partial(link.close, self) if name == "close" else partial(_resume, self, name)
     if name in COMPARING_METHODS and not _link(self).permits(name):
         return getattr(_data(self), name)
     return _link(self).ask("builtin", "getattr", self, name)
+
+
+def _resume(generator: Any, method: str, value: Any, *more: Any) -> Any:
+    # `yield from` passes on an error as its class, its value and its traceback.
+    return _link(generator).ask("special", generator, method, more[0] if more else value)
 
 
 def _data(value: Any) -> Any:

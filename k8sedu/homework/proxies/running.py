@@ -29,6 +29,7 @@ IDENTITY = (
     "applies `is` to equal numbers, strings or tuples, which arrive as copies; it counts as true"
 )
 UNSUPPORTED = "hands over an object of its own, with which the student's code cannot do everything"
+UNCOPYABLE = "hands over an object that cannot be copied into the sandbox, such as a thread pool"
 
 
 class Failure(NamedTuple):
@@ -87,6 +88,8 @@ class Tests:
             raise
         except BaseException as error:  # a test may fail with `sys.exit` or `pytest.fail`
             failure = self._failure(error, live)
+        if self._link.lender.has_failed_to_copy:
+            self._link.rules.doubts.add(site_of(live, UNCOPYABLE))
         self._link.allow(math.inf)
         score: Any = dict.get(names, RESULT)
         is_number = not is_proxy(score) and isinstance(score, int | float)

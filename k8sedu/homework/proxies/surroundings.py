@@ -22,7 +22,7 @@ from warnings import catch_warnings, simplefilter
 from k8sedu.homework.assignment import beside
 from k8sedu.homework.assignment.scopes import FILE, Live
 from k8sedu.homework.proxies import nose_tools
-from k8sedu.homework.proxies.link import CHANGES, Link, Site
+from k8sedu.homework.proxies.link import CHANGES, TOO_LARGE, Link, Site
 from k8sedu.homework.proxies.proxies import is_proxy
 from k8sedu.homework.sandbox.inside.shared_containers import containers_in, is_changeable
 from k8sedu.homework.sandbox.inside.tagged_values import Writer
@@ -213,6 +213,8 @@ class Surroundings:
         for name in sorted(live.data & self.names.keys()):
             own = self.names[name]
             if _describe_data(own) is ABSENT:
+                if is_changeable(own) and _count_items(own) > DATA_MAX:
+                    self.link.rules.doubts.add(site_of(live, TOO_LARGE))
                 continue
             try:
                 theirs = self.link.ask("name", name)
@@ -321,10 +323,7 @@ def site_of(live: Live, operation: str) -> Site:
 
 def _describe_data(value: Any) -> Any:
     """Return a description to compare; `ABSENT` if the value is large, or not only data."""
-    if is_proxy(value):
-        return ABSENT
-    sizes = (one.size if hasattr(one, "size") else len(one) for one in containers_in([value]))
-    if sum(sizes) > DATA_MAX:
+    if is_proxy(value) or _count_items(value) > DATA_MAX:
         return ABSENT
 
     def refuse(_: Any) -> list[Any]:
@@ -334,6 +333,10 @@ def _describe_data(value: Any) -> Any:
         return Writer(refuse).tagged(value)
     except TypeError:
         return ABSENT
+
+
+def _count_items(value: Any) -> int:
+    return sum(one.size if hasattr(one, "size") else len(one) for one in containers_in([value]))
 
 
 def _is_file_name(text: str) -> bool:

@@ -17,12 +17,14 @@ import io
 import json
 import os
 from collections.abc import Iterable, Sequence
-from datetime import datetime
+from contextlib import suppress
+from datetime import datetime, tzinfo
 from pathlib import Path
 from typing import Any
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.marking.hands import reasons
+from k8sedu.homework.marking.late import LateError, describe_penalty, read_date
 from k8sedu.homework.marking.results import (
     NO_DEADLINE,
     CheckResult,
@@ -83,6 +85,24 @@ def of_class(
     return own, strangers
 
 
+def with_later_deadlines(
+    results: Iterable[Result], students: Iterable[Student], zone: tzinfo | None
+) -> list[Result]:
+    """Give students who have not handed in the deadline in a class list, if that is later. The list
+    may be newer than the one with which they were graded.
+    """
+    dates = {student.id: student.due for student in students}
+    updated = []
+    for result in results:
+        deadline = result.deadline
+        if result.status == "missing" and result.due != NO_DEADLINE:
+            with suppress(LateError):  # most students have no date of their own
+                own = read_date(dates.get(result.student, ""), zone)
+                deadline = max(own, deadline or own)
+        updated.append(result._replace(due=deadline.isoformat()) if deadline else result)
+    return updated
+
+
 def without_time(results: Iterable[Result], now: datetime) -> list[Result]:
     """Return the students who have not handed in but still can. They should not get a zero before
     the deadline.
@@ -102,7 +122,7 @@ def gradescope(result: Result) -> dict[str, Any]:
     because students can submit again until then.
     """
     tests = [test for question in result.questions for test in _tests(question)]
-    notes = "\n".join((*reasons(result, result.language), *result.notes))
+    notes = "\n".join(_explanations(result))
     return {
         "score": result.points,
         "execution_time": round(result.duration_ms / 1000, 3),
@@ -221,7 +241,13 @@ def comment(result: Result) -> str:
         for answer in question.manual
         if answer.comment
     )
-    return "; ".join([parts, *comments, *reasons(result, result.language), *result.notes])
+    return "; ".join([parts, *comments, *_explanations(result)])
+
+
+def _explanations(result: Result) -> list[str]:
+    """Return why the total is not the sum of the checks, and the notes for the student."""
+    penalty = describe_penalty(result, result.language) if result.late.factor < 1 else ""
+    return list(filter(None, (penalty, *reasons(result, result.language), *result.notes)))
 
 
 def blackboard(

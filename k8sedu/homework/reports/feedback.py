@@ -33,10 +33,10 @@ from k8sedu.homework.assignment.notebook import to_text
 from k8sedu.homework.assignment.split import SplitError, checks
 from k8sedu.homework.marking.evidence import is_timeout
 from k8sedu.homework.marking.hands import reason
+from k8sedu.homework.marking.late import describe_penalty
 from k8sedu.homework.marking.marking import assembled, import_models
 from k8sedu.homework.marking.results import (
     CheckResult,
-    Late,
     ManualResult,
     QuestionResult,
     Result,
@@ -86,7 +86,6 @@ WORDS = {
         "Hidden checks for up to {} more points follow after the last deadline ({}).",
         "隐藏检查最多还有 {} 分，在最后的截止时间（{}）之后公布。",
     ),
-    "late": Words("Submitted {} hours late: {} of the points count.", "迟交 {} 小时：按 {} 计分。"),
     "times": Words(" Submitted: {}, due: {}.", "提交于 {}，截止时间为 {}。"),
     "unsandboxed": Words("Graded without a sandbox.", "批改时未使用沙箱。"),
     "hidden": Words("hidden checks: {}", "隐藏检查：{} 项"),
@@ -256,12 +255,7 @@ def _state(result: Result, lang: str) -> Iterator[str]:
     )
     if later:
         yield WORDS["not final"].in_(lang).format(f"{round(later, 2):g}", minute(result.until))
-    if result.late != Late() and result.late.seconds:
-        delay = (
-            WORDS["late"]
-            .in_(lang)
-            .format(f"{result.late.seconds / 3600:.1f}", f"{result.late.factor:.0%}")
-        )
+    if delay := describe_penalty(result, lang):
         times = map(minute, (result.submitted, result.due))
         yield delay + (WORDS["times"].in_(lang).format(*times) if result.deadline else "")
     if not result.sandboxed:

@@ -61,7 +61,7 @@ def is_untouched(data: bytes) -> bool:
     except K8sEduError:
         return False
     return "student" in notebook.homework and all(
-        not raw.get("outputs")
+        (cell.is_picture or not raw.get("outputs"))
         and (not cell.solution or nb.metadata_of(raw).get("checksum") == nb.checksum(cell))
         for cell, raw in zip(notebook.cells, notebook.data["cells"], strict=True)
     )
@@ -78,6 +78,8 @@ DRAFT = Kind("a notebook", _is_draft, guards_edits=False)
 """It has its own checksum, which stays right when Jupyter only runs and saves the notebook."""
 VARIANT = Kind("a variant", lambda _: False, suffixes=(".ipynb",))
 """A variant is meant to be edited, so its form says nothing."""
+PART = Kind("a part of an assignment", lambda _: False)
+"""A teacher may have corrected it, so only its checksum shows that it can be replaced."""
 ANSWERS = Kind(
     "a table of answers",
     lambda data: _has_columns(data, "question", "points", "comment"),

@@ -10,10 +10,12 @@ Left out: uploading. Every learning platform accepts a folder with one notebook 
 
 from __future__ import annotations
 
+import ast
 import copy
 import json
 import re
 from collections.abc import Iterable
+from contextlib import suppress
 from html import unescape
 from pathlib import Path
 from typing import Any
@@ -32,7 +34,9 @@ from k8sedu.homework.assignment.notebook import (
     visible,
     without_region,
 )
+from k8sedu.homework.assignment.scopes import prepared_cells
 from k8sedu.homework.assignment.seeds import seed
+from k8sedu.homework.assignment.stills import Still, picture
 from k8sedu.homework.submissions.students import place_name
 from k8sedu.host.files import write_whole
 from k8sedu.language import speaking
@@ -124,30 +128,44 @@ def _expect_no_leak(assignment: Assignment, data: dict[str, Any]) -> None:
 
 def draw_pictures(assignment: Assignment, data: dict[str, Any], *, student: str, seed: int) -> None:
     """Give each picture cell of a student's notebook its output, so that it shows before any cell
-    has run. Such a cell is one expression, with the metadata `{"k8sedu": {"picture": true}}`.
+    has run. Such a cell ends with an expression, and has the metadata
+    `{"k8sedu": {"picture": true}}`.
 
     Raises:
         AssignmentError: a picture cell fails.
     """
-    cells = [raw for raw in data["cells"] if _is_picture(raw)]
-    names = assignment.namespace(student=student, seed=seed) if cells else {}
-    for raw in cells:
-        source = "".join(raw["source"])
-        try:
-            with speaking(assignment.language), beside.reachable(assignment.notebook):
-                picture = eval(source, names)  # the instructor's own code
-                forms = {"text/html": picture._repr_html_(), "text/plain": repr(picture)}
-        except Exception as error:
-            raise AssignmentError(
-                f"the picture cell {source[:60]!r} fails with {type(error).__name__}: {error},"
-                " expected one expression whose value Jupyter shows as HTML"
-            ) from error
-        raw["outputs"] = [{"output_type": "display_data", "metadata": {}, "data": forms}]
+    cells = assignment.notebook.cells
+    if not any(cell.is_picture for cell in cells):
+        return
+    names = assignment.namespace(student=student, seed=seed)
+    prepared = prepared_cells(cells)
+    for raw, cell in zip(data["cells"], cells, strict=True):
+        if cell.kind != "code" or cell in prepared or not (cell.is_picture or cell.is_trusted):
+            continue
+        with speaking(assignment.language), beside.reachable(assignment.notebook):
+            if cell.is_picture:
+                still = _drawn(cell.source, names)
+                forms = {"text/html": still.html, "text/plain": still.text}
+                raw["outputs"] = [{"output_type": "display_data", "metadata": {}, "data": forms}]
+            else:
+                with suppress(Exception):  # it may need an answer, which no picture can
+                    exec(cell.source, names)  # the instructor's own code
 
 
-def _is_picture(raw: dict[str, Any]) -> bool:
-    own = raw.get("metadata", {}).get("k8sedu")
-    return raw["cell_type"] == "code" and isinstance(own, dict) and bool(own.get("picture"))
+def _drawn(source: str, names: dict[str, Any]) -> Still:
+    """Run a picture cell, and return the picture of its last line."""
+    try:
+        *above, last = ast.parse(source).body
+        exec(
+            compile(ast.Module(above, []), "<picture>", "exec"), names
+        )  # the instructor's own code
+        return picture(eval(ast.unparse(last), names))
+    except Exception as error:
+        line = source.strip().rpartition("\n")[2]
+        raise AssignmentError(
+            f"the picture cell that ends with {line[:60]!r} fails with {type(error).__name__}:"
+            f" {error}"
+        ) from error
 
 
 def release(

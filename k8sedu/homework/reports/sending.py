@@ -6,6 +6,9 @@ to the students. Moodle can also distribute the notebooks this way.
     Moodle:     Ada Lovelace_12345_assignsubmission_file/feedback.html
                 (the student's folder, and any file in it)
 
+If students submit in groups, Moodle reads the number as the id of a group. Only its download has
+these ids. A participant's number in their place could deliver the file to another group.
+
 Canvas shows the feedback file under the name of the submission, regardless of its type. So the
 feedback for Canvas is a notebook, or an archive with a page if the student submitted an archive.
 
@@ -30,11 +33,17 @@ from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.marking.groups import once
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.reports import feedback
+from k8sedu.homework.submissions.class_rows import PARTICIPANT
 from k8sedu.homework.submissions.students import Directory, Student
 from k8sedu.host.files import write_whole
+from k8sedu.text.spelling import folded
 
 _CANVAS = re.compile(r".+_(?:\d+|anon_[^_]+)_\d+_.+\.(?:ipynb(?:\.txt|\.json)?|zip)", re.IGNORECASE)
-_MOODLE = re.compile(r"(.+)_(\d+)_assignsubmission_.+")
+_MOODLE = re.compile(r"(.+?)(?:_(\d+))?_assignsubmission_.+")
+GROUP_IDS = (
+    "students submit in groups, so Moodle delivers files by group id, and only its download has"
+    " these ids"
+)
 
 
 class SendingError(K8sEduError, ValueError):
@@ -49,24 +58,33 @@ class Sent(NamedTuple):
     left_out: tuple[str, ...]
 
 
-def addressed(platform: str, results: Sequence[Result], students: Sequence[Student] = ()) -> Sent:
-    """Return the name of each student's file.
+def addressed(
+    platform: str,
+    results: Sequence[Result],
+    students: Sequence[Student] = (),
+    *,
+    has_groups: bool = False,
+) -> Sent:
+    """Return the name of each student's file. `has_groups` is True if the class list has groups.
 
     Raises:
         SendingError: no submission came from that platform.
     """
     people = Directory(students)
-    if platform == "canvas":  # the platform gives a group's file to the whole group
-        results = once(results)
-        names = {
-            result.student: result.sent for result in results if _CANVAS.fullmatch(result.sent)
-        }
+    by_group = platform == "moodle" and _is_by_group(results, people, has_groups=has_groups)
+    if platform == "canvas" or by_group:
+        # The whole group gets one file, which must not show why one member's points were changed.
+        results = once(sorted(results, key=lambda result: len(result.changes)))
+    if platform == "canvas":
+        files = (result.sent if _CANVAS.fullmatch(result.sent) else "" for result in results)
     else:
-        names = {
-            result.student: name
-            for result in results
-            for name in _in_moodle(result, people.find(result.student))
-        }
+        files = (_in_moodle(result, people, by_group=by_group) for result in results)
+    names = {result.student: file for result, file in zip(results, files, strict=True) if file}
+    if by_group and not names:
+        raise SendingError(
+            f"{GROUP_IDS}, but no submission has one; grade what `homework collect` takes from that"
+            " download, or write the pages without --for"
+        )
     if not names:
         advice = (
             f"expected submissions that `homework collect` took from {platform.title()}'s download"
@@ -82,15 +100,39 @@ def addressed(platform: str, results: Sequence[Result], students: Sequence[Stude
     )
 
 
-def _in_moodle(result: Result, student: Student | None) -> Iterator[str]:
-    """Return the folder with the participant's number, from the worksheet or the download. A
-    group's folder has the group's number.
+def _is_by_group(results: Sequence[Result], people: Directory, *, has_groups: bool) -> bool:
+    """Return True if Moodle expects group ids. A teacher can also form groups for an assignment
+    that Moodle knows as an individual one, so the folders of the download decide.
     """
-    match = None if result.group else _MOODLE.fullmatch(result.sent)
-    number = student.others.get("Moodle", "") if student else ""
-    if number or match:
-        name = match[1] if match else (student.name if student else "") or result.student
-        yield f"{_folder(name, number or (match[2] if match else ''))}/feedback.html"
+    sent = [result for result in results if _MOODLE.fullmatch(result.sent)]
+    if not sent:
+        return has_groups and any(result.status != "missing" for result in results)
+    return any((has_groups or one.group) and not _is_personal(one, people) for one in sent)
+
+
+def _is_personal(result: Result, people: Directory) -> bool:
+    """Return True if a submission's folder has the name and number of one of its students."""
+    ((name, number),) = _MOODLE.findall(result.sent)
+    is_anonymous = PARTICIPANT.search(f"{name} {number}") is not None
+    members = filter(None, map(people.find, result.group or (result.student,)))
+    return any(
+        member.others.get("Moodle", number) == number
+        # Older releases of Moodle put the group's name before the student's.
+        and (is_anonymous or folded(name).endswith(folded(member.name or member.id)))
+        for member in members
+    )
+
+
+def _in_moodle(result: Result, people: Directory, *, by_group: bool) -> str:
+    """Return the path of a page in the archive; empty if the number for its folder is not known."""
+    match = _MOODLE.fullmatch(result.sent)
+    if match and (by_group or not result.group):
+        name, number = match.groups()
+    else:
+        student = people.find(result.student) or Student(result.student)
+        name = student.name or student.id
+        number = "" if by_group else student.others.get("Moodle", "")
+    return f"{_folder(name, number)}/feedback.html" if number else ""
 
 
 def _folder(name: str, number: str) -> str:

@@ -151,6 +151,8 @@ HANDED_IN = (
     "最後修改的 (作業)",
 )
 
+STATUS = Column("status", is_needed=False, others=("statut", "estado", "estatus", "状态", "狀態"))
+
 COLUMNS = (
     Column(
         "student",
@@ -173,7 +175,7 @@ COLUMNS = (
     Column("name", is_needed=False, others=NAMES),
     Column("first name", is_needed=False, others=FIRST_NAMES),
     Column("last name", is_needed=False, others=LAST_NAMES),
-    Column("due", is_needed=False, others=("extension", "截止日期")),
+    Column("due", is_needed=False, others=("extension", "due date", "截止日期")),
     Column(
         "role", is_needed=False, others=("roles", "rolle", "rollen", "rôle", "rôles", "rol", "角色")
     ),
@@ -181,7 +183,7 @@ COLUMNS = (
     Column("canvas user id", is_needed=False),
     Column("github", is_needed=False, others=GITHUB),
     Column("handed in", is_needed=False, others=HANDED_IN),
-    Column("status", is_needed=False, others=("statut", "estado", "estatus", "状态", "狀態")),
+    STATUS,
 )
 BY_NAME = tuple(column._replace(is_needed=column.name == "name") for column in COLUMNS)
 IN_TWO = tuple(

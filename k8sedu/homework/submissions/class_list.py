@@ -26,9 +26,10 @@ from itertools import takewhile
 from pathlib import Path
 from typing import NamedTuple
 
-from k8sedu.homework.submissions.class_columns import BY_NAME, CANVAS, COLUMNS, IN_TWO
+from k8sedu.homework.submissions.class_columns import BY_NAME, CANVAS, COLUMNS, IN_TWO, STATUS
 from k8sedu.homework.submissions.class_rows import (
     EMPTY,
+    PARTICIPANT,
     full_name,
     is_count,
     no_student,
@@ -36,6 +37,7 @@ from k8sedu.homework.submissions.class_rows import (
     student_in,
 )
 from k8sedu.homework.submissions.students import RosterError, Student, file_name
+from k8sedu.homework.submissions.times import read_written
 from k8sedu.homework.tables.headers import understood
 from k8sedu.homework.tables.saved_tables import Saved, read_saved
 from k8sedu.text.csv_tables import (
@@ -343,9 +345,36 @@ def opened(path: Path) -> tuple[Saved, Table]:
         columns = CANVAS if _is_canvas(saved.text) else understood(COLUMNS, saved.text)
         if not columns_found(saved.lines, columns[:1]):
             columns = _names_alone(saved) or columns
-        return saved, Table(saved.lines, columns, where=path.name, least=1)
+        table = Table(saved.lines, columns, where=path.name, least=1)
+        return saved, _with_overrides(saved, table)
     except (TableError, TextInputError) as error:
         raise RosterError(str(error)) from None
+
+
+def _with_overrides(saved: Saved, table: Table) -> Table:
+    """Return the table with the column `override`, if it is a worksheet of Moodle that has each
+    student's deadline.
+
+    Three dates then follow the status: opening, deadline and cut-off (mod/assign/gradingtable.php).
+    Only their order is reliable, because in Chinese, one word can name the second or the third.
+    """
+    statuses = {folded(name) for name in (STATUS.name, *STATUS.others)}
+    at = next((at for at, name in enumerate(table.header) if folded(name) in statuses), None)
+    dates = [] if at is None else [folded(name) for name in table.header[at + 1 : at + 4]]
+    if len(dates) < 3 or table.columns == CANVAS:
+        return table
+    columns = [
+        column._replace(others=tuple(name for name in column.others if folded(name) not in dates))
+        for column in table.columns
+    ]
+    columns.append(Column("override", is_needed=False, others=(dates[1],)))
+    with suppress(TableError):
+        rows = (row for _, row in Table(saved.lines, columns, least=1) if isinstance(row, dict))
+        if any(
+            PARTICIPANT.match(one["identifier"]) and read_written(one["override"]) for one in rows
+        ):
+            return Table(saved.lines, columns, where=table.where, least=1)
+    return table
 
 
 def _names_alone(saved: Saved) -> tuple[Column, ...] | None:

@@ -59,6 +59,8 @@ PARTICIPANT = re.compile(
     re.IGNORECASE,
 )
 """Matches Moodle's own number for a student."""
+DRAFT = re.compile("draft|entwurf|brouillon|borrador|bozza|rascunho|kladwerk|草稿", re.IGNORECASE)
+"""Matches Moodle's status of a file that a student has uploaded, but not submitted."""
 MISSING = frozenset({"-", "–", "—", "N/A", "n/a", "#N/A", "#NV", "<NA>", "NaN"})
 """Placeholders for a missing id. Letters alone are not included, because they could be a login."""
 _COUNT = re.compile(
@@ -170,9 +172,10 @@ def student_in(row: Row, where: str) -> Student:
         called,
         full_name(row),
         email,
-        row.get("due", "") or extension,
+        row.get("due", "") or extension or row.get("override", ""),  # Moodle's own precedence
         known,
         row.get("handed in", ""),
+        is_draft=bool(participant and DRAFT.match(row["status"])),
     )
 
 

@@ -77,6 +77,9 @@ LATE = (
     "Canvas marks it as late, but not how late, so nothing is deducted; look up the time on its"
     " page, and pass it with `grade --handed-in`"
 )
+DRAFT = (
+    "Moodle lists it as a draft, which the student has not submitted; it is graded like the others"
+)
 
 
 def __getattr__(name: str) -> Any:
@@ -441,18 +444,18 @@ def _content(path: Path | None) -> bytes:
 def with_times(
     submissions: Iterable[Submission], students: Iterable[Student], zone: tzinfo | None
 ) -> list[Submission]:
-    """Add the times from the platform's export to submissions whose download has none."""
-    noted = {
-        student.id: read_written(student.submitted, zone)
-        for student in students
-        if student.submitted
-    }
-    return [
-        submission
-        if submission.submitted or not submission.path
-        else submission._replace(submitted=noted.get(submission.student))
-        for submission in submissions
-    ]
+    """Add what only the platform's export knows: missing submission times, and drafts."""
+    listed = {student.id: student for student in students}
+    timed = []
+    for submission in submissions:
+        student = listed.get(submission.student)
+        if student is None or submission.path is None:
+            timed.append(submission)
+            continue
+        when = submission.submitted or read_written(student.submitted, zone)
+        remarks = (*submission.remarks, DRAFT) if student.is_draft else submission.remarks
+        timed.append(submission._replace(submitted=when, remarks=remarks))
+    return timed
 
 
 def came(submissions: Iterable[Submission], times: Mapping[str, datetime]) -> list[Submission]:

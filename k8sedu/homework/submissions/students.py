@@ -61,6 +61,8 @@ class Student(NamedTuple):
     """Other names that platforms use for the student: column name → value."""
     submitted: str = ""
     """The submission time, if the platform's export contains it."""
+    is_draft: bool = False
+    """True if the platform says that the student has uploaded a file, but not submitted it."""
 
 
 def known_student(name: str) -> str:

@@ -38,6 +38,7 @@ from k8sedu.stage.browser.patches import Encoded, next_film, whole
 from k8sedu.stage.browser.source import module
 from k8sedu.stage.export.options import Choices, Options, Steps, options_of
 from k8sedu.stage.rendering.svg import film_strip, still
+from k8sedu.stage.scenes.motion import text_at
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.stage.signatures import with_period
 from k8sedu.stage.widgets.front_end import extension_check
@@ -279,6 +280,11 @@ class Player(anywidget.AnyWidget):
             theme=theme,
             language=language or self.film.language,
         )
+
+    def title_at(self, step: int | str | Step | None = None) -> str:
+        """Return the headline of one picture. `step` is as in `still`."""
+        frame = self._find_frame(step)
+        return text_at(frame.scene.title or self.film.title, frame.time_us, self.film.language)
 
     def figure(
         self,

@@ -14,7 +14,7 @@ from typing import Any
 
 from k8sedu.homework.assignment.checking import Criterion
 from k8sedu.homework.assignment.judging import any_order
-from k8sedu.homework.judges.examiner import Arguments, Exam, Rule
+from k8sedu.homework.judges.examiner import Arguments, Exam, PublishedExam, Rule
 from k8sedu.homework.judges.pictures import draw_beside
 from k8sedu.homework.judges.scheduler import pictures
 from k8sedu.homework.judges.scheduler.clusters import allowed, message, reasons
@@ -26,6 +26,8 @@ from k8sedu.kube.scheduler.builders import ZONE
 EFFECTS = ("NoSchedule", "NoExecute", "PreferNoSchedule")
 MODELS = ("T4", "A10", "A100")
 SHORTAGES = ("Too many pods", "Insufficient cpu", "Insufficient memory")
+TOLERATIONS = ("taints, fields", "taints, fields, exists")
+ALL_FILTERS = "cordon, soft taints, labels, room"
 
 
 def _pod_and_node(random: Random, topics: str) -> Arguments:
@@ -67,10 +69,31 @@ def _tolerations(random: Random, taint: dict[str, str], topics: str) -> list[dic
         fields |= {"operator": "Exists", "value": ""}
     else:
         fields["operator"] = random.choice(("Equal", ""))
-    return [{name: value for name, value in fields.items() if value}]
+    own = [{name: value for name, value in fields.items() if value}]
+    # A toleration of the same key that does not match must not end the search.
+    return own + [taint | {"value": "c"}] * ("twice" in topics and random.random() < 0.5)
 
 
-REASONS = Exam(
+def _needs(topics: str, pod: Mapping[str, Any], node: Mapping[str, Any]) -> bool:
+    """Return True if the filters consult a rule before one of them rejects the node."""
+    first = " ".join(reasons(pod, node))
+    operators = {one.get("operator", "Equal") for one in pod["tolerations"]}
+    wanted = pod["requests"] | {"pods": 1}
+    left = (node["allocatable"][name] - node["requested"][name] - wanted[name] for name in wanted)
+    has_taints = bool(node["taints"]) and "unschedulable" not in first
+    passes_taints = "unschedulable" not in first and "taint" not in first
+    return {
+        "room": passes_taints and "selector" not in first and min(left) <= 0,
+        "labels": passes_taints and bool(pod["nodeSelector"]),
+        "soft taints": has_taints,
+        "taints, fields": has_taints and "Equal" in operators,
+        "taints, fields, exists": has_taints and "Exists" in operators,
+        # Only the inputs of this rule have a cordon, or both labels and taints.
+        ALL_FILTERS: node["unschedulable"] or bool(node["labels"] and node["taints"]),
+    }[topics]
+
+
+REASONS = PublishedExam(
     lambda pod, node: any_order(reasons(pod, node)),
     {
         topics: Rule(label, partial(_pod_and_node, topics=topics), hint, weight)
@@ -112,7 +135,7 @@ REASONS = Exam(
                 1,
             ),
             (
-                "cordon, soft taints, labels, room",
+                ALL_FILTERS,
                 ("all four filters, in order", "四个过滤插件及其顺序"),
                 ("only the first filter that rejects is reported", "只报告第一个拒绝的插件"),
                 2,
@@ -121,6 +144,14 @@ REASONS = Exam(
     },
     draw_beside(reasons, pictures.draw_reasons),
     count=32,
+    exercises={
+        topics: partial(_needs, topics)
+        for topics in ("room", "labels", "soft taints", *TOLERATIONS, ALL_FILTERS)
+    },
+    corrections={
+        topics: {"generate": partial(_pod_and_node, topics=f"{topics}, twice")}
+        for topics in TOLERATIONS
+    },
 )
 
 
@@ -137,7 +168,15 @@ def _without_one_node(found: Mapping[str, Any]) -> Iterator[Arguments]:
         yield ({name: own for name, own in found.items() if name != gone},)
 
 
-MESSAGE = Exam(
+def _has_several_reasons(found: Mapping[str, Sequence[str]]) -> bool:
+    return any(own[1:] for own in found.values())
+
+
+def _has_large_count(found: Mapping[str, Sequence[str]]) -> bool:
+    return max(Counter(map(tuple, found.values())).values()) >= 10
+
+
+MESSAGE = PublishedExam(
     lambda found: message(found),  # noqa: PLW0108  # students see the name of the argument
     {
         "one": Rule(
@@ -149,18 +188,19 @@ MESSAGE = Exam(
             ("several reasons per node", "每个节点多条原因"),
             partial(_rejections, nodes=5, each=3),
             ("a node counts once for each of its reasons", "节点的每条原因各计一次"),
-            applies=lambda found: any(own[1:] for own in found.values()),
+            applies=_has_several_reasons,
         ),
         "many": Rule(
             ("counts with two digits", "两位数的计数"),
             partial(_rejections, nodes=14, each=1),
             ("numbers and strings sort differently", "数字和文本的排序不同"),
-            applies=lambda found: max(Counter(map(tuple, found.values())).values()) >= 10,
+            applies=_has_large_count,
         ),
     },
     pictures.draw_message,
     _without_one_node,
     count=8,
+    exercises={"several": _has_several_reasons, "many": _has_large_count},
 )
 
 
@@ -195,7 +235,7 @@ def _without_one_row(pod: Asked, nodes: Columns) -> Iterator[Arguments]:
 
 
 NO_GPUS = ("a Pod without GPUs", "不要 GPU 的 Pod")
-PASSES = Exam(
+PASSES = PublishedExam(
     lambda pod, nodes: passes(pod, nodes),  # noqa: PLW0108  # as in MESSAGE
     {
         "free": Rule(
@@ -218,6 +258,11 @@ PASSES = Exam(
     },
     draw_beside(passes, pictures.draw_column),
     _without_one_row,
+    exercises={
+        "free": lambda pod, _: pod["gpus"],
+        "model": lambda pod, _: pod["models"],
+        "none": lambda pod, _: not pod["gpus"],
+    },
 )
 SCORE = Exam(
     lambda pod, nodes: scores(pod, nodes),  # noqa: PLW0108  # as in MESSAGE
@@ -247,7 +292,7 @@ def _counts(random: Random, *, reverse: bool) -> Arguments:
     return [random.randint(0, 9) for _ in range(4)], reverse
 
 
-NORMALIZE = Exam(
+NORMALIZE = PublishedExam(
     lambda scores, reverse: normalized(scores, reverse),  # noqa: PLW0108  # as in MESSAGE
     {
         "plain": Rule(
@@ -270,6 +315,7 @@ NORMALIZE = Exam(
         ),
     },
     draw_beside(normalized, pictures.draw_normalized),
+    exercises={"reverse": lambda _, reverse: reverse, "zero": lambda counts, _: 0 in counts},
 )
 
 
@@ -286,7 +332,7 @@ def _zones(random: Random, *, matches: bool = True, has_minimum: bool = False) -
     return counts, random.randint(1, 2), matches, 1
 
 
-ALLOWED = Exam(
+ALLOWED = PublishedExam(
     allowed,
     {
         "skew": Rule(
@@ -312,6 +358,10 @@ ALLOWED = Exam(
     },
     draw_beside(allowed, pictures.draw_zones),
     count=12,
+    exercises={
+        "other": lambda _counts, _skew, matches, _domains: not matches,
+        "domains": lambda _counts, _skew, _matches, domains: domains > 1,
+    },
 )
 
 

@@ -13,7 +13,7 @@ from typing import Any
 from k8sedu.homework.assignment.checking import Criterion
 from k8sedu.homework.assignment.judging import Judge, close_to
 from k8sedu.homework.judges.among import among
-from k8sedu.homework.judges.examiner import Arguments, Exam, Rule
+from k8sedu.homework.judges.examiner import Arguments, Exam, PublishedExam, Rule
 from k8sedu.homework.judges.pictures import Illustrated, draw_beside
 from k8sedu.homework.judges.services import pictures, walks
 from k8sedu.homework.judges.services.chances import near, probabilities, rules_asked, shares
@@ -56,7 +56,7 @@ def _stray_packet(random: Random) -> Arguments:
     )
 
 
-WALK = Exam(
+WALK = PublishedExam(
     lambda rules, packet, draws: walks.walk(_manifest_of(rules), "node-1", packet, draws),
     {
         "service": Rule(
@@ -88,6 +88,10 @@ WALK = Exam(
     },
     lambda yours, rules, *more: pictures.draw_wrong_turn(yours, _manifest_of(rules), *more),
     shrink=lambda *_: iter(()),  # the smallest cluster is among the generated ones
+    exercises={
+        "draws": lambda rules, *_: "probability" in str(rules),
+        "marks": lambda _rules, packet, _draws: packet[0] not in CLIENTS,
+    },
 )
 
 LABELS = {"app": "web", "tier": "front"}
@@ -128,7 +132,11 @@ def _service_and_pods(random: Random, topics: str) -> Arguments:
     ]
 
 
-ENDPOINTS = Exam(
+def _has_change(topic: str, _: object, pods: Sequence[Mapping[str, Any]]) -> bool:
+    return any(change.items() <= pod.items() for change in POD_CHANGES[topic] for pod in pods)
+
+
+ENDPOINTS = PublishedExam(
     ready,
     {
         topics: Rule(label, partial(_service_and_pods, topics=topics), hint, weight)
@@ -176,6 +184,11 @@ ENDPOINTS = Exam(
     },
     draw_beside(ready, pictures.draw_endpoints),
     count=12,
+    exercises={
+        **{topic: partial(_has_change, topic) for topic in ("labels", "ready", "ended")},
+        "ports": lambda service, _: service["targetPort"] != 8080,
+        "publish, labels, ready, ended": lambda service, _: service["publishNotReadyAddresses"],
+    },
 )
 
 
@@ -206,7 +219,7 @@ PROBABILITIES = Exam(
     _shorter_chain,
     count=8,
 )
-SHARES = Exam(
+SHARES = PublishedExam(
     lambda probabilities: near(shares(probabilities)),
     {
         "one": Rule(
@@ -226,6 +239,7 @@ SHARES = Exam(
         ),
     },
     draw_beside(shares, pictures.draw_shares),
+    exercises={"more": lambda numbers: len(numbers) > 1},
 )
 RULES_ASKED = Exam(
     lambda count: close_to(round(rules_asked(count), 3), within=1e-3),
@@ -271,10 +285,13 @@ def sender_judge(given: Mapping[str, Any], letter: str) -> Judge:
     )
 
 
-def repair_checks(scene: Mapping[str, Any]) -> list[Criterion]:
-    """Return the visible checks of the repaired Service."""
+def repair_checks(scene: Mapping[str, Any], *, revised: bool = False) -> list[Criterion]:
+    """Return the visible checks of the repaired Service. In the `revised` ones, a wrong port does
+    not fail the checks of the selector, as it does in the edition of 0.5.0.
+    """
     app = scene["app"]
     judge = partial(answers, scene["manifest"], scene["around"])
+    selects = partial(judge, ignores_port=revised)
     return [
         Criterion(
             ("only selector and target port are changed", "只改了选择算符和目标端口"),
@@ -289,8 +306,10 @@ def repair_checks(scene: Mapping[str, Any]) -> list[Criterion]:
         ),
         Criterion(
             ("every Pod of both versions", "两个版本的每个 Pod"),
-            judge(all_of=[f"{app}/stable", f"{app}/canary"]),
+            selects(all_of=[f"{app}/stable", f"{app}/canary"]),
             weight=2,
         ),
-        Criterion(("and no other Pod", "没有其他 Pod"), judge(none_of=[f"{app}-admin"]), weight=2),
+        Criterion(
+            ("and no other Pod", "没有其他 Pod"), selects(none_of=[f"{app}-admin"]), weight=2
+        ),
     ]

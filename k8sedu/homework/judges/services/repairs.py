@@ -7,6 +7,7 @@ Left out: DNS, because the packets are sent to the Service's address.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Mapping, Sequence
 from functools import lru_cache
 from random import Random
@@ -46,6 +47,7 @@ def answers(
     modes: Sequence[str] = ("iptables",),
     all_of: Collection[str] = (),
     none_of: Collection[str] = (),
+    ignores_port: bool = False,
 ) -> Judge:
     """Return a judge that checks whether every connection to the Service gets a response in each of
     these modes.
@@ -57,9 +59,16 @@ def answers(
         all_of: applications whose Pods must all receive connections; the label `app`, followed by a
             slash and `track` if there is one.
         none_of: applications whose Pods must not receive any.
+        ignores_port: if the target port is wrong, check only which Pods the selector matches.
     """
 
     def question(found: ApiObject) -> str:
+        if ignores_port and _fault(found, around, "iptables", (), ()):
+            # With a number as its target port, a Service has an endpoint for each selected Pod.
+            text = re.sub(r"targetPort: .*", "targetPort: 1", manifest.to_yaml(found))
+            trial = tried(text, around, "iptables")
+            if any(walk.is_answered for walk in trial.walks):
+                return _wrong_pods(*trial, all_of, none_of)
         return next(
             filter(None, (_fault(found, around, mode, all_of, none_of) for mode in modes)), ""
         )
@@ -81,6 +90,12 @@ def _fault(
             f"sends packets to {silent}, where no program listens",
             f"把数据包发往没有程序监听的 {silent}",
         ).in_()
+    return _wrong_pods(cluster, walks, all_of, none_of)
+
+
+def _wrong_pods(
+    cluster: ProxyCluster, walks: Sequence[Walk], all_of: Collection[str], none_of: Collection[str]
+) -> str:
     names = {_owner(cluster, walk) for walk in walks}
     wanted = {
         name: [pod for pod in cluster.pods.values() if _name(pod.labels) == name] for name in all_of

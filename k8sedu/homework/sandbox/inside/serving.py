@@ -29,7 +29,13 @@ from typing import Any, Protocol
 
 from k8sedu.homework.sandbox.inside import jupyter
 from k8sedu.homework.sandbox.inside.shared_containers import ATOMS, SharedContainers, fill
-from k8sedu.homework.sandbox.inside.tagged_values import SharingWriter, Writer, data_of, parts_of
+from k8sedu.homework.sandbox.inside.tagged_values import (
+    SharingWriter,
+    Writer,
+    data_of,
+    has_loose_view,
+    parts_of,
+)
 
 WARNINGS_MAX = 20
 PRINTED_MAX = 1_000_000
@@ -159,9 +165,12 @@ class Server:
         if not self._shares:
             return {"value": Writer(self._kept).tagged(value)}
         changed = self._shared.find_changed()
-        writer = SharingWriter(self._kept, self._shared.numbers, self._counter)
+        known = self._shared.numbers
+        writer = SharingWriter(self._kept, known, self._counter)
         contents = [[number, writer.describe_content(one)] for number, one in changed.items()]
         described = writer.tagged(value)
+        if has_loose_view(writer.new.values(), map(self._shared.__getitem__, known.values())):
+            self._remarks["has_loose_view"] = True
         self._shared.record(changed | writer.new)
         return {"changed": contents, "value": described, "dropped": self._shared.drop_unused()}
 
@@ -374,6 +383,8 @@ BORROWED = (
         "__mul__",
         "__truediv__",
         "__neg__",
+        "__or__",
+        "__and__",
         "__str__",
         "__repr__",
     ),

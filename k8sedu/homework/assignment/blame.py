@@ -1,0 +1,78 @@
+"""Charge each difference from a model to the rule that causes it.
+
+The inputs for one rule often need others, too: a history that revokes a lease may also renew it. If
+all wrong results of a rule come from inputs that need another rule, and that rule fails on its own,
+only that rule is blamed. The first rule then passes if it has enough inputs without the other one.
+
+>>> renew = Results("leases", "renew", "renewals", [Result({"renew"}, None)])
+>>> mixed = [Result({"revoke"}, "[]"), Result({"revoke"}, "[1]"), Result({"revoke", "renew"}, None)]
+>>> corrected_faults([renew, Results("leases", "revoke", "revocations", mixed)])
+{1: ''}
+
+Left out: a mistake that shows only where two rules meet. Both of them fail.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Sequence, Set
+from typing import NamedTuple
+
+from k8sedu.language import Words
+
+BLOCKED = Words(
+    "cannot pass while “{}” fails, because its inputs need that rule, too",
+    "它的输入也要用到“{}”这条规则，请先改正那一项",
+)
+
+
+class Result(NamedTuple):
+    """What a function has done with one input."""
+
+    rules: Set[str]
+    """The rules that the input exercises."""
+    answer: str | None
+    """The value as text, or None if it is wrong."""
+
+
+class Results(NamedTuple):
+    """The results for the inputs of a rule that has failed."""
+
+    exam: Hashable
+    """Only the rules of one exam can explain each other's differences."""
+    rule: str
+    label: str
+    results: Sequence[Result]
+
+    def fails_without(self, rules: Set[str]) -> bool:
+        """Return True if a result is wrong although its input needs no other of these rules."""
+        others = rules - {self.rule}
+        return any(one.answer is None and others.isdisjoint(one.rules) for one in self.results)
+
+
+def corrected_faults(checks: Sequence[Results | None]) -> dict[int, str]:
+    """Return the place of each check that fails only because of other rules, with its new fault.
+    That is empty if the check passes.
+    """
+    failed = {at: one for at, one in enumerate(checks) if one is not None}
+    corrected = {}
+    for at, check in failed.items():
+        peers = [one for one in failed.values() if one.exam == check.exam]
+        names = {one.rule for one in peers}
+        culprits = {one.rule: one.label for one in peers if one.fails_without(names)}
+        if check.rule in culprits or check.fails_without(culprits.keys()):
+            continue
+        answers = {
+            one.answer
+            for one in check.results
+            if check.rule in one.rules and one.rules.isdisjoint(culprits)
+        }
+        wrong = next(one for one in check.results if one.answer is None)
+        label = next(label for rule, label in culprits.items() if rule in wrong.rules)
+        # A function that always returns the same value would get a single answer right.
+        corrected[at] = "" if len(answers) > 1 else BLOCKED.in_().format(label)
+    return corrected
+
+
+def is_blocked(fault: str) -> bool:
+    """Return True if a check fails because of another rule, so that its own hint would mislead."""
+    return fault.startswith(tuple(text.partition("{")[0] for text in BLOCKED))
