@@ -107,6 +107,7 @@ class Exam:
     present: Callable[..., Arguments] = lambda *arguments: arguments
     _examiners: dict[str, Examiner] = field(default_factory=dict, init=False, repr=False)
     _cases: dict[str, Case | None] = field(default_factory=dict, init=False, repr=False)
+    _exercised: dict[str, frozenset[str]] = field(default_factory=dict, init=False, repr=False)
 
     def checks(self, *names: str) -> list[Criterion]:
         """Return a check for each of these rules, by default for all of them.
@@ -139,11 +140,14 @@ class Exam:
 
     def exercised_by(self, arguments: Arguments) -> frozenset[str]:
         """Return the rules that these arguments need."""
-        return frozenset(
-            name
-            for name, rule in self.rules.items()
-            if rule.exercises is None or rule.exercises(*arguments)
-        )
+        key = repr(arguments)
+        if key not in self._exercised:
+            self._exercised[key] = frozenset(
+                name
+                for name, rule in self.rules.items()
+                if rule.exercises is None or rule.exercises(*arguments)
+            )
+        return self._exercised[key]
 
     def _examiner(self, rule: str, cases: Iterator[Case], stream: str = "visible") -> Examiner:
         """Return the cached judge; `cases` is consumed only the first time. The inputs that need

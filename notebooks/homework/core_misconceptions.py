@@ -1,0 +1,263 @@
+"""What students believe after the core path, and the checks that it costs them.
+`homework release core --check` tries them.
+"""
+
+from __future__ import annotations
+
+SIDE = """
+def winning_side(size, sides):
+    return next((at for at, count in enumerate(sides) if {wins}), None)
+"""
+FAULTS = """
+old, new, loyal = given["old"], given["new"], given["loyal"]
+third, fourth = [name for name in ("n1", "n2", "n3", "n4", "n5") if name not in (old, new, loyal)]
+faults = {}
+"""
+NUMBERS = """
+def numbers(lines):
+    revision, keys, values, gone = 1, {{}}, {{}}, {{}}
+    for line in lines:
+        verb, key, *value = line.split()
+        if verb == "put" and {is_change}:
+            revision += 1
+            created, _, version = keys.get(key) or {fresh}
+            keys[key] = [created, revision, version + 1]
+            values[key] = value
+        elif verb == "delete" and {deletes}:
+            revision += 1
+            gone[key] = keys.pop(key, None)
+            values.pop(key, None)
+    return keys
+"""
+KEPT = """
+def kept(lines, compacted):
+    records = [(revision, *line.split()[:2]) for revision, line in enumerate(lines, 2)]
+    newest = {{key: revision for revision, _, key in records if revision <= compacted}}
+    return [revision for revision, verb, key in records if revision > compacted or {stays}]
+"""
+ALIVE = """
+def alive(lines):
+    now, ttls, left, keys = 0, {{}}, {{}}, {{}}
+    for verb, name, *rest in map(str.split, lines):
+        if verb == "wait":
+            left = {{lease: time - int(name) for lease, time in left.items()}}
+        elif verb == "grant":
+            ttls[name] = left[name] = int(rest[0])
+        elif verb == "put":
+            keys[name] = rest[2:]
+        elif verb == "revoke":
+            {revoke}
+        elif {renews}:
+            {renew}
+    return {{key for key, lease in keys.items() if not lease or left[lease[0]] > 0}}
+"""
+KEEPER = """
+def keeper(env, cluster):
+    {start}
+    for _ in range({count}):
+        yield cluster.sleep({share} * 1000 * given["ttl"])
+        cluster.do("keep_alive 7")
+"""
+VICTIMS = """
+def victims(priority, cores, running):
+    lower = {order}(own for own in running if {is_lower} and not ({protected}))
+    return lower[:cores] if {is_enough} else []
+"""
+FEASIBLE = """
+def feasible(pod, nodes):
+    taints, wanted = set(pod["tolerations"]), set(pod["nodeSelector"].items())
+    return [node["name"] for node in nodes if {room} and {is_open} and {tolerates} and {matches}]
+"""
+TARGETS = """
+def targets(service, pods):
+    wanted = set(service["selector"].items())
+    return [pod["name"] + ":" + str({port}) for pod in pods if {matches} and {is_ready}]
+"""
+TEMPLATES = {
+    "q1a": (SIDE, {"wins": "2 * count > size"}),
+    "q2": (NUMBERS, {"is_change": "True", "fresh": "[revision, 0, 0]", "deletes": "key in keys"}),
+    "q3": (KEPT, {"stays": "(newest[key] == revision and verb == 'put')"}),
+    "q4a": (
+        ALIVE,
+        {"revoke": "left[name] = 0", "renews": "left[name] > 0", "renew": "left[name] = ttls[name]"},
+    ),
+    "q4b": (KEEPER, {"start": "yield cluster.wait_for('lease_grant')", "count": "3", "share": "0.7"}),
+    "q5a": (
+        VICTIMS,
+        {
+            "order": "sorted",
+            "is_lower": "own < priority",
+            "protected": "own >= 120 and priority < 360",
+            "is_enough": "len(lower) >= cores",
+        },
+    ),
+    "q5b": (
+        FEASIBLE,
+        {
+            "room": "pod['request'] <= node['allocatable'] - node['requested']",
+            "is_open": "not node['cordoned']",
+            "tolerates": "set(node['taints']) <= taints",
+            "matches": "wanted <= set(node['labels'].items())",
+        },
+    ),
+    "q6": (
+        TARGETS,
+        {
+            "port": "service.get('targetPort') or service['port']",
+            "matches": "wanted <= set(pod['labels'].items())",
+            "is_ready": "pod['ready'] and not pod['terminating']",
+        },
+    ),
+}
+"""Question → an answer with gaps, and what is right in each gap."""
+
+
+def answer(question: str, **gaps: str) -> dict[str, str]:
+    """Return a right answer, or one that differs in these gaps."""
+    template, right = TEMPLATES[question]
+    return {question: template.format(**right | gaps)}
+
+
+def faults(script: str) -> dict[str, str]:
+    """Return an answer to 1b, whose script can name the servers by their roles."""
+    return {"q1b": FAULTS.format(f"f{script!r}")}
+
+
+OTHER_INPUTS = {"all rules, on other inputs": 1}
+NO_LEADERS = {"two leaders": 3, "each server has its role": 4}
+NO_LEASE = {
+    "the lease lasts long enough": 3,
+    "at most three KeepAlives": 2,
+    "the lease is granted later": 1,
+    "another time of the grant": 1,
+}
+MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
+    "half is a majority": (
+        answer("q1a", wins="2 * count >= size"),
+        {"an even number of servers": 1, **OTHER_INPUTS},
+    ),
+    "only running servers count": (
+        answer("q1a", wins="2 * count > sum(sides)"),
+        {"crashed servers": 1, **OTHER_INPUTS},
+    ),
+    "an election leaves the old leader in office": (faults("at 500ms timeout {new}"), NO_LEADERS),
+    "two servers can elect a leader": (
+        faults("at 500ms partition {old} {loyal} {third} | {new} {fourth}; timeout {new}"),
+        NO_LEADERS,
+    ),
+    "a follower stays loyal across a partition": (
+        faults("at 500ms partition {old} | {new} {loyal} {third} {fourth}; at 510ms timeout {new}"),
+        {"each server has its role": 4},
+    ),
+    "the same value is no change": (
+        answer("q2", is_change="values.get(key) != value"),
+        {"a put of the same value": 1, **OTHER_INPUTS},
+    ),
+    "every command is a revision": (
+        answer("q2", deletes="True"),
+        {"deleting a key that does not exist": 1, **OTHER_INPUTS},
+    ),
+    "a version continues after a deletion": (
+        answer("q2", fresh="gone.get(key) or [revision, 0, 0]"),
+        {"deleting a key, and creating it again": 2, **OTHER_INPUTS},
+    ),
+    "compaction removes all older records": (
+        answer("q3", stays="revision == compacted"),
+        {"keys that were never deleted": 3, "tombstones": 3, **OTHER_INPUTS},
+    ),
+    "a tombstone stays": (
+        answer("q3", stays="newest[key] == revision"),
+        {"tombstones": 3, **OTHER_INPUTS},
+    ),
+    "keep_alive adds to the remaining time": (
+        answer("q4a", renew="left[name] += ttls[name]"),
+        {"keep_alive restarts the countdown": 3, **OTHER_INPUTS},
+    ),
+    "keep_alive revives a lease": (
+        answer("q4a", renews="True"),
+        {"keep_alive restarts the countdown": 3, **OTHER_INPUTS},
+    ),
+    "a revoked lease runs out": (
+        answer("q4a", revoke="pass"),
+        {"revoke ends a lease at once": 1, **OTHER_INPUTS},
+    ),
+    "KeepAlives add up": (answer("q4b", share="0.1"), NO_LEASE),
+    "a lease can be renewed after its TTL": (answer("q4b", share="1.3"), NO_LEASE),
+    "KeepAlives are free": (
+        answer("q4b", count="6", share="0.5"),
+        {"at most three KeepAlives": 2, "another time of the grant": 1},
+    ),
+    "the lease is always granted at 3 s": (
+        answer("q4b", start="yield cluster.sleep(3000)"),
+        {"the lease is granted later": 1, "another time of the grant": 1},
+    ),
+    "production preempts production": (
+        answer("q5a", protected="False"),
+        {"the production band": 2, **OTHER_INPUTS},
+    ),
+    "production is never preempted": (
+        answer("q5a", protected="own >= 120"),
+        {"the production band": 2, **OTHER_INPUTS},
+    ),
+    "some room is better than none": (
+        answer("q5a", is_enough="True"),
+        {"too few tasks have a lower priority": 1, **OTHER_INPUTS},
+    ),
+    "an equal priority can be preempted": (
+        answer("q5a", is_lower="own <= priority"),
+        {"too few tasks have a lower priority": 1, **OTHER_INPUTS},
+    ),
+    "the scheduler measures usage": (
+        answer("q5b", room="pod['request'] <= node['allocatable'] - node['usage']"),
+        {"resources": 2, **OTHER_INPUTS},
+    ),
+    "a cordon is only a preference": (
+        answer("q5b", is_open="True"),
+        {"cordoned nodes": 1, **OTHER_INPUTS},
+    ),
+    "a toleration requires its taint": (
+        answer("q5b", tolerates="set(node['taints']) == taints"),
+        {"taints and tolerations": 2, **OTHER_INPUTS},
+    ),
+    "one label of a node is enough": (
+        answer("q5b", matches="(not wanted or wanted & set(node['labels'].items()))"),
+        {"the node selector": 1, **OTHER_INPUTS},
+    ),
+    "a Pod has no other labels": (
+        answer("q6", matches="pod['labels'] == service['selector']"),
+        {"the selector": 2, **OTHER_INPUTS},
+    ),
+    "a terminating Pod still gets connections": (
+        answer("q6", is_ready="pod['ready']"),
+        {"readiness": 2, **OTHER_INPUTS},
+    ),
+    "the target port is 8080 by default": (
+        answer("q6", port="service.get('targetPort', 8080)"),
+        {"the target port": 1, **OTHER_INPUTS},
+    ),
+}
+"""What students think → their answers, and the checks that they lose with the points of each."""
+
+ALTERNATIVES = {
+    **{f"{question} in other words": answer(question) for question in TEMPLATES},
+    "the election comes with the partition": {
+        "q1b": FAULTS.format(
+            '[f"at 1s partition {new} {third} {fourth} | {loyal} {old}", f"at 1s timeout {new}"]'
+        )
+    },
+    "a process that starts another one": {
+        "q4b": """
+def renew(env, cluster):
+    yield env.timeout(750_000 * given["ttl"]) | env.event()
+    yield cluster.do("keep_alive 7")
+
+def keeper(env, cluster):
+    step = yield cluster.wait_for("lease_grant")
+    assert step.detail.lease == 7
+    yield env.process(renew(env, cluster))
+    yield from renew(env, cluster)
+    yield from renew(env, cluster)
+"""
+    },
+}
+"""Other right answers."""
