@@ -126,11 +126,7 @@ def numbers(lines):
     return found
 """
         },
-        {
-            "deleting a key, and creating it again": 2,
-            "deleting a key that does not exist": 2,
-            "all rules, on other inputs": 1,
-        },
+        {"deleting a key, and creating it again": 2, "all rules, on other inputs": 1},
     ),
     "a lock is put": (
         {"q2a": 'claim = f\'put {given["q2"]["lock"]} {given["q2"]["me"]}\''},
@@ -205,19 +201,11 @@ def numbers(lines):
     ),
     "a key stays on its first lease": (
         leases(PUT="tied.setdefault(w[0], w[3] if len(w) > 2 else None)"),
-        {
-            "a put moves or detaches a key": 2,
-            "revoke ends a lease at once": 1,
-            "all rules, on other inputs": 1,
-        },
+        {"a put moves or detaches a key": 2, "all rules, on other inputs": 1},
     ),
     "a put without a lease keeps the lease": (
         leases(PUT="tied[w[0]] = w[3] if len(w) > 2 else tied.get(w[0])"),
-        {
-            "a put moves or detaches a key": 2,
-            "revoke ends a lease at once": 1,
-            "all rules, on other inputs": 1,
-        },
+        {"a put moves or detaches a key": 2, "all rules, on other inputs": 1},
     ),
     "a revoked lease runs out": (
         leases(REVOKE="pass"),
@@ -267,11 +255,7 @@ def left(changes, compacted):
     ),
     "keep_alive adds to the deadline": (
         leases(KEEP="ends[w[0]] = ends.get(w[0], 0) + ttl[w[0]]"),
-        {
-            "keep_alive restarts the countdown": 2,
-            "revoke ends a lease at once": 1,
-            "all rules, on other inputs": 1,
-        },
+        {"keep_alive restarts the countdown": 2, "all rules, on other inputs": 1},
     ),
     "a deletion is no change": (
         {

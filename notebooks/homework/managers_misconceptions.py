@@ -124,7 +124,7 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
         {
             "large tasks find empty machines": 3,
             "no resources are stranded": 3,
-            "shares, not units": 3,
+            "a machine's last core is used": 3,
             **UNSEEN,
         },
     ),
@@ -134,17 +134,17 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
         {
             "large tasks find empty machines": 3,
             "no resources are stranded": 3,
-            "shares, not units": 3,
+            "a machine's last core is used": 3,
             **UNSEEN,
         },
     ),
     "a core is a gigabyte": (
         score("return -sum(have - need for have, need in zip(free, request))"),
-        {"shares, not units": 3, **UNSEEN},
+        {"a machine's last core is used": 3, **UNSEEN},
     ),
     "one resource must fit": (
         score("return -sum(after)", fits="request[0] <= left[0] or request[1] <= left[1]"),
-        {"no resources are stranded": 3, "shares, not units": 3, **UNSEEN},
+        {"no resources are stranded": 3, "a machine's last core is used": 3, **UNSEEN},
     ),
     "who runs the fewest tasks": (
         turn(share="tasks[user]"),
@@ -207,29 +207,24 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
                 " range(tasks)]"
             )
         },
-        {
-            "high priority first": 1,
-            "users take turns": 2,
-            "a user has several jobs": 2,
-            **OTHER_INPUTS,
-        },
+        {"high priority first": 1, "users take turns": 2, **OTHER_INPUTS},
     ),
     "within a priority the order of arrival": (
         scan(turn='""'),
-        {"users take turns": 2, "a user has several jobs": 2, **OTHER_INPUTS},
+        {"users take turns": 2, **OTHER_INPUTS},
     ),
     "jobs take turns": (scan(turn="name"), {"a user has several jobs": 2, **OTHER_INPUTS}),
     "everybody takes turns with everybody": (
         scan(line='""', jobs="sorted(jobs, key=lambda job: -job[2])"),
-        {"high priority first": 1, "a user has several jobs": 2, **OTHER_INPUTS},
+        {"high priority first": 1, **OTHER_INPUTS},
     ),
     "users in the order of the alphabet": (
         scan(jobs="sorted(jobs, key=lambda job: job[1])"),
-        {"users take turns": 2, "a user has several jobs": 2, **OTHER_INPUTS},
+        {"users take turns": 2, **OTHER_INPUTS},
     ),
     "low numbers first": (
         scan(line="-priority"),
-        {"high priority first": 1, "a user has several jobs": 2, **OTHER_INPUTS},
+        {"high priority first": 1, **OTHER_INPUTS},
     ),
     "what was admitted is forgotten": (
         quota(counts="False"),

@@ -29,11 +29,7 @@ def legal(logs):
                 " log in logs]"
             )
         },
-        {
-            "the indexes of a log": 1,
-            "skipped terms and empty logs": 1,
-            "all rules, on other inputs": 1,
-        },
+        {"the indexes of a log": 1, "all rules, on other inputs": 1},
     ),
     "an empty log is no log": (
         {
@@ -52,11 +48,7 @@ def legal(logs):
                 " for log in logs]"
             )
         },
-        {
-            "the order of terms": 1,
-            "skipped terms and empty logs": 1,
-            "all rules, on other inputs": 1,
-        },
+        {"the order of terms": 1, "all rules, on other inputs": 1},
     ),
     "everything is legal": (
         {"q1": "def legal(logs):\n    return [True] * len(logs)"},
@@ -96,6 +88,7 @@ def safe_to_apply(logs):
         {
             "logs that differ only in length": 1,
             "a log that is long, but old": 2,
+            "an old entry on a majority": 2,
             "all rules, on other inputs": 1,
         },
     ),
@@ -312,6 +305,21 @@ def wins(votes, old, new):
 """
         },
         {"servers in both groups": 1, "all rules, on other inputs": 1},
+    ),
+    "any log with a later term can win": (
+        {
+            "q2": """
+def safe_to_apply(logs):
+    best = 0
+    for log in logs.values():
+        for index in range(1, len(log) + 1):
+            rivals = [other for other in logs.values() if other[:index] != log[:index]]
+            if len(rivals) <= len(logs) // 2 and all(other[-1:] <= [log[index - 1]] for other in rivals):
+                best = max(best, index)
+    return best
+"""
+        },
+        {"an old entry on a majority": 2, "all rules, on other inputs": 1},
     ),
 }
 """What students think → their answers, and the checks that they lose with the points of each."""

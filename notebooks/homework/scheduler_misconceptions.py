@@ -208,11 +208,11 @@ OTHER_INPUTS = {"all rules, on other inputs": 1}
 MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     "room must be left": (
         reasons(more=">="),
-        {"resources": 2, "all four filters, in order": 2, **OTHER_INPUTS},
+        {"resources": 2, **OTHER_INPUTS},
     ),
     "one reason is enough": (
         reasons(returned="return (found + lacking)[:1]"),
-        {"resources": 2, "all four filters, in order": 2, **OTHER_INPUTS},
+        {"resources": 2, **OTHER_INPUTS},
     ),
     "everybody speaks": (
         reasons(returned="return found + lacking"),
@@ -321,11 +321,7 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     ),
     "the new pod always counts": (
         allowed(skew="count + 1 - emptiest <= max_skew"),
-        {
-            "a Pod that does not match the selector": 1,
-            "the minimum number of zones": 2,
-            **OTHER_INPUTS,
-        },
+        {"a Pod that does not match the selector": 1, **OTHER_INPUTS},
     ),
     "just as far is too far": (
         allowed(skew="count + matches_itself - emptiest < max_skew"),
@@ -454,6 +450,15 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
             ),
         ),
         {"never on spot machines": 1},
+    ),
+    "only the first toleration of a key counts": (
+        {
+            "q1a": reasons()["q1a"].replace(
+                'for toleration in pod["tolerations"])',
+                'for toleration in [one for one in pod["tolerations"] if one["key"] == taint["key"]][:1])',
+            )
+        },
+        {"tolerations with Equal": 1, **OTHER_INPUTS},
     ),
 }
 """What students think → their answers, and the checks that they lose with the points of each."""

@@ -112,12 +112,6 @@ def repaired(
     return {"q2b": REPAIRED.format(selector=selector, port=port) + more}
 
 
-ALL_OF_2B: dict[str, float] = {
-    "the Service answers": 2,
-    "every Pod of both versions": 2,
-    "and no other Pod": 2,
-    "in all four modes": 2,
-}
 NO_TIER = "repaired = repaired.replace('    tier: front\\n', '')\n"
 
 OTHER_INPUTS = {"all rules, on other inputs": 1}
@@ -153,7 +147,7 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     "silence is silence": (seen(e="dropped"), {"a Service without endpoints": 1}),
     "one label is enough": (
         endpoints(selected="any"),
-        {"the selector": 2, "published although not ready": 1, **OTHER_INPUTS},
+        {"the selector": 2, **OTHER_INPUTS},
     ),
     "whoever is there answers": (
         endpoints(ready="True"),
@@ -169,7 +163,7 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     ),
     "the dead answer": (
         endpoints(lives='pod["ip"]'),
-        {"ended, or without an address": 1, "published although not ready": 1, **OTHER_INPUTS},
+        {"ended, or without an address": 1, **OTHER_INPUTS},
     ),
     "a number must be declared": (
         endpoints(number='and target in pod["ports"].values() or None'),
@@ -179,9 +173,15 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
         endpoints(named='pods[0]["ports"].get(target)'),
         {"the target port": 2, **OTHER_INPUTS},
     ),
-    "only the selector was wrong": (repaired(port="target.split(': ')[1]"), ALL_OF_2B),
+    "only the selector was wrong": (
+        repaired(port="target.split(': ')[1]"),
+        {"the Service answers": 2, "in all four modes": 2},
+    ),
     "the tier will do": (repaired(selector='""'), {"and no other Pod": 2, "in all four modes": 2}),
-    "the first version's number": (repaired(port="ports[0]"), ALL_OF_2B),
+    "the first version's number": (
+        repaired(port="ports[0]"),
+        {"the Service answers": 2, "in all four modes": 2},
+    ),
     "the stable version is the application": (
         repaired(selector='"    app: APP\\n    track: stable\\n"'),
         {"every Pod of both versions": 2, "in all four modes": 2},
@@ -232,7 +232,7 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     ),
     "an equal draw matches": (
         walk(draw="numbers.pop(0) - 1e-12"),
-        {"the draws choose an endpoint": 3, "a marked packet continues": 2, **OTHER_INPUTS},
+        {"the draws choose an endpoint": 3, **OTHER_INPUTS},
     ),
     "source is never true": (
         walk(extra='"source" not in rule["match"] and '),
@@ -256,7 +256,7 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     ),
     "a Pod has no other labels": (
         endpoints(lives=f'{LIVES} and pod["labels"] == service["selector"]'),
-        {"the selector": 2, "published although not ready": 1, **OTHER_INPUTS},
+        {"the selector": 2, **OTHER_INPUTS},
     ),
     "the port is always called http": (
         endpoints(named='pod["ports"].get("http")'),

@@ -82,5 +82,7 @@ def test_lectures_and_homework_of_the_table_exist() -> None:
     """
     for folder, names in (("lectures", LECTURES), ("homework", HOMEWORK)):
         for place in (ROOT / "notebooks" / folder, ROOT / "notebooks" / folder / "zh"):
-            assert {path.stem for path in place.glob("*.ipynb")} == set(names.values())
+            # The homework `core` follows the whole core path, not one lesson.
+            stems = {path.stem for path in place.glob("*.ipynb")}
+            assert stems - {"core"} == set(names.values()) - {"core"}
         assert set(names) <= {lesson.name for lesson in LESSONS if lesson.ready}

@@ -57,8 +57,8 @@ def run(line: str) -> str:
     if words[:3] == ["homework", "manual", "in"]:
         give_points(Path(words[-1]))
     result = CliRunner().invoke(main, words, catch_exceptions=False)
-    is_unanswered = words == ["homework", "check", "raft.ipynb"]
-    assert result.exit_code == int(is_unanswered), f"{line}\n{result.output}"
+    has_mistakes = words[:2] == ["homework", "check"]
+    assert result.exit_code == int(has_mistakes), f"{line}\n{result.output}"
     return result.output
 
 
@@ -80,9 +80,9 @@ def submit_homework() -> None:
 
 def answer_as_ada(code: str) -> None:
     """Paste code into the first answer cell, as the tutorial for teaching assistants asks."""
-    path = Path("release/ada/etcd.ipynb")
+    path = Path("release/ada/core.ipynb")
     notebook = json.loads(path.read_text(encoding="utf-8"))
-    cell = next(cell for cell in notebook["cells"] if "def numbers" in "".join(cell["source"]))
+    cell = next(cell for cell in notebook["cells"] if "def winning_side" in "".join(cell["source"]))
     cell["source"] = code
     path.write_text(json.dumps(notebook), encoding="utf-8")
 
@@ -103,7 +103,7 @@ def test_the_commands_of_a_page_work(
     for lead, _, language, text, shown in BLOCK.findall(page.read_text(encoding="utf-8")):
         if name := FILE_NAME.search(lead):
             Path(name[1]).write_text(text, encoding="utf-8")
-        elif text.startswith("def numbers"):
+        elif text.startswith("def winning_side"):
             answer_as_ada(text)
         elif language == "python" and shown:
             exec(text, {})

@@ -11,8 +11,9 @@ import pytest
 from support.needs import case_needing, has_sandbox
 
 from k8sedu.homework import sandbox
+from k8sedu.homework.assignment import drafts
 from k8sedu.homework.assignment import notebook as nb
-from k8sedu.homework.assignment.assignment import Assignment, load
+from k8sedu.homework.assignment.assignment import Assignment, assemble, load
 from k8sedu.homework.assignment.notebook import Notebook
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.results import Result
@@ -44,6 +45,17 @@ def code_cell(source: str, name: str, **nbgrader: object) -> dict[str, Any]:
 def reference(assignment: Assignment) -> dict[str, str]:
     """Return the instructor's own answers, including written ones."""
     return {cell.grade_id: cell.source for cell in assignment.notebook.cells if cell.solution}
+
+
+def from_text(text: str) -> Assignment:
+    """Return the assignment that `homework new` makes from a Markdown text."""
+    return assemble(nb.parse(nb.to_text(drafts.notebook(text)).encode(), name="own.ipynb"))
+
+
+def grade_answers(assignment: Assignment, answers: Mapping[str, str]) -> Result:
+    """Grade these answers, with reference answers for all other questions."""
+    submitted = hand_in(assignment, {**reference(assignment), **answers})
+    return mark(assignment, submitted, student="ada", seed=SEED, unsandboxed=not has_sandbox())
 
 
 def faulty(result: Result) -> Result:

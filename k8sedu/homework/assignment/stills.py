@@ -17,6 +17,8 @@ from typing import Any, NamedTuple
 from k8sedu.errors import K8sEduError
 
 SVG = re.compile(r"\s*(?:<\?xml.*?>\s*)?(?:<!DOCTYPE.*?>\s*)?(<svg\b.*</svg>)\s*", re.DOTALL)
+POINTS = re.compile(r'(?<=\d)pt(?=" (?:height|viewBox)=)')
+"""Matches the unit in the size of matplotlib's SVG."""
 
 
 class PictureError(K8sEduError, TypeError):
@@ -78,7 +80,11 @@ def image(light: str, dark: str, text: str) -> str:
     """Return an `<img>` that shows one of two SVGs, according to the reader's theme."""
     from k8sedu.stage.rendering.dark_theme import in_both_themes
 
-    svg = light if light == dark else in_both_themes(light, dark)
+    svg = light
+    if dark != light:
+        # Both themes become inner SVGs, whose size must be in the units of the outer one's viewBox.
+        outer, _, inner = in_both_themes(light, dark).partition(">")
+        svg = f"{outer}>" + POINTS.sub("", inner)
     return _tag("svg+xml", svg.encode(), text)
 
 

@@ -41,7 +41,7 @@ from k8sedu.homework.assignment.constants import Given, as_text, unearned
 from k8sedu.homework.assignment.judging import Judge, Verdict, excerpt_of, verdict
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError
 from k8sedu.homework.assignment.seeds import seed as seed_of
-from k8sedu.homework.assignment.split import Checks, SplitError
+from k8sedu.homework.assignment.split import Checks, SplitError, checks
 from k8sedu.homework.judges.remembered import keep_in
 from k8sedu.homework.marking.at_home import passed_at_home
 from k8sedu.homework.marking.evidence import Evidence, Found
@@ -208,11 +208,16 @@ def assembled(content: bytes, name: str) -> Assignment:
 
 
 def import_models(content: bytes, name: str) -> None:
-    """Import the packages that the assignment's own cells use. Call this function before a pool
-    forks this process. Otherwise, each copy would spend a second or more on these imports.
+    """Import the packages that the assignment's own cells use, and let its exams generate their
+    inputs. Call this function before a pool forks this process. Otherwise, each copy would spend
+    seconds on that.
     """
-    with suppress(AssignmentError):  # the error is reported for each submission
-        assembled(content, name).namespace(student=REFERENCE[0], seed=REFERENCE[1])
+    with suppress(AssignmentError, SplitError):  # the error is reported for each submission
+        assignment = assembled(content, name)
+        names = assignment.namespace(student=REFERENCE[0], seed=REFERENCE[1])
+        for split in assignment.splits.values():
+            if split.live and ".checks(" in split.live.source:
+                checks(split, names)
 
 
 def _marked(assignment: Assignment, task: Task) -> Result:

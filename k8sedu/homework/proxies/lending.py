@@ -17,7 +17,7 @@ from collections.abc import Callable, Generator, Iterator, Mapping
 from typing import Any
 
 from k8sedu.homework.proxies.proxies import NUMBER, is_proxy, own
-from k8sedu.homework.sandbox.inside.serving import BORROWED
+from k8sedu.homework.sandbox.inside.serving import BORROWED, EVENT_STATE
 from k8sedu.homework.sandbox.inside.tagged_values import name_of_nan
 
 PLAIN = frozenset({type(None), bool, int, float, str, bytes, tuple})
@@ -25,8 +25,6 @@ OF_THE_TEST = frozenset(
     {"__main__", "k8sedu", "simpy", "unittest", "mock", "_io", "io", "tempfile"}
 )
 """Packages whose objects stay here. A copy of a simulation's event would never happen."""
-EVENT_STATE = ("_ok", "_value", "_defused")
-"""The private attributes of an event that SimPy's own classes use, in the sandbox, too."""
 INSIDES = (types.FrameType, types.CodeType, types.TracebackType, types.ModuleType, types.CellType)
 """Objects through which all names of the test can be reached."""
 PRIVATE = ("_", "gi_", "cr_", "ag_")

@@ -27,6 +27,7 @@ from k8sedu.homework.assignment.assignment import (
     AssignmentError,
     Question,
 )
+from k8sedu.homework.assignment.blame import is_blocked
 from k8sedu.homework.assignment.checking import UNANSWERED, Claim
 from k8sedu.homework.assignment.judging import picture_of, shown
 from k8sedu.homework.assignment.notebook import to_text
@@ -93,7 +94,7 @@ WORDS = {
     "fails": Words("fails", "未通过"),
     "yours": Words("Your answer", "你的回答"),
     "asked": Words("What was asked", "题目"),
-    "did": Words("What your answer did", "你的回答做了什么"),
+    "did": Words("What happens in the model", "模型中的情况"),
     "waits": Words("not graded yet", "等待批阅"),
     "empty": Words("No answer.", "未作答。"),
     "missing": Words("Nothing was submitted.", "没有提交作业。"),
@@ -393,7 +394,7 @@ def _row_of_hidden(
         *(check.fault for check in result.checks if not check.hidden and check.value is None),
     }
     faults = [check.fault for check in hidden if check.fault]
-    told = dict.fromkeys(one for one in faults if one in open_faults and not is_timeout(one))
+    told = dict.fromkeys(one for one in faults if one in open_faults and _is_general(one))
     usual = "other" if any(check.max for check in result.checks if not check.hidden) else "only"
     why = WORDS["time" if any(map(is_timeout, faults)) else usual].in_(lang)
     text = " ".join(told) or (why if faults else _all_or_nothing(hidden, result, lang))
@@ -401,6 +402,10 @@ def _row_of_hidden(
     points = _of_most(sum(check.points for check in hidden), most) if most else ""
     sign = "" if faults and any(check.points for check in hidden) else _sign(lang, holds=not faults)
     return _cells(label, f"{sign}{_said(text)}", points)
+
+
+def _is_general(fault: str) -> bool:
+    return not (is_timeout(fault) or is_blocked(fault))
 
 
 def _all_or_nothing(passed: Sequence[CheckResult], result: QuestionResult, lang: str) -> str:

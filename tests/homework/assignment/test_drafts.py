@@ -14,6 +14,7 @@ from k8sedu.cli import main
 from k8sedu.homework.assignment import drafts
 from k8sedu.homework.assignment.assignment import AssignmentError, load, rehearse
 from k8sedu.homework.marking.marking import mark
+from tests.homework.conftest import from_text, grade_answers
 
 DOCS = Path(__file__).parents[3] / "docs" / "homework-writing.md"
 
@@ -29,7 +30,7 @@ def example(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.chdir(tmp_path)
     text = DOCS.read_text(encoding="utf-8")
     for name, pattern in (("md", r"````markdown\n(.*?)````"), ("csv", r"```csv\n(.*?)```")):
-        (found,) = re.findall(pattern, text, re.DOTALL)
+        found = re.findall(pattern, text, re.DOTALL)[0]
         Path(f"rain.{name}").write_text(found)
     assert "rain.ipynb: 11 cells" in call("new", "rain.md")
     return Path("rain.ipynb")
@@ -99,3 +100,52 @@ def test_cells_have_the_roles_that_their_names_say() -> None:
     roles = {name: cell["metadata"].get("nbgrader", {}) for name, cell in cells.items()}
     assert [name for name, role in roles.items() if role.get("locked")] == ["setup", "helpers"]
     assert (roles["q1"]["grade"], roles["q1"]["solution"]) == (True, True)
+
+
+SMALL = "```python setup\ngiven = {}\n```\n```python q1\nx = 1\n```\n```python q1-tests 2\nassert x\n```"
+
+
+@pytest.mark.parametrize("release", ["this", "0.5.0"])
+@pytest.mark.parametrize(
+    ("place", "edit", "is_edit"),
+    [
+        (1, {"k8sedu": {"homework": "setup", "limits": {"cell_s": 60}}}, True),
+        (2, {"k8sedu": {"picture": True}}, True),
+        (2, {"tags": ["mine"]}, True),
+        (2, {"execution": {"iopub": "now"}, "trusted": True, "editable": True, "tags": []}, False),
+        (None, {"language_info": {"name": "python", "version": "3.12"}}, False),
+    ],
+)
+def test_an_edit_of_metadata_counts(release: str, place: int | None, edit: dict, is_edit: bool):
+    """What Jupyter adds when it runs and saves the notebook does not."""
+    data = drafts.notebook(SMALL)
+    if release == "0.5.0":
+        del data["metadata"]["k8sedu"]["homework"]["settings"]
+    (data if place is None else data["cells"][place])["metadata"].update(edit)
+    assert drafts.is_edited(data) == is_edit
+
+
+def test_changed_points_are_an_edit() -> None:
+    """A browser saves 2.0 as 2, which is none."""
+    data = drafts.notebook(SMALL)
+    for points, is_edit in ((2, False), (3, True)):
+        data["cells"][-1]["metadata"]["nbgrader"]["points"] = points
+        assert drafts.is_edited(data) == is_edit
+
+
+def test_limits_stand_in_the_first_line_of_setup() -> None:
+    """An unknown one is named when the assignment is loaded."""
+    data = drafts.notebook(SMALL.replace("setup", "setup cell_s=60 memory_mb=2000"))
+    assert data["cells"][2]["metadata"]["k8sedu"]["limits"] == {"cell_s": 60, "memory_mb": 2000}
+    with pytest.raises(AssignmentError, match="the limit 'cells'"):
+        from_text(SMALL.replace("setup", "setup cells=60"))
+
+
+def test_the_example_about_a_simulation_works() -> None:
+    """Its solutions get all points, and its model as an answer gets none."""
+    text = re.findall(r"````markdown\n(.*?)````", DOCS.read_text("utf-8"), re.DOTALL)[1]
+    assignment = from_text(text)
+    assert rehearse(assignment) == []
+    assert grade_answers(assignment, {}).points == 10
+    wrong = {"q1": "elects = model", "q2": "script = 'at 1s crash leader'", "q3": "chaos = print"}
+    assert grade_answers(assignment, wrong).points == 0

@@ -18,7 +18,7 @@ from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.reports.feedback import page
 from k8sedu.homework.reports.release import release
-from tests.homework.conftest import code_cell, hand_in
+from tests.homework.conftest import code_cell, from_text, hand_in
 
 SETUP = """from k8sedu.homework import check, earned
 from k8sedu.homework.judges.examiner import Exam, Rule
@@ -124,3 +124,12 @@ def test_a_released_notebook_already_shows_its_pictures(tmp_path: Path) -> None:
 def test_no_mutant_of_the_solution_survives() -> None:
     """Shrinking reaches the boundaries, which the generators never produce."""
     assert surviving_mutants(create_assignment()) == set()
+
+
+@pytest.mark.parametrize(("bound", "is_shared"), [("9", True), ("9 + SEED", False)])
+def test_a_class_shares_an_exam_unless_it_depends_on_the_seed(bound: str, is_shared: bool) -> None:
+    """The model then runs once, not for each student."""
+    setup = SETUP.replace("randint(1, 9)", "randint(1, most)") + f"\nmost = {bound}"
+    assignment = from_text(f"```python setup\n{setup}\n```\n```text q1-why 1 point\nWhy\n```")
+    ada, bob = (assignment.namespace(student="", seed=seed)["exam"] for seed in (1, 2))
+    assert (ada is bob) == is_shared

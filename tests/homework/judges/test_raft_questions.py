@@ -9,8 +9,10 @@ from typing import Any
 import pytest
 from support.answer_mutants import failed_checks, surviving_mutants
 
-from k8sedu.homework.judges import raft, raft_questions
+from k8sedu.homework.judges import raft, raft_pictures, raft_questions
 from k8sedu.homework.judges.examiner import UNSEEN
+from k8sedu.homework.judges.raft_questions import SAFE
+from k8sedu.raft.views.paper_figures.log_pictures import Block
 from k8sedu.stage.browser import embedding
 
 INDEXES = "indexes == list(range(1, len(log) + 1))"
@@ -125,3 +127,23 @@ def test_a_wrong_letter_shows_what_the_follower_does(next_index: int, words: str
     picture = raft_questions.next_index_judge({"term": 2}, "A", next_index).picture("B")
     svg = b64decode(re.findall('base64,([^"]+)', picture)[0]).decode()
     assert words in " ".join(re.sub("<[^>]*>", " ", svg).split())
+
+
+@pytest.mark.parametrize("rule", ["lag", "stale", "figure 8"])
+def test_entries_that_are_drawn_as_safe_never_conflict(rule: str, monkeypatch) -> None:
+    """At each index, all solid entries have the same term, whatever the student has answered."""
+    drawn: list[list[tuple[int, int]]] = []
+    box = Block.box
+
+    def note_box(block, row, place, term, *, is_doomed, command):
+        drawn[-1] += [] if is_doomed else [(place, term)]
+        return box(block, row, place, term, is_doomed=is_doomed, command=command)
+
+    monkeypatch.setattr(Block, "box", note_box)
+    monkeypatch.setattr(raft_pictures, "side_by_side", lambda *_: "")
+    (check,) = SAFE.revised.checks(rule)
+    for (logs,), right in check.expected.cases:
+        for yours in (0, right + 1):
+            drawn.append([])
+            raft_pictures.draw_safe(yours, right, logs)
+            assert len(set(drawn[-1])) == len(dict(drawn[-1])) >= right

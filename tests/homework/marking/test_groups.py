@@ -133,9 +133,7 @@ def test_one_hands_in_and_all_have_the_marks(etcd_class: Any, tmp_path: Path, na
 
 
 def test_feedback_finds_each_of_a_group() -> None:
-    """Canvas returns one file for the whole group; Moodle needs its own number for each student,
-    and a group's folder for a group.
-    """
+    """Canvas and Moodle return one file for the whole group."""
     results = [
         Result(
             name, "etcd", "", "graded", group=("ada", "bob"), sent="Team 3_45_assignsubmission_file"
@@ -144,8 +142,8 @@ def test_feedback_finds_each_of_a_group() -> None:
     ]
     students = [ADA._replace(others={"Moodle": "101"}), BOB]
     assert addressed("moodle", results, students) == (
-        {"ada": "Ada Lovelace_101_assignsubmission_file/feedback.html"},
-        ("bob",),
+        {"ada": "Team 3_45_assignsubmission_file/feedback.html"},
+        (),
     )
     with pytest.raises(SendingError, match="no submission comes from Canvas"):
         addressed("canvas", results)

@@ -149,8 +149,7 @@ REASONS = PublishedExam(
         for topics in ("room", "labels", "soft taints", *TOLERATIONS, ALL_FILTERS)
     },
     corrections={
-        topics: {"generate": partial(_pod_and_node, topics=f"{topics}, twice")}
-        for topics in TOLERATIONS
+        "taints, fields": {"generate": partial(_pod_and_node, topics="taints, fields, twice")}
     },
 )
 

@@ -390,6 +390,8 @@ BORROWED = (
     ),
 )
 """What a student's code can do with an object of the test, besides using its public attributes."""
+EVENT_STATE = ("_ok", "_value", "_defused")
+"""The private attributes of an event, which SimPy's own classes use in the sandbox, too."""
 
 
 class Borrowed:
@@ -401,7 +403,7 @@ class Borrowed:
         vars(self).update({SERVER: server, NUMBER: number, "__name__": "function"})
 
     def __getattr__(self, name: str) -> Any:
-        if name.startswith("_"):
+        if name.startswith("_") and name not in EVENT_STATE:
             raise AttributeError(name)
         return _forwarded("getattr")(self, name)
 

@@ -1,0 +1,107 @@
+"""The homework for the core path: its source, and wrong and unusual right answers."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+from support.answer_mutants import faults_of, surviving_mutants
+
+from k8sedu.homework.assignment import drafts
+from k8sedu.homework.assignment.assignment import load
+from k8sedu.homework.assignment.notebook import SOLUTION, inside_region, to_text
+from k8sedu.homework.reports.trial import wrong_answers
+from k8sedu.homework.submissions.sources import find
+from tests.homework.conftest import grade_answers
+
+CORE = load(find("core"))
+MISCONCEPTIONS = wrong_answers(find("core"))["MISCONCEPTIONS"]
+KEEPER = """def keeper(env, cluster):
+    yield cluster.wait_for("lease_grant")
+    {}"""
+
+
+@pytest.mark.parametrize("language", ["en", "zh"])
+def test_the_notebook_is_made_from_the_text(language: str) -> None:
+    """Run `k8sedu homework new` after a change. The text needs no judge of the course."""
+    path = find("core", language=language)
+    text = path.with_suffix(".md").read_text(encoding="utf-8")
+    assert path.read_text(encoding="utf-8") == to_text(drafts.notebook(text))
+    assert "k8sedu.homework." not in text
+    graded = [
+        [cell.source for cell in own.notebook.cells if cell.grade_id] for own in (CORE, load(path))
+    ]
+    assert graded[0] == graded[1]
+
+
+def test_the_solutions_earn_all_points_without_a_note() -> None:
+    """The headings state the same points."""
+    result = grade_answers(CORE, {})
+    assert (result.points, result.flags) == (60, ())
+    for question in CORE.questions:
+        assert question.title.endswith(f"({question.points:g} points)")
+
+
+def test_the_models_cannot_answer() -> None:
+    """They are in the student's notebook, for the visible checks."""
+    answers = {"q1a": "winning_side = simulate_election", "q2": "numbers = simulate_numbers"}
+    result = grade_answers(CORE, answers)
+    assert (result.points, [flag[:8] for flag in result.flags]) == (47, ["q1a uses", "q2 uses "])
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_a_wrong_script_or_process_fails_exactly_its_checks(seed: int) -> None:
+    """The other misconceptions are in the tests of `blame`."""
+    for belief, (answers, lost) in MISCONCEPTIONS.items():
+        for grade_id in answers.keys() & {"q1b", "q4b"}:
+            assert faults_of(CORE, grade_id, answers[grade_id], seed).keys() == lost.keys(), belief
+
+
+@pytest.mark.parametrize(
+    ("grade_id", "answer", "fault"),
+    [
+        ("q1b", "faults = 'at 1s explode n1'", "cannot run: "),
+        ("q1b", "faults = ''", "ends with the leaders"),
+        ("q1b", "faults = 'at 1s pause leader'", "stops a server"),
+        ("q4b", KEEPER.format("cluster.do('revoke 7')"), "sends other commands"),
+        ("q4b", KEEPER.format("pass"), "lets the lease expire"),
+        (
+            "q4b",
+            "def keeper(env, cluster):\n    yield cluster.do('keep_alive 7')",
+            "lets the lease",
+        ),
+    ],
+)
+def test_other_mistakes_get_a_sentence(grade_id: str, answer: str, fault: str) -> None:
+    """It says what the script or the process has done."""
+    assert next(iter(faults_of(CORE, grade_id, answer).values())).startswith(fault)
+
+
+def test_every_rule_that_costs_points_has_a_picture() -> None:
+    """The pictures are drawn from the student's own mistake."""
+    from k8sedu.homework.reports.feedback import page
+
+    answers = {name: one for belief, _ in MISCONCEPTIONS.values() for name, one in belief.items()}
+    sections = page(CORE, grade_answers(CORE, answers)).split("<h2")[1:]
+    assert ["<img" in section for section in sections] == [True] * len(CORE.questions)
+
+
+@pytest.mark.nightly
+def test_no_mutant_of_a_solution_survives() -> None:
+    """Those that are listed behave like the solution on every input that a question allows."""
+    examined = sorted(CORE.answers - {"q1b", "q4b"})
+    assert surviving_mutants(CORE, *examined) == set()
+
+
+def test_the_tutorial_prints_no_solution() -> None:
+    """Students can read the manual."""
+    tutorial = (Path(__file__).parents[3] / "docs/tutorial-assistant.md").read_text("utf-8")
+    (attempt,) = re.findall(r"```python\n(.*?)```", tutorial, re.DOTALL)
+    assert "crashed servers" in faults_of(CORE, "q1a", attempt)
+    lines = (
+        one
+        for cell in CORE.notebook.cells
+        for one in inside_region(cell.source, SOLUTION).split("\n")
+    )
+    assert not [line for line in map(str.strip, lines) if len(line) > 20 and line in tutorial]
