@@ -30,6 +30,11 @@ INSIDES = (types.FrameType, types.CodeType, types.TracebackType, types.ModuleTyp
 PRIVATE = ("_", "gi_", "cr_", "ag_")
 
 
+def is_of_simpy(value: Any) -> bool:
+    """Return True for an event, a resource or an environment of SimPy."""
+    return type(value).__module__.startswith("simpy.")
+
+
 class Lender:
     """The objects that a test has handed to the student's code, by number."""
 
@@ -110,9 +115,8 @@ class Lender:
         """Do with an object what the student's code has asked for, if that is allowed."""
         target = self.objects[number]
         if verb in ("getattr", "setattr"):
-            is_event = type(target).__module__.startswith("simpy.")
             name = arguments[0] if type(arguments[0]) is str else "_"
-            if name.startswith(PRIVATE) and not (is_event and name in EVENT_STATE):
+            if name.startswith(PRIVATE) and not (is_of_simpy(target) and name in EVENT_STATE):
                 raise AttributeError("the objects of a test have only public attributes")
             value = (getattr if verb == "getattr" else setattr)(target, *arguments)
         elif verb == "__call__":

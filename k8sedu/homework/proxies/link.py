@@ -25,7 +25,7 @@ from typing import Any, NamedTuple, TypeAlias
 
 from k8sedu.homework.assignment.checking import Answer
 from k8sedu.homework.assignment.judging import AnswerError, plain
-from k8sedu.homework.proxies.lending import Lender
+from k8sedu.homework.proxies.lending import Lender, is_of_simpy
 from k8sedu.homework.proxies.parsing import Reader, expect_few_items
 from k8sedu.homework.proxies.proxies import NUMBER, TEXT, Mirror, mirrored, own
 from k8sedu.homework.sandbox.inside.labelled_values import BYTES_MAX
@@ -285,7 +285,11 @@ class Link:
         try:
             if self._depth > DEPTH_MAX:
                 raise RecursionError("the test and the notebook call each other too deeply")
-            return self._pack((False, self.lender.used(number, verb, arguments, options)))
+            value = self.lender.used(number, verb, arguments, options)
+            # SimPy's classes in the sandbox add to an event's callbacks. That is no test's data.
+            return self._pack(
+                (False, value), is_watched=not is_of_simpy(self.lender.objects[number])
+            )
         except AssertionError as error:
             self.failure = self.failure or error
             return self._pack((True, AssertionError()))  # its text may be the answer
@@ -370,7 +374,7 @@ class Link:
             return number
         return None
 
-    def _pack(self, value: Any, *, by_value: bool = False) -> bytes:
+    def _pack(self, value: Any, *, by_value: bool = False, is_watched: bool = True) -> bytes:
         """Return a message with a value, and with what has happened to the shared containers."""
         if self._is_busy:
             return self.lender.packed((value, None))
@@ -379,7 +383,7 @@ class Link:
             shared.drop()
         with self._busy():
             site = current_site(CHANGES)
-            if by_value or self.isolates(site):
+            if by_value or (is_watched and self.isolates(site)):
                 value = self.lender.packed(value)  # a pickle of its own shares nothing
             changed = shared.find_changed()
             inner = containers_in([value, *changed.values()])
@@ -388,7 +392,8 @@ class Link:
             dropped = None if self._has_lost else shared.drop_unused()
             data = self.lender.packed((value, (new, contents, dropped)), shared=shared.numbers)
             shared.record(changed | new)
-            self.watch(value, site)
+            if is_watched:
+                self.watch(value, site)
         self._has_lost = False
         return data
 
