@@ -79,9 +79,16 @@ TEMPLATES = {
     "q3": (KEPT, {"stays": "(newest[key] == revision and verb == 'put')"}),
     "q4a": (
         ALIVE,
-        {"revoke": "left[name] = 0", "renews": "left[name] > 0", "renew": "left[name] = ttls[name]"},
+        {
+            "revoke": "left[name] = 0",
+            "renews": "left[name] > 0",
+            "renew": "left[name] = ttls[name]",
+        },
     ),
-    "q4b": (KEEPER, {"start": "yield cluster.wait_for('lease_grant')", "count": "3", "share": "0.7"}),
+    "q4b": (
+        KEEPER,
+        {"start": "yield cluster.wait_for('lease_grant')", "count": "3", "share": "0.7"},
+    ),
     "q5a": (
         VICTIMS,
         {
