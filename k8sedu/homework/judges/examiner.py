@@ -196,6 +196,11 @@ class Exam:
                 self._cases[key] = Case(arguments, self.model(*arguments))
         except K8sEduError:
             self._cases[key] = None
+        except Exception as error:
+            raise JudgeError(
+                f"the exam raised {type(error).__name__}: {error} for the arguments {key}; if they"
+                f" are invalid, exclude them with applies= in the rule {spoken(rule.label)!r}"
+            ) from error
         return self._cases[key]
 
 

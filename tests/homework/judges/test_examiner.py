@@ -114,6 +114,13 @@ def test_a_rule_without_inputs_is_an_error() -> None:
         exam.checks("other")
 
 
+def test_a_model_that_fails_names_the_input() -> None:
+    """The author did not write the empty list; shrinking made it."""
+    exam = Exam(max, {"all": Rule("the highest", lambda random: ([random.random()],))})
+    with pytest.raises(JudgeError, match=r"ValueError.*arguments \(\[\],\).*applies="):
+        exam.checks()
+
+
 def test_a_released_notebook_already_shows_its_pictures(tmp_path: Path) -> None:
     """A picture cell gets its output from the student's parameters."""
     [path] = release(create_assignment(), ["ada"], tmp_path, secret=b"s" * 16)
