@@ -44,6 +44,9 @@ def command(text: Path) -> None:
         )
     target = claim(target, DRAFT)
     data = drafts.notebook(text.read_text(encoding="utf-8-sig"))
+    older = drafts.with_older_seal(data)
+    if target.is_file() and target.read_bytes() == notebook.to_text(older).encode():
+        data = older  # an unchanged text keeps its edition, which a class may be working on
     write_whole(target, notebook.to_text(data))
     click.echo(
         f"{target}: {plural(len(data['cells']), 'cell')}; test it with k8sedu homework release"

@@ -100,6 +100,12 @@ def sealed(data: dict[str, Any]) -> dict[str, Any]:
     return data
 
 
+def with_older_seal(data: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a new notebook as releases up to 0.5.0 wrote it, with only the hash of its text."""
+    own = {"homework": {"text": digest(data["cells"])}}
+    return {**data, "metadata": {**data["metadata"], "k8sedu": own}}
+
+
 def digest(cells: list[Any]) -> str:
     """Return a short hash of the cells' text, which shows whether a notebook was edited."""
     return _hash("\0".join("".join(cell["source"]) for cell in cells))

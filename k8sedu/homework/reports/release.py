@@ -156,9 +156,8 @@ def _drawn(source: str, names: dict[str, Any]) -> Still:
     """Run a picture cell, and return the picture of its last line."""
     try:
         *above, last = ast.parse(source).body
-        exec(
-            compile(ast.Module(above, []), "<picture>", "exec"), names
-        )  # the instructor's own code
+        code = compile(ast.Module(above, []), "<picture>", "exec")
+        exec(code, names)  # the instructor's own code
         return picture(eval(ast.unparse(last), names))
     except Exception as error:
         line = source.strip().rpartition("\n")[2]
