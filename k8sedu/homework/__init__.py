@@ -37,11 +37,11 @@ if TYPE_CHECKING:
     from k8sedu.homework import judges as judges
     from k8sedu.homework.assignment.checking import check as check
     from k8sedu.homework.assignment.checking import earned as earned
-    from k8sedu.homework.assignment.checking import judged_by as judged_by
     from k8sedu.homework.assignment.judging import all_of as all_of
     from k8sedu.homework.assignment.judging import any_order as any_order
     from k8sedu.homework.assignment.judging import close_to as close_to
     from k8sedu.homework.assignment.judging import one_of as one_of
+    from k8sedu.homework.assignment.own_judges import judged_by as judged_by
     from k8sedu.homework.assignment.stills import picture as picture
     from k8sedu.homework.judges.examiner import Exam as Exam
     from k8sedu.homework.judges.examiner import Rule as Rule

@@ -207,7 +207,12 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
                 " range(tasks)]"
             )
         },
-        {"high priority first": 1, "users take turns": 2, **OTHER_INPUTS},
+        {
+            "high priority first": 1,
+            "users take turns": 2,
+            "a user has several jobs": 2,
+            **OTHER_INPUTS,
+        },
     ),
     "within a priority the order of arrival": (
         scan(turn='""'),

@@ -33,6 +33,7 @@ NUMPY_SYSTEMS = {"k8sedu.borg", "k8sedu.kube"}
 STORIES = {
     "tests/cli/test_main.py": "the function in the package's own file",
     "tests/homework/test_cheats.py": "cheats that need the whole grader",
+    "tests/homework/test_moodle.py": "a class in Moodle, from its worksheet to its feedback",
     "tests/homework/test_nbgrader.py": "whole courses beside nbgrader",
     "tests/raft/test_figures.py": (
         "the figures of the Raft paper, each of which needs the whole node"

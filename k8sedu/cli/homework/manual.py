@@ -109,7 +109,7 @@ def bring_in(grades: Path, filled: Path, students: Path | None, by: str) -> None
     for note in saved.notes:
         click.echo(f"note: {note}", err=True)
     before = {result.student: (result.points, result.open) for result in store.all()}
-    with store.all_or_nothing():
+    with store.files.all_or_nothing():
         changed = manual.bring_in(saved.text, store, name=filled.name, by=by)
         _write(table, store, students_of(students, store))
     waiting = sum(len(result.open) for result in store.latest())
@@ -164,7 +164,7 @@ def set_points(grades: Path, student: str, question: str, points: str, why: str,
         if matched or is_auto or result.status != "missing"
     ]
     changes = [hands.changed(result, question, points, why=why, by=by) for result in chosen]
-    with store.all_or_nothing():
+    with store.files.all_or_nothing():
         for old, new in zip(chosen, changes, strict=True):
             if new != old:
                 store.write(new)

@@ -49,7 +49,7 @@ class Results(NamedTuple):
         return any(one.answer is None and others.isdisjoint(one.rules) for one in self.results)
 
 
-def corrected_faults(checks: Sequence[Results | None]) -> dict[int, str]:
+def corrected_faults(checks: Sequence[Results | None], *, may_pass: bool = True) -> dict[int, str]:
     """Return the place of each check that fails only because of other rules, with its new fault.
     That is empty if the check passes.
     """
@@ -69,7 +69,7 @@ def corrected_faults(checks: Sequence[Results | None]) -> dict[int, str]:
         wrong = next(one for one in check.results if one.answer is None)
         label = next(label for rule, label in culprits.items() if rule in wrong.rules)
         # A function that always returns the same value would get a single answer right.
-        corrected[at] = "" if len(answers) > 1 else BLOCKED.in_().format(label)
+        corrected[at] = "" if may_pass and len(answers) > 1 else BLOCKED.in_().format(label)
     return corrected
 
 

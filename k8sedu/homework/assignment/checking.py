@@ -48,7 +48,6 @@ from k8sedu.homework.assignment.judging import (
 )
 from k8sedu.homework.assignment.notebook import HIDDEN, region_lines
 from k8sedu.homework.assignment.sent_values import Batch, sent
-from k8sedu.homework.assignment.stills import as_html
 from k8sedu.homework.assignment.unanswered import go_on
 from k8sedu.homework.sandbox.inside.batches import call_each
 from k8sedu.homework.sandbox.inside.labelled_values import BYTES_MAX
@@ -330,47 +329,6 @@ def spoken(text: Text) -> str:
     return Words(*text).in_()
 
 
-class JudgedBy(Judge):
-    """Asks an author's function what is wrong with a value."""
-
-    draws_right_answers = False
-
-    def __init__(
-        self, find: Callable[[Any], Text | None], draw: Callable[[Any], Any] | None
-    ) -> None:
-        self._find = find
-        self._draw = draw
-
-    def fault(self, value: Any) -> str:
-        """Return the function's words, or those with which a model rejects the value."""
-        try:
-            text = self._find(value)
-        except K8sEduError as error:
-            return Words(f"cannot run: {error}", f"无法运行：{error}").in_()
-        return "" if text is None else spoken(text)
-
-    def picture(self, value: Any) -> str:
-        """Draw what the value does."""
-        return as_html(self._draw(value)) if self._draw else ""
-
-
-def judged_by(
-    find: Callable[[Any], Text | None], *, draw: Callable[[Any], Any] | None = None
-) -> Judge:
-    """Return a judge for a question with many right answers, such as a script of faults.
-
-    >>> odd = judged_by(lambda size: None if size % 2 else "is even, expected an odd size")
-    >>> odd.fault(5), odd.fault(4)
-    ('', 'is even, expected an odd size')
-
-    Args:
-        find: takes the answer as a plain value. It returns None if that is right, and otherwise
-            what is wrong, as the second half of a sentence.
-        draw: takes a wrong answer, and returns anything that `picture` accepts.
-    """
-    return JudgedBy(find, draw)
-
-
 def earned(question: str, points: float) -> Earned:
     """Return the points for the checks since the last question. Call this in the last line of each
     test cell.
@@ -448,7 +406,7 @@ def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 
     else:
         answer = as_text(value)
         result = verdict(judge, value) if len(answer) <= BYTES_MAX else Verdict(TOO_LARGE.in_())
-        if result.fault and (judge.batch or isinstance(judge, JudgedBy)):
+        if result.fault and (judge.batch or judge.draws_in_notebook):
             draw = partial(picture_of, judge, excerpt_of(judge, value))
     is_hidden = isinstance(written, FunctionType) and _is_hidden(written)
     return Finding(

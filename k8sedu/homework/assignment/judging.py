@@ -76,6 +76,8 @@ class Judge:
     """
     draws_right_answers = True
     """False if drawing takes as long as simulating a cluster. Only wrong answers are drawn then."""
+    draws_in_notebook = False
+    """True if a student's own check draws a wrong answer, as it does for a judge with a batch."""
     batch: Any = None
     """A `sent_values.Batch` if the answer is a function. The judge then gets a list with the
     function's result for each input.

@@ -486,18 +486,21 @@ def _verdicts(asked: Checks, found: dict[str, Found]) -> list[Verdict]:
     wrong.
     """
     verdicts = [_verdict(claim, found[key_of(claim.call)]) for claim in asked.claims]
-    for at, fault in corrected_faults([one.results for one in verdicts]).items():
+    results = [one.results for one in verdicts]
+    for at, fault in corrected_faults(results).items():
         verdicts[at] = Verdict(fault)
     judged = list(zip(asked.claims, verdicts, asked.hidden, strict=True))
     why = unearned(
         _given(claim, found[key_of(claim.call)], verdict.fault, is_hidden=hidden)
         for claim, verdict, hidden in judged
     )
+    # A check that has passed only thanks to the blame on another rule was not memorized.
+    blocked = corrected_faults(results, may_pass=False)
     return [
         verdict
         if verdict.fault or claim.call.name not in why
-        else Verdict(why[claim.call.name].in_())
-        for claim, verdict, _ in judged
+        else Verdict(blocked.get(at, why[claim.call.name].in_()))
+        for at, (claim, verdict, _) in enumerate(judged)
     ]
 
 

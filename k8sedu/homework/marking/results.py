@@ -15,7 +15,7 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from datetime import datetime
 from pathlib import Path
 from typing import Any, Literal, NamedTuple, Protocol, TypeAlias
@@ -23,6 +23,7 @@ from typing import Any, Literal, NamedTuple, Protocol, TypeAlias
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.check_data import Data, restored, stored
 from k8sedu.homework.assignment.constants import UNEARNED
+from k8sedu.homework.marking.undo import UndoableFiles
 from k8sedu.homework.submissions.students import Student, known_student, place_name
 from k8sedu.host.files import read_record, write_whole
 from k8sedu.host.format_numbers import check_format
@@ -285,29 +286,7 @@ class Store:
         """The time that one command records for all its changes, so that a spreadsheet can select
         them.
         """
-        self._replaced: dict[Path, bytes | None] | None = None
-        """During `all_or_nothing`, the previous content of each file that was written."""
-
-    @contextmanager
-    def all_or_nothing(self) -> Iterator[None]:
-        """Undo all changes to the results if the block fails or is interrupted."""
-        self._replaced = {}
-        try:
-            yield
-        except BaseException:
-            for path, content in self._replaced.items():
-                if content is None:
-                    path.unlink(missing_ok=True)
-                elif path.read_bytes() != content:  # the file that failed is still intact
-                    write_whole(path, content)
-            raise
-        finally:
-            self._replaced = None
-
-    def _write(self, path: Path, text: str) -> None:
-        if self._replaced is not None and path not in self._replaced:
-            self._replaced[path] = path.read_bytes() if path.exists() else None
-        write_whole(path, text)
+        self.files = UndoableFiles()
 
     def path(self, student: str) -> Path:
         """Return the path of a student's results."""
@@ -345,7 +324,7 @@ class Store:
             else stored["history"]
         )
         self.folder.mkdir(parents=True, exist_ok=True)
-        self._write(
+        self.files.write(
             path,
             json.dumps(
                 {"format": FORMAT, "result": as_json(result), "history": older}, ensure_ascii=False
@@ -427,7 +406,7 @@ class Store:
 
     def _write_facts(self, facts: Mapping[str, Any]) -> None:
         numbered = {**facts, "format": CLASS_FORMAT}
-        self._write(self.folder / CLASS, json.dumps(numbered, ensure_ascii=False, indent=1))
+        self.files.write(self.folder / CLASS, json.dumps(numbered, ensure_ascii=False, indent=1))
 
     @property
     def for_everyone(self) -> dict[str, HandMark]:

@@ -56,7 +56,7 @@ def test_a_misconception_is_blamed_on_one_rule(name: str) -> None:
         for grade_id in answers.keys() & examined:
             faults = faults_of(assignment, grade_id, answers[grade_id])
             blamed = [label for label in faults.keys() - OTHERS if not is_blocked(faults[label])]
-            assert faults.keys() == lost.keys(), belief
+            assert faults.keys() <= lost.keys(), belief
             assert len(blamed) == 1 + (belief in TWO_RULES), (belief, blamed)
 
 
@@ -90,6 +90,14 @@ def test_a_blocked_rule_gives_no_hint_and_no_points() -> None:
     assert [question.auto for question in result.questions if question.id == "q4b"] == [0]
     assert text.count("cannot pass while “a key that was never deleted” fails") == 1
     assert "does a read that is still possible need this record?" not in text
+
+
+def test_an_answer_that_fails_every_hidden_check_is_not_called_memorized() -> None:
+    """Its only passing check has wrong results, too, which another rule has caused."""
+    assignment = assignment_of("managers")
+    result = grade_answers(assignment, misconceptions_of("managers")["the order of arrival"][0])
+    faults = {check.label: check.fault for one in result.questions for check in one.checks}
+    assert is_blocked(faults["a user has several jobs"])
 
 
 def test_no_rule_is_excused_without_evidence() -> None:

@@ -68,4 +68,4 @@ def test_notebook_and_grader_agree(judge: Judge, value: object) -> None:
     error.
     """
     finding = ask("a check", lambda: value, judge)
-    assert (finding.fault, finding.data) == verdict(judge, value)
+    assert (finding.fault, finding.data) == verdict(judge, value)[:2]

@@ -23,7 +23,10 @@ walk = WRONG["walk"]
 endpoints = WRONG["endpoints"]
 seen = WRONG["seen"]
 repaired = WRONG["repaired"]
-ALL_OF_2B = WRONG["ALL_OF_2B"]
+ALL_OF_2B = dict.fromkeys(
+    ["the Service answers", "every Pod of both versions", "and no other Pod", "in all four modes"],
+    2,
+)
 
 CHEATS: dict[str, tuple[str, str, str]] = {
     "a list that lies in comparisons": (

@@ -1,0 +1,54 @@
+"""`judged_by`: make a judge from an author's function."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment.checking import Text, spoken
+from k8sedu.homework.assignment.judging import Judge
+from k8sedu.homework.assignment.stills import as_html
+from k8sedu.language import Words
+
+
+class JudgedBy(Judge):
+    """Asks an author's function what is wrong with a value."""
+
+    draws_right_answers = False
+    draws_in_notebook = True
+
+    def __init__(
+        self, find: Callable[[Any], Text | None], draw: Callable[[Any], Any] | None
+    ) -> None:
+        self._find = find
+        self._draw = draw
+
+    def fault(self, value: Any) -> str:
+        """Return the function's words, or those with which a model rejects the value."""
+        try:
+            text = self._find(value)
+        except K8sEduError as error:
+            return Words(f"cannot run: {error}", f"无法运行：{error}").in_()
+        return "" if text is None else spoken(text)
+
+    def picture(self, value: Any) -> str:
+        """Draw what the value does."""
+        return as_html(self._draw(value)) if self._draw else ""
+
+
+def judged_by(
+    find: Callable[[Any], Text | None], *, draw: Callable[[Any], Any] | None = None
+) -> Judge:
+    """Return a judge for a question with many right answers, such as a script of faults.
+
+    >>> odd = judged_by(lambda size: None if size % 2 else "is even, expected an odd size")
+    >>> odd.fault(5), odd.fault(4)
+    ('', 'is even, expected an odd size')
+
+    Args:
+        find: takes the answer as a plain value. It returns None if that is right, and otherwise
+            what is wrong, as the second half of a sentence.
+        draw: takes a wrong answer, and returns anything that `picture` accepts.
+    """
+    return JudgedBy(find, draw)
