@@ -152,11 +152,16 @@ def draw_safe(yours: Any, right: int, logs: Logs) -> str:
     winners = say("{n} can win the next election.", "{n} 能赢得下一次选举。", n=joined(electable))
     # An index alone names no entry, because the logs may differ there.
     newest = max((tuple(logs[name]) for name in electable), key=recency)
-    claimed = newest[: max(yours, 0) if type(yours) is int else 0]
+    index = max(yours, 0) if type(yours) is int else 0
+    # A student who goes too far most likely means the entries that the most servers have.
+    safe = newest[:right]
+    longer = [tuple(log[:index]) for log in logs.values() if len(log) >= index > right]
+    beginnings = [one for one in longer if one[:right] == safe]
+    claimed = max(beginnings, key=beginnings.count, default=newest[:index])
     title = say("Your answer: {i}", "你的回答：{i}", i=shown(yours))
     return side_by_side(
         Picture(_logs(logs, safe=claimed), title, dashed),
-        Picture(_logs(logs, safe=newest[:right]), say("Raft: {i}", "Raft：{i}", i=right), winners),
+        Picture(_logs(logs, safe=safe), say("Raft: {i}", "Raft：{i}", i=right), winners),
     )
 
 
