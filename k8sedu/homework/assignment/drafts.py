@@ -81,7 +81,8 @@ def notebook(text: str) -> dict[str, Any]:
         cells.insert(first, _named("python", "checks locked", IMPORT, line=0))
         names.insert(first, "checks")
     if "setup" in names:
-        language = "zh" if re.search("[\u4e00-\u9fff]", text) else "en"
+        prose = BLOCK.sub("", text)  # code may have its labels in both languages
+        language = "zh" if re.search("[\u4e00-\u9fff]", prose) else "en"
         line = seed_line(student=REFERENCE[0], seed=REFERENCE[1], language=language)
         seed = _cell("code", "seed", line) | {"metadata": {"k8sedu": {"homework": "seed"}}}
         cells.insert(names.index("setup"), seed)
