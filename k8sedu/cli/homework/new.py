@@ -25,8 +25,8 @@ def command(text: Path) -> None:
     """Create the instructor's notebook from a Markdown TEXT, in the same folder: rain.ipynb from
     rain.md.
 
-    Call it again after you have changed the text. A notebook that you have edited is replaced only
-    with --force.
+    Call it again after you have changed the text. A notebook whose cells or metadata you have
+    edited is replaced only with --force.
     """
     from k8sedu.homework.assignment import drafts, notebook
     from k8sedu.homework.reports.own_files import DRAFT
@@ -44,6 +44,9 @@ def command(text: Path) -> None:
         )
     target = claim(target, DRAFT)
     data = drafts.notebook(text.read_text(encoding="utf-8-sig"))
+    older = drafts.with_older_seal(data)
+    if target.is_file() and target.read_bytes() == notebook.to_text(older).encode():
+        data = older  # an unchanged text keeps its edition, which a class may be working on
     write_whole(target, notebook.to_text(data))
     click.echo(
         f"{target}: {plural(len(data['cells']), 'cell')}; test it with k8sedu homework release"

@@ -35,12 +35,13 @@ from k8sedu.homework.assignment.assignment import (
     Question,
     assemble,
 )
+from k8sedu.homework.assignment.blame import corrected_faults, is_blocked
 from k8sedu.homework.assignment.checking import Claim
 from k8sedu.homework.assignment.constants import Given, as_text, unearned
 from k8sedu.homework.assignment.judging import Judge, Verdict, excerpt_of, verdict
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError
 from k8sedu.homework.assignment.seeds import seed as seed_of
-from k8sedu.homework.assignment.split import Checks, SplitError
+from k8sedu.homework.assignment.split import Checks, SplitError, checks
 from k8sedu.homework.judges.remembered import keep_in
 from k8sedu.homework.marking.at_home import passed_at_home
 from k8sedu.homework.marking.evidence import Evidence, Found
@@ -58,6 +59,7 @@ from k8sedu.homework.marking.results import (
 from k8sedu.homework.marking.steady import steady
 from k8sedu.homework.marking.tries import Try, counted, is_alike, passed, rank, wavers
 from k8sedu.homework.marking.weak_tests import describe_doubts
+from k8sedu.homework.proxies.link import FOR_THE_AUTHOR
 from k8sedu.homework.sandbox import time_for_all
 from k8sedu.homework.sandbox.inside.labelled_values import item_of
 from k8sedu.homework.submissions.owners import Owner, is_genuine
@@ -206,11 +208,16 @@ def assembled(content: bytes, name: str) -> Assignment:
 
 
 def import_models(content: bytes, name: str) -> None:
-    """Import the packages that the assignment's own cells use. Call this function before a pool
-    forks this process. Otherwise, each copy would spend a second or more on these imports.
+    """Import the packages that the assignment's own cells use, and let its exams generate their
+    inputs. Call this function before a pool forks this process. Otherwise, each copy would spend
+    seconds on that.
     """
-    with suppress(AssignmentError):  # the error is reported for each submission
-        assembled(content, name).namespace(student=REFERENCE[0], seed=REFERENCE[1])
+    with suppress(AssignmentError, SplitError):  # the error is reported for each submission
+        assignment = assembled(content, name)
+        names = assignment.namespace(student=REFERENCE[0], seed=REFERENCE[1])
+        for split in assignment.splits.values():
+            if split.live and ".checks(" in split.live.source:
+                checks(split, names)
 
 
 def _marked(assignment: Assignment, task: Task) -> Result:
@@ -336,7 +343,8 @@ def mark(
             questions.append(counted(result.questions[at], visible, best.result))
             flags += [WAVERS.format(question.id)] * wavers(question, best, tries)
             tests = [cell.grade_id for cell in question.tests]
-            flags += describe_doubts(assignment, best.examined.doubts, tests)
+            doubts = frozenset(one for one in best.examined.doubts if one[1] not in FOR_THE_AUTHOR)
+            flags += describe_doubts(assignment, doubts, tests)
         flags += passed_at_home(assignment, submitted, questions)
         return result._replace(
             student=student, seed=seed, questions=tuple(questions), flags=tuple(flags)
@@ -450,13 +458,15 @@ def judged_cell(asked: Checks, points: float, found: dict[str, Found]) -> list[C
     spoiled = asked.is_strict and any(verdict.fault for verdict in verdicts)
     share = 1.0 if asked.most is None or not points else min(max(asked.most / points, 0), 1)
     results = []
-    for claim, hidden, (fault, data) in zip(asked.claims, asked.hidden, verdicts, strict=True):
+    for claim, hidden, (fault, data, _) in zip(asked.claims, asked.hidden, verdicts, strict=True):
         worth = (
             points * claim.weight / total if total else 0.0
         )  # the visible checks of a released notebook may all have weight 0
         value = excerpt_of(claim.judge, found[key_of(claim.call)].value)
-        kept = value if len(json.dumps(value)) <= VALUE_MAX else None
-        key = (fault and steady(fault), claim.hint if fault else "", _cut(repr(claim.call)))
+        is_own = not is_blocked(fault)  # otherwise, another check has the hint and the picture
+        kept = value if is_own and len(json.dumps(value)) <= VALUE_MAX else None
+        hint = claim.hint if fault and is_own else ""
+        key = (fault and steady(fault), hint, _cut(repr(claim.call)))
         results.append(
             CheckResult(
                 claim.label,
@@ -476,16 +486,21 @@ def _verdicts(asked: Checks, found: dict[str, Found]) -> list[Verdict]:
     wrong.
     """
     verdicts = [_verdict(claim, found[key_of(claim.call)]) for claim in asked.claims]
+    results = [one.results for one in verdicts]
+    for at, fault in corrected_faults(results).items():
+        verdicts[at] = Verdict(fault)
     judged = list(zip(asked.claims, verdicts, asked.hidden, strict=True))
     why = unearned(
         _given(claim, found[key_of(claim.call)], verdict.fault, is_hidden=hidden)
         for claim, verdict, hidden in judged
     )
+    # A check that has passed only thanks to the blame on another rule was not memorized.
+    blocked = corrected_faults(results, may_pass=False)
     return [
         verdict
         if verdict.fault or claim.call.name not in why
-        else Verdict(why[claim.call.name].in_())
-        for claim, verdict, _ in judged
+        else Verdict(blocked.get(at, why[claim.call.name].in_()))
+        for at, (claim, verdict, _) in enumerate(judged)
     ]
 
 

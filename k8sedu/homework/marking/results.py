@@ -23,6 +23,7 @@ from typing import Any, Literal, NamedTuple, Protocol, TypeAlias
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.check_data import Data, restored, stored
 from k8sedu.homework.assignment.constants import UNEARNED
+from k8sedu.homework.marking.undo import UndoableFiles
 from k8sedu.homework.submissions.students import Student, known_student, place_name
 from k8sedu.host.files import read_record, write_whole
 from k8sedu.host.format_numbers import check_format
@@ -272,6 +273,8 @@ CLASS = "_class.json"
 """The file that records who was graded last, and the names from the class list. The folder also
 contains results of earlier runs and of students who have left.
 """
+CLASS_FORMAT = 2
+"""Format 1 has no number. Its readers would drop the meaning of `assert`, and fail on drafts."""
 
 
 class Store:
@@ -283,6 +286,7 @@ class Store:
         """The time that one command records for all its changes, so that a spreadsheet can select
         them.
         """
+        self.files = UndoableFiles()
 
     def path(self, student: str) -> Path:
         """Return the path of a student's results."""
@@ -320,7 +324,7 @@ class Store:
             else stored["history"]
         )
         self.folder.mkdir(parents=True, exist_ok=True)
-        write_whole(
+        self.files.write(
             path,
             json.dumps(
                 {"format": FORMAT, "result": as_json(result), "history": older}, ensure_ascii=False
@@ -401,7 +405,8 @@ class Store:
         )
 
     def _write_facts(self, facts: Mapping[str, Any]) -> None:
-        write_whole(self.folder / CLASS, json.dumps(facts, ensure_ascii=False, indent=1))
+        numbered = {**facts, "format": CLASS_FORMAT}
+        self.files.write(self.folder / CLASS, json.dumps(numbered, ensure_ascii=False, indent=1))
 
     @property
     def for_everyone(self) -> dict[str, HandMark]:
@@ -445,7 +450,7 @@ class Store:
 
     def _told(self) -> dict[str, Any]:
         try:
-            return read_record(self.folder / CLASS)
+            return read_record(self.folder / CLASS, CLASS_FORMAT)
         except OSError:
             return {}
 

@@ -27,16 +27,17 @@ from k8sedu.homework.assignment.assignment import (
     AssignmentError,
     Question,
 )
+from k8sedu.homework.assignment.blame import is_blocked
 from k8sedu.homework.assignment.checking import UNANSWERED, Claim
 from k8sedu.homework.assignment.judging import picture_of, shown
 from k8sedu.homework.assignment.notebook import to_text
 from k8sedu.homework.assignment.split import SplitError, checks
 from k8sedu.homework.marking.evidence import is_timeout
 from k8sedu.homework.marking.hands import reason
+from k8sedu.homework.marking.late import describe_penalty
 from k8sedu.homework.marking.marking import assembled, import_models
 from k8sedu.homework.marking.results import (
     CheckResult,
-    Late,
     ManualResult,
     QuestionResult,
     Result,
@@ -86,7 +87,6 @@ WORDS = {
         "Hidden checks for up to {} more points follow after the last deadline ({}).",
         "隐藏检查最多还有 {} 分，在最后的截止时间（{}）之后公布。",
     ),
-    "late": Words("Submitted {} hours late: {} of the points count.", "迟交 {} 小时：按 {} 计分。"),
     "times": Words(" Submitted: {}, due: {}.", "提交于 {}，截止时间为 {}。"),
     "unsandboxed": Words("Graded without a sandbox.", "批改时未使用沙箱。"),
     "hidden": Words("hidden checks: {}", "隐藏检查：{} 项"),
@@ -94,7 +94,7 @@ WORDS = {
     "fails": Words("fails", "未通过"),
     "yours": Words("Your answer", "你的回答"),
     "asked": Words("What was asked", "题目"),
-    "did": Words("What your answer did", "你的回答做了什么"),
+    "did": Words("What happens in the model", "模型中的情况"),
     "waits": Words("not graded yet", "等待批阅"),
     "empty": Words("No answer.", "未作答。"),
     "missing": Words("Nothing was submitted.", "没有提交作业。"),
@@ -256,12 +256,7 @@ def _state(result: Result, lang: str) -> Iterator[str]:
     )
     if later:
         yield WORDS["not final"].in_(lang).format(f"{round(later, 2):g}", minute(result.until))
-    if result.late != Late() and result.late.seconds:
-        delay = (
-            WORDS["late"]
-            .in_(lang)
-            .format(f"{result.late.seconds / 3600:.1f}", f"{result.late.factor:.0%}")
-        )
+    if delay := describe_penalty(result, lang):
         times = map(minute, (result.submitted, result.due))
         yield delay + (WORDS["times"].in_(lang).format(*times) if result.deadline else "")
     if not result.sandboxed:
@@ -399,7 +394,7 @@ def _row_of_hidden(
         *(check.fault for check in result.checks if not check.hidden and check.value is None),
     }
     faults = [check.fault for check in hidden if check.fault]
-    told = dict.fromkeys(one for one in faults if one in open_faults and not is_timeout(one))
+    told = dict.fromkeys(one for one in faults if one in open_faults and _is_general(one))
     usual = "other" if any(check.max for check in result.checks if not check.hidden) else "only"
     why = WORDS["time" if any(map(is_timeout, faults)) else usual].in_(lang)
     text = " ".join(told) or (why if faults else _all_or_nothing(hidden, result, lang))
@@ -407,6 +402,10 @@ def _row_of_hidden(
     points = _of_most(sum(check.points for check in hidden), most) if most else ""
     sign = "" if faults and any(check.points for check in hidden) else _sign(lang, holds=not faults)
     return _cells(label, f"{sign}{_said(text)}", points)
+
+
+def _is_general(fault: str) -> bool:
+    return not (is_timeout(fault) or is_blocked(fault))
 
 
 def _all_or_nothing(passed: Sequence[CheckResult], result: QuestionResult, lang: str) -> str:

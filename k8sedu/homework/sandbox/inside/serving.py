@@ -29,7 +29,13 @@ from typing import Any, Protocol
 
 from k8sedu.homework.sandbox.inside import jupyter
 from k8sedu.homework.sandbox.inside.shared_containers import ATOMS, SharedContainers, fill
-from k8sedu.homework.sandbox.inside.tagged_values import SharingWriter, Writer, data_of, parts_of
+from k8sedu.homework.sandbox.inside.tagged_values import (
+    SharingWriter,
+    Writer,
+    data_of,
+    has_loose_view,
+    parts_of,
+)
 
 WARNINGS_MAX = 20
 PRINTED_MAX = 1_000_000
@@ -159,9 +165,12 @@ class Server:
         if not self._shares:
             return {"value": Writer(self._kept).tagged(value)}
         changed = self._shared.find_changed()
-        writer = SharingWriter(self._kept, self._shared.numbers, self._counter)
+        known = self._shared.numbers
+        writer = SharingWriter(self._kept, known, self._counter)
         contents = [[number, writer.describe_content(one)] for number, one in changed.items()]
         described = writer.tagged(value)
+        if has_loose_view(writer.new.values(), map(self._shared.__getitem__, known.values())):
+            self._remarks["has_loose_view"] = True
         self._shared.record(changed | writer.new)
         return {"changed": contents, "value": described, "dropped": self._shared.drop_unused()}
 
@@ -374,11 +383,15 @@ BORROWED = (
         "__mul__",
         "__truediv__",
         "__neg__",
+        "__or__",
+        "__and__",
         "__str__",
         "__repr__",
     ),
 )
 """What a student's code can do with an object of the test, besides using its public attributes."""
+EVENT_STATE = ("_ok", "_value", "_defused")
+"""The private attributes of an event, which SimPy's own classes use in the sandbox, too."""
 
 
 class Borrowed:
@@ -390,7 +403,7 @@ class Borrowed:
         vars(self).update({SERVER: server, NUMBER: number, "__name__": "function"})
 
     def __getattr__(self, name: str) -> Any:
-        if name.startswith("_"):
+        if name.startswith("_") and name not in EVENT_STATE:
             raise AttributeError(name)
         return _forwarded("getattr")(self, name)
 
