@@ -18,9 +18,11 @@ import re
 import shutil
 import subprocess
 import sys
+import tempfile
 import tomllib
 from functools import cache
 from importlib.util import find_spec
+from itertools import product
 from pathlib import Path
 
 from install import EXTRAS, installer
@@ -46,15 +48,28 @@ and whenever JupyterLab starts.
 NOT_HELD = ["cryptography>=49; sys_platform != 'darwin' or platform_machine != 'x86_64'"]
 """uv prefers one version for all systems, which would be the last one for Intel Macs."""
 
+WITH_WHEELS = [
+    "argon2-cffi-bindings<26",
+    "google-re2<1.1.20261208; sys_platform == 'darwin' and python_version < '3.15'",
+    "google-re2>=1.1.20261208; sys_platform != 'darwin' or python_version >= '3.15'",
+    "nbconvert<7.18",
+]
+"""Held back, because some Macs would have to compile later ones, or what these depend on."""
+
+STUDENTS_MACHINES = ("x86_64-pc-windows-msvc", "aarch64-apple-darwin", "x86_64-apple-darwin")
+OLDEST_MACOS = "14.0"
+NEWER_MACOS = {"3.15": "15.0"}
+"""The Pythons for which google-re2 has no wheel on the oldest macOS."""
+
 
 def main(flags: list[str]) -> None:
-    """Write the six files."""
+    """Write the six files, and check that `make lab` needs no compiler."""
     project = tomllib.loads(PYPROJECT.read_text(encoding="utf-8"))
     extras, builders = (
         project["project"]["optional-dependencies"],
         project["build-system"]["requires"],
     )
-    resolve("all.txt", [*builders, *HELD, *NOT_HELD], "--all-extras", *flags)
+    resolve("all.txt", [*builders, *HELD, *NOT_HELD, *WITH_WHEELS], "--all-extras", *flags)
     same = ("--constraints=requirements/all.txt", "--no-annotate", "--upgrade")
     for purpose, wanted in EXTRAS.items():
         options = [f"--extra={extra}" for extra in wanted.split(",")]
@@ -76,6 +91,31 @@ def main(flags: list[str]) -> None:
         *again,
         *flags,
     )
+    classifiers = " ".join(project["project"]["classifiers"])
+    for machine, python in product(STUDENTS_MACHINES, re.findall(r"3\.\d+", classifiers)):
+        expect_wheels(PYPROJECT.parent / "requirements" / "lab.txt", machine, python)
+
+
+def expect_wheels(lock: Path, machine: str, python: str) -> None:
+    """End with a sentence if a version in a lock file has no wheel for a machine."""
+    macos = NEWER_MACOS.get(python, OLDEST_MACOS)
+    with tempfile.TemporaryDirectory() as empty:
+        call = [*uv(), "pip", "install", "--quiet", "--dry-run", "--no-deps", f"--target={empty}"]
+        call += [f"--python-platform={machine}", f"--python-version={python}"]
+        done = subprocess.run(
+            [*call, "--only-binary=:all:", f"--requirements={lock}"],
+            env=os.environ | mirror() | {"MACOSX_DEPLOYMENT_TARGET": macos},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+    if package := re.search(r"Wheels are required for `(.*?)`", done.stderr):
+        sys.exit(
+            f"{package[1]} has no wheel for Python {python} on {machine}; hold it back in"
+            " WITH_WHEELS in requirements/lock.py."
+        )
+    if done.returncode:
+        sys.exit(f"The wheels for {machine} could not be checked: {done.stderr.strip()}")
 
 
 def name_of(requirement: str) -> str:
@@ -123,6 +163,7 @@ def uv() -> tuple[str, ...]:
     return sys.executable, "-m", "uv"
 
 
+@cache
 def mirror() -> dict[str, str]:
     """The package index that pip is configured for, in uv's words; uv does not read pip's
     settings.
