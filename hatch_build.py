@@ -1,5 +1,5 @@
-"""What a package holds that the project does not: a README for readers without a copy, and homework
-that is packed.
+"""What a package holds that the project does not: a README for readers without a copy, homework
+that is packed, and the JupyterLab extension.
 
 The lessons travel as notebooks, which `k8sedu lab` copies. Homework holds its solutions, so it
 travels as one archive: a student who looks around among the lessons does not stumble over them, and
@@ -14,7 +14,10 @@ out, and other links become their text. Hatchling calls this whenever it builds 
 from __future__ import annotations
 
 import io
+import json
 import re
+import subprocess
+import sys
 import tempfile
 import zipfile
 from collections.abc import Iterator
@@ -97,8 +100,19 @@ def packed(homework: Path) -> bytes:
     return content.getvalue()
 
 
+def extension_files(root: Path) -> dict[str, str]:
+    """Let the k8sedu in a folder build its extension, which needs only the standard library."""
+    program = (
+        "import json; from k8sedu.course.reader import launch;"
+        " print(json.dumps(launch.extension_files()))"
+    )
+    # -E and -S: no other k8sedu, and no setting that keeps the current folder off the path.
+    call = [sys.executable, "-BES", "-c", program]
+    return dict(json.loads(subprocess.check_output(call, cwd=root)))
+
+
 class Notebooks(BuildHookInterface):
-    """Puts lessons and homework into the package."""
+    """Puts lessons and homework into the package, and the extension where JupyterLab looks."""
 
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         """Say what goes where; an editable installation reads the project's own folder."""
@@ -113,8 +127,12 @@ class Notebooks(BuildHookInterface):
             for path in lessons(notebooks)
         }
         build_data["force_include"].update({**files, str(archive): f"{target}/{archive.name}"})
+        for name, text in extension_files(Path(self.root)).items():
+            file = Path(self.folder.name) / Path(name).name
+            file.write_bytes(text.encode())
+            build_data["shared_data"][str(file)] = f"share/jupyter/{name}"
 
     def finalize(self, version: str, build_data: dict[str, Any], artifact_path: str) -> None:  # noqa: ARG002 (hatchling's signature)
-        """Delete the temporary archive."""
+        """Delete the temporary files."""
         if version != "editable":
             self.folder.cleanup()

@@ -85,7 +85,7 @@ jobs:
         run: >-
           python -m pytest -n logical
           tests/host/test_operating_system.py tests/host/test_installing.py tests/project/test_checkout.py
-          tests/cli/test_doctor.py tests/compat/test_files.py
+          tests/host/test_files.py tests/host/test_endless_loops.py tests/cli/test_doctor.py tests/compat/test_files.py
           tests/trace tests/sim tests/raft tests/docker tests/mesos tests/swarm tests/borg
           tests/etcd/store/test_mvcc.py tests/etcd/store/test_lease.py tests/etcd/disk/test_wal.py
           tests/etcd/serving/test_memberdir.py tests/etcd/etcdserver/test_group.py

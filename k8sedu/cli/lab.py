@@ -13,7 +13,7 @@ import sys
 import tempfile
 from pathlib import Path
 from typing import TYPE_CHECKING
-from urllib.parse import quote
+from urllib.parse import quote, urljoin
 
 import click
 
@@ -51,24 +51,58 @@ def command(sources: tuple[Path, ...], no_browser: bool, port: int | None, dry_r
 
     SOURCES are your own lessons, built with `k8sedu lesson`. Their code runs as soon as they are
     opened, so name only files that you trust.
+
+    In a terminal on JupyterHub, the command only prepares the lessons and prints their link.
     """
     from k8sedu.course.reader import copies, launch
 
+    is_on_hub = bool(os.environ.get("JUPYTERHUB_SERVICE_PREFIX"))
+    root = _hub_root() if is_on_hub else None
     laid = copies.lay_out(Path.cwd())
-    known, kept, first = launch.known_lessons(copies.home()), laid.kept, MAP
+    known: Known = {}
+    kept = laid.kept
     if sources:
         from k8sedu.publishing import own_lessons
 
-        own = own_lessons.add(sources, laid.folder)
-        known, kept, first = {**known, **own.known}, kept + own.kept, next(iter(own.known))
+        known, own_kept = own_lessons.add(sources, laid.folder)
+        kept += own_kept
+    first = next(iter(known), MAP)
     click.echo(f"Lessons: {laid.folder}")
     for name in kept:
         click.echo(f"not updated, because you changed it: {name}")
-    if known.keys() & kept:
+    if kept and {*known, *launch.known_lessons(copies.home())}.intersection(kept):
         click.echo("To get the new edition of a lesson, rename your copy and run this again.")
-    if not dry_run:
+    if root is not None:
+        click.echo(_hub_link((laid.folder / first).relative_to(root)))
+        if sources:
+            click.echo("On a hub, start your own lessons with Run > Run All Cells.")
+    elif not dry_run:
         call = jupyter_command(laid.folder, browser=not no_browser, port=port, first=first)
         sys.exit(open_jupyter(call, known))
+
+
+def _hub_root() -> Path:
+    """Return the top folder that the user's server on JupyterHub shows.
+
+    Raises:
+        LabError: the current folder is not inside it.
+    """
+    # Jupyter sets the first variable in its terminals, and the hub may set the second one.
+    named = os.environ.get("JUPYTER_SERVER_ROOT") or os.environ.get("JUPYTERHUB_ROOT_DIR") or "~"
+    root = Path(named).expanduser().resolve()
+    if not Path.cwd().is_relative_to(root):
+        raise LabError(f"this hub shows only the files in {root}; run k8sedu lab there")
+    return root
+
+
+def _hub_link(notebook: Path) -> str:
+    """Return the sentence with the address of a notebook on the user's server."""
+    path = f"{os.environ['JUPYTERHUB_SERVICE_PREFIX']}lab/tree/{quote(notebook.as_posix())}"
+    # A hub knows its own address only if the administrator has configured it.
+    host = os.environ.get("JUPYTERHUB_PUBLIC_URL") or os.environ.get("JUPYTERHUB_HOST")
+    if host:
+        return f"Open {urljoin(host, path)}"
+    return f"Open {notebook} in the file browser, or this path on your hub: {path}"
 
 
 def open_jupyter(call: list[str], known: Known | None = None) -> int:
@@ -77,7 +111,7 @@ def open_jupyter(call: list[str], known: Known | None = None) -> int:
 
     Args:
         call: the command line.
-        known: the cells that run by themselves when their notebook is opened.
+        known: the user's own lessons, which run by themselves like those of the course.
     """
     from k8sedu.course.reader import launch
     from k8sedu.markup.browser import SNAPS, folder_in_reach

@@ -18,6 +18,7 @@ from k8sedu.course.steps.predictions import Comparison, Kind, Memory, Prediction
 from k8sedu.course.steps.verdict import verdict as verdict  # noqa: PLC0414 (lessons call it)
 from k8sedu.host.format_numbers import report_unsaved
 from k8sedu.language import Words, language
+from k8sedu.stage.widgets.shared_scripts import SCRIPTS
 
 if TYPE_CHECKING:
     from k8sedu.course.source import Source
@@ -275,6 +276,10 @@ class _Current:
     @classmethod
     def enter(cls, lesson: str, spoken: str | None, source: Path | None) -> None:
         """Begin a lesson, or begin it again."""
+        from k8sedu.course.steps.progress import Progress
+
+        if Progress.is_on:  # a page or a deck takes single outputs
+            SCRIPTS.begin_lesson()
         report_unsaved.cache_clear()  # running the cells again erases the earlier message
         for earlier in cls.steps:
             earlier.detach()

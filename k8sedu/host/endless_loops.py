@@ -11,13 +11,16 @@ Left out: limits on memory, which the sandbox sets, and a loop inside a built-in
 
 from __future__ import annotations
 
+import _thread
 import opcode
+import os
 import signal
 import sys
 import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
+from functools import cache, partial
 from types import FrameType
 from typing import Any
 
@@ -122,8 +125,7 @@ def at_most(seconds: float) -> Iterator[None]:
     """Limit the computing time of the code in the block. The code can be interrupted anywhere, even
     inside a loop.
 
-    Only the main thread of a process can be interrupted. In other threads and on Windows, there is
-    no limit.
+    Only the main thread of a process can be interrupted. In other threads, there is no limit.
 
     >>> with at_most(0.01):
     ...     while True:
@@ -134,25 +136,38 @@ def at_most(seconds: float) -> Iterator[None]:
     Raises:
         TooLongError: the code took longer.
     """
-    if (
-        not hasattr(signal, "setitimer")
-        or threading.current_thread() is not threading.main_thread()
-    ):
+    timer = _processor_timer()
+    if timer is None or threading.current_thread() is not threading.main_thread():
         yield
         return
+    number, set_timer = timer
 
     def ring(*_: object) -> None:
         raise TooLongError(f"it took longer than {seconds:g} s")
 
-    handler = signal.signal(signal.SIGPROF, ring)
-    left, again = signal.setitimer(signal.ITIMER_PROF, seconds)
+    handler = signal.signal(number, ring)
+    left, again = set_timer(seconds)
     try:
         yield
     finally:
-        signal.setitimer(signal.ITIMER_PROF, 0)
-        signal.signal(signal.SIGPROF, handler)
+        set_timer(0)
+        signal.signal(number, handler)
         # An outer limit has been paused during the block.
-        signal.setitimer(signal.ITIMER_PROF, left, again)
+        set_timer(left, again)
+
+
+@cache
+def _processor_timer() -> tuple[int, Callable[..., tuple[float, float]]] | None:
+    """Return the signal of the timer for processor time, and the function that sets the timer."""
+    if hasattr(signal, "setitimer"):
+        return signal.SIGPROF, partial(signal.setitimer, signal.ITIMER_PROF)
+    if os.name != "nt":
+        return None  # WebAssembly has no threads either
+    from k8sedu.host.thread_timer import ThreadTimer
+
+    # Windows has few signals. This one is only simulated, so nothing is aborted.
+    timer = ThreadTimer(time.process_time, partial(_thread.interrupt_main, signal.SIGABRT))
+    return signal.SIGABRT, partial(timer.set, 0)
 
 
 @contextmanager
@@ -187,8 +202,8 @@ def interrupt(thread: int) -> None:
 class Watchdog:
     """Limits the processor time of each run of a controller, and finds the line that it is in.
 
-    Unlike `at_most`, it needs no signal, so it also works on Windows, and when the function has a
-    thread of its own.
+    Unlike `at_most`, it needs no signal, so it also works when the function has a thread of its
+    own.
 
     Args:
         file: the file that contains the controller's function.

@@ -39,7 +39,7 @@ take too long in a lecture.
 GZIP = b"\x1f\x8b"
 OWNER_ONLY = 0o600
 DESCRIPTOR = re.compile(r"/(?:dev|proc/self)/fd/(\d+)")
-STANDARD = {"/dev/stdout": 1, "/dev/stderr": 2}
+STANDARD = {"-": 1, "/dev/stdout": 1, "/dev/stderr": 2}
 
 before_reading: list[Callable[[Path], None]] = []
 """Called with each text file that is read. So a command learns about all its inputs, including the

@@ -268,11 +268,15 @@ def prepare_streams(environment: Mapping[str, str]) -> None:
     for stream in (sys.stdout, sys.stderr):
         if not isinstance(stream, io.TextIOWrapper):
             continue
-        errors = "backslashreplace" if stream.errors == "strict" else stream.errors
-        if _is_file(stream) and not environment.get("PYTHONIOENCODING"):
-            stream.reconfigure(encoding="utf-8", errors=errors)
-        else:
-            stream.reconfigure(errors=errors)
+        is_redirected = _is_file(stream) and not environment.get("PYTHONIOENCODING")
+        encoding = "utf-8" if is_redirected else stream.encoding
+        # On Windows, every stream has "surrogateescape", which is as strict about other characters.
+        lacks_characters = codecs.lookup(encoding).name != "utf-8"
+        may_fail = stream.errors == "strict" or (
+            stream.errors == "surrogateescape" and lacks_characters
+        )
+        errors = "backslashreplace" if may_fail else stream.errors
+        stream.reconfigure(encoding=encoding, errors=errors)
 
 
 def _is_file(stream: IO[str]) -> bool:
@@ -374,6 +378,17 @@ def replace_file(source: Path, target: Path) -> None:
         else:
             return
     source.replace(target)
+
+
+def is_held_open(path: Path) -> bool:
+    """Return whether a file cannot be replaced, because a program on Windows has it open."""
+    if not is_windows():
+        return False
+    try:
+        replace_file(path, path)
+    except PermissionError:
+        return True
+    return False
 
 
 def try_remove(path: Path) -> bool:

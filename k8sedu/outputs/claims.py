@@ -31,7 +31,7 @@ from typing import NamedTuple, Self
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host import files
-from k8sedu.host.operating_system import data_folder
+from k8sedu.host.operating_system import data_folder, is_held_open
 from k8sedu.host.suffixes import suffix_for
 from k8sedu.outputs.kinds import Kind
 
@@ -161,6 +161,8 @@ class Outputs:
             suffix_for(kind.name, path, kind.suffixes)
         if identity is not None:
             self._expect_own(path, kind, checksum, content)
+            if is_held_open(path):
+                raise OutputError(f"{path} is open in another program; close it, and try again")
             self._replaced[identity] = path
         self._claims[name] = _Claim(Path(name), kind, _version(path), checksum, origin)
         # If the command is killed after writing, the old checksum would make its file look edited.

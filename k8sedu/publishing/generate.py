@@ -23,7 +23,7 @@ from k8sedu.course.lesson_cells import cells
 from k8sedu.course.lesson_list import LESSONS, named
 from k8sedu.course.lessons import home
 from k8sedu.course.own_material import find_pictures
-from k8sedu.course.source import Source, SourceError
+from k8sedu.course.source import BEGIN, Source, SourceError
 from k8sedu.course.steps.forms import StepError
 from k8sedu.course.steps.instructions import instruction_id, instruction_places
 from k8sedu.errors import K8sEduError
@@ -111,6 +111,7 @@ def notebook(lesson: Source, language: str, stills: Mapping[str, list[previews.O
     """Return the content of a lesson's notebook, given the pictures of each cell."""
     posed = _posed(lesson, language)
     outputs = {name: [*stills.get(name, ()), *texts] for name, texts in posed.items()}
+    outputs[BEGIN] = [previews.start_advice(language)]
     text = _json(cells(lesson, language), outputs)
     return online.lesson_of(text, online.repository()) if lesson.is_ours else text
 

@@ -28,6 +28,18 @@ QUESTION, TASK = Words("Question", "问题"), Words("Task", "任务")
 FOLD = 'class="k8sedu-fold"'
 """In a run for a page, this output comes before everything that `reveal` shows."""
 POSED = "k8sedu-posed"
+START = Words(
+    "<strong>To start this lesson, choose Run All</strong> (JupyterLab: in the Run menu; VS Code"
+    " and Colab: in the toolbar). Do this again whenever you reopen it.",
+    "<strong>要开始本课，请选择“全部运行”（Run All）</strong>：JupyterLab 中在“运行”菜单里，"
+    "VS Code 和 Colab 中在工具栏上。每次重新打开本课，都要再运行一次。",
+)
+
+
+def start_advice(language: str) -> Output:
+    """Return the output of a lesson's first cell. The extension hides it, and a run removes it."""
+    advice = START.in_(language)
+    return _output(f'<blockquote class="k8sedu-start">{advice}</blockquote>', text_of(advice))
 
 
 def stills(lesson: Source, ran: Notebook) -> dict[str, list[Output]]:

@@ -55,7 +55,9 @@ class ProcessEnvironment(simpy.Environment):
         """Start a process."""
         if not isinstance(generator, Generator):
             raise ProcessError(f"got {generator!r}, expected the call of a function with `yield`")
-        return simpy.Process(self, self._supervise(generator))
+        supervised: Any = self._supervise(generator)
+        supervised.__name__ = getattr(generator, "__name__", "process")  # for `Process.name`
+        return simpy.Process(self, supervised)
 
     def schedule(
         self, event: simpy.Event, priority: EventPriority = NORMAL, delay: float = 0

@@ -224,6 +224,8 @@ def test_a_student_in_jupyterlab(jupyterlab: tuple[Lab, Any], name: str, languag
         visit.cell(cell).locator(".k8sedu-note.changed button").first.click()
     page.locator(".k8sedu-card.score:visible:not([inert] *)").wait_for()
     walk.check_reopened()
+    saved = page.evaluate("JSON.stringify(jupyterapp.shell.currentWidget.content.model.toJSON())")
+    assert len(saved.encode()) < 2**20, "nginx would refuse to save this lesson"
     visit.close()
 
 

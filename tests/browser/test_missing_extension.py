@@ -51,7 +51,7 @@ def test_the_cause_is_named(installed, package, notices, *, watch, tmp_path, cop
         cells = page.locator(".jp-CodeCell").all()[: len(CELLS)]
         assert [cell.locator(NOTICE).count() for cell in cells] == notices
         assert f"pip install {package} in the server's" in page.locator(NOTICE).first.inner_text()
-        for misleading in ("Run All Cells", "run its cell", "javascript error"):
+        for misleading in ("Run All", "javascript error"):
             assert page.get_by_text(misleading).locator("visible=true").count() == 0
 
 

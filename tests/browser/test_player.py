@@ -81,6 +81,18 @@ def test_space_plays_and_pauses(watch: Watch, film: Path) -> None:
     assert watched.page.evaluate(f"{PLAYER}.clock.time") == time
 
 
+def test_a_film_out_of_sight_does_no_work(watch: Watch, film: Path) -> None:
+    """It asks for no further frame, and plays on when the reader scrolls back."""
+    page = opened(watch, film).page
+    page.evaluate(f"{PLAYER}.clock.speed = 0.01")
+    page.keyboard.press("Space")
+    page.evaluate("document.querySelector('.k8sedu-film').style.translate = '0 5000px'")
+    page.wait_for_function(f"() => {PLAYER}.clock.playing && {PLAYER}.request === undefined")
+    stopped_at = page.evaluate(f"{PLAYER}.clock.at")
+    page.evaluate("document.querySelector('.k8sedu-film').style.translate = ''")
+    page.wait_for_function(f"() => {PLAYER}.clock.at > {stopped_at}")
+
+
 def test_every_clickable_shape_is_reached_by_tab(watch: Watch, film: Path) -> None:
     """With the Tab key, every node and message can be reached, has a name for screen readers, and
     can be chosen with Enter.

@@ -175,9 +175,9 @@ def started(
         notebook = generate.refreshed(source.read(path), "en")
         path.with_suffix(".ipynb").write_text(notebook, encoding="utf-8")
     shutil.copy(copies.home() / MAP, folder)
-    own = own_lessons.add(list(sources), folder).known
-    known = {MAP: launch.known_lessons(copies.home())[MAP], **own}
-    launch.write(settings, known)
+    launch.write(settings, own_lessons.add(list(sources), folder).known)
+    # A hub has JupyterLab's own defaults. `test_core_path.py` has those of `k8sedu lab`.
+    (settings / "labconfig" / "default_setting_overrides.json").unlink()
     paths = os.pathsep.join(map(str, (copied_kernels, settings)))
     with open_lab(folder, JUPYTER_PATH=paths, JUPYTER_CONFIG_PATH=str(settings)) as lab:
         context = browser.new_context(viewport={"width": 1440, "height": 757})

@@ -61,13 +61,13 @@ def test_a_notebook_that_is_opened_again_plays(in_lab: Callable[..., Watched], l
 
 
 def test_a_laboratory_says_that_its_kernel_is_gone(in_lab: Callable[..., Watched]) -> None:
-    """After a restart of the kernel, the first click shows which cell to run."""
+    """After a restart of the kernel, the first click says what to do."""
     page = in_lab(
         "restart.ipynb", "from k8sedu import raft\nraft.lab(size=3, seed=7, duration_ms=300)"
     ).page
     page.evaluate("() => jupyterapp.shell.currentWidget.sessionContext.session.kernel.restart()")
     page.get_by_role("button", name="client request").click()
-    page.get_by_text("Run this cell again").wait_for()
+    page.get_by_text("Choose Run All").wait_for()
 
 
 def test_players_in_a_row_share_it_and_their_clock(in_lab: Callable[..., Watched]) -> None:

@@ -73,7 +73,7 @@ def test_lab_starts_jupyter_on_the_map(monkeypatch: pytest.MonkeyPatch) -> None:
         ).exists()
         settings = Path(env["JUPYTER_CONFIG_PATH"].split(os.pathsep)[0]) / "labconfig"
         page = json.loads((settings / "page_config.json").read_text(encoding="utf-8"))
-        assert "00_map.ipynb" in dict(page["k8seduLessons"])
+        assert "00_map.ipynb" in json.loads(page["k8seduLaunch"])["course"]
         return start([sys.executable, "-c", "raise SystemExit(3)"])
 
     monkeypatch.setattr(lab.subprocess, "Popen", popen)
@@ -82,6 +82,19 @@ def test_lab_starts_jupyter_on_the_map(monkeypatch: pytest.MonkeyPatch) -> None:
     assert {"--no-browser", "--port=9999", "--LabApp.default_url=/lab/tree/00_map.ipynb"} <= set(
         calls[0]
     )
+
+
+def test_on_a_hub_the_link_is_printed(tmp_path: Path) -> None:
+    """No second server starts. A folder that the hub cannot show is refused, and stays empty."""
+    hub = {"JUPYTERHUB_SERVICE_PREFIX": "/user/ada/", "JUPYTER_SERVER_ROOT": str(tmp_path / "a")}
+    refused = CliRunner().invoke(main, ["lab"], env=hub)
+    assert (refused.exit_code, [*tmp_path.iterdir()]) == (1, [])
+    assert "this hub shows only the files in" in refused.stderr
+    hub["JUPYTER_SERVER_ROOT"] = str(tmp_path)
+    path = "/user/ada/lab/tree/k8sedu-notebooks/00_map.ipynb\n"
+    assert CliRunner().invoke(main, ["lab"], env=hub).output.endswith(f"on your hub: {path}")
+    hub["JUPYTERHUB_PUBLIC_URL"] = "https://example.org/user/ada/"
+    assert CliRunner().invoke(main, ["lab"], env=hub).output.endswith(f"https://example.org{path}")
 
 
 @pytest.mark.parametrize(("user", "allowed"), [(0, True), (1000, False)])

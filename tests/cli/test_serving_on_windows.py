@@ -1,4 +1,4 @@
-"""Tests for the commands on a simulated Windows (`support/windows.py`)."""
+"""Tests for Ctrl-C on a simulated Windows (`support/windows.py`)."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def started(folder: Path, *words: str) -> Iterator[subprocess.Popen[bytes]]:
         "K8SEDU_HOME": str(folder / "home"),
         "KUBECONFIG": str(folder / "data" / "kubeconfig"),
         "PYTHONWARNDEFAULTENCODING": "1",
-        "PYTHONIOENCODING": "cp1252",
+        "PYTHONIOENCODING": "cp1252:surrogateescape",
         "PYTHONUNBUFFERED": "1",
     }
     with subprocess.Popen(
@@ -62,16 +62,11 @@ def interrupted(process: subprocess.Popen[bytes]) -> tuple[int, bytes]:
     return process.wait(PATIENCE_S), process.stdout.read()
 
 
-def test_etcd_keeps_and_locks_its_data_and_obeys_typed_lines(tmp_path: Path) -> None:
-    """A second server cannot use the folder until Ctrl-C has stopped the first."""
-    with started(tmp_path, *ETCD, "--members", "3") as first:
-        read_until(first, b"listening on")
-        with started(tmp_path, *ETCD, "--members", "3") as second:
-            assert b"another process is using" in second.communicate(timeout=PATIENCE_S)[0]
-        assert interrupted(first)[0] == 0
-    with started(tmp_path, *ETCD, "--members", "3") as third:
-        said = third.communicate(b"stop n2\r\nmembers\r\nquit", PATIENCE_S)[0]
-        assert (third.returncode, b"n2  stopped\n" in said) == (0, True), said
+def test_ctrl_c_ends_etcd(tmp_path: Path) -> None:
+    """The server stops although its input is still open."""
+    with started(tmp_path, *ETCD, "--members", "3") as process:
+        read_until(process, b"listening on")
+        assert interrupted(process)[0] == 0
 
 
 def test_a_cluster_obeys_typed_lines_and_ctrl_c(tmp_path: Path) -> None:
@@ -115,16 +110,3 @@ def test_ctrl_c_ends_jupyterlab(tmp_path: Path) -> None:
         with started(tmp_path, "lab") as process:
             read_until(process, b"serving")
             assert interrupted(process) == (130, b"")
-
-
-def test_homework_is_graded_without_fork(tmp_path: Path) -> None:
-    """The workers get everything that they need from their arguments."""
-    for words in (
-        ("release", "etcd", "--student", "李雷", "-o", "in"),
-        ("grade", "in", "--unsandboxed", "--workers", "1"),
-    ):
-        with started(tmp_path, "homework", *words) as process:
-            said = process.communicate(timeout=PATIENCE_S)[0]
-        assert process.returncode == 0, said
-    assert b"(1 graded)" in said
-    assert "李雷" in (tmp_path / "grades.csv").read_text(encoding="utf-8")

@@ -26,6 +26,7 @@ def spin_after_a_limit() -> None:
     spin()
 
 
+@pytest.mark.skipif(sys.platform == "win32", reason="Windows has no such signal")
 def test_a_limit_is_kept_and_leaves_nothing_behind() -> None:
     """Code that takes too long is interrupted, even in a loop; other code is not affected, then and
     later.

@@ -84,6 +84,16 @@ def test_a_text_over_the_limit_is_refused_at_once(tmp_path: Path) -> None:
     """Only as much as the limit allows is read, and the error contains the limit."""
     path = tmp_path / "large.txt"
     with path.open("wb") as file:
-        file.truncate(1 << 40)  # a sparse file, which uses no disk space
+        # A sparse file uses no disk space, but Windows would write every byte.
+        file.truncate(1 << 22 if os.name == "nt" else 1 << 40)
     with pytest.raises(TextInputError, match=r"large\.txt exceeds the limit of 1 MiB"):
         read_text(path, most_bytes=1 << 20)
+
+
+def test_a_dash_is_standard_output(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
+) -> None:
+    """No file with that name is created."""
+    monkeypatch.chdir(tmp_path)
+    write_whole(Path("-"), "grades")
+    assert (capfd.readouterr().out, [*tmp_path.iterdir()]) == ("grades", [])

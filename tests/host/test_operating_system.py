@@ -115,6 +115,23 @@ def test_output_in_a_file_is_utf_8(
 
 
 @pytest.mark.parametrize(
+    ("encoding", "written"), [("cp1252", b"\\u2713\\udcff"), ("utf-8", b"\xe2\x9c\x93\xff")]
+)
+def test_a_pipe_takes_every_character(
+    monkeypatch: pytest.MonkeyPatch, encoding: str, written: bytes
+) -> None:
+    """Windows gives each stream this handler. In UTF-8, the bytes of a file's name pass."""
+    pipe = io.BytesIO()
+    stream = io.TextIOWrapper(pipe, encoding, "surrogateescape", write_through=True)
+    with monkeypatch.context() as patch:
+        patch.setattr(sys, "stdout", stream)
+        patch.setattr(sys, "stderr", None)
+        system.prepare_streams({})
+    stream.write("✓\udcff")
+    assert pipe.getvalue() == written
+
+
+@pytest.mark.parametrize(
     ("platform", "folder"),
     [("win32", "local"), ("darwin", "Application Support"), ("linux", "share")],
 )

@@ -130,6 +130,10 @@ NEEDS = {
     "js-tools": Need(
         _under("K8SEDU_JS_TOOLS", "node_modules"), ".ci/js-tools DIR, then set K8SEDU_JS_TOOLS=DIR"
     ),
+    "jupyterhub": Need(
+        _under("K8SEDU_HUB"),
+        "set K8SEDU_HUB to an environment of environment.yml with jupyterhub and nbgrader",
+    ),
     "kube-apiserver": Need(
         _on_path("kube-apiserver", "kube-controller-manager", "openssl"),
         "install kubernetes-server from conda-forge",
@@ -152,6 +156,9 @@ NEEDS = {
     "uv": Need(_find_uv, "pip install uv"),
     "webassembly": Need(_find_webassembly, "pip install deno, and apt-get install npm"),
     "webkit": Need(_find_webkit, "apt-get install webkit2gtk-driver xvfb"),
+    "wine": Need(
+        _under("K8SEDU_WINE"), ".ci/windows-python DIR python -V, then set K8SEDU_WINE=DIR"
+    ),
     "zsh": _shell("zsh", "apt-get install zsh"),
 }
 FIXTURES = {"browser": "chromium", "real_etcd": "etcd"}

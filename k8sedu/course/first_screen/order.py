@@ -5,6 +5,7 @@ The screen itself is plain HTML, because JupyterLab follows no links inside a wi
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable
 from importlib.resources import files
 
@@ -22,6 +23,6 @@ class Order(anywidget.AnyWidget):
     def __init__(self, title: str, keep: Callable[[str], None]) -> None:
         """Start with the English title of the current order, and call `keep` with each new one."""
         script = (files("k8sedu.course.first_screen") / "order.js").read_text(encoding="utf-8")
-        super().__init__(_esm=script, title=title)
-        self.key = self.model_id
+        key = os.urandom(16).hex()  # in the first state, because a stalled browser misses updates
+        super().__init__(model_id=key, key=key, _esm=script, title=title)
         self.observe(lambda _: keep(self.title), "title")

@@ -11,7 +11,8 @@
 const RADIUS = 24;
 const WINDOW_MS = 560;
 const LANE = { left: 28, height: 16, step: 21 };
-const FRAME_MS = 30;
+const FRAME_MS = 50;
+const LANES_MS = 100; // they move slowly, and have the most shapes
 const CROWN = "M-7 -5L-8 -14L-3.5 -10L0 -16L3.5 -10L8 -14L7 -5Z";
 
 /** @type {(root: Element, selector: string) => HTMLElement} */
@@ -19,6 +20,31 @@ const find = (root, selector) => /** @type {HTMLElement} */ (root.querySelector(
 
 /** @type {<T extends {at: number}>(changes: T[], now: number) => T} */
 const latest = (changes, now) => changes.findLast(({ at }) => at <= now) ?? changes[0];
+
+/**
+ * Make an element's children like those of a model, by changing only what differs. For each new element, the browser would go through
+ * all of JupyterLab's style rules.
+ * @param {Node} shown @param {Node} model
+ */
+function match(shown, model) {
+  const wanted = [...model.childNodes];
+  while (shown.childNodes.length > wanted.length) shown.lastChild?.remove();
+  wanted.forEach((next, index) => {
+    const old = shown.childNodes[index];
+    if (!old) shown.appendChild(next);
+    else if (old.isEqualNode(next)) return;
+    else if (old instanceof Element && next instanceof Element && old.tagName === next.tagName && old.attributes.length === next.attributes.length) {
+      for (const { name, value } of next.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
+      if (old.attributes.length === next.attributes.length) match(old, next);
+      else old.replaceWith(next);
+    } else old.replaceWith(next);
+  });
+}
+
+/** @param {Element} svg @param {string} markup */
+function redraw(svg, markup) {
+  match(svg, Object.assign(svg.cloneNode(), { innerHTML: markup }));
+}
 
 /** @param {Run} run @param {string} name */
 function placeOf(run, name) {
@@ -54,7 +80,7 @@ function ring(run, now) {
     const share = rim + ((1 - 2 * rim) * (now - message.sent)) / (message.due - message.sent);
     return `<circle class="dot ${message.kind}" r="6" cx="${a.x + (b.x - a.x) * share}" cy="${a.y + (b.y - a.y) * share}"/>`;
   });
-  return `<path class="links" d="${links.join("")}"/>${dots.join("")}${names.map((name) => server(run, name, now)).join("")}`;
+  return `<path class="links" d="${links.join("")}"/><g>${dots.join("")}</g>${names.map((name) => server(run, name, now)).join("")}`;
 }
 
 /**
@@ -93,7 +119,9 @@ function lanes(run, now, width) {
     <text class="time" x="${right}" y="${bottom + 12}" text-anchor="end">${run.words.now}</text>`;
   const key = `<text class="key beat" x="${(LANE.left + right) / 2 + 22}" y="${bottom + 12}" text-anchor="middle">● ${run.words.heartbeat}</text>`;
   const drawn = names.map((name) => lane(run, name, top(name), now, x));
-  return [...drawn.map(({ bands }) => bands), ...arrows, ...drawn.map(({ labels }) => labels), axis, key].join("");
+  // Each group keeps its place when another one gains a shape.
+  const groups = [...drawn.map(({ bands }) => bands), arrows.join(""), drawn.map(({ labels }) => labels).join("")];
+  return groups.map((shapes) => `<g>${shapes}</g>`).join("") + axis + key;
 }
 
 /** @param {HTMLElement} root */
@@ -106,33 +134,40 @@ function playElection(root) {
   let isPlaying = !isStill();
   let isSeen = true;
   let last = 0;
-  let request = 0;
+  let lanesDrawn = 0;
+  let width = 320;
+  let timer = 0;
   const reign = () => run.reigns.find(({ elected, repeats_until: until }) => elected <= now && now <= until);
-  const draw = () => {
-    find(root, ".ring").innerHTML = ring(run, now);
-    timeline.innerHTML = lanes(run, now, timeline.getBoundingClientRect().width || 320);
+  const draw = (hasLanes = true) => {
+    redraw(find(root, ".ring"), ring(run, now));
+    if (hasLanes) redraw(timeline, lanes(run, now, width));
     const note = latest(run.notes, now);
     if (title.textContent !== note.title) {
       title.textContent = note.title;
       find(root, ".text").textContent = note.text;
     }
     // A disabled button would lose the keyboard's focus.
-    stop.setAttribute("aria-disabled", String(!reign()));
-    pause.setAttribute("aria-label", isPlaying ? run.words.pause : run.words.play);
-    pause.classList.toggle("waits", !isPlaying);
+    const isDisabled = String(!reign());
+    if (stop.getAttribute("aria-disabled") !== isDisabled) stop.setAttribute("aria-disabled", isDisabled);
   };
+  // A request for each of the screen's frames would keep the browser busy between the pictures.
+  const schedule = () => (isPlaying && isSeen && root.isConnected ? setTimeout(() => requestAnimationFrame(tick), FRAME_MS) : 0);
   const tick = (/** @type {number} */ time) => {
-    request = isPlaying && isSeen && root.isConnected ? requestAnimationFrame(tick) : 0;
-    if (!request || time - last < FRAME_MS) return;
+    timer = schedule();
+    if (!timer) return;
     const current = reign();
-    now += Math.min(time - last, 250) / run.slower;
+    now += Math.max(0, Math.min(time - last, 250)) / run.slower;
     last = time;
     if (current && now > current.repeats_until) now -= current.repeats_until - current.repeats_from;
-    draw();
+    const hasLanes = time - lanesDrawn >= LANES_MS;
+    if (hasLanes) lanesDrawn = time;
+    draw(hasLanes);
   };
   const resume = () => {
     last = performance.now();
-    request ||= requestAnimationFrame(tick);
+    timer ||= schedule();
+    pause.setAttribute("aria-label", isPlaying ? run.words.pause : run.words.play);
+    pause.classList.toggle("waits", !isPlaying);
     draw();
   };
   stop.addEventListener("click", () => {
@@ -146,7 +181,10 @@ function playElection(root) {
     isPlaying = !isPlaying;
     resume();
   });
-  new ResizeObserver(draw).observe(root);
+  new ResizeObserver(() => {
+    width = timeline.getBoundingClientRect().width || 320;
+    draw();
+  }).observe(root);
   new IntersectionObserver((entries) => {
     isSeen = entries.at(-1)?.isIntersecting ?? true;
     resume();

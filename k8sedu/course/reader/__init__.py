@@ -1,9 +1,9 @@
-"""What `k8sedu lab` needs to open a lesson drawn and live.
+"""What JupyterLab needs to open a lesson drawn and live.
 
 - `copies`: the student's copies of the lessons, and how they take a new edition
 - `digests`: whether a copy has been changed
-- `launch`: the extension and the settings for one run of JupyterLab
-- `own_lessons`: a lecturer's lessons, which run only if the command names them
+- `launch`: the extension's files, and the settings for one run of `k8sedu lab`
 - `reader.js`: the extension, which runs a lesson from question to question
+- `recognition.js`: how it tells a lesson from any other notebook
 - `place.js`, `onward.js`: its return to the student's place, and its skip links
 """

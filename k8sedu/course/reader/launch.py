@@ -1,8 +1,8 @@
-"""The extension and the settings for one run of JupyterLab. Nothing is installed.
+"""The JupyterLab extension that runs lessons, and the settings for one run of `k8sedu lab`.
 
-The extension gets a list of the cells that may run by themselves. The list is made from the
-package's own notebooks and from sources that the user names, never from the student's copies. So
-nothing that is written in a notebook can make a cell run.
+The wheel installs the extension for every JupyterLab of its environment. It contains the cells that
+may run by themselves, which come from the package's own notebooks. `k8sedu lab` adds those of the
+sources that the user names. So nothing that is written in a notebook can make a cell run.
 
 JupyterLab's builder would generate the same few files from hundreds of npm packages. Their layout
 is its convention, not a promised API. If it changes, lessons still work with Run All.
@@ -18,16 +18,17 @@ from importlib.resources import files
 from pathlib import Path
 from typing import Any, NamedTuple, TypeAlias
 
+from k8sedu import __version__
 from k8sedu.course.lesson_list import moved
-from k8sedu.course.reader.copies import edition_in
+from k8sedu.course.reader.copies import edition_in, home
 from k8sedu.host.files import write_whole
 
 NAME = "k8sedu-reader"
-MODULES = ("onward.js", "place.js", "reader.js")
+MODULES = ("onward.js", "place.js", "recognition.js", "reader.js")
 IMPORT_OR_EXPORT = re.compile(r"^(?:import .*\n|export )", re.MULTILINE)
 HIDING_TAGS = frozenset({"hide-input", "remove-input", "remove-cell"})
 SETTINGS = {
-    # Cells that are out of sight must exist, or the lesson could not hold them back.
+    # A lesson lays out all its cells anyway; with this default, that does not happen twice.
     "@jupyterlab/notebook-extension:tracker": {"windowingMode": "none"},
 }
 
@@ -67,29 +68,54 @@ def known_lessons(source: Path) -> Known:
     }
 
 
-def write(folder: Path, lessons: Known) -> None:
-    """Fill a folder that is on both `JUPYTER_PATH` and `JUPYTER_CONFIG_PATH`."""
+def extension_files() -> dict[str, str]:
+    """Return the prebuilt extension, by the paths of its files in a Jupyter data folder."""
     here = files("k8sedu.course.reader")
     modules = "".join((here / name).read_text(encoding="utf-8") for name in MODULES)
+    installed = {
+        "lessons": list(known_lessons(home()).values()),
+        "style": (here / "reader.css").read_text(encoding="utf-8"),
+    }
     # In a block, the script's names do not become globals of the page.
-    script = f"{{\n{IMPORT_OR_EXPORT.sub('', modules)}}}\n"
+    script = f"{{\n{IMPORT_OR_EXPORT.sub('', modules)}register({json.dumps(installed)});\n}}\n"
     # Browsers cache the script by its name.
     load = f"static/remoteEntry.{sha256(script.encode()).hexdigest()[:12]}.js"
-    build = {"load": load, "extension": "./extension"}
-    package = {"name": NAME, "version": "1.0.0", "jupyterlab": {"extension": True, "_build": build}}
-    page = {
-        "disabledExtensions": {"@jupyterlab/apputils-extension:announcements": True},
-        "k8seduLessons": list(lessons.items()),  # the server would reduce a dict to its keys
-        "k8seduMoved": [
+    package = {
+        "name": NAME,
+        "version": __version__,
+        "description": "Runs the lessons of k8sedu from question to question.",
+        "jupyterlab": {"extension": True, "_build": {"load": load, "extension": "./extension"}},
+    }
+    origin = {"packageManager": "python", "packageName": "k8sedu"}
+    return {
+        f"labextensions/{NAME}/{load}": script,
+        f"labextensions/{NAME}/package.json": json.dumps(package),
+        f"labextensions/{NAME}/install.json": json.dumps(origin),
+    }
+
+
+def write(folder: Path, lessons: Known) -> None:
+    """Fill a folder that is on both `JUPYTER_PATH` and `JUPYTER_CONFIG_PATH`. The extension is the
+    wheel's; an editable installation has none, because its lessons change.
+
+    Args:
+        folder: a temporary folder.
+        lessons: the user's own lessons, which run only under these paths.
+    """
+    launch = {
+        "lessons": list(lessons.items()),
+        "course": list(known_lessons(home())),
+        "moved": [
             (place + former, place + file)
             for place in ("", "zh/")
             for former, file in moved().items()
         ],
-        "k8seduStyle": (here / "reader.css").read_text(encoding="utf-8"),
     }
-    contents = {
-        f"labextensions/{NAME}/{load}": script,
-        f"labextensions/{NAME}/package.json": json.dumps(package),
+    page = {
+        "disabledExtensions": {"@jupyterlab/apputils-extension:announcements": True},
+        "k8seduLaunch": json.dumps(launch),  # the server would reduce a dict to its keys
+    }
+    contents = extension_files() | {
         "labconfig/page_config.json": json.dumps(page),
         "labconfig/default_setting_overrides.json": json.dumps(SETTINGS),
     }

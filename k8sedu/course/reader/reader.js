@@ -1,15 +1,18 @@
-// A JupyterLab extension that runs a lesson from question to question. launch.py installs it for one run, without a bundler.
-// A cell runs by itself only if the notebook's path, the cell's id and its code are those that launch.py lists.
+// A JupyterLab extension that runs a lesson from question to question. launch.py builds it, without a bundler.
+// A cell runs by itself only in a recognized lesson, and only if its id and its code are those that launch.py lists.
 
 import { addSkipLink } from "./onward.js";
 import { Place } from "./place.js";
+import { recognizeLesson } from "./recognition.js";
 
 /**
  * JupyterLab's own types are not installed, so its objects are `any`.
  * @typedef {any} Cell
  * @typedef {any} Panel
  * @typedef {{CodeCell: any, NotebookActions: any}} Jupyter
- * @typedef {[id: string, code: string, isStep: boolean]} KnownCell
+ * @typedef {import("./recognition.js").KnownCell} KnownCell
+ * @typedef {{lessons: KnownCell[][], style: string}} Installed what the package has built into the extension
+ * @typedef {{lessons: [string, KnownCell[]][], course: string[], moved: [string, string][]}} Launch what `k8sedu lab` says about its folder
  * @typedef {{waits?: boolean, beside?: boolean, refreshes?: boolean, invisible?: boolean}} Marks what an output says in its metadata
  * @typedef {"" | "asks" | "changed" | "failed"} Stop why the lesson does not continue after a cell
  */
@@ -42,6 +45,11 @@ const WIDGETS = ".jp-OutputArea-output.lm-Panel";
 const LINK = "rendermime:handle-local-link";
 const OPENING = [LINK, "docmanager:open", "filebrowser:open-path"];
 const STILL_MS = 3000; // how long an output may take to reach its earlier height
+// Python imports from the notebook's folder, so a file k8sedu.py or numpy.py there would run as soon as a lesson opens.
+const WITHOUT_FOLDER = `import os, sys
+sys.path[:] = [entry for entry in sys.path if os.path.realpath(entry) != os.path.realpath(".")]`;
+const WITH_FOLDER = `import sys
+if "" not in sys.path: sys.path.append("")`;
 
 /** @type {(cell: Cell) => string} */
 const codeOf = (cell) => cell.model.sharedModel.getSource();
@@ -115,12 +123,16 @@ class Lesson {
    * @param {Panel} panel
    * @param {KnownCell[]} cells
    * @param {Jupyter} jupyter
+   * @param {boolean} isNamed whether the user has named its source, and so trusts the modules beside it
    */
-  constructor(panel, cells, jupyter) {
+  constructor(panel, cells, jupyter, isNamed) {
     this.panel = panel;
     this.jupyter = jupyter;
     this.path = panel.context.path;
-    this.words = WORDS[this.path.startsWith("zh/") ? "zh" : "en"];
+    this.words = WORDS[cells[0][1].includes('language="zh"') ? "zh" : "en"];
+    this.isNamed = isNamed;
+    /** @type {string} the last of WITHOUT_FOLDER and WITH_FOLDER that this kernel has run */
+    this.importPath = "";
     this.known = new Map(cells.map(([id, code, isStep]) => [id, { code, isStep }]));
     /** @type {Set<Cell>} the cells that have run in this kernel */
     this.ran = new Set();
@@ -228,7 +240,8 @@ class Lesson {
   async run(cell) {
     const release = holdStill(cell);
     this.running = cell;
-    this.allowed.delete(cell);
+    if (this.allowed.delete(cell)) this.setImportPath(WITH_FOLDER);
+    else if (!this.importPath) this.setImportPath(WITHOUT_FOLDER);
     try {
       // `execute` reads the code before its first `await`, so it sends the code that `next` has just compared.
       const reply = await this.jupyter.CodeCell.execute(cell, this.panel.sessionContext);
@@ -239,6 +252,17 @@ class Lesson {
       this.running = null;
       release();
     }
+  }
+
+  /**
+   * Keep the notebook's folder off Python's path until the reader runs a cell. The kernel answers requests in order.
+   * @param {string} code
+   */
+  setImportPath(code) {
+    const kernel = this.panel.sessionContext.session?.kernel;
+    if (this.isNamed || !kernel || code === this.importPath) return;
+    this.importPath = code;
+    kernel.requestExecute({ code: `exec(${JSON.stringify(code)}, {})`, silent: true, store_history: false });
   }
 
   /** @param {Cell} cell */
@@ -324,7 +348,10 @@ class Lesson {
         listener(run);
         this.later();
       }, panel);
-    on("executionScheduled", ({ cell }) => this.isKnown(cell) && this.queued.add(cell));
+    on("executionScheduled", ({ cell }) => {
+      if (cell.model.type === "code") this.setImportPath(WITH_FOLDER);
+      if (this.isKnown(cell)) this.queued.add(cell);
+    });
     on("executed", ({ cell, success }) => {
       this.queued.delete(cell);
       if (!success || !this.isKnown(cell)) return;
@@ -340,6 +367,7 @@ class Lesson {
     const { panel } = this;
     const forget = () => {
       for (const cells of [this.ran, this.queued]) cells.clear();
+      this.importPath = "";
       this.later();
     };
     panel.sessionContext.kernelChanged.connect(forget, panel);
@@ -354,6 +382,9 @@ class Lesson {
   }
 
   draw() {
+    const { content } = this.panel;
+    // Cells that are out of sight must exist, or the lesson could not hold them back. This changes only the lesson's tab.
+    if (["full", "defer"].includes(content.notebookConfig.windowingMode)) content.notebookConfig = { ...content.notebookConfig, windowingMode: "none" };
     let isHeld = false;
     let isBeside = false; // a question beside a lab holds back the text below, but not the steps that show the lab
     for (const cell of this.cells) {
@@ -453,52 +484,64 @@ function prepareOpening({ commands, serviceManager: { contents, sessions } }, mo
 /**
  * @param {any} app
  * @param {any} tracker
- * @param {any} config
  * @param {Jupyter} jupyter
+ * @param {Installed} installed
+ * @param {Launch | null} launch
  */
-function activate(app, tracker, config, jupyter) {
-  /** @type {Map<string, KnownCell[]>} */
-  const known = new Map(JSON.parse(config.getOption("k8seduLessons") || "[]"));
+function activate(app, tracker, jupyter, installed, launch) {
+  const named = new Map(launch?.lessons);
   /** @type {WeakMap<object, Lesson>} by document, because a second view shares its kernel with the first */
   const lessons = new WeakMap();
   const refresh = () => lessons.get(app.shell.currentWidget?.context)?.refresh();
   const lead = async (/** @type {Panel} */ panel) => {
     await panel.context.ready;
     await panel.revealed;
-    const cells = known.get(panel.context.path);
-    if (!cells?.length || panel.isDisposed || lessons.has(panel.context)) return;
-    // Without the lesson's first cell, this is another notebook under its name.
-    if (!panel.content.widgets.some((/** @type {Cell} */ cell) => cell.model.id === cells[0][0])) return;
-    lessons.set(panel.context, new Lesson(panel, cells, jupyter));
+    if (panel.isDisposed || lessons.has(panel.context)) return;
+    const codeCells = panel.content.widgets.filter((/** @type {Cell} */ cell) => cell.model.type === "code");
+    const codes = new Map(codeCells.map((/** @type {Cell} */ cell) => [cell.model.id, codeOf(cell)]));
+    // A user's lesson reads its steps from a file beside it, so it is recognized only where `k8sedu lab` has put both.
+    const own = named.get(panel.context.path);
+    const cells = recognizeLesson(codes, own ? [own] : installed.lessons);
+    if (cells) lessons.set(panel.context, new Lesson(panel, cells, jupyter, Boolean(own)));
   };
-  const isClosedLesson = (/** @type {string} */ path) => known.has(path) && !tracker.find((/** @type {Panel} */ panel) => panel.context.path === path);
-  prepareOpening(app, new Map(JSON.parse(config.getOption("k8seduMoved") || "[]")), isClosedLesson);
-  document.head.append(Object.assign(document.createElement("style"), { textContent: config.getOption("k8seduStyle") }));
+  if (launch) {
+    const paths = new Set([...launch.course, ...named.keys()]);
+    const isClosedLesson = (/** @type {string} */ path) => paths.has(path) && !tracker.find((/** @type {Panel} */ panel) => panel.context.path === path);
+    prepareOpening(app, new Map(launch.moved), isClosedLesson);
+    app.restored.then(() => app.shell.collapseLeft?.()); // pictures need the width
+  }
+  document.head.append(Object.assign(document.createElement("style"), { textContent: installed.style }));
   tracker.forEach(lead);
   tracker.widgetAdded.connect((/** @type {unknown} */ _, /** @type {Panel} */ panel) => lead(panel));
   app.shell.currentChanged?.connect(refresh);
   // Tabs that a saved layout brings to the front do not all get the focus.
   app.shell.layoutModified?.connect(() => tracker.forEach((/** @type {Panel} */ panel) => lessons.get(panel.context)?.later()));
-  app.restored.then(() => app.shell.collapseLeft?.()); // pictures need the width
 }
 
 /** @type {Record<string, Record<string, any>>} JupyterLab's own modules, by name and version */
 let sharedModules = {};
 
-async function loadPlugin() {
+/** @param {Installed} installed */
+async function loadPlugin(installed) {
   const take = async (/** @type {string} */ name) => (await Object.values(sharedModules[`@jupyterlab/${name}`])[0].get())();
   const [{ INotebookTracker, NotebookActions }, { CodeCell }, { PageConfig }] = await Promise.all(["notebook", "cells", "coreutils"].map(take));
+  const launch = JSON.parse(PageConfig.getOption("k8seduLaunch") || "null");
   const plugin = {
     id: "k8sedu-reader:plugin",
     autoStart: true,
     requires: [INotebookTracker],
-    activate: (/** @type {any} */ app, /** @type {any} */ tracker) => activate(app, tracker, PageConfig, { CodeCell, NotebookActions }),
+    activate: (/** @type {any} */ app, /** @type {any} */ tracker) => activate(app, tracker, { CodeCell, NotebookActions }, installed, launch),
   };
   return () => ({ __esModule: true, default: plugin });
 }
 
-// The two functions that a bundler would generate: a Module Federation container.
-(/** @type {any} */ (window)._JUPYTERLAB ??= {})["k8sedu-reader"] = {
-  init: (/** @type {typeof sharedModules} */ scope) => void (sharedModules = scope),
-  get: loadPlugin,
-};
+/**
+ * Provide the two functions that a bundler would generate: a Module Federation container. launch.py appends the call.
+ * @param {Installed} installed
+ */
+export function register(installed) {
+  (/** @type {any} */ (window)._JUPYTERLAB ??= {})["k8sedu-reader"] = {
+    init: (/** @type {typeof sharedModules} */ scope) => void (sharedModules = scope),
+    get: () => loadPlugin(installed),
+  };
+}

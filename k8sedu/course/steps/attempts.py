@@ -64,6 +64,16 @@ class TaskCode:
     """The cells that the reader edits for this task."""
     others: Mapping[str, str] = field(default_factory=dict)
 
+    def cell_of(self, run: CellRun) -> str | None:
+        """Return the id that the lesson gives a run's cell. VS Code sends an id of its own, so such
+        a cell is recognized by the original code that it has run before.
+        """
+        cells = {**self.others, **self.own}
+        if run.id is None or run.id in cells:
+            return run.id
+        first_code = next((each.code for each in KERNEL.runs if each.id == run.id), run.code)
+        return next((name for name, code in cells.items() if code == first_code), run.id)
+
     def is_original(self, run: CellRun) -> bool:
         """Return whether one of the task's cells has run as the lesson wrote it."""
         return run.code in self.own.values()
@@ -76,9 +86,9 @@ class TaskCode:
         """Return whether the verdict may be out of date after a run."""
         if self.is_original(run):
             return self.variable in assigned_names(run.code)
-        if run.id in self.others or run.code in self.others.values():
+        if self.cell_of(run) in self.others or run.code in self.others.values():
             return False
-        return not self.own or run.id in self.own or self.is_named_in(run)
+        return not self.own or self.cell_of(run) in self.own or self.is_named_in(run)
 
     def is_attempt(self, run: CellRun) -> bool:
         """Return whether the reader has worked on the task in a run.
@@ -91,7 +101,7 @@ class TaskCode:
             return False
         if self.is_original(run):  # its first run is the lesson's
             return sum(each.code == run.code for each in KERNEL.runs) > 1
-        if run.id in self.own or self.variable in assigned_names(run.code):
+        if self.cell_of(run) in self.own or self.variable in assigned_names(run.code):
             return True
         return run.has_failed and self.is_named_in(run)
 
@@ -99,7 +109,7 @@ class TaskCode:
         """Return whether the reader has removed the variable from its cell. The kernel then still
         has the value of an earlier attempt.
         """
-        original = self.own.get(run.id or "", "")
+        original = self.own.get(self.cell_of(run) or "", "")
         return self.variable in assigned_names(original) and not self.is_named_in(run)
 
 

@@ -3,6 +3,7 @@
 
 import { CARD_STYLE, authored, headParts, verdictBox } from "../../stage/js/cardparts.js";
 import { recall, remember } from "../../stage/js/memory.js";
+import { surviveStall } from "../../stage/js/stall.js";
 
 const h = (tag, attributes = {}, ...children) => {
   const element = document.createElement(tag);
@@ -166,14 +167,15 @@ const rowReplies = (form, answers, words) => h("table", {}, ...form.rows.map((ro
 const instruction = ({ card }, point) => [h("div", { class: "task-head" }, ...headParts(card.heading ?? "", point)), card.text && authored("div", card.text)];
 
 // `state.verdict` is about the current code, and `state.done` is the point.
-function task({ card, state, set, isChecked = true }) {
+function task({ card, state, set, isAsleep, isChecked = true }) {
   const { words } = card, isRight = state.verdict === "right", shown = state.hints ?? 0;
   const box = state.verdict && verdictBox({ kind: state.verdict, word: isRight ? words.solved : words.open, text: state.reply });
   const top = [...instruction({ card }, state.done && !isRight && words.earlier), box && h("div", { role: "status" }, box)];
   if (isRight) return top;
   const notes = [...card.hints.slice(0, shown), ...(state.solved ? [card.solution] : [])];
   const help = shown < card.hints.length ? button(words.hint, () => set({ hints: shown + 1 })) : button(words.solution, () => set({ solved: true }));
-  return [...top, isChecked && !box && card.advice && h("p", { class: "advice" }, card.advice),
+  const advice = isAsleep ? words.asleep : !box && card.advice; // in a new kernel, running one cell checks nothing
+  return [...top, isChecked && advice && h("p", { class: "advice" }, advice),
     ...notes.map((note) => authored("div", note, "task-note")), !state.solved && h("p", {}, help)];
 }
 
@@ -214,6 +216,7 @@ function present(element, card, state) {
 }
 
 const cards = {
+  initialize: surviveStall,
   render({ model, el }) {
     const place = h("div"), key = model.get("key");
     (window.k8seduCards ??= new Set()).add(key); // the copy for readers without a kernel hides itself

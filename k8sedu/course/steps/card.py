@@ -8,6 +8,7 @@ without a kernel. A deck has no script for cards and shows their plain content.
 from __future__ import annotations
 
 import json
+import os
 import re
 from functools import cache
 from html import unescape
@@ -23,6 +24,7 @@ from k8sedu.course.steps.progress import Progress
 from k8sedu.language import Words
 from k8sedu.stage.browser.source import FOLDER
 from k8sedu.stage.widgets.front_end import extension_check
+from k8sedu.stage.widgets.shared_scripts import SCRIPTS
 
 Kind: TypeAlias = Literal["question", "answer", "instruction", "task", "score"]
 WIDGET = "application/vnd.jupyter.widget-view+json"
@@ -52,8 +54,8 @@ WORDS = {
     ),
     "skipped": Words("You skipped this question.", "你跳过了这道题。"),
     "asleep": Words(
-        "To answer, run the notebook first: Run → Run All Cells.",
-        "要作答，请先运行笔记本：运行 → 运行所有单元格。",
+        "To answer, choose Run All in the notebook first.",
+        "要作答，请先在笔记本中选择“全部运行”（Run All）。",
     ),
     "another": Words("Next question", "下一题"),
     "back": Words("Back to the score", "返回成绩"),
@@ -84,14 +86,14 @@ class Card(anywidget.AnyWidget):
     ) -> None:
         """Create the card; `show` displays it."""
         words = {name: text.in_() for name, text in WORDS.items()}
-        super().__init__(
-            _esm=widget_script(), card={"kind": kind, "words": words, **content}, state=state
-        )
-        self.key = self.model_id
+        card = {"kind": kind, "words": words, **content}
+        key = os.urandom(16).hex()  # in the first state, because `surviveStall` needs it
+        super().__init__(model_id=key, key=key, _esm=widget_script(), card=card, state=state)
         self.plain = plain
         self._place: Any = None
         self._is_carried = False
         self._check = ""
+        self._script = PAGE_SCRIPT
         self.observe(lambda _: self._update(), ["state", "card"])
 
     def change(self, **state: Any) -> None:
@@ -108,6 +110,7 @@ class Card(anywidget.AnyWidget):
             return
         self._is_carried = is_carried
         self._check = extension_check()
+        self._script = SCRIPTS.for_output(PAGE_SCRIPT, "k8seduMountCards")
         self._place = display(self._forms(), raw=True, display_id=True, metadata=self._marks())
         bundle: Any = self._repr_mimebundle_() or {}
         live = bundle[0] if isinstance(bundle, tuple) else bundle
@@ -136,7 +139,7 @@ class Card(anywidget.AnyWidget):
         return (
             f'<div class="k8sedu-card-place" data-beside="{self.key}">'
             f'<script type="application/json" class="k8sedu-data">{data}</script>'
-            f"{self.plain}</div>{PAGE_SCRIPT}"
+            f"{self.plain}</div>{self._script}"
         )
 
 
@@ -152,7 +155,12 @@ def text_of(html: str) -> str:
 
 def _source() -> str:
     folder = files("k8sedu.course.steps")
-    scripts = (FOLDER / "cardparts.js", FOLDER / "memory.js", folder / "card.js")
+    scripts = (
+        FOLDER / "cardparts.js",
+        FOLDER / "memory.js",
+        FOLDER / "stall.js",
+        folder / "card.js",
+    )
     lines = "".join(script.read_text(encoding="utf-8") for script in scripts).splitlines()
     code = "\n".join(
         line.removeprefix("export ")
@@ -173,8 +181,8 @@ def page_script() -> str:
     """Return the script that shows all cards of a page."""
     places = 'document.querySelectorAll(".k8sedu-card-place:not([data-mounted])")'
     start = f'for (const place of {places}) {{ place.dataset.mounted = "yes"; mount(place); }}'
-    return f"{{\n{_source()}\n{start}\n}}\n"
+    return f"{{\n{_source()}\n(window.k8seduMountCards = () => {{ {start} }})();\n}}\n"
 
 
 PAGE_SCRIPT = f'<script type="module">\n{page_script()}</script>'
-"""The script for cards. Each card contains it, but a page needs it only once."""
+"""The script for cards. A page needs it only once."""

@@ -29,6 +29,7 @@ noscript, [data-plays] .k8sedu-still { display: none }
 .k8sedu-still, .k8sedu-still > svg { position: fixed; inset: 0; width: 100%; height: 100% }
 html[data-fitted], [data-fitted] body { height: 100%; overflow: hidden }
 [data-fitted] .k8sedu-film { position: fixed; width: var(--width); transform-origin: 0 0 }"""
+NOTICE = "<noscript>{}: this animation needs JavaScript.</noscript>"
 
 
 def page_of(film: Document, player: str, *, title: bool = True, caption: bool = True) -> str:
@@ -61,18 +62,29 @@ def page_part(
     *,
     encoded: dict[str, Any] | None = None,
     compression: int = 7,
+    script: str = "",
+    picture: str = "",
 ) -> str:
     """Return a film as a part of a page, without creating a widget. `encoded` is the result of
     `encode`, if it is known, and `compression` is a level of gzip.
+
+    A notebook's output passes a `script` element of its choice, and a `picture` as SVG. Jupyter
+    removes the scripts of an untrusted notebook, and then shows the rest of this HTML.
     """
     text = _json(encoded or encode(document))
     packed = base64.b64encode(gzip.compress(text.encode(), compression, mtime=0)).decode()
+    summary = escape(summary_of(document))
+    source = f"data:image/svg+xml;base64,{base64.b64encode(picture.encode()).decode()}"
+    substitute = f'<img alt="{summary}" src="{source}">' if picture else NOTICE.format(summary)
     return (
         f'<div class="k8sedu-film"{attributes}><script type="text/plain"'
-        f' class="k8sedu-data">{packed}</script><script'
-        f' type="module">\n{page_script()}</script><noscript>{escape(summary_of(document))}: this'
-        " animation needs JavaScript.</noscript></div>"
+        f' class="k8sedu-data">{packed}</script>{script or script_element()}{substitute}</div>'
     )
+
+
+def script_element() -> str:
+    """Return the element that starts all films of a page."""
+    return f'<script type="module">\n{page_script()}</script>'
 
 
 def summary_of(document: Document) -> str:

@@ -46,8 +46,9 @@ SPACED_OPERATOR = re.compile(r"""("[^"\n]*"|`\n[^`]*`|[`'/].*[`'/"])| ?([,:?{}=<
 
 @cache
 def module() -> str:
-    """Return the module for the live widget, which exports `{render}`."""
-    return f"{_body()}\nexport default player;\n"
+    """Return the module for the live widget, which exports `{initialize, render}`."""
+    stall = _slim(_read("stall.js")).removeprefix("export ")
+    return f"{_body()}\n{stall}\nexport default {{ ...player, initialize: surviveStall }};\n"
 
 
 @cache

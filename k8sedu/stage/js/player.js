@@ -184,6 +184,11 @@ export class Player {
       this.bodyWatch.observe(element, { attributes: true, attributeFilter: ["data-jp-theme-light", "data-vscode-theme-kind", "theme"] });
     this.sizeWatch = new ResizeObserver(() => this.layout.measure());
     this.sizeWatch.observe(this.root);
+    this.sightWatch = new IntersectionObserver((entries) => {
+      this.isOutOfSight = !entries.at(-1).isIntersecting;
+      if (!this.isOutOfSight && this.clock.playing) this.run();
+    });
+    this.sightWatch.observe(this.root);
     addEventListener("resize", () => this.enterOrLeave(), { signal });
     this.root.addEventListener("keydown", (event) => press(this, event));
     for (const kind of ["keyup", "keypress"]) this.root.addEventListener(kind, (event) => event.stopPropagation());
@@ -210,6 +215,7 @@ export class Player {
     this.gone.abort();
     this.bodyWatch.disconnect();
     this.sizeWatch.disconnect();
+    this.sightWatch.disconnect();
     this.openingWatch?.disconnect();
     this.model.off("change:card", this.onCard);
     this.model.off("change:document", this.onDocument);
@@ -304,6 +310,7 @@ export class Player {
     lead(this);
     const isGliding = this.show(now);
     this.request = undefined;
+    if (this.isOutOfSight && this.clock.playing) return; // it plays on when the reader is back
     if (this.clock.busy || isGliding) this.request = requestAnimationFrame((later) => this.frame(later));
     else this.settled();
     this.frameTimes.push(performance.now() - start);
@@ -498,6 +505,7 @@ export default {
     const home = document.createElement("div");
     el.append(home);
     if (model.get("key")) (window.k8seduLive ??= new Set()).add(model.get("key"));
+    for (const film of document.querySelectorAll(`.k8sedu-film[data-beside="${model.get("key")}"]`)) film.hidden = true;
     const player = new Player(withPatches(model), home);
     showOnArrival(home);
     return () => player.close();

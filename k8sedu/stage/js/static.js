@@ -50,6 +50,7 @@ function mount(element, markup) {
   element.hidden = false;
   inTurn(element, async () => {
     const film = await unpack(element.querySelector(".k8sedu-data").textContent), remark = element.dataset.live === "true" ? "asleep" : "";
+    element.querySelector(":scope > img")?.remove();
     player.render({ model: modelOf({ document: film, step: 0, remark, clock: element.dataset.clock }, markup), el: element });
   });
 }
@@ -65,13 +66,19 @@ function watch(element, markup) {
     if (!element.isConnected) return clearInterval(timer);
     const hasNoWidget = isGone(element);
     if (!isMounted && (hasNoWidget || Date.now() - since > patience)) isMounted = true, mount(element, markup);
+    if (hasNoWidget || Date.now() - since > 60000) clearInterval(timer); // a later widget hides the film itself
   }, 100);
 }
 
-for (const element of document.querySelectorAll(".k8sedu-film:not([data-mounted])")) {
-  if (!element.querySelector(".k8sedu-data")) continue; // Jupyter has removed the scripts of an unsigned output
-  const markup = element.outerHTML; // what "save" writes: the film as it came, and this very script
-  element.dataset.mounted = "yes";
-  if (element.dataset.beside) watch(element, markup);
-  else mount(element, markup);
-}
+// Most outputs of a lesson have no copy of this script, and call this function (see shared_scripts.py).
+(window.k8seduMountFilms = () => {
+  const script = '.k8sedu-film > script[type="module"]';
+  for (const element of document.querySelectorAll(".k8sedu-film:not([data-mounted])")) {
+    if (!element.querySelector(".k8sedu-data")) continue; // Jupyter has removed the scripts of an unsigned output
+    const borrowed = element.querySelector(script) ? "" : (document.querySelector(script)?.outerHTML ?? "");
+    const markup = element.outerHTML + borrowed; // what "save" writes: the film as it came, and this very script
+    element.dataset.mounted = "yes";
+    if (element.dataset.beside) watch(element, markup);
+    else mount(element, markup);
+  }
+})();

@@ -83,8 +83,6 @@ def _titles(films: list[Document]) -> list[str | Words]:
 
 def _page(players: tuple[Player, ...]) -> str:
     """Return the row of players as HTML for a page without a kernel."""
-    films = "".join(
-        f'<div style="flex: 1 1 0; min-width: 0">{player.page_part(beside=True)}</div>'
-        for player in players
-    )
+    parts = (player.page_part(beside=True, picture=player.still()) for player in players)
+    films = "".join(f'<div style="flex: 1 1 0; min-width: 0">{part}</div>' for part in parts)
     return f'<div style="display: flex">{films}</div>'

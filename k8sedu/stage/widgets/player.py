@@ -32,7 +32,7 @@ from k8sedu.language import Words, language
 from k8sedu.stage.animation.document import Document, DocumentError, Frame, FramesOnDemand
 from k8sedu.stage.animation.excerpts import frame_for
 from k8sedu.stage.animation.frame_progress import DRAWING
-from k8sedu.stage.browser.embedding import page_of, page_part, summary_of
+from k8sedu.stage.browser.embedding import page_of, page_part, script_element, summary_of
 from k8sedu.stage.browser.encoding import Encoder, encode, phone_of
 from k8sedu.stage.browser.patches import Encoded, next_film, whole
 from k8sedu.stage.browser.source import module
@@ -43,6 +43,7 @@ from k8sedu.stage.signatures import with_period
 from k8sedu.stage.widgets.front_end import extension_check
 from k8sedu.stage.widgets.redraws import close_at_next_redraw
 from k8sedu.stage.widgets.sentence import NO_RUN, Sentence
+from k8sedu.stage.widgets.shared_scripts import SCRIPTS
 from k8sedu.trace import Step
 from k8sedu.trace.moments import read_time_us
 
@@ -338,11 +339,12 @@ class Player(anywidget.AnyWidget):
     def _repr_mimebundle_(self, **kwargs: Any) -> tuple[dict[str, Any], dict[str, Any]]:
         """Return the film in all formats. The front end chooses the best one that it supports."""
         live, metadata = super()._repr_mimebundle_(**kwargs) or ({}, {})
+        picture = self.still()
         return (
             live
             | {
-                "text/html": self.page_part(),
-                "image/svg+xml": self.still(),
+                "text/html": self.page_part(picture=picture),
+                "image/svg+xml": picture,
                 "text/plain": self._plain_text(),
             },
             metadata,
@@ -353,15 +355,14 @@ class Player(anywidget.AnyWidget):
         self._send_widget()
         if self._has_patches:  # a new view has missed them
             self.send_state("document")
-        show_beside(
-            self,
-            self.page_part(beside=True),
-            **{"image/svg+xml": self.still(), "text/plain": self._plain_text()},
-        )
+        picture = self.still()
+        forms = {} if SCRIPTS.are_shared else {"image/svg+xml": picture}
+        forms["text/plain"] = self._plain_text()
+        show_beside(self, self.page_part(beside=True, picture=picture), **forms)
 
-    def page_part(self, *, beside: bool = False) -> str:
+    def page_part(self, *, beside: bool = False, picture: str = "") -> str:
         """Return the film as a part of a page. With `beside`, it is hidden while its live widget
-        works.
+        works. With a `picture`, it is an output of a notebook.
         """
         attributes = (
             f' data-beside="{self.key}" data-live="{str(self.live).lower()}"'
@@ -370,7 +371,10 @@ class Player(anywidget.AnyWidget):
             else ""
         )
         attributes += f' data-recipe="{escape(self.recipe)}"' if beside and self.recipe else ""
-        return page_part(self.film, attributes, encoded=self.encoded())
+        script = SCRIPTS.for_output(script_element(), "k8seduMountFilms") if picture else ""
+        return page_part(
+            self.film, attributes, encoded=self.encoded(), script=script, picture=picture
+        )
 
     def _answered(self, _widget: object, content: dict[str, Any], _buffers: object) -> None:
         """Handle a request from the browser."""

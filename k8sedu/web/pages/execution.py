@@ -15,6 +15,7 @@ import atexit
 import json
 import os
 import threading
+import warnings
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
@@ -122,7 +123,10 @@ def execute(
         on_cell_complete=lambda cell_index, **_: told(max(0, cell_index - len(BEFORE) + 1), count),
     )
     _keep_widget_outputs_local(client)
-    _carry_out(client, path)
+    with warnings.catch_warnings():
+        # On Windows, pyzmq reports that it has started a thread, which works well.
+        warnings.filterwarnings("ignore", "Proactor event loop", RuntimeWarning)
+        _carry_out(client, path)
     notebook.cells = notebook.cells[len(BEFORE) :]
     for cell in notebook.cells:
         cell.pop("execution_count", None)  # a cell that the run skipped was not saved too early

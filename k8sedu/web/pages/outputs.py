@@ -21,13 +21,15 @@ from k8sedu.markup.embedding import data_uri, script_on_server
 from k8sedu.markup.notebook import Cell, joined
 from k8sedu.markup.notices import missing, source
 from k8sedu.markup.prose import Prose, closed, finished, plain
-from k8sedu.stage.browser.source import page_script
+from k8sedu.stage.browser.embedding import NOTICE, script_element
 from k8sedu.stage.rendering.dark_theme import redressed
 from k8sedu.stage.scenes.forms import ON_PHONE
 from k8sedu.stage.scenes.theme import PAPER, Theme
 from k8sedu.stage.widgets.front_end import without_check
 
-PLAYER = f'<script type="module">\n{page_script()}</script>'
+PLAYER = script_element()
+STILL = re.compile(r'(?<=</script>)<img alt="(Player\([^"]*)" src="[^"]*">')
+"""Matches the picture of a film for untrusted notebooks, which a page does not need."""
 """The player script. Each film contains it; a page needs it once."""
 
 WIDGET = "application/vnd.jupyter.widget-view+json"
@@ -193,6 +195,7 @@ def _of_text(bundle: Mapping[str, Any]) -> Shown:
 def _of_html(html: str) -> Shown:
     html = without_check(html)
     if FILM in html:
+        html = STILL.sub(NOTICE.format(r"\1"), html)
         # A saved output has the player of its own release, and no widget is next to it here.
         alone = re.sub(r' data-(beside|recipe)="[^"]*"', "", _without_player(html))
         recipe = re.search(r' data-recipe="([^"]*)"', html)

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import json
+import runpy
+
 from k8sedu.course.lesson_list import LESSONS
 from k8sedu.course.reader.copies import home
-from k8sedu.course.reader.launch import KnownCell, known_lessons
+from k8sedu.course.reader.launch import KnownCell, extension_files, known_lessons
 
 
 def test_only_lessons_run_by_themselves() -> None:
@@ -16,3 +19,18 @@ def test_only_lessons_run_by_themselves() -> None:
     assert (begin.id, begin.is_step) == ("begin", True)
     assert KnownCell("votes", 'lessons.step("votes")', is_step=True) in cells
     assert not all(cell.is_step for cell in cells)
+
+
+def test_the_wheel_has_the_extension_of_k8sedu_lab() -> None:
+    """The build needs no package besides k8sedu itself."""
+    build = runpy.run_path(str(home().parent / "hatch_build.py"))
+    assert build["extension_files"](home().parent) == extension_files()
+
+
+def test_each_lesson_is_named_by_its_first_cell() -> None:
+    """The extension recognizes a lesson by this cell, whose output says how to start without it."""
+    known = known_lessons(home())
+    assert len({cells[0].code for cells in known.values()}) == len(known)
+    for name in known:
+        begin = json.loads((home() / name).read_text(encoding="utf-8"))["cells"][1]
+        assert "Run All" in "".join(begin["outputs"][0]["data"]["text/html"]), name

@@ -10,6 +10,7 @@ from IPython.core.interactiveshell import InteractiveShell
 from traitlets.config import Config
 
 from k8sedu.course import lesson_cells, lessons, source
+from k8sedu.course.steps.attempts import KERNEL, CellRun, TaskCode
 from k8sedu.course.steps.card import text_of
 from k8sedu.course.steps.progress import Progress
 
@@ -151,3 +152,13 @@ def test_an_author_learns_that_the_solution_cannot_be_drawn(shell):
     task = lessons.task(text, lambda size: size == 5, on="size", draw=lambda size: size.plot())
     (problem,) = task.problems
     assert "cannot draw its own solution: AttributeError" in problem
+
+
+def test_the_cell_ids_of_vs_code(monkeypatch: pytest.MonkeyPatch) -> None:
+    """VS Code sends a URI. After Run All, an edited cell is still known as the task's, or not."""
+    code = TaskCode("size", {"mine": "size = 1"}, {"later": "size = 9"})
+    mine, later = (f"vscode-notebook-cell:/sizes.ipynb#W{number}" for number in (1, 2))
+    monkeypatch.setattr(KERNEL, "runs", [CellRun(mine, "size = 1"), CellRun(later, "size = 9")])
+    assert code.drops_variable(CellRun(mine, "servers = 5"))
+    assert code.is_attempt(CellRun(mine, "servers = 5"))
+    assert not code.is_attempt(CellRun(later, "size = 7"))

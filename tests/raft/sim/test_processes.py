@@ -146,3 +146,15 @@ def test_only_generator_functions_are_processes(processes: Any) -> None:
     """Anything else is refused in one sentence."""
     with pytest.raises(ProcessError, match=r"expected a (generator )?function"):
         raft.simulate(processes=processes)
+
+
+def test_a_process_has_the_name_of_its_function() -> None:
+    """SimPy takes the name from the generator, which the simulation wraps."""
+    names = []
+
+    def watchman(env: simpy.Environment, _: Controls) -> Events:
+        names.append(env.active_process.name)
+        yield env.timeout(1)
+
+    raft.simulate(size=3, duration="10ms", processes=watchman)
+    assert names == ["watchman"]

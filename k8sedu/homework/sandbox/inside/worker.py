@@ -6,8 +6,6 @@ trusted: `len` may be a different function, and `json` may have changed. The wor
 be safe against cheating, because its output is verified outside. It has to give honest students
 *clear* messages, such as which line failed or which call took too long.
 
-Windows has no alarm signal: there, a cell that never ends is stopped together with its notebook.
-
 The notebook runs from top to bottom. A call is made as soon as the cell above its checks has run,
 as in Jupyter. A cell that failed because of an undefined name runs again at the end, and so does a
 call without a value, because students run cells in any order.
@@ -106,8 +104,15 @@ class _Alarm:
         """Handle the alarm from now on, in this process and in all processes that are forked from
         it.
         """
+        global _setitimer
         if not self.is_heard and hasattr(signal, "SIGALRM"):
             signal.signal(signal.SIGALRM, self.ring)
+        elif not self.is_heard and os.name == "nt":
+            from k8sedu.host.thread_timer import ThreadTimer
+
+            # Windows has no alarm signal, and only Ctrl-C's ends a `time.sleep` there.
+            signal.signal(signal.SIGINT, self.ring)
+            _setitimer = ThreadTimer(_now_s, lambda: signal.raise_signal(signal.SIGINT)).set
         self.is_heard = True
 
     def set(self, seconds: float) -> None:

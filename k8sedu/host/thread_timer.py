@@ -1,0 +1,52 @@
+"""An interval timer for Windows, which has no `signal.setitimer`: a thread watches a clock."""
+
+from __future__ import annotations
+
+import threading
+import time
+from collections.abc import Callable
+
+LOOK_S = 0.02
+"""The interval at which the thread reads the clock. It cannot sleep for processor time."""
+
+
+class ThreadTimer:
+    """Calls a function in its own thread when a clock has advanced.
+
+    Args:
+        clock: returns seconds, such as `time.process_time`.
+        ring: the function, which usually sends a signal to the main thread.
+    """
+
+    def __init__(self, clock: Callable[[], float], ring: Callable[[], object]) -> None:
+        self._clock = clock
+        self._ring = ring
+        self._due_s = 0.0
+        self._again_s = 0.0
+        self._is_set = threading.Event()
+        self._lock = threading.Lock()
+        threading.Thread(target=self._watch, name="k8sedu-timer", daemon=True).start()
+
+    def set(self, _which: int, seconds: float, again_s: float = 0) -> tuple[float, float]:
+        """Set the timer, or stop it with 0, and return its earlier setting, as `setitimer` does."""
+        with self._lock:
+            left_s = max(self._due_s - self._clock(), LOOK_S) if self._is_set.is_set() else 0
+            earlier = left_s, self._again_s
+            self._start(seconds, again_s)
+        return earlier
+
+    def _start(self, seconds: float, again_s: float) -> None:
+        self._due_s = self._clock() + seconds
+        self._again_s = again_s
+        if seconds:
+            self._is_set.set()
+        else:
+            self._is_set.clear()
+
+    def _watch(self) -> None:
+        while self._is_set.wait():
+            time.sleep(LOOK_S)
+            with self._lock:
+                if self._is_set.is_set() and self._clock() >= self._due_s:
+                    self._start(self._again_s, self._again_s)
+                    self._ring()
