@@ -13,8 +13,9 @@ from __future__ import annotations
 import functools
 import json
 import os
+import sys
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, redirect_stdout
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
@@ -128,6 +129,8 @@ def outputs() -> Outputs:
 
 def claim(path: Path, kind: Kind, content: bytes | None = None) -> Path:
     """Make sure that the running command may write a file, and return the path to write."""
+    if str(path) == "-":  # the file goes straight to the descriptor, and messages must stay out
+        click.get_current_context().with_resource(redirect_stdout(sys.stderr))
     return outputs().claim(path, kind, content)
 
 

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import json
 import os
-import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -109,7 +108,7 @@ def test_widgets_survive_a_stall(server: tuple[Lab, Any]) -> None:
     page.evaluate(OPEN, f"stalled/{LESSON}")
     player = page.locator(LIVE_LAB).locator("visible=true").first
     player.get_by_role("button", name="Stop the leader", exact=True).click()
-    player.get_by_text(re.compile("[Tt]erm 2")).first.wait_for()
+    player.get_by_text("down", exact=True).first.wait_for()
     page.locator(".k8sedu-card.question:visible:not([inert] *) input").first.press("Enter")
     page.locator(".k8sedu-card.answer .task-reply:visible").first.wait_for()
     assert page.evaluate("stalls") >= 2

@@ -103,6 +103,11 @@ def page(campus: Campus, browser: Any) -> Iterator[Any]:
     """Start the hub, and return a page on which the student has logged in."""
     ports, password, folder = free_ports(3), secrets.token_hex(), campus.folder / "admin"
     home = str(campus.folder / "home")
+    # JupyterLab's question about news would cover a corner of the lesson.
+    quiet = {"disabledExtensions": {"@jupyterlab/apputils-extension:announcements": True}}
+    labconfig = Path(home, ".jupyter", "labconfig")
+    labconfig.mkdir(parents=True)
+    (labconfig / "page_config.json").write_text(json.dumps(quiet), encoding="utf-8")
     settings = SETTINGS.format(ports=ports, password=password, user=USER, home=home)
     (folder / "jupyterhub_config.py").write_text(settings, encoding="utf-8")
     url, log = f"http://127.0.0.1:{ports[0]}", folder / "log"
@@ -136,9 +141,10 @@ def test_a_student_takes_a_lesson(campus: Campus, page: Any) -> None:
     page.goto(link)
     start = page.locator(".k8sedu-map[data-mounted] .go a:visible")
     start.click(position={"x": 8, "y": 20})  # where the prompt of an output would be
-    lab = page.locator(".jp-Cell:not(.k8sedu-stale) .jp-OutputArea-output.lm-Panel .player").first
-    lab.get_by_role("button", name="Stop the leader", exact=True).click()
-    lab.get_by_text(re.compile("[Tt]erm 2")).first.wait_for()
+    stop = page.get_by_role("button", name="Stop the leader", exact=True)
+    lab = page.locator(".jp-OutputArea-output.lm-Panel .player", has=stop).first
+    lab.locator(stop).click()
+    lab.get_by_text("down", exact=True).first.wait_for()
     assert page.get_by_text("To start this lesson").locator("visible=true").count() == 0
     page.locator(".k8sedu-card.question:visible:not([inert] *) input").first.press("Enter")
     page.locator(".k8sedu-card.answer .task-reply:visible").first.wait_for()

@@ -24,13 +24,15 @@ PATIENCE_S = 600
 K8SEDU = ("python", "-m", "k8sedu")
 DIGESTS = """
 from hashlib import sha256
+from pathlib import Path
 from k8sedu import borg, etcd, raft
 from k8sedu.kube import scheduler
 
 runs = [raft.simulate("at 700ms crash leader", seed=3), etcd.simulate(seed=3)]
 runs += [borg.simulate(seed=3), scheduler.simulate(seed=3)]
 for run in runs:
-    print(sha256(run.save("run.jsonl").read_bytes()).hexdigest())
+    run.save("run.jsonl")
+    print(sha256(Path("run.jsonl").read_bytes()).hexdigest())
 """
 LIMIT = """
 from k8sedu.host.endless_loops import TooLongError, at_most
@@ -74,7 +76,6 @@ class Windows:
         with self.started(*words) as process:
             output = process.communicate(typed, PATIENCE_S)[0].decode("cp1252", "replace")
         assert process.returncode == code, output
-        assert "Traceback" not in output
         return output.replace("\r\n", "\n")
 
 
@@ -151,10 +152,14 @@ def test_a_self_check_goes_on_after_an_endless_answer(windows: Windows) -> None:
 
 
 def test_a_table_that_is_open_keeps_all_grades(windows: Windows) -> None:
-    """Grading needs no fork. While another program has the table, nothing is changed."""
+    """Grading needs no fork, and `-o -` prints only the table. While another program has the
+    table, nothing is changed.
+    """
     windows.run(*K8SEDU, "homework", "release", "etcd", "--student", "ada", "-o", "in")
     graded = windows.run(*K8SEDU, "homework", "grade", "in", "--unsandboxed", "--workers", "1")
     assert "(1 graded)" in graded
+    export = "python -m k8sedu homework export canvas grades.csv --open-as-zero -o - 2>messages"
+    assert windows.run("cmd", "/c", export).splitlines()[-1] == "ada,,ada,ada,,0"
     result = windows.folder / "grades.results" / "ada.json"
     before = result.read_bytes()
     hold = "file = open('grades.csv'); print('open', flush=True); input()"

@@ -145,9 +145,13 @@ def _election() -> str:
     run = json.dumps(election.recording(language()) | {"words": words}, separators=(",", ":"))
     return (
         f'<div class="election"><script type="application/json" class="run">{run}</script>'
+        '<div class="servers">'
         f'<svg class="ring" viewBox="0 0 310 274" role="img" aria-label="{PICTURE.in_()}"></svg>'
+        '<canvas aria-hidden="true"><i class="timer"></i><i class="beat"></i><i class="ask"></i>'
+        '<i class="vote"></i></canvas></div>'
         '<div><div aria-live="polite"><div class="title"></div><div class="text"></div></div>'
-        '<svg class="lanes" aria-hidden="true"></svg><div class="buttons">'
+        '<div class="timeline" aria-hidden="true"><div><div class="strip"><svg class="lanes">'
+        '</svg></div></div><svg class="lanes labels"></svg></div><div class="buttons">'
         f'<button type="button" class="stop">{STOP.in_()}</button>'
         f'<button type="button" class="pause" aria-label="{words["pause"]}"></button>'
         f"{SLOWER.in_().format(election.SLOWER)}</div></div></div>"

@@ -9,10 +9,10 @@
  */
 
 const RADIUS = 24;
+const RING = { width: 310, height: 274 };
 const WINDOW_MS = 560;
 const LANE = { left: 28, height: 16, step: 21 };
-const FRAME_MS = 50;
-const LANES_MS = 100; // they move slowly, and have the most shapes
+const FRAME_MS = 60;
 const CROWN = "M-7 -5L-8 -14L-3.5 -10L0 -16L3.5 -10L8 -14L7 -5Z";
 
 /** @type {(root: Element, selector: string) => HTMLElement} */
@@ -21,29 +21,17 @@ const find = (root, selector) => /** @type {HTMLElement} */ (root.querySelector(
 /** @type {<T extends {at: number}>(changes: T[], now: number) => T} */
 const latest = (changes, now) => changes.findLast(({ at }) => at <= now) ?? changes[0];
 
-/**
- * Make an element's children like those of a model, by changing only what differs. For each new element, the browser would go through
- * all of JupyterLab's style rules.
- * @param {Node} shown @param {Node} model
- */
-function match(shown, model) {
-  const wanted = [...model.childNodes];
-  while (shown.childNodes.length > wanted.length) shown.lastChild?.remove();
-  wanted.forEach((next, index) => {
-    const old = shown.childNodes[index];
-    if (!old) shown.appendChild(next);
-    else if (old.isEqualNode(next)) return;
-    else if (old instanceof Element && next instanceof Element && old.tagName === next.tagName && old.attributes.length === next.attributes.length) {
-      for (const { name, value } of next.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
-      if (old.attributes.length === next.attributes.length) match(old, next);
-      else old.replaceWith(next);
-    } else old.replaceWith(next);
-  });
-}
+/** @type {WeakMap<Element, string>} */
+const markups = new WeakMap();
 
-/** @param {Element} svg @param {string} markup */
+/**
+ * After any change of an element, the browser goes through JupyterLab's styles and layers again. So what moves all the time is on a canvas
+ * or on a sliding strip, and the rest is replaced only when it differs.
+ * @param {Element} svg @param {string} markup
+ */
 function redraw(svg, markup) {
-  match(svg, Object.assign(svg.cloneNode(), { innerHTML: markup }));
+  if (markups.get(svg) !== markup) svg.innerHTML = markup;
+  markups.set(svg, markup);
 }
 
 /** @param {Run} run @param {string} name */
@@ -53,12 +41,11 @@ function placeOf(run, name) {
   return { x: 155 + 108 * Math.sin(turn), y: 138 - 104 * Math.cos(turn) };
 }
 
-/** Draw a server. Its ring is the time left on its election timer. @param {Run} run @param {string} name @param {number} now */
+/** Draw a server, without its election timer. @param {Run} run @param {string} name @param {number} now */
 function server(run, name, now) {
   const { x, y } = placeOf(run, name);
   const { role, due } = latest(run.states[name], now);
-  const left = Math.max(0, due - now) / run.longestTimer;
-  const ring = `<circle r="${RADIUS + 4}" class="track"/><circle r="${RADIUS + 4}" class="timer" pathLength="1" stroke-dasharray="${left} 1" transform="rotate(-90)"/>`;
+  const ring = `<circle r="${RADIUS + 4}" class="track"/>`;
   /** @type {Record<string, string>} */
   const signs = { leader: `<path d="${CROWN}" class="crown"/>`, stopped: '<path d="M14 -27l12 12m0 -12l-12 12" class="cross"/>' };
   // The top server has its role beside it, because messages pass below it.
@@ -73,74 +60,106 @@ function ring(run, now) {
   const names = Object.keys(run.states);
   const places = names.map((name) => placeOf(run, name));
   const links = places.flatMap((a, index) => places.slice(0, index).map((b) => `M${a.x} ${a.y}L${b.x} ${b.y}`));
-  const dots = run.messages.filter(({ sent, due }) => sent <= now && now < due).map((message) => {
-    const a = placeOf(run, message.from);
-    const b = placeOf(run, message.to);
-    const rim = RADIUS / Math.hypot(b.x - a.x, b.y - a.y);
-    const share = rim + ((1 - 2 * rim) * (now - message.sent)) / (message.due - message.sent);
-    return `<circle class="dot ${message.kind}" r="6" cx="${a.x + (b.x - a.x) * share}" cy="${a.y + (b.y - a.y) * share}"/>`;
-  });
-  return `<path class="links" d="${links.join("")}"/><g>${dots.join("")}</g>${names.map((name) => server(run, name, now)).join("")}`;
+  return `<path class="links" d="${links.join("")}"/>${names.map((name) => server(run, name, now)).join("")}`;
 }
 
 /**
- * Draw one server's recent past. The color is its role, and the slope is its election timer.
- * @param {Run} run @param {string} name @param {number} top @param {number} now @param {(time: number) => number} x
+ * Paint the time that is left on each election timer, and the messages in flight. The canvas's children have the colors.
+ * @param {HTMLCanvasElement} canvas @param {Run} run @param {number} now
  */
-function lane(run, name, top, now, x) {
-  const bottom = top + LANE.height;
-  let labels = `<text class="name" y="${bottom - 3}">${name}</text>`;
-  const spans = run.states[name].map(({ at, role, due }, index, all) => {
-    const from = Math.max(at, now - WINDOW_MS);
-    const until = Math.min(all[index + 1]?.at ?? now, now);
-    if (from >= until) return "";
-    const y = (/** @type {number} */ time) => bottom - (LANE.height * (due - time)) / run.longestTimer;
-    const slope = due ? `<path class="slope" d="M${x(from)} ${bottom}V${y(from)}L${x(until)} ${y(until)}V${bottom}Z"/>` : "";
-    const width = x(until) - x(from);
-    if (!due && width > 70) labels += `<g class="${role}"><text x="${x(from) + 6}" y="${bottom - 3.5}">${run.words[role]}</text></g>`;
-    return `<g class="${role}"><rect x="${x(from)}" y="${top}" width="${width}" height="${LANE.height}"/>${slope}</g>`;
-  });
-  return { bands: spans.join(""), labels };
+function paintMotion(canvas, run, now) {
+  const pen = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
+  const colorOf = (/** @type {string} */ kind) => getComputedStyle(find(canvas, `.${kind}`)).color;
+  pen.setTransform(canvas.width / RING.width, 0, 0, canvas.height / RING.height, 0, 0);
+  pen.clearRect(0, 0, RING.width, RING.height);
+  pen.lineWidth = 3.5;
+  pen.strokeStyle = colorOf("timer");
+  for (const name of Object.keys(run.states)) {
+    const { x, y } = placeOf(run, name);
+    const left = Math.max(0, latest(run.states[name], now).due - now) / run.longestTimer;
+    pen.beginPath();
+    pen.arc(x, y, RADIUS + 4, -Math.PI / 2, 2 * Math.PI * (left - 1 / 4));
+    pen.stroke();
+  }
+  for (const message of run.messages.filter(({ sent, due }) => sent <= now && now < due)) {
+    const a = placeOf(run, message.from);
+    const b = placeOf(run, message.to);
+    const rim = (RADIUS + 10) / Math.hypot(b.x - a.x, b.y - a.y);
+    const share = rim + ((1 - 2 * rim) * (now - message.sent)) / (message.due - message.sent);
+    pen.fillStyle = colorOf(message.kind);
+    pen.beginPath();
+    pen.arc(a.x + (b.x - a.x) * share, a.y + (b.y - a.y) * share, 6, 0, 2 * Math.PI);
+    pen.fill();
+  }
 }
 
-/** @param {Run} run @param {number} now @param {number} width */
-function lanes(run, now, width) {
-  const names = Object.keys(run.states);
-  const right = width - 2;
-  const x = (/** @type {number} */ time) => right - ((now - time) / WINDOW_MS) * (right - LANE.left);
-  const top = (/** @type {string} */ name) => names.indexOf(name) * LANE.step;
-  const arrows = run.messages.filter(({ sent, due }) => sent > now - WINDOW_MS && due <= now).map(({ kind, from, to, sent, due }) => {
-    const end = top(to) + LANE.height / 2;
-    const start = top(from) + (end > top(from) ? LANE.height : 0);
-    return `<path class="arrow ${kind}" d="M${x(sent)} ${start}L${x(due)} ${end}"/><circle class="dot ${kind}" r="2" cx="${x(due)}" cy="${end}"/>`;
+/** @type {(run: Run, name: string) => number} */
+const laneTop = (run, name) => Object.keys(run.states).indexOf(name) * LANE.step;
+
+/** @type {(run: Run, name: string) => (State & {until: number})[]} a server's states, each with its end */
+const spansOf = (run, name) => run.states[name].map((state, index, all) => ({ ...state, until: all[index + 1]?.at ?? endOf(run) }));
+
+/** @type {(run: Run) => number} */
+const endOf = (run) => Math.max(...run.reigns.map((reign) => reign.repeats_until), ...run.notes.map(({ at }) => at)) + WINDOW_MS;
+
+/**
+ * Draw the whole run as one strip, which slides past a window. A lane's color is the server's role, and its slope is the election timer.
+ * @param {Run} run @param {number} scale pixels per millisecond
+ */
+function strip(run, scale) {
+  const bands = Object.keys(run.states).flatMap((name) => spansOf(run, name).map(({ at, until, role, due }) => {
+    const top = laneTop(run, name);
+    const bottom = top + LANE.height;
+    const y = (/** @type {number} */ time) => bottom - (LANE.height * Math.max(0, due - time)) / run.longestTimer;
+    const slope = due ? `<path class="slope" d="M${at * scale} ${bottom}V${y(at)}L${until * scale} ${y(until)}V${bottom}Z"/>` : "";
+    return `<g class="${role}"><rect x="${at * scale}" y="${top}" width="${Math.max(0, until - at) * scale}" height="${LANE.height}"/>${slope}</g>`;
+  }));
+  const arrows = run.messages.map(({ kind, from, to, sent, due }) => {
+    const end = laneTop(run, to) + LANE.height / 2;
+    const start = laneTop(run, from) + (end > laneTop(run, from) ? LANE.height : 0);
+    return `<path class="arrow ${kind}" d="M${sent * scale} ${start}L${due * scale} ${end}"/><circle class="dot ${kind}" r="2" cx="${due * scale}" cy="${end}"/>`;
   });
+  return bands.join("") + arrows.join("");
+}
+
+/** Draw what lies above the strip: the names, the roles and the axis. @param {Run} run @param {number} now @param {number} right */
+function laneLabels(run, now, right) {
+  const names = Object.keys(run.states);
+  const x = (/** @type {number} */ time) => right - ((now - time) / WINDOW_MS) * (right - LANE.left);
+  const baseline = (/** @type {string} */ name) => laneTop(run, name) + LANE.height - 3;
+  const servers = names.map((name) => `<text class="name" y="${baseline(name)}">${name}</text>`);
+  const roles = names.flatMap((name) => spansOf(run, name).map(({ at, until, role, due }) => {
+    const left = Math.round(x(Math.max(at, now - WINDOW_MS)));
+    const hasRoom = !due && x(Math.min(until, now)) - left > 70;
+    return hasRoom ? `<g class="${role}"><text x="${left + 6}" y="${baseline(name) - 0.5}">${run.words[role]}</text></g>` : "";
+  }));
   const bottom = names.length * LANE.step;
   const axis = `<path class="playhead" d="M${right} 0V${bottom}"/><text class="time" x="${LANE.left}" y="${bottom + 12}">${run.words.ago.replace("{}", String(WINDOW_MS))}</text>
     <text class="time" x="${right}" y="${bottom + 12}" text-anchor="end">${run.words.now}</text>`;
   const key = `<text class="key beat" x="${(LANE.left + right) / 2 + 22}" y="${bottom + 12}" text-anchor="middle">● ${run.words.heartbeat}</text>`;
-  const drawn = names.map((name) => lane(run, name, top(name), now, x));
-  // Each group keeps its place when another one gains a shape.
-  const groups = [...drawn.map(({ bands }) => bands), arrows.join(""), drawn.map(({ labels }) => labels).join("")];
-  return groups.map((shapes) => `<g>${shapes}</g>`).join("") + axis + key;
+  return servers.join("") + axis + key + roles.join("");
 }
 
 /** @param {HTMLElement} root */
 function playElection(root) {
   /** @type {Run} */
   const run = JSON.parse(find(root, "script.run").textContent ?? "");
-  const [stop, pause, timeline, title] = [".stop", ".pause", ".lanes", ".title"].map((selector) => find(root, selector));
+  const [stop, pause, past, labels, title] = [".stop", ".pause", ".strip", ".labels", ".title"].map((selector) => find(root, selector));
+  const canvas = /** @type {HTMLCanvasElement} */ (find(root, "canvas"));
   const isStill = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
   let now = run.reigns[0].elected + 200; // the election is still in the window
   let isPlaying = !isStill();
   let isSeen = true;
   let last = 0;
-  let lanesDrawn = 0;
-  let width = 320;
+  let right = 0;
+  let scale = 0;
   let timer = 0;
   const reign = () => run.reigns.find(({ elected, repeats_until: until }) => elected <= now && now <= until);
-  const draw = (hasLanes = true) => {
+  const draw = () => {
+    paintMotion(canvas, run, now);
     redraw(find(root, ".ring"), ring(run, now));
-    if (hasLanes) redraw(timeline, lanes(run, now, width));
+    redraw(labels, laneLabels(run, now, right));
+    past.style.transform = `translateX(${(WINDOW_MS - now) * scale}px)`;
     const note = latest(run.notes, now);
     if (title.textContent !== note.title) {
       title.textContent = note.title;
@@ -159,9 +178,7 @@ function playElection(root) {
     now += Math.max(0, Math.min(time - last, 250)) / run.slower;
     last = time;
     if (current && now > current.repeats_until) now -= current.repeats_until - current.repeats_from;
-    const hasLanes = time - lanesDrawn >= LANES_MS;
-    if (hasLanes) lanesDrawn = time;
-    draw(hasLanes);
+    draw();
   };
   const resume = () => {
     last = performance.now();
@@ -182,9 +199,13 @@ function playElection(root) {
     resume();
   });
   new ResizeObserver(() => {
-    width = timeline.getBoundingClientRect().width || 320;
+    right = (labels.getBoundingClientRect().width || 320) - 2;
+    scale = (right - LANE.left) / WINDOW_MS;
+    find(past, "svg").innerHTML = strip(run, scale);
+    canvas.width = Math.ceil(RING.width * devicePixelRatio);
+    canvas.height = Math.ceil(RING.height * devicePixelRatio);
     draw();
-  }).observe(root);
+  }).observe(find(root, ".timeline"));
   new IntersectionObserver((entries) => {
     isSeen = entries.at(-1)?.isIntersecting ?? true;
     resume();
