@@ -35,17 +35,17 @@ def configure(config: Any) -> None:
             step.fail(f"There is no notebook for {get_username()}; ask your instructor for one.")
         return str(folder)
 
-    class Fetch(default.ExchangeFetchAssignment):  # type: ignore[misc]
+    class Fetch(default.ExchangeFetchAssignment):  # type: ignore[misc]  # it has no types
         def init_src(self) -> None:
             super().init_src()
             self.src_path: str = own_folder(self, self.src_path)
 
-    class Submit(default.ExchangeSubmit):  # type: ignore[misc]
+    class Submit(default.ExchangeSubmit):  # type: ignore[misc]  # it has no types
         def init_release(self) -> None:
             super().init_release()
             self.release_path: str = own_folder(self, self.release_path)
 
-    class ReleaseFeedback(default.ExchangeReleaseFeedback):  # type: ignore[misc]
+    class ReleaseFeedback(default.ExchangeReleaseFeedback):  # type: ignore[misc]  # it has no types
         def copy_files(self) -> None:
             course = self.coursedir
             submitted = Path(course.root, course.submitted_directory)

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import signal
 import threading
 import time
 from collections.abc import Callable
+from functools import partial
+from types import FrameType
 
 LOOK_S = 0.02
 """The interval at which the thread reads the clock. It cannot sleep for processor time."""
@@ -50,3 +53,11 @@ class ThreadTimer:
                 if self._is_set.is_set() and self._clock() >= self._due_s:
                     self._start(self._again_s, self._again_s)
                     self._ring()
+
+
+def alarm_timer(handler: Callable[[int, FrameType | None], None]) -> ThreadTimer:
+    """Return a timer for real time, which calls a handler in the main thread. It takes over the
+    signal of Ctrl-C, because no other one ends a `time.sleep` on Windows.
+    """
+    signal.signal(signal.SIGINT, handler)
+    return ThreadTimer(time.monotonic, partial(signal.raise_signal, signal.SIGINT))

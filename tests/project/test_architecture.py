@@ -49,6 +49,7 @@ STORIES = {
 }
 """Tests of a system that do not belong to a single file, each with its subject."""
 OF_NO_SYSTEM = (
+    "machines",
     *("bench", "browser", "compat", "documentation", "lessons", "mutants", "package", "pictures"),
     *("project", "homework/sandbox", "homework/shipped"),
 )

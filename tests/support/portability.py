@@ -15,7 +15,7 @@ from support.windows import MISSING, MISSING_MODULES
 MAY_DIFFER = {
     "k8sedu.host.operating_system": "the one place",
     "k8sedu.homework.sandbox": "built from the features of Linux; `plain` checks for each",
-    "k8sedu.host.endless_loops": "has no limit without a timer for processor time",
+    "k8sedu.host.endless_loops": "chooses the system's timer for processor time",
     "k8sedu.host.gc_pauses": "measures and frees memory, and must load quickly",
     "k8sedu.host.files": "keeps the group of a file, which is the same for all files on Windows",
 }

@@ -108,11 +108,9 @@ class _Alarm:
         if not self.is_heard and hasattr(signal, "SIGALRM"):
             signal.signal(signal.SIGALRM, self.ring)
         elif not self.is_heard and os.name == "nt":
-            from k8sedu.host.thread_timer import ThreadTimer
+            from k8sedu.host.thread_timer import alarm_timer
 
-            # Windows has no alarm signal, and only Ctrl-C's ends a `time.sleep` there.
-            signal.signal(signal.SIGINT, self.ring)
-            _setitimer = ThreadTimer(_now_s, lambda: signal.raise_signal(signal.SIGINT)).set
+            _setitimer = alarm_timer(self.ring).set
         self.is_heard = True
 
     def set(self, seconds: float) -> None:
