@@ -94,6 +94,7 @@ def test_a_code_task_says_how_to_run_it(in_lab: Callable[..., Watched]) -> None:
     """A newcomer does not know the keys."""
     page = in_lab("open-task.ipynb", ASK, TASK, shows=".k8sedu-card.task").page
     advice = page.locator(".k8sedu-card.task .advice").locator("visible=true").first
+    advice.get_by_text("Run All").wait_for(state="hidden")  # the copy, until the widget has come
     assert "Shift+Enter" in advice.inner_text()
 
 

@@ -45,6 +45,7 @@ def commands(block: str) -> list[str]:
 PAGES = [
     page
     for page in sorted(DOCS.glob("*.md"))
+    if page.name != "hub.md"  # it needs nbgrader; tests/machines/test_hub.py runs its commands
     if any(commands(block[3]) or block[4] for block in BLOCK.findall(page.read_text("utf-8")))
 ]
 
