@@ -204,7 +204,7 @@ class PageVisit(Visit):
     def lab(self, cell: str) -> Any:
         """Return a lab as soon as Python has opened it."""
         found = self.page.wait_for_function(FIND_LAB, arg=f'[id="{cell}"]', polling=200)
-        # Only a card that Python has sent has no keys.
-        card = f'document.querySelector(`[data-lab="{found.json_value()[0]}"]`).k8sedu.task.card'
-        self.page.wait_for_function(f"!{card}.keys[0]", polling=200)
+        key = found.json_value()[0]  # a card that Python has sent has other keys than the page's
+        card = f'document.querySelector(`[data-lab="{key}"]`).k8sedu.task.card'
+        self.page.wait_for_function(f"{card}.keys[0] !== '{key}'", polling=200)
         return super().lab(cell)
