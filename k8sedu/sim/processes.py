@@ -62,7 +62,9 @@ class ProcessEnvironment(simpy.Environment):
         """Start a process."""
         if not isinstance(generator, Generator):
             raise ProcessError(f"got {generator!r}, expected the call of a function with `yield`")
-        process = simpy.Process(self, self._supervise(generator))
+        supervised: Any = self._supervise(generator)
+        supervised.__name__ = getattr(generator, "__name__", "process")  # for `Process.name`
+        process = simpy.Process(self, supervised)
         self._running += 1
         process.callbacks.append(self._note_end)
         return process

@@ -206,3 +206,15 @@ def test_a_fork_warns_if_a_process_could_still_react(tmp_path: Path) -> None:
     assert ended.fork("at 600 crash n2", duration="2s").duration_us == 2_000_000
     with pytest.warns(UserWarning, match="from 300 ms on"):
         ended.fork("at 300 crash n2")
+
+
+def test_a_process_has_the_name_of_its_function() -> None:
+    """SimPy takes the name from the generator, which the simulation wraps."""
+    names = []
+
+    def watchman(env: simpy.Environment, _: Controls) -> Events:
+        names.append(env.active_process.name)
+        yield env.timeout(1)
+
+    raft.simulate(size=3, duration="10ms", processes=watchman)
+    assert names == ["watchman"]
