@@ -27,6 +27,12 @@ TOUR = Words(
     'To ask your own questions, take the <a href="toolkit.ipynb">tour of the toolkit</a>.',
     '想研究自己的问题，请看<a href="toolkit.ipynb">工具包导览</a>。',
 )
+HOMEWORK = Words(
+    "To practice all six subjects, run <code>k8sedu homework release core</code> in a terminal, and"
+    " open <code>release/everyone/core.ipynb</code>.",
+    "想练习全部六个主题，请在终端运行 <code>k8sedu homework release core --language zh</code>，"
+    "再打开 <code>release/everyone/core.ipynb</code>。",
+)
 END = Words("This was the last lesson on your path.", "这是你这条路线上的最后一课。")
 MAP = LESSONS[0]
 PREVIEW = {"k8sedu": {"preview": True}}
@@ -119,7 +125,9 @@ def show_next(progress: Progress) -> None:
     done = read(progress.folder) if progress.is_on else {}
     path = path_of(done)
     lesson = after(progress.lesson, path)
-    html, text = f"<p>{END.in_()} {TOUR.in_()}</p>", END.in_()
+    endings = (END, HOMEWORK, TOUR) if path == CORE else (END, TOUR)
+    html = f"<p>{' '.join(each.in_() for each in endings)}</p>"
+    text = END.in_()
     if lesson is not None:
         title = lesson.title.in_()
         html = (
