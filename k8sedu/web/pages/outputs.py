@@ -28,9 +28,9 @@ from k8sedu.stage.scenes.theme import PAPER, Theme
 from k8sedu.stage.widgets.front_end import without_check
 
 PLAYER = script_element()
+"""The player script. Each film contains it; a page needs it once."""
 STILL = re.compile(r'(?<=</script>)<img alt="(Player\([^"]*)" src="[^"]*">')
 """Matches the picture of a film for untrusted notebooks, which a page does not need."""
-"""The player script. Each film contains it; a page needs it once."""
 
 WIDGET = "application/vnd.jupyter.widget-view+json"
 FILM = 'class="k8sedu-film"'

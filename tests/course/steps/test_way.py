@@ -51,6 +51,7 @@ def test_the_end_of_a_lesson_names_the_next(tmp_path: Path, shown: list[str]) ->
     assert f'href="{named("two_phase_commit").file}"' in shown[1]
     way.show_next(Progress(tmp_path, LESSONS[-1].name))
     assert way.END.en in shown[2]
+    assert "homework" not in shown[2]
 
 
 def test_a_newcomer_is_led_along_the_core_path(tmp_path: Path, shown: list[str]) -> None:
@@ -61,6 +62,7 @@ def test_a_newcomer_is_led_along_the_core_path(tmp_path: Path, shown: list[str])
     links = [list(map(int, re.findall(r'href="(\d+)', page))) for page in shown]
     assert links == [[1], [7, 2], [8], [10, 9], [16, 11], [35, 17], [38, 36], [2, 9, 18, 37, 39]]
     assert way.END.en in shown[-1]
+    assert shown[-1].index("homework release core") < shown[-1].index("toolkit.ipynb")
 
 
 def test_the_map_shows_the_stored_progress(tmp_path: Path, shown: list[str]) -> None:
