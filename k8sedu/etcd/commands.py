@@ -39,7 +39,7 @@ from k8sedu.etcd.api import (
     to_bytes,
 )
 from k8sedu.language import Words, both
-from k8sedu.sim.grammar import split_script
+from k8sedu.sim.grammar import split_script, strip_point
 
 FORMS = {
     "put": "put KEY VALUE [lease ID]",
@@ -59,6 +59,7 @@ FORMS = {
     "defrag": "defrag",
 }
 """Command → its syntax."""
+NOT_WHOLE = Words(" with a whole number", "，其中的数须为整数")
 
 _WORD = re.compile(r'"(?:[^"\\]|\\.)*"|[^\s"]+')
 _ALARM_ACTIONS = {"list": "GET", "disarm": "DEACTIVATE"}
@@ -80,10 +81,11 @@ class CommandError(K8sEduError, ValueError):
         super().__init__(self.words.in_())
 
 
-def wrong_form(line: str, form: str) -> Words:
+def wrong_form(line: str, form: str, hint: str | Words = "") -> Words:
     """Return the message for a known command that does not follow its syntax."""
     return Words(
-        f"invalid command {line!r}, expected {form!r}.", f"命令 {line!r} 无效，格式应为 {form!r}。"
+        f"invalid command {line!r}, expected {form!r}{both(hint).in_('en')}.",
+        f"命令 {line!r} 无效，格式应为 {form!r}{both(hint).in_('zh')}。",
     )
 
 
@@ -120,6 +122,8 @@ def parse(line: str) -> Any:
         )
     try:
         request = _READERS[verb](words)
+    except CommandError as error:
+        raise CommandError(wrong_form(line, FORMS[verb], error.words)) from None
     except (LookupError, ValueError):
         words = ["too", "much"]
     if words:
@@ -145,12 +149,19 @@ def _text(words: list[str]) -> bytes:
     return to_bytes(json.loads(word) if word.startswith('"') else word)
 
 
+def _whole(words: list[str]) -> int:
+    try:
+        return int(strip_point(words.pop(0)))
+    except ValueError:
+        raise CommandError(NOT_WHOLE) from None
+
+
 def _option(words: list[str], name: str) -> int:
     """Parse the number after a keyword; return 0 if the keyword is missing."""
     if words[:1] != [name]:
         return 0
     del words[0]
-    return int(words.pop(0))
+    return _whole(words)
 
 
 def _flag(words: list[str], name: str) -> bool:
@@ -203,7 +214,7 @@ def _compare(words: list[str]) -> Compare:
     field = _TARGETS.get(target, "")
     if not field or sign not in _SIGNS:
         raise ValueError("no comparison")
-    operand: dict[str, Any] = {field: _text(words) if field == "value" else int(words.pop(0))}
+    operand: dict[str, Any] = {field: _text(words) if field == "value" else _whole(words)}
     return Compare(key, target.upper(), _SIGNS[sign], **operand)  # type: ignore[arg-type]  # looked up in the two tables above
 
 
@@ -225,11 +236,11 @@ _READERS: dict[str, Callable[[list[str]], Any]] = {
     "delete": _delete,
     "txn": _txn,
     "watch": _watch,
-    "compact": lambda words: CompactionRequest(int(words.pop(0))),
-    "grant": lambda words: LeaseGrantRequest(ID=int(words.pop(0)), TTL=int(words.pop(0))),
-    "revoke": lambda words: LeaseRevokeRequest(int(words.pop(0))),
-    "keep_alive": lambda words: LeaseKeepAliveRequest(int(words.pop(0))),
-    "time_to_live": lambda words: LeaseTimeToLiveRequest(int(words.pop(0)), keys=True),
+    "compact": lambda words: CompactionRequest(_whole(words)),
+    "grant": lambda words: LeaseGrantRequest(ID=_whole(words), TTL=_whole(words)),
+    "revoke": lambda words: LeaseRevokeRequest(_whole(words)),
+    "keep_alive": lambda words: LeaseKeepAliveRequest(_whole(words)),
+    "time_to_live": lambda words: LeaseTimeToLiveRequest(_whole(words), keys=True),
     "alarm": lambda words: AlarmRequest(_ALARM_ACTIONS[words.pop(0)]),
     "defrag": lambda _: DefragmentRequest(),
 }

@@ -13,6 +13,7 @@ from contextlib import suppress
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import CommandError, parse, words_of
 from k8sedu.language import Words, say
+from k8sedu.sim.grammar import strip_point
 from k8sedu.sim.settings import whole
 
 _PROGRAM = r"(?:ETCDCTL_API=3\s+)?etcdctl\b"
@@ -70,12 +71,12 @@ def short_form(command: str) -> str:
         CommandError: the command is for `etcdctl`, but is invalid or has an unsupported option.
     """
     text = command.strip()
+    if (grant := re.fullmatch(r"(grant\s+\S+)\s+(.+)", text)) and not grant[2].isdecimal():
+        with suppress(K8sEduError):
+            return f"{grant[1]} {whole()('ttl_s', grant[2])}"
     with suppress(CommandError):
         parse(text)
         return command
-    if grant := re.fullmatch(r"(grant\s+\S+)\s+(.+)", text):
-        with suppress(K8sEduError):
-            return f"{grant[1]} {whole()('ttl_s', grant[2])}"
     try:
         short = _translated(text)
     except ValueError as error:
@@ -224,7 +225,7 @@ def _keywords(verb: str, options: dict[str, str]) -> list[str]:
 
 
 def _lease_id(text: str) -> str:
-    if not re.fullmatch(r"[0-9a-fA-F]+", text):
+    if not re.fullmatch(r"[0-9a-fA-F]+", strip_point(text)):
         english = f"got the lease ID {text!r}, expected a hexadecimal number"
         raise CommandError(Words(english, f"租约 ID 是 {text!r}，应为十六进制数"))
-    return str(int(text, 16))
+    return str(int(strip_point(text), 16))

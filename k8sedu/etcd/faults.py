@@ -17,7 +17,7 @@ from k8sedu.raft.faults import orders, servers
 from k8sedu.raft.faults.roles import GroupFaults
 from k8sedu.sim import shared_faults as shared
 from k8sedu.sim.faults import Fault
-from k8sedu.sim.grammar import FaultError, format_ms, quote, split_script
+from k8sedu.sim.grammar import FaultError, format_ms, quote, split_script, strip_point
 from k8sedu.sim.kinds import Kinds
 from k8sedu.sim.network_faults import schedule_end
 from k8sedu.sim.vocabulary import register
@@ -183,8 +183,8 @@ def check_line(fault: Fault, *, clients: tuple[str, ...]) -> None:
     line, is_client = fault.arguments["data"], fault.arguments.get("node") in clients
     verb, _, rest = line.partition(" ")
     if is_client and verb in OF_CLIENTS:
-        if verb in ("keep", "leave") and not rest.isdecimal():
-            raise commands.CommandError(commands.wrong_form(line, f"{verb} ID"))
+        if verb in ("keep", "leave") and not strip_point(rest).isdecimal():
+            raise commands.CommandError(commands.wrong_form(line, f"{verb} ID", commands.NOT_WHOLE))
         return
     commands.parse(line)
     if not is_client and verb in ("get", "watch", "time_to_live"):

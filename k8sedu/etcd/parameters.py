@@ -117,6 +117,8 @@ class Clients(NamedTuple):
             )
         if min(self.timeout_ms, self.ping_ms) <= 0 or self.ttl_s < 1:
             raise ClientsError("timeout_ms and ping_ms must be positive, and ttl_s at least 1.")
+        if self.keepers and self.ttl_s % 1:
+            raise ClientsError(f"ttl_s is {self.ttl_s}, expected a whole number of seconds.")
         ratios = (self.reads_ratio, self.deletes_ratio, self.txns_ratio)
         if min(ratios) < 0 or sum(ratios) > 1 or not self.keys:
             raise ClientsError(

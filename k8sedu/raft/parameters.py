@@ -262,10 +262,14 @@ def gather(
     low_ms, high_ms = span(number(), is_pair=True)("disk_ms", disk_ms)
     if not isinstance(clients, tuple):
         clients = type(usual.clients)(whole(-math.inf)("clients", clients))
+    clients = instance(type(usual.clients))("clients", clients)
+    for name in ("count", "writers", "watchers", "keepers", "counters", "guests", "operators"):
+        if isinstance(count := getattr(clients, name, 0), float):
+            clients = clients._replace(**{name: whole()(name, count)})
     parameters: P = usual._replace(
         duration_us=exact_us(duration_ms, "duration_ms"),
         faults=read_faults(faults, system),
-        clients=instance(type(usual.clients))("clients", clients),
+        clients=clients,
         disk_us=(exact_us(low_ms, "disk_ms"), exact_us(high_ms, "disk_ms")),
         **{name: read_value(name, value) for name, value in rest.items()},
     ).checked()

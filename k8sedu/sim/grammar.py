@@ -318,8 +318,14 @@ def _check_groups(value: str | Iterable[str | Iterable[str]]) -> tuple[tuple[str
     return groups
 
 
+def strip_point(word: str) -> str:
+    """Return "2.0", which an f-string makes of a float, as "2". Other words stay as they are."""
+    return re.sub(r"(?<=[0-9])\.0+$", "", word)
+
+
 def _read_number(word: str) -> int:
     _check_digits(word)
+    word = strip_point(word)
     # `isdigit` alone also accepts characters such as "²", which `int` refuses.
     return _check_number(int(word) if word.isascii() and word.isdigit() else word)
 

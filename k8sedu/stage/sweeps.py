@@ -101,6 +101,8 @@ def _measure(function: Callable[..., Any], /, **settings: Any) -> Rows:
 
 
 def _read_row(result: Any) -> dict[Any, Any]:
+    if pd.api.types.is_scalar(result) and pd.isna(result):
+        return {}  # the other rows decide which columns there are
     if hasattr(result, "_asdict"):
         result = result._asdict()
     row = dict(result) if isinstance(result, Mapping) else {"result": result}
@@ -120,6 +122,8 @@ def _build_table(grid: Grid, results: list[Rows]) -> pd.DataFrame:
         measured = pd.concat([each for each in tables if len(each)] or tables, ignore_index=True)
     else:
         measured = pd.DataFrame([row for rows in results for row in rows])
+    if len(measured) and measured.columns.empty:
+        measured["result"] = np.nan
     numbers = np.repeat(np.arange(grid.size), [len(rows) for rows in results])
     table = pd.DataFrame(index=measured.index)
     stride = grid.size

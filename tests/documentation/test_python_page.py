@@ -84,3 +84,43 @@ def test_script_lines(model: str) -> None:
         for line in CODE.findall(cell.replace(r"\|", "|")):
             run = getattr(k8sedu, model).simulate(f"at 2s {line}", frames=False, **settings)
             assert len(run) > 0
+
+
+@pytest.mark.parametrize("model", [model for model in MODELS if model != "store"])
+def test_tables_without_frames(model: str) -> None:
+    """Exactly the tables that the page names stay the same."""
+    assert "the tables `terms`, `placements` and etcd's `requests`;" in PAGE
+    scripts = {"raft": "x=1", "etcd": 'put a 1; request "put a 2" to n2; get a'}
+    settings = {"script": scripts[model], "clients": 1} if model in scripts else {}
+    simulate = getattr(k8sedu, model).simulate
+    full, bare = (simulate(duration="3s", frames=on, **settings) for on in (True, False))
+    for name in (name.strip("`") for name, *_ in read_rows("columns", model)):
+        try:
+            stays = bare.to_dataframe(name).equals(full.to_dataframe(name))
+        except k8sedu.K8sEduError:
+            stays = False
+        assert stays == (name in {"terms", "placements"} or (model, name) == ("etcd", "requests"))
+
+
+def test_a_short_ttl_is_raised() -> None:
+    """The page says what `grant 7 1` gives."""
+    assert "`grant 7 1` gives a lease of 2 s" in PAGE
+    assert etcd.simulate("grant 7 1").to_dataframe("leases").ttl_s.tolist() == [2]
+
+
+def test_min_sync_delays_the_third_change() -> None:
+    """The first two syncs start as they would without a limit."""
+    script = "at 100 unready web-1; at 400 ready web-1; at 700 unready web-1"
+    runs = [k8sedu.service.simulate(script, nodes=1, min_sync_ms=ms) for ms in (0, 2_000)]
+    free, limited = ([step.time_ms for step in run.where("sync_started")] for run in runs)
+    assert limited == pytest.approx([*free[:2], free[0] + 2_000])
+
+
+@pytest.mark.parametrize("line", ["kill web-1", "delete web-1", "scale 2", "rollout"])
+def test_only_kill_ignores_the_grace(line: str) -> None:
+    """The other lines that stop a Pod delete it gracefully."""
+    short, long = (
+        k8sedu.service.simulate(f"at 100 {line}", grace_ms=ms, duration="3s", frames=False)
+        for ms in (0, 500)
+    )
+    assert (short.steps == long.steps) == line.startswith("kill")

@@ -421,3 +421,41 @@ def test_a_wrong_fault_is_answered_for_its_own_model() -> None:
         borg.simulate("at 1s drain m1")
     with pytest.raises(K8sEduError, match="node-1 is a node, expected a Pod"):
         service.simulate("at 200 crash node-1")
+
+
+def test_a_command_takes_a_whole_float() -> None:
+    """An f-string of a NumPy float gives the same answers; a fraction is refused."""
+    script = (
+        "grant 7{0} 5{0}; put a 1{1} lease 7{0}; put b 1; compact 2{0}; get a at 2{0};"
+        " watch a from 3{0}; txn if mod a = 2{0} then put c 1; keep_alive 7{0};"
+        " time_to_live 7{0}; etcdctl get a --rev=2{0}; etcdctl lease revoke 7{0}"
+    )
+    for run in (etcd.run_commands, etcd.simulate):
+        tables = [run(script.format(end, ".0")).to_dataframe("requests") for end in ("", ".0")]
+        pd.testing.assert_frame_equal(*(table.drop(columns="command") for table in tables))
+        assert "1.0" in set(tables[1].result)
+        for line in ("compact 2.5", "get a at 2.5", "grant 7 2.5"):
+            with pytest.raises(K8sEduError, match="whole number"):
+                run(line)
+    assert etcd.simulate("grant 7 5.0") == etcd.simulate("grant 7 5")
+    assert etcd.simulate("grant 7 5; keep 7.0").where("keep_alive")
+    assert service.simulate("at 0 scale 4.0", **SHORT) == service.simulate("at 0 scale 4", **SHORT)
+
+
+@pytest.mark.parametrize("name", ["ttl_s", "keepers"])
+def test_a_fraction_in_clients_is_named(name: str) -> None:
+    """The error names the field, not a command that a client builds from it."""
+    clients = etcd.Clients(keepers=1)
+    with pytest.raises(K8sEduError, match=f"^{name} is 2.5, expected a whole number"):
+        etcd.simulate(clients=clients._replace(**{name: 2.5}))
+    assert etcd.simulate(clients=clients._replace(**{name: 2.0}), duration="3s").where("put")
+
+
+@pytest.mark.parametrize("settings", [{"duration": "1s"}, {"pods": 0}])
+def test_an_error_says_that_a_script_is_the_default(settings: dict[str, Any]) -> None:
+    """Its advice works, and the user's own line is not called the default."""
+    with pytest.raises(K8sEduError, match=r'^the default script .* pass ""'):
+        service.simulate(**settings)
+    with pytest.raises(K8sEduError, match=r"^'at 1000 kill web-1'"):
+        service.simulate("at 1000 kill web-1", **settings)
+    assert not service.simulate("", **settings).where("kill")

@@ -102,6 +102,18 @@ def test_each_kind_of_result(result: Any, columns: dict[str, list[Any]]) -> None
     assert sweep(lambda n: result, n=7).to_dict("list") == {"n": [7] * rows, **columns}
 
 
+@pytest.mark.parametrize("missing", [None, np.nan])
+@pytest.mark.parametrize(
+    ("other", "column"),
+    [({"a": 1}, "a"), (pd.DataFrame({"a": [1]}), "a"), (1, "result"), (None, "result")],
+)
+def test_a_missing_result_adds_no_column(missing: Any, other: Any, column: str) -> None:
+    """Its row has only the settings."""
+    table = sweep(lambda n: other if n else missing, n=[0, 1])
+    assert list(table) == ["n", column]
+    assert table[column].isna().tolist() == [True, other is None]
+
+
 def test_each_kind_of_setting() -> None:
     """Texts and groups of settings are single values, and pairs can be grouped by."""
     clients = raft.Clients(2)

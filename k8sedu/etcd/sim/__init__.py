@@ -295,7 +295,7 @@ def _warn_of_raft_timers(parameters: Parameters) -> None:
 
 def _margin_ms(fault: Fault) -> float:
     """Return how long a run lasts after a line; a lease of up to a minute gets time to expire."""
-    grant = re.fullmatch(r"grant\s+\S+\s+([0-9]{1,2})", fault.arguments.get("data", ""))
+    grant = re.fullmatch(r"grant\s+\S+\s+([0-9]{1,2})(?:\.0+)?", fault.arguments.get("data", ""))
     ttl_s = int(grant[1]) if grant else 0
     return max(MARGIN_MS, (ttl_s + 2) * 1000) if ttl_s <= 60 else MARGIN_MS
 

@@ -23,6 +23,7 @@ from k8sedu.etcd.parameters import Clients
 from k8sedu.etcd.sim.client_behavior import BEHAVIORS, Behavior
 from k8sedu.etcd.sim.stream import WatchStream
 from k8sedu.raft.algorithm.messages import Message
+from k8sedu.sim.grammar import strip_point
 from k8sedu.trace import Frozen
 
 if TYPE_CHECKING:
@@ -136,9 +137,9 @@ class Client:
             self.target = rest
             self.stream.move("on purpose", to=rest)
         elif verb == "keep":
-            self.keep(int(rest), self.options.ttl_s)
+            self.keep(int(strip_point(rest)), self.options.ttl_s)
         elif verb == "leave":
-            self.leases.pop(int(rest), None)
+            self.leases.pop(int(strip_point(rest)), None)
         elif self.command:
             self.todo.append(line)
         else:

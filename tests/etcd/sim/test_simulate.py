@@ -229,7 +229,7 @@ def test_every_scenario_runs_to_its_end(path: Path) -> None:
         ({"snapshot_count": -1}, "snapshot_count is -1"),
         ({"quota_bytes": -1}, "quota_bytes is -1"),
         ({"rules": "majority_size"}, "rules is 'majority_size', expected a value of type Rules"),
-        ({"clients": "two"}, "clients is 'two', expected a value of type Clients"),
+        ({"clients": "two"}, "clients is 'two', expected a whole number"),
         ({"faults": ["at 5 crash n9"]}, "names node 'n9'"),
         ({"faults": ["at 5 request put"]}, "expected 'put KEY VALUE"),
         ({"faults": ['at 5 request "get a"']}, "needs a client"),

@@ -173,7 +173,7 @@ def simulate(
         min_sync_ms: the minimum time between two syncs of a node, with a burst of two.
         services: the total number of Services in the cluster, which determines the duration of a
             sync, based on published measurements.
-        grace_ms: how long a deleted Pod still serves, as with a preStop sleep.
+        grace_ms: how long a deleted Pod still serves, as with a preStop sleep; `kill` ignores it.
         start_ms: how long a new Pod takes to become ready.
         outside_per_s: new connections of a client outside the cluster, to the NodePort.
         external_policy: Cluster or Local. If it is set here or in `objects`, outside connections
@@ -212,7 +212,13 @@ def simulate(
                 " LoadBalancer for outside_per_s"
             )
     parameters = Parameters(settings, topology, plan, round(length_ms * 1_000))
-    return run(parameters.checked(), seed=seed, frames=frames)
+    try:
+        return run(parameters.checked(), seed=seed, frames=frames)
+    except ProxyRunError as error:
+        if script is not USUAL or USUAL[0] not in str(error):
+            raise
+        advice = 'pass "" as the script for a run without faults'
+        raise ProxyRunError(f"the default script {error}; {advice}") from None
 
 
 def run_scenario(scenario: Scenario | str | Path, *, frames: bool = True) -> Trace:
