@@ -61,7 +61,7 @@ def check_grading() -> None:
     path = Path("release/ada/etcd.ipynb")
     notebook = json.loads(path.read_text(encoding="utf-8"))
     (answer,) = (cell for cell in notebook["cells"] if "def numbers(" in "".join(cell["source"]))
-    answer["source"] = python_blocks("docs/tutorial-assistant.md")[0]
+    answer["source"] = python_blocks("docs/tutorials/assistant.md")[0]
     path.write_text(json.dumps(notebook), encoding="utf-8")
     run_k8sedu("homework grade release --students class.csv -o etcd.csv")
     with Path("etcd.csv").open(encoding="utf-8-sig", newline="") as file:

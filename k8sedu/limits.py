@@ -3,7 +3,7 @@
 One zero too many turns a run of seconds into a run of days, which fills the memory first. So every
 size has a limit, well above what a course needs. The library checks the limits where it reads
 settings and arguments, so the command line, scenario files and notebooks refuse the same values.
-`docs/limits.md` shows this table.
+`docs/reference/limits.md` shows this table.
 
 A program that really needs more can raise a limit: `limits.TRIALS.most = 10_000_000`.
 

@@ -1,8 +1,8 @@
 """The course as a whole: its parts, the paths through it, and the lectures and homework that
 belong to each lesson.
 
-The map, the site and the tables in `docs/course.md` all come from here and from `lesson_list`, so
-they cannot disagree.
+The map, the site and the tables in `docs/guides/course.md` come from here and from `lesson_list`,
+so they cannot disagree.
 
 A complete system has a model, views, a lab, a lesson, a deck and homework. If one of the last four
 is missing, its cell in the table is empty. Homework about several systems is listed next to the

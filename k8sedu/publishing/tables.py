@@ -94,11 +94,11 @@ def _as_code(names: Iterable[str | None]) -> str:
 
 
 TABLES: dict[str, Callable[[], str]] = {
-    "lessons": lambda: syllabus.course_table(folder="../notebooks"),
-    "paths": lambda: syllabus.path_table(folder="../notebooks"),
+    "lessons": lambda: syllabus.course_table(folder="../../notebooks"),
+    "paths": lambda: syllabus.path_table(folder="../../notebooks"),
     "selections": selection_table,
-    "parts": lambda: part_table("../notebooks"),
-    "core": lambda: core_table("en", "../notebooks"),
+    "parts": lambda: part_table("../../notebooks"),
+    "core": lambda: core_table("en", "../../notebooks"),
     "readme": lambda: core_table("en", "notebooks"),
     "readme_zh": lambda: core_table("zh", "notebooks/zh"),
 }
@@ -124,7 +124,7 @@ def filled(text: str) -> str:
 def changes(project: Path) -> Iterator[tuple[Path, str]]:
     """Yield each page of a checkout that is out of date, with its new text."""
     whole_pages = {"notes.md": "en", "notes-zh.md": "zh"}
-    for path in sorted([*project.glob("README*.md"), *project.glob("docs/*.md")]):
+    for path in sorted([*project.glob("README*.md"), *project.glob("docs/**/*.md")]):
         text = path.read_text(encoding="utf-8")
         language = whole_pages.get(path.name)
         new = notes(CHAPTERS, language) if language else filled(text)

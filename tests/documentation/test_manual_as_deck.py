@@ -18,7 +18,7 @@ from k8sedu.slides.deck import html_of
 from k8sedu.slides.lessons.running import run_for_deck
 from k8sedu.slides.structure import deck_of
 
-DOCS = Path(__file__).parents[2] / "docs"
+DOCS = Path(__file__).parents[2] / "docs" / "guides"
 EXAMPLE = re.compile(r"^```python\n(.*?)^```", re.DOTALL | re.MULTILINE)
 PYTHON_TEXT = re.compile(r"<Axes|<matplotlib|<Figure| at 0x|Player\(")
 MORE = (

@@ -1,4 +1,4 @@
-"""Tests that the tables of docs/python.md agree with the models."""
+"""Tests that the tables of docs/guides/python.md agree with the models."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from k8sedu import Trace, etcd
 from k8sedu.kube.scheduler.builders import node, pod
 from k8sedu.trace.verbs import VERB_OF, View, verbs_of
 
-PAGE = (Path(__file__).parents[2] / "docs" / "python.md").read_text(encoding="utf-8")
+PAGE = (Path(__file__).parents[2] / "docs" / "guides" / "python.md").read_text(encoding="utf-8")
 MODELS = ("raft", "etcd", "store", "borg", "scheduler", "service")
 CODE = re.compile(r"`([^`]+)`")
 

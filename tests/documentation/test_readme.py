@@ -24,7 +24,12 @@ from k8sedu.course.syllabus import HOMEWORK
 ROOT = Path(__file__).parents[2]
 README = ROOT / "README.md"
 CHINESE_README = ROOT / "README.zh.md"
-DOCS = sorted((ROOT / "docs").glob("*.md"))
+DOCS = [
+    page
+    for page in sorted((ROOT / "docs").rglob("*.md"))
+    if page.parent.name != "gallery" and "<!-- make " not in page.read_text(encoding="utf-8")
+]
+"""The handwritten pages. test_manual.py tests the gallery and the generated pages."""
 BLOCK = re.compile(r"^(`{3,})(\w*)\n(.*?)^\1", re.DOTALL | re.MULTILINE)
 """A block of code. With a longer fence, it may contain other blocks."""
 BLOCKS = [
@@ -42,7 +47,7 @@ CALLS = sorted(
 )
 
 
-CLUSTER = (ROOT / "docs" / "cluster.md").read_text(encoding="utf-8")
+CLUSTER = (ROOT / "docs" / "guides" / "cluster.md").read_text(encoding="utf-8")
 STARTERS = re.findall(r"^\|.*\| `at \d.*", CLUSTER, re.MULTILINE)
 
 
@@ -116,9 +121,8 @@ def leads_somewhere(page: Path, path: str, anchor: str) -> bool:
 
 def test_every_page_is_in_the_readme() -> None:
     """The README's table contains each page of docs/."""
-    assert set(re.findall(r"\]\(docs/([\w-]+\.md)\)", README.read_text(encoding="utf-8"))) == {
-        page.name for page in DOCS
-    }
+    linked = re.findall(r"\]\((docs/[\w/-]+\.md)\)", README.read_text(encoding="utf-8"))
+    assert set(DOCS) - {ROOT / path for path in linked} == set()
 
 
 @pytest.mark.parametrize("page", [README, CHINESE_README], ids=lambda page: page.name)
@@ -126,14 +130,16 @@ def test_headline_figures_come_from_the_accuracy_page(page: Path) -> None:
     """The README has no measured figure of its own, so it cannot become outdated alone."""
     headlines = re.findall(r"^- \*\*.*(?:\n  .*)*", page.read_text(encoding="utf-8"), re.MULTILINE)
     number = re.compile(r"\d+(?:[.,]\d+)*")
-    measured = number.findall((ROOT / "docs" / "trust.md").read_text(encoding="utf-8"))
+    measured = number.findall(
+        (ROOT / "docs" / "reference" / "accuracy.md").read_text(encoding="utf-8")
+    )
     assert len(headlines) == 4
     assert set(number.findall(" ".join(headlines))) <= set(measured)
 
 
 @pytest.mark.parametrize(
     ("name", "words"),
-    [("CHANGELOG.md", 1_500), ("CONTRIBUTING.md", 1_200), ("docs/pictures.md", 1_500)],
+    [("CHANGELOG.md", 1_500), ("CONTRIBUTING.md", 1_200), ("docs/guides/pictures.md", 1_500)],
 )
 def test_a_page_stays_short(name: str, words: int) -> None:
     """Details belong in docs/upgrading.md, docs/architecture.md and the code."""
@@ -159,8 +165,8 @@ def test_files_named_for_contributors_exist(name: str) -> None:
 
 
 def test_each_assignment_follows_its_lesson() -> None:
-    """The table in docs/homework.md has every assignment, with the lesson of the syllabus."""
-    text = (ROOT / "docs" / "homework.md").read_text(encoding="utf-8")
+    """The homework guide lists every assignment, with the lesson of the syllabus."""
+    text = (ROOT / "docs" / "guides" / "homework.md").read_text(encoding="utf-8")
     listed = dict(re.findall(r"^\| `(\w+)` \| \d+ \| (\d+) \|", text, re.MULTILINE))
     assert listed == {name: str(named(lesson).number) for lesson, name in HOMEWORK.items()}
 
@@ -176,7 +182,7 @@ def test_the_citation_agrees_with_the_package() -> None:
 
 @pytest.mark.parametrize("row", STARTERS, ids=lambda row: row.split("|")[1].strip())
 def test_the_lines_to_start_with_work(row: str) -> None:
-    """Each row of the table in docs/cluster.md finds what it needs in the first example."""
+    """Each row of the table in docs/guides/cluster.md finds what it needs in the first example."""
     lines = re.findall(r"`(at .*?)`", row)
     trace = kube.simulate(CLUSTER.split('"""')[1], commands=lines, frames=False)
     problems = [step.detail.problem for step in trace.where("answer") if step.detail.problem]
@@ -200,7 +206,7 @@ def test_named_commands_exist() -> None:
     """Each command in the table exists, and each existing command is in the table."""
     rows = re.findall(
         r"^\| (`k8sedu .*?) \|",
-        (ROOT / "docs" / "command-line.md").read_text(encoding="utf-8"),
+        (ROOT / "docs" / "reference" / "command-line.md").read_text(encoding="utf-8"),
         re.MULTILINE,
     )
     assert sorted(re.findall(r"`k8sedu (\w+)", " ".join(rows))) == main.list_commands(
@@ -209,11 +215,12 @@ def test_named_commands_exist() -> None:
 
 
 def test_named_functions_exist() -> None:
-    """The functions in the tables of docs/python.md and docs/films.md exist; `scheduler` is short
+    """The functions that the tables of the manual name exist; `scheduler` is short
     for `kube.scheduler`.
     """
     pages = (
-        (ROOT / "docs" / name).read_text(encoding="utf-8") for name in ("python.md", "films.md")
+        (ROOT / "docs" / "guides" / name).read_text(encoding="utf-8")
+        for name in ("python.md", "animations.md")
     )
     cells = [
         line.split("|")[1] for page in pages for line in page.splitlines() if line.startswith("| `")

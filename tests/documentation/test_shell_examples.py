@@ -44,7 +44,8 @@ def commands(block: str) -> list[str]:
 
 PAGES = [
     page
-    for page in sorted(DOCS.glob("*.md"))
+    for page in sorted(DOCS.rglob("*.md"))
+    if "<!-- make " not in page.read_text("utf-8")  # generated
     if page.name != "hub.md"  # it needs nbgrader; tests/machines/test_hub.py runs its commands
     if any(commands(block[3]) or block[4] for block in BLOCK.findall(page.read_text("utf-8")))
 ]

@@ -109,6 +109,6 @@ def test_nothing_installs_k8sedu_by_its_name() -> None:
     """No message and no page of the manual sends users to a package index for k8sedu."""
     without_url = r"(?!\S* @ )"
     by_name = re.compile(rf"k8sedu\[\w{without_url}|pip install\W+k8sedu\b{without_url}")
-    files = [*(ROOT / "k8sedu").rglob("*.py"), *(ROOT / "docs").glob("*.md"), *ROOT.glob("*.md")]
+    files = [*(ROOT / "k8sedu").rglob("*.py"), *(ROOT / "docs").rglob("*.md"), *ROOT.glob("*.md")]
     files.append(ROOT / "hatch_build.py")
     assert [path for path in files if by_name.search(path.read_text(encoding="utf-8"))] == []

@@ -1,4 +1,4 @@
-"""A real JupyterHub on loopback, with the wheel and the nbgrader settings of docs/hub.md.
+"""A real JupyterHub on loopback, with the wheel and the nbgrader settings of docs/guides/hub.md.
 
 The hub's one user is the user of this test, who is the student in one folder and the instructor in
 another.
@@ -165,14 +165,16 @@ def test_homework_goes_out_and_back(campus: Campus) -> None:
     """With the manual's commands, the student gets only their own notebook, and their feedback."""
     exchange = campus.folder / "exchange"
     exchange.mkdir()
-    settings = code_block("hub.md", "exchange.configure").replace("/srv/exchange", str(exchange))
+    settings = code_block("guides/hub.md", "exchange.configure").replace(
+        "/srv/exchange", str(exchange)
+    )
     for place in ("teacher", "student"):
         campus.run(place, "mkdir .jupyter")
         (campus.folder / place / ".jupyter" / "nbgrader_config.py").write_text(settings, "utf-8")
     (campus.folder / "teacher" / "class.csv").write_text(f"student\n{USER}\nada\n", "utf-8")
 
     def follow(place: str, containing: str) -> str:
-        lines = code_block("hub.md", containing).splitlines()
+        lines = code_block("guides/hub.md", containing).splitlines()
         commands = [line.partition("#")[0] for line in lines]
         unsandboxed = "grade " if has_sandbox() else "grade --unsandboxed "
         return "".join(campus.run(place, line.replace("grade ", unsandboxed)) for line in commands)
@@ -183,7 +185,7 @@ def test_homework_goes_out_and_back(campus: Campus) -> None:
     notebook = json.loads(file.read_text(encoding="utf-8"))
     assert notebook["metadata"]["k8sedu"]["homework"]["student"] == USER
     (cell,) = (each for each in notebook["cells"] if "def numbers(" in "".join(each["source"]))
-    cell["source"] = code_block("tutorial-assistant.md", "def numbers(")
+    cell["source"] = code_block("tutorials/assistant.md", "def numbers(")
     file.write_text(json.dumps(notebook), encoding="utf-8")
     assert "WARNING" not in follow("student", "nbgrader submit")
     follow("teacher", "nbgrader collect")

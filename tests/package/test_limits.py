@@ -34,13 +34,13 @@ HUGE = 2_000_000_000
 
 
 def test_the_documentation_lists_every_limit() -> None:
-    """The table in docs/limits.md is the table in the code; on failure, paste the printed rows."""
+    """The table in the manual is the table in the code; on failure, paste the printed rows."""
     rows = [
         f"| {limit.what} | {limit} | `{name}` |"
         for name, limit in vars(limits).items()
         if isinstance(limit, limits.Limit)
     ]
-    page = (ROOT / "docs" / "limits.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs" / "reference" / "limits.md").read_text(encoding="utf-8")
     assert re.findall(r"^\|.*\| `[A-Z_]+` \|$", page, re.MULTILINE) == rows, "\n".join(rows)
 
 

@@ -14,7 +14,8 @@ def test_the_pages_are_up_to_date() -> None:
     """`make notebooks` has nothing to change, and each table is on a page."""
     assert [path.name for path, _ in tables.changes(ROOT)] == []
     text = "".join(
-        (ROOT / name).read_text("utf-8") for name in ("README.md", "README.zh.md", "docs/course.md")
+        (ROOT / name).read_text("utf-8")
+        for name in ("README.md", "README.zh.md", "docs/guides/course.md")
     )
     assert [name for name, table in tables.TABLES.items() if table() not in text] == []
 
@@ -27,6 +28,6 @@ def test_only_tables_and_links_are_rewritten(tmp_path: Path) -> None:
     readme = tmp_path / "README.md"
     readme.write_text(page.format("outdated", "34_write_raft.ipynb"), encoding="utf-8")
     assert tables.update(tmp_path) == [readme]
-    table = syllabus.path_table(folder="../notebooks")
+    table = syllabus.path_table(folder="../../notebooks")
     assert readme.read_text(encoding="utf-8") == page.format(table, "04_write_raft.ipynb")
     assert tables.update(tmp_path) == []

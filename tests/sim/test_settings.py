@@ -37,7 +37,7 @@ from k8sedu.sim import Network, crash
 from k8sedu.sim.settings import SettingWarning, UnknownParameterError
 from k8sedu.workload import Job, Machine, Resources, Workload
 
-PAGE = (Path(__file__).parents[2] / "docs" / "python.md").read_text(encoding="utf-8")
+PAGE = (Path(__file__).parents[2] / "docs" / "guides" / "python.md").read_text(encoding="utf-8")
 POD = "{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {containers: [{name: a, image: a}]}}"
 MODELS = {"raft": raft, "etcd": etcd, "borg": borg, "scheduler": scheduler, "service": service}
 SIMULATES: dict[str, Callable[..., Trace]] = {

@@ -186,7 +186,9 @@ def test_a_task_of_ones_own(tmp_path: Path) -> None:
 
 def test_the_task_on_the_page(tmp_path: Path) -> None:
     """The example in the documentation can be solved."""
-    page = (Path(__file__).parents[3] / "docs" / "practice.md").read_text(encoding="utf-8")
+    page = (Path(__file__).parents[3] / "docs" / "guides" / "practice.md").read_text(
+        encoding="utf-8"
+    )
     own = tmp_path / "breakfast.py"
     own.write_text(page.rpartition("```python\n")[2].partition("```")[0], encoding="utf-8")
     task = draw(find(str(own)), 0)

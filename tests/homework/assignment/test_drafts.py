@@ -16,7 +16,7 @@ from k8sedu.homework.assignment.assignment import AssignmentError, load, rehears
 from k8sedu.homework.marking.marking import mark
 from tests.homework.conftest import from_text, grade_answers
 
-DOCS = Path(__file__).parents[3] / "docs" / "homework-writing.md"
+DOCS = Path(__file__).parents[3] / "docs" / "guides" / "homework-writing.md"
 
 
 def call(*words: str) -> str:

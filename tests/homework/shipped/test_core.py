@@ -105,7 +105,7 @@ def test_no_mutant_of_a_solution_survives() -> None:
 
 def test_the_tutorial_prints_no_solution() -> None:
     """Students can read the manual."""
-    tutorial = (Path(__file__).parents[3] / "docs/tutorial-assistant.md").read_text("utf-8")
+    tutorial = (Path(__file__).parents[3] / "docs/tutorials/assistant.md").read_text("utf-8")
     (attempt,) = re.findall(r"```python\n(.*?)```", tutorial, re.DOTALL)
     assert "crashed servers" in faults_of(CORE, "q1a", attempt)
     lines = (

@@ -40,11 +40,11 @@ def test_the_comparison_finds_a_planted_difference(steps, fault):
 
 
 def test_the_manual_counts_the_recordings():
-    """`docs/trust.md` has the numbers of equal answers, other wordings and notices."""
+    """`docs/reference/accuracy.md` has the numbers of equal answers, other wordings and notices."""
     steps = [step for session in SESSIONS.values() for step in session.steps]
     commands = [step for step in steps if not step.command.startswith("sleep ")]
     notices = sum(bool(step.notices) for step in commands)
     wordings = sum(bool(step.wording) and not step.notices for step in commands)
     same = len(commands) - notices - wordings
-    manual = (FOLDER.parents[3] / "docs" / "trust.md").read_text(encoding="utf-8")
+    manual = (FOLDER.parents[3] / "docs" / "reference" / "accuracy.md").read_text(encoding="utf-8")
     assert f"{same:,} print the same, {wordings} differ in wording, and {notices} have" in manual

@@ -24,7 +24,7 @@ STARTS = {
     ".pdf": b"%PDF",
     ".pptx": b"PK",
 }
-MANUAL = Path(__file__).parents[3] / "docs" / "export.md"
+MANUAL = Path(__file__).parents[3] / "docs" / "guides" / "export.md"
 
 
 @pytest.mark.parametrize("suffix", FORMATS)
@@ -107,7 +107,7 @@ def test_the_manual_starts_with_a_split_vote(
     assert captions[6].startswith("Split vote")
     assert captions[9].startswith("In the end, n3 leads term 3")
     scenario = tmp_path / "split-vote.scenario"
-    tutorial = MANUAL.with_name("tutorial-lecturer.md").read_text(encoding="utf-8")
+    tutorial = (MANUAL.parents[1] / "tutorials" / "lecturer.md").read_text(encoding="utf-8")
     scenario.write_text(tutorial.split("```text\n")[1].split("```")[0])
     for run in (names["run"], raft.run_scenario(scenario)):
         running = [(it.actor, it.detail.term) for it in run.where("become_candidate")]

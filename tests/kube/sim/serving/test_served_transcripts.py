@@ -34,7 +34,7 @@ DIFFERENT: dict[str, str] = {
     "a class of storage is there from the beginning": r"get sc$",
     "chance": r"describe (rs|limitrange defaults)$|reason=TaintManagerEviction|helm status",
 }
-"""Reason for a difference → the affected lines. docs/kubectl-reference.md has them."""
+"""Reason for a difference → the affected lines. docs/reference/kubectl-reference.md has them."""
 
 
 def without_guess(stdout, stderr, code):
