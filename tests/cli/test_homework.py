@@ -283,3 +283,21 @@ def test_marks_that_were_filled_in_are_kept(here: Path) -> None:
     (here / "manual.csv").write_text("my work")
     assert "was renamed to manual.1.csv" in call("manual", "out", "grades.csv").output
     assert (here / "manual.1.csv").read_text() == "my work"
+
+
+def test_a_folder_with_two_assignments_needs_a_choice(here: Path) -> None:
+    """A hub collects all assignments in one folder. A graded table keeps its assignment."""
+    for name, students in (("etcd", ["ada", "bob"]), ("raft", ["ada", "bob", "chen"])):
+        call("release", name, "--students", "class.csv", "-o", name)
+        for student in students:
+            (here / "submitted" / student).mkdir(parents=True, exist_ok=True)
+            (here / name / student).rename(here / "submitted" / student / name)
+    answer(here / "submitted" / "ada" / "etcd" / "etcd.ipynb")
+    grade = ("grade", "submitted", "-o", "etcd.csv", *WALLS)
+    refused = call(*grade)
+    assert refused.exit_code != 0
+    assert "several assignments ('etcd', 'raft'); choose one with --assignment" in refused.output
+    assert not (here / "etcd.csv").exists()
+    for choice in (("--assignment", "etcd"), ()):
+        assert call(*grade, *choice).exit_code == 0
+        assert float(rows(here / "etcd.csv")[0]["q1"]) == 8

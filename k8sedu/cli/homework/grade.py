@@ -78,7 +78,10 @@ def _folder(_: click.Context, __: click.Parameter, path: Path) -> Path:
     "--assignment",
     "source",
     metavar="NOTEBOOK",
-    help="The instructor's notebook; by default, the assignment named in the submissions.",
+    help=(
+        "The instructor's notebook, or the name of a built-in assignment; by default, the"
+        " assignment named in the submissions."
+    ),
 )
 @students_option()
 @groups_option
@@ -394,7 +397,7 @@ def _assignment(
             err=True,
         )
     notebooks = [notebook.path for entry in found for notebook in entry.notebooks if notebook.path]
-    owners = list(roster.owners(found))
+    owners = roster.owners(found) if source else editions.owners_of_one_assignment(found, store)
     loaded = editions.find(store, source, owners, notebooks)
     other = None if source else editions.unused(loaded)
     # A file that the instructor names grades everyone.

@@ -29,7 +29,7 @@ from k8sedu.homework.assignment.assignment import (
 )
 from k8sedu.homework.assignment.notebook import Notebook
 from k8sedu.homework.marking.results import Result, Store
-from k8sedu.homework.submissions import sources
+from k8sedu.homework.submissions import roster, sources
 from k8sedu.homework.submissions.owners import Owner
 from k8sedu.host.files import write_whole
 
@@ -37,6 +37,8 @@ EARLIER = "_assignment-{}.ipynb"
 """File name for the copy of an earlier version, which contains the hash of that edition."""
 ALIKE = 0.5
 """Minimum share of questions and checks that two versions of an assignment have in common."""
+SEVERAL = 0.25
+"""If fewer than this share of the students have several assignments, they added one by mistake."""
 
 
 def find(
@@ -66,6 +68,30 @@ def find(
         loaded = load(kept)
     is_same = _is_version_of(before, loaded.notebook)
     return loaded._replace(name=store.assignment or loaded.name) if is_same else loaded
+
+
+def owners_of_one_assignment(entries: Sequence[roster.Entry], store: Store) -> list[Owner]:
+    """Return the owners from which `find` can tell the assignment, if the instructor names none.
+
+    nbgrader keeps all assignments of a student in one folder. A table that was graded before stays
+    with its assignment.
+
+    Raises:
+        AssignmentError: for a new table, many students have submitted several assignments.
+    """
+    owners = roster.owners(entries)
+    submitted = [{each.owner.assignment for each in entry.notebooks} - {""} for entry in entries]
+    several = [names for names in submitted if len(names) > 1]
+    if not several:
+        return owners
+    if store.assignment:
+        return [owner for owner in owners if owner.assignment == store.assignment] or owners
+    if len(several) < SEVERAL * sum(map(bool, submitted)):
+        return owners
+    names = ", ".join(sorted(repr(name[:60]) for name in set().union(*several))[:10])
+    raise AssignmentError(
+        f"the students have submitted several assignments ({names}); choose one with --assignment"
+    )
 
 
 def with_comparison_of_class(
