@@ -55,18 +55,18 @@ def check_exports() -> None:
 
 
 def check_grading() -> None:
-    """Follow the teaching assistant's tutorial: Ada answers one question, and Bob answers none."""
+    """Follow the teaching assistant's tutorial: Ada attempts one question, and Bob none."""
     Path("class.csv").write_text("student,name\nada,Ada\nbob,Bob\n", encoding="utf-8")
-    run_k8sedu("homework release etcd --students class.csv -o release")
-    path = Path("release/ada/etcd.ipynb")
+    run_k8sedu("homework release core --students class.csv -o release")
+    path = Path("release/ada/core.ipynb")
     notebook = json.loads(path.read_text(encoding="utf-8"))
-    (answer,) = (cell for cell in notebook["cells"] if "def numbers(" in "".join(cell["source"]))
+    (answer,) = (cell for cell in notebook["cells"] if "def winning_side(" in "".join(cell["source"]))
     answer["source"] = python_blocks("docs/tutorials/assistant.md")[0]
     path.write_text(json.dumps(notebook), encoding="utf-8")
-    run_k8sedu("homework grade release --students class.csv -o etcd.csv")
-    with Path("etcd.csv").open(encoding="utf-8-sig", newline="") as file:
-        points = {row["student"]: float(row["q1"]) for row in csv.DictReader(file)}
-    assert points == {"ada": 8, "bob": 0}, points
+    run_k8sedu("homework grade release --students class.csv -o core.csv")
+    with Path("core.csv").open(encoding="utf-8-sig", newline="") as file:
+        points = {row["student"]: float(row["points"]) for row in csv.DictReader(file)}
+    assert points == {"ada": 3, "bob": 0}, points
 
 
 def main() -> None:

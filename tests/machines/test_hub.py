@@ -23,6 +23,8 @@ import pytest
 from browser.chromium import PATIENCE_MS, starts_answering
 from support.needs import has_sandbox, path_of
 
+from k8sedu.homework.submissions.sources import find
+
 pytestmark = pytest.mark.needs("jupyterhub")
 
 DOCS = Path(__file__).parents[2] / "docs"
@@ -185,7 +187,9 @@ def test_homework_goes_out_and_back(campus: Campus) -> None:
     notebook = json.loads(file.read_text(encoding="utf-8"))
     assert notebook["metadata"]["k8sedu"]["homework"]["student"] == USER
     (cell,) = (each for each in notebook["cells"] if "def numbers(" in "".join(each["source"]))
-    cell["source"] = code_block("tutorials/assistant.md", "def numbers(")
+    solutions = json.loads(find("etcd").read_text(encoding="utf-8"))["cells"]
+    (solution,) = (each for each in solutions if "def numbers(" in "".join(each["source"]))
+    cell["source"] = solution["source"]
     file.write_text(json.dumps(notebook), encoding="utf-8")
     assert "WARNING" not in follow("student", "nbgrader submit")
     follow("teacher", "nbgrader collect")

@@ -88,7 +88,7 @@ def test_a_failure_has_its_events_its_reason_and_its_animation() -> None:
     judge = protocols.passes(TASK)
     value = report(TASK, SameTimeout)
     assert len(json.dumps(value)) <= VALUE_MAX
-    fault, (table,) = verdict(judge, value)
+    fault, (table,), _ = verdict(judge, value)
     assert "One server becomes the leader" in fault
     assert "needs a random election timeout" in fault
     assert "calm" in table.text()
