@@ -9,6 +9,7 @@ pictures are too large for that: they replace `<!-- make docs: gallery -->` only
 - `reference`: what `make reference` runs
 - `gallery`: runs the examples of `docs/gallery/` and draws their results
 - `api`, `commands`, `faults`, `steps`: the reference
+- `screenshot`: takes the picture of a slide in `docs/images/`
 - `search`: makes the names in the reference searchable
 - `markdown`: tables, anchors and docstrings as Markdown
 """

@@ -10,7 +10,7 @@ A line `<!-- KIND ID OPTIONS -->` begins a section, which becomes one cell of th
 
 The options are a slide type, `picture=ID` and `tag=NAME`. A line `<!-- note: ... -->` is for
 authors, and `<!-- slide: ... -->` for the deck only. The course's own sources are in `sources/`;
-docs/reference/lesson-format.md has an example.
+docs/guides/lesson-writing.md has an example.
 """
 
 from __future__ import annotations

@@ -68,16 +68,6 @@ def selection_table() -> str:
     return "\n".join(rows)
 
 
-def part_table(folder: str = "notebooks") -> str:
-    """Return the parts of the course, each with its first question."""
-    rows = ["| lessons | part | it begins with the question |", "|---|---|---|"]
-    for part in syllabus.PARTS:
-        first = part.lessons[0]
-        link = f"[{part.title.en}]({folder}/{first.file})"
-        rows.append(f"| {syllabus.span(part)} | {link} | {first.asks.en} |")
-    return "\n".join(rows)
-
-
 def core_table(language: str, folder: str) -> str:
     """Return the lessons of the core path, with links into this folder."""
     head = Words("| | lesson | minutes | question |", "| | 课程 | 分钟 | 问题 |")
@@ -95,9 +85,7 @@ def _as_code(names: Iterable[str | None]) -> str:
 
 TABLES: dict[str, Callable[[], str]] = {
     "lessons": lambda: syllabus.course_table(folder="../../notebooks"),
-    "paths": lambda: syllabus.path_table(folder="../../notebooks"),
     "selections": selection_table,
-    "parts": lambda: part_table("../../notebooks"),
     "core": lambda: core_table("en", "../../notebooks"),
     "readme": lambda: core_table("en", "notebooks"),
     "readme_zh": lambda: core_table("zh", "notebooks/zh"),

@@ -14,7 +14,7 @@ from k8sedu.course.lesson_cells import for_showing
 from k8sedu.markup.notebook import Cell, Notebook
 from k8sedu.web.pages.notebook import read
 
-MANUAL = Path(__file__).parents[2] / "docs" / "reference" / "lesson-format.md"
+MANUAL = Path(__file__).parents[2] / "docs" / "guides" / "lesson-writing.md"
 
 
 @pytest.fixture

@@ -22,12 +22,10 @@ def test_the_pages_are_up_to_date() -> None:
 
 def test_only_tables_and_links_are_rewritten(tmp_path: Path) -> None:
     """The text around them stays, and so does a link to a notebook that is not a lesson."""
-    page = (
-        "notebooks/07_mine.ipynb\n<!-- generated: paths -->\n{}\n<!-- /generated -->\nnotebooks/{}"
-    )
+    page = "notebooks/07_mine.ipynb\n<!-- generated: lessons -->\n{}\n<!-- /generated -->\nnotebooks/{}"
     readme = tmp_path / "README.md"
     readme.write_text(page.format("outdated", "34_write_raft.ipynb"), encoding="utf-8")
     assert tables.update(tmp_path) == [readme]
-    table = syllabus.path_table(folder="../../notebooks")
+    table = syllabus.course_table(folder="../../notebooks")
     assert readme.read_text(encoding="utf-8") == page.format(table, "04_write_raft.ipynb")
     assert tables.update(tmp_path) == []

@@ -115,4 +115,4 @@ def test_the_manual_starts_with_a_split_vote(
         votes = [(it.actor, it.detail.to) for it in run.where("grant_vote")]
         assert [vote for vote in votes if vote[1] in {"n2", "n4"}] == [("n3", "n2"), ("n5", "n4")]
         assert [it.detail.term for it in run.where("become_leader")] == [1, 3]
-        assert "Split vote" in str(raft.views.play(run).short().captions())
+        assert run.play(start="290ms").short().captions() == captions
