@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import re
 import shlex
+import shutil
 import webbrowser
 from pathlib import Path
 from zipfile import ZipFile
@@ -71,13 +72,26 @@ def give_points(path: Path) -> None:
 
 
 def submit_homework() -> None:
-    """Write what homework.md assumes: a class list, a notebook, and the platform's download."""
-    Path("class.csv").write_text("student\nada\n", encoding="utf-8")
-    run("k8sedu homework release raft --students class.csv")
-    released = Path("release/ada/raft.ipynb").read_text(encoding="utf-8")
-    Path("raft.ipynb").write_text(released.replace("YOUR ANSWER HERE", "A guess."), "utf-8")
+    """Write what homework.md assumes: a class list, Canvas's gradebook and download with Ada's
+    attempt from the tutorial, and a graded assignment with written answers.
+    """
+    Path("class.csv").write_text("student\nada\nbob\n", encoding="utf-8")
+    Path("gradebook.csv").write_text(
+        "Student,ID,SIS Login ID,Section,core (7)\n"
+        "Points Possible,,,,60\nAda,1,ada,A,\nBob,2,bob,A,\n",
+        encoding="utf-8",
+    )
+    run("k8sedu homework release core --students class.csv")
+    tutorial = BLOCK.findall((DOCS / "tutorials" / "assistant.md").read_text(encoding="utf-8"))
+    answer_as_ada(next(block[3] for block in tutorial if block[2] == "python"))
     with ZipFile("download.zip", "w") as download:
-        download.write("raft.ipynb", "ada_1_1_raft.ipynb")
+        download.write("release/ada/core.ipynb", "ada_1_1_core.ipynb")
+    shutil.rmtree("release")
+
+    run("k8sedu homework release raft --student ada -o written")
+    written = Path("written/ada/raft.ipynb")
+    written.write_text(written.read_text("utf-8").replace("YOUR ANSWER HERE", "A guess."), "utf-8")
+    run("k8sedu homework grade written -o raft.csv")
 
 
 def answer_as_ada(code: str) -> None:
