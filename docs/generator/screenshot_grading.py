@@ -5,12 +5,11 @@ They need a browser and poppler, so they are not among the reproducible `figures
 
 from __future__ import annotations
 
+import json
 import re
 import subprocess
 from contextlib import chdir
 from pathlib import Path
-
-import nbformat
 
 from k8sedu import quiz
 from k8sedu.cli import main
@@ -30,9 +29,11 @@ def save_feedback() -> None:
     tutorial = (DOCS / "tutorials" / "assistant.md").read_text("utf-8")
     (attempt,) = re.findall(r"```python\n(.*?)```", tutorial, re.DOTALL)
     run_homework("release core --student ada")
-    notebook = nbformat.read("release/ada/core.ipynb", as_version=4)
-    next(cell for cell in notebook.cells if "def winning_side" in cell.source).source = attempt
-    nbformat.write(notebook, "release/ada/core.ipynb")
+    path = Path("release/ada/core.ipynb")
+    notebook = json.loads(path.read_text("utf-8"))
+    cell = next(cell for cell in notebook["cells"] if "def winning_side" in "".join(cell["source"]))
+    cell["source"] = attempt
+    path.write_text(json.dumps(notebook), "utf-8")
     run_homework("grade release -o core.csv")
     run_homework("feedback core.csv")
     with chromium() as browser:
