@@ -60,7 +60,9 @@ def check_grading() -> None:
     run_k8sedu("homework release core --students class.csv -o release")
     path = Path("release/ada/core.ipynb")
     notebook = json.loads(path.read_text(encoding="utf-8"))
-    (answer,) = (cell for cell in notebook["cells"] if "def winning_side(" in "".join(cell["source"]))
+    (answer,) = (
+        cell for cell in notebook["cells"] if "def winning_side(" in "".join(cell["source"])
+    )
     answer["source"] = python_blocks("docs/tutorials/assistant.md")[0]
     path.write_text(json.dumps(notebook), encoding="utf-8")
     run_k8sedu("homework grade release --students class.csv -o core.csv")

@@ -10,7 +10,7 @@ from pathlib import Path
 from pygments.lexers.special import TextLexer
 from sphinx.application import Sphinx
 
-from generator import api, gallery, search
+from generator import api, gallery, redirects, search
 
 MARKER = re.compile(r"^<!-- make docs: ([a-z-]+) ?(\S*) -->$", re.MULTILINE)
 GENERATORS: dict[str, Callable[..., str]] = {
@@ -70,6 +70,7 @@ def setup(app: Sphinx) -> None:
     app.add_config_value("gallery_pictures", default=True, rebuild="env")
     app.add_lexer("csv", TextLexer)  # GitHub knows this language, and Pygments does not
     app.connect("source-read", _read)
+    app.connect("build-finished", redirects.write_pages)
     app.connect("doctree-read", search.register)
     app.add_search_language(search.English)
     for kind in search.ROWS.values():

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable
 from pathlib import Path
 
-from generator import api, commands, faults, steps
+from generator import api, commands, faults, models, steps
 
 FOLDER = Path(__file__).parent.parent / "reference"
 BLOCK = re.compile(
@@ -23,6 +23,10 @@ GENERATORS: dict[str, Callable[..., str]] = {
     "settings": faults.settings,
     "defaults": faults.defaults,
     "steps": steps.page,
+    "arguments": models.setting_table,
+    "views": models.view_table,
+    "tables": models.column_table,
+    "graphs": models.graph_table,
 }
 """The first word of a marker → the function that gets the second word, if there is one."""
 

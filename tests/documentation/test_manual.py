@@ -202,6 +202,7 @@ def test_the_site_is_complete(tmp_path: Path) -> None:
         loaded = re.findall(r'<(?:img|script|link)\b[^>]* (?:src|href)="([^"#?]+)', text)
         linked = re.findall(r'<a\b[^>]* href="(?!https?:|mailto:)([^"#?]+)', text)
         assert [path for path in loaded + linked if not (page.parent / path).exists()] == [], page
+    assert "url=guides/animations.html" in (tmp_path / "films.html").read_text(encoding="utf-8")
     cards = (tmp_path / "gallery" / "index.html").read_text(encoding="utf-8")
     for name, heading in re.findall(r'<a href="(\w+\.html)#([\w-]+)"><img', cards):
         assert f'id="{heading}"' in (tmp_path / "gallery" / name).read_text(encoding="utf-8")

@@ -1,21 +1,24 @@
-"""Tests that the tables of docs/guides/python.md agree with the models."""
+"""Tests that the guide to Python and the reference of the models agree with the models."""
 
 from __future__ import annotations
 
 import ast
+import inspect
 import re
-from functools import cache
 from pathlib import Path
 
 import pytest
+from generator import models
+from generator.models import MODELS, sample_run
 
 import k8sedu
-from k8sedu import Trace, etcd
+from k8sedu import etcd
 from k8sedu.kube.scheduler.builders import node, pod
-from k8sedu.trace.verbs import VERB_OF, View, verbs_of
+from k8sedu.trace.verbs import verbs_of
 
-PAGE = (Path(__file__).parents[2] / "docs" / "guides" / "python.md").read_text(encoding="utf-8")
-MODELS = ("raft", "etcd", "store", "borg", "scheduler", "service")
+DOCS = Path(__file__).parents[2] / "docs"
+PAGE = (DOCS / "guides" / "python.md").read_text(encoding="utf-8")
+REFERENCE = (DOCS / "reference" / "models.md").read_text(encoding="utf-8")
 CODE = re.compile(r"`([^`]+)`")
 
 
@@ -30,50 +33,22 @@ def read_rows(last_heading: str, model: str) -> list[list[str]]:
     return chosen
 
 
-@cache
-def sample_run(model: str) -> Trace:
-    """Return a short run with the default settings."""
-    if model == "store":
-        return etcd.run_commands("put a 1")
-    return getattr(k8sedu, model).simulate(duration="3s")
-
-
-def list_verbs(view: View) -> str:
-    """Return the verbs of a view. `plot` can draw a moment of any animation."""
-    view = view._replace(chart=view.chart or view.animation)
-    return ", ".join(verb for form, verb in VERB_OF.items() if getattr(view, form))
-
-
-@pytest.mark.parametrize("model", MODELS)
-def test_views(model: str) -> None:
-    """The page has each view with exactly its verbs, and the default view comes first."""
-    views = verbs_of(sample_run(model).system).views
-    rows = read_rows("verbs", model)
-    listed = {name: verbs for names, verbs in rows for name in CODE.findall(names)}
-    assert listed == {name: list_verbs(view) for name, view in views.items()}
-    assert next(iter(listed)) == next(iter(views))
-
-
-@pytest.mark.parametrize("model", MODELS)
-def test_columns(model: str) -> None:
-    """The page has each table with all its columns, except those named after plugins."""
-    run = sample_run(model)
-    listed = {name.strip("`"): text.split(", ") for name, _, text in read_rows("columns", model)}
-    assert listed == {
-        name: [column for column in run.to_dataframe(name) if column.islower()]
-        for name, view in verbs_of(run.system).views.items()
-        if view.table
-    }
-
-
-@pytest.mark.parametrize("model", [model for model in MODELS if model != "store"])
-def test_defaults(model: str) -> None:
-    """Passing the listed defaults changes nothing."""
-    rows = read_rows("settings, with their defaults", model)
-    pairs = [setting.split("=") for (cell,) in rows for setting in CODE.findall(cell)]
-    settings = {name: ast.literal_eval(value) for name, value in pairs}
-    run = getattr(k8sedu, model).simulate(duration="3s", **settings)
-    assert run.parameters == sample_run(model).parameters
+@pytest.mark.parametrize("model", ["raft", "etcd"])
+def test_defaults_in_words(model: str) -> None:
+    """Every argument has a row, and passing the defaults that the rows state changes nothing."""
+    simulate = getattr(k8sedu, model).simulate
+    rows = dict(
+        re.findall(r"^\| `(\w+)` \|.*?\| (.*) \|$", models.setting_table(model), re.MULTILINE)
+    )
+    assert rows.keys() == inspect.signature(simulate).parameters.keys() - models.SPELLED_OTHERWISE
+    settings = {}
+    for name, meaning in rows.items():
+        if stated := re.search(r", by default (\(.*?\)|\d+)", meaning):
+            settings[name] = ast.literal_eval(stated[1])
+        elif stated := re.search(r"; (on|off) by default", meaning):
+            settings[name] = stated[1] == "on"
+    assert len(settings) == 7
+    assert simulate(duration="3s", **settings).parameters == sample_run(model).parameters
 
 
 @pytest.mark.parametrize("model", [model for model in MODELS if model != "store"])
@@ -89,12 +64,12 @@ def test_script_lines(model: str) -> None:
 @pytest.mark.parametrize("model", [model for model in MODELS if model != "store"])
 def test_tables_without_frames(model: str) -> None:
     """Exactly the tables that the page names stay the same."""
-    assert "the tables `terms`, `placements` and etcd's `requests`;" in PAGE
+    assert "the tables `terms`, `placements` and etcd's `requests`;" in REFERENCE
     scripts = {"raft": "x=1", "etcd": 'put a 1; request "put a 2" to n2; get a'}
     settings = {"script": scripts[model], "clients": 1} if model in scripts else {}
     simulate = getattr(k8sedu, model).simulate
     full, bare = (simulate(duration="3s", frames=on, **settings) for on in (True, False))
-    for name in (name.strip("`") for name, *_ in read_rows("columns", model)):
+    for name in (name for name, view in verbs_of(full.system).views.items() if view.table):
         try:
             stays = bare.to_dataframe(name).equals(full.to_dataframe(name))
         except k8sedu.K8sEduError:

@@ -119,10 +119,12 @@ def leads_somewhere(page: Path, path: str, anchor: str) -> bool:
     }
 
 
-def test_every_page_is_in_the_readme() -> None:
-    """The README's table contains each page of docs/."""
-    linked = re.findall(r"\]\((docs/[\w/-]+\.md)\)", README.read_text(encoding="utf-8"))
-    assert set(DOCS) - {ROOT / path for path in linked} == set()
+def test_every_page_is_in_the_index() -> None:
+    """The manual's first page lists each page, and the README leads there."""
+    index = ROOT / "docs" / "index.md"
+    linked = re.findall(r"^- \[.*?\]\((.*?)\)", index.read_text(encoding="utf-8"), re.MULTILINE)
+    assert set(DOCS) - {index.parent / path for path in linked} == {index}
+    assert "(docs/index.md)" in README.read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize("page", [README, CHINESE_README], ids=lambda page: page.name)
@@ -215,12 +217,10 @@ def test_named_commands_exist() -> None:
 
 
 def test_named_functions_exist() -> None:
-    """The functions that the tables of the manual name exist; `scheduler` is short
-    for `kube.scheduler`.
-    """
+    """The functions that the manual's tables name exist; `scheduler` means `kube.scheduler`."""
     pages = (
-        (ROOT / "docs" / "guides" / name).read_text(encoding="utf-8")
-        for name in ("python.md", "animations.md")
+        (ROOT / "docs" / name).read_text(encoding="utf-8")
+        for name in ("reference/models.md", "guides/animations.md")
     )
     cells = [
         line.split("|")[1] for page in pages for line in page.splitlines() if line.startswith("| `")

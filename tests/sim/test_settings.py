@@ -5,11 +5,10 @@ from __future__ import annotations
 import pickle
 import re
 import warnings
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from datetime import timedelta
 from functools import partial
 from inspect import signature
-from pathlib import Path
 from typing import Any
 
 import numpy as np
@@ -37,7 +36,6 @@ from k8sedu.sim import Network, crash
 from k8sedu.sim.settings import SettingWarning, UnknownParameterError
 from k8sedu.workload import Job, Machine, Resources, Workload
 
-PAGE = (Path(__file__).parents[2] / "docs" / "guides" / "python.md").read_text(encoding="utf-8")
 POD = "{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {containers: [{name: a, image: a}]}}"
 MODELS = {"raft": raft, "etcd": etcd, "borg": borg, "scheduler": scheduler, "service": service}
 SIMULATES: dict[str, Callable[..., Trace]] = {
@@ -206,20 +204,15 @@ OTHER_VALUES: dict[str, dict[str, Any]] = {
 """Setting → a value other than its default, and what else the run needs, if anything."""
 
 
-def list_documented() -> Iterator[tuple[str, str]]:
-    for table in re.findall(r"settings, with their defaults \|\n.*\n((?:\|.*\n)+)", PAGE):
-        for models, cell in (line.strip("| ").split(" | ") for line in table.splitlines()):
-            for model in models.split(", "):
-                yield from ((model, name) for name in re.findall(r"`(\w+)=", cell))
-
-
 def split_case(model: str, name: str) -> tuple[Any, dict[str, Any]]:
     case = OTHER_VALUES[model][name]
     return case if isinstance(case, tuple) and isinstance(case[1], dict) else (case, {})
 
 
-@pytest.mark.parametrize(("model", "name"), list(list_documented()))
-def test_a_documented_setting_changes_the_steps(model: str, name: str) -> None:
+@pytest.mark.parametrize(
+    ("model", "name"), [(model, name) for model in OTHER_VALUES for name in OTHER_VALUES[model]]
+)
+def test_a_common_setting_changes_the_steps(model: str, name: str) -> None:
     """It does so with a generated workload, with your own, and with manifests. Only the number of
     nodes cannot change an input that has its own, and a warning says so.
     """

@@ -125,35 +125,52 @@ def simulate(
     >>> simulate("put a 1; crash leader; get a").where("client_reply")[-1].detail.answer
     '1'
 
-    The `script` is a text or a list of lines: faults, and commands such as `at 3s put a 1`, which
-    get a client by themselves. `leader`, `follower` and `client` are names. A line without a time
-    follows the previous one and its answer, and waits for a leader if it needs one. Without a
-    `duration` such as "30s", the run lasts 10 s, or until 4 s after the script.
+    The members are called n1 to nN, and clients c1 to cM. A run that violates an invariant of Raft
+    or etcd ends with a step of kind `violation`. The settings from `pre_vote` to `duplication` each
+    change one value of `config` or `network`. `k8sedu.etcd.sim.frames` describes what a run keeps.
 
-    `processes` are generator functions `(env, cluster)` that react to the run as SimPy processes;
-    see `k8sedu.raft.sim.processes.Controls`. What they do becomes part of the script.
-
-    `pre_vote` and `check_quorum` (both on), `election_timeout_ms` (1,000 to 2,000; one number means
-    up to twice as much), `heartbeat_ms` (100), `delay_ms` (0.5 to 6), `loss` and `duplication`
-    (both 0) each change one value of `config` or `network`.
-
-    The members are called n1 to nN, clients c1 to cM. `faults` are those of `k8sedu.sim.faults`; a
-    request is a command of `k8sedu.etcd.commands`, for a client, a member, or the current leader.
-    All invariants of Raft and etcd are checked after every step (without `frames`, only if `check`
-    is set). A run that violates one ends with a step of kind `violation`.
-
-    >>> from k8sedu.sim.faults import request
-    >>> trace = simulate(seed=7, duration_ms=4_000, faults=[request("put a 1", at_ms=3_000)])
-    >>> [(step.actor, step.detail.term, step.detail.revision) for step in trace.where("put")]
-    [('n1', 1, 2), ('n3', 1, 2), ('n2', 1, 2)]
-
-    `clients` is a number of writers or a `Clients`; `disk_ms` is the duration of a disk write (a
-    number or a range). `config` is in ticks of `tick_us`; the default is etcd's: heartbeats every
-    100 ms, elections after 1 to 2 s. `snapshot_count` is the number of entries between snapshots, 0
-    for none; `catch_up_entries` entries before a snapshot stay in memory for slow followers (etcd:
-    5,000). `spares` members run but join only with a fault such as `change n1 n2 n3 n4`. With
-    `lease_checkpoints`, a new leader continues to count long leases from their last checkpoint.
-    `k8sedu.etcd.sim.frames` describes the contents of a trace.
+    Args:
+        script: a text or a list of lines: faults, and commands such as `at 3s put a 1`, which get a
+            client by themselves. `leader`, `follower` and `client` are names. A line without a time
+            follows the previous one and its answer, and waits for a leader if it needs one.
+        size: the number of members.
+        seed: the seed of all delays and random choices.
+        duration: such as "30s"; by default 10 s, or until 4 s after the script.
+        processes: generator functions `(env, cluster)` that react to the run as SimPy processes;
+            see `k8sedu.raft.sim.processes.Controls`. What they do becomes part of the script.
+        pre_vote: whether a member asks for a PreVote before it raises its term; on by default.
+        check_quorum: whether a leader steps down when it hears from no majority; on by default.
+        election_timeout_ms: a range of multiples of 100, by default (1000, 2000). One number means
+            up to twice as much.
+        heartbeat_ms: the interval of heartbeats, by default 100; a multiple of 100, and less than
+            the election timeout.
+        delay_ms: the delay of a message: one time, or a range, by default (0.5, 6).
+        loss: the share of messages that are lost, by default 0.
+        duplication: the share of messages that arrive twice, by default 0.
+        duration_ms: the duration as a number.
+        faults: more lines of the script.
+        clients: a number of clients that write at random, or a `Clients`.
+        network: further settings of the network, as a `Network`.
+        config: further settings of Raft, as a `Config`, in ticks of `tick_us`.
+        rules: the safety rules of Raft that the members follow, as a `Rules`.
+        tick_us: the length of a tick in `config`.
+        disk_ms: the duration of a disk write: one time, or a range.
+        release: the release of etcd. Before 3.5.16, compaction drops a tombstone at the compacted
+            revision.
+        min_ttl_s: the shortest TTL of a lease; a shorter one is raised to it.
+        snapshot_count: the number of entries between snapshots; 0 for none.
+        catch_up_entries: how many entries before a snapshot stay in memory for slow followers
+            (etcd: 5,000).
+        order: the maximum number of children of an index node; 4 in `run_commands`.
+        page_records: the number of records per page; 4 in `run_commands`.
+        spares: the number of further members, which join only with a line such as
+            `change n1 n2 n3 n4`.
+        lease_checkpoints: whether a new leader continues to count long leases from their last
+            checkpoint.
+        quota_bytes: the size of the backend above which a member raises an alarm; 0 for no quota.
+        strict_reconfig_check: whether a change of members is refused if it would cost the quorum.
+        frames: whether each step keeps the state after it, which pictures need.
+        check: whether every invariant is checked after every step; by default, if `frames` is set.
 
     Raises:
         SimulationError, FaultError, CommandError, ConfigError, ClientsError: the parameters are not

@@ -80,7 +80,7 @@ def request_table(trace: Trace) -> pd.DataFrame:
 
 
 def command_table(trace: Trace) -> pd.DataFrame:
-    """Return one row for each command of `run_commands`; see `request_table`."""
+    """Return one row for each command of `run_commands`, with a cluster's outcomes."""
     rows: list[Row] = []
     watches: dict[int, Row] = {}
     for step in trace:

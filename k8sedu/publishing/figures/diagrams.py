@@ -1,4 +1,4 @@
-"""Diagrams of boxes and arrows for the manual: the architecture, and the homework workflow."""
+"""Diagrams of boxes and arrows for the manual: its terms, the architecture, and homework."""
 
 from __future__ import annotations
 
@@ -67,6 +67,32 @@ def _diagram(title: str, caption: str, arrows: Sequence[tuple[Box, str, Box]]) -
     return still(scene, title=title, language="en")
 
 
+def parts() -> str:
+    """Draw how the things that the manual names come from one another."""
+    script = Box(0, 0, "Script", ("what happens when:", "at 900ms crash leader"))
+    run = Box(1, 0, "Run", ("every step", "of one simulation"), is_key=True)
+    view = Box(2, 0, "View", ("one aspect of the run,", "such as its terms"))
+    chart = Box(3, 0, "Chart", ("or a table,", "or a graph"))
+    lab = Box(1, 1, "Lab", ("an animation", "that you can change"))
+    animation = Box(2, 1, "Animation", ("the view,", "step by step"))
+    walkthrough = Box(3, 1, "Walkthrough", ("an animation built up", "sentence by sentence"))
+    lesson = Box(2, 2, "Lesson", ("a notebook with", "questions and tasks"))
+    deck = Box(3, 2, "Deck", ("slides as HTML,", "PDF or PowerPoint"))
+    arrows = [
+        (script, "simulate", run),
+        (run, "has", view),
+        (view, "plot", chart),
+        (view, "play", animation),
+        (animation, "lab", lab),
+        (lab, "fork", run),
+        (animation, "Say", walkthrough),
+        (animation, "is part of", lesson),
+        (lesson, "slides", deck),
+    ]
+    caption = "Every picture is drawn from a **run**."
+    return _diagram("From a script to a deck", caption, arrows)
+
+
 def architecture() -> str:
     """Draw the path from a model to a picture, with the trace as the only link."""
     lab = Box(0, 0, "Lab", ("<system>/lab", "clicks become faults"))
@@ -110,6 +136,7 @@ def homework() -> str:
 
 
 FIGURES: dict[str, Draw] = {
+    "manual-parts.svg": titled("Script, run, view, animation, lab, lesson and deck", parts),
     "manual-architecture.svg": titled("The architecture of k8sedu", architecture),
     "manual-homework.svg": titled("The files and commands of one assignment", homework),
 }

@@ -106,7 +106,7 @@ def journey(language: str) -> str:
         "at 1s create deployment web --image=nginx",
         "at 1s expose deployment web --port=80",
     ]
-    film = kube.simulate(commands=commands, duration_s=10).follow("web").film
+    film = kube.simulate(commands, duration="10s").follow("web").film
     frame = next(each for each in film.frames if each.kind == "scheduler")
     return still(frame.scene, frame.time_us, language=language)
 

@@ -5,10 +5,9 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from k8sedu import kube, raft
+from k8sedu import Say, Trace, Words, kube, raft
 from k8sedu.homework.judges.controllers import DEFINITION
 from k8sedu.publishing.figures import Draw, titled
-from k8sedu.sim.network import Network
 from k8sedu.stage.export.formats import FORMATS, exported
 from k8sedu.stage.export.options import Options
 from k8sedu.stage.plots import charts
@@ -16,19 +15,86 @@ from k8sedu.stage.widgets.player import Player
 
 README_WIDTH = 680
 """At this width, the animation and the commands below it fit on the first screen of a laptop."""
+ELECTION = (
+    Say(
+        Words(
+            "Three servers keep the same data. One is the **leader**.",
+            "三台服务器保存同样的数据，其中一台是**领导者**。",
+        ),
+        at="250ms",
+        show="servers",
+    ),
+    Say(
+        Words("It sends **heartbeats** to its followers.", "它向跟随者发送**心跳**。"),
+        at="heartbeat_timeout",
+        show="messages",
+    ),
+    Say(
+        Words("Each heartbeat resets an **election timer**.", "每次心跳都会重置**选举计时器**。"),
+        at="320ms",
+        show="timers",
+    ),
+    Say(
+        Words("The leader crashes, so the timers run down.", "领导者崩溃了，计时器不再被重置。"),
+        at="crash",
+    ),
+    Say(
+        Words(
+            "{actor}'s timer expires first, so it asks for **votes**.",
+            "{actor} 的计时器最先到期，于是它请求**投票**。",
+        ),
+        at="become_candidate",
+    ),
+    Say(
+        Words(
+            "Two of three votes are a **quorum**: {actor} is the new leader.",
+            "三票中得到两票就达到**法定人数**，{actor} 成为新的领导者。",
+        ),
+        at="become_leader",
+    ),
+)
 
 
 def _split_vote() -> Player:
-    faults = ["at 0 timeout n1", "at 350 crash n1"]
-    network = Network(delay_ms=(12, 24))
-    run = raft.simulate(seed=336, duration_ms=820, network=network, faults=faults)
-    return raft.views.play(run, start_ms=290).short()
+    script = "at 0 timeout n1; at 350ms crash n1"
+    run = raft.simulate(script, seed=336, duration="820ms", delay_ms=(12, 24))
+    return run.play(start="290ms").short()
 
 
-def moving_election(language: str) -> str:
-    """Export a split vote as an animated SVG."""
+def _moving(player: Player, language: str) -> str:
     options = Options(language=language, theme="light", width=README_WIDTH)
-    return exported(_split_vote().film, FORMATS[".svg"], options).decode()
+    return exported(player.film, FORMATS[".svg"], options).decode()
+
+
+def moving_election(language: str = "en") -> str:
+    """Export a split vote as an animated SVG."""
+    return _moving(_split_vote(), language)
+
+
+def moving_walkthrough(language: str) -> str:
+    """Export the walkthrough that opens the README as an animated SVG."""
+    run = raft.simulate("at 0 timeout n1; at 350ms crash n1", size=3, duration="800ms")
+    return _moving(run.walkthrough(ELECTION, language=language), language)
+
+
+def _takeover() -> Trace:
+    """Return the run that grows through the guide to Python."""
+    return raft.simulate("at 900ms crash leader", seed=7)
+
+
+def explained_takeover() -> str:
+    """Draw the last sentence of that guide's walkthrough."""
+    sentences = [
+        Say("n5 is the **leader**.", at="850ms", show="servers, timers"),
+        Say("It crashes, and its heartbeats stop.", at="crash"),
+        Say("{actor} times out, and wins term {term}.", at="become_leader", show="votes"),
+    ]
+    return _last(_takeover().walkthrough(sentences))
+
+
+def takeover_terms() -> str:
+    """Chart the terms of that run."""
+    return charts.svg(_takeover().plot("terms", language="en"))
 
 
 def slide() -> str:
@@ -38,14 +104,12 @@ def slide() -> str:
 
 def takeover() -> str:
     """Draw the election that follows the crash of the first leader."""
-    run = raft.simulate(size=5, seed=7, faults=["at 900 crash n5"])
-    return _last(raft.views.play(run), "become_leader")
+    return _last(_takeover().play(), "become_leader")
 
 
 def partition() -> str:
     """Chart the terms of a server that is partitioned away and returns, without PreVote."""
-    faults = ["at 600 partition n1 | n2 n3 n4 n5 until 2000"]
-    run = raft.simulate(size=5, seed=7, duration_ms=3_000, faults=faults)
+    run = raft.simulate("at 600ms partition n1 | n2 n3 n4 n5 until 2s", seed=7, duration="3s")
     return charts.svg(raft.views.term_timeline(run, language="en"))
 
 
@@ -96,12 +160,15 @@ def _last(player: Player, kind: str = "") -> str:
 
 
 FIGURES: dict[str, Draw] = {
-    "manual-election.svg": titled(
-        "Raft: a split vote, then a new leader", partial(moving_election, "en")
+    "manual-election.svg": titled("Raft: a split vote, then a new leader", moving_election),
+    "manual-walkthrough.svg": titled(
+        "Raft: an election, sentence by sentence", partial(moving_walkthrough, "en")
     ),
-    "manual-election-zh.svg": titled(
-        "Raft：选票被瓜分，随后选出新的领导者", partial(moving_election, "zh")
+    "manual-walkthrough-zh.svg": titled(
+        "Raft：逐句讲解一次选举", partial(moving_walkthrough, "zh")
     ),
+    "manual-explained.svg": titled("A walkthrough: n1 wins term 2", explained_takeover),
+    "manual-terms.svg": titled("Raft: the term of each server over time", takeover_terms),
     "manual-slide.svg": titled("A split vote on a slide", slide),
     "manual-takeover.svg": titled("Raft: n5 crashes, and n1 wins term 2", takeover),
     "manual-partition.svg": titled("Raft: a server returns with a higher term", partition),

@@ -99,34 +99,41 @@ def simulate(
     >>> run.where("crash")[0].actor == run.where("restart")[0].actor
     True
 
-    The `script` is a text or a list of lines: faults, and writes such as `x=4`. `leader` and
-    `follower` are names. A line without a time follows the previous one, and waits for a leader if
-    it needs one. Without a `duration` such as "5s", the run lasts 3 s, or until 1 s after the
-    script.
+    The servers are called n1 to nN, and clients c1 to cM. A run that violates an invariant ends
+    with a step of kind `violation`. The settings from `pre_vote` to `duplication` each change one
+    value of `config` or `network`.
 
-    `processes` are generator functions `(env, cluster)` that react to the run as SimPy processes;
-    see `k8sedu.raft.sim.processes.Controls`. What they do becomes part of the script.
-
-    `pre_vote` and `check_quorum` (both off), `election_timeout_ms` (150 to 300; one number means up
-    to twice as much), `heartbeat_ms` (75), `delay_ms` (0.5 to 6), `loss` and `duplication` (both 0)
-    each change one value of `config` or `network`.
-
-    The servers are called n1 to nN, clients c1 to cM. `logs` gives servers initial logs, as the
-    terms of their entries. A `situation` (a `Situation` or its text) replaces `size` and `logs`: it
-    also gives names, terms, commit indexes, a leader and crashed servers. `spares` are servers that
-    run but are not members yet. Every invariant is checked after every step (without `frames`, only
-    if `check` is set). A run that violates one ends with a step of kind `violation`.
-
-    >>> from k8sedu.sim.faults import crash
-    >>> trace = simulate(size=3, seed=7, duration_ms=1_000, faults=[crash("n1", at_ms=500)])
-    >>> trace.where("become_leader")[0].detail.term
-    1
-
-    `clients` is a number or a `Clients`; `disk_ms` is the duration of a disk write (a number or a
-    range); one write covers all requests that wait, and a leader sends entries while it writes
-    them; `tick_us` is the length of a tick in `config`: with 1,000, its timers are in milliseconds.
-    Without `frames`, the trace contains the steps but not the state after each, which is useful for
-    counting in long runs.
+    Args:
+        script: a text or a list of lines: faults, and writes such as `x=4`. `leader` and `follower`
+            are names. A line without a time follows the previous one, and waits for a leader if it
+            needs one.
+        size: the number of servers.
+        seed: the seed of all delays and random choices.
+        duration: such as "5s"; by default 3 s, or until 1 s after the script.
+        processes: generator functions `(env, cluster)` that react to the run as SimPy processes;
+            see `k8sedu.raft.sim.processes.Controls`. What they do becomes part of the script.
+        pre_vote: whether a server asks for a PreVote before it raises its term; off by default.
+        check_quorum: whether a leader steps down when it hears from no majority; off by default.
+        election_timeout_ms: a range, by default (150, 300). One number means up to twice as much.
+        heartbeat_ms: the interval of heartbeats, by default 75; less than the election timeout.
+        delay_ms: the delay of a message: one time, or a range, by default (0.5, 6).
+        loss: the share of messages that are lost, by default 0.
+        duplication: the share of messages that arrive twice, by default 0.
+        duration_ms: the duration as a number.
+        faults: more lines of the script.
+        clients: a number of clients that write at random, or a `Clients`.
+        network: further settings of the network, as a `Network`.
+        config: further settings of the servers, as a `Config`.
+        rules: the safety rules that the servers follow, as a `Rules`.
+        tick_us: the length of a tick in `config`: with 1,000, its timers are in milliseconds.
+        disk_ms: the duration of a disk write: one time, or a range. One write covers all requests
+            that wait, and a leader sends entries while it writes them.
+        spares: the number of further servers, which run but are not members until a `change`.
+        logs: each server's initial log, as the terms of its entries.
+        situation: a `Situation` or its text, instead of `size` and `logs`. It also gives names,
+            terms, commit indexes, a leader and crashed servers.
+        frames: whether each step keeps the state after it, which pictures need.
+        check: whether every invariant is checked after every step; by default, if `frames` is set.
 
     Raises:
         SimulationError, FaultError, ConfigError, ClientsError: the parameters are not valid.

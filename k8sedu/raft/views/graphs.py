@@ -19,8 +19,9 @@ ATTRIBUTES = ("status", "role", "term", "leader", "voted_for", "commit_index", "
 def network_graph(trace: Trace, step: Step) -> nx.Graph[str]:
     """Return who can reach whom: an edge joins two running servers whose link works both ways.
 
-    A node has `ATTRIBUTES` and `is_voter`. The graph has `quorum`, the number of votes that a
-    leader needs, and `blocked`, the (sender, receiver) of each cut link.
+    A node has `status`, `role`, `term`, `leader`, `voted_for`, `commit_index`, `is_voter`, and in
+    etcd `revision`. The graph has `quorum`, the number of votes that a leader needs, and `blocked`,
+    the (sender, receiver) of each cut link.
 
     >>> from k8sedu import raft
     >>> graph = raft.simulate(size=3, faults=["at 0 crash n1"], duration_ms=9).to_networkx()
@@ -40,7 +41,7 @@ def network_graph(trace: Trace, step: Step) -> nx.Graph[str]:
 
 def vote_graph(trace: Trace, step: Step) -> nx.DiGraph[str]:
     """Return who voted for whom: an edge leads from a voter to its candidate, and has the voter's
-    current `term`. A candidate's own vote is a loop. The nodes are those of `network_graph`.
+    current `term`. A candidate's own vote is a loop. The nodes are those of `election`.
     """
     frame = frame_of(step)
     graph: nx.DiGraph[str] = nx.DiGraph(quorum=_quorum(trace, frame))

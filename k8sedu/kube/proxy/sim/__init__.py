@@ -156,7 +156,7 @@ def simulate(
             without a `nodeName` go to the nodes in turn. Addresses, probes and hooks are not read.
         service_name: which Service to use, if `objects` has several.
         duration: such as "10s"; by default 6 s, or until 3 s after a line beyond that.
-        mode: the mode of kube-proxy on every node.
+        mode: the mode of kube-proxy on every node: iptables, ipvs, nftables or userspace.
         nodes: the number of nodes. Each has one client Pod, such as `client-1`.
         pods: the number of Pods, `web-1` …, on the nodes in turn.
         seed: the seed of all delays and random choices.
@@ -166,7 +166,7 @@ def simulate(
         protocol: TCP or UDP.
         affinity_seconds: session affinity by client; 0 for none.
         internal_policy: Cluster or Local.
-        scheduler: the scheduler of IPVS mode.
+        scheduler: the scheduler of IPVS mode, such as rr, lc or sh.
         endpoints_delay_ms: the time from a Pod's change until the controller has updated the
             EndpointSlice: one time, or a minimum and a maximum.
         watch_delay_ms: the same for the time from that update until a node is notified.

@@ -91,8 +91,7 @@ def failover_table(traces: Traces) -> pd.DataFrame:
     """Return a table with a row per time span during which a node's rules contained a dead
     endpoint.
 
-    Columns: mode, node, endpoint, from_ms, until_ms, lasted_ms float64, lost int64 (requests that
-    this node sent to the dead endpoint in the meantime).
+    `lost` counts the requests that this node sent to the dead endpoint in the meantime.
 
     Raises:
         WalkError: there is no trace, or one is not a run of `kube.proxy.simulate` with frames.

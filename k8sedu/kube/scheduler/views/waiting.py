@@ -258,8 +258,7 @@ def _draw_bar(ax: Axes, scale: TimeScale, span: Span, lane: int, theme: Theme) -
 
 
 def backoff_table(trace: Trace) -> pd.DataFrame:
-    """Return each period of waiting: a row per Pod and period; columns pod str, queue str, from_s
-    float, seconds float, attempts int.
+    """Return one row for each period that a Pod waits in one of the scheduler's queues.
 
     Raises:
         QueueViewError: see `queue_timeline`.

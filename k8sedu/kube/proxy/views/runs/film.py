@@ -268,8 +268,7 @@ SENTENCES: Mapping[str, Words] = {
 def table(trace: Trace) -> pd.DataFrame:
     """Return a run as a table with one row per step.
 
-    Columns: time_ms float64, kind str, actor str, endpoint str (the Pod of a request), outcome str,
-    says str (in the chosen language).
+    `endpoint` is the Pod of a request, and `says` is the caption in the chosen language.
     """
     pods = addresses(trace)
     rows = [

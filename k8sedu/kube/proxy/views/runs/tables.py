@@ -63,10 +63,9 @@ def _with_pods(steps: tuple[Step, ...]) -> Iterator[tuple[Step, str | None]]:
 def connection_table(trace: Trace) -> pd.DataFrame:
     """Return one row per connection, including the long-lived ones.
 
-    Columns: time_ms, client, node (where it entered), pod and endpoint (missing if the rules chose
-    none), outcome, is_long_lived, duration_ms. A short connection takes no time, and is `answered`,
-    `lost`, `rejected`, `dropped` or `refused`. A long-lived one is still `open`, is `broken`, or
-    has `moved` to another Pod, as UDP can.
+    `node` is where it entered; `pod` and `endpoint` are missing if the rules chose none. A short
+    connection takes no time, and is `answered`, `lost`, `rejected`, `dropped` or `refused`. A
+    long-lived one is still `open`, is `broken`, or has `moved` to another Pod, as UDP can.
     """
     table = pd.DataFrame(connections_of(trace), columns=list(ConnectionRow._fields))
     return table.astype({"time_ms": float, "duration_ms": float, "is_long_lived": bool})
@@ -75,7 +74,7 @@ def connection_table(trace: Trace) -> pd.DataFrame:
 def request_table(trace: Trace) -> pd.DataFrame:
     """Return one row per request, which is a short connection, with the work of the node's rules.
 
-    Columns: those of `connection_table` up to outcome, then tries, rules_checked and reason.
+    The outcomes are those of a short connection.
     """
     table = connection_table(trace)
     table = table[~table["is_long_lived"]].drop(columns=["is_long_lived", "duration_ms"])
