@@ -1,4 +1,4 @@
-"""The file format of a trace: text with one step per line, so that you can read it and `diff` can
+"""The file format of a run: text with one step per line, so that you can read it and `diff` can
 compare it.
 
 Line 1 names the format, its version and the run. It is followed by one JSON array per step: index,

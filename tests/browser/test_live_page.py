@@ -147,7 +147,7 @@ def _write_code(page: Any) -> None:
     answer.get_by_role("cell", name="become_leader").wait_for()
     for written, shown in (
         ("raft.views.play(raft.simulate(size=group, duration_ms=50))", "Raft with 3 servers"),
-        ("\nraft.simulate(siez=3)", "line 2: TypeError"),
+        ("\nraft.simulate(siez=3)", "line 2: unknown setting 'siez'"),
         ("import pandas", "line 1: this needs pandas, which is not available in a page"),
         ("etcd.serve()", "line 1: a page cannot serve other programs"),
         ("print('on and on')\nwhile True: pass", "on and on"),

@@ -32,6 +32,7 @@ OTHER_SKIPS = {
     "test_served_memory.py": ("only Linux shows",),
     "test_served_secrets.py": ("one loopback address",),
     "test_served_transcripts.py": ("scenarios in one process",),
+    "test_sweep_bench.py": ("the goal is for two cores",),
 }
 """A file → the reasons of its further skips, none of which is a missing program or font."""
 LOOKUP = re.compile(r"which\(|has_sandbox|font|environ")

@@ -150,6 +150,7 @@ COLAB = {
     "traitlets": "5.7.1",
     "anywidget": "0.9.21",
     "click": "8.5.0",
+    "cloudpickle": "3.1.2",
     "cryptography": "50.0.2",
     "fonttools": "4.67.0",
     "matplotlib": "3.10.0",
@@ -163,7 +164,8 @@ COLAB = {
 }
 """What Google Colab has installed.
 
-Source: googlecolab/backend-info, pip-freeze.txt (2026-08-19; fonttools, pillow: commit 003ff57).
+Source: googlecolab/backend-info, pip-freeze.txt (2026-08-19; cloudpickle, fonttools, pillow:
+commit 003ff57).
 """
 
 
@@ -173,12 +175,12 @@ def test_colab_keeps_its_packages() -> None:
     """
     wishes = map(Requirement, PYPROJECT["project"]["dependencies"])
     replaced = [
-        str(wish)
+        wish.name
         for wish in wishes
         if wish.marker is None or wish.marker.evaluate({"sys_platform": "linux"})
         if not wish.specifier.contains(COLAB.get(wish.name, "0"))
     ]
-    assert replaced == ["simpy>=4.1"]  # the only one that Colab does not have
+    assert replaced == ["loky", "simpy"]  # the only ones that Colab does not have
     kernel = ("ipython", "ipywidgets", "traitlets")
     assert [version(locked("lowest")[name][0]) for name in kernel] == [
         COLAB[name] for name in kernel

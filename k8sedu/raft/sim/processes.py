@@ -169,7 +169,9 @@ def add_process_lines(
     recorder.env = env
     controls = Controls(env, world, pacing, parameters)
     for function in functions:
-        env.process(_run_process(function, env, controls))
+        events: Any = _run_process(function, env, controls)
+        events.__name__ = getattr(function, "__name__", "process")  # for `Process.name`
+        env.process(events)
     with recorder.running(parameters.duration_us, lambda: world.now_us):
         world.start()
         schedule_faults(world, pacing.kinds, parameters.faults)

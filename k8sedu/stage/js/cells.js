@@ -118,10 +118,9 @@ const SHOWN = {
   verdict: (detail) => (document.dispatchEvent(new CustomEvent("k8sedu-verdict", { detail })), []),
   table: (html) => {
     const parsed = new DOMParser().parseFromString(html, "text/html");
-    const { rows } = parsed.querySelector("table");
     const titles = [...parsed.querySelectorAll("div > p:first-child > b")].map((title) => h("p", {}, h("b", {}, title.textContent)));
     const cells = (row) => [...row.cells].map((cell) => h(cell.localName, {}, cell.textContent));
-    return [...titles, h("div", { class: "table" }, h("table", {}, h("tbody", {}, ...[...rows].map((row) => h("tr", {}, ...cells(row))))))];
+    return [...titles, ...[...parsed.querySelectorAll("table")].map(({ rows }) => h("div", { class: "table" }, h("table", {}, h("tbody", {}, ...[...rows].map((row) => h("tr", {}, ...cells(row)))))))];
   },
   film: ({ key, ...state }, answer) => {
     const film = h("div", { class: "k8sedu-film" });

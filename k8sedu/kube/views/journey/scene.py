@@ -345,7 +345,9 @@ def _draw_row(key: str, row: Row, box: Box, lead: float, color: str) -> Iterator
             f"{key}/mark", box.x - 4, box.y + 1, box.w + 8, box.h - 2, r=4, fill=f"wash:{color}"
         )
     x = box.x + lead + PAD + GAP
-    x += row.indent * (x + row.indent + widest(row.text) <= box.x + box.w)
+    # Only the line with the cause gives up its indentation, to show its value.
+    if not row.is_marked or x + row.indent + widest(row.text) <= box.x + box.w:
+        x += min(row.indent, box.w / 3)
     room = box.x + box.w - x
     note_width = widest(row.note, weight=600) + PAD
     # A user's own line matters more than our remark on it.
