@@ -38,7 +38,7 @@ MODULES = (
 LIVE_PARTS = ("memory", "python", "pages", "links", "cells", "live")
 FOLDER = files("k8sedu.stage") / "js"
 LAST_COMMENT = re.compile(r"(?<=[;{,]) // .*")
-NEEDLESS_BREAK = re.compile(r"(?<=\{)\n|(?<=;)\n(?=\}|const |return )")
+NEEDLESS_BREAK = re.compile(r"(?<=\{)\n|(?<=;)\n(?=\}|const |let |return |if |for )")
 """A line break at either end of a block, or between common statements."""
 SPACED_OPERATOR = re.compile(r"""("[^"\n]*"|`\n[^`]*`|[`'/].*[`'/"])| ?([,:?{}=<>|&!]+) ?""")
 """What may be a string or a regular expression, which keeps its spaces, or else an operator."""
@@ -93,7 +93,7 @@ def style() -> str:
     """Return the player's style sheet, starting with the colors of both themes."""
     rules = re.sub(r"/\*.*?\*/", "", _read("player.css"), flags=re.DOTALL)
     rules = re.sub(r" ?([{};]) ?|([:,]) ", r"\1\2", rules).replace(";}", "}")
-    return _slim(f"{_variables('light')}\n{_variables('dark')}\n{rules}")
+    return _slim(f"{_variables('light')}\n{_variables('dark')}\n{rules}").replace("}\n", "}")
 
 
 def _body() -> str:
