@@ -38,8 +38,8 @@ MODULES = (
 LIVE_PARTS = ("memory", "python", "pages", "links", "cells", "live")
 FOLDER = files("k8sedu.stage") / "js"
 LAST_COMMENT = re.compile(r"(?<=[;{,]) // .*")
-NEEDLESS_BREAK = re.compile(r"(?<=[{;])\n")
-"""A line break at the start of a block, or after a statement."""
+NEEDLESS_BREAK = re.compile(r"(?<=\{)\n|(?<=;)\n(?=\}|const |let |return |if |for |this\.)")
+"""A line break at either end of a block, or between common statements."""
 SPACED_OPERATOR = re.compile(r"""("[^"\n]*"|`\n[^`]*`|[`'/].*[`'/"])| ?([,:?{}=<>|&!]+) ?""")
 """What may be a string or a regular expression, which keeps its spaces, or else an operator."""
 
