@@ -91,10 +91,10 @@ def notebook(text: str) -> dict[str, Any]:
         "kernelspec": {"display_name": "Python 3", "language": "python", "name": "python3"},
         "language_info": {"name": "python"},
     }
-    return sealed({"cells": cells, "metadata": metadata, "nbformat": 4, "nbformat_minor": 5})
+    return add_seal({"cells": cells, "metadata": metadata, "nbformat": 4, "nbformat_minor": 5})
 
 
-def sealed(data: dict[str, Any]) -> dict[str, Any]:
+def add_seal(data: dict[str, Any]) -> dict[str, Any]:
     """Add the hashes to a new notebook that later show whether it was edited."""
     seal = {"text": digest(data["cells"]), "settings": _hash(json.dumps(_settings(data)))}
     data["metadata"]["k8sedu"]["homework"] |= seal

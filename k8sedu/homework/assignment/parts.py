@@ -20,7 +20,7 @@ def part_of(assignment: Assignment, wanted: Sequence[str], *, suffix: str = "") 
     Raises:
         AssignmentError: there is no such question.
     """
-    chosen = dict.fromkeys(_chosen(assignment, wanted))
+    chosen = dict.fromkeys(_read_names(assignment, wanted))
     questions = [one for one in assignment.questions if one.id in _ids(assignment, chosen)]
     order = [one.id for one in assignment.questions]
     listed = sorted(chosen, key=lambda name: order.index(_ids(assignment, [name])[0]))
@@ -41,7 +41,7 @@ def part_of(assignment: Assignment, wanted: Sequence[str], *, suffix: str = "") 
     return assemble(nb.parse(text.encode(), name=f"{name}.ipynb"))
 
 
-def _chosen(assignment: Assignment, wanted: Sequence[str]) -> Iterator[str]:
+def _read_names(assignment: Assignment, wanted: Sequence[str]) -> Iterator[str]:
     """Yield the names in lists such as `q1,2`, each with its `q`."""
     for word in re.findall(r"[^,\s]+", ",".join(wanted)) or [""]:
         name = f"q{word}" if word[:1].isdecimal() and not _ids(assignment, [word]) else word

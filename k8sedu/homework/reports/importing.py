@@ -18,7 +18,7 @@ from k8sedu.homework.answers.as_python import runnable
 from k8sedu.homework.assignment import from_otter
 from k8sedu.homework.assignment.assignment import AssignmentError
 from k8sedu.homework.assignment.beside import all_files_of
-from k8sedu.homework.assignment.drafts import sealed
+from k8sedu.homework.assignment.drafts import add_seal
 from k8sedu.homework.assignment.from_nbgrader import AUTOTEST, QUESTION
 from k8sedu.homework.assignment.notebook import HIDDEN, Notebook, region_lines
 from k8sedu.homework.marking.evidence import has_sandbox, values_of
@@ -54,7 +54,7 @@ def imported(notebook: Notebook) -> dict[str, Any]:
     metadata = {key: one for key, one in notebook.data.get("metadata", {}).items() if key in kept}
     files = from_otter.listed_files(notebook)
     own = {"homework": {"imported": notebook.name, **files}}
-    return sealed({**notebook.data, "cells": cells, "metadata": metadata | {"k8sedu": own}})
+    return add_seal({**notebook.data, "cells": cells, "metadata": metadata | {"k8sedu": own}})
 
 
 def list_losses(notebook: Notebook, folder: Path) -> Iterator[str]:

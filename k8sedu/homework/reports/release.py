@@ -144,7 +144,7 @@ def draw_pictures(assignment: Assignment, data: dict[str, Any], *, student: str,
             continue
         with speaking(assignment.language), beside.reachable(assignment.notebook):
             if cell.is_picture:
-                still = _drawn(cell.source, names)
+                still = _draw_cell(cell.source, names)
                 forms = {"text/html": still.html, "text/plain": still.text}
                 raw["outputs"] = [{"output_type": "display_data", "metadata": {}, "data": forms}]
             else:
@@ -152,7 +152,7 @@ def draw_pictures(assignment: Assignment, data: dict[str, Any], *, student: str,
                     exec(cell.source, names)  # the instructor's own code
 
 
-def _drawn(source: str, names: dict[str, Any]) -> Still:
+def _draw_cell(source: str, names: dict[str, Any]) -> Still:
     """Run a picture cell, and return the picture of its last line."""
     try:
         *above, last = ast.parse(source).body

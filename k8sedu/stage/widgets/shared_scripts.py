@@ -57,11 +57,11 @@ class SharedScripts:
         if cell and len(cells) < COPIES:
             cells.add(cell)
         call = f"<script>window.{function}?.()</script>"
-        return _compressed(script) + call if cell in cells or len(cells) < COPIES else call
+        return _compress_script(script) + call if cell in cells or len(cells) < COPIES else call
 
 
 @cache
-def _compressed(element: str) -> str:
+def _compress_script(element: str) -> str:
     """Return a script element that unpacks and runs the code of another one."""
     code = element.partition(">")[2].removesuffix("</script>")
     packed = base64.b64encode(gzip.compress(code.encode(), mtime=0)).decode()
