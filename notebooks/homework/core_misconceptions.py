@@ -40,11 +40,14 @@ def alive(lines):
     now, ttls, left, keys = 0, {{}}, {{}}, {{}}
     for verb, name, *rest in map(str.split, lines):
         if verb == "wait":
+            now += int(name)
             left = {{lease: time - int(name) for lease, time in left.items()}}
         elif verb == "grant":
-            ttls[name] = left[name] = int(rest[0])
+            ttls[name] = int(rest[0])
+            left[name] = {granted}
         elif verb == "put":
             keys[name] = rest[2:]
+            {put}
         elif verb == "revoke":
             {revoke}
         elif {renews}:
@@ -80,6 +83,8 @@ TEMPLATES = {
     "q4a": (
         ALIVE,
         {
+            "granted": "ttls[name]",
+            "put": "pass",
             "revoke": "left[name] = 0",
             "renews": "left[name] > 0",
             "renew": "left[name] = ttls[name]",
@@ -237,6 +242,14 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     "a terminating Pod still gets connections": (
         answer("q6", is_ready="pod['ready']"),
         {"readiness": 2, **OTHER_INPUTS},
+    ),
+    "a Pod listens on the port of its Service": (
+        answer("q6", port="service['port']"),
+        {"the target port": 1, **OTHER_INPUTS},
+    ),
+    "only the values of labels count": (
+        answer("q6", matches="{*service['selector'].values()} <= {*pod['labels'].values()}"),
+        {"the selector": 2, **OTHER_INPUTS},
     ),
     "the target port is 8080 by default": (
         answer("q6", port="service.get('targetPort', 8080)"),

@@ -19,6 +19,9 @@ from k8sedu.cli import main
 from k8sedu.homework.marking.results import HandMark, Result, Store
 from k8sedu.homework.reports.sending import SendingError, addressed
 from k8sedu.homework.submissions.class_list import read_roster
+from k8sedu.homework.submissions.matching import Class
+from k8sedu.homework.submissions.owners import Owner
+from k8sedu.homework.submissions.platforms import sender
 from k8sedu.homework.submissions.students import Student
 from k8sedu.host import operating_system
 
@@ -101,6 +104,21 @@ def test_personal_deadlines_count_and_a_penalty_is_explained() -> None:
     )
     write_sheet([*rows[:4], rows[3]], "newer.csv")
     assert exported("--students newer.csv")[4][0] == ""
+
+
+def test_an_override_after_grading_is_not_half_applied() -> None:
+    """The export refuses a penalty that the newer worksheet no longer supports."""
+    grade_class([(SUBMITTED, day(1), day(3))])
+    write_sheet([(SUBMITTED, day(4), day(3))], "newer.csv")
+    assert "now has the deadline" in call("export moodle grades.csv --students newer.csv", code=1)
+    call("grade submissions --students newer.csv")
+    assert exported("--students newer.csv")[0][0] == "10"
+
+
+def test_an_override_before_the_deadline_gets_a_note() -> None:
+    """No student has less time than the class."""
+    output = grade_class([(SUBMITTED, day(1, 2019), day(1)), (SUBMITTED, day(1), day(1))])
+    assert "earlier personal deadline of 1 student" in output
 
 
 @pytest.mark.parametrize(
@@ -193,6 +211,17 @@ def test_a_download_of_single_students_keeps_their_numbers(folder: str) -> None:
     """The groups may be the teacher's own, or Moodle may be older."""
     expected = {"ada": "Ada_71", "bob": "Bob_72", "cy": "Cy_73"}
     assert folders(folder, folder, "") == (expected, ())
+
+
+@pytest.mark.parametrize(
+    ("folder", "owner", "student"),
+    [("Renamed_72", "ada", "ada"), ("Renamed_72", "", ""), ("Bob_72", "", "bob")],
+)
+def test_the_id_of_a_renamed_group_names_no_participant(folder, owner, student) -> None:
+    """Bob is participant 72, and Ada's group has the id 72."""
+    sent = sender(f"{folder}_assignsubmission_file"), Owner(student=owner)
+    people = Class([sent], PEOPLE, {"Red": ("ada",), "Blue": ("bob",)})
+    assert people.student(*sent)[0] == student
 
 
 def test_an_unknown_group_id_is_never_guessed() -> None:

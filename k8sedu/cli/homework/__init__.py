@@ -17,7 +17,7 @@ class HomeworkCommands(Folder):
 
 
 @click.command(
-    cls=HomeworkCommands, epilog="To start, run: k8sedu homework release raft --students class.csv"
+    cls=HomeworkCommands, epilog="To start, run: k8sedu homework release core --students class.csv"
 )
 def command() -> None:
     """Homework: release it, check it, grade it safely, give feedback."""

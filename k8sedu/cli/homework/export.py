@@ -102,6 +102,7 @@ def command(
     known, strangers = export.of_class(store.latest(), listed, store.students())
     results = export.finished(known, open_as_zero=options["open_as_zero"])
     _print_skipped(strangers, results, listed)
+    export.expect_current_penalties(results, listed, store.students())
     results = _without_pending(results, listed if students else (), store)
     results = _with_one_maximum(results, store, scale=options["scale"])
     if form == "gradescope-autograder":

@@ -493,6 +493,7 @@ def _zone(options: dict[str, Any], collected: str) -> tzinfo | None:
 def _policy(options: dict[str, Any], people: Sequence[Student], zone: tzinfo | None) -> LatePolicy:
     """Return the late policy. If the deadline has no time zone, print the one used."""
     from k8sedu.homework.marking.late import LatePolicy, read_date
+    from k8sedu.language import plural
 
     options["due"] = _date_or_word(options["due"] or "") or None
     due = read_date(options["due"], zone) if options["due"] not in (None, NONE) else None
@@ -515,6 +516,11 @@ def _policy(options: dict[str, Any], people: Sequence[Student], zone: tzinfo | N
     if options["due"] == NONE:
         dates = {}
     granted |= _dates(dates, zone)
+    if early := [student for student, date in granted.items() if date and due and date < due]:
+        note(
+            f"--due replaces the earlier personal deadline of {plural(len(early), 'student')},"
+            f" such as {early[0]!r}"
+        )
     return LatePolicy(
         due, options["late_per_day"], options["late_at_least"], options["grace_minutes"], granted
     ).checked()

@@ -103,6 +103,21 @@ def with_later_deadlines(
     return updated
 
 
+def expect_current_penalties(
+    results: Iterable[Result], students: Iterable[Student], graded_with: Iterable[Student]
+) -> None:
+    """Raise an ExportError if a newer class list changes the deadline of a late submission."""
+    penalized = {result.student for result in results if result.late.factor < 1}
+    earlier = Directory(graded_with)
+    for student in students:
+        before = earlier.find(student.id) or earlier.same(student) or Student(student.id)
+        if student.id in penalized and student.due not in ("", before.due):
+            raise ExportError(
+                f"{student.id!r} lost points for submitting late, but the class list now has"
+                f" the deadline {student.due!r}; first run `homework grade --students` with it"
+            )
+
+
 def without_time(results: Iterable[Result], now: datetime) -> list[Result]:
     """Return the students who have not handed in but still can. They should not get a zero before
     the deadline.

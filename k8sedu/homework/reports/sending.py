@@ -33,10 +33,9 @@ from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.marking.groups import once
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.reports import feedback
-from k8sedu.homework.submissions.class_rows import PARTICIPANT
+from k8sedu.homework.submissions.matching import is_moodle_folder_of
 from k8sedu.homework.submissions.students import Directory, Student
 from k8sedu.host.files import write_whole
-from k8sedu.text.spelling import folded
 
 _CANVAS = re.compile(r".+_(?:\d+|anon_[^_]+)_\d+_.+\.(?:ipynb(?:\.txt|\.json)?|zip)", re.IGNORECASE)
 _MOODLE = re.compile(r"(.+?)(?:_(\d+))?_assignsubmission_.+")
@@ -113,12 +112,9 @@ def _is_by_group(results: Sequence[Result], people: Directory, *, has_groups: bo
 def _is_personal(result: Result, people: Directory) -> bool:
     """Return True if a submission's folder has the name and number of one of its students."""
     ((name, number),) = _MOODLE.findall(result.sent)
-    is_anonymous = PARTICIPANT.search(f"{name} {number}") is not None
     members = filter(None, map(people.find, result.group or (result.student,)))
     return any(
-        member.others.get("Moodle", number) == number
-        # Older releases of Moodle put the group's name before the student's.
-        and (is_anonymous or folded(name).endswith(folded(member.name or member.id)))
+        member.others.get("Moodle", number) == number and is_moodle_folder_of(member, name)
         for member in members
     )
 

@@ -59,6 +59,7 @@ class Class:
         group = self._group(by)
         if group:
             return file_name(made_for.id if made_for and made_for.id in group else group[0]), ()
+        by = self._without_group_id(by)
         reading = self._reading(by)
         sent = self.people.find(reading.students[0]) if reading.is_sure else None
         if sent and made_for and self._are_together(sent, made_for, mates):
@@ -75,6 +76,17 @@ class Class:
             *self._perhaps_a_groups(by, sent),
             *(() if is_own else _of_another(sent.id, owner)),
         )
+
+    def _without_group_id(self, by: Sender) -> Sender:
+        """Drop a number that is a participant's only by coincidence. Moodle numbers its groups
+        separately, and a group may have been renamed since the class list was saved.
+        """
+        if by.platform != "Moodle" or not self.groups:
+            return by
+        numbered = self.people.find(by.names[0])
+        if numbered is None or is_moodle_folder_of(numbered, by.called):
+            return by
+        return by._replace(names=(by.called,))
 
     def _reading(self, by: Sender) -> Reading:
         """Return the students whom the sender's names may mean."""
@@ -163,6 +175,15 @@ class Class:
                 f" {owner.student[:60]!r}, and is graded as theirs"
             ),
         )
+
+
+def is_moodle_folder_of(student: Student, name: str) -> bool:
+    """Return True if the name in a folder of Moodle's download is this student's, or anonymous."""
+    from k8sedu.homework.submissions.class_rows import PARTICIPANT  # only with a class list
+
+    is_anonymous = PARTICIPANT.search(f"{name} 1") is not None
+    # Older releases of Moodle put the group's name before the student's.
+    return is_anonymous or folded(name).endswith(folded(student.name or student.id))
 
 
 def _is_named(owner: Owner) -> bool:

@@ -78,6 +78,20 @@ def test_other_mistakes_get_a_sentence(grade_id: str, answer: str, fault: str) -
     assert next(iter(faults_of(CORE, grade_id, answer).values())).startswith(fault)
 
 
+@pytest.mark.parametrize(
+    ("gaps", "rule"),
+    [
+        ({"granted": "ttls[name] - now"}, "a lease expires with its keys"),
+        ({"put": "left |= {one: ttls[one] for one in rest[2:]}"}, "a lease expires with its keys"),
+        ({"renews": "left[name] >= 0"}, "revoke ends a lease at once"),
+    ],
+)
+def test_the_time_of_each_lease_command_matters(gaps: dict[str, str], rule: str) -> None:
+    """A grant or a put can come late, and a KeepAlive directly after a revocation."""
+    answer = wrong_answers(find("core"))["answer"]("q4a", **gaps)
+    assert rule in faults_of(CORE, "q4a", answer["q4a"])
+
+
 def test_every_rule_that_costs_points_has_a_picture() -> None:
     """The pictures are drawn from the student's own mistake."""
     from k8sedu.homework.reports.feedback import page
@@ -93,7 +107,6 @@ def test_no_mutant_of_a_solution_survives() -> None:
     examined = sorted(CORE.answers - {"q1b", "q4b"})
     assert surviving_mutants(CORE, *examined) == {
         "q1a: if count > size / 2:",
-        "q4a: elif ends[name] >= now:",
         "q4a: lease_of[name] = rest[2] if len(rest) > 2 else None",
         "q4a: now, ttls, ends, lease_of = (-1, {}, {}, {})",
         "q4a: now, ttls, ends, lease_of = (1, {}, {}, {})",
