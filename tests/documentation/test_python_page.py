@@ -91,6 +91,7 @@ def test_min_sync_delays_the_third_change() -> None:
     assert limited == pytest.approx([*free[:2], free[0] + 2_000])
 
 
+@pytest.mark.filterwarnings("ignore:grace_ms= has no effect")
 @pytest.mark.parametrize("line", ["kill web-1", "delete web-1", "scale 2", "rollout"])
 def test_only_kill_ignores_the_grace(line: str) -> None:
     """The other lines that stop a Pod delete it gracefully."""

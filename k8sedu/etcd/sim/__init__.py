@@ -33,6 +33,7 @@ from k8sedu.etcd.sim.member import Member, Wal
 from k8sedu.etcd.sim.replay import run_commands
 from k8sedu.etcd.sim.wal_recovery import write_log
 from k8sedu.etcd.sim.world import Cluster
+from k8sedu.etcd.store.lease import CHECKPOINT_S
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.messages import Entry, Message, Snapshot
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
@@ -76,6 +77,12 @@ __all__ = [
         "min_ttl_s lease_checkpoints",
         lambda run, _: run.where("lease_grant"),
         "no lease is granted",
+    ),
+    Need(
+        "lease_checkpoints",
+        lambda run, _: run.where("propose_checkpoint"),
+        f"checkpoints come every {CHECKPOINT_S} s, and no lease counts down that long under one"
+        " leader",
     ),
     Need("catch_up_entries", lambda run, _: run.where("snapshot"), "no member takes a snapshot"),
     Need(
@@ -166,7 +173,7 @@ def simulate(
         spares: the number of further members, which join only with a line such as
             `change n1 n2 n3 n4`.
         lease_checkpoints: whether a new leader continues to count long leases from their last
-            checkpoint.
+            checkpoint. Checkpoints come every 300 s, so the TTL and the run must be longer.
         quota_bytes: the size of the backend above which a member raises an alarm; 0 for no quota.
         strict_reconfig_check: whether a change of members is refused if it would cost the quorum.
         frames: whether each step keeps the state after it, which pictures need.

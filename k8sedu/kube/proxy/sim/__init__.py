@@ -16,7 +16,7 @@ Left out: the network between the nodes. A packet arrives immediately if the Pod
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -29,6 +29,7 @@ from k8sedu.kube.proxy.sim.runs import MARGIN_MS, RERUNS, Parameters, run
 from k8sedu.kube.proxy.sim.scaling import Cost, scaling
 from k8sedu.kube.proxy.sim.scenario import scenario_of
 from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings
+from k8sedu.kube.sim.proxies import BURST
 from k8sedu.sim.durations import Duration, covering_ms, read_duration_ms
 from k8sedu.sim.faults import OneOrMoreFaults
 from k8sedu.sim.scenario import Scenario
@@ -88,22 +89,23 @@ def _has_line(*kinds: str) -> Callable[[Trace, object], bool]:
     return lambda run, _: any(line.kind in kinds for line in read_script(run.parameters.plan))
 
 
-def _stops_a_pod(run: Trace, given: Mapping[str, Any]) -> bool:
-    """A user's own `kill` counts, because it is what a graceful `delete` is compared with."""
-    kill = () if given["script"] is USUAL else ("kill",)
-    return _has_line("delete", "scale", "rollout", *kill)(run, given)
-
-
 @READER.serves(
     Need("scheduler", lambda run, _: run.parameters.mode == "ipvs", 'it needs mode="ipvs"'),
     Need("service_name", lambda _, given: given["objects"], "it chooses among objects="),
     Need("external_policy", lambda _, given: given["outside_per_s"], "outside_per_s is 0"),
-    Need("grace_ms", _stops_a_pod, "the script deletes no Pod gracefully"),
+    Need(
+        "grace_ms", _has_line("delete", "scale", "rollout"), "the script deletes no Pod gracefully"
+    ),
     Need("start_ms", _has_line("start", "scale", "rollout"), "the script starts no Pod"),
     Need(
         "endpoints_delay_ms watch_delay_ms min_sync_ms services",
         lambda run, _: run.parameters.plan,
         "the script changes no Pod",
+    ),
+    Need(
+        "min_sync_ms",
+        lambda run, _: len(run.where("endpoints_changed")) > BURST,
+        "a node can sync twice without waiting, and the endpoints change at most twice",
     ),
     Need(
         "services",
