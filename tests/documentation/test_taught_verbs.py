@@ -1,4 +1,4 @@
-"""Lessons and lectures use scripts and verbs, as the manual does, and not the older functions."""
+"""Lessons, lectures and the manual use scripts and verbs, and not the older functions."""
 
 from __future__ import annotations
 
@@ -15,6 +15,11 @@ TEXTS = {
     path.relative_to(ROOT): text
     for path, text in teaching_texts(ROOT)
     if {"sources", "lectures"} & {*path.relative_to(ROOT).parts}
+}
+MANUAL = {
+    path.relative_to(ROOT): path.read_text(encoding="utf-8")
+    for path in sorted([*ROOT.glob("README*.md"), *ROOT.glob("docs/**/*.md")])
+    if path.name != "upgrading.md"  # it lists the older forms
 }
 WITHOUT_A_VERB = {
     # These draw recorded data or the result of a search, and neither is a run.
@@ -39,8 +44,8 @@ WITHOUT_A_VERB = {
 }
 """File → the calls whose picture no verb gives."""
 OLDER_KEYWORD = re.compile(
-    r"\b(?:raft|etcd|borg|scheduler|service|proxy)\.simulate\("
-    r"(?:[^()]|\((?:[^()]|\([^()]*\))*\))*?\b(faults|changes|duration_ms)="
+    r"\b(?:raft|etcd|borg|scheduler|service|proxy|kube)\.simulate\("
+    r"(?:[^()]|\((?:[^()]|\([^()]*\))*\))*?\b(faults|commands|changes|duration_ms|duration_s)="
 )
 """A keyword that the script or `duration=` replaces. Keywords of nested calls do not count."""
 
@@ -64,7 +69,15 @@ def test_a_lesson_or_lecture_uses_scripts_and_verbs(path: Path) -> None:
     for call in WITHOUT_A_VERB.get(path.name, []):
         assert call in text, "remove the call from WITHOUT_A_VERB"
         text = text.replace(call, "")
-    assert find_older_forms(text) == []
+    # Lessons and lectures still pass the older keywords to the cluster.
+    assert find_older_forms(text.replace("kube.simulate(", "(")) == []
+
+
+@pytest.mark.parametrize("path", MANUAL, ids=Path.as_posix)
+def test_the_manual_uses_scripts_and_verbs(path: Path) -> None:
+    """This includes the generated pages. Only the chart of a real etcd's responses has no verb."""
+    (recorded,) = WITHOUT_A_VERB["term_and_revision.md"]
+    assert find_older_forms(MANUAL[path].replace(recorded, "")) == []
 
 
 @pytest.mark.parametrize(
@@ -74,6 +87,8 @@ def test_a_lesson_or_lecture_uses_scripts_and_verbs(path: Path) -> None:
         ("from k8sedu.docker import views\nviews.growth(run)", ["k8sedu.docker.views.growth"]),
         ("from k8sedu.sim.faults import crash", ["k8sedu.sim.faults.crash"]),
         ("etcd.simulate(\n    clients=Clients(), faults=lines\n)", ["simulate(faults=)"]),
+        ("kube.simulate(web, commands=lines)", ["simulate(commands=)"]),
+        ("kube.kubelet.simulate(web, duration_s=9)", []),
         ("from k8sedu import raft\nraft.views.verdict(result)", []),
         ("borg.simulate(Workload.of(machines, [Job(duration_ms=9)]), duration='1s')", []),
     ],

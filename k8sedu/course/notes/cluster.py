@@ -39,7 +39,7 @@ CLUSTER = (
                     "它能运行 Docker 构建的镜像，但不需要 Docker：只要支持 CRI 的运行时，kubelet 都能用。",
                 ),
                 """
-                >>> run = kube.simulate(commands=["at 1s get nodes -o wide"], duration_s=2, etcd_members=0)
+                >>> run = kube.simulate("at 1s get nodes -o wide", duration="2s", etcd_members=0)
                 >>> run.where("answer")[0].detail.lines[1].split()[-1].partition(":")[0]
                 'containerd'
                 """,
@@ -124,7 +124,7 @@ CLUSTER = (
         ...   template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: "web:1"}]}}
         ... '''
         >>> crash, stranger = "at 0s image web:1 crashes at 8s once", "at 14s run mine --image=mine:1 --labels=app=web"
-        >>> run = kube.simulate(web, faults=[crash], commands=[stranger], duration_s=18, etcd_members=0)
+        >>> run = kube.simulate(web, [crash, stranger], duration="18s", etcd_members=0)
         """,
         (
             Claim(
@@ -217,7 +217,7 @@ CLUSTER = (
                 """
                 >>> def images(kind):
                 ...     change = f"at 5s set image {kind}/web web=web:2"
-                ...     run = kube.simulate(web.replace("ReplicaSet", kind), commands=[change], duration_s=25, etcd_members=0)
+                ...     run = kube.simulate(web.replace("ReplicaSet", kind), change, duration="25s", etcd_members=0)
                 ...     return {pod.images[0] for pod in run[-1].frame.pods.values()}
                 >>> images("ReplicaSet"), images("Deployment")
                 ({'web:1'}, {'web:2'})

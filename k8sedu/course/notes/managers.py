@@ -199,7 +199,7 @@ BEFORE = (
         >>> small = Resources.of(cpu="10m")
         >>> jobs = [Job("large", "ann", small, tasks=3), Job("one", "bob", small, duration_ms=900)]
         >>> jobs += [Job("urgent", "eve", small, priority=200)]
-        >>> run = borg.simulate(Workload.of([Machine("m1", Resources.of(cpu="8"))], jobs), duration_ms=6_000)
+        >>> run = borg.simulate(Workload.of([Machine("m1", Resources.of(cpu="8"))], jobs), duration="6s")
         """,
         (
             Claim(
@@ -294,7 +294,7 @@ BEFORE = (
                 >>> sizes = {"tiny": "1", "full": "2", "empty": "8"}
                 >>> cell = [Machine(name, Resources.of(cpu=cpu, memory="8Gi")) for name, cpu in sizes.items()]
                 >>> job = Job("web", "ann", Resources.of(cpu="2", memory="8Gi"))
-                >>> borg.simulate(Workload.of(cell, [job]), duration_ms=3_000).where("place")[0].detail.machine
+                >>> borg.simulate(Workload.of(cell, [job]), duration="3s").where("place")[0].detail.machine
                 'full'
                 """,
             ),
@@ -312,7 +312,7 @@ BEFORE = (
                 """
                 >>> three = [Machine(f"m{n}", Resources.of(cpu="4", memory="8Gi")) for n in (1, 2, 3)]
                 >>> web = Job("web", "ann", Resources.of(cpu="1", memory="1Gi"), tasks=9)
-                >>> late = borg.simulate(Workload.of(three, [web]), faults=["at 1200 crash m1"], think_ms=1_500)
+                >>> late = borg.simulate(Workload.of(three, [web]), "at 1.2s crash m1", think_ms=1_500)
                 >>> late.where("reject_stale")[0].detail.why
                 'm1 is down'
                 """,

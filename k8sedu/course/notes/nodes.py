@@ -48,7 +48,7 @@ NODES = (
                     "它用的是 watch：有变化立刻知道。从 Pod 被绑定，到 kubelet 第一次报告，相隔不到十分之一秒吗？",
                 ),
                 """
-                >>> run = kube.simulate(web.replace("PROBE", "livenessProbe"), duration_s=5, etcd_members=0)
+                >>> run = kube.simulate(web.replace("PROBE", "livenessProbe"), duration="5s", etcd_members=0)
                 >>> first = next(step for step in run.where("status") if step.actor.startswith("kubelet"))
                 >>> first.time_ms - run.where("bind")[0].time_ms < 100
                 True
@@ -132,7 +132,7 @@ NODES = (
                 ),
                 """
                 >>> ask = "at 4s get --raw /api/v1/nodes/node-1/proxy/metrics/cadvisor"
-                >>> told = kube.simulate(web.replace("PROBE", "livenessProbe"), commands=[ask], duration_s=5, etcd_members=0, nodes=1)
+                >>> told = kube.simulate(web.replace("PROBE", "livenessProbe"), ask, duration="5s", etcd_members=0, nodes=1)
                 >>> told.where("answer")[-1].detail.lines[0]
                 '# TYPE container_cpu_usage_seconds_total counter'
                 """,
@@ -156,7 +156,7 @@ NODES = (
         ... '''
         >>> def answers(*asks):
         ...     commands = [f"at {5 * number}s {ask}" for number, ask in enumerate(asks, start=1)]
-        ...     run = kube.simulate(web, commands=commands, duration_s=5 * len(asks) + 1, nodes=1, etcd_members=0)
+        ...     run = kube.simulate(web, commands, duration=f"{5 * len(asks) + 1}s", nodes=1, etcd_members=0)
         ...     return [step.detail.lines[0] if step.detail.lines else step.detail.problem for step in run.where("answer")[1:]]
         """,
         (

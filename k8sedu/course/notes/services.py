@@ -104,7 +104,7 @@ SERVICES = (
                 ... ---
                 ... {apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}
                 ... '''
-                >>> run = kube.simulate(text, commands=["at 8s delete pod -l app=web"], duration_s=14, etcd_members=0, seed=1)
+                >>> run = kube.simulate(text, "at 8s delete pod -l app=web", duration="14s", etcd_members=0, seed=1)
                 >>> moments = [run.at_ms(ms).frame for ms in (7_900, 14_000)]
                 >>> [next(iter(frame.pods.values())).ip for frame in moments], len({frame.services["default/web"].ip for frame in moments})
                 (['10.244.1.2', '10.244.2.2'], 1)
@@ -197,7 +197,7 @@ SERVICES = (
         ... '''
         >>> third, gone = "at 7s run late --image=late:1 --labels=app=web", "at 13s delete service web"
         >>> commands = ["at 6s get endpoints", third, gone, "at 14s get endpoints"]
-        >>> run = kube.simulate(text, commands=commands, duration_s=15, etcd_members=0)
+        >>> run = kube.simulate(text, commands, duration="15s", etcd_members=0)
         >>> before, *_, after = [step.detail for step in run.where("answer")][1:]
         """,
         (

@@ -11,7 +11,7 @@ STORE = (
         """
         >>> from k8sedu import etcd, raft
         >>> from k8sedu.raft import quorum
-        >>> run = raft.simulate(size=3, seed=7, duration_ms=1_500, faults=["at 300 request x=1", "at 500 crash n1", "at 1200 request x=2"])
+        >>> run = raft.simulate("at 300ms request x=1; at 500ms crash n1; at 1.2s request x=2", size=3, seed=7, duration="1.5s")
         """,
         (
             Claim(
@@ -77,7 +77,7 @@ STORE = (
                     "客户端问过的成员，以及从其他成员那里收到写请求的那一个：领导者，由它决定顺序。",
                 ),
                 """
-                >>> asked = etcd.simulate(seed=3, duration_ms=3_000, clients=etcd.Clients(writers=3))
+                >>> asked = etcd.simulate(seed=3, duration="3s", clients=etcd.Clients(writers=3))
                 >>> [sorted({step.actor for step in asked.where(kind)}) for kind in ("receive_client_request", "receive_propose")]
                 [['n1', 'n2', 'n3'], ['n2']]
                 """,
@@ -155,7 +155,7 @@ STORE = (
                     "每次尝试参选都会 +1。选票分散之后，下一位领导者的 term 会高出不止 1。",
                 ),
                 """
-                >>> split = raft.simulate(size=5, seed=1, duration_ms=700, faults=["at 1 align_timers"])
+                >>> split = raft.simulate("at 1ms align_timers", size=5, seed=1, duration="700ms")
                 >>> [step.detail.term for step in split.where("become_leader")]
                 [2]
                 """,
@@ -192,7 +192,7 @@ STORE = (
                     "领导者崩溃前后的 term 和 revision。",
                 ),
                 """
-                >>> crash = etcd.simulate(seed=7, duration_ms=12_000, clients=2, faults=["at 6000 crash n1"])
+                >>> crash = etcd.simulate("at 6s crash n1", seed=7, duration="12s", clients=2)
                 >>> [(member.term, member.revision) for member in (crash.at_ms(ms).frame.nodes.n2 for ms in (5_900, 12_000))]
                 [(1, 15), (2, 19)]
                 """,
@@ -390,7 +390,7 @@ STORE = (
                 """
                 >>> from k8sedu import kube
                 >>> ask = ["at 1s get leases -n kube-node-lease -o name"]
-                >>> kube.simulate(commands=ask, duration_s=2, etcd_members=0).where("answer")[0].detail.lines
+                >>> kube.simulate(ask, duration="2s", etcd_members=0).where("answer")[0].detail.lines
                 ('lease.coordination.k8s.io/node-1', 'lease.coordination.k8s.io/node-2', 'lease.coordination.k8s.io/node-3')
                 """,
             ),
@@ -472,9 +472,9 @@ STORE = (
                 ),
                 """
                 >>> def installed(kept):
-                ...     clients, away = etcd.Clients(writers=4), ["at 3000 crash n2", "at 9000 restart n2"]
+                ...     clients, away = etcd.Clients(writers=4), "at 3s crash n2 until 9s"
                 ...     settings = {"snapshot_count": 5, "catch_up_entries": kept, "clients": clients}
-                ...     run = etcd.simulate(seed=3, duration_ms=12_000, faults=away, **settings)
+                ...     run = etcd.simulate(away, seed=3, duration="12s", **settings)
                 ...     return len(run.where("snapshot_installed"))
                 >>> {kept: installed(kept) for kept in (0, 100)}
                 {0: 1, 100: 0}

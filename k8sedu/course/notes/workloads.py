@@ -48,7 +48,7 @@ WORKLOADS = (
                 ...  template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: "db:1"}]}}}}
                 ... '''
                 >>> scale = "at 5s autoscale statefulset db --min=2 --max=4 --cpu=80%"
-                >>> len(kube.simulate(db, commands=[scale], duration_s=40, etcd_members=0)[-1].frame.pods)
+                >>> len(kube.simulate(db, scale, duration="40s", etcd_members=0)[-1].frame.pods)
                 2
                 """,
             ),
@@ -106,7 +106,7 @@ WORKLOADS = (
         ... '''
         >>> commands = ["at 20s exec db-1 -- sh -c 'echo old > /data/row'", "at 21s delete pod db-1", "at 35s exec db-1 -- cat /data/row"]
         >>> commands += ["at 36s exec db-1 -- hostname"]
-        >>> run = kube.simulate(db, commands=commands, duration_s=37, etcd_members=0)
+        >>> run = kube.simulate(db, commands, duration="37s", etcd_members=0)
         >>> answers = [step.detail.lines for step in run.where("answer")]
         >>> made = [step.detail.object for step in run.where("create", actor="statefulset-controller")]
         """,
@@ -187,7 +187,7 @@ WORKLOADS = (
         ...  template: {metadata: {labels: {app: logs}}, spec: {containers: [{name: fluentd, image: "fluentd:1"}]}}}}
         ... '''
         >>> changes = ["at 10s join node-4", "at 20s crash node-3", "at 21s delete node node-3", "at 120s delete daemonset logs"]
-        >>> run = kube.simulate(logs, commands=changes, duration_s=130, etcd_members=0)
+        >>> run = kube.simulate(logs, changes, duration="130s", etcd_members=0)
         >>> def nodes(second):
         ...     return sorted(pod.node for pod in run.at_ms(1_000 * second).frame.pods.values())
         """,
@@ -237,7 +237,7 @@ WORKLOADS = (
                 ),
                 """
                 >>> taint = "at 0s taint nodes node-2 gpu=yes:NoSchedule"
-                >>> tainted = kube.simulate({"logs.yaml": logs}, commands=[taint, "at 1s apply -f logs.yaml"], duration_s=8, etcd_members=0)
+                >>> tainted = kube.simulate({"logs.yaml": logs}, [taint, "at 1s apply -f logs.yaml"], duration="8s", etcd_members=0)
                 >>> sorted(pod.node for pod in tainted[-1].frame.pods.values())
                 ['node-1', 'node-3']
                 """,
@@ -258,7 +258,7 @@ WORKLOADS = (
                 >>> apart = "---".join(logs.replace("logs", name) for name in names)
                 >>> together = logs.replace("{name: fluentd", "{name: a, image: a}, {name: b, image: b}, {name: fluentd")
                 >>> def count(text):
-                ...     pods = kube.simulate(text, duration_s=8, nodes=2, etcd_members=0)[-1].frame.pods.values()
+                ...     pods = kube.simulate(text, duration="8s", nodes=2, etcd_members=0)[-1].frame.pods.values()
                 ...     return len(pods), sum(len(pod.images) for pod in pods)
                 >>> count(apart), count(together)
                 ((6, 6), (2, 6))
@@ -287,7 +287,7 @@ WORKLOADS = (
                 ...  containers: [{{name: fluentd, image: "fluentd:1", volumeMounts: [{{name: log, mountPath: /in}}]}}]}}}}}}}}
                 ... '''
                 >>> commands = ["at 5s exec web -- sh -c 'echo GET / > /log/web'", "at 6s exec daemonset/logs -- cat /in/web"]
-                >>> kube.simulate(text, commands=commands, duration_s=8, nodes=1, etcd_members=0).where("answer")[-1].detail.lines
+                >>> kube.simulate(text, commands, duration="8s", nodes=1, etcd_members=0).where("answer")[-1].detail.lines
                 ('GET /',)
                 """,
             ),
