@@ -36,7 +36,7 @@ def test_a_lane_per_node_and_mode(traces: dict[str, Trace]) -> None:
 
 def test_a_run_without_frames_is_refused() -> None:
     """The error says that frames are required."""
-    with pytest.raises(WalkError, match="with frames"):
+    with pytest.raises(WalkError, match="again with frames=True"):
         failover_timeline(simulate((), duration_ms=10, frames=False))
 
 

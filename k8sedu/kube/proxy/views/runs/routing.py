@@ -54,11 +54,13 @@ def pictured(trace: Trace) -> tuple[Step, ...]:
     Raises:
         WalkError: the trace is not a run of `kube.proxy.simulate`, or has no frames.
     """
-    if trace.system != "kube.proxy" or not len(trace) or trace[0].frame is None:
+    if trace.system != "kube.proxy" or not len(trace):
         raise WalkError(
             f"got a trace of {trace.system!r}, expected a trace from kube.proxy.simulate with"
             " frames"
         )
+    if trace[0].frame is None:
+        raise WalkError("the run has no frames; simulate the run again with frames=True.")
     return tuple(trace)
 
 
