@@ -45,3 +45,14 @@ def test_a_newcomer_stops_the_leader_and_chooses_an_order(
         "document.querySelector('details[open] ol').getBoundingClientRect().bottom < innerHeight"
     )
     watched.no_network()
+
+
+def test_a_newcomer_is_led_to_the_journey(watch: Callable[..., Watched], tmp_path: Path) -> None:
+    """It follows the lists of lessons."""
+    file = tmp_path / "map.html"
+    below = '<h2 style="height:2000px">Journey</h2>'
+    file.write_text(f'<meta charset="utf-8">{screen(standing_of({}), "key")}{below}', "utf-8")
+    page = watch(width=1300, height=630, offline=True).page
+    page.goto(file.as_uri())
+    page.locator(".k8sedu-map[data-mounted] button.journey").click()
+    assert 0 <= page.locator("h2").bounding_box()["y"] < 100

@@ -39,6 +39,9 @@ WITHOUT_A_VERB = {
         "kube.views.play(calm, start_s=130, end_s=445)",
     ],
     "workloads.ipynb": ["kube.views.play(stuck, start_s=5, end_s=29)"],
+    # These replay what a student has typed. A script would read the files that it names from disk.
+    "access_control.md": ["dict(before.files), commands="],
+    "configmaps_and_secrets.md": ["dict(before.files), commands="],
     # This is one chart of two runs, whereas `compare` draws a chart for each.
     "services.ipynb": ["views.failover_timeline({mode: runs[mode]"],
 }
@@ -69,8 +72,7 @@ def test_a_lesson_or_lecture_uses_scripts_and_verbs(path: Path) -> None:
     for call in WITHOUT_A_VERB.get(path.name, []):
         assert call in text, "remove the call from WITHOUT_A_VERB"
         text = text.replace(call, "")
-    # Lessons and lectures still pass the older keywords to the cluster.
-    assert find_older_forms(text.replace("kube.simulate(", "(")) == []
+    assert find_older_forms(text) == []
 
 
 @pytest.mark.parametrize("path", MANUAL, ids=Path.as_posix)

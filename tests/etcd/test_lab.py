@@ -41,7 +41,7 @@ def test_the_lab_opens_on_the_last_answer() -> None:
     laboratory = etcd.lab(scene="read")
     film = laboratory.film
     assert not film.plays
-    assert said(film.frames[film.start])["answer"] == "answer: /db = north"
+    assert said(film.frames[film.start])["answer"] == "reply: /db = north"
     for scene, first in (("read", "compact 6"), ("split", "put /svc/web v1"), ("txn", "txn if")):
         control(laboratory, "scene", scene)
         film = laboratory.film

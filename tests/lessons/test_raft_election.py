@@ -126,6 +126,7 @@ CLAIMS = {
         "first election": "role/n5/role=leader",
         "leader crashes": "role/n5/role=down",
         "three of five": "quorum: 3 of 5; term 2: voting",
+        "grants its vote": "role/n2/note=voted for n4; role/n2/1=in term 2; role/n1/timeout=times out",
         "majority of the votes": "term 2: n4 wins",
     },
     "tie-steps": {
@@ -141,6 +142,14 @@ CLAIMS = {
 def test_a_walkthrough_shows_what_it_says(attempt, step):
     """The names and numbers in its sentences are typed, so the run has to agree with them."""
     assert attempt.find_missing(step, CLAIMS[step]) == []
+
+
+@pytest.mark.parametrize(("hide", "has_log"), [("logs", False), ("timers", True)])
+def test_the_details_of_a_server_wait_for_their_part(hide, has_log):
+    """The log is taught in a later lesson."""
+    scene = raft.lab(hide=hide).film.frames[-1].scene
+    server = next(shape for shape in scene.shapes if shape.id == "node/n1")
+    assert ("commit" in str(server.details)) is has_log
 
 
 def test_the_numbers_of_the_election_are_those_of_the_run(attempt):

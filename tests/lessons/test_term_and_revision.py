@@ -116,7 +116,7 @@ def test_only_the_committed_write_gets_a_reply(attempt):
     """The walkthrough says that web=9 was never confirmed."""
     attempt.run("rollback")
     replies = attempt.names["diverging"].where("client_reply")
-    assert [step.detail.command for step in replies] == ["web=3"]
+    assert [step.detail.command for step in replies] == ["web=5"]
 
 
 @pytest.mark.parametrize(("until", "is_disrupted"), [("6.5s", False), ("10s", True)])

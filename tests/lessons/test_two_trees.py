@@ -87,7 +87,7 @@ CLAIMS = {
     "lookup": {
         "two records": "v1; v2",
         "maps each key": "2, 9",
-        "Finally": "answer: /svc/web = v1",
+        "Finally": "reply: /svc/web = v1",
     },
 }
 

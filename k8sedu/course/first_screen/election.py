@@ -45,8 +45,8 @@ NOTES = {
     "elected": (
         Words("Five servers have elected {name}", "五台服务器选出了 {name}"),
         Words(
-            "Its heartbeats reset the other servers' election timers. What if the heartbeats stop?",
-            "它的心跳不断重置其他服务器的选举定时器。如果心跳停了，会怎样？",
+            "Its heartbeats reset the election timers of the others, its followers. What if it stops?",
+            "它的心跳不断重置其他服务器（跟随者）的选举定时器。如果它停了，会怎样？",
         ),
     ),
     "crash": (

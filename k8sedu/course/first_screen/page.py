@@ -26,6 +26,7 @@ PITCH = Words(
     "一步步运行 Raft、etcd、调度器和 Service。让它们出故障，再看它们为什么能恢复。",
 )
 START = Words("Start", "开始")
+JOURNEY = Words("Or first see one application's journey", "或者先看看一个应用的旅程")
 CONTINUE = Words("Continue", "继续")
 ALL_DONE = Words("You have finished every lesson.", "你已经学完了所有课程。")
 CORE_DONE = Words("Core path finished. Choose an elective.", "核心路线已学完，请挑选选修课。")
@@ -84,6 +85,8 @@ def screen(standing: Standing, key: str = "") -> str:
         key: the key of the widget that stores the order; empty on a page without a kernel.
     """
     buttons = "".join(_go(path, standing) for path in ALL_PATHS)
+    if key and not (standing.finished or standing.begun):
+        buttons += f'<button type="button" class="journey">{JOURNEY.in_()} ↓</button>'
     courses = "".join(_course(path, standing) for path in ALL_PATHS)
     return (
         f'<div class="k8sedu-map" data-key="{key}" data-order="{standing.path.title.en}">'
@@ -92,7 +95,7 @@ def screen(standing: Standing, key: str = "") -> str:
         f'<div class="pitch">{PITCH.in_()}</div>{buttons}</div>{_election()}</div>'
         f'{_bar(standing, is_notebook=bool(key))}{courses}<div class="bar">'
         f"{reference_pages.TITLE.in_()}<span>{reference_pages.links(language())}</span></div>"
-        f'<script type="module">\n{SCRIPT}</script></div>'
+        f'<div class="end" tabindex="-1"></div><script type="module">\n{SCRIPT}</script></div>'
     )
 
 

@@ -232,9 +232,19 @@ function showOpenedParts(root) {
   }
 }
 
+/** The journey is below the lists of lessons, where a newcomer would miss it. @param {HTMLElement} root */
+function offerJourney(root) {
+  root.querySelector("button.journey")?.addEventListener("click", () => {
+    const end = find(root, ":scope > .end");
+    end.focus({ preventScroll: true });
+    end.scrollIntoView({ block: "start" });
+  });
+}
+
 for (const root of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(".k8sedu-map:not([data-mounted])"))) {
   root.dataset.mounted = "yes";
   playElection(find(root, ".election"));
   offerOrders(root);
   showOpenedParts(root);
+  offerJourney(root);
 }

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
-from functools import cached_property
+from functools import cache, cached_property, partial
 
 from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, time_of
 from k8sedu.stage.animation.splice import Piece, Spliced, pieces_of
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.masks import Mask
-from k8sedu.stage.scenes.parts import TITLE, Parts
+from k8sedu.stage.scenes.parts import CAPTION, TITLE, Parts
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.zoom import find_viewport, needed_height
 
@@ -31,7 +31,16 @@ def with_parts(film: Document, visible: frozenset[str], before: Document | None 
         frames=mask(film.frames, before.frames if before else None),
         phone=film.phone and mask(film.phone, before.phone if before else None),
         lecture=film.lecture and with_parts(replace(film.lecture, parts=film.parts), visible),
+        close_ups=film.close_ups and cache(partial(_mask_close_ups, film.close_ups, visible)),
     )
+
+
+def _mask_close_ups(
+    draw: Callable[[], Mapping[str, Document]], visible: frozenset[str]
+) -> Mapping[str, Document]:
+    """A close-up's title and caption would say what those of the animation withhold."""
+    hidden = {TITLE, CAPTION} - visible
+    return {name: with_parts(each, each.parts.choose(hide=hidden)) for name, each in draw().items()}
 
 
 def crop_to_parts(scene: Scene, parts: Parts, visible: frozenset[str]) -> Scene:

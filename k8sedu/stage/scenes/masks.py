@@ -22,6 +22,7 @@ class Mask:
         """`visible` is a result of `Parts.choose`."""
         self.parts = parts
         self.visible = visible
+        self._hidden_rows = {row for row, part in parts.details.items() if part not in visible}
         self._known: dict[int, tuple[Shape, Shape | None]] = {}
 
     def apply(self, scene: Scene) -> Scene:
@@ -52,6 +53,9 @@ class Mask:
 
     def _prune(self, shape: Shape, outer: frozenset[str]) -> Shape | None:
         owners = self.parts.owners(shape.id) or outer
+        if shape.details and self._hidden_rows:
+            rows = tuple(row for row in shape.details if row[0] not in self._hidden_rows)
+            shape = replace(shape, details=rows)
         if not isinstance(shape, Group) or not shape.shapes:
             return shape if owners <= self.visible else None
         inside = [self._prune(each, owners) for each in shape.shapes]

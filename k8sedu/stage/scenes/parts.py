@@ -57,6 +57,7 @@ class Parts:
             which `{}` stands for the first group.
         fleeting: the part that can only be seen while time passes, such as messages.
         headings: the pattern of outermost shapes that are left out while their part is empty.
+        details: the name of a row in a shape's details → the part without which it is left out.
     """
 
     ids: Mapping[str, str] = field(default_factory=dict)
@@ -64,6 +65,7 @@ class Parts:
     things: Mapping[str, str] = field(default_factory=dict)
     fleeting: str = ""
     headings: str = ""
+    details: Mapping[object, str] = field(default_factory=dict)
 
     @property
     def names(self) -> list[str]:

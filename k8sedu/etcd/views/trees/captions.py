@@ -580,15 +580,15 @@ def answer_texts(moment: Moment) -> list[str | Words]:
     is_read = moment.verb == "get" or (moment.verb == "txn" and records and not moment.is_write)
     if not is_read:
         revision = moment.frame["revision"]
-        return [Words(f"answer: revision {revision}", f"答复：修订版本 {revision}")]
+        return [Words(f"reply: revision {revision}", f"答复：修订版本 {revision}")]
     if not records:
-        return [Words("answer: no such key", "答复：没有这个键")]
-    count = Words(f"answer: {plural(len(records), 'key')}", f"答复：{len(records)} 个键")
+        return [Words("reply: no such key", "答复：没有这个键")]
+    count = Words(f"reply: {plural(len(records), 'key')}", f"答复：{len(records)} 个键")
     if len(records) > 1:
         return [count]
     key = label_key(records[0].key, moment.labels)
     value = _value(records[0].value)
     return [
-        Words(f"answer: {key} = {value}", f"答复：{key} = {value}"),
-        Words(f"answer: {value}", f"答复：{value}"),
+        Words(f"reply: {key} = {value}", f"答复：{key} = {value}"),
+        Words(f"reply: {value}", f"答复：{value}"),
     ]

@@ -14,6 +14,8 @@ from k8sedu.stage.scenes.shapes import Detail
 
 NONE = "–"
 TERM = Words("term", "任期")
+LOG = Words("log", "日志")
+STATE = Words("state", "状态机")
 CONTENT = Words("content", "内容")
 IN_FLIGHT = Words("in flight", "途中")
 WILL_BE_LOST = Words("will be lost", "将会丢失")
@@ -28,8 +30,8 @@ def node_details(node: NodeFrame, note: Words | None = None) -> tuple[Detail, ..
     return (
         (node["id"], _role(node["status"], node["role"], node["term"], note)),
         (Words("votes", "选票") if node["votes"] else Words("voted for", "投票给"), _votes(node)),
-        (Words("log", "日志"), _log(index, term, node["commit_index"])),
-        (Words("state", "状态机"), state_text(node["machine"])),
+        (LOG, _log(index, term, node["commit_index"])),
+        (STATE, state_text(node["machine"])),
     )
 
 

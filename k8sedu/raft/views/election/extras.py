@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import NamedTuple
 
-from k8sedu.language import Words
+from k8sedu.language import Words, say
 from k8sedu.raft.frames import NodeFrame
 from k8sedu.raft.views.election.details import state_text
 from k8sedu.raft.views.election.events import Event
@@ -26,6 +26,14 @@ class Extras(NamedTuple):
 
 
 NO_EXTRAS = Extras()
+
+
+def describe_vote(node: NodeFrame) -> str | Words:
+    """Return a follower's vote as its note, until it hears from a leader."""
+    is_waiting = node["status"] == "up" and node["role"] == "follower" and not node["leader"]
+    if is_waiting and node["voted_for"]:
+        return say("voted for {n}", "投给了 {n}", n=node["voted_for"])
+    return ""
 
 
 def describe_values(node: NodeFrame) -> str | Words:

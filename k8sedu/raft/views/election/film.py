@@ -19,7 +19,7 @@ from k8sedu.raft.views.election.account import HEARD, Account
 from k8sedu.raft.views.election.bands import JUMPS_MAX, bands, jumps, marks
 from k8sedu.raft.views.election.endings import find_obstacle
 from k8sedu.raft.views.election.events import Event, between, events
-from k8sedu.raft.views.election.extras import NO_EXTRAS, Extras, describe_values
+from k8sedu.raft.views.election.extras import NO_EXTRAS, Extras, describe_values, describe_vote
 from k8sedu.raft.views.election.headlines import leaders
 from k8sedu.raft.views.election.lanes import Course
 from k8sedu.raft.views.election.lecture import lecture_film
@@ -60,7 +60,7 @@ SINGLE = 2
 
 
 @animation
-@takes("has_short", "shows_values", unlisted=["is_live", "source", "extras"])
+@takes("has_short", "shows_values", "shows_votes", unlisted=["is_live", "source", "extras"])
 def film(
     trace: Trace,
     *,
@@ -74,6 +74,7 @@ def film(
     extras: Extras = NO_EXTRAS,
     has_short: bool = True,
     shows_values: bool = False,
+    shows_votes: bool = False,
 ) -> Document:
     """Show a run as an animation.
 
@@ -82,13 +83,16 @@ def film(
     place of the headline that says what has happened. `source` is the text that reproduces the run,
     if that is not a Raft scenario, and `extras` is what another system adds to the picture.
     Without `has_short`, slides and full screen show every step instead of a short version. With
-    `shows_values`, each server is labeled with the values that it has applied.
+    `shows_values`, each server is labeled with the values that it has applied; with `shows_votes`,
+    with its vote in a running election instead.
 
     Raises:
         FramesError: the run was recorded with frames=False, or nothing happens in the time range.
     """
     with collector_asleep():
         additions = extras._replace(note=describe_values) if shows_values else extras
+        if shows_votes:
+            additions = extras._replace(note=describe_vote)
         setting = setting_of(trace, is_live=is_live, extras=additions)
         script = Script(trace, setting, *_cut(trace, setting, start_ms, end_ms))
         # Other systems and labs name the whole film, and still want to say what has happened.

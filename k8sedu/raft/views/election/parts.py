@@ -1,5 +1,6 @@
 """The named parts of Raft's picture."""
 
+from k8sedu.raft.views.election.details import LOG, STATE
 from k8sedu.stage.scenes.parts import Parts
 
 PARTS = Parts(
@@ -33,4 +34,5 @@ PARTS = Parts(
         ),
     },
     fleeting="messages",
+    details={LOG: "logs", STATE: "logs"},
 )

@@ -252,7 +252,7 @@ def test_a_read_of_the_past() -> None:
     texts = said(last(*READ))
     assert texts["key-revisions//db"] == "5, 8, 10, 12"
     assert texts["index/why"] == "/db sorts before /job"
-    assert texts["answer"] == "answer: /db = north"
+    assert texts["answer"] == "reply: /db = north"
     assert {"generation 1", "generation 2", "tombstone: deleted", "compacted"} <= {*texts.values()}
     assert [name for name in texts if name.endswith("hole")] == [
         "record/3.0/hole",

@@ -94,6 +94,8 @@ def test_the_verdict_is_a_part(run):
     assert not any(
         "match" in text or "shpo" in text for text in said(hidden.film.frames[-1]).values()
     )
+    for close_up in hidden.film.close_ups().values():
+        assert not any(frame.scene.title or frame.scene.caption for frame in close_up.frames)
     sentences = [Say("A.", show="stations"), Say("{actor}", at="scheduler", show="writes")]
     player = run.walkthrough(sentences, "follow")
     assert "record/scheduler/0" in said(player.film.frames[-1])
