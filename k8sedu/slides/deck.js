@@ -3,7 +3,10 @@
 
 (() => {
   const SMALLEST_FILM = 0.55; // of 960 px, where a film's smallest letters are 12 px
+  const BESIDE_CAPTION = 742; // of 960 px, for a picture; as in player.css
+  const CLEARLY_LARGER = 1.03;
   const KEY_N = 78, KEY_P = 80;
+  const CLICKER = { next: [32, 34, 39, 40], prev: [33, 37, 38], togglePause: [66, 190] }; // space, page keys, arrows; B, period
   const sheets = () => [...document.querySelectorAll(".slides section > .sheet")];
   const films = () => [...document.querySelectorAll(".frame > .k8sedu-film")];
 
@@ -24,10 +27,27 @@
 
   // ---- films: as large as the room allows
 
+  // A picture with a viewport fits any paper. A tall one is larger with its caption at the side.
+  function moveCaptionAside({ film, root, main, zoom, layout }, height) {
+    if (!film.fills || !film.frames[0].viewport.length || !film.frames.some(({ caption }) => caption !== "")) return;
+    // The harmonic mean over the steps, in which the smallest letters count most.
+    const areas = film.frames.filter((_, step) => film.stops[step][0]).map(({ viewport }) => viewport);
+    const scaleOn = (wide, high) => areas.length / areas.reduce((sum, [, , w, h]) => sum + Math.max(w / wide, h / high), 0);
+    const now = scaleOn(main.offsetWidth, main.offsetHeight) * Math.min(1, height / root.offsetHeight);
+    const room = height - 10; // above the progress bar
+    if (root.matches(".tall") || scaleOn(BESIDE_CAPTION, room) < CLEARLY_LARGER * now) return;
+    film.paper = [(film.paper[1] * BESIDE_CAPTION) / room, film.paper[1], 0, 0];
+    root.classList.add("tall");
+    zoom.show(performance.now(), true);
+    layout.measure();
+  }
+
   function place(film) {
-    const frame = film.parentElement, box = frame.parentElement, high = film.offsetHeight;
-    if (!box.clientWidth || !high) return;
-    const scale = Math.min(box.clientWidth / 960, box.clientHeight / high);
+    const frame = film.parentElement, box = frame.parentElement;
+    if (!box.clientWidth || !film.offsetHeight) return;
+    playerOf(film)?.layout.measure(); // a player on a hidden slide could not measure itself
+    if (playerOf(film)) moveCaptionAside(playerOf(film), (960 * box.clientHeight) / box.clientWidth);
+    const scale = Math.min(box.clientWidth / 960, box.clientHeight / film.offsetHeight);
     frame.style.transform = `translateX(${(box.clientWidth - 960 * scale) / 2}px) scale(${scale})`; // a wider box would shrink the printed page
     frame.dataset.scale = scale;
     frame.classList.toggle("plain", Boolean(playerOf(film)?.film.fills));
@@ -62,6 +82,31 @@
       followPlayer(box);
       answer(box.closest(".sheet"));
     });
+  }
+
+  // ---- the speaker view: its windows exchange states with a delay, so an old state could undo a newer click
+
+  // Only the projector counts clicks. A preview passes them on, and does not echo the state that it receives.
+  function followProjector() {
+    const pass = (method, ...args) => parent.opener.postMessage(JSON.stringify({ method, args }), "*");
+    const keyboard = { [KEY_N]: () => pass("next", { skipFragments: true }), [KEY_P]: () => pass("prev", { skipFragments: true }) };
+    for (const [method, keys] of Object.entries(CLICKER)) {
+      for (const key of keys) keyboard[key] = () => pass(method, { skipFragments: Reveal.isOverview() });
+    }
+    addEventListener("click", (event) => {
+      if (!event.target.closest(".controls button")) return;
+      event.stopPropagation();
+      pass(event.target.closest(".navigate-left") ? "prev" : "next");
+    }, true);
+    addEventListener("message", (event) => {
+      if (event.source !== parent || !Reveal.isReady() || !String(event.data).includes('"setState"')) return;
+      event.stopImmediatePropagation();
+      const { postMessageEvents } = Reveal.getConfig();
+      Reveal.getConfig().postMessageEvents = false;
+      Reveal.setState(...JSON.parse(event.data).args);
+      Reveal.getConfig().postMessageEvents = postMessageEvents;
+    });
+    return { keyboard };
   }
 
   // ---- what the build asks
@@ -118,6 +163,8 @@
     navigationMode: "linear", // the right arrow reaches every slide
     keyboard: { [KEY_N]: () => Reveal.next({ skipFragments: true }), [KEY_P]: () => Reveal.prev({ skipFragments: true }) },
     plugins: window.RevealNotes ? [RevealNotes] : [],
+    scrollActivationWidth: null, // in the scroll view for phones, a swipe is not a step
+    ...(isPreview && followProjector()),
   });
   window.k8seduDeck = { overflowing, ready, films, playerOf, abridge };
 })();

@@ -10,6 +10,7 @@ import pytest
 from support.documents import election
 
 from browser.chromium import Watched
+from k8sedu import Say, compare, raft
 from k8sedu.markup.notebook import Cell, Notebook
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.structure import deck_of
@@ -54,7 +55,7 @@ def expect(window: Any, heading: str, step: int | None = None) -> None:
 
 
 def open_film(watch: Watch, deck: str, **options: Any) -> Any:
-    page = watch(width=1280, height=720, offline=True, **options).page
+    page = watch(**{"width": 1280, "height": 720, **options}, offline=True).page
     page.goto(f"{deck}#/1")
     expect(page, "Who?", 0)
     return page
@@ -115,11 +116,32 @@ def test_arrows_and_reloading_keep_the_step(watch: Watch, deck: str) -> None:
     expect(page, "Who?", steps()[2])
 
 
-def test_a_swipe_is_a_step(watch: Watch, deck: str) -> None:
+@pytest.mark.parametrize("source", ["hall", "speaker", "arrows"])
+def test_quick_clicks_count_with_the_speaker_view(watch: Watch, deck: str, source: str) -> None:
+    """No window undoes a click with an older state."""
+    hall = open_film(watch, deck)
+    speaker, current, upcoming = open_speaker_view(hall)
+    expect(upcoming, "Who?", steps()[1])
+    expect(current, "Who?", 0)
+    hall.evaluate("() => { window.turns = 0; Reveal.on('fragmentshown', () => turns++); }")
+    for side in (["Right"] * 3 + ["Left"] * 3) * 2 + ["Right"] * 3:
+        if source == "arrows":
+            current.locator(f".navigate-{side.lower()}").dispatch_event("click")
+        else:
+            (hall if source == "hall" else speaker).keyboard.press(f"Arrow{side}")
+        hall.wait_for_timeout(120)
+    expect(hall, "Who?", steps()[3])
+    expect(current, "Who?", steps()[3])
+    assert hall.evaluate("turns") == 9
+    speaker.close()
+
+
+@pytest.mark.parametrize("width", [1280, 390])
+def test_a_swipe_is_a_step(watch: Watch, deck: str, width: int) -> None:
     """It works on the animation, which fills the slide."""
-    page = open_film(watch, deck, has_touch=True)
+    page = open_film(watch, deck, has_touch=True, width=width)
     screen = page.context.new_cdp_session(page)
-    for start, distance, step in ((800, -30, 1), (800, -30, 2), (500, 30, 1)):
+    for start, distance, step in ((300, -30, 1), (300, -30, 2), (150, 30, 1)):
         points = [[{"x": start + distance * number, "y": 300}] for number in range(6)]
         kinds = ["touchStart", *["touchMove"] * 5, "touchEnd"]
         for kind, point in zip(kinds, [*points, []], strict=True):
@@ -138,3 +160,22 @@ def test_the_clicker_continues_where_the_mouse_stopped(watch: Watch, deck: str) 
     expect(page, "Who?", steps()[place])
     page.keyboard.press("PageDown")
     expect(page, "Who?", steps()[place + 1])
+
+
+@pytest.mark.parametrize("kind", ["walkthrough", "comparison"])
+def test_a_tall_picture_has_its_caption_aside(watch: Watch, tmp_path: Path, kind: str) -> None:
+    """The picture gets the slide's whole height."""
+    run = raft.simulate(duration="400ms")
+    player = compare({"a": run, "b": run}).play()
+    if kind == "walkthrough":
+        player = run.walkthrough([Say("Every server starts as a follower. " * 4, show="all")])
+    output = {"output_type": "display_data", "data": {"text/html": player.page_part()}}
+    texts = (Cell("a", "markdown", "# Start"), Cell("b", "markdown", "## Who?"))
+    notebook = Notebook(Path("a.ipynb"), (*texts, Cell("c", "code", "", outputs=(output,))))
+    (tmp_path / "a.html").write_text(html_of(deck_of(notebook)), encoding="utf-8")
+    page = open_film(watch, (tmp_path / "a.html").as_uri())
+    stage, caption = (
+        page.locator(f".tall .{name}").bounding_box() for name in ("stage", "caption")
+    )
+    assert stage["height"] > 590
+    assert stage["x"] + stage["width"] - 1 < caption["x"] < 1280 - caption["width"]

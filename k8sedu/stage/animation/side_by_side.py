@@ -21,6 +21,7 @@ from k8sedu.stage.animation.excerpts import add_label
 from k8sedu.stage.animation.lecture import lecture
 from k8sedu.stage.animation.montage import freeze_shape
 from k8sedu.stage.layout.text_styles import body_text, bold_text
+from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.forms import LETTER, PAGE, PHONE, SLIDE
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Group, Line, Shape
@@ -96,11 +97,8 @@ def _for_slide(scene: Scene) -> Scene:
     """
     caption = Words(*(AFTER_HEADLINE.sub(" ", text).strip() for text in both(scene.caption)))
     width = max(scene.width, scene.height * SLIDE.width / SLIDE.height)
-    margin = (width - scene.width) / 2
-    cells = (
-        Group(f"centered/{each.id}", margin, 0, (each,), layer=each.layer) for each in scene.shapes
-    )
-    return replace(scene, shapes=tuple(cells), width=width, caption=caption)
+    viewport = Box(0, 0, scene.width, scene.height)
+    return replace(scene, viewport=viewport, width=width, caption=caption)
 
 
 def _label_marks(films: Sequence[tuple[str, Document]]) -> Iterator[Mark]:
