@@ -109,3 +109,24 @@ def test_libreoffice_shows_the_texts(pptx: Path) -> None:
     """It also fills in the slide's number."""
     words = pdf_texts(shown_by_libreoffice(pptx))[3].split()
     assert {"Quorums", "overlap", "grow", "425", "4"} <= set(words)
+
+
+def test_code_and_tables_suit_a_narrow_template(browser: Any, tmp_path: Path) -> None:
+    """They are no larger than its text, and a listing gets the width that it needs."""
+    show = Presentation()
+    show.slide_master.element.xpath("p:txStyles/p:bodyStyle/*/a:defRPr")[0].set("sz", "1600")
+    show.save(tmp_path / "own.pptx")
+    cells = (
+        Cell("a", "markdown", "## A\n\n```\n  topologyKey: topology.kubernetes.io/zone\n```"),
+        Cell("b", "markdown", '<div class="cue">Zones</div>', {"tags": ["column"]}),
+        Cell("c", "markdown", "## B\n\n| run |\n|---|\n| 1 |"),
+    )
+    deck = deck_of(Notebook(tmp_path / "a.ipynb", cells))
+    pptx = tmp_path / "a.pptx"
+    order = Order(html=tmp_path / "a.html", pptx=pptx, template=tmp_path / "own.pptx")
+    inspect(deck, html_of(deck), order, browser)
+    code, table = slides_of(pptx)
+    for slide in (code, table):
+        assert max(map(int, slide.element.xpath(".//a:rPr/@sz"))) <= 1600
+    listing = next(shape for shape in code.shapes if "topologyKey" in shape.text)
+    assert listing.width > show.slide_width / 2
