@@ -198,7 +198,8 @@ def _drawn(block: Block) -> str:
     if block.kind == "film":
         still = "" if block.still is None else f' data-still="{int(block.still)}"'
         stops = " ".join(map(str, _find_stops(block.html)))
-        return f'{start} data-stops="{stops}"{still}><div class="frame">{block.html}</div></div>'
+        film = block.html.replace(' data-live="true"', "")  # a lab would ask to run its notebook
+        return f'{start} data-stops="{stops}"{still}><div class="frame">{film}</div></div>'
     return f"{start}>{block.html}</div>"
 
 

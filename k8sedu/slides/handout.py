@@ -32,6 +32,7 @@ def without_answers(deck: Deck) -> Deck:
 
 def _withhold_answers(slide: Slide) -> Slide:
     blocks = [block for block in slide.blocks if not (block.is_answer or block.kind == "answer")]
+    blocks += slide.handout_blocks
     if not slide.question:
         return replace(slide, blocks=[_hide(MARK, block) for block in blocks])
     unclicked = [replace(_hide(FRAGMENT, block), still=0) for block in blocks if not block.fragment]

@@ -41,6 +41,8 @@ SCROLLABLE = {"text", "table", "prose", "formula", "html", "picture", "missing"}
 ONE_FILM = re.compile(r'<div class="k8sedu-film".*?</noscript></div>', re.DOTALL)
 
 LINE_EM = 46.0
+HANDOUT_ONLY = "k8sedu-handout"
+"""The tag of the picture that replaces a task's demonstration in a handout."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,6 +96,7 @@ class Slide:
     notes: list[str] = field(default_factory=list)
     question: str = ""
     is_answer: bool = False
+    handout_blocks: tuple[Block, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -174,18 +177,23 @@ def _gathered(pieces: Sequence[Piece], *, by_hand: bool) -> list[Slide]:
         if piece.cell.says("notes"):
             (slides[-1].notes if slides else notes).append(piece.notes)
             continue
+        if slides and piece.cell.says(HANDOUT_ONLY):
+            slides[-1].handout_blocks = piece.blocks
+            continue
         if not (piece.blocks or piece.heading):
             continue
         is_bare = bool(slides) and slides[-1].level > 1 and not slides[-1].blocks
-        # A heading stays with its content.
-        full = needed is not None and lines + needed > ROOM and not is_bare
+        # A heading stays with its content, and a short fragment with what it comments on.
+        room = ROOM + 2 * piece.cell.says("fragment")
+        full = needed is not None and lines + needed > room and not is_bare
         opens, below = _opens(piece, by_hand=by_hand, full=full)
         if opens or not slides:
             slides.append(_opened(piece, slides, below=below and bool(slides)))
             slides[-1].is_answer = piece.cell.says("answer")
             column, step, lines = 0, 0, 0.0
         column += piece.cell.says("column")
-        step += piece.cell.says("fragment")
+        is_overflow = opens and not (by_hand or piece.heading)  # turning the slide is its click
+        step += piece.cell.says("fragment") and not is_overflow
         lines += piece.lines
         inner = piece.heading and slides[-1].cell != piece.cell.id
         extra = (Block("prose", f"<h3>{piece.heading}</h3>", piece.cell.id),) if inner else ()

@@ -7,6 +7,7 @@ import pytest
 from support.sample_film import specimen
 
 from k8sedu.markup.notebook import Cell, Notebook
+from k8sedu.slides.deck import html_of
 from k8sedu.slides.structure import Deck, deck_of
 from k8sedu.stage import Player
 
@@ -269,3 +270,18 @@ def test_a_style_sheet_gets_no_slide(end: str) -> None:
     """It is not text, even if its end tag is missing."""
     (slide,) = deck(prose("a", "word " * 400), prose("b", "<style>\nh1 {color: red}" + end)).slides
     assert slide.blocks[1].html.startswith("<style>")
+
+
+def test_a_fragment_opens_no_empty_slide() -> None:
+    """A short one stays below its film. A long one is visible when its slide opens."""
+    film = (prose("a", "## A"), code("b", "play()", "hide-input", shows=FILM))
+    (slide,) = deck(*film, prose("c", "One line.", "fragment")).slides
+    assert slide.blocks[-1].fragment
+    _, slide = deck(*film, prose("c", "- a line\n" * 6, "fragment")).slides
+    assert not slide.blocks[0].fragment
+
+
+def test_a_lab_is_a_plain_animation() -> None:
+    """The player of a live one would tell the audience to choose Run All."""
+    lab = {"text/html": '<div class="k8sedu-film" data-live="true"></div>'}
+    assert '<div class="k8sedu-film"></div>' in html_of(deck(code("a", "lab()", shows=lab)))

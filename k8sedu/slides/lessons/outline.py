@@ -22,6 +22,7 @@ from k8sedu.markup.prose import heading_of
 from k8sedu.slides.lessons import key_sentences as prose
 from k8sedu.slides.lessons.choices import wrap, write_choices
 from k8sedu.slides.lessons.parts import Output, Part, read_parts, write_listing
+from k8sedu.slides.structure import HANDOUT_ONLY
 
 LINE = 105
 """How many letters fit on a line above a picture."""
@@ -82,8 +83,8 @@ class _Outline:
         self.unanswered = 0
         """While a question or a task is open, other slides may give its answer away."""
         self.answer_pictures: set[str] = set()
-        self.unposed: set[str] = set()
-        """The tasks without a slide of their own. Only their demonstration's heading sets them."""
+        self.unposed: dict[str, Output | None] = {}
+        """A task that only its demonstration's heading sets → the picture before its solution."""
         self.lines = 0
         """The estimated height of the last slide."""
 
@@ -247,7 +248,7 @@ class _Outline:
             exhibit = "" if part.cues else "\n\n".join(exhibits)
             self._add_slide(part, heading, words, situation.still, exhibit)
         else:
-            self.unposed.add(part.cell)
+            self.unposed[part.cell] = situation.still.output
 
     def _take_facts(self, room: int, *, has_room: bool) -> tuple[list[str], str]:
         """Return the last sentences and the last exhibit before a question. The rest of that text
@@ -291,6 +292,8 @@ class _Outline:
         # A list keeps the sentence that announces it.
         lists = prose.split_at_lists(marked.answer)[:-1]
         announced = [each for before, _ in lists for each in prose.spoken_sentences(before)[-1:]]
+        for sentence in announced:
+            later = [each.replace("\n", " ").removesuffix(sentence) for each in later]
         room = LINE * (2 if results else 4) - LINE * (prose.width_of(heading) > HEADING_LINE)
         words = prose.summarize(first, room)
         if exhibits or (marked.answer and not results):
@@ -367,7 +370,8 @@ class _Outline:
         self._add_cell(
             part.cell, f"## {title}", "slide", *(() if part.cell in self.unposed else tags)
         )
-        self.unposed.discard(part.cell)
+        if situation := self.unposed.pop(part.cell, None):
+            self.cells.append(Cell(part.cell, "code", "", {"tags": [HANDOUT_ONLY]}, (situation,)))
         if is_beside and (words or figure or part.kind != "solution"):
             self._add_cell(part.cell, exhibit, *tags)
             self._add_cell(part.cell, wrap("cue", prose.close_colons(words)), "column", *tags)

@@ -53,7 +53,7 @@ def draw_lab(lab: Explorer, start_us: int, end_us: int) -> Document:
 def show_film(film: Document, *, is_lab: bool = False) -> None:
     """Display the short version of a film, which starts at its beginning and has no controls."""
     short = replace(film.lecture or film, start=None, until=None, plays=False, phone=None)
-    short = replace(short, controls=(), notice="")
+    short = _drop_repeats(replace(short, controls=(), notice=""))
     last = short.frames[-1]
     marks = {"still": _draw_still(last, film), "is_lab": is_lab, "steps": len(short.frames)}
     if film.is_walkthrough:
@@ -62,6 +62,15 @@ def show_film(film: Document, *, is_lab: bool = False) -> None:
         # The player fills a slide only with a `lecture`, and the film around it is never seen.
         short = Document(title=short.title, frames=(last,), lecture=short)
     display({"text/html": page_part(short)}, raw=True, metadata=marks)
+
+
+def _drop_repeats(film: Document) -> Document:
+    """A step that changes only hidden parts would waste a click."""
+    if film.pace != "step" or not all(frame.is_key for frame in film.frames[1:]):
+        return film
+    stills = [_draw_still(frame, film) for frame in film.frames]
+    kept = [n for n, still in enumerate(stills) if not n or still != stills[n - 1]]
+    return film if len(kept) == len(stills) else with_steps(film, kept)
 
 
 def write_table(table: pd.DataFrame) -> str:

@@ -11,8 +11,10 @@ from k8sedu.course import source
 from k8sedu.course.steps.markup import parts
 from k8sedu.markup.notebook import Cell, Notebook
 from k8sedu.markup.prose import heading_of
+from k8sedu.slides.handout import without_answers
 from k8sedu.slides.lessons.key_sentences import split_at_lists, width_of
 from k8sedu.slides.lessons.outline import LINE, lecture_of
+from k8sedu.slides.structure import deck_of
 
 PICTURE = {"output_type": "display_data", "data": {"image/png": "AA=="}}
 
@@ -157,3 +159,27 @@ def test_the_picture_of_an_answer_stays_an_answer() -> None:
     outputs = {text.picture: [question, PICTURE, answer]}
     cells = lecture_of(Notebook(lesson.path, written), outputs, lesson, "en").cells
     assert [cell.says("answer") for cell in cells if cell.outputs] == [True, True]
+
+
+def test_an_answer_announces_its_list_once() -> None:
+    """The sentence does not return without the list."""
+    text = "**How many?**\n\n= 2\n\n---\n**Two.** So it is.\n\nIt has two **modes**:\n\n- a\n- b"
+    ask = [{"metadata": {"part": {"kind": kind, "text": text}}} for kind in ("question", "answer")]
+    cells = (cell for slide in slides_of("ask", ask=ask) for cell in slide)
+    assert sum("**modes**" in cell.source for cell in cells) == 1
+
+
+def test_a_task_has_its_picture_in_the_handout() -> None:
+    """The picture before the solution replaces the demonstration."""
+    lesson = source.of("pod")
+    task, solution = (
+        {"metadata": {"part": {"kind": kind, "text": "**Stop it.**"}}}
+        for kind in ("task", "solution")
+    )
+    outputs = {"a": [PICTURE, task, {**PICTURE, "data": {"image/png": "AQ=="}}, solution]}
+    deck = deck_of(
+        lecture_of(Notebook(lesson.path, (Cell("a", "code", ""),)), outputs, lesson, "en")
+    )
+    for version, data in ((deck, "AQ=="), (without_answers(deck), "AA==")):
+        (picture,) = (block for block in version.slides[-1].blocks if block.kind == "picture")
+        assert data in picture.html

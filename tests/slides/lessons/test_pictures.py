@@ -5,7 +5,9 @@ import pandas as pd
 from k8sedu import etcd
 from k8sedu.course import sketch
 from k8sedu.language import in_language, speaking
-from k8sedu.slides.lessons.pictures import _end_at_answer, write_table
+from k8sedu.slides.lessons.pictures import _drop_repeats, _end_at_answer, write_table
+from k8sedu.stage import Circle, Frame
+from k8sedu.stage.animation.lecture import lecture, picture
 
 
 def test_the_last_slide_shows_the_answer() -> None:
@@ -40,3 +42,13 @@ def test_a_table_has_headings_in_the_language_of_its_deck() -> None:
     with speaking("zh"):
         html = write_table(table)
     assert all(f"<th>{label}<" in html for label in ("运行", "任期", "n1", "leader"))
+
+
+def test_each_click_changes_something() -> None:
+    """A step needs a new picture or a new caption."""
+    steps = ((9, ""), (9, ""), (20, ""), (20, "Now"), (20, "Now"))
+    frames = [
+        Frame(time_us, "step", "", picture([Circle("a", 50, 50, r)], caption), is_key=True)
+        for time_us, (r, caption) in enumerate(steps)
+    ]
+    assert [frame.time_us for frame in _drop_repeats(lecture("A", frames)).frames] == [0, 2, 3]

@@ -104,6 +104,6 @@ def test_a_handout_has_only_the_questions(browser: Any, tmp_path: Path) -> None:
     talk, handout = (" ".join(" ".join(pdf_texts(file)).split()) for file in files)
     for question in ("How large is a quorum?", "tolerate 8 crashes?", "Who takes over?"):
         assert question in handout
-    for answer in ("✓", "Two quorums", "17 servers", "Nine remain", "Another server", "follower"):
+    for answer in ("✓", "Two quorums", "17 servers", "Nine remain", "Another server", "term 2"):
         assert answer in talk
         assert answer not in handout
