@@ -114,3 +114,21 @@ def test_a_notebook_as_a_page_of_nbconvert_plays(
     page = watch(offline=True).page
     page.goto((tmp_path / "film.html").as_uri())
     page.wait_for_selector(".player h2")
+
+
+def test_a_notebook_plays_again_without_a_reload(in_lab: Callable[..., Watched]) -> None:
+    """The page forgets the widgets of a closed tab, so their saved copies are shown."""
+    lab = "from k8sedu import raft\n(lab := raft.lab(size=3, duration_ms=300))"
+    ask = "from k8sedu.course import lessons\nlessons.ask('Who?\\n\\n(x) n1\\n( ) n2', on=lab);"
+    page = in_lab("same-page.ipynb", lab, ask, shows=".player .task").page
+    page.locator(".k8sedu-card-place").wait_for(state="attached")
+    page.evaluate("""async () => {
+        const tab = jupyterapp.shell.currentWidget;
+        await tab.context.save();
+        await tab.sessionContext.shutdown();
+        tab.dispose();
+    }""")
+    page.evaluate("void jupyterapp.commands.execute('docmanager:open', {path: 'same-page.ipynb'})")
+    page.locator(".k8sedu-film .player h2").wait_for()
+    page.locator(".k8sedu-card-place .k8sedu-card").wait_for()
+    page.get_by_text("model not found").locator("visible=true").wait_for(state="hidden")

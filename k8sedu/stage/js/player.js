@@ -508,6 +508,10 @@ export default {
     for (const film of document.querySelectorAll(`.k8sedu-film[data-beside="${model.get("key")}"]`)) film.hidden = true;
     const player = new Player(withPatches(model), home);
     showOnArrival(home);
-    return () => player.close();
+    return () => { // a reopened notebook must show its saved copies of the film and the cards
+      window.k8seduLive?.delete(model.get("key"));
+      for (const key of player.task.card?.keys ?? []) window.k8seduCards?.delete(key);
+      player.close();
+    };
   },
 };
