@@ -100,6 +100,23 @@ def test_only_a_lesson_runs_by_itself(server: tuple[Lab, Any]) -> None:
     assert len(json.loads(sessions)) == 2
 
 
+def test_a_deleted_cell_returns_when_it_is_needed(server: tuple[Lab, Any]) -> None:
+    """Each cell returns to its place, but not one that no other cell has missed."""
+    lab, page = server
+    name = "07_term_and_revision.ipynb"
+    notebook = json.loads((copies.home() / name).read_text(encoding="utf-8"))
+    expected = [cell["id"] for cell in notebook["cells"] if cell["id"] != "real"]
+    deleted = {"cluster", "six-instruction", "real"}
+    notebook["cells"] = [cell for cell in notebook["cells"] if cell["id"] not in deleted]
+    write(lab.folder, name, notebook)
+    page.evaluate(OPEN, name)
+    page.locator(".k8sedu-card.question:visible:not([inert] *)").first.wait_for()
+    assert page.evaluate("tab.content.widgets.map((cell) => cell.model.id)") == expected
+    page.locator(LIVE_LAB).get_by_role("heading", name="A client writes to etcd").wait_for()
+    assert page.get_by_text("NameError").count() == 0
+    page.evaluate("tab.dispose()")
+
+
 def test_widgets_survive_a_stall(server: tuple[Lab, Any]) -> None:
     """After two seconds, anywidget gives up. The lab and the cards still reach the kernel."""
     lab, page = server

@@ -15,6 +15,7 @@ import re
 from collections.abc import Iterable, Mapping
 from hashlib import sha256
 from importlib.resources import files
+from itertools import pairwise
 from pathlib import Path
 from typing import Any, NamedTuple, TypeAlias
 
@@ -40,6 +41,8 @@ class KnownCell(NamedTuple):
     code: str
     is_step: bool
     """Whether the reader sees only its output."""
+    above: str = ""
+    """The id of the cell above it, which may be text. A deleted cell is restored there."""
 
 
 Known: TypeAlias = Mapping[str, list[KnownCell]]
@@ -53,8 +56,9 @@ def known_cells(cells: Iterable[Mapping[str, Any]]) -> list[KnownCell]:
             cell["id"],
             "".join(cell["source"]),
             is_step=not HIDING_TAGS.isdisjoint(cell["metadata"].get("tags", ())),
+            above=above.get("id", ""),
         )
-        for cell in cells
+        for above, cell in pairwise([{}, *cells])
         if cell["cell_type"] == "code"
     ]
 

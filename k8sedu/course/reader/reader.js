@@ -133,7 +133,7 @@ class Lesson {
     this.isNamed = isNamed;
     /** @type {string} the last of WITHOUT_FOLDER and WITH_FOLDER that this kernel has run */
     this.importPath = "";
-    this.known = new Map(cells.map(([id, code, isStep]) => [id, { code, isStep }]));
+    this.known = new Map(cells.map(([id, code, isStep, above]) => [id, { code, isStep, above }]));
     /** @type {Set<Cell>} the cells that have run in this kernel */
     this.ran = new Set();
     /** @type {Set<Cell>} */
@@ -245,13 +245,35 @@ class Lesson {
     try {
       // `execute` reads the code before its first `await`, so it sends the code that `next` has just compared.
       const reply = await this.jupyter.CodeCell.execute(cell, this.panel.sessionContext);
-      if (reply && reply.content.status !== "ok") this.failed.add(cell);
-      else this.ran.add(cell);
+      if (!reply || reply.content.status === "ok") this.ran.add(cell);
+      else if (!this.restoreAbove(cell)) this.failed.add(cell);
       this.readMarks(cell);
     } finally {
       this.running = null;
       release();
     }
+  }
+
+  /**
+   * A cell may have failed because it needs a deleted one. Insert the installed code, and run the lesson again from there.
+   * @param {Cell} failed
+   * @returns {boolean} whether a cell was missing
+   */
+  restoreAbove(failed) {
+    const indexOf = (/** @type {string} */ id) => this.cells.findIndex((cell) => cell.model.id === id);
+    let wasMissing = false;
+    let index = -1;
+    for (const [id, { code, isStep, above }] of this.known) {
+      if (id === failed.model.id) break;
+      if (indexOf(id) < 0) {
+        const cell = { id, cell_type: "code", source: code, metadata: { jupyter: { source_hidden: isStep } } };
+        this.panel.content.model.sharedModel.insertCell(Math.max(index, indexOf(above)) + 1, cell);
+        wasMissing = true;
+      }
+      index = indexOf(id);
+      if (wasMissing) this.ran.delete(this.cells[index]);
+    }
+    return wasMissing;
   }
 
   /**

@@ -1,6 +1,6 @@
 // Tells a lesson from any other notebook, by its code. Names and metadata are not evidence, because anyone can write them.
 
-/** @typedef {[id: string, code: string, isStep: boolean]} KnownCell */
+/** @typedef {[id: string, code: string, isStep: boolean, above: string]} KnownCell */
 
 /**
  * @param {Map<string, string>} codes the notebook's code cells, by their ids

@@ -7,7 +7,7 @@ import runpy
 
 from k8sedu.course.lesson_list import LESSONS
 from k8sedu.course.reader.copies import home
-from k8sedu.course.reader.launch import KnownCell, extension_files, known_lessons
+from k8sedu.course.reader.launch import extension_files, known_lessons
 
 
 def test_only_lessons_run_by_themselves() -> None:
@@ -17,7 +17,7 @@ def test_only_lessons_run_by_themselves() -> None:
     assert known.keys() == files | {f"zh/{file}" for file in files}
     begin, *cells = known["01_raft_election.ipynb"]
     assert (begin.id, begin.is_step) == ("begin", True)
-    assert KnownCell("votes", 'lessons.step("votes")', is_step=True) in cells
+    assert ("votes", 'lessons.step("votes")', True, "votes-situation") in cells
     assert not all(cell.is_step for cell in cells)
 
 
