@@ -35,6 +35,9 @@ from k8sedu.web.pages.page import Surroundings, page_of
 
 pytestmark = pytest.mark.needs("chromium")
 
+HAS_RUN_ALL = """jupyterapp.shell.currentWidget.content.widgets.every((cell) =>
+    cell.model.type !== "code" || cell.hasClass("k8sedu-held") || (!cell.hasClass("k8sedu-stale") && cell.model.executionCount))"""
+
 
 def editions(languages: tuple[str, str], *, daily: set[int]) -> list[Any]:
     """Return the lessons of the core path in alternating languages. Each language is taken in one
@@ -209,7 +212,7 @@ def jupyterlab(
         yield lab, page
 
 
-@pytest.mark.parametrize(("name", "language"), editions(("zh", "en"), daily={8, 10}))
+@pytest.mark.parametrize(("name", "language"), editions(("zh", "en"), daily={7, 8, 10}))
 def test_a_student_in_jupyterlab(jupyterlab: tuple[Lab, Any], name: str, language: str) -> None:
     """Each card gives the verdict on the current state, with its picture in view."""
     lab, page = jupyterlab
@@ -224,8 +227,10 @@ def test_a_student_in_jupyterlab(jupyterlab: tuple[Lab, Any], name: str, languag
         visit.cell(cell).locator(".k8sedu-note.changed button").first.click()
     page.locator(".k8sedu-card.score:visible:not([inert] *)").wait_for()
     walk.check_reopened()
-    saved = page.evaluate("JSON.stringify(jupyterapp.shell.currentWidget.content.model.toJSON())")
-    assert len(saved.encode()) < 2**20, "nginx would refuse to save this lesson"
+    page.wait_for_function(HAS_RUN_ALL)  # optional cells follow the score
+    page.evaluate("jupyterapp.shell.currentWidget.context.save()")
+    # The file is larger than the request that nginx limits, because Jupyter indents each line.
+    assert (lab.folder / path).stat().st_size < 2**20
     visit.close()
 
 

@@ -17,6 +17,7 @@ Left out: interactive charts; use a film instead.
 from __future__ import annotations
 
 import io
+import re
 import warnings
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -95,7 +96,7 @@ class Chart(Figure):
     """A figure that adapts to the theme of its notebook."""
 
     def _repr_html_(self) -> str:
-        drawn = svg(self)
+        drawn = _minify(svg(self))
         light, dark = (text[text.index("<svg") :] for text in (drawn, redressed(drawn, "dark")))
         # A figure in the user's own colors keeps them.
         return on_both_papers(light, dark if theme_on(self.get_facecolor()) == "light" else light)
@@ -373,6 +374,15 @@ def svg(ax: Axes | Figure) -> str:
             stream, format="svg", bbox_inches=box, metadata={"Date": None, "Creator": "k8sedu"}
         )
     return "\n".join(line.rstrip() for line in stream.getvalue().splitlines()) + "\n"
+
+
+def _minify(drawn: str) -> str:
+    """Return SVG in one line, with paths to 0.01 pt. A notebook stores each line as a string."""
+
+    def shorten(path: re.Match[str]) -> str:
+        return re.sub(r'\s*([MLQCz"])\s*|(\.\d\d)\d+', r"\1\2", path[0])
+
+    return re.sub(r"(?<=>)\n *", "", re.sub(r' d="[^"]*"', shorten, drawn))
 
 
 def save(ax: Axes | Figure, path: str | Path) -> Path:

@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -9,7 +10,7 @@ import nbformat
 import pytest
 from nbclient import NotebookClient
 
-from k8sedu import Words, language
+from k8sedu import Words, etcd, language
 from k8sedu.stage.plots import charts
 
 
@@ -72,3 +73,12 @@ def test_a_notebook_shows_every_chart() -> None:
         any("image/png" in output.get("data", {}) for output in cell.outputs)
         for cell in notebook.cells
     )
+
+
+def test_a_chart_is_small_in_a_saved_notebook() -> None:
+    """Jupyter indents and quotes each line, and matplotlib writes one for each point of a path."""
+    chart = etcd.simulate("at 2s put web 3", duration="3s").plot("terms").figure
+    html = chart._repr_html_()
+    assert html.count("\n") < 10
+    assert html.count("<path") == 2 * charts.svg(chart).count("<path")
+    assert not re.search(r' d="[^"]*\.\d{3}', html)
