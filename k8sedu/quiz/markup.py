@@ -18,7 +18,7 @@ from k8sedu.stage.scenes.scene import Scene
 
 ZOOM = 2
 """Pixels for each px, so that a figure is sharp on a phone."""
-COLORS = 32
+COLORS = 64
 """A small palette keeps Moodle's file small, which repeats a figure in each question."""
 
 
@@ -61,7 +61,8 @@ def png(figure: Scene, language: str) -> bytes:
     drawn = picture(flat(figure.shapes, Pen(0, "light", language)), pixels, ZOOM)
     whole = Image.alpha_composite(Image.new("RGBA", pixels, "white"), drawn).convert("RGB")
     file = io.BytesIO()
-    whole.quantize(COLORS, Image.Quantize.MAXCOVERAGE).save(file, "PNG")
+    # Median cut weighs colors by their area, so pale fills stay distinct.
+    whole.quantize(COLORS, Image.Quantize.MEDIANCUT).save(file, "PNG")
     return file.getvalue()
 
 
