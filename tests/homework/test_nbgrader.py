@@ -138,6 +138,14 @@ plot = QuestionResult("q1", "", 4, manual=(ManualResult("q1-plot", 4, "x", None,
 results = [Result(student, "rain", "", "graded", (plot,)) for student in ("ada", "bo")]
 students = [Student("ada"), Student("bo", "Bo Ek")]
 gradebook.write(results, "sqlite:///names.db", students=students, name="ps1")
+assert gradebook.write(results, "names.db", name="ps1") == 2
+for wrong in ("missing.db", "notes.txt", "sqlite:///no/folder.db"):
+    try:
+        gradebook.write(results, wrong)
+    except gradebook.ExportError as error:
+        assert "cannot open the gradebook" in str(error)
+    else:
+        raise AssertionError(wrong)
 with Gradebook("sqlite:///names.db") as book:
     for student in ("ada", "bo"):
         found = book.find_student(student)
@@ -148,7 +156,8 @@ with Gradebook("sqlite:///names.db") as book:
 
 def test_the_gradebook_keeps_its_names(tmp_path: Path) -> None:
     """A class list without names deletes none, and missing names are added. Comments arrive without
-    points, too.
+    points, too. A file name works like its URL, and a wrong one gets a sentence.
     """
+    (tmp_path / "notes.txt").write_text("This is not a database.", encoding="utf-8")
     said = run_python(tmp_path, "-W", "ignore", "-c", GRADEBOOK)
     assert said == "Ada Lovelace ada@example.org once more\nBo Ek None once more\n"

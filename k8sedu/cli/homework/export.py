@@ -51,10 +51,7 @@ if TYPE_CHECKING:
 @click.option(
     "--gradebook",
     metavar="URL",
-    help=(
-        "nbgrader: write to its gradebook, such as sqlite:///gradebook.db; nbgrader must be"
-        " installed."
-    ),
+    help="nbgrader: write to this gradebook file or URL; nbgrader must be installed.",
 )
 @secret_option("gradescope-autograder: the key file.")
 @click.option("--open-as-zero", is_flag=True, help="Count answers that are not graded yet as zero.")

@@ -6,6 +6,7 @@ Left out: the points of single checks, because nbgrader stores points per cell.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from pathlib import Path
 from typing import Any
 
 from k8sedu.homework.assignment.assignment import Assignment
@@ -18,7 +19,7 @@ from k8sedu.host.installing import for_extra
 def write(
     results: Iterable[Result], url: str, *, students: Sequence[Student] = (), name: str = ""
 ) -> int:
-    """Write the points and comments for each cell into the nbgrader gradebook at a database URL.
+    """Write the points and comments for each cell into the nbgrader gradebook at a path or a URL.
     Return the number of students. Names and addresses that the gradebook already has stay as they
     are.
 
@@ -26,7 +27,7 @@ def write(
     notebook. `name` is its name there; by default, that of the notebook.
 
     Raises:
-        ExportError: nbgrader is not installed, or does not know the assignment or a cell.
+        ExportError: nbgrader is not installed, or lacks the gradebook, the assignment or a cell.
     """
     try:
         from nbgrader.api import Gradebook, MissingEntry
@@ -36,7 +37,14 @@ def write(
         ) from None
     names = {student.id: student for student in students}
     count = 0
-    with Gradebook(url) as book:
+    try:
+        book = Gradebook(f"sqlite:///{url}" if Path(url).is_file() else url)
+    except Exception as error:  # from SQLAlchemy, or from the database's driver
+        reason = str(error).partition("\n")[0]
+        raise ExportError(
+            f"cannot open the gradebook ({reason}), expected its existing file or a database URL"
+        ) from error
+    with book:
         for result in results:
             student = names.get(result.student, Student(result.student))
             try:
