@@ -26,17 +26,24 @@ class K8sEduError(Exception):
 
     def _render_traceback_(self) -> list[str]:
         """Return what IPython prints instead of a traceback."""
-        return report_mistake(self)
+        return render_traceback(self)
 
 
-def report_mistake(error: BaseException | None = None) -> list[str]:
-    """Return the user's own lines that led to an error, and its sentence. The default is the error
-    that is being reported. `traceback.print_last()` still shows all frames.
+def render_traceback(error: BaseException | None = None) -> list[str]:
+    """Return the short report of a mistake, or IPython's own traceback after `%xmode Verbose`."""
+    error = error or sys.exception() or sys.last_value
+    shell = getattr(sys.modules.get("IPython"), "get_ipython", lambda: None)()
+    if error and shell and shell.InteractiveTB.mode == "Verbose":
+        return [*shell.InteractiveTB.structured_traceback(type(error), error, error.__traceback__)]
+    return report_mistake(error)
+
+
+def report_mistake(error: BaseException | None) -> list[str]:
+    """Return the user's own lines that led to an error, and its sentence.
 
     >>> report_mistake(K8sEduError("size is 0, expected 1 or more"))
     ['K8sEduError: size is 0, expected 1 or more']
     """
-    error = error or sys.exception() or sys.last_value
     # The cause can be a mistake in a function that the user has given to a simulation.
     places = dict.fromkeys([*_users_lines(error), *_users_lines(error and error.__cause__)])
     return [*places, f"{type(error).__name__}: {error}", *getattr(error, "__notes__", ())]

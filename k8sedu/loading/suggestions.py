@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import wraps
 from typing import Any, TypeVar, cast
 
-from k8sedu.errors import report_mistake
+from k8sedu.errors import render_traceback
 
 CallableT = TypeVar("CallableT", bound=Callable[..., Any])
 
@@ -83,7 +83,7 @@ def suggesting(text: str, name: str, suggest: Callable[[], str]) -> AttributeErr
 
 def _shorten_report(error: Exception) -> None:
     """Make a notebook report one of Python's own errors like a `K8sEduError`."""
-    vars(error)["_render_traceback_"] = report_mistake
+    vars(error)["_render_traceback_"] = render_traceback
 
 
 def suggests_keywords(function: CallableT) -> CallableT:

@@ -34,6 +34,7 @@ MISTAKES = {
     "run.fork(duraton=3)": "did you mean 'duration'?",
 }
 IN_FUNCTION = "def show():\n    run.play('x')\nshow()"
+VERBOSE = [f"%xmode Verbose\n{cell}" for cell in ("run.play('x')", "run.plya()")]
 
 
 @pytest.fixture(scope="module")
@@ -41,7 +42,8 @@ def printed(tmp_path_factory: pytest.TempPathFactory) -> dict[str, list[str]]:
     """Return what IPython prints for each cell. A shell changes its process, so it gets its own."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("IPYTHONDIR", str(tmp_path_factory.mktemp("ipython")))
-        output = subprocess.check_output([sys.executable, "-c", SHELL, *MISTAKES, IN_FUNCTION])
+        cells = [*MISTAKES, IN_FUNCTION, *VERBOSE]
+        output = subprocess.check_output([sys.executable, "-c", SHELL, *cells])
     return dict(json.loads(output))
 
 
@@ -56,6 +58,12 @@ def test_a_mistake_prints_two_lines(printed: dict[str, list[str]], cell: str) ->
 def test_all_lines_of_the_user_are_printed(printed: dict[str, list[str]]) -> None:
     """A mistake in a function shows the call and the line in the function."""
     assert printed[IN_FUNCTION][:-1] == ["line 3: show()", "line 2, in show: run.play('x')"]
+
+
+@pytest.mark.parametrize("cell", VERBOSE, ids=["ours", "built-in"])
+def test_verbose_mode_shows_all_frames(printed: dict[str, list[str]], cell: str) -> None:
+    """IPython prints its own traceback, with the frames inside k8sedu."""
+    assert any("File" in line and "k8sedu" in line for line in printed[cell])
 
 
 def test_a_shortened_error_can_leave_its_process() -> None:
