@@ -1,6 +1,6 @@
 """Install k8sedu into .venv, and open the course: `make lab` for a machine without make.
 
-    python start.py [OPTIONS OF k8sedu lab]
+    python start.py [--newest] [OPTIONS OF k8sedu lab]
 
 Later calls start at once, until pyproject.toml or the locked versions change.
 """
@@ -16,6 +16,8 @@ PYTHON = VENV / ("Scripts/python.exe" if os.name == "nt" else "bin/python")
 STAMP = VENV / ".lab"
 """Says, as for make, that the environment holds what is locked."""
 LOCKED = (CHECKOUT / "pyproject.toml", CHECKOUT / "requirements" / "lab.txt")
+NEWEST = "--newest"
+"""Installs the newest versions, for a package index that lacks a locked one."""
 
 
 def is_installed() -> bool:
@@ -30,13 +32,15 @@ def install() -> None:
     sys.stderr.write("Installing k8sedu into .venv; the first time takes a minute or two.\n")
     if not PYTHON.exists():
         subprocess.check_call([sys.executable, "-m", "venv", VENV])
-    subprocess.check_call([PYTHON, CHECKOUT / "requirements" / "install.py", "lab"])
+    options = [NEWEST] if NEWEST in sys.argv else []
+    subprocess.check_call([PYTHON, CHECKOUT / "requirements" / "install.py", "lab", *options])
     STAMP.touch()
 
 
 def open_course() -> int:
     """Run `k8sedu lab`, and return its exit code."""
-    with subprocess.Popen([PYTHON, "-P", "-m", "k8sedu", "lab", *sys.argv[1:]]) as lab:
+    options = [option for option in sys.argv[1:] if option != NEWEST]
+    with subprocess.Popen([PYTHON, "-P", "-m", "k8sedu", "lab", *options]) as lab:
         try:
             return lab.wait()
         except KeyboardInterrupt:  # it has received Ctrl-C, too, and is stopping the kernels

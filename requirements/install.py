@@ -10,6 +10,7 @@ fails, one sentence says why, and all that pip said is kept in a file.
 
 from __future__ import annotations
 
+import os
 import platform
 import re
 import shutil
@@ -30,7 +31,8 @@ PIP_OPTIONS = (
 )
 
 MACHINE = f"Python {platform.python_version()} on {platform.system()} {platform.machine()}"
-NEWEST = "add VERSIONS=newest to the call of make, to install the newest versions that there are."
+OPTION = "VERSIONS=newest" if "MAKELEVEL" in os.environ else "--newest"  # make sets this variable
+NEWEST = f"add {OPTION} to your command, to install the newest versions."
 REASONS = {
     r"(?s)Retrying \(Retry.*from versions: none": (
         "the package index does not answer. Is there a network?"

@@ -213,9 +213,13 @@ def test_a_package_that_cannot_be_had_is_named(tmp_path: Path) -> None:
     environment = os.environ | {"PIP_NO_INDEX": "1", "PIP_FIND_LINKS": str(tmp_path)}
     expected = {
         "1.0": "another file as tiny==1.0 than the one that was locked",
-        "2.0": "no tiny==2.0 for Python .* add VERSIONS=newest",
+        "2.0": "no tiny==2.0 for Python .* add --newest",
+        "3.0": "no tiny==3.0 for Python .* add VERSIONS=newest",
     }
+    environment.pop("MAKELEVEL", None)
     for wanted, sentence in expected.items():
+        if "VERSIONS" in sentence:
+            environment["MAKELEVEL"] = "1"
         (tmp_path / "requirements" / "lab.txt").write_text(
             f"tiny=={wanted} --hash=sha256:{'0' * 64}\n"
         )

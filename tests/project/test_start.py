@@ -15,8 +15,8 @@ from support.needs import path_of
 
 ROOT = Path(__file__).parents[2]
 INSTALL = """
-import pathlib, sysconfig
-print("installing")
+import pathlib, sys, sysconfig
+print("installing", *sys.argv[2:])
 pathlib.Path(sysconfig.get_path("purelib"), "k8sedu.py").write_text("import sys; print(*sys.argv[1:])")
 """
 
@@ -33,7 +33,8 @@ def test_it_installs_once_and_opens_the_course(tmp_path: Path) -> None:
     assert subprocess.check_output(call, text=True) == "installing\nlab --no-browser\n"
     assert subprocess.check_output(call, text=True) == "lab --no-browser\n"
     os.utime(tmp_path / ".venv" / ".lab", (0, 0))
-    assert subprocess.check_output(call, text=True).startswith("installing")
+    output = subprocess.check_output([*call, "--newest"], text=True)
+    assert output == "installing --newest\nlab --no-browser\n"
 
 
 @pytest.mark.needs("uv")
