@@ -58,7 +58,7 @@ def test_a_lesson_in_chinese_finds_its_source(votes):
     ("old", "new", "section", "said"),
     [
         ("(x)", "( )", "step crash", "has 2 choices and 0 right ones"),
-        ("size=5", "size=1 / 0", "cell run", "ZeroDivisionError"),
+        ("seed=7", "seed=1 / 0", "cell run", "ZeroDivisionError"),
     ],
 )
 def test_a_mistake_names_its_line_and_writes_nothing(votes, old, new, section, said):

@@ -93,6 +93,7 @@ def style() -> str:
     """Return the player's style sheet, starting with the colors of both themes."""
     rules = re.sub(r"/\*.*?\*/", "", _read("player.css"), flags=re.DOTALL)
     rules = re.sub(r" ?([{};]) ?|([:,]) ", r"\1\2", rules).replace(";}", "}")
+    rules = rules.replace(" * var(", "*var(")
     return _slim(f"{_variables('light')}\n{_variables('dark')}\n{rules}").replace("}\n", "}")
 
 

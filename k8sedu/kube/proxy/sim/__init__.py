@@ -29,7 +29,6 @@ from k8sedu.kube.proxy.sim.runs import MARGIN_MS, RERUNS, Parameters, run
 from k8sedu.kube.proxy.sim.scaling import Cost, scaling
 from k8sedu.kube.proxy.sim.scenario import scenario_of
 from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings
-from k8sedu.kube.sim.proxies import BURST
 from k8sedu.sim.durations import Duration, covering_ms, read_duration_ms
 from k8sedu.sim.faults import OneOrMoreFaults
 from k8sedu.sim.scenario import Scenario
@@ -89,6 +88,12 @@ def _has_line(*kinds: str) -> Callable[[Trace, object], bool]:
     return lambda run, _: any(line.kind in kinds for line in read_script(run.parameters.plan))
 
 
+def _exceeds_burst(run: Trace, _: object) -> bool:
+    from k8sedu.kube.sim.proxies import BURST  # it loads NumPy, which the lab does not need
+
+    return len(run.where("endpoints_changed")) > BURST
+
+
 @READER.serves(
     Need("scheduler", lambda run, _: run.parameters.mode == "ipvs", 'it needs mode="ipvs"'),
     Need("service_name", lambda _, given: given["objects"], "it chooses among objects="),
@@ -104,7 +109,7 @@ def _has_line(*kinds: str) -> Callable[[Trace, object], bool]:
     ),
     Need(
         "min_sync_ms",
-        lambda run, _: len(run.where("endpoints_changed")) > BURST,
+        _exceeds_burst,
         "a node can sync twice without waiting, and the endpoints change at most twice",
     ),
     Need(
