@@ -94,7 +94,7 @@ CLAIMS = {
         "n2 is lost": "web=3: on 2 of 3, not committed",
         "now knows": "web=3: on 2 of 3, committed; role/n1/note=web=3; role/n3/note=empty",
         "second write": "role/n1/note=web=9; role/n2/note=web=9; role/n3/note=web=9",
-        "announces the commit": "role/n3/note=web=3; role/n2/note=empty",
+        "applies the entry too": "role/n3/note=web=3; role/n2/note=empty",
         "every store": "role/n2/note=web=3; role/n3/note=web=3",
     },
     "rollback": {
