@@ -12,7 +12,7 @@ from typing import TypeAlias
 from k8sedu.stage.animation.document import Frame
 from k8sedu.stage.scenes.motion import Ramp, number_at
 from k8sedu.stage.scenes.scene import Scene
-from k8sedu.stage.scenes.shapes import Line, Token
+from k8sedu.stage.scenes.shapes import Icon, Line, Shape, Token
 
 LOOK_BACK = 40
 """How many frames ago a message may have been in flight."""
@@ -20,24 +20,24 @@ MOST_TRAILS = 10
 Flight: TypeAlias = tuple[Token, Ramp, Ramp]
 
 
-def draw_current_trails(scene: Scene, time_us: int) -> list[Line]:
+def draw_current_trails(scene: Scene, time_us: int) -> list[Shape]:
     """Draw the ways of the messages in flight, unless they would hide the picture."""
-    arrows = [
-        _draw_arrow(token, x, y)
+    flights = [
+        (token, x, y)
         for token, x, y in _find_flights(scene)
         if x.end_us > time_us and number_at(token.opacity, time_us)
     ]
-    return arrows if len(arrows) <= MOST_TRAILS else []
+    return _draw_trails(flights) if len(flights) <= MOST_TRAILS else []
 
 
-def draw_last_trails(frames: Sequence[Frame], step: int) -> list[Line]:
+def draw_last_trails(frames: Sequence[Frame], step: int) -> list[Shape]:
     """Draw the ways of the messages that were sent last, up to a frame."""
     for number in range(step, max(step - LOOK_BACK, -1), -1):
         frame = frames[number]
         if sent := [
             each for each in _find_flights(frame.scene) if each[1].start_us == frame.time_us
         ]:
-            return [_draw_arrow(*each) for each in sent]
+            return _draw_trails(sent)
     return []
 
 
@@ -47,8 +47,14 @@ def _find_flights(scene: Scene) -> Iterator[Flight]:
             yield shape, shape.x, shape.y
 
 
-def _draw_arrow(token: Token, x: Ramp, y: Ramp) -> Line:
-    return Line(
+def _draw_trails(flights: Sequence[Flight]) -> list[Shape]:
+    return [shape for flight in flights for shape in _draw_trail(*flight)]
+
+
+def _draw_trail(token: Token, x: Ramp, y: Ramp) -> Iterator[Shape]:
+    # A message that the network loses fades out on its way.
+    is_lost = not number_at(token.opacity, x.end_us)
+    yield Line(
         f"{token.id}/trail",
         x.start,
         y.start,
@@ -57,6 +63,8 @@ def _draw_arrow(token: Token, x: Ramp, y: Ramp) -> Line:
         stroke=token.stroke or token.fill,
         width=2,
         opacity=0.6,
-        arrow=True,
+        arrow=not is_lost,
         label=token.label,
     )
+    if is_lost:
+        yield Icon(f"{token.id}/cross/trail", x.end, y.end, "cross", size=15, fill="bad", layer=4)

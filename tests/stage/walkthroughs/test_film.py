@@ -12,7 +12,7 @@ from pptx import Presentation
 from support.picture_laws import said, shown
 
 from k8sedu import K8sEduError, Say, Words, borg, etcd, raft, scheduler, service
-from k8sedu.stage import Token
+from k8sedu.stage import Line, Token
 from k8sedu.stage.animation.pacing import stops
 from k8sedu.stage.browser.decoding import decode
 from k8sedu.stage.browser.encoding import encode
@@ -189,3 +189,14 @@ def test_a_mistake_gets_one_sentence_that_lists_what_exists(run, sentence, messa
     """It names the sentence, too."""
     with pytest.raises(K8sEduError, match=f"^sentence 2: .*{message}"):
         run.walkthrough([SENTENCES[0], sentence])
+
+
+def test_a_lost_message_ends_in_a_cross():
+    """An arrow that stops halfway would look like a mistake in the picture."""
+    run = raft.simulate("at 0 timeout n1; at 50ms block n1 to n2", size=3, duration=200)
+    player = run.walkthrough([Say("So.", at="heartbeat_timeout", show="messages")])
+    trails = [shape for own, shape in shown(pauses(player)[0]).items() if own.endswith("/trail")]
+    lines = [shape for shape in trails if isinstance(shape, Line)]
+    assert {line.label.en.split()[-1]: line.arrow for line in lines} == {"n2": False, "n3": True}
+    (cross,) = (shape for shape in trails if shape not in lines)
+    assert [(line.x2, line.y2) for line in lines if not line.arrow] == [(cross.x, cross.y)]

@@ -251,6 +251,17 @@ def between_elections(
     return parts._replace(ring=arrange(form, names, has_logs=False).ring, votes=None)
 
 
+def with_notes(form: Form, names: tuple[str, ...]) -> Arrangement:
+    """Return the arrangement with logs while nobody votes, if each server has a note such as its
+    revision. A note has no room beside a phone's ring, so it goes below its server.
+    """
+    parts = arrange(form, names, has_logs=True)
+    wide = between_elections(form, names)
+    if parts.ring.labels or wide.ring.labels != "beside":
+        return parts
+    return wide._replace(ring=wide.ring._replace(labels="below"))
+
+
 def _arrange_phone(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arrangement:
     rows = min(len(names), MOST_LANES)
     high = max(rows * PHONE_LANE_PITCH, 107)

@@ -5,8 +5,8 @@ from k8sedu.stage.scenes.parts import Parts
 
 PARTS = Parts(
     {
-        "servers": "node|role/[^/]+/(role|note)|servers|halo|card",
-        "messages": "message|lost|clients",
+        "servers": "node|role/[^/]+/(role|note)|servers|halo|card|clients",
+        "messages": "message|lost",
         "timers": "timer|left|role/[^/]+/timeout",
         "votes": "vote|votes$|ballot|count/votes",
         "terms": "role|node/[^/]+/term",

@@ -23,6 +23,7 @@ from k8sedu.raft.views.election.arrangement import (
     arrange,
     between_elections,
     name_overhang,
+    with_notes,
 )
 from k8sedu.raft.views.election.close_up import CloseUp, close_ups, with_close_up
 from k8sedu.raft.views.election.details import node_details
@@ -124,8 +125,8 @@ class Stage:
         self.is_brief = form.name == "slide"
         self.arrangements = {each: arrange(form, names, has_logs=each) for each in (False, True)}
         self._quiet = between_elections(form, names, has_wide_logs=setting.has_given_logs)
-        if setting.extras.note:  # such as a revision, which has no room beside a phone's ring
-            self._quiet = self.arrangements[True]
+        if setting.extras.note:
+            self._quiet = with_notes(form, names)
         self.axis: TimeAxis | None = None
         self._course: Course | None = None
         self._grid: Lanes | None = None
