@@ -15,9 +15,10 @@ from k8sedu.kube.proxy.faults import FAULTS
 from k8sedu.kube.proxy.frames import frame_of
 from k8sedu.kube.proxy.packet import socket_of
 from k8sedu.kube.proxy.views.failover import windows
+from k8sedu.kube.proxy.views.packet.film import WalkError
 from k8sedu.kube.proxy.views.runs.routing import Moment, cut_moments, moments
 from k8sedu.kube.proxy.views.runs.slides import LINE, choose_story, slides
-from k8sedu.kube.proxy.views.service.parts import PARTS
+from k8sedu.kube.proxy.views.service.parts import PARTS, PARTS_WITH_DIRECT
 from k8sedu.kube.proxy.views.service.scene import PodMenu, routing_scene
 from k8sedu.kube.proxy.views.service.words import OUTCOMES, explanation
 from k8sedu.language import Words, plural
@@ -36,16 +37,18 @@ from k8sedu.stage.scenes.forms import PAGE, PHONE, Form
 from k8sedu.stage.signatures import DOCUMENT_FIELDS, animation
 from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Frozen, Step, Trace
+from k8sedu.trace.frozen import short
 from k8sedu.trace.view_options import takes
 
 
 @animation
-@takes("node", "only", unlisted=DOCUMENT_FIELDS)
+@takes("node", "only", "direct", unlisted=DOCUMENT_FIELDS)
 def film(
     trace: Trace,
     *,
     node: str | None = None,
     only: str | None = None,
+    direct: str | None = None,
     start_ms: float | None = None,
     end_ms: float | None = None,
     language: str | None = None,
@@ -59,6 +62,8 @@ def film(
         node: the node whose client and rules are drawn; by default, the one that lost the most
             connections. A row below it summarizes the other nodes.
         only: the same as `node`, under the name that all runs use.
+        direct: a Pod whose own address the client also connects to, as it would without a Service.
+            That connection is the part "direct".
         start_ms: where the animation begins.
         end_ms: where it ends.
         language: "en" or "zh"; by default, the chosen one.
@@ -67,20 +72,22 @@ def film(
 
     Raises:
         WalkError: the trace is not a run of `kube.proxy.simulate`, has no frames, or has no such
-            node.
+            node or Pod.
     """
     shown = cut_moments(moments(trace, node or only), start_ms=start_ms, end_ms=end_ms)
     story = choose_story(shown)
     pods = addresses(trace)
+    if direct is not None and direct not in pods.values():
+        raise WalkError(f"direct is {short(direct)}, expected one of {', '.join(pods.values())}")
     menu = attrgetter("state") if "menus" in more else None
     mode = trace.parameters.mode
     more.setdefault("title", Words(f"Service routing: {mode}", f"Service 路由：{mode}"))
     more.setdefault("lecture", slides(shown, more["title"], story))
-    more.setdefault("phone", _frames(shown, story, pods, PHONE, menu))
-    more.setdefault("parts", PARTS)
+    more.setdefault("phone", _frames(shown, story, pods, PHONE, menu, direct=direct))
+    more.setdefault("parts", PARTS_WITH_DIRECT if direct else PARTS)
     more.setdefault("spotlight", False)
     document = Document(
-        frames=_frames(shown, story, pods, PAGE, menu),
+        frames=_frames(shown, story, pods, PAGE, menu, direct=direct),
         bands=tuple(_bands(trace)),
         marks=_marks(trace),
         jumps=_jumps(tuple(moment.step for moment in shown)),
@@ -100,6 +107,8 @@ def _frames(
     pods: Mapping[str, str],
     form: Form,
     menu: PodMenu | None,
+    *,
+    direct: str | None,
 ) -> FramesOnDemand:
     keys = {point.place: point for point in story}
 
@@ -111,8 +120,9 @@ def _frames(
             text = explanation(routing)
         else:
             text = caption(step, pods)
+        text = routing.labels.rewrite(text)
         scene = routing_scene(
-            routing, form, caption=routing.labels.rewrite(text), pod_menu=menu, rule_menu=None
+            routing, form, caption=text, pod_menu=menu, rule_menu=None, direct=direct
         )
         return Frame(step.time_us, step.kind, step.actor, scene, is_key=place in keys)
 

@@ -1,5 +1,7 @@
 """The named parts of the picture of a Service."""
 
+from dataclasses import replace
+
 from k8sedu.stage.scenes.parts import Parts
 
 PARTS = Parts(
@@ -35,3 +37,7 @@ PARTS = Parts(
     },
     fleeting="connections",
 )
+PARTS_WITH_DIRECT = replace(
+    PARTS, ids={**PARTS.ids, "direct": "direct"}, needs={**PARTS.needs, "direct": "clients pods"}
+)
+"""The parts of a picture in which the client also connects to one Pod without the Service."""

@@ -42,6 +42,7 @@ def routing_scene(
     *,
     pod_menu: PodMenu | None = None,
     rule_menu: str | None = RULE_MENU,
+    direct: str | None = None,
     **fields: Any,
 ) -> Scene:
     """Draw one moment of a Service.
@@ -51,6 +52,7 @@ def routing_scene(
         form: the paper.
         pod_menu: in a lab, the function from a Pod to the name of its menu.
         rule_menu: the menu that each rule then has.
+        direct: a Pod to which the client also connects without the Service.
         fields: further fields of `Scene`, such as the caption.
     """
     layout = layout_of(
@@ -67,6 +69,7 @@ def routing_scene(
         *_draw_rules(routing, rows, layout, rule_menu if pod_menu else None),
         *_draw_pods(routing, rows, layout, pod_menu),
         *routing_traffic.draw_lines(routing, rows, layout),
+        *(routing_traffic.draw_direct_connection(direct, rows, layout) if direct else ()),
         *routing_traffic.draw_dots(routing, rows, layout),
         *_draw_highlight(routing, rows, layout),
     )

@@ -17,8 +17,9 @@ from k8sedu.kube.proxy.views.service.moment import Connection, Flight, Routing, 
 from k8sedu.kube.proxy.views.service.words import connection_details
 from k8sedu.language import Words
 from k8sedu.stage.layout.signs import Point, thread
+from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.motion import Ramp
-from k8sedu.stage.scenes.shapes import Group, Icon, Shape
+from k8sedu.stage.scenes.shapes import Group, Icon, Label, Shape
 
 DOT = 6.5
 HIDDEN = 0.15
@@ -55,13 +56,27 @@ def draw_lines(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
 
 def _draw_direct_lines(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
     """Draw the lines of a headless Service, which lead from the client straight to the Pods."""
-    start, end = layout.inbound
     ready = (endpoint for endpoint, state in routing.listed.items() if state == "ready")
     for key in dict.fromkeys(map(rows.key, ready)):
-        pod = rows.pods[key]
-        fork = right(layout.rules) - 40, end[1]
-        way = start, end, fork, (layout.pods.x - 12, pod.level), (pod.x, pod.level)
-        yield _draw_line(f"line#{key}", way, "orange", LINE_WIDTH)
+        yield _draw_line(f"line#{key}", _direct_way(rows.pods[key], layout), "orange", LINE_WIDTH)
+
+
+def draw_direct_connection(name: str, rows: Rows, layout: Layout) -> Iterator[Shape]:
+    """Draw a connection to the address of one Pod, which fails once that Pod is dead."""
+    for pod in (pod for pod in rows.shown if pod.name == name):
+        way = _direct_way(rows.pods[pod.endpoint], layout)
+        (left, y), (fork_x, _) = way[1:3]
+        is_dead = pod.state == "dead"
+        yield _draw_line("direct", way, "vermillion" if is_dead else "orange", LINE_WIDTH)
+        yield Label("direct/text", (left + fork_x) / 2, y - 14, pod.endpoint)
+        if is_dead:
+            yield Icon("direct/cross", *way[-2], "cross", size=22, fill="text:vermillion", layer=6)
+
+
+def _direct_way(pod: Box, layout: Layout) -> Way:
+    start, end = layout.inbound
+    fork = right(layout.rules) - 40, end[1]
+    return start, end, fork, (layout.pods.x - 12, pod.level), (pod.x, pod.level)
 
 
 @lru_cache(maxsize=256)

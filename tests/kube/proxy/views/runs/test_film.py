@@ -249,3 +249,17 @@ def test_a_series_of_losses_has_one_mark() -> None:
     run = simulate([f"at 1000 unready web-{n}" for n in (1, 2, 3)], pods=3, duration_ms=4_000)
     marks = [mark for mark in film(run).marks if mark.label.en == "connections are lost"]
     assert [1_000_000 < mark.time_us < 2_000_000 for mark in marks] == [True]
+
+
+def test_a_direct_connection_fails_when_its_pod_dies() -> None:
+    """Without a Service, the client keeps the address that it knows."""
+    run = simulate("at 1s kill web-2; at 1.2s start web-4", duration="2s")
+    document = film(run, direct="web-2")
+    address = f"{run[0].frame.pods['web-2'].ip}:8080"
+    for frame in (*document.frames, *document.phone):
+        assert said(frame)["direct/text"] == address
+        if frame.time_us != 1_000_000:
+            assert ("direct/cross" in shown(frame)) is (frame.time_us > 1_000_000)
+    assert "direct" not in film(run).parts.names
+    with pytest.raises(WalkError, match="expected one of web-1, web-2"):
+        film(run, direct="db")
