@@ -4,6 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from k8sedu.stage.scenes.motion import text_at
+from k8sedu.stage.scenes.scene import walk
+from k8sedu.stage.scenes.shapes import Label
+
 
 @pytest.mark.parametrize(
     ("answer", "is_done", "case"),
@@ -21,6 +25,22 @@ def test_the_task_silence(attempt, answer, is_done, case):
 
 
 @pytest.mark.parametrize(
+    ("answer", "bars"),
+    [
+        ("put /locks/backup c1 --lease=7", ["c1", "c2"]),
+        ("txn if create /locks/backup = 0 then put /locks/backup c1", ["c1"]),
+        ("txn if create /locks/backup > 0 then put /locks/backup c1 lease 7", ["free"]),
+        ("txn if create /locks/backup = 0 then put /locks/backup c1 lease 7", ["c1", "free", "c2"]),
+    ],
+)
+def test_the_picture_shows_who_holds_the_lock(attempt, answer, bars):
+    """Each mistake looks different, even a key without a lease."""
+    scene = attempt("take-task", f"take = {answer!r}").names["draw_lock"](answer).scene
+    texts = [text_at(each.text, 0, "en") for each in walk(scene.shapes) if isinstance(each, Label)]
+    assert texts[texts.index("/locks/backup") + 1 :][: len(bars)] == bars
+
+
+@pytest.mark.parametrize(
     ("answer", "is_done", "case"),
     [
         ("etcdctl put /locks/backup c1 --lease=7", False, ""),
@@ -34,7 +54,6 @@ def test_the_task_silence(attempt, answer, is_done, case):
 def test_the_task_take(attempt, answer, is_done, case):
     """A lock excludes a second client until the holder's lease expires."""
     outcome = attempt("take-task", f"take = {answer!r}")
-    assert outcome.names["play_lock"](answer).film.frames
     assert (outcome.is_done, outcome.case) == (is_done, case)
     assert "The check stopped" not in outcome.reply
 

@@ -24,7 +24,7 @@ CLAIMS = {
         "stores both": "Deployment; replicas: 1; 16  Service web",
         "writes a ReplicaSet": "ReplicaSet; watch",
         "only a record": "Pod; no node",
-        "chooses a machine": "scheduler; node-1",
+        "chooses a node": "scheduler; node-1",
         "ready to respond": "kubelet; Ready",
         "Service's list": "EndpointSlice; 1 ready",
     },

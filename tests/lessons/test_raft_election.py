@@ -5,6 +5,7 @@ from __future__ import annotations
 from unittest.mock import Mock
 
 import pytest
+from support.picture_laws import said
 
 from k8sedu import raft
 from k8sedu.course import lessons, sketch
@@ -122,6 +123,11 @@ def test_the_answer_follows_an_edit(attempt, cell, old, new, holds):
 
 CLAIMS = {
     "one-film": {"single server": "web=3"},
+    "replicas": {
+        "several servers": "role/n1/note=web=3; role/n4/note=web=3",
+        "four still": "role/n2/note=web=3; role/n5/note=web=3",
+        "every change": "role/n2/note=web=5; role/n3/note=web=5; role/n4/note=web=5",
+    },
     "takeover": {
         "first election": "role/n5/role=leader",
         "leader crashes": "role/n5/role=down",
@@ -142,6 +148,12 @@ CLAIMS = {
 def test_a_walkthrough_shows_what_it_says(attempt, step):
     """The names and numbers in its sentences are typed, so the run has to agree with them."""
     assert attempt.find_missing(step, CLAIMS[step]) == []
+
+
+def test_a_phone_shows_the_values_of_five_replicas(attempt):
+    """Without them, the walkthrough would show five equal circles."""
+    labels = said(attempt.run("replicas").film.phone[-1])
+    assert [labels.get(f"role/n{number}/note") for number in range(2, 6)] == ["web=5"] * 4
 
 
 @pytest.mark.parametrize(("hide", "has_log"), [("logs", False), ("timers", True)])

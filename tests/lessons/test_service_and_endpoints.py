@@ -128,10 +128,10 @@ def test_the_shop_must_answer_a_customer(attempt, edits, is_done, case):
 
 CLAIMS = {
     "addresses": {
-        "remembers": "web-2; 10.244.2.10",
+        "remembers": "web-2; 10.244.2.10; direct/text=10.244.2.10:8080",
         "web-2 dies": "web-4; 10.244.1.11; gone, 3 lost",
         "one fixed address": "ClusterIP; app=web",
-        "port 8080": "10.244.1.11:8080",
+        "lists these Pods": "10.244.1.11:8080",
         "directory of names": "resolves to 10.96.0.7",
     },
 }

@@ -91,14 +91,15 @@ CLAIMS = {
     "commit": {
         "still empty": "c1; role/n1/note=empty",
         "appends it": "t1; web=3: on 1 of 3, no majority",
-        "n2 is lost": "web=3: on 2 of 3, not committed",
+        "n2 is slower": "web=3: on 2 of 3, not committed",
         "now knows": "web=3: on 2 of 3, committed; role/n1/note=web=3; role/n3/note=empty",
+        "announces the commit": "role/n1/note=web=3; role/n3/note=empty",
         "second write": "role/n1/note=web=9; role/n2/note=web=9; role/n3/note=web=9",
         "applies the entry too": "role/n3/note=web=3; role/n2/note=empty",
         "every store": "role/n2/note=web=3; role/n3/note=web=3",
     },
     "rollback": {
-        "sends web=9": "web=9: on 1 of 3, no majority",
+        "stays uncommitted": "web=9: on 1 of 3, no majority",
         "web=5 commits": "web=5: on 2 of 3, committed",
         "steps down": "role/n1=term 2; web=9",
         "All logs agree": "web=5: on 3 of 3, committed",

@@ -28,11 +28,11 @@ from k8sedu.trace import Frozen, Trace
 
 SCENARIOS = Path(__file__).parents[1] / "scenarios"
 WEB = (
-    "scale deployment/web --replicas=5",
+    "describe deployment web",
+    "scale deployment/web --replicas=10",
     "set image deployment/web web=web:2",
     "rollout undo deployment/web",
     "get pods",
-    "describe deployment web",
     "crash node-2",
     "start node-2",
     "image web:3 crashes",

@@ -390,5 +390,5 @@ def test_the_suggestions_name_the_deployment_that_is_there() -> None:
     """The first one is shown in the empty field, so it has to work."""
     shop = DEPLOYMENT.replace("web", "shop")
     laboratory = kube.lab(shop)
-    assert prompt(laboratory).known[0] == "scale deployment/shop --replicas=5"
+    assert prompt(laboratory).known[0] == "describe deployment shop"
     assert not laboratory.type(prompt(laboratory).known[0]).exit
