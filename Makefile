@@ -79,7 +79,7 @@ docs: $(VENV)/.docs ## Build the manual, with its gallery and reference, into bu
 	@$(BIN)/python -m sphinx --fail-on-warning --quiet --fresh-env --doctree-dir build/doctrees docs build/docs
 	@echo 'The manual is in build/docs/index.html.'
 
-reference: $(VENV)/.lab ## Generate the lists of commands, faults and steps in docs/reference/
+reference: $(VENV)/.lab ## Generate the lists of commands, faults, steps and figures in docs/
 	@PYTHONPATH=docs $(BIN)/python -m generator.reference
 
 figures: $(VENV)/.lab ## Draw figures/ again, byte for byte

@@ -11,7 +11,7 @@ import ast
 import re
 from collections.abc import Callable, Iterable
 from functools import cache, partial
-from html import escape
+from html import escape, unescape
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -21,7 +21,7 @@ from matplotlib.figure import Figure
 from matplotlib.text import Text
 
 from generator import api
-from generator.markdown import anchor
+from generator.markdown import anchor, prose, table
 from k8sedu.raft.views.paper_figures.diagram import Picture
 from k8sedu.stage import Explorer, Player
 from k8sedu.stage.plots import charts
@@ -31,6 +31,7 @@ from k8sedu.trace import Trace
 from k8sedu.trace.verbs import VERB_OF
 
 FOLDER = Path(__file__).parent.parent / "gallery"
+FIGURES = FOLDER.parent.parent / "figures"
 PAGES = (
     "walkthroughs",
     "raft",
@@ -183,3 +184,19 @@ def overview() -> str:
         title = source(page).partition("\n")[0]
         parts.append(f'#{title}\n\n<div class="cards">{cards}</div>\n')
     return "\n".join(parts)
+
+
+def figure_table(patterns: str) -> str:
+    """Return the titles and links of the stored figures with names such as `six-lease,etcd-*`."""
+    paths = (path for stem in patterns.split(",") for path in sorted(FIGURES.glob(f"{stem}.svg")))
+    rows = (_figure_row(path) for path in paths if not path.stem.endswith("-zh"))
+    return table(("what it shows", "file"), rows)
+
+
+def _figure_row(path: Path) -> tuple[str, str]:
+    title = re.findall(r"<title[^>]*>(.*?)</title>", path.read_text(encoding="utf-8"))[0]
+    files = {path.name: path, "中文": path.with_stem(f"{path.stem}-zh")}
+    links = (
+        f"[{text}](../../figures/{file.name})" for text, file in files.items() if file.exists()
+    )
+    return prose(unescape(title)), ", ".join(links)

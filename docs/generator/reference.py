@@ -1,4 +1,4 @@
-"""The generated lists that are stored in the pages of `docs/reference/`: `make reference`."""
+"""The generated lists that are stored in the reference and the gallery: `make reference`."""
 
 from __future__ import annotations
 
@@ -6,9 +6,10 @@ import re
 from collections.abc import Callable
 from pathlib import Path
 
-from generator import api, commands, faults, models, steps
+from generator import api, commands, faults, gallery, models, steps
 
 FOLDER = Path(__file__).parent.parent / "reference"
+PAGES = sorted([*FOLDER.glob("*.md"), *gallery.FOLDER.glob("*.md")])
 BLOCK = re.compile(
     r"^(<!-- make reference: ([a-z]+) ?(\S*) -->)\n(?:(?!<!--).*\n)*<!-- end -->$", re.MULTILINE
 )
@@ -27,6 +28,7 @@ GENERATORS: dict[str, Callable[..., str]] = {
     "views": models.view_table,
     "tables": models.column_table,
     "graphs": models.graph_table,
+    "figures": gallery.figure_table,
 }
 """The first word of a marker → the function that gets the second word, if there is one."""
 
@@ -47,8 +49,8 @@ def _generate_block(block: re.Match[str]) -> str:
 
 
 def write_pages() -> None:
-    """Bring every page of the reference up to date."""
-    for page in sorted(FOLDER.glob("*.md")):
+    """Bring every such page up to date."""
+    for page in PAGES:
         page.write_text(current_text(page), encoding="utf-8", newline="\n")
 
 

@@ -120,10 +120,10 @@ def test_every_figure_is_linked() -> None:
 
 
 def test_the_stored_reference_is_current() -> None:
-    """A checkout lists today's commands, faults, formats and steps without a build."""
-    for page in sorted(reference.FOLDER.glob("*.md")):
+    """A checkout lists today's commands, faults, formats, steps and figures without a build."""
+    for page in reference.PAGES:
         lines = reference.current_text(page).splitlines()
-        assert read_reference(page.name).splitlines() == lines, "run `make reference`"
+        assert page.read_text(encoding="utf-8").splitlines() == lines, "run `make reference`"
 
 
 def test_a_block_without_an_end_is_refused(tmp_path: Path) -> None:
