@@ -23,7 +23,7 @@ from types import ModuleType
 from typing import Any, TypeVar
 
 import k8sedu
-from generator.markdown import anchor, code, docstring, prose, table
+from generator.markdown import code, docstring, prose, table
 from k8sedu.loading.contents import list_own_names
 from k8sedu.sim.kinds import Kind
 
@@ -130,12 +130,6 @@ def _page_of(path: str) -> str:
 
 def _file_of(package: str) -> str:
     return f"api/{package.removeprefix('k8sedu.')}.md"
-
-
-def address(value: Any) -> str:
-    """Return the page and anchor of a package's public name, relative to `docs/reference/`."""
-    home = _homes()[id(value)]
-    return f"{_file_of(_page_of(home))}#{anchor(home.removeprefix('k8sedu.'))}"
 
 
 def package_table() -> str:

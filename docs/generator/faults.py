@@ -9,10 +9,8 @@ import re
 import textwrap
 from typing import Any
 
-from generator import api
 from generator.markdown import code, docstring, prose, spans, table
 from k8sedu.raft.scenario_settings import settings as settings_of
-from k8sedu.sim import faults as in_python
 from k8sedu.sim.kinds import Kind, Kinds
 
 SAMPLES = {
@@ -50,10 +48,6 @@ def _row(kind: Kind) -> tuple[str, str]:
     notes = [prose(kind.meaning)]
     if kind.also:
         notes.append(f"Also written {spans(kind.also)}.")
-    # Another system may have a fault of the same name with other arguments.
-    function = getattr(in_python, kind.name, None)
-    if isinstance(function, Kind) and function.parts == kind.parts:
-        notes.append(f"In Python: [`{kind.name}`]({api.address(function)}).")
     return f"`{kind.usage().replace('at MS', 'at TIME', 1)}`", " ".join(notes)
 
 

@@ -80,6 +80,7 @@ def test_the_manual_uses_scripts_and_verbs(path: Path) -> None:
     """This includes the generated pages. Only the chart of a real etcd's responses has no verb."""
     (recorded,) = WITHOUT_A_VERB["term_and_revision.md"]
     assert find_older_forms(MANUAL[path].replace(recorded, "")) == []
+    assert "k8sedu.sim.faults" not in MANUAL[path]
 
 
 @pytest.mark.parametrize(
