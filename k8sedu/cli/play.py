@@ -117,7 +117,7 @@ def command(
 ) -> None:
     """Convert FILE to an animation and open it in a browser.
 
-    FILE is a saved trace, or a scenario or workload, which is run first. With -o, the suffix
+    FILE is a saved run, or a scenario or workload, which is run first. With -o, the suffix
     chooses the format: slides, a PDF, a video or a picture. Only an HTML page is opened.
     """
     from k8sedu.host.progress import doing
