@@ -10,8 +10,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
+from functools import cache
 from pathlib import Path
 from time import sleep
+from zlib import crc32
 
 from k8sedu.slides.lessons.running import Runs
 
@@ -41,11 +43,17 @@ def _read_versions(paths: Sequence[Path]) -> tuple[object, object]:
     # The notebook of an author's own lesson reads its source.
     texts = [*paths, *(file for folder in folders for file in folder.glob("*.md"))]
     modules = [file for folder in folders for file in folder.glob("*.py")]
-    return dict(_stat_files(texts)), dict(_stat_files(modules))
+    return dict(_read_checksums(texts)), dict(_read_checksums(modules))
 
 
-def _stat_files(paths: Iterable[Path]) -> Iterator[tuple[Path, tuple[int, int]]]:
+def _read_checksums(paths: Iterable[Path]) -> Iterator[tuple[Path, int]]:
+    """Only the content counts, or a cell with `%%writefile` would start its own next run."""
     for path in paths:
         with suppress(OSError):
             status = path.stat()
-            yield path, (status.st_mtime_ns, status.st_size)
+            yield path, _read_checksum(path, (status.st_mtime_ns, status.st_size))
+
+
+@cache
+def _read_checksum(path: Path, _stamp: tuple[int, int]) -> int:
+    return crc32(path.read_bytes())

@@ -47,6 +47,7 @@ def test_only_new_code_runs(
             (path, write("Two Majorities", "1 / 0")),
             (path, write("Two Majorities", COUNT.format("second"))),
             (tmp_path / "helper.py", "SIZE = 5"),
+            (tmp_path / "helper.py", "SIZE = 5"),  # as `%%writefile` does in every run
             (None, ""),
         ):
             deck = (tmp_path / "a.html").read_text("utf-8")
@@ -64,4 +65,4 @@ def test_only_new_code_runs(
     assert (answer.exit_code, answer.stderr.count("ZeroDivisionError")) == (0, 1)
     old = ["Majorities", "FIRST"]
     new = ["Majorities", "SECOND"]
-    assert seen == [(1, ["FIRST"]), (1, old), (1, old), (2, new), (3, new)]
+    assert seen == [(1, ["FIRST"]), (1, old), (1, old), (2, new), (3, new), (3, new)]
