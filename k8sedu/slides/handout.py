@@ -25,8 +25,10 @@ def without_answers(deck: Deck) -> Deck:
         repeats_answer = slide.again and has_answer_as_heading
         if not slide.again:
             has_answer_as_heading = bool(slide.question) or slide.is_answer
-        if not (slide.is_answer or repeats_answer):
-            slides.append(_withhold_answers(slide))
+        rest = _withhold_answers(slide)
+        is_emptied = slide.again and not rest.blocks
+        if not (slide.is_answer or repeats_answer or is_emptied):
+            slides.append(rest)
     return replace(deck, slides=tuple(slides))
 
 

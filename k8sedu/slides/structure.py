@@ -151,7 +151,10 @@ def deck_of(
     remarks = _collect_remarks(contents)
     remarks += [f"cell {slide.cell!r}: {WHOLE}" for slide in slides if _may_ask(slide)]
     logo, footer = branding or branding_of(notebook)
-    return Deck(notebook.title, language, tuple(slides), tuple(remarks), logo, footer)
+    # The browser's tab and a handout's properties show the title before the answer is due.
+    question = next((slide.question for slide in slides if slide.heading), "")
+    title = plain(question) or notebook.title
+    return Deck(title, language, tuple(slides), tuple(remarks), logo, footer)
 
 
 def _collect_remarks(contents: Sequence[Content]) -> list[str]:
@@ -187,13 +190,13 @@ def _gathered(pieces: Sequence[Piece], *, by_hand: bool) -> list[Slide]:
         room = ROOM + 2 * piece.cell.says("fragment")
         full = needed is not None and lines + needed > room and not is_bare
         opens, below = _opens(piece, by_hand=by_hand, full=full)
+        is_overflow = opens and not (by_hand or piece.heading)
         if opens or not slides:
             slides.append(_opened(piece, slides, below=below and bool(slides)))
-            slides[-1].is_answer = piece.cell.says("answer")
+            slides[-1].is_answer = piece.cell.says("answer") and not is_overflow
             column, step, lines = 0, 0, 0.0
         column += piece.cell.says("column")
-        is_overflow = opens and not (by_hand or piece.heading)  # turning the slide is its click
-        step += piece.cell.says("fragment") and not is_overflow
+        step += piece.cell.says("fragment") and not is_overflow  # turning the slide is its click
         lines += piece.lines
         inner = piece.heading and slides[-1].cell != piece.cell.id
         extra = (Block("prose", f"<h3>{piece.heading}</h3>", piece.cell.id),) if inner else ()
