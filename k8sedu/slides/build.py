@@ -174,17 +174,22 @@ def _measure_and_print(deck: Deck, html: str, order: Order, browser: Any) -> Dec
             paper.prepare(visit.page)
             paper.save(visit.page, order.handout)
     if order.pptx:
-        remarks += _save_pptx(deck, html, order, order.pptx, browser)
+        on_template, unplayed = _save_pptx(deck, html, order, order.pptx, browser)
+        remarks += unplayed
+        if order.template:
+            remarks += fit.name_further_splits(on_template, fitted, order.template)
     return replace(fitted, remarks=(*fitted.remarks, *remarks))
 
 
-def _save_pptx(deck: Deck, html: str, order: Order, target: Path, browser: Any) -> list[str]:
-    """A template has its own room for content, so the slides are fitted again."""
+def _save_pptx(
+    deck: Deck, html: str, order: Order, target: Path, browser: Any
+) -> tuple[Deck, list[str]]:
+    """Return the deck as it is fitted to a template's room for content, and remarks."""
     template = load_template(order.template, order.theme)
     with _visit(powerpoint.lay_out(html, template), browser, fineness=FINENESS) as visit:
         fitted = fit.fitted_deck(visit.page, deck)
         paper.prepare(visit.page)
-        return powerpoint.save(
+        return fitted, powerpoint.save(
             fitted, visit.page, target, theme=order.theme, notes=order.notes, template=template
         )
 

@@ -55,6 +55,13 @@ def fitted_deck(page: Any, deck: Deck) -> Deck:
     return replace(deck, slides=tuple(slides), remarks=tuple(remarks))
 
 
+def name_further_splits(on_template: Deck, on_screen: Deck, template: Path) -> list[str]:
+    """Return a remark on the slides that only a template's content area has split."""
+    known = {slide.cell for slide in on_screen.slides}
+    titles = {repr(slide.title): None for slide in on_template.slides if slide.cell not in known}
+    return [f"split to fit {template.name}: {', '.join(titles)}"] if titles else []
+
+
 def _outcome(full: dict[str, Any]) -> str:
     changes = []
     if full["parts"] > 1:

@@ -130,3 +130,19 @@ def test_code_and_tables_suit_a_narrow_template(browser: Any, tmp_path: Path) ->
         assert max(map(int, slide.element.xpath(".//a:rPr/@sz"))) <= 1600
     listing = next(shape for shape in code.shapes if "topologyKey" in shape.text)
     assert listing.width > show.slide_width / 2
+
+
+def test_a_slide_that_only_the_template_splits_is_named(browser: Any, tmp_path: Path) -> None:
+    """Its author has seen it whole in the browser."""
+    show = Presentation()
+    show.slide_master.placeholders[1].height = show.slide_height * 45 // 100
+    show.save(tmp_path / "low.pptx")
+    cells = (
+        Cell("a", "markdown", "## Short\n\n- one"),
+        Cell("b", "markdown", "## Long\n" + "\n- one" * 12),
+    )
+    deck = deck_of(Notebook(tmp_path / "a.ipynb", cells))
+    order = Order(
+        html=tmp_path / "a.html", pptx=tmp_path / "a.pptx", template=tmp_path / "low.pptx"
+    )
+    assert inspect(deck, html_of(deck), order, browser) == ["split to fit low.pptx: 'Long'"]
