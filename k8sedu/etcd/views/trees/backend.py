@@ -38,7 +38,7 @@ from k8sedu.etcd.views.trees.sheet import LINKS, MARKS, NODES, Sheet
 from k8sedu.etcd.views.trees.state_captions import state_texts
 from k8sedu.language import Words
 from k8sedu.stage.layout.notes import Spot
-from k8sedu.stage.layout.signs import Point
+from k8sedu.stage.layout.signs import Point, thread
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.shapes import Detail, Group, Icon, Label, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import text_width
@@ -287,6 +287,13 @@ class Backend:
         turn = top - TURN_ABOVE_LEAVES[areas.form.name]
         points += [(x, turn), (aim.middle, turn), (aim.middle, top + SLOT_INSET)]
         sheet.thread("thread/record", points)
+        if self.branches:
+            # The thread covers this link, which must remain when the path is hidden.
+            way = [*points[:-1], (aim.middle, top)]
+            name = f"page-link/{aim.slot.page}"
+            self.shapes.append(
+                thread(name, way, role="grey", width=1.3, is_arrow=False, layer=LINKS)
+            )
 
     # -- notes -------------------------------------------------------------------------------------
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from support.picture_laws import said
+from support.picture_laws import said, shown
 
 from k8sedu import etcd
 from k8sedu.etcd.lab.store import SCENES
@@ -50,3 +50,10 @@ def test_another_trace_is_refused() -> None:
     """A trace that is not from one store is rejected with one sentence."""
     with pytest.raises(StoryError, match=r"expected a trace from etcd\.run_commands"):
         story_film(Trace("raft", 0, {}, etcd.run_commands("put a 1").steps))
+
+
+def test_every_leaf_keeps_its_link_while_the_path_is_hidden() -> None:
+    """The path of a read stands in place of one link."""
+    run = etcd.run_commands([*(f"put /{key} up" for key in "abcdef"), "get /a"])
+    names = shown(run.play(parts="backend").film.frames[-1])
+    assert len({name.split("/")[1] for name in names if name.startswith("page-link/")}) == 2
