@@ -52,7 +52,7 @@ from k8sedu.homework.assignment.split import (
     split_cells,
     used_names,
 )
-from k8sedu.homework.assignment.statements import parsed, statements
+from k8sedu.homework.assignment.statements import SHOWING, Statement, name_of, parsed, statements
 from k8sedu.language import inflected, speaking
 
 REFERENCE = ("reference", 0)
@@ -233,7 +233,20 @@ def _same_for_all(cells: tuple[Cell, ...]) -> frozenset[str]:
     varying = {"STUDENT", "SEED", "given"}
     for _ in lines:  # a function may use a name that is bound below it
         varying.update(*(line.binds | line.changes for line in lines if line.reads & varying))
-    return frozenset[str]().union(*(line.binds for line in lines if not line.is_import)) - varying
+    imported = {name for line in lines if line.is_import for name in line.binds}
+    if any(_sets_hidden_state(line, varying, imported) for line in lines):
+        return frozenset()
+    return frozenset[str]().union(*(line.binds for line in lines)) - imported - varying
+
+
+def _sets_hidden_state(line: Statement, varying: set[str], imported: set[str]) -> bool:
+    """Return True if a statement may pass a student's parameters to others without a variable, as
+    `seed(SEED)` does.
+    """
+    if any(name_of(node).endswith("seed") for node in ast.walk(line.node)):
+        return True
+    is_command = isinstance(line.node, ast.Expr) and name_of(line.node.value) not in ("", *SHOWING)
+    return bool(line.reads & varying) and (is_command or bool(line.changes & imported))
 
 
 @lru_cache(maxsize=64)

@@ -92,3 +92,42 @@ def test_a_model_without_an_exam_is_flagged(test: str) -> None:
     """It may also be a helper for students, so the points stay."""
     result = grade_answers(create("max", test), {"q1": "expiry = model"})
     assert (result.points, result.flags[0][:13]) == (2, "q1 uses model")
+
+
+PERSONAL = """```python setup
+import random
+from random import Random, randint, seed
+from k8sedu.homework import Exam, Rule
+{code}
+given = {{"extra": extra}}
+exam = Exam(lambda n: n + extra, {{"sum": Rule("sum", lambda r: (r.randint(1, 9),))}})
+```
+```python q1
+def add(n):
+    return n + given["extra"]
+```
+```python q1-tests 2 points
+check(exam.checks(), lambda: add)
+```
+"""
+
+
+@pytest.mark.parametrize(
+    ("code", "is_shared"),
+    [
+        ("extra = 3\nprint(SEED)", True),
+        ("extra = Random(SEED).randint(1, 9999)", False),
+        ("seed(SEED)\nextra = randint(1, 9999)", False),
+        ("def start(n):\n    random.seed(n)\nnone = start(SEED)\nextra = randint(1, 9999)", False),
+        (
+            "from random import setstate\nsetstate(Random(SEED).getstate())\nextra = randint(1, 9999)",
+            False,
+        ),
+    ],
+)
+def test_a_class_shares_only_an_exam_that_is_the_same_for_all(code: str, is_shared: bool) -> None:
+    """Otherwise, everyone would be graded with the parameters of the first student."""
+    assignment = from_text(PERSONAL.format(code=code))
+    spaces = [assignment.namespace(student="ada", seed=seed) for seed in (1, 2)]
+    assert (spaces[0]["exam"] is spaces[1]["exam"]) == is_shared
+    assert [one["exam"].model(0) for one in spaces] == [one["given"]["extra"] for one in spaces]
