@@ -92,6 +92,24 @@ def test_the_time_of_each_lease_command_matters(gaps: dict[str, str], rule: str)
     assert rule in faults_of(CORE, "q4a", answer["q4a"])
 
 
+def test_any_side_can_win_under_the_basic_rule() -> None:
+    """Otherwise, the first rule whose inputs happen to have that winner would get the blame."""
+    answer = """def winning_side(size, sides):
+    return next((at for at, count in enumerate(sides[:2]) if 2 * count > size), None)"""
+    faults = faults_of(CORE, "q1a", answer)
+    assert faults["a partition"].endswith("expected 2")
+    assert not faults.get("an even number of servers", "").startswith("for ")
+
+
+def test_an_early_expiry_is_told_by_one_clock() -> None:
+    """It is the time axis of the picture, which begins before the grant."""
+    answer = KEEPER.format("yield cluster.sleep(1000)\n    cluster.do('keep_alive 7')")
+    fault = faults_of(CORE, "q4b", answer)["the lease is granted later"]
+    expired, granted, needed, sent = map(float, re.findall(r"\d+\.\d", fault))
+    assert (granted, sent) == (14, 15)
+    assert expired == pytest.approx(sent + (needed - granted) / 3)
+
+
 def test_every_rule_that_costs_points_has_a_picture() -> None:
     """The pictures are drawn from the student's own mistake."""
     from k8sedu.homework.reports.feedback import page
