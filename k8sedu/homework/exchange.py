@@ -51,7 +51,10 @@ def configure(config: Any) -> None:
             submitted = Path(course.root, course.submitted_directory)
             feedback = Path(course.root, course.feedback_directory)
             for student in address_pages(submitted, feedback, course.assignment_id):
-                self.log.warning(f"No feedback for the latest submission of {student}; grade it.")
+                self.log.warning(
+                    f"No feedback for the latest submission of {student}: it is not graded yet,"
+                    " or it did not come from `nbgrader submit`."
+                )
             super().copy_files()
 
     config.ExchangeFactory.fetch_assignment = Fetch
@@ -71,7 +74,8 @@ def personal_folder(released: Path, student: str) -> Path | None:
 
 def address_pages(submitted: Path, feedback: Path, assignment: str) -> list[str]:
     """Copy the pages of `k8sedu homework feedback` to where nbgrader expects its own. Return the
-    students whose page is missing, or older than their submission.
+    students who get none: the page is missing or older than the collected submission, or the
+    submission has no receipt.
     """
     if not any((feedback / assignment).glob("*.html")):
         return []
@@ -80,7 +84,9 @@ def address_pages(submitted: Path, feedback: Path, assignment: str) -> list[str]
         submission = stamp.parent
         student = submission.parent.name
         page = feedback / assignment / f"{place_name(student)}.html"
-        if not page.is_file() or page.stat().st_mtime < stamp.stat().st_mtime:
+        # `collect` keeps the time of submitting as st_mtime, so only st_ctime tells when it ran.
+        is_graded = page.is_file() and page.stat().st_mtime >= stamp.stat().st_ctime
+        if not (is_graded and all((submission / name).is_file() for name in RECEIPT)):
             waiting.append(student)
             continue
         target = feedback / student / assignment

@@ -26,13 +26,17 @@ def test_a_student_gets_only_their_own_folder(tmp_path: Path) -> None:
 
 
 def test_a_later_submission_gets_no_earlier_feedback(tmp_path: Path) -> None:
-    """Bob has submitted again since the pages were written, and Cleo for the first time."""
+    """Bob submitted again before his page was written, but that was collected only afterward.
+    Cleo has no page, and Dan's folder was made by hand.
+    """
     for student in ("ada", "bob", "cleo"):
         create(tmp_path / "submitted" / student / "etcd", "etcd.ipynb", *RECEIPT)
     feedback = tmp_path / "feedback"
-    create(feedback, "etcd/ada.html", "etcd/bob.html")
-    os.utime(feedback / "etcd" / "bob.html", (0, 0))
-    assert address_pages(tmp_path / "submitted", feedback, "etcd") == ["bob", "cleo"]
+    create(tmp_path / "submitted" / "dan" / "etcd", "etcd.ipynb", "timestamp.txt")
+    create(feedback, "etcd/ada.html", "etcd/bob.html", "etcd/dan.html")
+    os.utime(tmp_path / "submitted" / "bob" / "etcd" / "timestamp.txt", (10, 10))
+    os.utime(feedback / "etcd" / "bob.html", (20, 20))
+    assert address_pages(tmp_path / "submitted", feedback, "etcd") == ["bob", "cleo", "dan"]
     (page,) = feedback.glob("*/etcd/*.html")
     assert page.read_text(encoding="utf-8") == "etcd/ada.html"
     assert {file.name for file in (feedback / "ada" / "etcd").iterdir()} == {page.name, *RECEIPT}
