@@ -56,3 +56,13 @@ def test_a_newcomer_is_led_to_the_journey(watch: Callable[..., Watched], tmp_pat
     page.goto(file.as_uri())
     page.locator(".k8sedu-map[data-mounted] button.journey").click()
     assert 0 <= page.locator("h2").bounding_box()["y"] < 100
+
+
+def test_no_core_lesson_is_alone_in_its_row(watch: Callable[..., Watched], tmp_path: Path) -> None:
+    """On a hub, the file browser stays open and takes part of a laptop's width."""
+    file = tmp_path / "map.html"
+    file.write_text(f'<!doctype html><meta charset="utf-8">{screen(standing_of({}))}', "utf-8")
+    page = watch(width=1000, height=630, offline=True).page
+    page.goto(file.as_uri())
+    tops = [link.bounding_box()["y"] for link in page.locator(".core a:visible").all()]
+    assert tops[-1] == tops[-2]
