@@ -13,6 +13,8 @@ from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import BrokenExecutor
 from contextlib import contextmanager
+from io import BytesIO
+from random import Random
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError, report_mistake, warn_user
@@ -128,10 +130,24 @@ def _call_first(grid: Grid, outcomes: list[Outcome]) -> float:
 
 def _pack_grid(grid: Grid) -> bytes | None:
     try:
+        _refuse_generators(grid.function)
         return pack(grid)
     except Exception as error:  # pickle raises errors of many classes
         warn_user(f"This sweep uses one core, because its function cannot be sent: {error}.")
         return None
+
+
+def _refuse_generators(function: Callable[..., Any]) -> None:
+    """Each batch would get its own copy of a random generator, and draw the same numbers."""
+    import cloudpickle  # a live page has no processes, and lacks this package
+
+    class Inspector(cloudpickle.Pickler):  # type: ignore[misc]  # cloudpickle has no types
+        def reducer_override(self, value: object) -> Any:
+            if isinstance(value, Random) or hasattr(type(value), "random_raw"):  # NumPy's
+                raise SweepError("its calls share a random generator; create one from the seed")
+            return super().reducer_override(value)
+
+    Inspector(BytesIO()).dump(function)
 
 
 def _choose_batch_size(calls: int, call_s: float, workers: int) -> int:
@@ -165,12 +181,22 @@ def _call_batch(packed: bytes, numbers: range) -> bytes:
     """Make some calls in a worker. Bytes go both ways, because any executor can send those."""
     grid = pickle.loads(packed)
     try:
-        return pack([grid.call(number) for number in numbers])
+        return _pack_outcomes(grid, {number: grid.call(number) for number in numbers})
     except SweepError as error:
         # A traceback does not survive the way back, so the user's own lines become notes.
         for place in report_mistake(error)[:-1]:
             error.add_note(place)
         return pack(error)
+
+
+def _pack_outcomes(grid: Grid, outcomes: Mapping[int, Outcome]) -> bytes:
+    try:
+        return pack(list(outcomes.values()))
+    except Exception as error:  # pickle raises errors of many classes
+        raise SweepError(
+            f"the result of the run with {grid.describe(min(outcomes))}, or of one soon after it,"
+            f" cannot be sent ({error}); return plain values, or pass workers=1"
+        ) from None
 
 
 @contextmanager

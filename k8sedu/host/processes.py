@@ -26,6 +26,7 @@ import os
 import pickle
 import queue
 import signal
+import sys
 import threading
 import time
 import traceback
@@ -351,6 +352,8 @@ def _work(pipe: Connection, lifeline: Connection, inherited: list[Connection]) -
     block_ctrl_c(is_blocked=False)  # a program started here may enable Ctrl-C again
     for other in inherited:
         other.close()  # so that the worker notices a closed pipe
+    if numpy_random := sys.modules.get("numpy.random"):
+        numpy_random.seed()  # unlike Python's own generator, NumPy's is not reseeded after a fork
     threading.Thread(target=_end_with_starter, args=(lifeline,), daemon=True).start()
     try:
         signal.signal(signal.SIGTERM, _raise_ended)

@@ -34,6 +34,8 @@ _UNIT = re.compile(r"(?<!_per)_(us|ms|s|seconds)(?:_min|_max)?$")
 _UNITS_US = {"us": 1, "ms": 1_000, "s": 1_000_000, "seconds": 1_000_000}
 _LINE_TIME = re.compile(rf"(?:^|;)\s*at\s+({TIME.pattern})\s(?!\w*time)", re.MULTILINE)
 """The time of a line. Those about timers, such as `at 1 timeout n1`, are usually that early."""
+_OTHER_NAMES = {"nodes": "size", "size": "nodes"}
+"""What another model calls a setting, for the suggestion in an error."""
 _WRAPPERS = (__name__, "k8sedu.loading.")
 
 
@@ -103,8 +105,9 @@ def _drop_point(value: Any, plain: Any) -> Any:
 
 
 def round_ms(time_ms: float) -> float:
-    """Round a time such as `linspace`'s 333.33 to milliseconds, if it changes by at most 1%."""
-    return round(time_ms) if math.isclose(time_ms, round(time_ms), rel_tol=0.01) else time_ms
+    """Round a time such as `linspace`'s 33.33 to milliseconds, unless it is too short for that."""
+    is_near = time_ms >= 10 or math.isclose(time_ms, round(time_ms), rel_tol=0.01)
+    return round(time_ms) if is_near else time_ms
 
 
 # -- rules -----------------------------------------------------------------------------------------
@@ -199,6 +202,18 @@ def instance(kind: type) -> Rule:
     return read
 
 
+def group_of(rule: Rule) -> Rule:
+    """Return the rule for a list of values, each of which follows this rule."""
+
+    def read(name: str, value: Any) -> Any:
+        plain = to_plain(value)
+        is_group = isinstance(plain, Iterable) and not isinstance(plain, str)
+        expect(is_group, f"{name} is {short(value)}", "a list")
+        return tuple(rule(f"an item of {name}", item) for item in plain)
+
+    return read
+
+
 def read_seed(name: str, value: Any) -> Any:
     """The rule for a seed. Programs of earlier releases also use texts, floats and None."""
     plain = _drop_point(value, to_plain(value))
@@ -215,7 +230,7 @@ class Need(NamedTuple):
     """What some settings need in order to take effect."""
 
     names: str
-    """The settings, separated by spaces."""
+    """The settings, separated by spaces. `clients.ttl_s` is a field of a group."""
     is_met: Callable[[Trace, Mapping[str, Any]], object]
     """`(run, arguments of simulate)`"""
     otherwise: str
@@ -253,13 +268,13 @@ class Reader:
         return type(group)(**self.read(fields._asdict(), fields._field_defaults))
 
     def serves(
-        self, *needs: Need, more: Iterable[str] = (), short_ms: float = 0
+        self, *needs: Need, more: Mapping[str, Any] = Frozen(), short_ms: float = 0
     ) -> Callable[[Callable[P, Trace]], Callable[P, Trace]]:
         """Read the keywords of a `simulate` before it runs; a decorator.
 
         Args:
             needs: what some settings need in order to take effect.
-            more: the names that its `**settings` accepts.
+            more: the settings that its `**settings` accepts, with their defaults.
             short_ms: a bare `duration` below this was probably meant in seconds, and so was a
                 script whose times are all below a tenth of it.
         """
@@ -267,14 +282,16 @@ class Reader:
         def decorate(simulate: Callable[P, Trace]) -> Callable[P, Trace]:
             parameters = signature(simulate).parameters.values()
             defaults = {p.name: p.default for p in parameters if p.kind != p.VAR_KEYWORD}
-            known = dict.fromkeys([*defaults, *more])
+            defaults = {**more, **defaults}
             positional = [p.name for p in parameters if p.kind == p.POSITIONAL_OR_KEYWORD]
 
             @wraps(simulate)
             def read_and_run(*args: P.args, **kwargs: P.kwargs) -> Trace:
                 for name in kwargs:
-                    if name not in known:
-                        sentence = f"unknown setting {name!r}{expected(name, known)}"
+                    if name not in defaults:
+                        meant = _OTHER_NAMES.get(name, name)
+                        end = expected(meant if meant in defaults else name, defaults)
+                        sentence = f"unknown setting {name!r}{end}"
                         raise _create_unknown_error(self.error, sentence)
                 values = self.read(kwargs, defaults)
                 given = dict(zip(positional, args, strict=False)) | values
@@ -325,9 +342,17 @@ def _find_unused(
     run: Trace, needs: Iterable[Need], given: Mapping[str, Any], defaults: Mapping[str, Any]
 ) -> Iterator[str]:
     """Yield a sentence for each setting that the user has changed in vain."""
-    changed = {name for name in given if given[name] is not defaults.get(name)}
+    reported = set()
     for need in needs:
-        for name in filter(changed.__contains__, need.names.split()):
-            if given[name] != defaults.get(name) and not need.is_met(run, {**defaults, **given}):
-                changed.remove(name)
+        for name in need.names.split():
+            is_open = name not in reported and _is_changed(name, given, defaults)
+            if is_open and not need.is_met(run, {**defaults, **given}):
+                reported.add(name)
                 yield f"{name}= has no effect, because {need.otherwise}."
+
+
+def _is_changed(name: str, given: Mapping[str, Any], defaults: Mapping[str, Any]) -> bool:
+    group, _, field = name.rpartition(".")
+    if hasattr(given.get(group), "_asdict"):
+        return _is_changed(field, given[group]._asdict(), given[group]._field_defaults)
+    return name in given and given[name] != defaults.get(name)

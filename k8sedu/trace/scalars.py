@@ -27,3 +27,16 @@ def to_plain(value: Any) -> Any:
     if isinstance(value, timedelta):
         return f"{value // timedelta(microseconds=1)}us"
     return value
+
+
+def to_amount(value: Any) -> Any:
+    """Return a computed float in thousandths, the precision of resources. Other values stay.
+
+    >>> to_amount(0.1 * 3), to_amount(2.0), to_amount("250m")
+    (0.3, 2, '250m')
+    """
+    plain = to_plain(value)
+    if not isinstance(plain, float) or 0 < plain < 0.01:
+        return plain
+    rounded = round(plain, 3)
+    return int(rounded) if rounded.is_integer() else rounded

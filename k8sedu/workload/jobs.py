@@ -19,6 +19,7 @@ from k8sedu.limits import DURATION, MACHINES, TASKS, check_numbers
 from k8sedu.loading.settings_classes import documents_fields, settings_class
 from k8sedu.sim.settings import read_value
 from k8sedu.trace import Frozen
+from k8sedu.trace.scalars import to_amount
 from k8sedu.workload.resources import Resources
 
 
@@ -166,7 +167,10 @@ def check_run(workload: Workload | None, *, duration_ms: float, **settings: Any)
 def _read_job(job: Job) -> Job:
     # A real trace has a million jobs, whose numbers are plain already.
     numbers = (job.tasks, job.priority, job.arrival_ms, job.duration_ms or 0)
-    return job if set(map(type, numbers)) == {int} else read_value("job", job)
+    if set(map(type, numbers)) == {int}:
+        return job
+    plain: Job = read_value("job", job)
+    return plain._replace(tasks=to_amount(job.tasks), priority=to_amount(job.priority))
 
 
 def _refuse_twins(what: str, names: list[str]) -> None:

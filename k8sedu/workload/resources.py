@@ -16,6 +16,7 @@ from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.loading.settings_classes import documents_fields
+from k8sedu.trace.scalars import to_amount
 
 MIB = 1024**2
 GIB = 1024**3
@@ -137,7 +138,7 @@ def amount(text: str, kind: str) -> int:
     k8sedu.workload.resources.ResourcesError: the amount '1Gb' has the unit 'Gb', expected no unit
     or k, M, G, T, P, Ki, Mi, Gi, Ti, Pi
     """
-    match = _AMOUNT.fullmatch(str(text))  # a sweep passes numbers
+    match = _AMOUNT.fullmatch(str(to_amount(text)))  # a sweep passes numbers
     if match is None:
         raise ResourcesError(f"invalid quantity {text!r}", "a value such as '250m' or '1Gi'")
     number, unit = match.groups()

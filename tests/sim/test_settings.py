@@ -9,6 +9,7 @@ from collections.abc import Callable
 from datetime import timedelta
 from functools import partial
 from inspect import signature
+from pathlib import Path
 from typing import Any
 
 import numpy as np
@@ -30,6 +31,7 @@ from k8sedu import (
     swarm,
 )
 from k8sedu.borg.machine.reclamation import Estimation
+from k8sedu.borg.scheduling.scheduler import Switches
 from k8sedu.kube.scheduler.builders import node, pod
 from k8sedu.limits import LimitError
 from k8sedu.sim import Network, crash
@@ -125,18 +127,39 @@ USUAL: dict[str, dict[str, Any]] = {
     "service": {"script": "at 100 kill web-1; at 200 rollout", "duration": "4s"},
 }
 PUTS = "; ".join(f"at {300 + 20 * n} put k{n} v" for n in range(8))
+DRAINED = {"script": "at 3s drain m1", "duration": "7s"}
+FAILED = {"script": "at 3s crash m2", "duration": "12s", "grace_period_ms": 3_000}
+KNOWN_JOB = {"inputs": ("workload",)}
+
+
+def crash_first(_: Any, cluster: Any) -> Any:
+    yield cluster.do("crash n2")
+
+
 RAFT = {
     "size": 4,
     "election_timeout_ms": (200, 400),
     "heartbeat_ms": 50,
     "delay_ms": (2, 9),
     "loss": 0.25,
+    "duplication": 0.25,
+    "network": Network(delay_ms=9),
+    "rules": raft.Rules().without("no_op_on_election"),
+    "tick_us": 2_000,
+    "processes": [crash_first],
     "disk_ms": 3,
     "clients": 1,
     "spares": (1, {"script": "at 0 timeout n1; at 500 snapshot n1", "frames": True}),
 }
 OTHER_VALUES: dict[str, dict[str, Any]] = {
-    "raft": {**RAFT, "pre_vote": True, "check_quorum": True},
+    "raft": {
+        **RAFT,
+        "pre_vote": True,
+        "check_quorum": True,
+        "config": raft.Config(heartbeat_ticks=50),
+        "logs": {"n1": [1], "n2": [1], "n3": [1]},
+        "situation": "S1: 1 1\nS2: 1\nS3: 1",
+    },
     "etcd": {
         **RAFT,
         "pre_vote": False,
@@ -154,6 +177,15 @@ OTHER_VALUES: dict[str, dict[str, Any]] = {
         ),
         "quota_bytes": 1,
         "snapshot_count": 1,
+        "catch_up_entries": (
+            9,
+            {"script": f"at 0 timeout n1; at 200 crash n3 until 1s; {PUTS}", "snapshot_count": 2},
+        ),
+        "config": raft.Config.etcd()._replace(heartbeat_ticks=2),
+        "strict_reconfig_check": (
+            False,
+            {"script": "at 0 timeout n1; at 300 crash n3; at 2s change n1 n3"},
+        ),
         "order": (3, {"script": f"at 0 timeout n1; {PUTS}", "frames": True}),
         "page_records": (3, {"script": f"at 0 timeout n1; {PUTS}", "frames": True}),
     },
@@ -165,11 +197,40 @@ OTHER_VALUES: dict[str, dict[str, Any]] = {
         "reclamation": (True, {"script": "", "estimation": Estimation(0, decay_percent=90)}),
         "poll_every_ms": 1_000,
         "missed_max": 1,
+        "scorers": [(100, "epvm")],
+        "estimation": (Estimation(0, decay_percent=90), {"script": "", "reclamation": True}),
+        "quota": [],
+        "switches": Switches(False, False, False),
+        "extras": ({"batch": {"ports": 2}}, {**KNOWN_JOB, "ports": 2}),
+        "ports": (2, {**KNOWN_JOB, "extras": {"batch": {"ports": 2}}}),
+        "crashes": ({"batch": ("m2",)}, {**KNOWN_JOB, "script": ""}),
+        "avoid_crashed_pairs": (False, {**KNOWN_JOB, "script": "", "crashes": {"batch": ("m2",)}}),
+        "drain_every_ms": (100, {"script": "at 2s pause m1 m2", "duration": "14s"}),
+        "pass_every_ms": 200,
+        "think_ms": 50,
+        "fetch_every_ms": 3_000,
+        "checkpoint_every_ms": 1_000,
     },
     "scheduler": {
         "nodes": 4,
         "strategy": "MostAllocated",
         "percentage_of_nodes_to_score": (100, {"nodes": 130, "duration": "1s"}),
+        "release": ("1.30", {"script": "at 0 crash m2", "duration": "50s"}),
+        "profile": scheduler.default_profile().without("NodeResourcesFit"),
+        "tie_break": ("first", {"inputs": ("default",), "nodes": 20}),
+        "extras": ({"web": {"spec": {"nodeSelector": {"a": "b"}}}}, KNOWN_JOB),
+        "cycle_us": 5_000,
+        "node_us": 500,
+        "bind_ms": 50,
+        "client_qps": (2, {"client_burst": 1}),
+        "client_burst": 1,
+        "watch_ms": 50,
+        "start_ms": 100,
+        "stop_ms": (100, DRAINED),
+        "heartbeat_ms": (1_000, FAILED),
+        "monitor_ms": (1_000, FAILED),
+        "grace_period_ms": (900, {"script": "at 3s crash m2", "duration": "6s"}),
+        "initial_backoff_ms": (9_000, {"duration": "9s"}),
         "max_backoff_ms": (300, {"duration": "9s"}),
         "toleration_s": (
             2,
@@ -201,7 +262,18 @@ OTHER_VALUES: dict[str, dict[str, Any]] = {
         "min_sync_ms": 3_000,
     },
 }
-"""Setting → a value other than its default, and what else the run needs, if anything."""
+"""Setting → a value other than its default, and what else the run needs, if anything.
+`inputs` lists the only inputs that can show the effect.
+"""
+INPUT_NAMES = {"script", "faults", "changes", "workload", "objects", "arrivals", "service_name"}
+TESTED_BELOW = {"seed", "duration", "duration_ms", "frames", "check"}
+
+
+@pytest.mark.parametrize("model", MODELS)
+def test_each_setting_has_a_case(model: str) -> None:
+    """The manual lists the arguments of `simulate`, so a new one needs a case above."""
+    names = signature(MODELS[model].simulate).parameters.keys() - INPUT_NAMES - TESTED_BELOW
+    assert names == OTHER_VALUES[model].keys()
 
 
 def split_case(model: str, name: str) -> tuple[Any, dict[str, Any]]:
@@ -212,12 +284,14 @@ def split_case(model: str, name: str) -> tuple[Any, dict[str, Any]]:
 @pytest.mark.parametrize(
     ("model", "name"), [(model, name) for model in OTHER_VALUES for name in OTHER_VALUES[model]]
 )
-def test_a_common_setting_changes_the_steps(model: str, name: str) -> None:
+def test_each_setting_changes_the_steps(model: str, name: str) -> None:
     """It does so with a generated workload, with your own, and with manifests. Only the number of
     nodes cannot change an input that has its own, and a warning says so.
     """
     value, needs = split_case(model, name)
-    for form, inputs in INPUTS[model].items():
+    needs = dict(needs)
+    for form in needs.pop("inputs", INPUTS[model]):
+        inputs = INPUTS[model][form]
         crowded = CROWDED if form == "default" and model != "service" else {}
         given = {"frames": False, **USUAL[model], **crowded, **inputs, **needs}
         simulate = partial(MODELS[model].simulate, **given)
@@ -236,7 +310,9 @@ def test_a_common_setting_changes_the_steps(model: str, name: str) -> None:
 @pytest.mark.parametrize("model", MODELS)
 def test_each_form_of_a_value_gives_the_same_run(model: str) -> None:
     """The digest covers the stored settings, so it also shows that they are plain values."""
-    values = {name: split_case(model, name)[0] for name in OTHER_VALUES[model]}
+    cases = {name: split_case(model, name)[0] for name in OTHER_VALUES[model] if name != "tick_us"}
+    values = {name: case for name, case in cases.items() if type(case) in (bool, int, float, tuple)}
+    values |= {name: case for name, case in cases.items() if type(case) is str and "\n" not in case}
     values |= {"seed": 3, "duration_ms": 200}
     simulate = partial(MODELS[model].simulate, (), frames=False)
     forms = {name: list_forms(name, value) for name, value in values.items()}
@@ -269,6 +345,48 @@ def test_a_wrong_value_gets_one_sentence(name: str) -> None:
             for wrong in ("many", pd.NA, np.nan, np.timedelta64("NaT", "s"), -1, [1, 2, 3]):
                 with pytest.raises(K8sEduError, match=r"^[^\n]{10,200}$"):
                     simulate(**{key: wrong})
+
+
+@pytest.mark.parametrize("model", MODELS)
+def test_a_wrong_group_gets_one_sentence(model: str) -> None:
+    """No setting passes a value of the wrong type on to the model."""
+    for name in OTHER_VALUES[model]:
+        for wrong in (object(), [object()]):
+            with pytest.raises(K8sEduError):
+                MODELS[model].simulate(**{name: wrong})
+
+
+def test_an_error_points_to_the_right_argument() -> None:
+    """That is for the name of another model, and for manifests in place of the script."""
+    with pytest.raises(UnknownParameterError, match="'nodes'; did you mean 'size'"):
+        raft.simulate(nodes=3)
+    with pytest.raises(UnknownParameterError, match="'size'; did you mean 'nodes'"):
+        service.simulate(size=3)
+    for path in ("web.yaml", Path("manifests")):
+        with pytest.raises(K8sEduError, match="pass it as objects="):
+            scheduler.simulate(path)
+
+
+def test_computed_amounts_are_rounded() -> None:
+    """`linspace` gives floats, and its 0.30000000000000004 is not 301 millicores."""
+    cpu = np.linspace(0.1, 1, 10)[2]
+    two = np.float64(2)
+    assert Resources.of(cpu=cpu, memory=two * 10**9) == Resources.of(cpu="300m", memory="2G")
+    assert pod("a", cpu=cpu, priority=two) == pod("a", cpu=0.3, priority=2)
+    assert pod("a", resources={"a.io/b": two}) == pod("a", resources={"a.io/b": 2})
+    assert node("a", cpu=cpu, pods=two) == node("a", cpu=0.3, pods=2)
+    job = Job("a", "ann", Resources.of(cpu=1), tasks=two, priority=two)
+    (read,) = Workload.of([Machine("m", Resources.of(cpu=4))], [job]).jobs
+    assert repr(read) == repr(job._replace(tasks=2, priority=2))
+
+
+@pytest.mark.parametrize("model", [borg, scheduler])
+@pytest.mark.parametrize("duration_ms", [300.0, 1_000 / 3])
+def test_a_job_with_a_computed_duration_finishes(model: Any, duration_ms: float) -> None:
+    """A Pod's annotation holds whole milliseconds."""
+    job = Job("a", "ann", Resources.of(cpu=1), duration_ms=duration_ms)
+    workload = Workload.of([Machine("m", Resources.of(cpu=4))], [job])
+    assert model.simulate(workload, duration="4s", frames=False).where("finish")
 
 
 def test_groups_of_settings_take_the_same_forms() -> None:
@@ -309,8 +427,8 @@ def test_a_ttl_and_a_computed_time_are_read() -> None:
     run = etcd.simulate(f"at {0.1 + 0.2}s grant 7 {timedelta(seconds=5)}; at 1s grant 8 2s")
     assert run.parameters.faults == ("at 300 grant 7 5", "at 1000 grant 8 2")
     assert raft.simulate(heartbeat_ms=200 / 3).parameters.config.heartbeat_ticks == 67
-    run = service.simulate("at 100 kill web-1", watch_delay_ms=200 / 3, duration="0.3s")
-    assert run.parameters.watch_delay_ms == (67, 67)
+    run = service.simulate("at 100 kill web-1", watch_delay_ms=50 / 3, duration="0.3s")
+    assert run.parameters.watch_delay_ms == (17, 17)
 
 
 def test_the_table_of_the_trees_takes_a_moment() -> None:
@@ -343,6 +461,11 @@ OWN_TOLERATION = [node("n1"), pod("a", tolerations=[""])]
         (lambda: etcd.simulate(lease_checkpoints=True, **SHORT), "no lease is granted"),
         (lambda: etcd.simulate("grant 1 5", lease_checkpoints=True), "come every 300 s"),
         (lambda: etcd.simulate(catch_up_entries=9, **SHORT), "no member takes a snapshot"),
+        (lambda: etcd.simulate(clients=etcd.Clients(ttl_s=9), **SHORT), "ttl_s= .* keepers=1"),
+        (lambda: borg.simulate(ports=9, **SHORT), "no job asks for ports"),
+        (lambda: scheduler.simulate(stop_ms=9, **SHORT), "no running Pod is terminated"),
+        (lambda: kube.simulate(requests_per_s=9, **SHORT), "no Service"),
+        (lambda: kube.simulate(proxy_sync_ms=9, **SHORT), "no Service"),
         (lambda: borg.simulate(reclamation=True, **SHORT), "for 300 s"),
         (lambda: borg.simulate(missed_max=9, **SHORT), "no machine fails"),
         (lambda: scheduler.simulate(toleration_s=9, **SHORT), "no node fails"),

@@ -2,6 +2,7 @@ from __future__ import annotations
 
 import gc
 import os
+import random
 import subprocess
 import sys
 import threading
@@ -93,6 +94,8 @@ def test_dask_gives_the_same_rows() -> None:
         (pd.Series({"a": 1, "b": 2}), {"a": [1], "b": [2]}),
         (pd.Series(["x", "x"], name="pod").value_counts(), {"pod": ["x"], "count": [2]}),
         (pd.DataFrame({"a": [1, 2]}, index=[5, 9]), {"a": [1, 2]}),
+        (pd.DataFrame({"a": [1]}, index=["max"]), {"index": ["max"], "a": [1]}),
+        (pd.DataFrame({"a": [1]}).set_index("a", drop=False), {"a": [1]}),
         (pd.DataFrame({"a": []}), {"a": []}),
     ],
 )
@@ -164,6 +167,29 @@ def test_a_function_that_cannot_be_sent_runs_here(at_once: None) -> None:
     with warnings.catch_warnings(action="error"):
         table = sweep(lambda n: sweep(lambda m: n * m, m=[1, 2, 3]).result.sum(), n=range(3))
     assert table.result.tolist() == [0, 6, 12]
+
+
+def test_a_result_that_cannot_be_sent_names_its_settings(at_once: None) -> None:
+    """The error also says what to do."""
+    with pytest.raises(SweepError, match=r"with n=2, .* pass workers=1"):
+        sweep(lambda n: n == 2 and threading.Lock(), n=range(4))
+
+
+@pytest.mark.parametrize("create", [random.Random, np.random.default_rng, np.random.RandomState])
+def test_a_shared_generator_keeps_the_calls_here(at_once: None, create: Any) -> None:
+    """Its copies would repeat their numbers. A generator for each call may travel."""
+    shared = create(7)
+    with pytest.warns(UserWarning, match="share a random generator"):
+        drawn = sweep(lambda n: shared.random(), n=range(5)).result.tolist()
+    again = create(7)
+    assert drawn == [again.random() for _ in range(5)]
+    assert sweep(lambda own: own.random(), own=[create(1), create(7)]).result[1] == drawn[0]
+
+
+def test_workers_do_not_repeat_numpys_numbers(at_once: None) -> None:
+    """A forked worker inherits the state of the global generator."""
+    table = sweep(lambda n: time.sleep(0.02) or np.random.random(), n=range(9))
+    assert table.result.is_unique
 
 
 def test_progress_is_shown(capsys: pytest.CaptureFixture[str]) -> None:

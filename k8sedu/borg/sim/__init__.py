@@ -72,6 +72,11 @@ READ_MANIFESTS = "k8sedu.kube.scheduler.sim.manifests:read_workload"
         " duration",
     ),
     Need("avoid_crashed_pairs", lambda _, given: given["crashes"], "no task is listed in crashes="),
+    Need(
+        "ports",
+        lambda _, given: any("ports" in fields for fields in given["extras"].values()),
+        "no job asks for ports in extras=",
+    ),
     Need("missed_max drain_every_ms", has_machine_fault, "no machine fails in the script"),
     short_ms=1_000,
 )

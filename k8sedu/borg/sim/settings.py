@@ -15,7 +15,17 @@ from k8sedu.errors import K8sEduError
 from k8sedu.language import plural
 from k8sedu.loading.settings_classes import settings_class
 from k8sedu.sim.faults import Fault, FaultError, OneOrMoreFaults, read_faults
-from k8sedu.sim.settings import Reader, choice, instance, number, positive, switch, whole
+from k8sedu.sim.settings import (
+    Reader,
+    choice,
+    expect,
+    group_of,
+    instance,
+    number,
+    positive,
+    switch,
+    whole,
+)
 from k8sedu.trace import Frozen
 from k8sedu.workload.jobs import Workload
 from k8sedu.workload.resources import Resources
@@ -33,8 +43,10 @@ class BorgRunError(K8sEduError, ValueError):
     """
 
 
-def _read_scorers(_: str, pairs: Iterable[tuple[Any, str]]) -> tuple[tuple[int, str], ...]:
-    return tuple((number()("from_ms", at), choice(SCORERS)("scorer", name)) for at, name in pairs)
+def _read_scorer(name: str, pair: Any) -> tuple[int, str]:
+    is_pair = isinstance(pair, tuple | list) and len(pair) == 2
+    expect(is_pair, f"{name} is {pair!r}", "a time and a scorer")
+    return number()("from_ms", pair[0]), choice(SCORERS)("scorer", pair[1])
 
 
 READER = Reader(
@@ -48,10 +60,10 @@ READER = Reader(
     ports=number(0, 65_535),
     order=choice(ORDERS),
     scorer=choice(SCORERS),
-    scorers=_read_scorers,
+    scorers=group_of(_read_scorer),
     estimation=instance(Estimation),
     switches=instance(Switches),
-    quota=instance(Iterable),
+    quota=group_of(instance(Grant)),
 )
 
 

@@ -69,6 +69,8 @@ __all__ = [
     "simulate",
     "write_log",
 ]
+_HOLDERS = ("keepers", "guests", "operators")
+"""The clients that can keep a lease alive."""
 
 
 @READER.serves(
@@ -83,6 +85,11 @@ __all__ = [
         lambda run, _: run.where("propose_checkpoint"),
         f"checkpoints come every {CHECKPOINT_S} s, and no lease counts down that long under one"
         " leader",
+    ),
+    Need(
+        "clients.ttl_s clients.keys_per_lease",
+        lambda run, _: any(run.parameters.clients.get(kind) for kind in _HOLDERS),
+        "no client keeps a lease alive; add keepers=1",
     ),
     Need("catch_up_entries", lambda run, _: run.where("snapshot"), "no member takes a snapshot"),
     Need(

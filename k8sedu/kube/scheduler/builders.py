@@ -28,6 +28,7 @@ from k8sedu.kube.api.schema.unknown import unknown_fields
 from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.loading.suggestions import did_you_mean, keywords
 from k8sedu.sim.settings import SettingWarning, read_value
+from k8sedu.trace.scalars import to_amount
 
 ZONE = "topology.kubernetes.io/zone"
 HOSTNAME = "kubernetes.io/hostname"
@@ -81,10 +82,10 @@ def node(
     if unschedulable:
         spec["unschedulable"] = True
     amounts = {
-        "cpu": read_value("cpu", cpu),
-        "memory": read_value("memory", memory),
-        "pods": str(pods),
-        **{key: str(value) for key, value in (resources or {}).items()},
+        "cpu": to_amount(cpu),
+        "memory": to_amount(memory),
+        "pods": str(to_amount(pods)),
+        **_read_extended(resources),
     }
     status = {"capacity": amounts, "allocatable": amounts}
     return Node.of(
@@ -130,12 +131,13 @@ def pod(
     Raises:
         BuilderError: an invalid toleration.
     """
-    asked = {name: read_value(name, n) for name, n in (("cpu", cpu), ("memory", memory)) if n}
-    asked |= {key: str(value) for key, value in (resources or {}).items()}
+    asked = {name: to_amount(n) for name, n in (("cpu", cpu), ("memory", memory)) if n}
+    asked |= _read_extended(resources)
     container = {
         "name": "main",
         "image": f"{name.partition('-')[0]}:1",
-        "resources": {"requests": asked, "limits": _whole(resources)},
+        # The API server requires an extended resource's limit to equal its request.
+        "resources": {"requests": asked, "limits": _read_extended(resources)},
     }
     borne = [_toleration(text) for text in tolerations]
     document = {
@@ -185,7 +187,7 @@ def budget(name: str, labels: Mapping[str, str], *, allowed: int) -> PodDisrupti
 def _read_spec(given: Mapping[str, Any]) -> dict[str, Any]:
     """Return keywords as fields of a Pod's spec, and warn about those that the API lacks."""
     spec = {
-        re.sub("_([a-z])", lambda match: match[1].upper(), name): read_value(name, value)
+        re.sub("_([a-z])", lambda match: match[1].upper(), name): read_value(name, to_amount(value))
         for name, value in given.items()
     }
     for field in unknown_fields({"apiVersion": "v1", "kind": "Pod", "spec": spec}) if spec else ():
@@ -195,9 +197,8 @@ def _read_spec(given: Mapping[str, Any]) -> dict[str, Any]:
     return spec
 
 
-def _whole(resources: Mapping[str, Any] | None) -> dict[str, str]:
-    """Return extended resources with limits equal to requests, as the API server requires."""
-    return {key: str(value) for key, value in (resources or {}).items()}
+def _read_extended(resources: Mapping[str, Any] | None) -> dict[str, str]:
+    return {key: str(to_amount(value)) for key, value in (resources or {}).items()}
 
 
 def _toleration(text: str) -> dict[str, str]:

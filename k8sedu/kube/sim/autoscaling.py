@@ -122,7 +122,7 @@ def autoscaler(
 
 
 @Reader(ClusterError, **dict.fromkeys((*RULE, *OLDER, *TIMES), number(-math.inf))).serves(
-    more=(*RULE, *OLDER)
+    more=dict.fromkeys((*RULE, *OLDER))
 )
 def autoscale(
     load: str = LOAD,

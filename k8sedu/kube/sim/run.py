@@ -28,6 +28,7 @@ from k8sedu.sim.durations import Duration, read_duration_ms
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, each_fault, read_faults, script_lines
 from k8sedu.sim.scenario import Scenario
 from k8sedu.sim.scenario import read as read_scenario
+from k8sedu.sim.settings import Need
 from k8sedu.trace import Trace
 from k8sedu.workload.sim.reruns import Call
 
@@ -35,7 +36,20 @@ USUAL_MS, REST_MS = 60_000, 30_000
 STARTING = Words("Starting the cluster", "正在启动集群")
 
 
-@READER.serves(more=Settings._fields, short_ms=1_000)
+def _creates_service(run: Trace, _: object) -> bool:
+    return any(step.detail.object.startswith("Service/") for step in run.where("create"))
+
+
+@READER.serves(
+    Need("proxy_sync_ms", _creates_service, "the cluster has no Service"),
+    Need(
+        "requests_per_s",
+        lambda run, given: not given["requests_per_s"] or _creates_service(run, given),
+        "the cluster has no Service",
+    ),
+    more=Settings._field_defaults,
+    short_ms=1_000,
+)
 def simulate(
     manifests: Objects | Mapping[str, str] | OneOrMoreFaults = "",
     script: OneOrMoreFaults = (),

@@ -43,7 +43,7 @@ from k8sedu.sim.reruns import Fork, Reruns, Resumable
 from k8sedu.sim.saved_state import Accesses
 from k8sedu.sim.scenario import Scenario, SimulationError
 from k8sedu.sim.seeds import stream
-from k8sedu.sim.settings import Need
+from k8sedu.sim.settings import Need, instance
 from k8sedu.trace import Step, Trace
 
 __all__ = [
@@ -144,6 +144,7 @@ def simulate(
             situation = Situation(situation, rules=rules)
         size = len(situation.servers)
         faults = chain(situation.faults, each_fault(faults))
+    starts = instance(Mapping)("logs", logs or {})
     duration_ms = read_duration_ms(duration, duration_ms)
     parameters = gather(
         Parameters,
@@ -158,7 +159,7 @@ def simulate(
         tick_us=tick_us,
         disk_ms=disk_ms,
         spares=spares,
-        logs=tuple((name, tuple(terms)) for name, terms in (logs or {}).items()),
+        logs=tuple((name, tuple(terms)) for name, terms in starts.items()),
         situation=situation.lines() if situation else (),
     )
     config = change_config(

@@ -66,7 +66,7 @@ READER = Reader(
         lambda _, given: given["mode"] == "classic",
         "it is for classic Swarm",
     ),
-    more=(*classic.SETTINGS, *services.SETTINGS),
+    more=dict.fromkeys((*classic.SETTINGS, *services.SETTINGS)),
 )
 def simulate(
     workload: Workload | None = None,
@@ -135,7 +135,7 @@ def simulate(
     )
 
 
-@READER.serves(more=services.SETTINGS)
+@READER.serves(more=dict.fromkeys(services.SETTINGS))
 def simulate_services(
     wished: Iterable[Service] = (),
     *,

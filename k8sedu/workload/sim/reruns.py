@@ -10,11 +10,12 @@ import math
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import partial
+from os import PathLike
 from typing import Any, NamedTuple, cast
 
 from k8sedu.errors import K8sEduError
 from k8sedu.sim.durations import Duration, covering_ms, read_duration_ms
-from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults, script_lines
+from k8sedu.sim.faults import Fault, NoFaultsError, OneOrMoreFaults, read_faults, script_lines
 from k8sedu.sim.reruns import DifferentPastError, Reruns
 from k8sedu.sim.settings import Need
 from k8sedu.trace import Frozen, Trace
@@ -109,6 +110,9 @@ def split_arguments(
     """Return the workload and the script's lines. Without a workload, the script may come first."""
     if first is None or isinstance(first, Workload):
         return first, script_lines(script)
+    is_file = isinstance(first, str) and first.endswith((".yaml", ".yml")) and " " not in first
+    if is_file or isinstance(first, PathLike):
+        raise NoFaultsError(f"got the path {str(first)!r}, expected a script; pass it as objects=")
     return None, [*script_lines(first), *script_lines(script)]
 
 

@@ -83,6 +83,7 @@ def _finds_extras(run: Trace, given: Mapping[str, Any]) -> bool:
         lambda run, _: len(run.parameters.machines) > MIN_FEASIBLE_NODES_TO_FIND,
         f"kube-scheduler looks for at least {MIN_FEASIBLE_NODES_TO_FIND} nodes; use a larger cluster",
     ),
+    Need("stop_ms", lambda run, _: run.where("terminate"), "no running Pod is terminated"),
     Need("client_burst", lambda _, given: given["client_qps"], "client_qps=0 lifts the limit"),
     Need(
         "initial_backoff_ms max_backoff_ms",

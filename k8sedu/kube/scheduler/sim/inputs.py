@@ -11,6 +11,7 @@ A fraction of a GPU is rounded up: Kubernetes assigns whole devices.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
@@ -242,7 +243,7 @@ def _parts(job: Job, settings: Settings, classes: Mapping[int, str]) -> Iterable
             "ownerReferences": [owner],
         }
         if job.duration_ms is not None:
-            meta["annotations"] = {RUNS_MS: str(job.duration_ms)}
+            meta["annotations"] = {RUNS_MS: str(math.ceil(job.duration_ms))}
         made = {"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": spec}
         yield Part(
             task, job, merge(made, plain(settings.extras.get(job.name, {}))), is_replaced=True

@@ -43,6 +43,7 @@ READER = Reader(
     strategy=choice(STRATEGIES),
     tie_break=choice(("", "first", "random", "heap")),
     extras=instance(Mapping),
+    profile=instance(Profile),
 )
 
 
