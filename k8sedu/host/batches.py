@@ -13,14 +13,13 @@ from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import BrokenExecutor
 from contextlib import contextmanager
-from io import BytesIO
 from random import Random
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError, report_mistake, warn_user
 from k8sedu.host.gc_pauses import short_lived
 from k8sedu.host.operating_system import can_fork
-from k8sedu.host.processes import chosen, pack, processors
+from k8sedu.host.processes import chosen, pack, processors, visit_parts
 from k8sedu.host.progress import Task, task
 from k8sedu.language import Words
 from k8sedu.trace.frozen import short
@@ -130,24 +129,17 @@ def _call_first(grid: Grid, outcomes: list[Outcome]) -> float:
 
 def _pack_grid(grid: Grid) -> bytes | None:
     try:
-        _refuse_generators(grid.function)
+        visit_parts(grid.function, _refuse_generator)
         return pack(grid)
     except Exception as error:  # pickle raises errors of many classes
         warn_user(f"This sweep uses one core, because its function cannot be sent: {error}.")
         return None
 
 
-def _refuse_generators(function: Callable[..., Any]) -> None:
+def _refuse_generator(part: object) -> None:
     """Each batch would get its own copy of a random generator, and draw the same numbers."""
-    import cloudpickle  # a live page has no processes, and lacks this package
-
-    class Inspector(cloudpickle.Pickler):  # type: ignore[misc]  # cloudpickle has no types
-        def reducer_override(self, value: object) -> Any:
-            if isinstance(value, Random) or hasattr(type(value), "random_raw"):  # NumPy's
-                raise SweepError("its calls share a random generator; create one from the seed")
-            return super().reducer_override(value)
-
-    Inspector(BytesIO()).dump(function)
+    if isinstance(part, Random) or hasattr(type(part), "random_raw"):  # NumPy's have that method
+        raise SweepError("its calls share a random generator; create one from the seed")
 
 
 def _choose_batch_size(calls: int, call_s: float, workers: int) -> int:

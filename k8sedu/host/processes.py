@@ -34,6 +34,7 @@ from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import CancelledError, Executor, Future
 from concurrent.futures.process import BrokenProcessPool
 from contextlib import contextmanager
+from io import BytesIO
 from multiprocessing.connection import Connection, wait
 from multiprocessing.process import BaseProcess
 from typing import Any, NamedTuple, TypeVar
@@ -126,6 +127,18 @@ def pack(value: object) -> bytes:
 
     packed: bytes = cloudpickle.dumps(value)
     return packed
+
+
+def visit_parts(value: object, visit: Callable[[object], None]) -> None:
+    """Call `visit` with each instance that `pack` would send, such as a function's globals."""
+    import cloudpickle  # a live page has no processes, and lacks this package
+
+    class Visitor(cloudpickle.Pickler):  # type: ignore[misc]  # cloudpickle has no types
+        def reducer_override(self, part: object) -> Any:
+            visit(part)
+            return super().reducer_override(part)
+
+    Visitor(BytesIO()).dump(value)
 
 
 def end_all() -> None:
