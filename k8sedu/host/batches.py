@@ -13,12 +13,13 @@ from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import BrokenExecutor
 from contextlib import contextmanager
+from random import Random
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError, report_mistake, warn_user
 from k8sedu.host.gc_pauses import short_lived
 from k8sedu.host.operating_system import can_fork
-from k8sedu.host.processes import chosen, pack, processors
+from k8sedu.host.processes import chosen, pack, processors, visit_parts
 from k8sedu.host.progress import Task, task
 from k8sedu.language import Words
 from k8sedu.trace.frozen import short
@@ -128,10 +129,17 @@ def _call_first(grid: Grid, outcomes: list[Outcome]) -> float:
 
 def _pack_grid(grid: Grid) -> bytes | None:
     try:
+        visit_parts(grid.function, _refuse_generator)
         return pack(grid)
     except Exception as error:  # pickle raises errors of many classes
         warn_user(f"This sweep uses one core, because its function cannot be sent: {error}.")
         return None
+
+
+def _refuse_generator(part: object) -> None:
+    """Each batch would get its own copy of a random generator, and draw the same numbers."""
+    if isinstance(part, Random) or hasattr(type(part), "random_raw"):  # NumPy's have that method
+        raise SweepError("its calls share a random generator; create one from the seed")
 
 
 def _choose_batch_size(calls: int, call_s: float, workers: int) -> int:
@@ -165,12 +173,22 @@ def _call_batch(packed: bytes, numbers: range) -> bytes:
     """Make some calls in a worker. Bytes go both ways, because any executor can send those."""
     grid = pickle.loads(packed)
     try:
-        return pack([grid.call(number) for number in numbers])
+        return _pack_outcomes(grid, {number: grid.call(number) for number in numbers})
     except SweepError as error:
         # A traceback does not survive the way back, so the user's own lines become notes.
         for place in report_mistake(error)[:-1]:
             error.add_note(place)
         return pack(error)
+
+
+def _pack_outcomes(grid: Grid, outcomes: Mapping[int, Outcome]) -> bytes:
+    try:
+        return pack(list(outcomes.values()))
+    except Exception as error:  # pickle raises errors of many classes
+        raise SweepError(
+            f"the result of the run with {grid.describe(min(outcomes))}, or of one soon after it,"
+            f" cannot be sent ({error}); return plain values, or pass workers=1"
+        ) from None
 
 
 @contextmanager
