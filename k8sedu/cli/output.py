@@ -38,6 +38,13 @@ OUTPUTS, FORCE = "k8sedu.outputs", "k8sedu.force"
 class OutputOption(click.Option):
     """An option that names something to write. Every other path on a command line is an input."""
 
+    def type_cast_value(self, ctx: click.Context, value: Any) -> Any:
+        """Refuse the next option as a name, or `--pdf --pptx` would write the file "--pptx"."""
+        flags = (flag for option in ctx.command.params for flag in option.opts)
+        if isinstance(value, str) and value.startswith("--") and value in flags:
+            raise click.BadParameter(f"got the option {value}, expected a name to write", ctx, self)
+        return super().type_cast_value(ctx, value)
+
 
 def guarded(function: CommandT) -> CommandT:
     """Add `--force` to a command, and let it `claim` files while it runs."""

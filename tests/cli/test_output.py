@@ -294,3 +294,12 @@ def test_the_autograder_is_private() -> None:
     """It contains the course's secret."""
     assert call(f"homework export gradescope-autograder {GRADED}").exit_code == 0
     assert Path("autograder.zip").stat().st_mode & 0o077 == 0
+
+
+def test_a_forgotten_name_does_not_swallow_the_next_option(tmp_path, monkeypatch) -> None:
+    """An option such as --pdf looks like a switch."""
+    monkeypatch.chdir(tmp_path)
+    result = CliRunner().invoke(main, ["slides", "raft", "--pdf", "--pptx"])
+    assert result.exit_code == 2
+    assert "got the option --pptx" in result.output
+    assert not list(tmp_path.iterdir())
