@@ -84,7 +84,7 @@ def address_pages(submitted: Path, feedback: Path, assignment: str) -> list[str]
         submission = stamp.parent
         student = submission.parent.name
         page = feedback / assignment / f"{place_name(student)}.html"
-        # `collect` keeps the time of submitting as st_mtime, so only st_ctime tells when it ran.
+        # `collect` keeps the time of submitting as st_mtime, so only st_ctime shows when it ran.
         is_graded = page.is_file() and page.stat().st_mtime >= stamp.stat().st_ctime
         if not (is_graded and all((submission / name).is_file() for name in RECEIPT)):
             waiting.append(student)

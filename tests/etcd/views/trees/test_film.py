@@ -53,7 +53,7 @@ def test_another_trace_is_refused() -> None:
 
 
 def test_every_leaf_keeps_its_link_while_the_path_is_hidden() -> None:
-    """The path of a read stands in place of one link."""
+    """The path of a read covers one link."""
     run = etcd.run_commands([*(f"put /{key} up" for key in "abcdef"), "get /a"])
     names = shown(run.play(parts="backend").film.frames[-1])
     assert len({name.split("/")[1] for name in names if name.startswith("page-link/")}) == 2
