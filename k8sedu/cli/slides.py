@@ -142,8 +142,10 @@ def _report(summary: dict[str, Any], *, as_json: bool) -> None:
         note(remark)
     slides = plural(cast(int, summary["slides"]), "slide")
     animations = plural(cast(int, summary["films"]), "animation")
-    told_short = f"{summary['file']}: {slides}, {animations}, {summary['bytes'] // 1000} kB"
-    click.echo(json.dumps(summary) if as_json else told_short)
+    line = f"{summary['file']}: {slides}, {animations}, {summary['bytes'] // 1000} kB"
+    if summary["exports"]:
+        line += f"; also wrote {', '.join(summary['exports'])}"
+    click.echo(json.dumps(summary) if as_json else line)
 
 
 def build(
@@ -172,7 +174,8 @@ def build(
         paths = path if isinstance(path, list) else [path]
         deck = slides.build_series(paths, order, told=told, runs=runs)
     counts = {"slides": len(deck.slides), "films": deck.films, "bytes": target.stat().st_size}
-    return {"file": str(target), **counts, "remarks": list(deck.remarks)}
+    exports = [str(file) for file in (order.pdf, order.pptx, order.handout) if file]
+    return {"file": str(target), "exports": exports, **counts, "remarks": list(deck.remarks)}
 
 
 def _find_notebooks(word: str, language: str | None) -> list[Path]:

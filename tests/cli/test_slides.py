@@ -84,6 +84,7 @@ def test_a_deck_with_all_its_copies(tmp_path: Path) -> None:
     assert answer.returncode == 0, answer.stderr
     told = json.loads(answer.stdout)
     assert (told["file"], told["slides"], told["films"], told["remarks"]) == ("mine.html", 2, 0, [])
+    assert told["exports"] == ["mine.pdf", "mine.pptx"]
     assert {path.suffix for path in tmp_path.iterdir()} == {".ipynb", ".html", ".pdf", ".pptx"}
     before = (tmp_path / "mine.html").read_bytes()
     saved(tmp_path, "# Mine", "## Too much\n\n" + "\n\n".join(["A paragraph."] * 30))
