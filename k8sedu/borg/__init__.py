@@ -13,7 +13,7 @@ Read in this order:
 7. `kubernetes`: what each part of Borg became in Kubernetes
 
     from k8sedu import borg
-    trace = borg.simulate(seed=5, faults=["at 9000 crash m2", "at 12000 crash master"])
+    trace = borg.simulate("at 9s crash m2; at 12s crash master", seed=5)
     borg.views.play(trace)
 """
 

@@ -71,7 +71,7 @@ class File(NamedTuple):
 @click.option(
     "--generator",
     type=click.IntRange(LEGACY, CURRENT),
-    help="1 draws variants as 0.4.0 did, and is the default for its stored and random seeds.",
+    help="How variants are drawn. Choose 1 to repeat an older quiz from your own seed.",
 )
 @output_option(OUTPUT_FOLDER, "Folder for the files.", default="quiz")
 def command(

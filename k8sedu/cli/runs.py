@@ -2,7 +2,7 @@
 managers.
 
 The content of a file, not its name, determines its kind. A scenario begins with the name of its
-system. A scenario for Mesos, Swarm or Borg has `seed`, `duration_ms` and failures, and the workload
+system. A scenario for Mesos, Swarm or Borg has `seed`, `duration` and failures, and the workload
 is generated from the seed. A workload has machines and jobs, and may also have the lines of a
 scenario:
 
@@ -308,7 +308,7 @@ def _managed(plan: Scenario, workload: Workload | None) -> Trace:
         if name not in {"seed", "duration_ms"}:
             more = f"; other settings are arguments of {manager.package}.simulate"
             raise PlayError(
-                f"{plan.name} sets {name!r}, but only seed and duration_ms can be set here{more}"
+                f"{plan.name} sets {name!r}, but only seed and duration can be set here{more}"
             )
         if type(value) is not int or (name == "duration_ms" and value < 1):
             raise PlayError(

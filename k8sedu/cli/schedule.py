@@ -227,7 +227,7 @@ def _packing_json(curves: list[Curve], means: dict[str, Mean], reading: Reading)
     "faults",
     multiple=True,
     metavar="LINE",
-    help="A failure, such as 'at 9000 crash m2' or 'at 9000 crash master'.",
+    help="A failure, such as 'at 9s crash m2' or 'at 9s crash master'.",
 )
 @click.option("--machines", type=click.IntRange(min=1), help="Use only this many machines.")
 @click.option("--jobs", type=click.IntRange(min=1), help="Use only this many jobs.")

@@ -11,7 +11,7 @@ Read in this order:
 7. `views`, `lab`: pictures of offers and shares, and an interactive ledger
 
     from k8sedu import mesos
-    trace = mesos.simulate(seed=5, faults=["at 9000 crash m2"])
+    trace = mesos.simulate("at 9s crash m2", seed=5)
     mesos.views.play(trace)
 """
 

@@ -25,6 +25,7 @@ import simpy
 from k8sedu.errors import K8sEduError
 from k8sedu.mesos.delay import DelayRule
 from k8sedu.mesos.master import Master, Offer
+from k8sedu.sim.durations import Duration, override_duration
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.settings import Reader, choice, number, positive
@@ -34,6 +35,7 @@ from k8sedu.workload.cluster import Cluster, Placed
 from k8sedu.workload.jobs import Job, Workload, check_run
 from k8sedu.workload.resources import Resources
 from k8sedu.workload.sim import Scribe, parameters_of
+from k8sedu.workload.sim.reruns import split_arguments
 
 MASTER = "master"
 
@@ -44,18 +46,20 @@ class MesosRunError(K8sEduError, ValueError):
 
 READER = Reader(
     MesosRunError,
-    **dict.fromkeys(("duration_ms", "offer_every_ms"), positive),
+    **dict.fromkeys(("duration", "duration_ms", "offer_every_ms"), positive),
     **dict.fromkeys(("think_ms", "refuse_ms", "offer_timeout_ms"), number()),
     **dict.fromkeys(("failover_ms", "patience_ms"), number()),
     frameworks=choice(("users", "kinds")),
 )
 
 
-@READER.serves()
+@READER.serves(short_ms=1_000)
 def simulate(
-    workload: Workload | None = None,
+    workload: Workload | OneOrMoreFaults | None = None,
+    script: OneOrMoreFaults = (),
     *,
     seed: int = 0,
+    duration: Duration | None = None,
     duration_ms: int = 30_000,
     faults: OneOrMoreFaults = (),
     offer_every_ms: int = 1_000,
@@ -70,25 +74,30 @@ def simulate(
 ) -> Trace:
     """Run a workload under Mesos; the users of the jobs are the frameworks.
 
-    >>> trace = simulate(seed=5, duration_ms=10_000)
+    >>> trace = simulate(seed=5, duration="10s")
     >>> trace.system, len(trace.where("offer")) > 10
     ('mesos', True)
+
+    Without a workload, the script may come first, and the seed generates the jobs. The script has
+    crashes and restarts of agents by name, or of `master`, which is replaced after `failover_ms`.
+    `faults` adds lines, and `duration_ms` is the duration as a number.
 
     `think_ms` is the time that a framework needs to answer an offer. Frameworks in `sleeping` never
     answer, and block the offered resources until `offer_timeout_ms`. With `frameworks="kinds"`, all
     users share two frameworks: `services` for jobs that never end, and `batch` for the others. With
     `patience_ms`, a job waits this long for an agent with its attribute `data` before it accepts
-    any agent. `faults` are crashes and restarts of agents by name, or of `master`, which is
-    replaced after `failover_ms`.
+    any agent.
 
     Raises:
         MesosRunError: a fault names an unknown machine, or the duration is not above 0. FaultError:
             a fault is not valid.
     """
+    workload, lines = split_arguments(workload, script)
+    duration_ms = override_duration(duration, duration_ms, default=30_000, unit="ms")
     check_run(workload, duration_ms=duration_ms)
     if workload is None:
         workload = make_default(seed)
-    planned = read_faults(faults)
+    planned = read_faults(lines) + read_faults(faults)
     _check(workload, planned)
     settings: dict[str, Any] = {
         "duration_ms": duration_ms,

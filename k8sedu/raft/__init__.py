@@ -16,7 +16,7 @@ Read in this order:
 The names below are loaded on first use, which keeps `import k8sedu.raft` fast.
 
 >>> from k8sedu import raft
->>> trace = raft.simulate(size=3, seed=7, duration_ms=500)
+>>> trace = raft.simulate(size=3, seed=7, duration="500ms")
 >>> trace[-1].frame.nodes.n1.term
 1
 """

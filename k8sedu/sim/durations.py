@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import Any
 
 from k8sedu.sim.faults import Fault
-from k8sedu.sim.settings import expect, real
+from k8sedu.sim.settings import expect, read_value, real
 from k8sedu.trace.scalars import Duration as Duration  # noqa: PLC0414 (exported from here)
 
 
@@ -22,6 +23,23 @@ def read_duration_ms(duration: Duration | None, duration_ms: float | None = None
         return duration_ms
     expect(duration_ms is None, "got both duration and duration_ms", "only one of them")
     return _to_ms(round(real("duration", duration) * 1000))
+
+
+def override_duration(
+    duration: Duration | None, number: Any, *, default: int | None, unit: str
+) -> Any:
+    """Return `duration` in this unit, or else the `number` given as `duration_ms` or `duration_s`.
+
+    >>> override_duration("1.5s", 60, default=60, unit="s")
+    1.5
+
+    Raises:
+        SimulationError: both are given, or `duration` is not a time.
+    """
+    if duration is None:
+        return number
+    expect(number == default, f"got both duration and duration_{unit}", "only one of them")
+    return read_value(f"duration_{unit}", f"{round(real('duration', duration) * 1000)}us")
 
 
 def covering_ms(faults: Iterable[Fault], *, least_ms: float, margin_ms: float) -> float:

@@ -6,12 +6,12 @@
     title.zh 孤立的领导者
     size 5
     seed 7
-    duration_ms 3000
+    duration 3s
     delay_ms 0.5, 6
     drift.n1 1.02
 
-    at 900 partition n1 n2 | n3 n4 n5 until 2000
-    at 1500 request x=4        # sent to the majority
+    at 900ms partition n1 n2 | n3 n4 n5 until 2s
+    at 1.5s request x=4        # sent to the majority
 
 A line is a parameter, a title or a fault in the system's vocabulary (`k8sedu.sim.vocabulary`).
 Times are milliseconds or have a unit, as in `at 20s`. A value with a comma is a list, and a name
@@ -36,9 +36,11 @@ from k8sedu.host.files import read_text
 from k8sedu.language import Words
 from k8sedu.limits import LINES, MIB, SCENARIO_SIZE, LimitError, check_digits, check_numbers
 from k8sedu.loading.settings_classes import settings_class
+from k8sedu.sim.durations import read_duration_ms
 from k8sedu.sim.faults import Fault, read_faults
 from k8sedu.sim.grammar import FaultError, quote, unquote
 from k8sedu.sim.settings import SimulationError as SimulationError  # noqa: PLC0414 (exported from here)
+from k8sedu.sim.settings import real
 from k8sedu.sim.vocabulary import is_system
 from k8sedu.text.decoding import TextInputError
 from k8sedu.trace import Frozen, freeze
@@ -192,11 +194,21 @@ def _store_parameter(settings: dict[str, Any], line: str) -> None:
             f"{line!r} is neither a parameter nor a fault, expected 'NAME VALUE' or 'at MS KIND …'"
         )
     group, _, member = key.partition(".")
+    if key == "duration":
+        group, value = "duration_ms", _format_duration_ms(value)
     table = settings.setdefault(group, {}) if member else settings
     if not isinstance(table, dict) or (member or group) in table:
         raise ScenarioError(f"{key!r} appears twice")
     table[member or group] = _parse_title(value) if group == "title" else _parse_value(value)
     check_numbers(**{key: table[member or group]})
+
+
+def _format_duration_ms(text: str) -> str:
+    """Return a time such as `1.5s` as the number that every system reads and saves."""
+    try:
+        return repr(read_duration_ms(real("duration", _parse_value(text))))
+    except SimulationError as error:
+        raise ScenarioError(str(error).removesuffix(".")) from None
 
 
 def _build_scenario(settings: dict[str, Any], faults: tuple[Fault, ...], where: str) -> Scenario:

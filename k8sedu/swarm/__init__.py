@@ -11,7 +11,7 @@ Read in this order:
 6. `views`, `lab`: films, timelines and laboratories
 
     from k8sedu import swarm
-    trace = swarm.simulate(seed=5, strategy="binpack", faults=["at 9000 crash m2"])
+    trace = swarm.simulate("at 9s crash m2", seed=5, strategy="binpack")
     swarm.views.play(trace)
     web = swarm.Service("web", swarm.Spec("web:1"), replicas=6)
     update = swarm.update("web", image="web:2", at_ms=20_000)

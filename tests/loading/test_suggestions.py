@@ -15,9 +15,9 @@ from k8sedu.sim import faults
 CALLS: list[tuple[Callable[..., Any], str, str, type[Exception]]] = [
     (raft.simulate, "sede", "seed", TypeError),
     (etcd.simulate, "sede", "seed", TypeError),
-    (docker.simulate, "duration", "duration_ms", TypeError),
-    (mesos.simulate, "duration", "duration_ms", TypeError),
-    (kube.kubelet.simulate, "duration", "duration_s", TypeError),
+    (docker.simulate, "duraton", "duration", TypeError),
+    (mesos.simulate, "duraton", "duration", TypeError),
+    (kube.kubelet.simulate, "duraton", "duration", TypeError),
     (kube.proxy.simulate, "sede", "seed", TypeError),
     (kube.proxy.compare_modes, "sede", "seed", TypeError),
     (kube.scheduler.builders.node, "cpus", "cpu", TypeError),
@@ -30,7 +30,7 @@ CALLS: list[tuple[Callable[..., Any], str, str, type[Exception]]] = [
     (kube.proxy.ProxySettings, "nodename", "node_name", TypeError),
     (faults.crash, "at", "at_ms", TypeError),
     (borg.simulate, "sede", "seed", K8sEduError),
-    (swarm.simulate, "duration", "duration_ms", K8sEduError),
+    (swarm.simulate, "duraton", "duration", K8sEduError),
     (kube.simulate, "fault", "faults", K8sEduError),
     (kube.scheduler.simulate, "sede", "seed", K8sEduError),
 ]

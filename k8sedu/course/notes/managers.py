@@ -116,10 +116,10 @@ BEFORE = (
         Words("Docker Swarm", "Docker Swarm"),
         """
         >>> from k8sedu import swarm
-        >>> classic = swarm.simulate(seed=3, faults=["at 8000 crash manager", "at 14000 restart manager"], duration_ms=16_000)
+        >>> classic = swarm.simulate("at 8s crash manager until 14s", seed=3, duration="16s")
         >>> web = swarm.Service("web", swarm.Spec("web:1"), replicas=6)
         >>> orders = [swarm.update("web", image="web:2", at_ms=5_000), swarm.rollback("web", at_ms=30_000)]
-        >>> service = swarm.simulate_services([web], orders=orders, duration_ms=50_000)
+        >>> service = swarm.simulate_services([web], orders=orders, duration="50s")
         """,
         (
             Claim(

@@ -18,7 +18,7 @@ NODES = (
         ... spec:
         ...   containers: [{name: app, image: "app:1", PROBE: {httpGet: {port: 80}, periodSeconds: 5}}]
         ... '''
-        >>> alive = kubelet.simulate(web.replace("PROBE", "livenessProbe"), "app: hangs at 12s", duration_s=40)
+        >>> alive = kubelet.simulate(web.replace("PROBE", "livenessProbe"), "app: hangs at 12s", duration="40s")
         """,
         (
             Claim(
@@ -65,7 +65,7 @@ NODES = (
                 """
                 >>> ways = ("exec: {command: [ok]}", "httpGet: {port: 80}", "tcpSocket: {port: 80}", "grpc: {port: 80}")
                 >>> pods = [web.replace("PROBE: {httpGet: {port: 80}", f"livenessProbe: {{{way}") for way in ways]
-                >>> [kubelet.simulate(pod, duration_s=12).where("probe")[0].detail.answer for pod in pods]
+                >>> [kubelet.simulate(pod, duration="12s").where("probe")[0].detail.answer for pod in pods]
                 [True, True, True, True]
                 """,
             ),
@@ -86,7 +86,7 @@ NODES = (
                     "重启次数，以及最后是否就绪：",
                 ),
                 """
-                >>> ready = kubelet.simulate(web.replace("PROBE", "readinessProbe"), "app: hangs at 12s", duration_s=40)
+                >>> ready = kubelet.simulate(web.replace("PROBE", "readinessProbe"), "app: hangs at 12s", duration="40s")
                 >>> [(run[-1].frame.pods.web.restarts, run[-1].frame.pods.web.ready) for run in (alive, ready)]
                 [(1, '1/1'), (0, '0/1')]
                 """,
@@ -191,7 +191,7 @@ NODES = (
                     "它们共用一个地址，也就共用端口：两个监听同一端口的容器不能同时运行。",
                 ),
                 """
-                >>> both = kubelet.simulate(web.replace("logs:1", "app:1"), "image app:1: listens on 80", duration_s=8)
+                >>> both = kubelet.simulate(web.replace("logs:1", "app:1"), "image app:1: listens on 80", duration="8s")
                 >>> {name: each.state for name, each in both[-1].frame.pods.web.containers.items()}
                 {'app': 'running', 'logs': 'backing off'}
                 """,
@@ -209,7 +209,7 @@ NODES = (
                     "没有它，Pod 就没有网络；它一死，其他容器都要重新启动。",
                 ),
                 """
-                >>> killed = kubelet.simulate(web, duration_s=20, faults=["at 5s kill web/pause"])
+                >>> killed = kubelet.simulate(web, script="at 5s kill web/pause", duration="20s")
                 >>> killed.where("call")[0].detail.call, [each.restarts for each in killed[-1].frame.pods.web.containers.values()]
                 ('RunPodSandbox', [1, 1])
                 """,
@@ -244,7 +244,7 @@ NODES = (
                     "上限是每个容器自己的；较新的版本才另有整个 Pod 的上限。谁占满内存谁被杀死，旁边的容器照常运行：",
                 ),
                 """
-                >>> full = kubelet.simulate(web, "app: leaks 20Mi/s", duration_s=9)
+                >>> full = kubelet.simulate(web, "app: leaks 20Mi/s", duration="9s")
                 >>> {name: each.restarts for name, each in full[-1].frame.pods.web.containers.items()}
                 {'app': 1, 'logs': 0}
                 """,

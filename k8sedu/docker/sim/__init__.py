@@ -21,6 +21,7 @@ from k8sedu.docker.commands import PEERS, Command, commands_of_users, read
 from k8sedu.docker.sim.run import Run, Setting
 from k8sedu.errors import K8sEduError
 from k8sedu.limits import DURATION
+from k8sedu.sim.durations import Duration, override_duration
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.scenario import Scenario
@@ -41,19 +42,25 @@ class DockerRunError(K8sEduError, ValueError):
 
 
 READER = Reader(
-    DockerRunError, containers=whole(), every_ms=positive, duration_ms=positive, insist=switch
+    DockerRunError,
+    **dict.fromkeys(("every_ms", "duration", "duration_ms"), positive),
+    containers=whole(),
+    insist=switch,
 )
 
 
 @READER.serves(
-    Need("containers", lambda _, given: given["commands"] is None, "commands replace it")
+    Need("containers", lambda _, given: given["commands"] is None, "commands replace it"),
+    short_ms=1_000,
 )
 def simulate(
     commands: Iterable[str] | None = None,
+    script: OneOrMoreFaults = (),
     *,
     containers: int | None = None,
     seed: int = 0,
     every_ms: int = 1_000,
+    duration: Duration | None = None,
     faults: OneOrMoreFaults = (),
     duration_ms: int | None = None,
     address: str = "192.168.0.10",
@@ -72,14 +79,16 @@ def simulate(
 
     Args:
         commands: in the format of `k8sedu.docker.commands`; by default, two peers of a blockchain.
+        script: `crash` of a container or the `host`, `restart` of the host, and
+            `request "docker …"`, a command at a specific time.
         containers: instead of commands, the number of users who each start one container at its
             usual ports.
         seed: for the users' images, the source ports of clients, and the order in which containers
             restart with their host.
         every_ms: time between two commands.
-        faults: `crash` of a container or the `host`, `restart` of the host, and
-            `request "docker …"`, a command at a specific time.
-        duration_ms: duration of the run; by default, until two seconds after the last line.
+        duration: such as "10s"; by default, until two seconds after the last line.
+        faults: more lines of the script.
+        duration_ms: the duration as a number.
         address: IP address of the host.
         client: IP address of the outside client.
         subnet: subnet of the bridge.
@@ -98,12 +107,12 @@ def simulate(
     typed = read_faults(
         request(line, at_ms=every_ms * number) for number, line in enumerate(commands, start=1)
     )
-    plan = (*typed, *read_faults(faults))
+    plan = (*typed, *read_faults(script), *read_faults(faults))
     return _simulate(
         plan,
         Setting(address, client, subnet, insist),
         seed=seed,
-        duration_ms=duration_ms,
+        duration_ms=override_duration(duration, duration_ms, default=None, unit="ms"),
         frames=frames,
     )
 

@@ -34,6 +34,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from k8sedu.loading.lazy import attach
+from k8sedu.sim.vocabulary import register
 
 if TYPE_CHECKING:
     from k8sedu.kube.scheduler import builders as builders
@@ -68,5 +69,7 @@ if TYPE_CHECKING:
     from k8sedu.kube.scheduler.state.nodes import Nodes as Nodes
     from k8sedu.kube.scheduler.state.snapshot import Snapshot as Snapshot
     from k8sedu.kube.scheduler.state.table import NodeTable as NodeTable
+
+register("kube.scheduler", "k8sedu.kube.scheduler.sim.orders:LINES")
 
 attach(__name__)

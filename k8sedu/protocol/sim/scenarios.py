@@ -3,8 +3,8 @@
     system protocol
     example lock
     options.fencing false
-    duration_ms 1500
-    at 20 pause c1 until 900
+    duration 1.5s
+    at 20ms pause c1 until 900ms
 
 A scenario names one of the examples, and never a file with code, so it is safe to open. To run your
 own protocol with a scenario, pass its system to `run_scenario`.

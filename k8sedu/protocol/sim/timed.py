@@ -18,17 +18,22 @@ from k8sedu.protocol.rules import check
 from k8sedu.protocol.sim.recording import Recording
 from k8sedu.protocol.sim.world import World
 from k8sedu.protocol.system import System
+from k8sedu.sim.durations import Duration, override_duration
 from k8sedu.sim.faults import Fault, FaultError, OneOrMoreFaults, read_faults
 from k8sedu.sim.network import Network
 from k8sedu.sim.settings import Reader, SimulationError, expect, instance, positive
 from k8sedu.trace import Trace
 
+READER = Reader(SimulationError, duration=positive, duration_ms=positive, network=instance(Network))
 
-@Reader(SimulationError, duration_ms=positive, network=instance(Network)).serves()
+
+@READER.serves(short_ms=150)
 def simulate(
     system: System | str,
+    script: OneOrMoreFaults = (),
     *,
     seed: int = 0,
+    duration: Duration | None = None,
     duration_ms: float = 3_000,
     faults: OneOrMoreFaults = (),
     network: Network | None = None,
@@ -38,13 +43,15 @@ def simulate(
 
     Args:
         system: the nodes and their rules, or the name of an example such as "two_phase".
+        script: lines such as "at 900ms crash n1", as for Raft.
         seed: selects one of the possible runs.
-        duration_ms: the simulated time.
-        faults: lines such as "at 900 crash n1", as for Raft.
+        duration: such as "5s"; by default 3 s.
+        duration_ms: the duration as a number.
+        faults: more lines of the script.
         network: the delay, loss and duplication of messages.
         title: the title of the animation.
 
-    >>> run = simulate("bully", faults=["at 500 crash n4"])
+    >>> run = simulate("bully", "at 500ms crash n4")
     >>> run[-1].frame.nodes.n1.variables.leader
     'n3'
 
@@ -53,9 +60,10 @@ def simulate(
     """
     system = system_of(system)
     expect(isinstance(seed, int), f"seed is {seed!r}", "a whole number")
+    duration_ms = override_duration(duration, duration_ms, default=3_000, unit="ms")
     DURATION.check("duration_ms", duration_ms)
     until_us = round(duration_ms * 1000)
-    plan = read_faults(faults, "protocol")
+    plan = read_faults(script, "protocol") + read_faults(faults, "protocol")
     for fault in plan:
         _check(fault, system, until_us)
     lines = tuple(fault.format("protocol") for fault in plan)

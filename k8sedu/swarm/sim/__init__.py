@@ -16,6 +16,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from k8sedu.limits import MACHINES
+from k8sedu.sim.durations import Duration, override_duration
 from k8sedu.sim.faults import OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.settings import Need, Reader, choice, instance, number, positive, switch, whole
@@ -28,6 +29,7 @@ from k8sedu.workload.arrivals import make_default
 from k8sedu.workload.jobs import Job, Machine, Workload, check_run
 from k8sedu.workload.resources import Resources
 from k8sedu.workload.sim import parameters_of
+from k8sedu.workload.sim.reruns import split_arguments
 
 __all__ = [
     "Order",
@@ -51,7 +53,7 @@ def _read_nodes(name: str, nodes: Any) -> Any:
 
 READER = Reader(
     SwarmError,
-    **dict.fromkeys(("duration_ms", "retry_every_ms", "tick_ms"), positive),
+    **dict.fromkeys(("duration", "duration_ms", "retry_every_ms", "tick_ms"), positive),
     **dict.fromkeys(("detect_ms", "refresh_ms", "prepare_ms", "start_ms"), number()),
     **dict.fromkeys(("removes_finished", "tells_states"), switch),
     mode=choice(("classic", "swarm")),
@@ -67,11 +69,14 @@ READER = Reader(
         "it is for classic Swarm",
     ),
     more=dict.fromkeys((*classic.SETTINGS, *services.SETTINGS)),
+    short_ms=1_000,
 )
 def simulate(
-    workload: Workload | None = None,
+    workload: Workload | OneOrMoreFaults | None = None,
+    script: OneOrMoreFaults = (),
     *,
     seed: int = 0,
+    duration: Duration | None = None,
     duration_ms: int = 30_000,
     faults: OneOrMoreFaults = (),
     mode: str = "classic",
@@ -82,16 +87,19 @@ def simulate(
 ) -> Trace:
     """Run a workload under Swarm.
 
-    >>> trace = simulate(seed=5, duration_ms=10_000, strategy="binpack")
+    >>> trace = simulate(seed=5, duration="10s", strategy="binpack")
     >>> trace.system, len(trace.where("place")) > 10
     ('swarm', True)
 
     Args:
-        workload: machines and jobs; None generates them from the seed.
-        seed: the seed for all random choices.
-        duration_ms: the duration of the run.
-        faults: crashes and restarts of machines by name, of `manager` (classic), or of `manager-1`,
+        workload: machines and jobs. Without it, the script may come first, and the seed generates
+            them.
+        script: crashes and restarts of machines by name, of `manager` (classic), or of `manager-1`,
             `manager-2`, … (swarm mode).
+        seed: the seed for all random choices.
+        duration: such as "10s"; by default 30 s.
+        duration_ms: the duration as a number.
+        faults: more lines of the script.
         mode: "classic", or "swarm" for swarm mode, where each job becomes a service.
         strategy: "spread", "binpack" or "random"; swarm mode always spreads.
         reschedule: "" (the default of classic Swarm) or "on-node-failure".
@@ -101,10 +109,12 @@ def simulate(
     Raises:
         SwarmError, FaultError: see the classes.
     """
+    workload, lines = split_arguments(workload, script)
+    duration_ms = override_duration(duration, duration_ms, default=30_000, unit="ms")
     check_run(workload, duration_ms=duration_ms)
     if workload is None:
         workload = make_default(seed)
-    planned = read_faults(faults)
+    planned = read_faults(lines) + read_faults(faults)
     common = {
         "duration_ms": duration_ms,
         "mode": mode,
@@ -135,13 +145,15 @@ def simulate(
     )
 
 
-@READER.serves(more=dict.fromkeys(services.SETTINGS))
+@READER.serves(more=dict.fromkeys(services.SETTINGS), short_ms=1_000)
 def simulate_services(
     wished: Iterable[Service] = (),
+    script: OneOrMoreFaults = (),
     *,
     nodes: int | Iterable[Machine] = 4,
     orders: Iterable[Order] = (),
     seed: int = 0,
+    duration: Duration | None = None,
     duration_ms: int = 60_000,
     faults: OneOrMoreFaults = (),
     frames: bool = True,
@@ -156,10 +168,12 @@ def simulate_services(
 
     Args:
         wished: the initial services, created after one second.
+        script: crashes and restarts of nodes (`n1`, …) and managers (`manager-1`, …).
         nodes: the number of nodes, or the machines themselves.
         seed: the seed for all random choices.
-        duration_ms: the duration of the run.
-        faults: crashes and restarts of nodes (`n1`, …) and managers (`manager-1`, …).
+        duration: such as "50s"; by default one minute.
+        duration_ms: the duration as a number.
+        faults: more lines of the script.
         frames: whether to keep the state after each step, for pictures.
         orders: made with `update`, `rollback`, `scale`, `drain` and `create`.
         settings: see `services.SETTINGS`.
@@ -172,7 +186,9 @@ def simulate_services(
         [*(create(service, at_ms=1_000) for service in wished), *orders],
         key=lambda order: order.at_ms,
     )
-    planned, chosen = read_faults(faults), services.settings(**{"tells_states": True, **settings})
+    duration_ms = override_duration(duration, duration_ms, default=60_000, unit="ms")
+    planned = read_faults(script) + read_faults(faults)
+    chosen = services.settings(**{"tells_states": True, **settings})
     jobs = services.jobs_of(plan, machines)
     more = {
         "duration_ms": duration_ms,

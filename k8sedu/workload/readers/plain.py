@@ -8,8 +8,8 @@
     job web user=ann tasks=3 cpu=500m memory=1Gi priority=200
     job batch user=bob tasks=10 cpu=1 memory=2Gi priority=100 at=1500 for=8000 needs.zone=a
 
-    at 9000 crash m2
-    at 15000 restart m2
+    at 9s crash m2
+    at 15s restart m2
 
 `at` is the arrival and `for` the duration of a job, in milliseconds; a job without `for` is a
 service that never ends. Any other word of a machine is an attribute, which jobs require with
@@ -52,7 +52,7 @@ FORMS = {
     "at": "at 9000 crash m2",
 }
 JOB_WORDS = ("user", "tasks", "priority", "at", "for", *NAMES)
-PLAYED = ("system", "seed", "duration_ms", "title", "title.en", "title.zh")
+PLAYED = ("system", "seed", "duration", "duration_ms", "title", "title.en", "title.zh")
 """The first words of lines that only `k8sedu play` uses."""
 SAID_OTHERWISE = {
     "ram": "memory",

@@ -35,6 +35,7 @@ from k8sedu.kube.kubelet.sim.node_run import NodeRun
 from k8sedu.kube.kubelet.sim.node_state import NodeRunError
 from k8sedu.kube.kubelet.words import read_scenario
 from k8sedu.limits import DURATION
+from k8sedu.sim.durations import Duration, override_duration
 from k8sedu.sim.faults import OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.scenario import Scenario as Plan
@@ -47,11 +48,16 @@ __all__ = ["NodeRunError", "run_scenario", "simulate"]
 MOST_S = DURATION.most // 1_000
 
 
-@Reader(NodeRunError, duration_s=positive, all_probes=switch).serves()
+READER = Reader(NodeRunError, duration=positive, duration_s=positive, all_probes=switch)
+
+
+@READER.serves(short_ms=1_000)
 def simulate(
     manifest: str,
     behavior: str = "",
+    script: OneOrMoreFaults = (),
     *,
+    duration: Duration | None = None,
     duration_s: float = 60,
     memory: str = "2Gi",
     disk: str = "",
@@ -65,7 +71,7 @@ def simulate(
 
     >>> spec = "{containers: [{name: app, image: 'app:1'}]}"
     >>> web = f"{{apiVersion: v1, kind: Pod, metadata: {{name: web}}, spec: {spec}}}"
-    >>> trace = simulate(web, "app: exits 1 at 5s", duration_s=60)
+    >>> trace = simulate(web, "app: exits 1 at 5s", duration="60s")
     >>> [step.time_ms / 1000 for step in trace.where("call", call="StartContainer")]
     [0.0, 5.879, 23.879, 51.879]
     >>> trace[-1].frame.pods.web.status
@@ -75,13 +81,15 @@ def simulate(
         manifest: the Pods, and the ConfigMaps and Secrets that they read, as YAML or JSON.
         behavior: the behavior of containers, one line for each: "app: serves after 3s, leaks
             20Mi/s". `web/app` refers to the container `app` of the Pod `web` only.
-        duration_s: the duration of the run in simulated seconds.
+        script: faults and user actions during the run: "at 20s kill app"; see
+            `kube.kubelet.faults`.
+        duration: such as "40s"; by default one minute.
+        duration_s: the duration as a number.
         memory: the node's memory for its Pods.
         disk: the size of its disk; empty for no limit.
         settings: the eviction settings, as in the kubelet's configuration file: "evictionHard:
             {memory.available: 500Mi}".
-        faults: faults and user actions during the run: "at 20s kill app"; see
-            `kube.kubelet.faults`.
+        faults: more lines of the script.
         seed: the seed for all random delays.
         frames: whether to record the state after each step, which pictures need.
         all_probes: whether probes that change nothing are steps, too. Without them, the Pods behave
@@ -93,9 +101,11 @@ def simulate(
     """
     (pods, files), scenario = read_pods(manifest), read_scenario(behavior)
     check_names(scenario, pods)
+    duration_s = override_duration(duration, duration_s, default=60, unit="s")
     if duration_s > MOST_S:
         raise NodeRunError(f"the run lasts {duration_s:g} s, expected at most a day")
-    lines = tuple(sorted(read_faults(faults, SYSTEM), key=attrgetter("at_us")))
+    planned = read_faults(script, SYSTEM) + read_faults(faults, SYSTEM)
+    lines = tuple(sorted(planned, key=attrgetter("at_us")))
     late = next((line for line in lines if line.at_us > round(duration_s * 1e6)), None)
     if late is not None:
         raise NodeRunError(
@@ -146,8 +156,12 @@ def run_scenario(scenario: Plan | str | Path, *, frames: bool = True) -> Trace:
             `simulate`.
     """
     plan = scenario if isinstance(scenario, Plan) else read_plan(scenario)
-    known = ("manifest", "behavior", "duration_s", "memory", "disk", "settings", "seed")
-    unknown = next((name for name in plan.parameters if name not in known), None)
+    settings = {
+        "duration" if name == "duration_ms" else name: value
+        for name, value in plan.parameters.items()
+    }
+    known = ("manifest", "behavior", "duration", "duration_s", "memory", "disk", "settings", "seed")
+    unknown = next((name for name in settings if name not in known), None)
     if plan.system != SYSTEM or unknown is not None or "manifest" not in plan.parameters:
         problem = (
             f"the parameter {unknown!r}"
@@ -160,4 +174,4 @@ def run_scenario(scenario: Plan | str | Path, *, frames: bool = True) -> Trace:
             f"scenario {plan.name!r} has {problem}, expected {SYSTEM} with a manifest, and optionally"
             f" {', '.join(known[1:])}"
         )
-    return simulate(**plan.parameters, faults=plan.faults, frames=frames)
+    return simulate(**settings, script=plan.faults, frames=frames)

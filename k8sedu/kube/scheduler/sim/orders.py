@@ -23,7 +23,8 @@ from k8sedu.errors import K8sEduError
 from k8sedu.loading.suggestions import expected
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults, script_lines
 from k8sedu.sim.grammar import FaultError, has_time, split_time
-from k8sedu.sim.shared_faults import request
+from k8sedu.sim.shared_faults import SHARED, request
+from k8sedu.sim.vocabulary import Shorthands
 
 FORMS = {
     "delete": "POD",
@@ -88,6 +89,35 @@ def read_script(script: OneOrMoreFaults, *, start_us: int = 0) -> tuple[Fault, .
         start_us = of_line[0].at_us
         faults += of_line
     return tuple(faults)
+
+
+class Lines(Shorthands[Fault]):
+    """The vocabulary of the scheduler's scenarios, which have the same lines as its scripts."""
+
+    def read(self, text: str, at_us: int) -> Fault:
+        """Parse a line with one name."""
+        first, *more = self.read_each(text, at_us)
+        if more:
+            raise FaultError(f"{text!r} has several names, expected one")
+        return first
+
+    def read_each(self, text: str, at_us: int) -> list[Fault]:
+        """Parse a line, and return a fault for each of its names."""
+        try:
+            return list(_read_commands(text, at_us)) or SHARED.read_each(text, at_us)
+        except OrderError as error:
+            raise FaultError(str(error)) from None
+
+    def split_until(self, fault: Fault) -> list[Fault]:
+        """Return a fault, followed by its opposite if it has an end."""
+        return SHARED.split_until(fault)
+
+    def write(self, fault: Fault) -> str:
+        """Format a fault as a line."""
+        return SHARED.write(fault)
+
+
+LINES = Lines()
 
 
 def _read_commands(line: str, default_us: int) -> tuple[Fault, ...]:

@@ -3,13 +3,13 @@
     # A high-priority Pod preempts a lower-priority one, and waits for it to terminate.
     system kube.scheduler
     title.en Preemption
-    duration_ms 12000
+    duration 12s
     node.n1 cpu=4 zone=a
     pod.low cpu=3 priority=1 node=n1
     pod.high at_ms=1000 cpu=2 priority=9
 
-    at 9000 crash n1
-    at 9500 request "taint n2 gpu=yes:NoSchedule"
+    at 9s crash n1
+    at 9.5s taint n1 gpu=yes:NoSchedule
 
 A node has cpu, memory, pods, zone, taints (separated by /) and label. A Pod has cpu, memory, node
 (it is running there from the start), at_ms (the time of its creation), priority, tolerations,
