@@ -54,6 +54,8 @@ _NUMBER = re.compile(r"-?[0-9]+(\.[0-9]+)?(e[+-]?[0-9]+)?")
 _PLAIN_TITLE = re.compile(r'[^\s"#]([^"#\x00-\x1f]*[^\s"#])?')
 _LITERALS = {"true": True, "false": False, "none": None}
 _RESERVED = ("at", "system", "title")
+_SYSTEM_OF = {"scheduler": "kube.scheduler", "service": "kube.proxy", "kubelet": "kube.kubelet"}
+"""The short names that programs import, with the names that runs store."""
 
 
 class ScenarioError(K8sEduError, ValueError):
@@ -181,7 +183,7 @@ def _find_system(lines: list[str]) -> str:
     for line in lines:
         match line.split():
             case [keyword, system] if keyword.lower() == "system":
-                return system
+                return _SYSTEM_OF.get(system, system)
     return ""
 
 
@@ -224,12 +226,14 @@ def _build_scenario(settings: dict[str, Any], faults: tuple[Fault, ...], where: 
     # A title in only one language serves for both.
     first = next(iter(title.values()), "")
     words = Words(title.get("en", first), title.get("zh", first))
-    return Scenario(system, freeze(settings), faults, name=name, title=words)
+    return Scenario(
+        _SYSTEM_OF.get(system, system), freeze(settings), faults, name=name, title=words
+    )
 
 
 def _system_advice(system: str) -> str:
     problem = f"unknown system {system!r}" if system else "no line names the system"
-    return f"{problem}; write a line such as 'system raft'"
+    return f"{problem}; write a line such as 'system raft', or etcd, borg, scheduler, service, kube"
 
 
 def _without_comment(line: str) -> str:

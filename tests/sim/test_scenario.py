@@ -90,11 +90,13 @@ def test_one_title_serves_both_languages() -> None:
     [
         (
             "size 5",
-            "t.scenario: no line names the system; write a line such as 'system raft'",
+            "t.scenario: no line names the system; write a line such as 'system raft',"
+            " or etcd, borg, scheduler, service, kube",
         ),
         (
             "system kubernetes\nat 0s apply web.yaml",
-            "t.scenario: unknown system 'kubernetes'; write a line such as 'system raft'",
+            "t.scenario: unknown system 'kubernetes'; write a line such as 'system raft',"
+            " or etcd, borg, scheduler, service, kube",
         ),
         (
             "system raft\nsize",
@@ -183,3 +185,16 @@ def test_values_that_a_line_cannot_hold_are_refused(parameters: dict[str, object
     scenario = Scenario("raft", Frozen(parameters))
     with pytest.raises(ScenarioError, match=r"expected|names are reserved"):
         scenario.format()
+
+
+@pytest.mark.parametrize(
+    ("short", "stored", "line"),
+    [
+        ("scheduler", "kube.scheduler", "cordon m1"),
+        ("service", "kube.proxy", "kill web-1"),
+        ("kubelet", "kube.kubelet", "kill app"),
+    ],
+)
+def test_a_system_has_the_name_that_programs_import(short: str, stored: str, line: str) -> None:
+    """Both names give the same scenario, with that system's lines."""
+    assert parse(f"at 1s {line}\nsystem {short}") == parse(f"system {stored}\nat 1s {line}")

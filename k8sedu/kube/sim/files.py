@@ -9,11 +9,14 @@ from pathlib import Path
 from k8sedu.host.files import read_text
 from k8sedu.kube.sim.errors import ClusterError
 from k8sedu.sim.faults import Fault
+from k8sedu.sim.scenario import Scenario
 from k8sedu.text.decoding import TextInputError
 
 _NAMED = re.compile(
     r"(?:-f[ =]?|--filename[ =]|\bapply )\s*([^\s=-]\S*\.(?:ya?ml|json))", re.IGNORECASE
 )
+_FILE = re.compile(r"(?:(?!: )[^\n{])+\.(?:ya?ml|json)", re.IGNORECASE)
+"""The name of a manifest, as opposed to its text."""
 
 
 def manifests_of(lines: Iterable[Fault], folder: Path) -> dict[str, str]:
@@ -29,6 +32,18 @@ def manifests_of(lines: Iterable[Fault], folder: Path) -> dict[str, str]:
 def names_in(line: Fault) -> list[str]:
     """Return the names of the manifests that a line uses."""
     return _NAMED.findall(line.arguments.text) if line.kind == "command" else []
+
+
+def read_setting(value: object, scenario: Scenario | str | Path) -> str:
+    """Return the manifest that a setting of this scenario holds, or the files that it names.
+
+    Raises:
+        ClusterError: a file does not exist or is not a text file.
+    """
+    folder = Path() if isinstance(scenario, Scenario) else Path(scenario).parent
+    items = map(str, value if isinstance(value, tuple) else [value])
+    texts = (_read(folder, item) if _FILE.fullmatch(item) else item for item in items)
+    return "\n---\n".join(texts)
 
 
 def _read(folder: Path, name: str) -> str:

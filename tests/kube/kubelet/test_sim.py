@@ -333,3 +333,16 @@ def test_probes_that_change_nothing_can_be_left_out(behavior: str) -> None:
         for trace in (whole, brief)
     ]
     assert others[0] == others[1]
+
+
+def test_a_scenario_names_its_manifest_as_a_file(tmp_path) -> None:
+    """The file is in the scenario's folder. Without it, the error shows the missing line."""
+    (tmp_path / "web.yaml").write_text(WEB, encoding="utf-8")
+    path = tmp_path / "a.scenario"
+    path.write_text("system kubelet\nmanifest web.yaml\nduration 9s\nat 5s kill app")
+    expected = kubelet.simulate(WEB, "", "at 5s kill app", duration="9s")
+    assert kubelet.run_scenario(path).digest() == expected.digest()
+    with pytest.raises(
+        ValueError, match=r"has no Pods, expected a line such as 'manifest web\.yaml'"
+    ):
+        kubelet.run_scenario(parse("system kubelet\nduration 9s"))

@@ -34,7 +34,9 @@ from k8sedu.kube.kubelet.sim.manifest import check_names, read_pods, read_settin
 from k8sedu.kube.kubelet.sim.node_run import NodeRun
 from k8sedu.kube.kubelet.sim.node_state import NodeRunError
 from k8sedu.kube.kubelet.words import read_scenario
+from k8sedu.kube.sim.files import read_setting
 from k8sedu.limits import DURATION
+from k8sedu.loading.suggestions import expected
 from k8sedu.sim.durations import Duration, override_duration
 from k8sedu.sim.faults import OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
@@ -162,16 +164,17 @@ def run_scenario(scenario: Plan | str | Path, *, frames: bool = True) -> Trace:
     }
     known = ("manifest", "behavior", "duration", "duration_s", "memory", "disk", "settings", "seed")
     unknown = next((name for name in settings if name not in known), None)
-    if plan.system != SYSTEM or unknown is not None or "manifest" not in plan.parameters:
-        problem = (
-            f"the parameter {unknown!r}"
-            if unknown
-            else (
-                f"the system {plan.system!r} with {', '.join(plan.parameters) or 'no parameters'}"
-            )
-        )
+    if plan.system != SYSTEM:
         raise NodeRunError(
-            f"scenario {plan.name!r} has {problem}, expected {SYSTEM} with a manifest, and optionally"
-            f" {', '.join(known[1:])}"
+            f"scenario {plan.name!r} is for the system {plan.system!r}, expected {SYSTEM}"
         )
+    if unknown is not None:
+        raise NodeRunError(
+            f"scenario {plan.name!r} has the parameter {unknown!r}{expected(unknown, known)}"
+        )
+    if "manifest" not in settings:
+        raise NodeRunError(
+            f"scenario {plan.name!r} has no Pods, expected a line such as 'manifest web.yaml'"
+        )
+    settings["manifest"] = read_setting(settings["manifest"], scenario)
     return simulate(**settings, script=plan.faults, frames=frames)

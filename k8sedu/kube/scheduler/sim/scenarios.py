@@ -1,7 +1,7 @@
 """Scenario files of the scheduler: one line per node, Pod or event.
 
     # A high-priority Pod preempts a lower-priority one, and waits for it to terminate.
-    system kube.scheduler
+    system scheduler
     title.en Preemption
     duration 12s
     node.n1 cpu=4 zone=a
@@ -14,8 +14,8 @@
 A node has cpu, memory, pods, zone, taints (separated by /) and label. A Pod has cpu, memory, node
 (it is running there from the start), at_ms (the time of its creation), priority, tolerations,
 gates, app (a label), runs_ms (how long it runs), grace_s, policy (`Never`), and owned (a controller
-replaces it). All other lines are settings of `simulate`. Without nodes, `machines`, `jobs` and
-`users` generate a workload.
+replaces it). Instead, `objects shop.yaml` names manifests in the scenario's folder. Without either,
+`machines`, `jobs` and `users` generate a workload. All other lines are settings of `simulate`.
 """
 
 from __future__ import annotations
@@ -76,6 +76,13 @@ def given_by(scenario: Scenario) -> Given:
     sizes = {
         name: parameters.pop(name) for name in ("machines", "jobs", "users") if name in parameters
     }
+    if "objects" in parameters:
+        if nodes or pods or sizes:
+            raise RunError(
+                f"scenario {scenario.name!r} has objects and also lines for nodes, Pods or a"
+                " workload, expected only one of them"
+            )
+        return Given(seed, parameters)
     if not nodes:
         return Given(
             seed,
