@@ -82,7 +82,7 @@ def test_a_part_of_a_system_plays_its_own_runs(opened: list[str]) -> None:
         ),
         (
             "system borg\nthink_ms 5\n",
-            "wrong sets 'think_ms', but only seed and duration_ms can be set",
+            "wrong sets 'think_ms', but only seed and duration can be set",
         ),
         (
             "system mesos\nduration_ms soon\n",

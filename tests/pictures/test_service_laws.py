@@ -43,6 +43,8 @@ def simulate_names(script: list[str], pods: list[str], nodes: list[str], policy:
             lines.remove(str(error).split("'")[1])
 
 
+# A generated script need not start or delete a Pod.
+@pytest.mark.filterwarnings("ignore::k8sedu.sim.settings.SettingWarning")
 @pytest.mark.parametrize("family", range(3))
 @examples(1)
 @given(data=st.data())
