@@ -178,6 +178,20 @@ def check_size(text: str, where: str) -> None:
         raise LINES.error(f"{where} has {lines:,} lines")
 
 
+def settings_of(scenario: Scenario) -> dict[str, Any]:
+    """Return the parameters as keywords for a `simulate` that gets its lines and frames separately.
+
+    Raises:
+        ScenarioError: a parameter has the name of one of those arguments.
+    """
+    for name in ("faults", "frames"):
+        if name in scenario.parameters:
+            raise ScenarioError(
+                f"scenario {scenario.name!r} has the setting {name!r}, which is only for Python"
+            )
+    return dict(scenario.parameters)
+
+
 def _find_system(lines: list[str]) -> str:
     """Return the name in the first `system` line, or an empty string."""
     for line in lines:

@@ -17,6 +17,8 @@ _NAMED = re.compile(
 )
 _FILE = re.compile(r"(?:(?!: )[^\n{])+\.(?:ya?ml|json)", re.IGNORECASE)
 """The name of a manifest, as opposed to its text."""
+_NAME = re.compile(r".+?(?:\.(?:ya?ml|json)(?=\s)|$)", re.IGNORECASE)
+"""One of several names, which may contain spaces and be separated by spaces."""
 
 
 def manifests_of(lines: Iterable[Fault], folder: Path) -> dict[str, str]:
@@ -34,15 +36,32 @@ def names_in(line: Fault) -> list[str]:
     return _NAMED.findall(line.arguments.text) if line.kind == "command" else []
 
 
-def read_setting(value: object, scenario: Scenario | str | Path) -> str:
-    """Return the manifest that a setting of this scenario holds, or the files that it names.
+def locate_manifests(value: object, scenario: Scenario | str | Path) -> list[Path | str]:
+    """Return the files that a setting of this scenario names, or the manifests that it holds.
+
+    >>> locate_manifests("my nodes.yaml web.yml", "a.scenario") == [
+    ...     Path("my nodes.yaml"),
+    ...     Path("web.yml"),
+    ... ]
+    True
+    """
+    folder = Path() if isinstance(scenario, Scenario) else Path(scenario).parent
+    sources: list[Path | str] = []
+    for item in map(str, value if isinstance(value, tuple) else [value]):
+        if ":" in item and not _FILE.fullmatch(item):
+            sources.append(item)
+        else:
+            sources += [folder / name.strip() for name in _NAME.findall(item)]
+    return sources
+
+
+def read_manifests(sources: Iterable[Path | str]) -> str:
+    """Return files and texts as one manifest.
 
     Raises:
         ClusterError: a file does not exist or is not a text file.
     """
-    folder = Path() if isinstance(scenario, Scenario) else Path(scenario).parent
-    items = map(str, value if isinstance(value, tuple) else [value])
-    texts = (_read(folder, item) if _FILE.fullmatch(item) else item for item in items)
+    texts = (_read(each.parent, each.name) if isinstance(each, Path) else each for each in sources)
     return "\n---\n".join(texts)
 
 

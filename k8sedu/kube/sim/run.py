@@ -16,7 +16,7 @@ from k8sedu.kube.apiserver.capacity import Capacity, StrictCapacity
 from k8sedu.kube.controllers.custom.controller import Controller
 from k8sedu.kube.kubectl.preparation import prepare, read_own_nodes
 from k8sedu.kube.sim.errors import ClusterError
-from k8sedu.kube.sim.files import manifests_of
+from k8sedu.kube.sim.files import locate_manifests, manifests_of
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.live import LiveCluster, capacity_of
 from k8sedu.kube.sim.rules import checked
@@ -26,7 +26,7 @@ from k8sedu.language import Words, plural
 from k8sedu.limits import DURATION, LINES, check_digits, shown
 from k8sedu.sim.durations import Duration, read_duration_ms
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, each_fault, read_faults, script_lines
-from k8sedu.sim.scenario import Scenario
+from k8sedu.sim.scenario import Scenario, settings_of
 from k8sedu.sim.scenario import read as read_scenario
 from k8sedu.sim.settings import Need
 from k8sedu.trace import Trace
@@ -80,7 +80,7 @@ def simulate(
             commands such as `apply -f web.yaml`. Without manifests, the script may come first.
         script: commands and faults, as a list or as one text: "at 20s set image deployment/web
             web=web:2; at 30s crash node-2". `apply -f web.yaml` reads a file in the current folder.
-        objects: the manifests, if the script comes first.
+        objects: the manifests, if the script or a mapping comes first.
         nodes: the number of nodes, if the manifests have no Node.
         seed: the seed of all generated names and delays.
         duration: such as "90s". The default is one minute, or longer if necessary to continue for
@@ -105,10 +105,13 @@ def simulate(
     if is_script(manifests):
         script = [*script_lines(cast("Any", manifests)), *script_lines(script)]
         manifests = ""
-    if objects and manifests:
+    has_files = isinstance(manifests, Mapping)
+    if objects and manifests and not has_files:
         raise ClusterError("got both manifests and objects, expected only one of them")
     script = script_lines(script)
     files, first = prepare(objects or manifests, nodes=nodes, is_checked=check)
+    if objects and has_files:
+        files = prepare(manifests, nodes=nodes, is_checked=check).files | files
     if own := len(read_own_nodes(files)):
         if nodes not in {own, USUAL_NODES}:
             warn(f"nodes={nodes} is ignored, because the manifests have {plural(own, 'Node')}")
@@ -174,7 +177,9 @@ def run_scenario(
         raise ClusterError(
             f"scenario {plan.name!r} is for the system {plan.system!r}, expected {SYSTEM}"
         )
-    settings = dict(plan.parameters)
+    settings = settings_of(plan)
+    named = [settings.pop(name) for name in ("objects", "manifests") if name in settings]
+    objects = [source for value in named for source in locate_manifests(value, scenario)]
     known = (
         manifests_of(
             plan.faults, Path() if isinstance(scenario, Scenario) else Path(scenario).parent
@@ -182,7 +187,7 @@ def run_scenario(
         if files is None
         else files
     )
-    return simulate(known, faults=plan.faults, frames=frames, **settings)
+    return simulate(known, objects=objects, faults=plan.faults, frames=frames, **settings)
 
 
 def _read_duration_ms(

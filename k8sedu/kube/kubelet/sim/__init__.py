@@ -34,7 +34,7 @@ from k8sedu.kube.kubelet.sim.manifest import check_names, read_pods, read_settin
 from k8sedu.kube.kubelet.sim.node_run import NodeRun
 from k8sedu.kube.kubelet.sim.node_state import NodeRunError
 from k8sedu.kube.kubelet.words import read_scenario
-from k8sedu.kube.sim.files import read_setting
+from k8sedu.kube.sim.files import locate_manifests, read_manifests
 from k8sedu.limits import DURATION
 from k8sedu.loading.suggestions import expected
 from k8sedu.sim.durations import Duration, override_duration
@@ -176,5 +176,5 @@ def run_scenario(scenario: Plan | str | Path, *, frames: bool = True) -> Trace:
         raise NodeRunError(
             f"scenario {plan.name!r} has no Pods, expected a line such as 'manifest web.yaml'"
         )
-    settings["manifest"] = read_setting(settings["manifest"], scenario)
+    settings["manifest"] = read_manifests(locate_manifests(settings["manifest"], scenario))
     return simulate(**settings, script=plan.faults, frames=frames)

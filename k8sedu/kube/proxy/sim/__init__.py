@@ -16,7 +16,7 @@ Left out: the network between the nodes. A packet arrives immediately if the Pod
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -27,13 +27,14 @@ from k8sedu.kube.proxy.sim.plan import PlanError, PlannedEvent, read_plan, read_
 from k8sedu.kube.proxy.sim.published import PUBLISHED, Published, published_seconds
 from k8sedu.kube.proxy.sim.runs import MARGIN_MS, RERUNS, Parameters, run
 from k8sedu.kube.proxy.sim.scaling import Cost, scaling
-from k8sedu.kube.proxy.sim.scenario import scenario_of
+from k8sedu.kube.proxy.sim.scenario import scenario_of, told
 from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings
 from k8sedu.sim.durations import Duration, covering_ms, read_duration_ms
 from k8sedu.sim.faults import OneOrMoreFaults
 from k8sedu.sim.scenario import Scenario
+from k8sedu.sim.scenario import read as read_scenario
 from k8sedu.sim.settings import Need
-from k8sedu.trace import Trace
+from k8sedu.trace import Frozen, Trace
 
 if TYPE_CHECKING:
     from k8sedu.kube.api.sources import Objects
@@ -234,7 +235,17 @@ def run_scenario(scenario: Scenario | str | Path, *, frames: bool = True) -> Tra
     Raises:
         ScenarioError, PlanError, ProxyRunError: a line, a setting or a fault is not valid.
     """
-    return RERUNS.run_scenario(scenario, frames=frames)
+    plan = scenario if isinstance(scenario, Scenario) else read_scenario(scenario)
+    settings = dict(plan.parameters)
+    # A copied scenario has its objects as a group of settings, not as files.
+    if isinstance(settings.get("objects", {}), Mapping):
+        return RERUNS.run_scenario(plan, frames=frames)
+    from k8sedu.kube.sim.files import locate_manifests
+
+    objects = locate_manifests(settings.pop("objects"), scenario)
+    name = settings.pop("service_name", None)
+    lines, settings = told(plan._replace(parameters=Frozen(settings)))
+    return simulate(lines, objects=objects, service_name=name, frames=frames, **settings)
 
 
 def compare_modes(

@@ -38,7 +38,7 @@ from k8sedu.kube.scheduler.sim.orders import OrderError, read_script
 from k8sedu.kube.scheduler.sim.scenarios import given_by
 from k8sedu.kube.scheduler.sim.settings import READER, Arrival, RunError, Settings, planned
 from k8sedu.kube.scheduler.sim.sources import read_source, write_source
-from k8sedu.kube.sim.files import read_setting
+from k8sedu.kube.sim.files import locate_manifests
 from k8sedu.limits import NODES, PODS
 from k8sedu.sim.durations import Duration
 from k8sedu.sim.faults import OneOrMoreFaults, read_faults
@@ -222,10 +222,9 @@ def run_scenario(scenario: Scenario | str | Path, *, frames: bool = True) -> Tra
             scheduler.
     """
     plan = scenario if isinstance(scenario, Scenario) else read_scenario(scenario)
-    if "objects" in plan.parameters:
-        objects = read_setting(plan.parameters.objects, scenario)
-        plan = plan._replace(parameters=Frozen({**plan.parameters, "objects": objects}))
     given = given_by(plan)
+    if "objects" in plan.parameters:
+        given.settings["objects"] = locate_manifests(plan.parameters.objects, scenario)
     return simulate(seed=given.seed, faults=plan.faults, frames=frames, **given.settings)
 
 

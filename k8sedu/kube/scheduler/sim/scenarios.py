@@ -28,7 +28,7 @@ from k8sedu.kube.api.objects import Node, Pod
 from k8sedu.kube.scheduler import builders
 from k8sedu.kube.scheduler.sim.settings import RunError
 from k8sedu.kube.sim.container_behavior import RUNS_MS
-from k8sedu.sim.scenario import Scenario
+from k8sedu.sim.scenario import Scenario, settings_of
 from k8sedu.sim.seeds import stream
 from k8sedu.workload.arrivals import Mix, make
 
@@ -67,7 +67,7 @@ def given_by(scenario: Scenario) -> Given:
         raise RunError(
             f"scenario {scenario.name!r} is for the system {scenario.system!r}, expected {SYSTEM}"
         )
-    parameters = dict(scenario.parameters)
+    parameters = settings_of(scenario)
     nodes, pods, seed = (
         parameters.pop("node", {}),
         parameters.pop("pod", {}),

@@ -62,7 +62,8 @@ def test_a_scenario_reads_its_objects_from_its_own_folder(tmp_path):
 @pytest.mark.parametrize(
     ("lines", "sentence"),
     [
-        ("objects gone.yaml", "gone.yaml is not in the scenario's folder"),
+        ("objects gone.yaml", r"cannot read .*gone\.yaml"),
+        ("faults crash m1", "has the setting 'faults'"),
         ("objects web.yaml\nnode.n1 cpu=4", "has objects and also lines for nodes"),
     ],
 )
