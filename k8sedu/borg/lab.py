@@ -129,7 +129,8 @@ class Laboratory(Explorer):
 
     def _happen(self, event: Event) -> Document | None:
         """Handle an action of the reader, and play on to its consequence."""
-        wish, before = event.action or event.control or "", self.plan
+        wish = event.action or event.control or ""
+        before = self.plan
         if wish in Draft._fields:
             self.draft = self.draft._replace(**{wish: int(event.value or 0)})
             # A browser keeps its own playhead; a saved page needs the step to start at.

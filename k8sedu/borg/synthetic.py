@@ -174,7 +174,8 @@ def _sizes(rng: Random, assumptions: Assumptions) -> list[int]:
     weights.
     """
     weights = [(1 - rng.random()) ** -assumptions.unevenness for _ in range(assumptions.jobs)]
-    spare, whole = assumptions.tasks - assumptions.jobs, sum(weights)
+    spare = assumptions.tasks - assumptions.jobs
+    whole = sum(weights)
     sizes = [1 + int(spare * weight / whole) for weight in weights]
     for number in range(assumptions.tasks - sum(sizes)):
         sizes[number % len(sizes)] += 1

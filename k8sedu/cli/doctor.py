@@ -59,7 +59,13 @@ class Finding(NamedTuple):
 def command(as_json: bool) -> None:
     """Show what is installed, and how to get what is missing."""
     findings = [
-        Finding(part.name, part.find(), part.required, part.purpose, part.remedy)
+        Finding(
+            part.name,
+            found=part.find(),
+            required=part.required,
+            purpose=part.purpose,
+            remedy=part.remedy,
+        )
         for part in parts()
     ]
     ok = all(finding.fine for finding in findings)

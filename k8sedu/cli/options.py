@@ -46,7 +46,8 @@ class Numbers(NumbersType):
     def __init__(
         self, expected: str = "numbers such as 42, 42-51 or 1,2,7", *, lowest: int = 0
     ) -> None:
-        self.expected, self.lowest = expected, lowest
+        self.expected = expected
+        self.lowest = lowest
 
     def convert(
         self, value: Any, param: click.Parameter | None, ctx: click.Context | None

@@ -32,7 +32,8 @@ if TYPE_CHECKING:
     from k8sedu.outputs.kinds import Kind
 
 CommandT = TypeVar("CommandT", bound=Callable[..., Any])
-OUTPUTS, FORCE = "k8sedu.outputs", "k8sedu.force"
+OUTPUTS = "k8sedu.outputs"
+FORCE = "k8sedu.force"
 
 
 class OutputOption(click.Option):

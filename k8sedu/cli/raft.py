@@ -143,7 +143,8 @@ def split(
 
 
 def _split_text(measured: Any) -> str:
-    model, counted = measured.model, measured.elections.mean_ms
+    model = measured.model
+    counted = measured.elections.mean_ms
     rows = (
         ("split votes, by formula", f"{model.split_probability:.2%}"),
         (

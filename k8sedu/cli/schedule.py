@@ -307,7 +307,8 @@ def _workload(
 
     reading = readers.read(*files) if files else readers.Reading(made(seed), 0)
     _expect_jobs(reading, "job is left to run")
-    workload, notes = cut(reading.workload, machines=machines, jobs=jobs), list(reading.notes)
+    workload = cut(reading.workload, machines=machines, jobs=jobs)
+    notes = list(reading.notes)
     last_ms = max((job.arrival_ms for job in workload.jobs), default=0)
     span_ms = squeeze_ms or (duration_ms * 2 // 3 if last_ms > duration_ms else 0)
     if span_ms and last_ms:

@@ -92,9 +92,9 @@ def _lesson(row: str, number: int, part: str) -> Lesson:
     return Lesson(
         number,
         name,
-        Words(title_en, title_zh),
-        system,
-        laboratory,
+        title=Words(title_en, title_zh),
+        system=system,
+        laboratory=laboratory,
         ready=_has_source(name),
         minutes=int(minutes),
         asks=Words(asks_en, asks_zh),

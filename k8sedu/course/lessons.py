@@ -330,7 +330,8 @@ class _Current:
         KERNEL.runs.clear()
         KERNEL.watch()
         cls.score = None
-        cls.lesson, cls.source = lesson, source
+        cls.lesson = lesson
+        cls.source = source
         cls.edition = edition
         cls.language = "en" if spoken is None else language(spoken)
 

@@ -319,7 +319,7 @@ def _parts(text: str, path: Path) -> Iterator[_Part]:
             part.cues.append(" ".join(words[1:]))
         elif marker:
             yield from [part] if part else []
-            part = _Part(path, number, words, [], [])
+            part = _Part(path, line=number, words=words, lines=[], cues=[])
             if not words or not (words[0] in KINDS or " ".join(words) in LANGUAGES):
                 raise part.error(
                     f"unknown marker {line.strip()}; expected text, cell or step with an id, or"
@@ -359,7 +359,16 @@ def _section(parts: list[_Part]) -> Section:
         texts[part.words[0]] = part.body
     code, code_line = ("", 0) if kind == "text" else _code(head)
     cues = {"en": head.cues} | {part.words[0]: part.cues for part in translations}
-    section = Section(kind, name, head.line, code, code_line, texts, tuple(options), cues)
+    section = Section(
+        kind,
+        id=name,
+        line=head.line,
+        code=code,
+        code_line=code_line,
+        texts=texts,
+        options=tuple(options),
+        cues=cues,
+    )
     _check_text(section, head)
     for number in SAME_ADDRESS.findall("\n".join(texts.values())):
         if not number.isdecimal() or not 1 <= int(number) <= len(section.addresses):
@@ -407,7 +416,8 @@ def _check_whole(source: Source) -> None:
         raise SourceError(
             f"{source.path}:{line}: expected <!-- text title --> as the first section"
         )
-    taken, languages = {BEGIN: "the cell that begins the lesson"}, source.languages
+    taken = {BEGIN: "the cell that begins the lesson"}
+    languages = source.languages
     for section in source.sections:
         place = f"{source.path}:{section.line}"
         if section.id in taken:

@@ -30,7 +30,8 @@ from k8sedu.docker.ports import Published
 from k8sedu.errors import K8sEduError
 from k8sedu.limits import CONTAINERS
 
-OUTSIDE, HOST = "outside", "host"
+OUTSIDE = "outside"
+HOST = "host"
 POLICIES = ("no", "on-failure", "always", "unless-stopped")
 SINGLE = ("stop", "start", "restart", "kill", "rm")
 NAME = re.compile(r"[a-zA-Z0-9][a-zA-Z0-9_.-]*")
@@ -106,12 +107,12 @@ def _run(words: list[str], line: str) -> Command:
         Published.parse(text)
     name = (taken["--name"] or [words[0].rpartition("/")[2].partition(":")[0]])[-1]
     return Command(
-        "run",
-        _named(name, line),
-        words[0],
-        tuple(taken["-p"]),
-        tuple(taken["--expose"]),
-        _policy(taken["--restart"], line),
+        verb="run",
+        name=_named(name, line),
+        image=words[0],
+        publish=tuple(taken["-p"]),
+        listens=tuple(taken["--expose"]),
+        restart=_policy(taken["--restart"], line),
     )
 
 
@@ -224,7 +225,8 @@ def commands_of_users(
     'docker run -d -p 8080:8080 --name tomcat-2 tomcat'
     """
     CONTAINERS.check("containers", containers)
-    lines, count = [], dict.fromkeys(USUAL, 0)
+    lines = []
+    count = dict.fromkeys(USUAL, 0)
     for _ in range(containers):
         image = pick(tuple(USUAL))
         count[image] += 1

@@ -141,7 +141,15 @@ class Host:
             for port in (*asked, *map(Published.parse, listens))
         ]
         return self._up(
-            Container(name, image or name, "", (), tuple(dict.fromkeys(answered)), asked, restart)
+            Container(
+                name,
+                image=image or name,
+                address="",
+                published=(),
+                listens=tuple(dict.fromkeys(answered)),
+                asked=asked,
+                restart_policy=restart,
+            )
         )
 
     def stop(self, name: str) -> Container:
@@ -192,13 +200,13 @@ class Host:
         """Return the port table: the published ports of all running containers."""
         return tuple(
             Row(
-                self.name,
-                port.address,
-                port.host_port,
-                port.protocol,
-                container.name,
-                container.address,
-                port.container_port,
+                host=self.name,
+                address=port.address,
+                host_port=port.host_port,
+                protocol=port.protocol,
+                container=container.name,
+                container_address=container.address,
+                container_port=port.container_port,
             )
             for container in self.containers.values()
             for port in container.published

@@ -31,7 +31,8 @@ from k8sedu.trace import Frozen, Trace
 
 STEP_MS = 1_000
 """Time between two actions. Whole seconds are easy to read."""
-NONE, ANY = "none", "any"
+NONE = "none"
+ANY = "any"
 KNOWN = ("docker run -d -p 8080:80 --name web nginx", "outside curl 192.168.0.10:8080")
 """Suggested commands."""
 MENUS = {
@@ -180,11 +181,11 @@ class Laboratory(Explorer):
             self.picks["publish"] = ports[2]
         return (
             Prompt(
-                "command",
-                Words("command", "命令"),
-                self._rejected,
-                tuple(dict.fromkeys((*KNOWN, *_typed(self.plan)))),
-                self.printed,
+                id="command",
+                label=Words("command", "命令"),
+                value=self._rejected,
+                known=tuple(dict.fromkeys((*KNOWN, *_typed(self.plan)))),
+                printed=self.printed,
                 failed=bool(self._rejected),
             ),
             Button("run", Words("docker run", "docker run")),
@@ -212,7 +213,8 @@ class Laboratory(Explorer):
 
     def _react(self, event: Event) -> Document | None:
         self.step = min(event.step, len(self.film.frames) - 1)
-        self.printed, self._rejected = "", ""
+        self.printed = ""
+        self._rejected = ""
         if event.control == "command":
             return self._run(str(event.value).strip())
         if event.control in self.picks:
@@ -230,7 +232,8 @@ class Laboratory(Explorer):
             if line:
                 self.do(line)
         except K8sEduError as error:
-            self.printed, self._rejected = str(error), line
+            self.printed = str(error)
+            self._rejected = line
             return self._film(self.step)
         return None
 
@@ -264,7 +267,8 @@ def run_line(picks: dict[str, Any], *, taken: tuple[str, ...]) -> str:
     >>> run_line({"image": "nginx", "publish": "8080", "restart": "no"}, taken=("nginx-1",))
     'docker run -d -p 8080:80 --name nginx-2 nginx'
     """
-    image, port = picks["image"], USUAL[picks["image"]][0]
+    image = picks["image"]
+    port = USUAL[picks["image"]][0]
     stem = image.rpartition("-")[2]
     name = next(
         f"{stem}-{number}" for number in range(1, len(taken) + 2) if f"{stem}-{number}" not in taken

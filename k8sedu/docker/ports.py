@@ -71,7 +71,8 @@ class Published(NamedTuple):
                 f"invalid port mapping -p {text!r}, expected a form such as '8080:80', '80' or"
                 " '127.0.0.1:53:53/udp'"
             )
-        host, container = int(match["host"] or 0), int(match["container"])
+        host = int(match["host"] or 0)
+        container = int(match["container"])
         protocol = match["protocol"] or "tcp"
         for port in (host, container):
             if port > 65_535 or (port == 0 and port is container):

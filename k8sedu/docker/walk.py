@@ -97,8 +97,15 @@ def answer(host: Host, way: Walk) -> Walk:
     """Return the path of the reply to a delivered packet. The kernel remembers the rewritten
     addresses and restores them.
     """
-    asked, met = way.hops[0].packet, way.last
-    back = Packet(met.destination, met.destination_port, met.source, met.source_port, met.protocol)
+    asked = way.hops[0].packet
+    met = way.last
+    back = Packet(
+        source=met.destination,
+        source_port=met.destination_port,
+        destination=met.source,
+        destination_port=met.source_port,
+        protocol=met.protocol,
+    )
     hops = [
         Hop(
             f"container {way.container}" if way.container else "outside",
@@ -108,7 +115,11 @@ def answer(host: Host, way: Walk) -> Walk:
         )
     ]
     restored = Packet(
-        asked.destination, asked.destination_port, asked.source, asked.source_port, asked.protocol
+        source=asked.destination,
+        source_port=asked.destination_port,
+        destination=asked.source,
+        destination_port=asked.source_port,
+        protocol=asked.protocol,
     )
     if any(hop.rule == "docker-proxy" for hop in way.hops):
         says = Words(
@@ -258,11 +269,11 @@ def _proxied(
     host: Host, packet: Packet, container: Container, each: Published, hops: list[Hop]
 ) -> Walk:
     led = Packet(
-        host.bridge_address,
-        packet.source_port,
-        container.address,
-        each.container_port,
-        packet.protocol,
+        source=host.bridge_address,
+        source_port=packet.source_port,
+        destination=container.address,
+        destination_port=each.container_port,
+        protocol=packet.protocol,
     )
     says = Words(
         "docker-proxy listens on the host and opens a second connection",
@@ -290,7 +301,8 @@ def _knock(packet: Packet, container: Container, hops: list[Hop]) -> Walk:
     if the container listens on the port.
     """
     if (packet.destination_port, packet.protocol) not in container.listens:
-        port, name = packet.destination_port, container.name
+        port = packet.destination_port
+        name = container.name
         says = Words(
             f"nothing listens on port {port} in {name}", f"{name} 里没有程序监听端口 {port}"
         )

@@ -101,7 +101,8 @@ class Agreement:
             if complaint:
                 return f"{law.__name__}: {complaint}"
         if now.index not in self.entries:
-            self.entries[now.index], self.first[now.index] = now, member
+            self.entries[now.index] = now
+            self.first[now.index] = member
             self.highest = max(self.highest, now.index)
             if now.revision > now.before:
                 self.of_revision[now.revision] = now
@@ -130,7 +131,8 @@ def members_apply_the_same(agreement: Agreement, member: str, now: Applied) -> s
     if known is None or known == now:
         return ""
     field = next(name for name in now._fields if getattr(known, name) != getattr(now, name))
-    met, expected = getattr(now, field), getattr(known, field)
+    met = getattr(now, field)
+    expected = getattr(known, field)
     return (
         f"{member} has the {field} {met} after index {now.index}, {agreement.first[now.index]} had"
         f" {expected}."

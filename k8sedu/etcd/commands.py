@@ -210,7 +210,9 @@ def _txn(words: list[str]) -> TxnRequest:
 
 
 def _compare(words: list[str]) -> Compare:
-    target, key, sign = words.pop(0), _text(words), words.pop(0)
+    target = words.pop(0)
+    key = _text(words)
+    sign = words.pop(0)
     field = _TARGETS.get(target, "")
     if not field or sign not in _SIGNS:
         raise ValueError("no comparison")

@@ -39,103 +39,120 @@ class EtcdError(K8sEduError):
 class EmptyKeyError(EtcdError, ValueError):
     """The request has no key."""
 
-    code, message = INVALID_ARGUMENT, "etcdserver: key is not provided"
+    code = INVALID_ARGUMENT
+    message = "etcdserver: key is not provided"
 
 
 class KeyNotFoundError(EtcdError, LookupError):
     """A put with `ignore_value` or `ignore_lease` names a key that does not exist."""
 
-    code, message = INVALID_ARGUMENT, "etcdserver: key not found"
+    code = INVALID_ARGUMENT
+    message = "etcdserver: key not found"
 
 
 class ValueProvidedError(EtcdError, ValueError):
     """A put with `ignore_value` contains a value."""
 
-    code, message = INVALID_ARGUMENT, "etcdserver: value is provided"
+    code = INVALID_ARGUMENT
+    message = "etcdserver: value is provided"
 
 
 class LeaseProvidedError(EtcdError, ValueError):
     """A put with `ignore_lease` contains a lease."""
 
-    code, message = INVALID_ARGUMENT, "etcdserver: lease is provided"
+    code = INVALID_ARGUMENT
+    message = "etcdserver: lease is provided"
 
 
 class TooManyOpsError(EtcdError, ValueError):
     """The transaction has more operations than the server allows."""
 
-    code, message = INVALID_ARGUMENT, "etcdserver: too many operations in txn request"
+    code = INVALID_ARGUMENT
+    message = "etcdserver: too many operations in txn request"
 
 
 class DuplicateKeyError(EtcdError, ValueError):
     """The transaction writes a key twice, but all its writes have the same revision."""
 
-    code, message = INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request"
+    code = INVALID_ARGUMENT
+    message = "etcdserver: duplicate key given in txn request"
 
 
 class InvalidSortOptionError(EtcdError, ValueError):
     """The range request has an unknown sort order or sort target."""
 
-    code, message = INVALID_ARGUMENT, "etcdserver: invalid sort option"
+    code = INVALID_ARGUMENT
+    message = "etcdserver: invalid sort option"
 
 
 class CompactedError(EtcdError, LookupError):
     """The requested revision has been compacted."""
 
-    code, message = OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted"
+    code = OUT_OF_RANGE
+    message = "etcdserver: mvcc: required revision has been compacted"
 
 
 class FutureRevisionError(EtcdError, LookupError):
     """The requested revision does not exist yet."""
 
-    code, message = OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision"
+    code = OUT_OF_RANGE
+    message = "etcdserver: mvcc: required revision is a future revision"
 
 
 class LeaseNotFoundError(EtcdError, LookupError):
     """The lease was never granted, or has been revoked."""
 
-    code, message = NOT_FOUND, "etcdserver: requested lease not found"
+    code = NOT_FOUND
+    message = "etcdserver: requested lease not found"
 
 
 class LeaseExistsError(EtcdError, ValueError):
     """The ID of the new lease is already in use."""
 
-    code, message = FAILED_PRECONDITION, "etcdserver: lease already exists"
+    code = FAILED_PRECONDITION
+    message = "etcdserver: lease already exists"
 
 
 class LeaseTTLTooLargeError(EtcdError, ValueError):
     """The TTL is more than 9,000,000,000 seconds."""
 
-    code, message = OUT_OF_RANGE, "etcdserver: too large lease TTL"
+    code = OUT_OF_RANGE
+    message = "etcdserver: too large lease TTL"
 
 
 class RequestTooLargeError(EtcdError, ValueError):
     """The request has more bytes than the server accepts."""
 
-    code, message = INVALID_ARGUMENT, "etcdserver: request is too large"
+    code = INVALID_ARGUMENT
+    message = "etcdserver: request is too large"
 
 
 class UnhealthyError(EtcdError):
     """A membership change would endanger the majority."""
 
-    code, message = UNAVAILABLE, "etcdserver: unhealthy cluster"
+    code = UNAVAILABLE
+    message = "etcdserver: unhealthy cluster"
 
 
 class NoSpaceError(EtcdError):
     """The database has reached its quota, and the alarm is still active."""
 
-    code, message = RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"
+    code = RESOURCE_EXHAUSTED
+    message = "etcdserver: mvcc: database space exceeded"
 
 
 class NoLeaderError(EtcdError):
     """The cluster has no leader at the moment."""
 
-    code, message = UNAVAILABLE, "etcdserver: no leader"
+    code = UNAVAILABLE
+    message = "etcdserver: no leader"
 
 
 class TimedOutError(EtcdError):
     """The cluster did not commit the request in time; it may still take effect."""
 
-    code, message = UNAVAILABLE, "etcdserver: request timed out"
+    code = UNAVAILABLE
+    message = "etcdserver: request timed out"
 
 
 class DeadlineError(EtcdError):
@@ -153,22 +170,26 @@ class LeaderFailedError(TimedOutError):
 class LostLeaderError(EtcdError):
     """The leader changed before the request was committed; it may still take effect."""
 
-    code, message = UNAVAILABLE, "etcdserver: leader changed"
+    code = UNAVAILABLE
+    message = "etcdserver: leader changed"
 
 
 class StoppedError(EtcdError):
     """The member is stopping or not running."""
 
-    code, message = UNAVAILABLE, "etcdserver: server stopped"
+    code = UNAVAILABLE
+    message = "etcdserver: server stopped"
 
 
 class NotLeaderError(EtcdError):
     """The member is not the leader, so it cannot transfer leadership."""
 
-    code, message = FAILED_PRECONDITION, "etcdserver: not leader"
+    code = FAILED_PRECONDITION
+    message = "etcdserver: not leader"
 
 
 class BadTransfereeError(EtcdError, ValueError):
     """The target of a leadership transfer is not a member."""
 
-    code, message = FAILED_PRECONDITION, "etcdserver: bad leader transferee"
+    code = FAILED_PRECONDITION
+    message = "etcdserver: bad leader transferee"

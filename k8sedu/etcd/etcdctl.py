@@ -178,7 +178,8 @@ def _condition(line: str) -> str:
 def _request(line: str) -> str:
     arguments, options = _split(shlex.split(re.sub(f"^{_PROGRAM}", "", line)))
     length = 2 if arguments[:1] == ["lease"] else 1
-    name, arguments = " ".join(arguments[:length]), arguments[length:]
+    name = " ".join(arguments[:length])
+    arguments = arguments[length:]
     verb = _VERBS.get(name, name)
     for option in options:
         if option not in _OPTIONS.get(verb, ()):

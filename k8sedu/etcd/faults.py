@@ -77,7 +77,8 @@ def restart(world: Cluster, *, node: str) -> None:
 def change(world: Cluster, *, voters: tuple[str, ...], learners: tuple[str, ...] = ()) -> None:
     """Change the members of the cluster, unless that endangers its majority."""
     if world.is_strict and _endangers_majority(world, voters, learners):
-        command, why = f"change {' '.join(voters)}", UnhealthyError.message
+        command = f"change {' '.join(voters)}"
+        why = UnhealthyError.message
         world.record("client_request", "", command=command, accepted=False, why=why)
     else:
         orders.change.do(world, voters=voters, learners=learners)
@@ -137,7 +138,8 @@ def _endangers_majority(world: Cluster, voters: Sequence[str], learners: Sequenc
     leader = orders.current_leader(world)
     if leader is None:
         return False
-    members, cut = leader.node.membership, world.wire.blocked
+    members = leader.node.membership
+    cut = world.wire.blocked
     active = [
         name
         for name in members.voters
@@ -238,7 +240,8 @@ def check_line(fault: Fault, *, clients: tuple[str, ...]) -> None:
     Raises:
         CommandError: the request is not valid.
     """
-    line, is_client = fault.arguments["data"], fault.arguments.get("node") in clients
+    line = fault.arguments["data"]
+    is_client = fault.arguments.get("node") in clients
     verb, _, rest = line.partition(" ")
     if is_client and verb in OF_CLIENTS:
         if verb in ("keep", "leave") and not strip_point(rest).isdecimal():

@@ -231,13 +231,15 @@ class Watchdog:
             self._begin_s = None
 
     def _watch(self, is_over: threading.Event) -> None:
-        looks, seen = 0, (0.0, 0)
+        looks = 0
+        seen = (0.0, 0)
         while not is_over.wait(LOOK_S):
             begin_s = self._begin_s
             if begin_s is None:
                 continue
             place = begin_s, max(map(self._line_in, sys._current_frames().values()))
-            looks, seen = looks + 1 if place == seen and place[1] else 0, place
+            looks = looks + 1 if place == seen and place[1] else 0
+            seen = place
             if time.process_time() - begin_s > MOST_S or looks > MOST_LOOKS:
                 self._stop()
 

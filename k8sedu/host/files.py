@@ -67,7 +67,8 @@ def read_text(path: Path, *, most_bytes: int = MOST_BYTES) -> str:
     """
     name = "the standard input" if str(path) == "-" else str(path)
     if str(path) == "-":
-        data, size = read_at_most(sys.stdin.buffer, most_bytes), 0
+        data = read_at_most(sys.stdin.buffer, most_bytes)
+        size = 0
     else:
         _announce(path)
         with path.open("rb") as file:

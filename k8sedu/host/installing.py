@@ -178,7 +178,8 @@ PROGRAMS = {
 
 def for_program(name: str) -> str:
     """Return how to install one of `PROGRAMS` on this system."""
-    program, family = PROGRAMS[name], system_family()
+    program = PROGRAMS[name]
+    family = system_family()
     manager = "debian" if family == "ubuntu" else family
     is_linux = manager not in {"macos", "windows"}
     if name == "bwrap" and not is_linux:

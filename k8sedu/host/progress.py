@@ -168,7 +168,8 @@ class _Painter:
     """The thread that draws the current task."""
 
     def __init__(self, screen: _Screen, *, is_immediate: bool) -> None:
-        self.screen, self.is_immediate = screen, is_immediate
+        self.screen = screen
+        self.is_immediate = is_immediate
         self.ended = threading.Event()
         self.begun_s = time.monotonic()
         self.has_drawn = False
@@ -210,7 +211,8 @@ class _Painter:
         if not tasks or any(work.is_hidden for work in tasks):
             return ""
         work = next((work for work in tasks if work.total), tasks[-1])
-        now_s, done = time.monotonic(), work.done()
+        now_s = time.monotonic()
+        done = work.done()
         if self.first_look is None or self.first_look[0] is not work:
             self.first_look = (work, now_s, done)
         # what was complete at the first look may have come from a cache, so it sets no pace

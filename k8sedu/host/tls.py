@@ -18,7 +18,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple
 
-PROTOCOL, HTTP2 = "http/1.1", "h2"
+PROTOCOL = "http/1.1"
+HTTP2 = "h2"
 HANDSHAKE = b"\x16"
 """The first byte of an encrypted connection."""
 PIECE_BYTES = 65_536
@@ -91,7 +92,8 @@ def forward(
         identify: called with the forwarded connection and the name in the client's certificate,
             and again with None before that connection is closed.
     """
-    received, sending = ssl.MemoryBIO(), ssl.MemoryBIO()
+    received = ssl.MemoryBIO()
+    sending = ssl.MemoryBIO()
     tls = context.wrap_bio(received, sending, server_side=True)
     with suppress(OSError):
         connection.settimeout(None)

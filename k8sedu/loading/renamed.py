@@ -44,7 +44,8 @@ def current(path: str) -> str:
     >>> current("k8sedu.raft.algorithm.node")
     'k8sedu.raft.algorithm.node'
     """
-    head, rest = path, ""
+    head = path
+    rest = ""
     while head:
         if head in RENAMED:
             return current(RENAMED[head] + rest)

@@ -78,7 +78,8 @@ def executable() -> str:
 
 def in_reach(file: Path) -> bool:
     """Return whether every browser on this machine can open the file."""
-    place, home = file.resolve(), Path.home()
+    place = file.resolve()
+    home = Path.home()
     visible = place.is_relative_to(home) and not any(
         part.startswith(".") for part in place.relative_to(home).parts
     )

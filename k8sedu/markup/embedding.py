@@ -108,7 +108,8 @@ class Files:
         return tag + found[0][end:]
 
     def _attribute(self, element: str, pair: re.Match[str]) -> str:
-        name, value = pair[1].lower(), unescape(pair[2].strip("\"'"))
+        name = pair[1].lower()
+        value = unescape(pair[2].strip("\"'"))
         if name == "srcset":
             return ""  # further sizes of the picture in `src`
         if name == "style" and "url(" in value:

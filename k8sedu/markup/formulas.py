@@ -107,7 +107,8 @@ def of_latex(latex: str) -> str:
     text = latex.strip()
     if alone := re.fullmatch(r"\$+([^$]*)\$+|\\\[(.*)\\\]", text, re.DOTALL):
         return marked(alone[1] or alone[2] or "", is_displayed=True)
-    parts, end = [], 0
+    parts = []
+    end = 0
     for found in re.finditer(FORMULA, text, re.VERBOSE | re.DOTALL):
         displayed = found["dollars"] or found["environment"] or found["brackets"]
         tex = displayed or found["parentheses"] or found["dollar"]
@@ -138,7 +139,8 @@ def typeset(parts: Sequence[str]) -> list[str]:
 
 @lru_cache(maxsize=8)  # a site makes a page and a deck of each notebook
 def _drawn(formulas: tuple[tuple[str, bool], ...]) -> tuple[str, ...]:
-    node, folder = bundles.node(), bundles.mathjax()
+    node = bundles.node()
+    folder = bundles.mathjax()
     if node is None or folder is None:
         raise NotebookError(
             f"MathJax, which typesets formulas, is not installed: {for_extra('slides')}"

@@ -72,7 +72,8 @@ class Laboratory(Explorer):
         if step:
             return super().trace_until(step)
         recorder = Recorder("mesos.drf", seed=0, parameters=freeze(self.amounts))
-        tasks, shares = dict.fromkeys(self.demands, 0), dict.fromkeys(self.demands, 0.0)
+        tasks = dict.fromkeys(self.demands, 0)
+        shares = dict.fromkeys(self.demands, 0.0)
         recorder.record(0, "start", "", {}, freeze({"tasks": tasks, "shares": shares}))
         return recorder.trace()
 

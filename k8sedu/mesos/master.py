@@ -130,7 +130,13 @@ class Master:
                 continue
             framework = self._poorest(agent, now_ms)
             if framework is not None:
-                offer = Offer(self._next_id, framework, agent, free, now_ms)
+                offer = Offer(
+                    offer_id=self._next_id,
+                    framework=framework,
+                    agent=agent,
+                    resources=free,
+                    made_ms=now_ms,
+                )
                 self._next_id += 1
                 self.outstanding[offer.offer_id] = offer
                 self.frameworks[framework] += 1

@@ -56,14 +56,13 @@ def four_frameworks(random: Random, *, agents: int = 16, jobs: int = 20) -> Shar
         Machine(f"m{number:02d}", NODE, Frozen(owner=names[number % len(names)]))
         for number in range(agents)
     ]
-    free, arrival_ms = list[Job](), 0
+    free = list[Job]()
+    arrival_ms = 0
     for number in range(jobs):
         arrival_ms += random.randrange(200, 1_800)
-        user, tasks, duration_ms = (
-            random.choice(names),
-            random.randrange(agents // 3, 5 * agents // 2),
-            random.randrange(2_000, 7_000),
-        )
+        user = random.choice(names)
+        tasks = random.randrange(agents // 3, 5 * agents // 2)
+        duration_ms = random.randrange(2_000, 7_000)
         free.append(
             Job(
                 f"{user}-{number}",

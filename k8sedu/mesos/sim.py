@@ -141,7 +141,8 @@ class _Run:
 
     def __init__(self, workload: Workload, recorder: Recorder, settings: dict[str, Any]) -> None:
         self.env = simpy.Environment()
-        self.workload, self.settings = workload, settings
+        self.workload = workload
+        self.settings = settings
         self.master = Master(
             {machine.name: machine.capacity for machine in workload.machines},
             refuse_ms=settings["refuse_ms"],
@@ -232,7 +233,8 @@ class _Run:
         """Return the tasks that a framework launches on an offer: those that fit and whose
         constraints are met, in the order of its queue.
         """
-        left, wanted = offer.resources, list[str]()
+        left = offer.resources
+        wanted = list[str]()
         for task in self.queues[offer.framework]:
             job = self._job(task)
             if job.request.fits_in(left) and self._likes(job, offer.agent):

@@ -44,12 +44,14 @@ if TYPE_CHECKING:
     from matplotlib.axes import Axes
 
 STEP_US = 1_000_000
-COLUMN, NAMES = 140, 74
+COLUMN = 140
+NAMES = 74
 HEIGHT = 330.0
 ROWS = 8
 MOST_BARS, LARGE = 8, 34.0
 """Maximum number of users and resources on a slide, and the size of its letters."""
-BAR_X, BAR_W = 330.0, 650.0
+BAR_X = 330.0
+BAR_W = 650.0
 
 
 # -- a run -----------------------------------------------------------------------------------------
@@ -115,11 +117,13 @@ def _offers(frame: Frozen, users: Mapping[str, str], labels: Labels) -> Iterator
 
 
 def _offer(id_: str, framework: str, box: Box, role: str, place: int) -> Iterator[Shape]:
-    inset, y = 4.0 + 4 * place, box.y + box.h - 22 - 20 * place
+    inset = 4.0 + 4 * place
+    y = box.y + box.h - 22 - 20 * place
     frame = box.x + inset, box.y + inset, box.w - 2 * inset, box.h - 2 * inset
     yield Rect(id_, *frame, r=6, stroke=role, width=2.5, dashed=True, layer=5)
     yield Rect(f"{id_}/tag", box.x + 8, y, box.w - 16, 18, r=9, fill=role, layer=6)
-    text, at = fit(f"→ {framework}", box.w - 24, LETTERS), (box.middle, y + 9)
+    text = fit(f"→ {framework}", box.w - 24, LETTERS)
+    at = (box.middle, y + 9)
     yield Label(f"{id_}/text", *at, text, size=LETTERS, fill=f"on:{role}", weight=600, layer=7)
 
 
@@ -134,7 +138,8 @@ def _shares(frame: Frozen, users: Mapping[str, str], labels: Labels) -> Iterator
         yield Icon("shares/down", QUEUE_WIDTH - 4, FOOT - 14, "cross", size=14, fill="vermillion")
     lowest = min((entry.share for entry in frame.more.frameworks.values()), default=0)
     for place, (name, entry) in enumerate(list(frame.more.frameworks.items())[:4]):
-        y, role = FOOT + 30 * place, users.get(name, "grey")
+        y = FOOT + 30 * place
+        role = users.get(name, "grey")
         yield body_text(
             f"shares/{name}/name", 8, y + 6, labels[name], size=LETTERS, label=labels.tooltip(name)
         )
@@ -403,7 +408,8 @@ def _bars(
     """Yield the bars on the right: the users' dominant shares, and below them the resources in
     use.
     """
-    left, top = 80.0 + COLUMN * len(demands), 24.0
+    left = 80.0 + COLUMN * len(demands)
+    top = 24.0
     title = Words("dominant shares", "主导份额")
     yield bold_text("shares", left, top, title, size=LETTERS)
     for user, share in shares.items():
@@ -431,7 +437,8 @@ def _share_bar(
 ) -> Iterator[Shape]:
     """Yield a user's dominant share as a bar that names its resource."""
     left, y = at
-    bar, width = left + NAMES, _bar_width(left)
+    bar = left + NAMES
+    width = _bar_width(left)
     yield bold_text(f"share/{user}", left, y, label, label=user, size=LETTERS)
     yield Rect(f"share/{user}/track", bar, y - 10, width, 20, r=4, fill="card", stroke="line")
     yield Rect(f"share/{user}/bar", bar, y - 10, width * float(share), 20, r=4, fill=role)
@@ -447,7 +454,8 @@ def _used_bar(
     """Yield a resource as a bar with a part for each user. `parts` contains the users' names,
     shares and color roles.
     """
-    bar, width = left + NAMES, _bar_width(left)
+    bar = left + NAMES
+    width = _bar_width(left)
     title = fit(name, NAMES - 6, LETTERS)
     yield body_text(f"used/{name}", left, y, title, size=LETTERS)
     yield Rect(f"used/{name}/track", bar, y - 10, width, 20, r=4, fill="card", stroke="line")
@@ -483,10 +491,8 @@ def _why(
             f"**Dominant share of one task:** {shares}. No user has a task yet.",
             f"**每个任务占其主导资源的份额：** {shares}。目前谁都没有任务。",
         )
-    step, before = (
-        steps[-1],
-        (steps[-2].shares if len(steps) > 1 else dict.fromkeys(demands, Fraction(0))),
-    )
+    step = steps[-1]
+    before = steps[-2].shares if len(steps) > 1 else dict.fromkeys(demands, Fraction(0))
     others = ", ".join(f"{user} {_fraction(share)}" for user, share in before.items())
     end_en, end_zh = (" No more tasks fit.", "之后再也放不下任何任务。") if is_last else ("", "")
     return Words(
@@ -505,7 +511,8 @@ def _slides(
     """Yield the tasks, with only the bars."""
     points = []
     for number in range(len(steps) + 1):
-        done, user = steps[:number], steps[number - 1].user if number else ""
+        done = steps[:number]
+        user = steps[number - 1].user if number else ""
         said = Words(
             f"**{user} gets a task:** its share was the smallest.",
             f"**{user} 得到一个任务：** 它的份额最小。",

@@ -146,7 +146,8 @@ class Outputs:
         """
         if files.is_stream(path):
             return path
-        name, identity = _name(path), _identity(path)
+        name = _name(path)
+        identity = _identity(path)
         if identity is not None and identity in self._inputs:
             raise _input_error(path, self._inputs[identity])
         if name in self._claims:
@@ -164,7 +165,9 @@ class Outputs:
             if is_held_open(path):
                 raise OutputError(f"{path} is open in another program; close it, and try again")
             self._replaced[identity] = path
-        self._claims[name] = _Claim(Path(name), kind, _version(path), checksum, origin)
+        self._claims[name] = _Claim(
+            path=Path(name), kind=kind, version=_version(path), checksum=checksum, origin=origin
+        )
         # If the command is killed after writing, the old checksum would make its file look edited.
         with suppress(OSError, RuntimeError):
             _store(path, "")

@@ -221,7 +221,7 @@ class Run(World):
         for to, kind, values in effects.messages:
             message = Message(name, to, kind, label)
             while message in self.sent:
-                message = Message(name, to, kind, label, message.nth + 1)
+                message = Message(sender=name, to=to, kind=kind, cause=label, nth=message.nth + 1)
             self.sent[message] = values
             self.in_flight[message] = None
             self.news.append(message)

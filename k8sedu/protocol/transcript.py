@@ -296,7 +296,7 @@ class _Recorder(_Table):
         effects = handle(node, method, arguments, system.names, Guard())
         first = first or node
         sent = [values for _, _, values in effects.messages]
-        self._real[new] = _Real(system, name, first, pack(vars(node), name), sent)
+        self._real[new] = _Real(system, name, first, packed=pack(vars(node), name), sent=sent)
         parts = self._part(dict(self.task.observe(node, first))), self._part(self._plain(effects))
         self.rows += [number for number, _ in parts]
         return [value for _, value in parts]

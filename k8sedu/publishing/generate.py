@@ -60,9 +60,11 @@ class Built(NamedTuple):
 def notebook_path(lesson: Source, language: str) -> Path:
     """Return where a lesson's notebook belongs: with the course's, or beside its own source."""
     if lesson.is_ours:
-        folder, file = home(), named(lesson.name).file
+        folder = home()
+        file = named(lesson.name).file
     else:
-        folder, file = lesson.path.parent, f"{lesson.name}.ipynb"
+        folder = lesson.path.parent
+        file = f"{lesson.name}.ipynb"
     return folder / file if language == "en" else folder / language / file
 
 

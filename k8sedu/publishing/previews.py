@@ -46,7 +46,8 @@ def start_advice(language: str) -> Output:
 def stills(lesson: Source, ran: Notebook) -> dict[str, list[Output]]:
     """Return the id of each cell → the pictures that it may store."""
     cells = {cell.id: cell for cell in ran.cells}
-    found, is_open = {}, False
+    found = {}
+    is_open = False
     for section in lesson.sections:
         outputs = cells[section.id].outputs
         fold = next((at for at, one in enumerate(outputs) if FOLD in _page(one)), None)
@@ -78,10 +79,12 @@ def posed(lesson: Source, section: Section, language: str) -> list[Output]:
         return []
     marked = parts(lesson.text(section, language))
     if "task" in section.calls:
-        title, content = TASK, html(marked.body)
+        title = TASK
+        content = html(marked.body)
     else:
         form = form_of(marked)
-        title, content = QUESTION, form["text"] + _choices(form)
+        title = QUESTION
+        content = form["text"] + _choices(form)
     if "values=" in section.code:  # only a run has these values
         content = re.sub(r"\{\w+\}", "…", content)
     head = f"<p><strong>{title.in_(language)}</strong></p>"

@@ -51,7 +51,9 @@ class Quiz:
         code = chosen_language() if language is None else known_language(language)
         if missing := unlisted_letters(self.topic.title.in_(code)):
             raise QuizError(explain_missing(missing))
-        return Edition(self.topic, self.variants, self.seed, code, self.generator)
+        return Edition(
+            self.topic, self.variants, self.seed, language=code, generator=self.generator
+        )
 
     def save(self, path: str | Path, *, language: str | None = None, paper: str = "a4") -> Path:
         """Write what the suffix says, and return the path: `.pdf` for the students' sheets, `.xml`
@@ -60,7 +62,8 @@ class Quiz:
         Raises:
             QuizError: the suffix or the paper is unknown.
         """
-        path, edition = Path(path), self.edition(language)
+        path = Path(path)
+        edition = self.edition(language)
         match path.suffix.lower():
             case ".pdf":
                 content = sheets.write(edition, paper)
@@ -126,7 +129,8 @@ def make(
     if generator not in (LEGACY, CURRENT):
         raise QuizError(f"generator is {generator!r:.60}, expected {LEGACY} or {CURRENT}")
     drawn = islice(variants_of(chosen, int(seed), generator=generator), variants)
-    what, unit = Words("Making the quiz", "正在出题"), Words("variants", "份")
+    what = Words("Making the quiz", "正在出题")
+    unit = Words("variants", "份")
     return Quiz(
         chosen, tuple(progress.collected(what, drawn, variants, unit)), int(seed), generator
     )

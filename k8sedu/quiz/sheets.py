@@ -30,7 +30,9 @@ from k8sedu.stage.rendering.marks import Mark, Pen, Style, flat
 PAPERS = {"a4": (595.276, 841.89), "letter": (612.0, 792.0)}
 ROOM = 500
 """The width of the text in points, on both papers."""
-MARGIN, HEADER, FOOTER = 42, 32, 18
+MARGIN = 42
+HEADER = 32
+FOOTER = 18
 SIZES = (10.5, 10, 9.5, 9)
 """Font sizes. A quiz gets the largest one with which each situation fits on one page."""
 KEY_SIZE = 9
@@ -63,7 +65,8 @@ def size_of(paper: str) -> tuple[float, float]:
 
 def write(edition: Edition, paper: str) -> bytes:
     """Return the students' sheets. Each topic of each variant begins on a new page."""
-    size, title = size_of(paper), edition.says(edition.topic.title)
+    size = size_of(paper)
+    title = edition.says(edition.topic.title)
     for letters in SIZES:
         sheets = [_pages(edition, one, letters, _height(size)) for one in edition.variants]
         if all(len(pages) == len(edition.variants[0].sections) for pages in sheets):
@@ -77,7 +80,8 @@ def write(edition: Edition, paper: str) -> bytes:
 
 def write_key(edition: Edition, paper: str) -> bytes:
     """Return the key: the right letters of all variants, then the reason for every choice."""
-    size, title = size_of(paper), edition.says(KEY, edition.says(edition.topic.title))
+    size = size_of(paper)
+    title = edition.says(KEY, edition.says(edition.topic.title))
     origin = edition.says(ORIGIN, __version__, edition.seed, edition.generator)
     blocks = [paragraph(origin, ROOM, KEY_SIZE), Block(8)]
     blocks += _letters(edition)
@@ -136,7 +140,8 @@ def _sheet(edition: Edition, variant: Variant, size: float, first: int) -> Itera
         yield paragraph(text, ROOM, size).moved(0, 0.7 * size)
     if code := edition.says(variant.listing):
         yield listing(code, ROOM - INDENT, size).moved(INDENT, 0.6 * size)
-    figure, zoom = variant.figure, size / FIGURE_LETTERS
+    figure = variant.figure
+    zoom = size / FIGURE_LETTERS
     marks = tuple(flat(figure.shapes, Pen(0, "light", edition.language)))
     drawing = Drawing((ROOM - zoom * figure.width) / 2, 0, marks, zoom)
     yield Block(zoom * figure.height, (drawing,)).moved(0, 0.8 * size)
@@ -162,10 +167,18 @@ def _item(label: str, text: str, room: float, size: float) -> Block:
 
 def _choices(texts: Sequence[str], size: float) -> Block:
     """Return the choices with a box each, in as many columns as their length allows."""
-    room, box = ROOM - INDENT, 1.4 * size
+    room = ROOM - INDENT
+    box = 1.4 * size
     needed = box + INDENT + max(width(text, size) for text in texts) + 12
     columns = next((count for count in (4, 2) if count * needed <= room), 1)
-    square = Mark("box", "rect", 0, 0, (0.85 * size,) * 2, Style(stroke="#000000", width=0.6))
+    square = Mark(
+        id="box",
+        kind="rect",
+        x=0,
+        y=0,
+        numbers=(0.85 * size,) * 2,
+        style=Style(stroke="#000000", width=0.6),
+    )
     cells = [
         overlaid(
             Block(0, (Drawing(0, 0.27 * size, (square,)),)),

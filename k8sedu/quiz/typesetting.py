@@ -28,7 +28,8 @@ from k8sedu.stage.rendering.marks import Mark, Run, Style
 
 Face: TypeAlias = Literal["plain", "bold", "code"]
 
-MONOSPACE, MONOSPACE_EM = "DejaVu Sans Mono", 0.6021
+MONOSPACE = "DejaVu Sans Mono"
+MONOSPACE_EM = 0.6021
 LEADING = 1.42
 CHINESE = "\u2e80-\u9fff\uff00-\uffef"
 CLOSING = "，。：；、！？）》”’"
@@ -86,7 +87,14 @@ def overlaid(*blocks: Block) -> Block:
 
 def rule(width: float) -> Block:
     """Return a horizontal line."""
-    line = Mark("rule", "line", 0, 0, (0, 0, width, 0), Style(stroke="#000000", width=0.5))
+    line = Mark(
+        id="rule",
+        kind="line",
+        x=0,
+        y=0,
+        numbers=(0, 0, width, 0),
+        style=Style(stroke="#000000", width=0.5),
+    )
     return Block(0, (Drawing(0, 0, (line,)),))
 
 
@@ -123,7 +131,9 @@ def paragraph(text: str, room: float, size: float, face: Face = "plain") -> Bloc
 def _shade(code: Span) -> Drawing:
     """Return a gray ground, without which a name such as `urgent` reads as a word of the text."""
     size = (code.size * _ems(code.text, "code") + 1, 1.2 * code.size)
-    ground = Mark("ground", "rect", 0, 0, size, Style(fill="#E8E8E8", size=1.5))
+    ground = Mark(
+        id="ground", kind="rect", x=0, y=0, numbers=size, style=Style(fill="#E8E8E8", size=1.5)
+    )
     return Drawing(code.x - 0.5, code.y - 0.92 * code.size, (ground,))
 
 
@@ -147,11 +157,12 @@ def _words(text: str, face: Face) -> Iterator[list[tuple[str, Face]]]:
 
 
 def _line(pieces: Sequence[tuple[str, Face]], size: float) -> Block:
-    spans, x = [], 0.0
+    spans = []
+    x = 0.0
     for face, group in groupby(pieces, key=lambda piece: piece[1]):
         texts = [text for text, _ in group]
         if "".join(texts).strip():
-            spans.append(Span(x, 1.05 * size, "".join(texts), face, size))
+            spans.append(Span(x, y=1.05 * size, text="".join(texts), face=face, size=size))
         x += size * sum(_ems(text, face) for text in texts)
     return Block(LEADING * size, tuple(spans))
 
@@ -199,7 +210,8 @@ class _Page(Artist):
 
     def __init__(self, block: Block, height: float) -> None:
         super().__init__()
-        self._block, self._height = block, height
+        self._block = block
+        self._height = height
 
     def draw(self, renderer: RendererBase) -> None:
         """Draw the parts in reading order."""

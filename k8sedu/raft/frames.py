@@ -151,7 +151,9 @@ def beliefs(
     """Return a leader's view of each member, field by field; unchanged fields are shared with the
     last frame.
     """
-    next_index, match_index, states = {}, {}, {}
+    next_index = {}
+    match_index = {}
+    states = {}
     for name, other in node.progress.items():
         next_index[name], match_index[name], states[name] = (
             other.next_index,

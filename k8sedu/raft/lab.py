@@ -121,7 +121,8 @@ class Laboratory(Explorer):
 
     def _open(self, name: str) -> Document:
         """Play a predefined scenario, or the reader's own run, from the beginning."""
-        old, lost = self.history.done, 0
+        old = self.history.done
+        lost = 0
         if name == "free":
             self.history.change(_drawn(old.trace, None)._replace(given=old.given))
         else:
@@ -146,7 +147,8 @@ class Laboratory(Explorer):
 
     def _fork(self, event: Event) -> Document:
         """Fork the run with the faults that the user's action adds, and play on to its result."""
-        old, action = self.trace, event.action or event.control or ""
+        old = self.trace
+        action = event.action or event.control or ""
         if action not in FAULTS:
             raise ActionError(f"unknown action {action!r}, expected one of {', '.join(FAULTS)}.")
         target = (event.shape or "").rpartition("/")[2]

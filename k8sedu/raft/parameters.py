@@ -293,7 +293,8 @@ def check_size(parameters: Any, most: int, unit: str) -> None:
     Raises:
         SimulationError: one of the two is out of range.
     """
-    size, spares = parameters.size, parameters.spares
+    size = parameters.size
+    spares = parameters.spares
     expect(1 <= size <= most, f"size is {size}", f"1 to {most} {unit}")
     expect(
         0 <= spares <= most - size,
@@ -310,7 +311,8 @@ def check_steps(parameters: Any, limit: Limit, *, busy_clients: int | None = Non
     Raises:
         LimitError: the run would have too many steps.
     """
-    clients, followers = parameters.clients, parameters.size - 1
+    clients = parameters.clients
+    followers = parameters.size - 1
     heartbeats = parameters.duration_us / (parameters.config.heartbeat_ticks * parameters.tick_us)
     if busy_clients is None:
         busy_clients = (
@@ -385,7 +387,8 @@ build on Raft.
 def thawed(kind: type[P], plain: Mapping[str, Any], system: str) -> P:
     """Convert plain values to parameters."""
     usual: Any = kind()
-    network, clients = dict(plain["network"]), plain["clients"]
+    network = dict(plain["network"])
+    clients = plain["clients"]
     links = {
         (sender, receiver): delay_ms for sender, receiver, delay_ms in network.pop("slow_links")
     }

@@ -75,7 +75,8 @@ def read_settings(scenario: Scenario, kind: type[P], system: str) -> tuple[P, in
             f"the scenario {scenario.name!r} is for the system {scenario.system!r}, expected"
             f" {system!r}."
         )
-    given, usual = dict(scenario.parameters), kind()
+    given = dict(scenario.parameters)
+    usual = kind()
     unknown = next((name for name in given if name not in settings(kind)), None)
     if unknown is not None:
         raise SimulationError(

@@ -121,7 +121,7 @@ class Recorder:
         if type(detail) is not Frozen:
             detail = Frozen(detail)
         self._steps.append(
-            Step(index, time_us, kind, actor, detail, frame if self.frames else None)
+            Step(index, time_us, kind, actor, detail, frame=frame if self.frames else None)
         )
 
     @contextmanager

@@ -211,7 +211,8 @@ def _store_parameter(settings: dict[str, Any], line: str) -> None:
         )
     group, _, member = key.partition(".")
     if key == "duration":
-        group, value = "duration_ms", _format_duration_ms(value)
+        group = "duration_ms"
+        value = _format_duration_ms(value)
     table = settings.setdefault(group, {}) if member else settings
     if not isinstance(table, dict) or (member or group) in table:
         raise ScenarioError(f"{key!r} appears twice")

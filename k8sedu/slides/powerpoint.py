@@ -338,14 +338,17 @@ class _Reader:
         return Table(name, tuple(map(cell, found["cells"])), found["has_header"])
 
     def picture(self, found: Found, name: str) -> Item:
-        box, alt = Box(*found["box"]), found["alt"][:LONGEST_ALT]
+        box = Box(*found["box"])
+        alt = found["alt"][:LONGEST_ALT]
         if "data" in found:
             return Picture(name, box, base64.b64decode(found["data"]), alt)
         # A screenshot has whole pixels, and ends at the edge of the slide.
         zoom = _find_zoom(self.template)
         box = Box(*(length / zoom for length in box))
-        x, y = max(int(box.x), 0), max(int(box.y), 0)
-        right, bottom = int(box.x + box.width + 1), int(box.y + box.height + 1)
+        x = max(int(box.x), 0)
+        y = max(int(box.y), 0)
+        right = int(box.x + box.width + 1)
+        bottom = int(box.y + box.height + 1)
         box = Box(x, y, min(right, WIDTH) - x, min(bottom, HEIGHT) - y)
         left, top = self.page.evaluate(SCROLL_TO, self.number)
         data = self.page.screenshot(

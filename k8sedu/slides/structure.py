@@ -165,7 +165,9 @@ def deck_of(
     remarks += [f"cell {slide.cell!r}: {WHOLE}" for slide in slides if _may_ask(slide)]
     logo, footer = branding or branding_of(notebook)
     title = plain(question) or notebook.title
-    return Deck(title, language, tuple(slides), tuple(remarks), logo, footer)
+    return Deck(
+        title, language, slides=tuple(slides), remarks=tuple(remarks), logo=logo, footer=footer
+    )
 
 
 def _postpone_answer(slides: Sequence[Slide]) -> None:
@@ -209,7 +211,9 @@ def _collect_remarks(contents: Sequence[Content]) -> list[str]:
 def _gathered(pieces: Sequence[Piece], *, by_hand: bool) -> list[Slide]:
     slides: list[Slide] = []
     notes: list[str] = []
-    column, step, lines = 0, 0, 0.0
+    column = 0
+    step = 0
+    lines = 0.0
     for piece, needed in zip(pieces, _lines_needed(pieces), strict=True):
         if piece.cell.says("notes"):
             (slides[-1].notes if slides else notes).append(piece.notes)
@@ -228,7 +232,9 @@ def _gathered(pieces: Sequence[Piece], *, by_hand: bool) -> list[Slide]:
         if opens or not slides:
             slides.append(_opened(piece, slides, below=below and bool(slides)))
             slides[-1].is_answer = piece.cell.says("answer") and not is_overflow
-            column, step, lines = 0, 0, 0.0
+            column = 0
+            step = 0
+            lines = 0.0
         column += piece.cell.says("column")
         is_all_answer = any(block.clicks.answer == 0 for block in piece.blocks)
         waits = piece.cell.says("fragment") or (is_all_answer and slides[-1].question)
@@ -299,7 +305,14 @@ def _opened(piece: Piece, slides: Sequence[Slide], *, below: bool) -> Slide:
     """
     if piece.heading or not slides:
         question, heading = _asked(piece)
-        return Slide(piece.cell.id, plain(heading), heading, piece.level, below, question=question)
+        return Slide(
+            cell=piece.cell.id,
+            title=plain(heading),
+            heading=heading,
+            level=piece.level,
+            below=below,
+            question=question,
+        )
     last = slides[-1]
     return Slide(piece.cell.id, last.title, last.heading, level=2, below=below, again=True)
 
@@ -325,7 +338,16 @@ def _may_ask(slide: Slide) -> bool:
 def _pieces(content: Content, code_language: str, *, by_hand: bool) -> Iterator[Piece]:
     cell, results, _ = content
     if cell.says("notes"):
-        yield Piece(cell, 0, "", "", (), "".join(one.html for one in results), 0, ())
+        yield Piece(
+            cell,
+            level=0,
+            title="",
+            heading="",
+            blocks=(),
+            notes="".join(one.html for one in results),
+            lines=0,
+            remarks=(),
+        )
     elif cell.kind == "markdown":
         html = "".join(one.html for one in results)
         first, *others = [html] if by_hand else _sections(html)
@@ -354,7 +376,9 @@ def _code(cell: Cell, results: Sequence[Shown], code_language: str) -> Piece:
     if not cell.says(*HIDDEN_INPUT) and cell.source.strip():
         blocks.insert(0, Block("code", coloured(_bare(cell.source), code_language), cell.id))
         lines += 0.7 * (cell.source.count("\n") + 1) + 0.6
-    return Piece(cell, 0, "", "", tuple(blocks), "", lines, ())
+    return Piece(
+        cell, level=0, title="", heading="", blocks=tuple(blocks), notes="", lines=lines, remarks=()
+    )
 
 
 def _separate_films(result: Shown) -> list[Shown]:
@@ -438,11 +462,23 @@ def _prose(cell: Cell, html: str) -> Piece:
     # A formula that only defines macros leaves an empty paragraph.
     html = re.sub(r"<p>\s*</p>\n?", "", html)
     html = re.sub(r"\A<p>(<a (?:id|name)=[^>]*></a>)</p>\s*(<h\d>)", r"\2\1", html)
-    level, heading = 0, ""
+    level = 0
+    heading = ""
     if found := HEADING.match(html):
-        level, heading, html = int(found[1]), found[2], html[found.end() :]
+        level = int(found[1])
+        heading = found[2]
+        html = html[found.end() :]
     blocks = (Block("prose", html, cell.id),) if html.strip() else ()
-    return Piece(cell, level, plain(heading), heading, blocks, "", _text_height(html), ())
+    return Piece(
+        cell,
+        level,
+        title=plain(heading),
+        heading=heading,
+        blocks=blocks,
+        notes="",
+        lines=_text_height(html),
+        remarks=(),
+    )
 
 
 def plain_paragraph(html: str) -> str:

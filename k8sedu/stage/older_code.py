@@ -63,12 +63,14 @@ class Ranking:
 
     def __init__(self, ranks: Mapping[str, int], most_of: Mapping[str, int]) -> None:
         """Set the ranks. No step has been counted yet."""
-        self._ranks, self._most_of = ranks, most_of
+        self._ranks = ranks
+        self._most_of = most_of
         self._seen: Counter[str] = Counter()
 
     def of(self, kind: str) -> int | None:
         """Return the rank of the next step of this kind, and count it."""
-        rank, seen = self._ranks.get(kind), self._seen[kind]
+        rank = self._ranks.get(kind)
+        seen = self._seen[kind]
         if rank is None or seen >= self._most_of.get(kind, MOST_STEPS):
             return None
         self._seen[kind] += 1

@@ -71,7 +71,8 @@ WEIGHTS = {
 """Code page → how common it is. Those below 1 are not what Excel writes by default."""
 LEAST_CONFIDENCE = 0.08
 """The detector's confidence from which a code page outside `PAGES` is considered."""
-USUAL_WEIGHT, UNLISTED_WEIGHT = 1.7, 0.3
+USUAL_WEIGHT = 1.7
+UNLISTED_WEIGHT = 0.3
 FAMILY_NAME_FIRST = ("gb18030", "cp950", "cp949")
 """Code pages that accept nearly any pair of bytes, and whose names begin with the family name."""
 NAMED_PAGE: ContextVar[str] = ContextVar("named_page", default="")

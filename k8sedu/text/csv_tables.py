@@ -80,7 +80,9 @@ class CellError(K8sEduError, ValueError):
 
     def __init__(self, column: str, met: str, expected: str) -> None:
         super().__init__(f"column {column}: got {met}, expected {expected}")
-        self.column, self.met, self.expected = column, met, expected
+        self.column = column
+        self.met = met
+        self.expected = expected
 
 
 class Column(NamedTuple):
@@ -143,7 +145,8 @@ class Table:
         where: str = "table",
         least: int | None = None,
     ) -> None:
-        self.where, self.columns = where, columns
+        self.where = where
+        self.columns = columns
         self.notes: list[str] = []
         """Notes on skipped rows; complete after all rows are read."""
         stream = map(_plain, lines)
@@ -221,7 +224,8 @@ class Table:
         reader = csv.reader(
             self._lines, delimiter=self.separator, skipinitialspace=True, strict=True
         )
-        width, most = self._width, len(self.header)
+        width = self._width
+        most = len(self.header)
         first, *_ = header = [name.casefold() for name in self.header]
         while True:
             line = self.header_line + reader.line_num + 1

@@ -63,7 +63,8 @@ def encoding_of(start: bytes) -> str:
         if start.startswith(mark):
             return encoding
     head = start[:200]
-    zeros_first, zeros_second = head[0::2].count(0), head[1::2].count(0)
+    zeros_first = head[0::2].count(0)
+    zeros_second = head[1::2].count(0)
     if (
         len(head) > 3
         and max(zeros_first, zeros_second) > len(head) // 5

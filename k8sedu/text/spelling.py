@@ -43,7 +43,8 @@ def nearest(
     ... )
     ('memory', 'memory', '')
     """
-    typed, spelled = folded(word), {folded(other): other for other in known}
+    typed = folded(word)
+    spelled = {folded(other): other for other in known}
     if also and typed in also:
         return also[typed]
     begun = (

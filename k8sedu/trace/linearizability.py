@@ -180,4 +180,4 @@ def history_of(trace: Trace) -> list[Operation]:
 def _parse_operation(client: str, command: str, called: int) -> Operation:
     match = re.fullmatch(r"(\w+)(\+=|=|\?)(.*)", command, re.DOTALL)
     assert match, f"got the command {command!r}"
-    return Operation(client, match[1], match[2], match[3], called)
+    return Operation(client, key=match[1], verb=match[2], value=match[3], called=called)

@@ -73,7 +73,8 @@ def make(rng: Random, mix: Mix = Mix()) -> Workload:  # noqa: B008  # a NamedTup
     TASKS.check("jobs", mix.jobs)
     TASKS.check("tasks_max", mix.tasks_max)
     machines = [_machine(number, rng, mix) for number in range(1, mix.machines + 1)]
-    arrival_ms, jobs = 0, []
+    arrival_ms = 0
+    jobs = []
     for number in range(1, mix.jobs + 1):
         arrival_ms += round(rng.expovariate(1 / mix.mean_gap_ms))
         make_job = _service if rng.random() < mix.service_share else _batch

@@ -137,7 +137,8 @@ class _Totals:
 
     def _let_pass(self, time_us: int) -> None:
         """Weight the current state by the time until the next step."""
-        lasted, self.now_us = time_us - self.now_us, time_us
+        lasted = time_us - self.now_us
+        self.now_us = time_us
         if not lasted:
             return
         for name in self.names:
@@ -171,14 +172,16 @@ class _Totals:
             self.used[machine][name] += sign * amount
             self.sum_used[name] += sign * amount
             self.by_user[job.user][name] += sign * amount
-        before, after = self.stranded_on[machine], self._stranded(machine)
+        before = self.stranded_on[machine]
+        after = self._stranded(machine)
         self.stranded_on[machine] = after
         for name in self.names:
             self.sum_stranded[name] += after[name] - before[name]
 
     def _stranded(self, machine: str) -> dict[str, float]:
         """Return, for each resource, the free share beyond that of the scarcest resource."""
-        capacity, used = self.machines[machine].capacity, self.used[machine]
+        capacity = self.machines[machine].capacity
+        used = self.used[machine]
         free = {name: max(0, capacity.get(name, 0) - used[name]) for name in self.names}
         scarcest = min(
             (free[name] / capacity[name] for name in self.names if capacity.get(name)), default=0.0

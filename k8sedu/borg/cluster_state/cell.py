@@ -247,7 +247,8 @@ class Cell:
 
     def mark(self, machine: str | int, key: str, value: str, *, on: bool) -> None:
         """Set or remove an attribute of a machine."""
-        at, column = self.number(machine), self.attribute(key, value)
+        at = self.number(machine)
+        column = self.attribute(key, value)
         if bool(column[at]) != on:
             column[at] = on
             for (other, either), whole in self.attributes.items():
@@ -366,7 +367,8 @@ class Cell:
         """Return (levels, resources): how much a task reduces the free capacity at each level."""
         if reservation is None and (known := self._shares.get((priority, limit))) is not None:
             return known
-        expected, nothing = reservation or limit, (0,) * len(COLUMNS)
+        expected = reservation or limit
+        nothing = (0,) * len(COLUMNS)
         planes = [
             nothing if priority < level.threshold else limit if level.limits else expected
             for level in self.levels

@@ -217,7 +217,8 @@ def tasks_of(job: BorgJob) -> list[Task]:
     """Return all tasks of a job. Identical tasks share one requirement object, so 200,000 of them
     fit into memory.
     """
-    alike, own = Requirement.of(job), dict(job.overrides)
+    alike = Requirement.of(job)
+    own = dict(job.overrides)
     return [
         Task(job, index, Requirement.of(job, index) if index in own else alike)
         for index in range(job.tasks)

@@ -143,7 +143,9 @@ class CellState:
         return Outcome(tasks=job.task_names)
 
     def _place(self, fields: Mapping[str, Any]) -> Outcome:
-        task, machine, victims = fields["task"], fields["machine"], tuple(fields.get("victims", ()))
+        task = fields["task"]
+        machine = fields["machine"]
+        victims = tuple(fields.get("victims", ()))
         refused = self.why_stale(task, machine, victims)
         if refused:
             return Outcome(refused)
@@ -171,7 +173,8 @@ class CellState:
         return self._why_no_room(task, machine, victims)
 
     def _why_no_room(self, task: str, machine: str, victims: tuple[str, ...]) -> str:
-        job, free = self.job_of(task), self.books.machines[machine].capacity
+        job = self.job_of(task)
+        free = self.books.machines[machine].capacity
         if self.books.overcommit and not is_prod(job.priority):
             return ""
         for placed in self.books.on(machine):
@@ -198,7 +201,8 @@ class CellState:
         return Outcome(tasks=done)
 
     def _fail(self, fields: Mapping[str, Any]) -> Outcome:
-        task, machine = fields["task"], fields["machine"]
+        task = fields["task"]
+        machine = fields["machine"]
         if self.avoids_crashed_pairs:
             self.crashed[task, machine] = None
         if self.books.where(task) == machine:

@@ -63,10 +63,8 @@ class CachedCopy:
         self.reservations: dict[str, Vector] = dict(reservations or {})
         """Task → its expected usage, for running tasks that have an estimate."""
         self.unreachable: dict[str, None] = {}
-        pending, placed = (
-            list(state.pending),
-            [placement.task for placement in state.books.placed()],
-        )
+        pending = list(state.pending)
+        placed = [placement.task for placement in state.books.placed()]
         self.refresh(state, [*placed, *pending], list(self.cell.names))
 
     def refresh(self, state: CellState, tasks: Iterable[str], machines: Iterable[str] = ()) -> None:

@@ -95,12 +95,12 @@ def _job(name: str, fields: Frozen) -> Job:
     return Job(
         name,
         fields.user,
-        _resources(fields.request),
-        fields.tasks,
-        fields.priority,
-        fields.arrival_ms,
-        fields.duration_ms,
-        Frozen(fields.get("constraints", {})),
+        request=_resources(fields.request),
+        tasks=fields.tasks,
+        priority=fields.priority,
+        arrival_ms=fields.arrival_ms,
+        duration_ms=fields.duration_ms,
+        constraints=Frozen(fields.get("constraints", {})),
     )
 
 

@@ -74,7 +74,8 @@ class Fauxmaster:
         done = Scheduler(copy.cell, rng=Random(0), scorer=SCORERS[self.scorer]).schedule(
             copy.queue
         )  # a fixed seed: the same question always gets the same answer
-        placed, evicted = list[tuple[str, str]](), list[str]()
+        placed = list[tuple[str, str]]()
+        evicted = list[str]()
         for decision in done.placed:
             victims = [victim.name for victim in decision.victims]
             outcome = self.state.apply(

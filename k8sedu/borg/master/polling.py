@@ -205,7 +205,9 @@ def _poll(parts: list[LinkShard], fleet: dict[str, Borglet], *, differences: boo
     """Run one round and count the messages and lines that each shard and the master read."""
     if not parts:
         return _Count((), (len(fleet), sum(borglet.report().items for borglet in fleet.values())))
-    read, messages, lines = [], 0, 0
+    read = []
+    messages = 0
+    lines = 0
     for shard in parts:
         reports = [fleet[machine].report() for machine in shard.machines]
         read.append((len(reports), sum(report.items for report in reports)))

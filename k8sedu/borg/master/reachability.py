@@ -50,7 +50,8 @@ class Reachability:
                 f"missed_max is {missed_max} and drain_every_ms is {drain_every_ms}, but they must"
                 " be at least 1 and 0, respectively"
             )
-        self.missed_max, self.drain_every_ms = missed_max, drain_every_ms
+        self.missed_max = missed_max
+        self.drain_every_ms = drain_every_ms
         self.counts: dict[str, int] = {}
         self.silent: dict[str, None] = {}
         """Unreachable machines that the master has not given up on yet, in the order in which they

@@ -57,7 +57,8 @@ def failover(*, seed: int = 0, machines: int = 30, tasks: int = 300) -> Failover
             f"got a cell of {plural(machines, 'machine')} and {plural(tasks, 'task')}, expected"
             " numbers of 0 or more"
         )
-    env, heard = simpy.Environment(initial_time=0), list[tuple[str, int]]()
+    env = simpy.Environment(initial_time=0)
+    heard = list[tuple[str, int]]()
 
     def told(kind: str, _actor: str, _detail: Mapping[str, Any]) -> None:
         heard.append((kind, int(env.now)))

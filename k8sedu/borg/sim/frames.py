@@ -54,7 +54,8 @@ def _replica(masters: Masters, name: str) -> Frozen:
 
 
 def _borglet(machines: Machines, polls: Polls, name: str) -> Frozen:
-    running, missed = machines.borglets[name].running, polls.watch.counts.get(name, 0)
+    running = machines.borglets[name].running
+    missed = polls.watch.counts.get(name, 0)
     return Frozen(
         tasks=running, answers=machines.answers(name), works=machines.working[name], missed=missed
     )

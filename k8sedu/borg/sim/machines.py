@@ -41,7 +41,8 @@ class Machines:
         crashes: Mapping[str, Iterable[str]],
         crash_after_ms: int = 500,
     ) -> None:
-        self.env, self.told = env, told
+        self.env = env
+        self.told = told
         self.borglets = {name: Borglet(name) for name in names}
         self.working = dict.fromkeys(self.borglets, True)
         self.reachable = dict.fromkeys(self.borglets, True)

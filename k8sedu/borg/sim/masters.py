@@ -33,7 +33,8 @@ CONFIG = Config(
     pre_vote=True,
     check_quorum=True,
 )
-REBUILD_US, REBUILD_US_PER_OBJECT = 4_000_000, 240
+REBUILD_US = 4_000_000
+REBUILD_US_PER_OBJECT = 240
 LAN = Network(delay_ms=(0.5, 1.5))
 TOLD = frozenset(
     {"election_timeout", "grant_vote", "become_candidate", "become_leader", "restore_snapshot"}
@@ -86,7 +87,9 @@ class Masters:
         settled: Callable[[Applied], None],
         config: Config = CONFIG,
     ) -> None:
-        self.env, self.told, self.settled = env, told, settled
+        self.env = env
+        self.told = told
+        self.settled = settled
         self.names = tuple(names)
         self.group = Replicas(
             env, self.names, machine=state, seed=seed, config=config, tick_us=TICK_US, network=LAN
@@ -217,7 +220,8 @@ class Masters:
 
     def _is_ready(self, name: str, term: int, objects: int) -> None:
         if self.is_up(name) and self.leading.get(name) == term:
-            self.ready, self.worked = name, True
+            self.ready = name
+            self.worked = True
             self.told("master_ready", name, {"term": term, "objects": objects})
 
     def _stops_leading(self, name: str) -> None:

@@ -137,8 +137,16 @@ class Plan(NamedTuple):
         """Submit the draft as `USER` in the next millisecond."""
         now = self.until(now_us)
         request = Resources(cpu_millicores=1_000 * draft.cores, memory_bytes=draft.cores * GIB)
-        number, arrival_ms = len(now.jobs) + 1, now_us // 1_000 + 1
-        job = Job(f"mine-{number}", USER, request, draft.tasks, draft.priority, arrival_ms)
+        number = len(now.jobs) + 1
+        arrival_ms = now_us // 1_000 + 1
+        job = Job(
+            name=f"mine-{number}",
+            user=USER,
+            request=request,
+            tasks=draft.tasks,
+            priority=draft.priority,
+            arrival_ms=arrival_ms,
+        )
         if (like := self.template) is not None:
             memory = (
                 like.request.memory_bytes * request.cpu_millicores // like.request.cpu_millicores

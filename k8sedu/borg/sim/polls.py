@@ -37,7 +37,10 @@ class Polls:
     def __init__(
         self, masters: Masters, machines: Machines, watch: Reachability, *, told: Told
     ) -> None:
-        self.masters, self.machines, self.watch, self.told = masters, machines, watch, told
+        self.masters = masters
+        self.machines = machines
+        self.watch = watch
+        self.told = told
         self.shards = {name: LinkShard(name) for name in masters.names}
         self.elections = self.rounds = 0
         self.counts: dict[str, Frozen] = {}
@@ -73,7 +76,9 @@ class Polls:
         if state is None:
             return
         self.rounds += 1
-        counts, news, silent = dict[str, Frozen](), list[Difference](), list[str]()
+        counts = dict[str, Frozen]()
+        news = list[Difference]()
+        silent = list[str]()
         self.counts = counts
         for name, shard in self.shards.items():
             if shard.machines:
@@ -106,14 +111,17 @@ class Polls:
             self.masters.propose(change("down", machine=machine))
 
     def _ask(self, shard: LinkShard, silent: list[str]) -> tuple[Frozen, list[Difference]]:
-        lines, answered, news = 0, 0, list[Difference]()
+        lines = 0
+        answered = 0
+        news = list[Difference]()
         for machine in shard.machines:
             report = self.machines.ask(machine)
             if report is None:
                 shard.lose(machine)
                 silent.append(machine)
                 continue
-            answered, lines = answered + 1, lines + report.items
+            answered = answered + 1
+            lines = lines + report.items
             if self.watch.answered(machine):
                 self.heard(machine, "answers")
             difference = shard.receive(report)

@@ -91,13 +91,11 @@ class SchedulerProcess:
         rng: Random,
         listener: Listener,
     ) -> None:
-        self.env, self.settings, self.extras, self.rng, self.listener = (
-            env,
-            settings,
-            extras,
-            rng,
-            listener,
-        )
+        self.env = env
+        self.settings = settings
+        self.extras = extras
+        self.rng = rng
+        self.listener = listener
         self.copy: CachedCopy | None = None
         self.scheduler: Scheduler | None = None
         self.scorer = settings.scorer
@@ -177,7 +175,9 @@ class SchedulerProcess:
         elif (
             self._news or self._heard
         ) and now_us - self.fetched_us >= self.settings.fetch_every_ms * 1_000:
-            news, self._news, self.fetched_us = self._news, [], now_us
+            news = self._news
+            self._news = []
+            self.fetched_us = now_us
             tasks = [task for touched, _ in news for task in touched]
             machines = [machine for _, touched in news for machine in touched]
             self.copy.refresh(state, tasks, machines)
@@ -209,7 +209,8 @@ class SchedulerProcess:
         self.pictures = Examiner(self.copy.cell, scorer=scorer, weights=self.weights)
 
     def _pass(self) -> Generator[simpy.Event, Any, None]:
-        copy, scheduler = self.copy, self.scheduler
+        copy = self.copy
+        scheduler = self.scheduler
         assert copy is not None
         assert scheduler is not None
         decided = list[Decision]()
@@ -250,7 +251,8 @@ class SchedulerProcess:
         """Send a decision to the master. The scheduler's copy treats the decision as accepted."""
         assert self.copy is not None
         assert self.scheduler is not None
-        task, victims = decision.task.name, [victim.name for victim in decision.victims]
+        task = decision.task.name
+        victims = [victim.name for victim in decision.victims]
         self.scheduler.apply(decision)
         self.copy.queue.extend(decision.victims)
         self._said.pop(decision.task.job.name, None)
@@ -298,7 +300,8 @@ class SchedulerProcess:
     def _verdicts(self, task: Task, *, with_scores: bool) -> dict[str, tuple[str, float | None]]:
         assert self.copy is not None
         assert self.scheduler is not None
-        cell, group = self.copy.cell, self.scheduler.group(task.requirement)
+        cell = self.copy.cell
+        group = self.scheduler.group(task.requirement)
         verdicts: dict[str, tuple[str, float | None]] = {}
         scores = self.pictures.examine(group).tolist() if with_scores else []
         for at, name in enumerate(cell.names):
@@ -310,7 +313,8 @@ class SchedulerProcess:
                 else round(scores[at] - crowd, 4)
             )
             if not reason and not self.settings.preemption and cell.lacking(task, at):
-                reason, score = cell.lacking(task, at), None
+                reason = cell.lacking(task, at)
+                score = None
             verdicts[name] = (reason, score)
         return verdicts
 

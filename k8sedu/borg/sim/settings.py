@@ -30,7 +30,9 @@ from k8sedu.trace import Frozen
 from k8sedu.workload.jobs import Workload
 from k8sedu.workload.resources import Resources
 
-MASTER, MASTERS, SCHEDULER = "master", "masters", "scheduler"
+MASTER = "master"
+MASTERS = "masters"
+SCHEDULER = "scheduler"
 ORDERS = ("round robin", "fifo", "blocking")
 
 OF_MACHINES = frozenset({"crash", "restart", "pause", "resume"})
@@ -200,10 +202,8 @@ def planned(faults: OneOrMoreFaults) -> tuple[Fault, ...]:
 def _check_names(
     workload: Workload, extras: Mapping[str, Any], crashes: Mapping[str, Iterable[str]]
 ) -> None:
-    jobs, machines = (
-        {job.name for job in workload.jobs},
-        {machine.name for machine in workload.machines},
-    )
+    jobs = {job.name for job in workload.jobs}
+    machines = {machine.name for machine in workload.machines}
     for name in (*extras, *crashes):
         if name not in jobs:
             raise BorgRunError(

@@ -51,7 +51,9 @@ class World:
         self, workload: Workload, settings: Settings, recorder: Recorder, *, seed: int
     ) -> None:
         self.env = simpy.Environment(initial_time=0)
-        self.workload, self.settings, self.seed = workload, settings, seed
+        self.workload = workload
+        self.settings = settings
+        self.seed = seed
         self.has_frames = recorder.frames
         self.scribe = Scribe(
             recorder, Cluster(workload.machines, overcommit=settings.reclamation), actor=BORGMASTER
@@ -254,7 +256,8 @@ class World:
             self.scribe.submit(self.now_us, job, **late)
 
     def _placed(self, fields: Mapping[str, Any], applied: Applied) -> None:
-        task, machine = fields["task"], fields["machine"]
+        task = fields["task"]
+        machine = fields["machine"]
         penalties = self._penalties.pop(task, NO_PENALTIES)
         if applied.outcome.refused:
             self._verdicts.pop(task, None)

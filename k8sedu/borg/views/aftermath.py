@@ -47,7 +47,15 @@ class Aftermath:
         said = separated(clauses, SEMICOLON)
         caption = Words(f"{said.en}.", f"{said.zh}。")
         board = self._board()
-        return Moment(last.time_us, "summary", self.machine, board, title, caption, step=last.index)
+        return Moment(
+            last.time_us,
+            kind="summary",
+            actor=self.machine,
+            board=board,
+            title=title,
+            caption=caption,
+            step=last.index,
+        )
 
     def _tasks(self, kind: str) -> list[str]:
         """Return the tasks that the steps of a kind on this machine are about."""

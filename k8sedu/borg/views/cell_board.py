@@ -38,8 +38,11 @@ from k8sedu.workload.views.decision.key import RESERVATION, USAGE
 from k8sedu.workload.views.decision.queue import has_room_beside
 from k8sedu.workload.views.palette import Meaning
 
-MACHINE_UP, MACHINE_CUT, MACHINE_DOWN = "machine-up", "machine-cut", "machine-down"
-REPLICA_UP, REPLICA_DOWN = "replica-up", "replica-down"
+MACHINE_UP = "machine-up"
+MACHINE_CUT = "machine-cut"
+MACHINE_DOWN = "machine-down"
+REPLICA_UP = "replica-up"
+REPLICA_DOWN = "replica-down"
 PENDING = "pending"
 """The names of the menus in a lab."""
 

@@ -35,7 +35,8 @@ from k8sedu.stage.scenes.shapes import Circle, Icon, Label, Line, Rect, Shape, T
 from k8sedu.stage.scenes.text_metrics import text_width
 
 LETTERS = 14.0
-ROW, ROWS = 21, 4
+ROW = 21
+ROWS = 4
 TOP_LINE = 11.0
 PARTS = Parts(
     {
@@ -109,7 +110,8 @@ def _rows(layout: Layout) -> Iterator[Shape]:
 
 def _desk(frame: CellFrame) -> Iterator[Shape]:
     """Yield the scheduler with its copy, on a separate machine."""
-    desk, behind = frame.more.scheduler, frame.more.scheduler.behind
+    desk = frame.more.scheduler
+    behind = frame.more.scheduler.behind
     rows = (
         Words(f"pending: {len(frame.queue)}", f"等待：{len(frame.queue)}"),
         say("scored by {scorer}", "打分：{scorer}", scorer=scorer_words(desk.scorer)),
@@ -145,13 +147,15 @@ def _desk(frame: CellFrame) -> Iterator[Shape]:
         size=LETTERS,
     )
     if not desk.works:
-        x, y = DESK_X + DESK_W - 18, DESK_Y + 17
+        x = DESK_X + DESK_W - 18
+        y = DESK_Y + 17
         yield Icon("desk/cross", x, y, "cross", size=16, fill="vermillion", layer=1)
 
 
 def _links(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
     """Yield the lines from a replica to its link shard, and from the shard to its borglets."""
-    place, more = layout.replica(name), frame.more
+    place = layout.replica(name)
+    more = frame.more
     up = more.replicas[name].role != "down"
     yield Line(
         f"stem/{name}",
@@ -164,7 +168,8 @@ def _links(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
     )
     for machine in more.shards[name]["parts"] if up else ():
         if machine in layout.machines:
-            target, answers = layout.machine(machine), more.borglets[machine].answers
+            target = layout.machine(machine)
+            answers = more.borglets[machine].answers
             yield Line(
                 f"link/{machine}",
                 place.x,
@@ -177,7 +182,8 @@ def _links(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
 
 
 def _replica(name: str, replica: ReplicaFrame, ready: str, layout: Layout) -> Iterator[Shape]:
-    place, works = layout.replica(name), name == ready
+    place = layout.replica(name)
+    works = name == ready
     role = term_role(replica.term)
     down = replica.role == "down"
     yield Circle(
@@ -239,8 +245,11 @@ def _replica(name: str, replica: ReplicaFrame, ready: str, layout: Layout) -> It
 
 
 def _shard(name: str, shard: ShardFrame, replica: ReplicaFrame, layout: Layout) -> Iterator[Shape]:
-    place, up = layout.shard(name), replica.role != "down"
-    read, passed, number = shard.get("lines", 0), shard.get("passed_lines", 0), len(shard["parts"])
+    place = layout.shard(name)
+    up = replica.role != "down"
+    read = shard.get("lines", 0)
+    passed = shard.get("passed_lines", 0)
+    number = len(shard["parts"])
     box = Rect(
         f"shard/{name}",
         place.x - SHARD_W / 2,
@@ -272,8 +281,11 @@ def _shard(name: str, shard: ShardFrame, replica: ReplicaFrame, layout: Layout) 
 
 def _machine(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
     """Yield a machine with its running tasks as small boxes and the number of missed polls."""
-    machine, borglet, own = frame.machines[name], frame.more.borglets[name], f"machine/{name}"
-    x, w = layout.machine_x(name), layout.machine_w
+    machine = frame.machines[name]
+    borglet = frame.more.borglets[name]
+    own = f"machine/{name}"
+    x = layout.machine_x(name)
+    w = layout.machine_w
     shown = borglet.tasks[: ROWS if len(borglet.tasks) <= ROWS else ROWS - 1]
     hidden = len(borglet.tasks) - len(shown)
     rows = [TextRow("name", layout.labels[name], 16, left=10, weight=600, label=name)]
@@ -303,7 +315,8 @@ def _machine(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
     )
     yield from named_box(box, *rows, size=LETTERS)
     for number, task in enumerate(shown):
-        place, is_new = (x + 6, MACHINE_Y + 30 + 22 * number, w - 12, 18), task not in machine.tasks
+        place = (x + 6, MACHINE_Y + 30 + 22 * number, w - 12, 18)
+        is_new = task not in machine.tasks
         fill, stroke = ("paper", "vermillion") if is_new else ("tint:blue", "blue")
         yield from named_box(
             Rect(
@@ -335,10 +348,8 @@ def _explain_messages(flying: Sequence[Flying], layout: Layout) -> Iterator[Shap
 def _messages(flying: Sequence[Flying]) -> Iterator[Shape]:
     for message in flying:
         fill, stroke = ("paper", message.role) if message.hollow else (message.role, message.role)
-        text, text_fill = (
-            "" if message.gone else message.text,
-            ("ink" if message.hollow else f"on:{message.role}"),
-        )
+        text = "" if message.gone else message.text
+        text_fill = "ink" if message.hollow else f"on:{message.role}"
         yield Token(
             f"message/{message.id}",
             message.x,

@@ -76,10 +76,8 @@ def polling_chart(
         y=Words("time for one round (ms)", "一轮轮询的工作量（毫秒）").in_(language),
         theme=theme,
     )
-    shard, master = (
-        Words("busiest shard", "最忙的分片").in_(language),
-        Words("master", "主控").in_(language),
-    )
+    shard = Words("busiest shard", "最忙的分片").in_(language)
+    master = Words("master", "主控").in_(language)
     with charts.style(theme):
         for number, load in enumerate(loads):
             pairs = ((-0.2, load.shard_ms, "sky"), (0.2, load.master_ms, "orange"))
@@ -260,7 +258,8 @@ def head_of_line(
         ).in_(language),
         theme=theme,
     )
-    rows, last_us = list[str](), 1
+    rows = list[str]()
+    last_us = 1
     with charts.style(theme):
         for name, trace in traces.items():
             jobs = trace.parameters.jobs

@@ -101,7 +101,15 @@ class Decision:
 
     def _moment(self, kind: str, board: Board, title: Words, caption: Words) -> Moment:
         step = self.steps[-1]
-        return Moment(step.time_us, kind, self.task, board, title, caption, step=step.index)
+        return Moment(
+            step.time_us,
+            kind,
+            actor=self.task,
+            board=board,
+            title=title,
+            caption=caption,
+            step=step.index,
+        )
 
     # -- the rows ----------------------------------------------------------------------------------
 
@@ -192,7 +200,8 @@ class Decision:
         return BAND_LOOKS[band_of(self.boards.job(task).priority).name][0]
 
     def _scanned(self) -> tuple[Words, Words]:
-        priority, band = self.examination.priority, self._band(self.task)
+        priority = self.examination.priority
+        band = self._band(self.task)
         needs = both(self.start.needs)
         return (
             Words(f"{self.name} waits for a machine", f"{self.name} 在等待机器"),
@@ -212,7 +221,8 @@ class Decision:
         return Words(f"{name} cannot run {self.name}", f"{name} 无法运行 {self.name}"), caption
 
     def _counted(self) -> tuple[Words, Words]:
-        count, machines = len(self.feasible), len(self.verdicts)
+        count = len(self.feasible)
+        machines = len(self.verdicts)
         verb = inflected(count, "is", "are")
         title = Words(
             f"{count} of {plural(machines, 'machine')} {verb} feasible for {self.name}",
@@ -289,7 +299,8 @@ class Decision:
 
     def _preempted(self, victim: str) -> tuple[Words, Words]:
         machine = self.chosen
-        theirs, mine = self.boards.job(victim).priority, self.examination.priority
+        theirs = self.boards.job(victim).priority
+        mine = self.examination.priority
         return (
             Words(f"{victim} is preempted on {machine}", f"{victim} 在 {machine} 上被抢占"),
             Words(
@@ -323,7 +334,8 @@ class Decision:
                 f"{machine} was chosen although preemption lowers its score.",
                 f"尽管抢占会降低得分，{machine} 仍被选中。",
             )
-        mine, theirs = self._band(self.task), self._band(self.victims[-1])
+        mine = self._band(self.task)
+        theirs = self._band(self.victims[-1])
         rule = Words(f"{mine.en} may preempt {theirs.en}", f"{mine.zh}任务可以抢占{theirs.zh}任务")
         if mine == theirs:
             rule = Words("a higher priority may preempt a lower one", "高优先级可以抢占低优先级")

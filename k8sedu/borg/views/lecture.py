@@ -35,9 +35,12 @@ LETTERS = 30.0
 MACHINES = 8
 LEFT, RIGHT = 310.0, 1240.0
 """The ends of the row of replicas, which has the scheduler on its left."""
-REPLICA_Y, RADIUS = 110.0, 50.0
-SHARD_Y, SHARD_H = 220.0, 64.0
-MACHINE_Y, MACHINE_H = 390.0, 110.0
+REPLICA_Y = 110.0
+RADIUS = 50.0
+SHARD_Y = 220.0
+SHARD_H = 64.0
+MACHINE_Y = 390.0
+MACHINE_H = 110.0
 DESK = (40.0, 60.0, 230.0, 100.0)
 
 
@@ -94,7 +97,8 @@ def _centers(names: Sequence[str], left: float, right: float) -> dict[str, float
 
 
 def _scheduler(frame: CellFrame, *, acts: bool) -> Iterator[Shape]:
-    works, pending = frame.more.scheduler.works, len(frame.queue)
+    works = frame.more.scheduler.works
+    pending = len(frame.queue)
     if acts:
         yield halo_box("halo/desk", DESK, "purple")
     stroke = "purple" if works else "grey"
@@ -107,8 +111,10 @@ def _scheduler(frame: CellFrame, *, acts: bool) -> Iterator[Shape]:
 
 
 def _replica(name: str, x: float, frame: CellFrame, *, acts: bool) -> Iterator[Shape]:
-    replica, leads = frame.more.replicas[name], name == frame.more.ready
-    is_down, own = replica.role == "down", f"replica/{name}"
+    replica = frame.more.replicas[name]
+    leads = name == frame.more.ready
+    is_down = replica.role == "down"
+    own = f"replica/{name}"
     role = "grey" if is_down else term_role(replica.term)
     ink = f"on:{role}" if leads else "ink"
     if acts:
@@ -128,7 +134,8 @@ def _shard(
     """Yield a link shard with the lines that it has read and forwarded, and its connections."""
     if frame.more.replicas[name].role == "down":
         return
-    shard, stroke = frame.more.shards[name], "blue" if is_polling else "line"
+    shard = frame.more.shards[name]
+    stroke = "blue" if is_polling else "line"
     yield Line(f"link/{name}", x, REPLICA_Y + RADIUS, x, SHARD_Y, stroke=stroke, width=3)
     flow = f"{shard.get('lines', 0)}→{shard.get('passed_lines', 0)}"
     box = Rect(f"shard/{name}", x - 70, SHARD_Y, 140, SHARD_H, r=10, fill="card", stroke="muted")
@@ -151,7 +158,8 @@ def _machine(
     name: str, across: tuple[float, float], frame: CellFrame, labels: Labels, *, acts: bool
 ) -> Iterator[Shape]:
     (left, width), borglet = across, frame.more.borglets[name]
-    place, stroke = (left, MACHINE_Y, width, MACHINE_H), "muted" if borglet.answers else "bad"
+    place = (left, MACHINE_Y, width, MACHINE_H)
+    stroke = "muted" if borglet.answers else "bad"
     if acts:
         yield halo_box(f"halo/{name}", place, "blue" if borglet.answers else "bad")
     yield from named_box(

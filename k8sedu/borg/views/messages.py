@@ -103,7 +103,14 @@ def _question(
     if chapter == "ask":
         yield Flying(f"poll/{machine}", *at, "?", "blue")
     elif chapter == "arrive":
-        yield Flying(f"poll/{machine}", target.x, target.y - 14, "?", "blue", gone=not answers)
+        yield Flying(
+            id=f"poll/{machine}",
+            x=target.x,
+            y=target.y - 14,
+            text="?",
+            role="blue",
+            gone=not answers,
+        )
     elif answers and chapter == "report":
         yield Flying(f"poll/{machine}", *at, str(lines), "grey", hollow=True)
 
@@ -120,11 +127,16 @@ def _beside(place: Place, sender: Place) -> Place:
 
 
 def _vote(step: Step, chapter: str, layout: Layout) -> Iterator[Flying]:
-    voter, candidate = layout.replica(step.actor), layout.replicas.get(step.detail.to)
+    voter = layout.replica(step.actor)
+    candidate = layout.replicas.get(step.detail.to)
     if candidate is not None:
         at = voter if chapter == "vote" else _beside(candidate, voter)
         yield Flying(
-            f"vote/{step.actor}", at.x, at.y + (66 if chapter == "vote" else 0), "+", "sky"
+            id=f"vote/{step.actor}",
+            x=at.x,
+            y=at.y + (66 if chapter == "vote" else 0),
+            text="+",
+            role="sky",
         )
 
 
@@ -136,21 +148,21 @@ def _line(step: Step, chapter: str, layout: Layout) -> Iterator[Flying]:
         return
     if chapter == "decide":
         yield Flying(
-            "assignment",
-            layout.desk.x + 14,
-            layout.desk.y,
-            "A" if step.kind != "fetch" else "=",
-            "purple",
+            id="assignment",
+            x=layout.desk.x + 14,
+            y=layout.desk.y,
+            text="A" if step.kind != "fetch" else "=",
+            role="purple",
         )
     elif chapter == "write":
         role = "purple" if step.kind in {"place", "reject_stale", "fetch"} else "green"
         text = {"place": "A", "reject_stale": "A", "fetch": "="}.get(step.kind, "L")
         yield Flying(
-            "assignment" if role == "purple" else "line",
-            master.x - 44,
-            master.y,
-            text,
-            role,
+            id="assignment" if role == "purple" else "line",
+            x=master.x - 44,
+            y=master.y,
+            text=text,
+            role=role,
             gone=step.kind == "reject_stale",
         )
     elif chapter == "copy":
@@ -158,20 +170,20 @@ def _line(step: Step, chapter: str, layout: Layout) -> Iterator[Flying]:
             if replica.role != "down":
                 place = layout.replica(name)
                 yield Flying(
-                    f"copy/{name}" if name != more.ready else "line",
-                    place.x,
-                    place.y + 66,
-                    "L",
-                    "green",
+                    id=f"copy/{name}" if name != more.ready else "line",
+                    x=place.x,
+                    y=place.y + 66,
+                    text="L",
+                    role="green",
                 )
     elif chapter == "order":
         machine = step.detail.get("machine", step.actor)
         if machine in layout.machines:
             target = layout.machine(machine)
             yield Flying(
-                "assignment",
-                target.x,
-                target.y - 14,
-                "×" if step.kind == "kill_duplicate" else "A",
-                "purple",
+                id="assignment",
+                x=target.x,
+                y=target.y - 14,
+                text="×" if step.kind == "kill_duplicate" else "A",
+                role="purple",
             )

@@ -199,7 +199,8 @@ def decision_at(
 def at_rest(step: Step, boards: CellBoards) -> Moment:
     """Return the cell after a step, with nothing in focus."""
     frame = frame_of(step)
-    master, count = frame.more.ready, len(frame.machines)
+    master = frame.more.ready
+    count = len(frame.machines)
     title = Words(
         f"The master, {master}, manages a cell of {plural(count, 'machine')}",
         f"主控 {master} 管理着一个有 {count} 台机器的单元",
@@ -211,7 +212,9 @@ def at_rest(step: Step, boards: CellBoards) -> Moment:
         "机器上的每个方块是一个任务。点击队列中的任务，查看它为什么在等待。",
     )
     board = _show_borglets(boards.board(frame, step.time_us), frame)
-    return Moment(step.time_us, "rest", "", board, title, why, step=step.index)
+    return Moment(
+        step.time_us, kind="rest", actor="", board=board, title=title, caption=why, step=step.index
+    )
 
 
 def _show_borglets(board: Board, frame: CellFrame) -> Board:
@@ -232,7 +235,14 @@ def _show_reclaiming(step: Step, boards: CellBoards) -> Moment:
     )
     board = _show_estimates(boards.board(frame_of(step), step.time_us))
     return Moment(
-        step.time_us, step.kind, step.actor, board, title, why, step=step.index, role="detail"
+        step.time_us,
+        step.kind,
+        step.actor,
+        board,
+        title,
+        caption=why,
+        step=step.index,
+        role="detail",
     )
 
 
@@ -256,7 +266,8 @@ def _describe_estimates(row: Row) -> Row:
 
 def _between(step: Step, boards: CellBoards) -> Moment:
     """Return a step that is not a decision. The tasks that it adds to the queue stand out."""
-    frame, detail = frame_of(step), step.detail
+    frame = frame_of(step)
+    detail = step.detail
     board = boards.board(frame, step.time_us, (step.actor, detail.get("machine", "")))
     if not frame.more.ready:
         board = _show_borglets(board, frame)
@@ -266,12 +277,15 @@ def _between(step: Step, boards: CellBoards) -> Moment:
     elif step.kind in {"lost", "fail", "preempt", "reject_stale"}:
         board = board._replace(queue=boards.queue(frame.queue, victims=[detail.task]))
     title, sentence = runs.headed(_sentence(step), runs.census(frame, Words("task", "任务")))
-    return Moment(step.time_us, step.kind, step.actor, board, title, sentence, step=step.index)
+    return Moment(
+        step.time_us, step.kind, step.actor, board, title, caption=sentence, step=step.index
+    )
 
 
 def _sentence(step: Step) -> Words:
     """Return the caption of a step."""
-    frame, name = frame_of(step), step.actor
+    frame = frame_of(step)
+    name = step.actor
     if step.kind == "machine_crash" and not frame.machines[name].up:
         return Words(
             f"**{name} fails:** the master has already given up on it, so nothing changes.",

@@ -123,10 +123,8 @@ def _identity(member: Member) -> Iterator[str]:
     else:
         yield "a saved snapshot: it does not contain later entries of the log"
     for peer in identity.peers:
-        name, here = (
-            peer.name or "not started",
-            (", this one" if peer.member_id == identity.member_id else ""),
-        )
+        name = peer.name or "not started"
+        here = ", this one" if peer.member_id == identity.member_id else ""
         yield (
             f"  {peer.member_id:>16x}  {name}{here}{', a learner' if peer.is_learner else ''} "
             f" {' '.join(peer.client_urls)}".rstrip()
@@ -218,11 +216,9 @@ def _pages(member: Member) -> Iterator[str]:
     )
     for title, group in groupby(uses, _page_title):
         pages = list(group)
-        first, last, elements = (
-            pages[0].number,
-            pages[-1].number,
-            sum(page.elements for page in pages),
-        )
+        first = pages[0].number
+        last = pages[-1].number
+        elements = sum(page.elements for page in pages)
         yield (
             f"{f'{first} to {last}' if first < last else first:>14} "
             f" {title}{', ' + plural(elements, 'element') if elements else ''}"

@@ -65,7 +65,8 @@ def command(
             " authentication",
             err=True,
         )
-    size, policy = int(members), SnapshotPolicy(snapshot_count=snapshot_count)
+    size = int(members)
+    policy = SnapshotPolicy(snapshot_count=snapshot_count)
     is_ready = threading.Event()
 
     def told(name: str, kind: str, detail: dict[str, Any]) -> None:

@@ -290,7 +290,14 @@ def _read_download(
         options={name: options[name] for name in saved_names},
     )
     settings = _choose_settings(options, loaded, owners)
-    return _Download(options, loaded, published, submissions, policy, settings)
+    return _Download(
+        options,
+        assignment=loaded,
+        published=published,
+        submissions=submissions,
+        policy=policy,
+        settings=settings,
+    )
 
 
 def _list_recorded_owners(store: Store) -> list[Owner]:

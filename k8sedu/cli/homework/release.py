@@ -329,7 +329,8 @@ def _public_faults(loaded: Assignment) -> list[str]:
     """
     from k8sedu.homework.reports import variants
 
-    original, solved = variants.original_of(loaded), []
+    original = variants.original_of(loaded)
+    solved = []
     for question, earned, most in variants.public_points(loaded, original) if original else ():
         click.echo(
             f"{question}: the public solution earns at most {earned:g} of {most:g}"

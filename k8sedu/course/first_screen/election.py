@@ -152,7 +152,8 @@ def notes(trace: Trace, language: str) -> Iterator[dict[str, Any]]:
     """Yield what the screen says about the run, from the first leader on."""
     first = trace.where("become_leader")[0]
     yield _note("elected", first, language)
-    leader, crash = first, first
+    leader = first
+    crash = first
     for step in trace:
         if step.index <= first.index or step.kind not in NOTES:
             continue

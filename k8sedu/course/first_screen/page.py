@@ -149,7 +149,8 @@ def _describe_start() -> str:
 
 
 def _named(lesson: Lesson) -> str:
-    number, minutes = LESSON.in_().format(lesson.number), MINUTES.in_().format(lesson.minutes)
+    number = LESSON.in_().format(lesson.number)
+    minutes = MINUTES.in_().format(lesson.minutes)
     return f"<b>{number}</b> · {escape(lesson.title.in_())} · {minutes}"
 
 
@@ -176,7 +177,8 @@ def _bar(standing: Standing, *, is_notebook: bool) -> str:
     totals = "".join(_only_on(one, standing, "total", _total(one, standing)) for one in ALL_PATHS)
     links = f'<a href="{glossary.FILE}">{glossary.TITLE.in_()}</a>'
     if is_notebook:  # a page of the site has its own link to the other language
-        folder, name = Words("zh", "..").in_(), Words("中文", "English").in_()
+        folder = Words("zh", "..").in_()
+        name = Words("中文", "English").in_()
         other = language_tag(Words("zh", "en").in_())
         links += f'<a lang="{other}" href="{folder}/{LESSONS[0].file}">{name}</a>'
     orders = "".join(

@@ -12,7 +12,9 @@ from typing import NamedTuple
 
 from k8sedu.language import Words
 
-RIGHT, CORRECTED, ANSWERED = "right", "corrected", "answered"
+RIGHT = "right"
+CORRECTED = "corrected"
+ANSWERED = "answered"
 
 
 class Claim(NamedTuple):

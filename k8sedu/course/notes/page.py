@@ -69,10 +69,8 @@ def _chapter(chapter: Chapter, language: str, link: Link) -> Iterator[str]:
 
 def _claim(claim: Claim, language: str, link: Link) -> str:
     lesson = next(lesson for lesson in LESSONS if lesson.name == claim.lesson)
-    target, name = (
-        link(lesson),
-        Words(f"lesson {lesson.number}", f"第 {lesson.number} 课").in_(language),
-    )
+    target = link(lesson)
+    name = Words(f"lesson {lesson.number}", f"第 {lesson.number} 课").in_(language)
     where = f"[{name}]({target})" if target else name
     quoted = Words(f"**“{claim.says.en}”**", f"**“{claim.says.zh}”**").in_(language)
     comma = Words(", ", "，").in_(language)

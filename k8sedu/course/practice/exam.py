@@ -52,14 +52,16 @@ def drawn(names: Sequence[str], minutes: float, *, exam: str, seed: int) -> tupl
     Raises:
         TaskError: every task takes longer than the available time.
     """
-    random, weights = Random(seed), WEIGHTS[exam]
+    random = Random(seed)
+    weights = WEIGHTS[exam]
     left = {
         group: [name for name in names if weighted_group(name, exam) == group] for group in weights
     }
     length = {name: summary_of(name).minutes for name in names}
     for found in left.values():
         random.shuffle(found)
-    spent, chosen = dict.fromkeys(weights, 0), list[str]()
+    spent = dict.fromkeys(weights, 0)
+    chosen = list[str]()
     while True:
         rest = minutes - sum(spent.values())
         fitting = {

@@ -101,9 +101,11 @@ def copy_files(edition: Mapping[str, Path], target: Path) -> tuple[str, ...]:
     were kept although there is a newer edition.
     """
     target.mkdir(parents=True, exist_ok=True)
-    record, kept = read_record(target / RECORD), []
+    record = read_record(target / RECORD)
+    kept = []
     for name, original in edition.items():
-        content, copy = original.read_bytes(), target / name
+        content = original.read_bytes()
+        copy = target / name
         newest = digest(content)
         if not copy.exists() or digest(copy.read_bytes()) != newest:
             if copy.exists() and not is_unchanged(copy, name, record.get(name)):
@@ -133,7 +135,8 @@ class _Renumbering:
     """The lessons in a student's folder that have another number in this edition."""
 
     def __init__(self, edition: Mapping[str, Path], target: Path) -> None:
-        self._edition, self._target = edition, target
+        self._edition = edition
+        self._target = target
         self._by_name = {NUMBER.sub("", name): name for name in edition if NUMBER.search(name)}
         self._record = read_record(target / RECORD)
 

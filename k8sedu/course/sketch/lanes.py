@@ -124,7 +124,8 @@ def _lane(
     below: list[tuple[float, str, Happening]] = []
     for number, each in enumerate(lane):
         key = f"{own}/{number}"
-        left, right = axis.x(each.start_us), axis.x(each.end_us or each.start_us)
+        left = axis.x(each.start_us)
+        right = axis.x(each.end_us or each.start_us)
         if each.end_us is None:
             shapes += _dot(key, left, y, each.look)
         else:

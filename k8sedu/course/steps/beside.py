@@ -155,10 +155,12 @@ def known_controls(lab: Explorer, ids: Sequence[str] | None) -> tuple[str, ...] 
 
 
 def _task(posed: Posed) -> dict[str, Any]:
-    content, state = posed.card.card, posed.card.state
+    content = posed.card.card
+    state = posed.card.state
     hints = content["hints"][: state.get("hints", 0)]
     notes = [*hints, content["solution"]] if state.get("solved") else hints
-    buttons, verdict = [], None
+    buttons = []
+    verdict = None
     is_right = state.get("verdict") == "right"
     if is_right:
         notes = []
@@ -182,9 +184,11 @@ def _task(posed: Posed) -> dict[str, Any]:
 
 
 def _question(posed: Posed) -> dict[str, Any]:
-    form, chosen = posed.card.card["form"], posed.card.state.get("answer")
+    form = posed.card.card["form"]
+    chosen = posed.card.state.get("answer")
     explanation = posed.card.card["answer"]
-    marks, verdict = {}, None
+    marks = {}
+    verdict = None
     if chosen is not None:
         marks = {chosen: "wrong", form["right"]: "right"}
         word = CORRECT if chosen == form["right"] else NOT_QUITE

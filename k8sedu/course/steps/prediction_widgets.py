@@ -109,10 +109,8 @@ def _order(prediction: Prediction) -> HBox:
 
     def refresh() -> None:
         for choice in prediction.question.choices:
-            button, place = (
-                buttons[choice.en],
-                (chosen.index(choice.en) + 1 if choice.en in chosen else 0),
-            )
+            button = buttons[choice.en]
+            place = chosen.index(choice.en) + 1 if choice.en in chosen else 0
             button.description = f"{place}. {choice.in_()}" if place else choice.in_()
             button.disabled = bool(place)
 

@@ -126,7 +126,8 @@ class Prediction:
 
     def __init__(self, question: Question, memory: Memory) -> None:
         """Start with the stored answer, if there is one."""
-        self.question, self._memory = question, memory
+        self.question = question
+        self._memory = memory
         self.listeners: list[Callable[[], None]] = []
         """Functions that are called after a new answer."""
         self._answer = memory.recall(question)
@@ -179,7 +180,8 @@ class Comparison(NamedTuple):
 
     def rows(self) -> list[tuple[str, str]]:
         """Return the lines to show: the prediction, if there is one, and the result."""
-        question, answer = self.prediction.question, self.prediction.answer
+        question = self.prediction.question
+        answer = self.prediction.answer
         happened = question.told(_plain(self.happened))
         rows = [] if answer is None else [(PREDICTED.in_(), question.told(answer))]
         return [*rows, (HAPPENED.in_(), happened)]

@@ -43,8 +43,10 @@ class Progress:
         """Set the folder and the lesson. The file is read on each use, because other lessons write
         to it, too.
         """
-        self.folder, self.lesson = folder, lesson
-        self._step, self._place = step, place
+        self.folder = folder
+        self.lesson = lesson
+        self._step = step
+        self._place = place
         self._worded: dict[str, dict[str, str]] = {}
 
     def id_of(self, text: str) -> str:
@@ -66,8 +68,10 @@ class Progress:
         """
         if not self.is_on:
             return None
-        entry, name = self._entry(), self._id(question)
-        answer, before = _part(entry, "answers").get(name), _part(_part(entry, "asked"), name)
+        entry = self._entry()
+        name = self._id(question)
+        answer = _part(entry, "answers").get(name)
+        before = _part(_part(entry, "asked"), name)
         if answer is None or form is None or not before:
             return answer
         return carried(answer, before, outline(form))
@@ -76,7 +80,8 @@ class Progress:
         self, question: str, answer: Any, form: Mapping[str, Any] | None = None
     ) -> None:
         """Store an answer, and an outline of the form to which it refers; None deletes it."""
-        entry, name = self._entry(), self._id(question)
+        entry = self._entry()
+        name = self._id(question)
         seen = None if form is None or answer is None else outline(form)
         self._write(
             answers=_with(_part(entry, "answers"), name, answer),

@@ -167,7 +167,8 @@ class Reveal:
             raise StepError(
                 f"{question.name!r}: the marked answer is not what happened in this run"
             )
-        self.question, self.after = question, after
+        self.question = question
+        self.after = after
         self.shown = [one if callable(one) else displayable(one) for one in shown]
         answer = html(question._answer) if holds else _after_edit(question)
         form = question.form if holds else {**question.form, "type": "words"}
@@ -253,7 +254,8 @@ class Reveal:
 
 def _after_edit(question: Question) -> str:
     """Return the answer for an experiment whose result the reader has changed."""
-    form, original = question.form, ""
+    form = question.form
+    original = ""
     if form["type"] == "choice":
         original = f"<p>{form['choices'][form['right']]['label']}</p>"
     # With the values of the changed run, a text about the original one would be false.

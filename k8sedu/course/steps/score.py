@@ -112,7 +112,8 @@ class Score:
             [step for step in steps if isinstance(step, Task)],
             is_whole=self._expected <= {step.id for step in steps},
         )
-        missing, missed = self.tally.missing, self.tally.missed
+        missing = self.tally.missing
+        missed = self.tally.missed
         if missing is None and not self._is_finished:
             self._progress.finish()
             self._is_finished = True
@@ -135,12 +136,14 @@ class Score:
 
     def _offered(self) -> list[Question]:
         """Return the missed questions, and those of the round that the reader is in."""
-        missed, queue = self.tally.missed, self.card.state.get("queue") or ()
+        missed = self.tally.missed
+        queue = self.card.state.get("queue") or ()
         return [each for each in self.tally.questions if each in missed or each.id in queue]
 
     def _retried(self) -> None:
         """Pass an answer on the card on to the first question in its queue."""
-        queue, answer = self.card.state.get("queue"), self.card.state.get("answer")
+        queue = self.card.state.get("queue")
+        answer = self.card.state.get("answer")
         for question in self.tally.questions:
             if queue and answer is not None and question.id == queue[0]:
                 question.card.change(answer=answer, skipped=False)

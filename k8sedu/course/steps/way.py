@@ -91,7 +91,8 @@ def standing_of(done: Mapping[str, Any]) -> Standing:
     >>> standing_of({"lease": {"finished": True}}).next_on[CORE].name
     'borg'
     """
-    mine, latest = path_of(done), next(reversed(list(done)), "")
+    mine = path_of(done)
+    latest = next(reversed(list(done)), "")
     next_on = {one: _unfinished(one, latest if one == mine else "", done) for one in (CORE, *PATHS)}
     if mine == CORE and latest in ELECTIVE_NAMES and not _is_finished(named(latest), done):
         next_on[CORE] = named(latest)

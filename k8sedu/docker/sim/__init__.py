@@ -126,7 +126,8 @@ def run_scenario(scenario: Scenario | str | Path, *, frames: bool = True) -> Tra
     """
     given = scenario if isinstance(scenario, Scenario) else read_scenario(scenario)
     settings = READER.read(given.parameters)
-    seed, duration_ms = settings.pop("seed", 0), settings.pop("duration_ms", None)
+    seed = settings.pop("seed", 0)
+    duration_ms = settings.pop("duration_ms", None)
     unknown = next((name for name in settings if name not in Setting._fields), None)
     if given.system != "docker" or unknown is not None:
         problem = (

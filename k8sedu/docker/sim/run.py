@@ -17,7 +17,9 @@ from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.seeds import stream
 
 HOP_US = 100
-RESTART_FIRST_US, RESTART_LAST_US, FORGIVEN_US = 100_000, 60_000_000, 10_000_000
+RESTART_FIRST_US = 100_000
+RESTART_LAST_US = 60_000_000
+FORGIVEN_US = 10_000_000
 
 
 class Setting(NamedTuple):

@@ -25,7 +25,8 @@ class Scribe:
     """
 
     def __init__(self, recorder: Recorder, host: Host) -> None:
-        self.recorder, self.host = recorder, host
+        self.recorder = recorder
+        self.host = host
         self.up = True
         self.conflicts = 0
         self.seen = dict.fromkeys(VERDICTS, 0)

@@ -59,7 +59,8 @@ def _hop(step: Step) -> Words:
 
 
 def _crash(step: Step) -> Words:
-    address, wait_us = step.detail.address, step.detail.restart_us
+    address = step.detail.address
+    wait_us = step.detail.restart_us
     english = f"**{step.actor} crashes** and releases its address {address} and its ports."
     chinese = f"**{step.actor} 崩溃：** 它的地址 {address} 和端口被释放。"
     if wait_us is None:

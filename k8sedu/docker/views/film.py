@@ -55,7 +55,14 @@ def film(
             frame, places, lines, caption=caption(step), packet=number, labels=labels
         )
         frames.append(
-            Frame(step.time_us, step.kind, step.actor, scene, step.index + 1, is_key=place in keys)
+            Frame(
+                step.time_us,
+                step.kind,
+                step.actor,
+                scene,
+                reached=step.index + 1,
+                is_key=place in keys,
+            )
         )
     name = title or Words("One host, many ports", "一机多端口")
     more.setdefault("lecture", host_lecture(steps, caption, name))

@@ -160,7 +160,8 @@ def _places(chosen: Iterable[Step], steps: Sequence[Step], asked: Mapping[int, S
 
 def says(step: Step, asked: Mapping[int, Step], caption: Callable[[Step], Words]) -> Words:
     """Return a short sentence about a step."""
-    kind, detail = moment(step), step.detail
+    kind = moment(step)
+    detail = step.detail
     if kind == "run":
         return _started(step)
     if kind not in SENTENCES:
@@ -228,7 +229,9 @@ SENTENCES = {
 
 
 def _picture(step: Step, places: Places, asked: Mapping[int, Step]) -> Iterator[Shape]:
-    frame, kind, detail = step.expect_frame(), moment(step), step.detail
+    frame = step.expect_frame()
+    kind = moment(step)
+    detail = step.detail
     host = frame.host.address
     yield from machine(Words(f"machine {host}", f"机器 {host}"), right=RIGHT)
     is_lit = kind in {"rewritten", "answered"}
@@ -283,11 +286,11 @@ def _rules(frame: Frozen, places: Places, fits: int) -> list[Rule | None]:
     rows = {row.host_port: row for row in frame.rows}
     return [
         Rule(
-            str(port),
-            Words(f"port {port}", f"端口 {port}"),
-            places.labels[rows[port].container],
-            address(rows[port].container_address, rows[port].container_port),
-            "fits" if port == fits else "idle",
+            name=str(port),
+            text=Words(f"port {port}", f"端口 {port}"),
+            short=places.labels[rows[port].container],
+            target=address(rows[port].container_address, rows[port].container_port),
+            state="fits" if port == fits else "idle",
         )
         if port in rows
         else None
@@ -303,7 +306,13 @@ def _unpublished(step: Step, frame: Frozen) -> Iterator[Shape]:
         rule = Rule("none", Words("no rule needed", "不需要规则"), state="idle")
     else:
         sender = Words(f"from {frame.host.address}", f"来自 {frame.host.address}")
-        rule = Rule("sender", Words("new source", "新的源地址"), "", sender, "fits")
+        rule = Rule(
+            name="sender",
+            text=Words("new source", "新的源地址"),
+            short="",
+            target=sender,
+            state="fits",
+        )
     yield from rules((rule,))
 
 

@@ -26,9 +26,11 @@ from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.stage.scenes.theme import VERSION_COLORS
 from k8sedu.trace import Frozen, Step
 
-WIDTH, HEIGHT = 904.0, 464.0
+WIDTH = 904.0
+HEIGHT = 464.0
 LETTERS = 14.0
-ROWS, CONTAINERS = 9, 12
+ROWS = 9
+CONTAINERS = 12
 ROLES = (*VERSION_COLORS, "green")
 """The colors of running containers, so none of them may mean waiting or failing."""
 
@@ -94,7 +96,8 @@ def container_boxes(places: Mapping[str, int]) -> dict[str, Box]:
     count = max(shown.values(), default=0) + 1
     columns = 1 if count <= 4 else 2
     per = 4 if count <= 4 else 6
-    w, h = (SHELF.w - 10 * (columns - 1)) / columns, (SHELF.h - 8 * (per - 1)) / per
+    w = (SHELF.w - 10 * (columns - 1)) / columns
+    h = (SHELF.h - 8 * (per - 1)) / per
     return {
         name: Box(SHELF.x + (w + 10) * (place // per), SHELF.y + (h + 8) * (place % per), w, h)
         for name, place in shown.items()
@@ -126,7 +129,8 @@ def _house(frame: Frozen, flight: Frozen | None) -> Iterator[Shape]:
     paths.
     """
     here = flight.place if flight else ""
-    x, y = CLIENT.middle, CLIENT.level
+    x = CLIENT.middle
+    y = CLIENT.level
     stroke = "ink" if here in {"outside", "network"} else "line"
     yield from named_box(
         Rect("client", *CLIENT, r=8, fill="card", stroke=stroke, layer=1),
@@ -154,10 +158,8 @@ def _house(frame: Frozen, flight: Frozen | None) -> Iterator[Shape]:
     )
     out = Words("outgoing: masquerade", "地址伪装，用于外出的数据包")
     yield from _strip("masquerade", MASQUERADE, "POSTROUTING", out, is_here=here == "POSTROUTING")
-    inner, programs = (
-        Words("forwarded by docker-proxy", "由 docker-proxy 转发"),
-        Words("programs on the host", "宿主机上的程序"),
-    )
+    inner = Words("forwarded by docker-proxy", "由 docker-proxy 转发")
+    programs = Words("programs on the host", "宿主机上的程序")
     is_here = here in {"docker-proxy", "process"}
     yield from _strip("proxy", PROXY, programs, inner, is_here=is_here)
 
@@ -283,7 +285,9 @@ def _row_details(row: Frozen) -> tuple[tuple[str | Words, str], ...]:
 
 def _lead(key: str, y: float, box: Box, role: str, *, is_used: bool) -> Iterator[Shape]:
     """Yield the line from a row to its container, across the bridge."""
-    start, bridge, goal = TABLE.x + TABLE.w - 4, BRIDGE.x, box.y + box.h / 2
+    start = TABLE.x + TABLE.w - 4
+    bridge = BRIDGE.x
+    goal = box.y + box.h / 2
     end = BRIDGE.x + BRIDGE.w
     d = f"M{start:g} {y:g}L{bridge:g} {y:g}L{end:g} {goal:g}L{box.x:g} {goal:g}"
     yield Path(
@@ -308,8 +312,10 @@ def _container(
     *,
     label: str,
 ) -> Iterator[Shape]:
-    state, own = frame.containers[name], f"container/{name}"
-    role, running = role_of(places[name]), state.status == "running"
+    state = frame.containers[name]
+    own = f"container/{name}"
+    role = role_of(places[name])
+    running = state.status == "running"
     here = flight is not None and flight.place == f"container {name}"
     rect = Rect(
         own,
@@ -374,10 +380,12 @@ def _packet(flight: Frozen | None, boxes: Mapping[str, Box], number: str | None)
         idle = Words("no packet in transit", "没有数据包在途")
         yield from named_box(box, TextRow("idle", idle, 19, left=14, fill="muted"), size=LETTERS)
         return
-    is_back, is_lost = bool(flight.back), flight.kind in {"refused", "dropped"}
+    is_back = bool(flight.back)
+    is_lost = flight.kind in {"refused", "dropped"}
     icon, role = ("plus", "green") if is_back else (None, "blue")
     if is_lost:
-        icon, role = "cross", "vermillion"
+        icon = "cross"
+        role = "vermillion"
     x, y = where(flight, boxes)
     fill, text = ("paper", "") if icon else (role, "?")
     yield Token(
@@ -413,10 +421,12 @@ def _address(end: str, flight: Frozen, x: float) -> Iterator[Shape]:
     """Yield one of the two addresses. If it was rewritten at this hop, an outline and a label mark
     it.
     """
-    text, changed = flight[end], end in flight.changed
+    text = flight[end]
+    changed = end in flight.changed
     fill, stroke = ("tint:orange", "orange") if changed else ("paper", "line")
     yield Rect(f"packet/{end}/box", x, PACKET.y + 6, ADDRESS, 26, r=6, fill=fill, stroke=stroke)
-    weight, y = 600 if changed else 400, PACKET.y + 19
+    weight = 600 if changed else 400
+    y = PACKET.y + 19
     yield body_text(f"packet/{end}", x + 7, y, text, size=LETTERS, weight=weight, layer=1)
     if changed:
         yield Icon(f"packet/{end}/changed", x + ADDRESS + 14, y, "swap", size=15, fill="orange")
@@ -453,7 +463,8 @@ SPOTS: Mapping[str, tuple[float, float]] = {
 }
 """Place on a packet's path → the position of the packet in the picture."""
 
-NARROW, DOWN = LETTERS * LETTERS_ACROSS, 124.0
+NARROW = LETTERS * LETTERS_ACROSS
+DOWN = 124.0
 PANELS = (
     # The client is above the host, and the network card above the table.
     pinned((CLIENT.x + CLIENT.w, CLIENT.level), (64, 82), "wire"),

@@ -30,7 +30,8 @@ def read_saved(data: bytes, *, name: str = "snapshot.db") -> tuple[Bolt, str]:
     pages = data[: len(data) - HASH_BYTES] if rest == HASH_BYTES else data
     bolt = Bolt(pages, name=name)
     if rest == HASH_BYTES:
-        met, expected = sha256(pages).hexdigest(), data[-HASH_BYTES:].hex()
+        met = sha256(pages).hexdigest()
+        expected = data[-HASH_BYTES:].hex()
         changed = (
             f"{name} has SHA-256 {met[:16]}…, expected {expected[:16]}…: it was modified or"
             " damaged after it was saved"

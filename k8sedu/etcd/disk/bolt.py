@@ -23,9 +23,13 @@ from typing import NamedTuple
 from k8sedu.errors import K8sEduError
 from k8sedu.language import plural
 
-BRANCH, LEAF, META, FREELIST = 0x01, 0x02, 0x04, 0x10
+BRANCH = 0x01
+LEAF = 0x02
+META = 0x04
+FREELIST = 0x10
 KINDS = {BRANCH: "branch", LEAF: "leaf", META: "meta", FREELIST: "freelist"}
-MAGIC, VERSION = 0xED0CDAED, 2
+MAGIC = 0xED0CDAED
+VERSION = 2
 HEADER = struct.Struct("<QHHI")
 """Page header: its number, flags, number of elements, and number of overflow pages."""
 META_FORM = struct.Struct("<IIIIQQQQQQ")
@@ -118,7 +122,8 @@ class Bolt:
     """
 
     def __init__(self, data: bytes, *, name: str = "db") -> None:
-        self.data, self.name = data, name
+        self.data = data
+        self.name = name
         self.metas = tuple(self._metas())
         if not self.metas:
             raise BoltError(
@@ -149,7 +154,14 @@ class Bolt:
         is_sound = page_bytes >= PAGE_BYTES_MIN and not page_bytes & (page_bytes - 1)
         if (magic, version) != (MAGIC, VERSION) or fnv1a(form[:-8]) != checksum or not is_sound:
             return None
-        return Meta(number, page_bytes, root, freelist, high_water, transaction)
+        return Meta(
+            page=number,
+            page_bytes=page_bytes,
+            root=root,
+            freelist=freelist,
+            high_water=high_water,
+            transaction=transaction,
+        )
 
     # -- pages -------------------------------------------------------------------------------------
 
@@ -187,7 +199,8 @@ class Bolt:
         Raises:
             BoltError: a page is damaged, or the tree contains a cycle.
         """
-        waiting, seen = [root], set()
+        waiting = [root]
+        seen = set()
         while waiting:
             number = waiting.pop()
             if number in seen:
@@ -304,7 +317,9 @@ class Bolt:
         Raises:
             BoltError: a page in use is damaged.
         """
-        uses = {number: PageUse(number, "meta", "", 0, "") for number in (0, 1)}
+        uses = {
+            number: PageUse(number, use="meta", owner="", elements=0, stale="") for number in (0, 1)
+        }
         if self.meta.freelist != NO_FREELIST:
             self._note(uses, self.head(self.meta.freelist), "")
         for head, _, _ in self.tree(self.meta.root):
@@ -316,21 +331,28 @@ class Bolt:
         return tuple(uses.get(number) or self._free(number) for number in range(self._pages()))
 
     def _note(self, uses: dict[int, PageUse], head: PageHead, owner: str) -> None:
-        uses[head.number] = PageUse(head.number, head.kind, owner, head.count, "")
+        uses[head.number] = PageUse(
+            head.number, use=head.kind, owner=owner, elements=head.count, stale=""
+        )
         for further in range(head.number + 1, head.number + head.overflow + 1):
-            uses[further] = PageUse(further, "overflow", owner, 0, "")
+            uses[further] = PageUse(
+                number=further, use="overflow", owner=owner, elements=0, stale=""
+            )
 
     def _free(self, number: int) -> PageUse:
         stored, flags, count, _ = HEADER.unpack_from(self.data, number * self.page_bytes)
         stale = KINDS.get(flags, "") if stored == number else ""
-        return PageUse(number, "free", "", count if stale else 0, stale)
+        return PageUse(number, use="free", owner="", elements=count if stale else 0, stale=stale)
 
 
 class NoDatabase(Bolt):
     """An empty database for the model's members, which keep their state in snapshots."""
 
     def __init__(self, *, name: str = "db") -> None:
-        self.data, self.name, self.metas, self.page_bytes = b"", name, (), 4096
+        self.data = b""
+        self.name = name
+        self.metas = ()
+        self.page_bytes = 4096
 
     def buckets(self) -> dict[str, Element]:
         """Return an empty result."""

@@ -105,7 +105,8 @@ def _chunks(pairs: Iterable[Pair]) -> list[list[Pair]]:
 
 
 def _leaf(pairs: Sequence[Pair], *, is_bucket: bool) -> bytes:
-    elements, data = bytearray(), bytearray()
+    elements = bytearray()
+    data = bytearray()
     for place, (key, value) in enumerate(pairs):
         position = (len(pairs) - place) * LEAF_ELEMENT.size + len(
             data
@@ -116,7 +117,8 @@ def _leaf(pairs: Sequence[Pair], *, is_bucket: bool) -> bytes:
 
 
 def _branch(children: Sequence[tuple[bytes, int]]) -> bytes:
-    elements, data = bytearray(), bytearray()
+    elements = bytearray()
+    data = bytearray()
     for place, (key, number) in enumerate(children):
         elements += BRANCH_ELEMENT.pack(
             (len(children) - place) * BRANCH_ELEMENT.size + len(data), len(key), number

@@ -44,7 +44,11 @@ from k8sedu.etcd.wire.crc32c import crc32c
 from k8sedu.etcd.wire.protobuf import Field, Message, ProtobufError, decode, encode
 from k8sedu.language import plural
 
-METADATA, ENTRY_TYPE, STATE, CRC, SNAPSHOT_TYPE = 1, 2, 3, 4, 5
+METADATA = 1
+ENTRY_TYPE = 2
+STATE = 3
+CRC = 4
+SNAPSHOT_TYPE = 5
 KINDS = {
     METADATA: "metadata",
     ENTRY_TYPE: "entry",
@@ -208,13 +212,13 @@ def read(
     for number, (name, data) in enumerate(segments):
         torn = reader.read_segment(name, data, is_last=number == len(segments) - 1)
     return Contents(
-        reader.metadata or b"",
-        tuple(reader.entries),
-        reader.state,
-        tuple(reader.snapshots),
-        tuple(reader.records),
-        torn,
-        reader.crc,
+        metadata=reader.metadata or b"",
+        entries=tuple(reader.entries),
+        hard_state=reader.state,
+        snapshots=tuple(reader.snapshots),
+        records=tuple(reader.records),
+        torn=torn,
+        crc=reader.crc,
     )
 
 
@@ -229,7 +233,8 @@ class _Reader:
         self.snapshots: list[MarkedSnapshot] = []
         self.records: list[Record] = []
         self.crc = 0
-        self.last_index, self.highest_term = last_index, 0
+        self.last_index = last_index
+        self.highest_term = 0
         self.term_before = 0
         """Term of the entry `after_index`, if the log still has it."""
 
@@ -259,7 +264,13 @@ class _Reader:
                     f"{name}, offset {offset}: the record is corrupt: its checksum does not match."
                 )
             record = Record(
-                name, offset, KINDS.get(form.type, ""), form.crc, form.data, end - offset, padding
+                segment=name,
+                offset=offset,
+                kind=KINDS.get(form.type, ""),
+                crc=form.crc,
+                data=form.data,
+                size_bytes=end - offset,
+                padding_bytes=padding,
             )
             try:
                 self._take(form, record)
@@ -401,7 +412,8 @@ def _frame_at(
     ):
         return Torn(name, offset) if any(data[offset:]) else None
     length = int.from_bytes(header, "little")
-    size, top = length & (1 << 56) - 1, length >> 56
+    size = length & (1 << 56) - 1
+    top = length >> 56
     padding = top & 7 if top & 0x80 else 0
     end = offset + HEADER_BYTES + size + padding
     if (
@@ -434,13 +446,15 @@ def _is_beginning(rest: bytes, size: int) -> bool:
             return True
         if rest[offset] != expected:
             return False
-        number, place = 0, 0
+        number = 0
+        place = 0
         offset += 1
         while True:
             if offset == len(rest):
                 return True
             number |= (rest[offset] & 0x7F) << 7 * place
-            offset, place = offset + 1, place + 1
+            offset = offset + 1
+            place = place + 1
             if rest[offset - 1] < 0x80:
                 break
             if place > 9:

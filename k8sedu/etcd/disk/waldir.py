@@ -107,8 +107,12 @@ class WalFolder:
         last_index: int,
         segment_bytes: int,
     ) -> None:
-        self.folder, self.encoder, self.segment_bytes = folder, encoder, segment_bytes
-        self._file, self._sequence, self._last_index = file, sequence, last_index
+        self.folder = folder
+        self.encoder = encoder
+        self.segment_bytes = segment_bytes
+        self._file = file
+        self._sequence = sequence
+        self._last_index = last_index
 
     @classmethod
     def create(

@@ -139,8 +139,13 @@ class Group:
         followers_wait: bool = False,
         **options: Any,
     ) -> None:
-        self.disks, self.config, self.policy, self.options = dict(disks), config, policy, options
-        self.seed, self.epoch_ms, self.told = seed, epoch_ms, told
+        self.disks = dict(disks)
+        self.config = config
+        self.policy = policy
+        self.options = options
+        self.seed = seed
+        self.epoch_ms = epoch_ms
+        self.told = told
         self.now_ms = 0
         self.ticks = self.starts = 0
         self._running: dict[str, Replica] = {}
@@ -429,7 +434,8 @@ class Group:
         """Let the followers copy the new entries."""
         leader = self._in_step
         if self._new_entries and leader is not None:
-            entries, self._new_entries = self._new_entries, []
+            entries = self._new_entries
+            self._new_entries = []
             for replica in [self._running[name] for name in leader.node.progress]:
                 if replica is not leader:
                     lockstep.follow(replica.node, leader.node, entries)
@@ -445,7 +451,8 @@ class Group:
         That happens when a leader restarts immediately: it is no longer leader, but the others have
         not noticed.
         """
-        receiver, sender = self.running.get(message.receiver), self.running.get(message.sender)
+        receiver = self.running.get(message.receiver)
+        sender = self.running.get(message.sender)
         if not self._reaches(message.sender, message.receiver):
             receiver = None
         if receiver is not None and receiver.accepts(message):

@@ -114,7 +114,8 @@ class Replica:
         when its state is needed, and a follower without clients only stores them.
         """
         if self._committed:
-            committed, self._committed = self._committed, []
+            committed = self._committed
+            self._committed = []
             for entry, now_ms in committed:
                 self._apply(entry, now_ms)
         return self._etcd
@@ -144,7 +145,8 @@ class Replica:
         target = proposal_target(self.node)
         if not self.unsent or target is None or not can_reach(target):
             return ()
-        tickets, self.unsent = self.unsent, []
+        tickets = self.unsent
+        self.unsent = []
         writes: list[Ticket] = []
         reads: list[Ticket] = []
         for ticket in tickets:
@@ -191,7 +193,8 @@ class Replica:
         """
         for tickets in (self.returned, *self.asked.values()):
             self.unsent += tickets
-        self.returned, self.asked = [], {}
+        self.returned = []
+        self.asked = {}
 
     def take_dropped_proposals(self, message: Message) -> None:
         """Accept a returned proposal. The proposal did not reach a leader, so it is not in any log
@@ -266,7 +269,8 @@ class Replica:
         """Return a response with the current term and, for a status, the state of Raft."""
         if isinstance(response, EtcdError):
             return response
-        etcd, node = self.etcd, self.node
+        etcd = self.etcd
+        node = self.node
         header = Header(response.header.revision, node.term, etcd.member_id, etcd.cluster_id)
         if isinstance(response, StatusResponse):
             response = response._replace(

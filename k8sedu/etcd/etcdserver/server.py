@@ -98,7 +98,8 @@ class Server:
         )
         self.hub = WatchHub(self.store)
         self.quota = Quota(self.store, limit_bytes=quota_bytes)
-        self.member_id, self.cluster_id = member_id, cluster_id
+        self.member_id = member_id
+        self.cluster_id = cluster_id
         self.consistent_index = 0
         """The index of the last entry that was applied."""
         self.term = 0
@@ -136,7 +137,8 @@ class Server:
         """
         if index <= self.consistent_index:
             return None
-        self.consistent_index, self.term = index, term
+        self.consistent_index = index
+        self.term = term
         if request is None:
             return None
         try:
@@ -277,7 +279,9 @@ class Server:
         lease = self.lessor.get(request.ID)
         keys = lease.keys if request.keys else ()
         rest_s = self.lessor.remaining_s(request.ID, now_ms=now_ms)
-        return LeaseTimeToLiveResponse(Header(), request.ID, rest_s, lease.ttl_s, keys)
+        return LeaseTimeToLiveResponse(
+            header=Header(), ID=request.ID, TTL=rest_s, grantedTTL=lease.ttl_s, keys=keys
+        )
 
     def _leases(self, _request: LeaseLeasesRequest, _now_ms: int) -> LeaseLeasesResponse:
         return LeaseLeasesResponse(

@@ -107,7 +107,8 @@ def _object(line: str, where: str) -> dict[str, Any]:
 
 def _step(server: Server, number: int, line: str, where: str) -> Step:
     data = _object(line, where)
-    op, request = data.get("op"), data.get("request", {})
+    op = data.get("op")
+    request = data.get("request", {})
     if op not in REQUESTS or not isinstance(request, dict):
         raise TranscriptError(
             f"{where}: invalid operation {op!r}, expected one of {', '.join(REQUESTS)} with a"
@@ -122,7 +123,7 @@ def _step(server: Server, number: int, line: str, where: str) -> Step:
     expected = (
         {"error": data["error"]} if "error" in data else {"response": comparable(data["response"])}
     )
-    return Step(number, op, request, expected, answer(server, value))
+    return Step(line=number, op=op, request=request, expected=expected, met=answer(server, value))
 
 
 def answer(server: Server, request: Any) -> dict[str, Any]:
@@ -137,7 +138,8 @@ def answer(server: Server, request: Any) -> dict[str, Any]:
 
 def _history(server: Server, request: WatchCreateRequest) -> dict[str, Any]:
     """Return all events of a watch from its first revision to now, in one response."""
-    hub, stream = server.hub, -1
+    hub = server.hub
+    stream = -1
     created = hub.create(request, stream=stream)
     hub.sync()
     responses = [created, *hub.receive(stream)]

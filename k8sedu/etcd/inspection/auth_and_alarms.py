@@ -127,11 +127,11 @@ def guards_of(bolt: Bolt) -> Guards:
     )
     alarms = tuple(entry for element in bolt.items("alarm") for entry in _read(ALARM, element.key))
     return Guards(
-        state.get(b"authEnabled") == b"\x01",
-        int.from_bytes(state.get(b"authRevision", b""), "big"),
-        users,
-        roles,
-        alarms,
+        is_authenticated=state.get(b"authEnabled") == b"\x01",
+        revision=int.from_bytes(state.get(b"authRevision", b""), "big"),
+        users=users,
+        roles=roles,
+        alarms=alarms,
     )
 
 

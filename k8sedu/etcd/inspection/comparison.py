@@ -18,13 +18,15 @@ from k8sedu.etcd.disk.schema import LogEntry
 from k8sedu.etcd.inspection.reconstruction import Member
 from k8sedu.trace import Frozen
 
-FULL, SHADED = "█", "░"
+FULL = "█"
+SHADED = "░"
 
 
 def one_cluster(members: Sequence[Member]) -> str | None:
     """Check that all logs belong to the same cluster, but to different members."""
     for left, right in combinations(members, 2):
-        left_identity, other = left.identity, right.identity
+        left_identity = left.identity
+        other = right.identity
         if not (left_identity.cluster_id and other.cluster_id):
             continue  # a saved snapshot does not contain its owner
         if left_identity.cluster_id != other.cluster_id:
@@ -62,7 +64,8 @@ def committed_entries_agree(members: Sequence[Member]) -> str | None:
     """Check that no two members committed different entries at one index."""
     for left, right in combinations(members, 2):
         commit = min(left.log.hard_state.commit, right.log.hard_state.commit)
-        left_log, other = _by_index(left), _by_index(right)
+        left_log = _by_index(left)
+        other = _by_index(right)
         for index in sorted(left_log.keys() & other.keys()):
             if index <= commit and left_log[index] != other[index]:
                 return (
@@ -104,7 +107,8 @@ def same_state_at_same_index(members: Sequence[Member]) -> str | None:
     compacted revisions are equal, as in etcd's corruption check.
     """
     for left, right in combinations(members, 2):
-        left_store, other = left.server.store, right.server.store
+        left_store = left.server.store
+        other = right.server.store
         is_level = left.server.consistent_index == right.server.consistent_index
         if is_level and (left_store.revision, left_store.hash_kv().hash) != (
             other.revision,
@@ -175,7 +179,8 @@ def stretches(members: Sequence[Member]) -> Iterator[tuple[int, int, tuple[int |
         if terms != before or index != last + 1:
             if before:
                 yield first, last, before
-            first, before = index, terms
+            first = index
+            before = terms
         last = index
     if before:
         yield first, last, before
@@ -188,7 +193,8 @@ def term_chart(members: Sequence[Member], *, columns: int = 64) -> Iterator[str]
     rows = list(side_by_side(members))
     if not rows:
         return
-    first, last = rows[0][0], rows[-1][0]
+    first = rows[0][0]
+    last = rows[-1][0]
     columns = min(columns, last - first + 1)
     cells: dict[tuple[int, int], str] = {}
     for index, terms in rows:

@@ -100,7 +100,8 @@ class Member(NamedTuple):
         entries = [entry for entry in self.log.entries if entry.Index <= self.log.hard_state.commit]
         if not entries or entries[0].Index != 1:
             return ()
-        server, guards = Server(release=str(self.server.store.release)), guards_of(self.bolt)
+        server = Server(release=str(self.server.store.release))
+        guards = guards_of(self.bolt)
         return tuple(
             _apply(server, entry, guards if entry.Index > self.flushed_index else OPEN)
             for entry in entries
@@ -114,7 +115,8 @@ class Member(NamedTuple):
 
     def to_json(self) -> dict[str, Any]:
         """Return the member's data, with the field names of etcd's API."""
-        store, lessor = self.server.store, self.server.lessor
+        store = self.server.store
+        lessor = self.server.lessor
         return {
             "name": self.name,
             "member_id": f"{self.identity.member_id:x}",
@@ -168,7 +170,13 @@ def assemble(
         flushed = server.consistent_index
         _replay(server, name, log, guards_of(bolt))
         return Member(
-            name, server, bolt, log, snapshots, flushed, identify(bolt, log.metadata, snapshots)
+            name,
+            server,
+            bolt,
+            log,
+            snapshots,
+            flushed_index=flushed,
+            identity=identify(bolt, log.metadata, snapshots),
         )
     except (BoltError, MemberError):
         raise
@@ -183,9 +191,24 @@ def assemble_saved(name: str, bolt: Bolt, *, fault: str = "", release: str = "")
         MemberError, BoltError: the database is damaged.
     """
     server = read_backend(bolt, release=release)
-    log = Contents(b"", (), LogState(server.term, 0, server.consistent_index), (), (), None, 0)
+    log = Contents(
+        metadata=b"",
+        entries=(),
+        hard_state=LogState(server.term, 0, server.consistent_index),
+        snapshots=(),
+        records=(),
+        torn=None,
+        crc=0,
+    )
     return Member(
-        name, server, bolt, log, {}, server.consistent_index, identify(bolt, b"", {}), fault
+        name,
+        server,
+        bolt,
+        log,
+        snapshots={},
+        flushed_index=server.consistent_index,
+        identity=identify(bolt, b"", {}),
+        fault=fault,
     )
 
 
@@ -203,7 +226,13 @@ def assemble_served(
     identity = identify(NoDatabase(), log.metadata, snapshots)
     peers = tuple(Peer(number, f"n{number}") for number in identity.voters or (identity.member_id,))
     return Member(
-        name, server, NoDatabase(name=name), log, snapshots, flushed, identity._replace(peers=peers)
+        name,
+        server,
+        bolt=NoDatabase(name=name),
+        log=log,
+        snapshots=snapshots,
+        flushed_index=flushed,
+        identity=identity._replace(peers=peers),
     )
 
 

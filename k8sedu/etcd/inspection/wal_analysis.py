@@ -109,14 +109,14 @@ def take_apart(segments: Sequence[tuple[str, bytes]], *, last_index: int = 0) ->
                 record.segment,
                 record.offset,
                 record.kind,
-                "counts" if by < 0 else "overwritten",
-                raw,
-                len(raw),
-                crc,
-                record.crc,
-                record.data,
-                fields_of(record.kind, record.data),
-                by,
+                status="counts" if by < 0 else "overwritten",
+                raw=raw,
+                promised_bytes=len(raw),
+                crc_before=crc,
+                crc=record.crc,
+                data=record.data,
+                fields=fields_of(record.kind, record.data),
+                overwritten_by=by,
             )
         )
         crc = record.crc
@@ -228,10 +228,8 @@ def _torn(number: int, torn: Torn, data: bytes, crc: int) -> Piece:
     """Return the incomplete record at the end, with its existing bytes."""
     rest = data[torn.offset :]
     header = rest[:HEADER_BYTES]
-    size, top = (
-        int.from_bytes(header[:7], "little"),
-        (header[7] if len(header) == HEADER_BYTES else 0),
-    )
+    size = int.from_bytes(header[:7], "little")
+    top = header[7] if len(header) == HEADER_BYTES else 0
     padding = top & 7 if top & 0x80 else 0
     promised = (
         HEADER_BYTES + size + padding
@@ -241,5 +239,16 @@ def _torn(number: int, torn: Torn, data: bytes, crc: int) -> Piece:
     raw = rest[:promised]
     kind = KINDS.get(raw[9], "") if len(raw) > HEADER_BYTES + 1 and raw[8] == 0x08 else ""
     return Piece(
-        number, torn.segment, torn.offset, kind, "torn", raw, promised, crc, crc, b"", (), -1
+        number,
+        torn.segment,
+        torn.offset,
+        kind,
+        status="torn",
+        raw=raw,
+        promised_bytes=promised,
+        crc_before=crc,
+        crc=crc,
+        data=b"",
+        fields=(),
+        overwritten_by=-1,
     )

@@ -155,7 +155,8 @@ def _kill_client(wish: Wish) -> list[Fault]:
 
 def _restart_client(wish: Wish) -> list[Fault]:
     """Restart a client. It renews its leases, or registers again if they have ended."""
-    client, now_ms = wish.client, wish.now_ms
+    client = wish.client
+    now_ms = wish.now_ms
     if not wish.is_stopped(client):
         raise LaboratoryError(
             Words(
@@ -178,7 +179,13 @@ def _restart_client(wish: Wish) -> list[Fault]:
 def _grant_lease(wish: Wish) -> list[Fault]:
     client = wish.running(wish.client)
     lease = 1 + max((lease for m in wish.past for lease in m.leases), default=0)
-    held = Held(lease, wish.picks["ttl_s"], None, (f"/{client}/lease-{lease}",), client)
+    held = Held(
+        lease,
+        ttl_s=wish.picks["ttl_s"],
+        expiry_us=None,
+        keys=(f"/{client}/lease-{lease}",),
+        client=client,
+    )
     return _registration(wish, held)
 
 
@@ -317,7 +324,8 @@ class Crosses:
         times = [self.faults[place].at_us for place in self._places.get(m.actor, ())]
         if m.time_us not in times:
             return None
-        number, axis = times.index(m.time_us), window.axis
+        number = times.index(m.time_us)
+        axis = window.axis
         low_us, high_us = self._limits(self._places[m.actor][number])
         step_us = SECOND_US // 2 * max((axis.end_us - axis.start_us) // (36 * SECOND_US), 1)
         grid = range(axis.start_us + step_us, axis.end_us + 1, step_us)

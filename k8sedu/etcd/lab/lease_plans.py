@@ -90,7 +90,13 @@ def controls(picks: Mapping[str, Any]) -> tuple[Control, ...]:
         Button("kill_client", Words("Kill the client", "杀死客户端"), is_harmful=True),
         Button("restart_client", Words("Restart the client", "重启客户端")),
         Slider(
-            "ttl_s", Words("TTL of a new lease", "新租约的 TTL"), 2, 15, 1, picks["ttl_s"], "{} s"
+            id="ttl_s",
+            label=Words("TTL of a new lease", "新租约的 TTL"),
+            low=2,
+            high=15,
+            step=1,
+            value=picks["ttl_s"],
+            form="{} s",
         ),
         Button("grant_lease", Words("Grant a lease", "申请租约")),
         Button("attach_key", Words("Attach a key", "绑定一个键")),

@@ -52,7 +52,8 @@ def last_stop(trace: Trace, time_us: float) -> int:
 
 
 def _near(trace: Trace, time_us: float) -> list[int]:
-    low_us, high_us = int(time_us) - REACH_US, int(time_us) + REACH_US
+    low_us = int(time_us) - REACH_US
+    high_us = int(time_us) + REACH_US
     steps = trace.between(low_us - APART_US, high_us + APART_US)
     times = [step.time_us for step in steps if _is_stop(trace, step)]
     first_us = max(low_us // SECOND_US + 1, 1) * SECOND_US

@@ -240,10 +240,12 @@ class LeaseLaboratory(Explorer):
         """Replace the opening example by an empty cluster, and repeat the calls so far there. A
         script that grants its own leases then has the whole picture and all revisions to itself.
         """
-        example_us, here_us = self._example_us, self.now_us
+        example_us = self._example_us
+        here_us = self.now_us
         if example_us is None:
             return
-        self._example_us, self.picks["scene"] = None, "own"
+        self._example_us = None
+        self.picks["scene"] = "own"
         empty = opened((), size=self.trace.parameters["size"], seed=self.trace.seed)
         self.history = History(empty, _Projector().film)
         self._stay(self.history.run.document.frames[_first_choice(self._film())].time_us)
@@ -290,7 +292,8 @@ class LeaseLaboratory(Explorer):
 
     def _do(self, event: Event) -> Document:
         """Fork the run with an action, and play on to its consequence."""
-        action, here_us = event.action or event.control or "", event.time_us
+        action = event.action or event.control or ""
+        here_us = event.time_us
         notice = self._dropped_after(here_us)
         if action in ACTIONS:
             name = "".join((event.shape or "").split("/")[1:2])
@@ -320,10 +323,12 @@ class LeaseLaboratory(Explorer):
 
     def _wished(self, event: Event) -> list[Fault]:
         """Return the faults of an action that is a single command or fault."""
-        action, now_ms = event.action or event.control or "", event.time_us / 1000
+        action = event.action or event.control or ""
+        now_ms = event.time_us / 1000
         name = (event.shape or "").partition("/")[2]
         if action in COMMANDS:
-            lease, client = name or self.picks["lease"], self.picks["client"]
+            lease = name or self.picks["lease"]
+            client = self.picks["client"]
             if action == "leave":
                 client = _keeping(self.trace, lease, now_ms) or client
             return [self._told(COMMANDS[action](lease, self.picks), client, now_ms)]
@@ -362,7 +367,8 @@ class _Projector:
 
 def _fork_us(one: Trace, other: Trace) -> int:
     """Return a time before which two runs are the same."""
-    first, second = RERUNS.parameters_of(one), RERUNS.parameters_of(other)
+    first = RERUNS.parameters_of(one)
+    second = RERUNS.parameters_of(other)
     settings = [each._replace(faults=(), duration_us=0) for each in (first, second)]
     if one.seed != other.seed or settings[0] != settings[1]:
         return 0

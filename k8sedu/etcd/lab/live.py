@@ -223,11 +223,9 @@ def _caption(request: Any, response: Any, *, is_group: bool) -> Words:
             f"**{command}** is rejected: {response.message}.",
             f"**{command}** 被拒绝：{response.message}。",
         )
-    revision, term, member = (
-        response.header.revision,
-        response.header.raft_term,
-        f"n{response.header.member_id}",
-    )
+    revision = response.header.revision
+    term = response.header.raft_term
+    member = f"n{response.header.member_id}"
     if is_group:
         return Words(
             f"**{command}** is answered by {member} in term {term}; the store is at revision {revision}.",

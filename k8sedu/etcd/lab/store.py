@@ -232,7 +232,8 @@ class Laboratory(Explorer):
 
     def _added(self, *commands: str, event: Event) -> Document:
         """Run commands after all others, and play them to the last answer."""
-        start, asks = len(self.trace), self.film.jumps[0].steps if self.film.jumps else ()
+        start = len(self.trace)
+        asks = self.film.jumps[0].steps if self.film.jumps else ()
         later = 0 if event.is_playing else len(asks) - bisect_right(asks, event.step)
         self.history.change((*self.lines, *commands))
         self.picks["scene"] = "own"
@@ -255,7 +256,9 @@ class Laboratory(Explorer):
 
     def _picked_command(self) -> str:
         """Return the command for "do", which saved sessions and programs use."""
-        verb, key, value = self.picks["verb"], self.picks["key"], self.picks["value"]
+        verb = self.picks["verb"]
+        key = self.picks["key"]
+        value = self.picks["value"]
         if verb == "put":
             return f"put {key} {value}"
         if verb == "compact":
@@ -271,7 +274,8 @@ class Laboratory(Explorer):
 
     def _prompt(self) -> Prompt:
         last = self._story.moments[-1]
-        key, revision = words_of(last.key or KEYS[0]), last.frame["revision"]
+        key = words_of(last.key or KEYS[0])
+        revision = last.frame["revision"]
         known = (
             f"put {key} new",
             f"get {key} at {revision}",
@@ -291,7 +295,14 @@ class Laboratory(Explorer):
         last = self._story.moments[-1]
         revision = last.frame["revision"]
         at = min(last.read_at, revision) if last.verb == "get" else revision
-        reading = Slider(AT, Words("read at revision", "读取的修订版本"), 1, revision, 1, at)
+        reading = Slider(
+            id=AT,
+            label=Words("read at revision", "读取的修订版本"),
+            low=1,
+            high=revision,
+            step=1,
+            value=at,
+        )
         scenes = tuple((name, words) for name, (words, _) in SCENES.items())
         return (
             *([reading] if revision > 1 else []),
@@ -299,7 +310,14 @@ class Laboratory(Explorer):
             UNDO,
             Choice("scene", Words("scenario", "场景"), scenes, self.picks["scene"]),
             *(
-                Slider(name, label, least, max(8, self.sizes[name]), 1, self.sizes[name])
+                Slider(
+                    id=name,
+                    label=label,
+                    low=least,
+                    high=max(8, self.sizes[name]),
+                    step=1,
+                    value=self.sizes[name],
+                )
                 for name, (label, least) in SIZES.items()
             ),
             Button("clear", Words("empty the store", "清空存储")),

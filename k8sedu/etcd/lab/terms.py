@@ -195,7 +195,8 @@ class TermLaboratory(Explorer):
     def _act(self, action: str, name: str, now_us: int) -> Document:
         """Fork the run with an action, and return the animation that plays to its consequence."""
         now_us = self._just_after(now_us)
-        members, faults = self._course.at(now_us).members, RERUNS.parameters_of(self.trace).faults
+        members = self._course.at(now_us).members
+        faults = RERUNS.parameters_of(self.trace).faults
         added = _faults(action, _possible(action, name, members), members, faults, now_us)
         later = [each for each in faults if each.at_us > now_us]
         # A scenario's writes go on; its later faults may no longer make sense.
@@ -217,7 +218,8 @@ class TermLaboratory(Explorer):
         """Return when an action takes effect. On a paused step, that is a little later: a leader
         that crashes in the very microsecond of a commit has not even saved that revision.
         """
-        frames, step = self.history.run.frames, self.history.run.step_at(now_us)
+        frames = self.history.run.frames
+        step = self.history.run.step_at(now_us)
         if frames[step].time_us != now_us or step + 1 == len(frames):
             return now_us
         return now_us + min(DELAY_US, (frames[step + 1].time_us - now_us) // 2)

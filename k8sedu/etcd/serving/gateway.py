@@ -213,7 +213,8 @@ class _Handler(Handler):
 
     def do_GET(self) -> None:  # noqa: N802 (the name that http.server calls)
         """Respond to requests for health, version, metrics and members."""
-        live, (member, path) = self.server.live, self._place()
+        live = self.server.live
+        (member, path) = self._place()
         release = live.server.store.release
         if path == "/health":
             self._tell_health(member)

@@ -97,7 +97,9 @@ class LiveGroup:
                 " adds no fault tolerance."
             )
         names = tuple(f"n{number}" for number in range(1, members + 1))
-        self.journal, self.tick_ms, self.timeout_ms = journal, tick_ms, timeout_ms
+        self.journal = journal
+        self.tick_ms = tick_ms
+        self.timeout_ms = timeout_ms
         self.changed = threading.Condition()
         """Held while the group is used; notified after every event."""
         self._stopped = threading.Event()
@@ -253,7 +255,8 @@ class LiveGroup:
         replica = self.group.running.get(name)
         if replica is None:
             return {"name": name, "status": "stopped", "why": self.group.problems.get(name, "")}
-        node, store = replica.node, replica.etcd.store
+        node = replica.node
+        store = replica.etcd.store
         return {
             "name": name,
             "status": "running",
@@ -299,7 +302,8 @@ class LiveGroup:
         """Wait for events on a stream, at most `timeout_s` seconds; return None if its member has
         stopped.
         """
-        hub, name = stream.replica.etcd.hub, stream.replica.name
+        hub = stream.replica.etcd.hub
+        name = stream.replica.name
         deadline_s = time.monotonic() + timeout_s
         with self.changed:
             while True:
@@ -323,7 +327,8 @@ class LiveGroup:
     # -- the clock ---------------------------------------------------------------------------------
 
     def _tick(self) -> None:
-        ticks, before = 0, self._progress()
+        ticks = 0
+        before = self._progress()
         while not self._stopped.wait(self.tick_ms / 1000):
             ticks += 1
             with self.changed:
@@ -364,7 +369,8 @@ def _disks(folder: Path | None, names: tuple[str, ...], cluster_id: int) -> dict
     if folder is None:
         return {name: MemoryDisk(names) for name in names}
     check_data_folder(folder)
-    single, several = (folder / "member").is_dir(), (folder / "n1").is_dir()
+    single = (folder / "member").is_dir()
+    several = (folder / "n1").is_dir()
     if (single and len(names) > 1) or (several and len(names) == 1):
         stored, wanted = ("several members", "one") if several else ("one member", "several")
         raise MemberError(

@@ -78,12 +78,10 @@ class MemberFolder:
         *,
         segment_bytes: int = SEGMENT_BYTES,
     ) -> None:
-        self.folder, self.owner, self.voters, self.segment_bytes = (
-            folder,
-            owner,
-            voters,
-            segment_bytes,
-        )
+        self.folder = folder
+        self.owner = owner
+        self.voters = voters
+        self.segment_bytes = segment_bytes
         self.wal_folder, self.snap_folder = folder / "member" / "wal", folder / "member" / "snap"
         self.log: WalFolder | None = None
         self._lock: IO[bytes] | None = None

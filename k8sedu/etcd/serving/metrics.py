@@ -42,10 +42,8 @@ class Metric(NamedTuple):
 
 def exposition(status: StatusResponse, store: Store) -> str:
     """Return the metrics of a member and its store."""
-    release, is_leader = (
-        store.release,
-        status.leader != 0 and status.leader == status.header.member_id,
-    )
+    release = store.release
+    is_leader = status.leader != 0 and status.leader == status.header.member_id
     metrics = (
         Metric(
             "etcd_cluster_version",

@@ -107,7 +107,9 @@ class Remote:
         self.url = url.rstrip("/")
         if "://" not in url and ":" in url:
             self.url = f"{'https' if self._tls else 'http'}://{self.url}"
-        self._order, self._page_records, self._user = order, page_records, user
+        self._order = order
+        self._page_records = page_records
+        self._user = user
         self._token = ""
         self.store = self._empty()
         self.lock = threading.Condition()
@@ -294,5 +296,10 @@ def read_kv(data: Mapping[str, Any]) -> KeyValue:
         int(data.get(name, 0)) for name in ("create_revision", "mod_revision", "version", "lease")
     )
     return KeyValue(
-        b64decode(data["key"]), created, modified, version, b64decode(data.get("value", "")), lease
+        key=b64decode(data["key"]),
+        create_revision=created,
+        mod_revision=modified,
+        version=version,
+        value=b64decode(data.get("value", "")),
+        lease=lease,
     )

@@ -58,8 +58,10 @@ class Writer(Behavior):
 
     def next(self) -> str:
         """Return a random command."""
-        options, random = self.client.options, self.client.random
-        key, luck = random.choice(options.keys), random.random()
+        options = self.client.options
+        random = self.client.random
+        key = random.choice(options.keys)
+        luck = random.random()
         if luck < options.reads_ratio:
             return words_of("get", key)
         luck -= options.reads_ratio

@@ -38,7 +38,10 @@ class Client:
     def __init__(
         self, name: str, world: Cluster, options: Clients, generator: Random, *, behavior: str
     ) -> None:
-        self.name, self.world, self.options, self.random = name, world, options, generator
+        self.name = name
+        self.world = world
+        self.options = options
+        self.random = generator
         self.members = tuple(name for name in world.members if world.members[name].node.is_voter)
         self.target = self.random.choice(self.members)
         self.status = "up"
@@ -67,7 +70,8 @@ class Client:
 
     def crash(self) -> None:
         """Crash: its leases are no longer renewed, and its watches end."""
-        self.status, self.command = "stopped", ""
+        self.status = "stopped"
+        self.command = ""
         self.epoch += 1
         self.touch()
 
@@ -89,7 +93,8 @@ class Client:
         """
         self.status = "up"
         self.touch()
-        held, self.held = self.held, []
+        held = self.held
+        self.held = []
         for action, arguments in held:
             action(*arguments)
 
@@ -186,7 +191,8 @@ class Client:
         if self.options.retries:
             self._send()
             return
-        line, self.command = self.command, ""
+        line = self.command
+        self.command = ""
         self.touch()
         self.world.record("client_gives_up", self.name, serial=serial, command=line)
         self.behavior.answered(line, {"ok": False, "error": "no answer"})
@@ -209,7 +215,8 @@ class Client:
             self._answered(json.loads(text), number)
 
     def _answered(self, answer: dict[str, Any], number: int) -> None:
-        line, self.command = self.command, ""
+        line = self.command
+        self.command = ""
         self.touch()
         agreement = self.world.agreement
         if agreement is not None and answer["ok"]:

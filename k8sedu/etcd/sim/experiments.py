@@ -74,9 +74,9 @@ def _counted(run: Trace, *, leases: int, keys: int, begin_us: int) -> KeepAliveC
         leases,
         keys,
         renewals,
-        asked + renewals,
-        len(applied),
-        sum(step.detail["changed"] for step in applied),
+        messages=asked + renewals,
+        entries=len(applied),
+        revisions=sum(step.detail["changed"] for step in applied),
     )
 
 

@@ -157,7 +157,9 @@ class MemberFrames:
             self._store = written_frame(store, self._store)
         else:
             self._store = store_frame(store, self._store)
-        self._of, self._store_key, self._hash = store, key, crc
+        self._of = store
+        self._store_key = key
+        self._hash = crc
 
     def _has_only_appended(self, store: Store, crc: int) -> bool:
         """Return whether a store has made one revision since its last frame, and nothing else.

@@ -116,7 +116,9 @@ class Member(Server):
         catch_up_entries: int = 0,
         **raft: Any,
     ) -> None:
-        self.member_id, self.options, self.catch_up_entries = member_id, options, catch_up_entries
+        self.member_id = member_id
+        self.options = options
+        self.catch_up_entries = catch_up_entries
         self.wal = storage
         self.database_index = 0
         """Index of the last entry that is in the database."""
@@ -251,7 +253,8 @@ class Member(Server):
         """Return the member's state as a `k8sedu.etcd.run_frames.MemberFrame`."""
         if self.values is None:
             self.values = self.pictures.values(self.etcd.store)
-        etcd, is_up = self.etcd, self.status != "stopped"
+        etcd = self.etcd
+        is_up = self.status != "stopped"
         return Frozen(
             super().take_frame(),
             **self.pictures.store(etcd.store),

@@ -184,7 +184,8 @@ class _CommandRunner:
     """A store that records the steps of its requests after those that led to its state."""
 
     def __init__(self, server: Server, steps: list[Step]) -> None:
-        self.server, self.steps = server, steps
+        self.server = server
+        self.steps = steps
         self.store = server.store
         self.walk = Frozen(command="", key="", nodes=(), revisions=(), pages=())
         self.account: Frozen | None = None
@@ -226,7 +227,16 @@ class _CommandRunner:
     def _step(self, kind: str, detail: dict[str, Any]) -> None:
         index = len(self.steps)
         frame = self.picture.evolve(walk=self.walk, txn=self.account)
-        self.steps.append(Step(index, index * STEP_US, kind, "store", Frozen(detail), frame))
+        self.steps.append(
+            Step(
+                index,
+                time_us=index * STEP_US,
+                kind=kind,
+                actor="store",
+                detail=Frozen(detail),
+                frame=frame,
+            )
+        )
 
     # -- reading -----------------------------------------------------------------------------------
 
@@ -299,8 +309,10 @@ class _CommandRunner:
 
     def _show_changes(self, request: Any) -> None:
         """Show the changes of the index, then those of the pages."""
-        before, after = self.picture, self._frame(request)
-        index_events, page_events = self.store.index.events or [], self.store.backend.events or []
+        before = self.picture
+        after = self._frame(request)
+        index_events = self.store.index.events or []
+        page_events = self.store.backend.events or []
         counts = {"splits": _count(index_events, "split"), "merges": _count(index_events, "merge")}
         pages = {"splits": _count(page_events, "split"), "freed": _count(page_events, "free")}
         index_events.clear()

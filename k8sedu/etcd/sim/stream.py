@@ -111,7 +111,8 @@ class WatchStream:
         self._open(to)
 
     def _open(self, member: str) -> None:
-        self.member, self.expected = member, 1
+        self.member = member
+        self.expected = 1
         self.connection += 1
         self.early.clear()
         self.heard_us = self.client.world.now_us
@@ -128,7 +129,8 @@ class WatchStream:
         if not self.watches:
             self.is_pinging = False
             return
-        options, now_us = self.client.options, self.client.world.now_us
+        options = self.client.options
+        now_us = self.client.world.now_us
         if now_us - self.heard_us > 2_500 * options.ping_ms:
             self.move("silence")
         else:
@@ -157,7 +159,8 @@ class WatchStream:
     def _take(self, news: dict[str, Any], sender: str) -> None:
         watch = self.watches.get(news["watch"])
         self.client.touch()
-        world, name = self.client.world, self.client.name
+        world = self.client.world
+        name = self.client.name
         if watch is None:
             self._progress(news)
         elif "canceled" in news:
@@ -182,8 +185,10 @@ class WatchStream:
                 watch.next_revision = max(watch.next_revision, news["revision"] + 1)
 
     def _events(self, watch: Watch, news: dict[str, Any], sender: str) -> None:
-        world, rows = self.client.world, tuple(tuple(row) for row in news["events"])
-        began, last = watch.next_revision, rows[-1][3]
+        world = self.client.world
+        rows = tuple(tuple(row) for row in news["events"])
+        began = watch.next_revision
+        last = rows[-1][3]
         watch.next_revision, watch.last_event_us = last + 1, world.now_us
         detail = {
             "watch": news["watch"],

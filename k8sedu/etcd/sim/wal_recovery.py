@@ -79,9 +79,11 @@ class _Writer:
     """A log in memory, which the commands change."""
 
     def __init__(self, recorder: Recorder, owner: LogOwner) -> None:
-        self.recorder, self.now_us = recorder, 0
+        self.recorder = recorder
+        self.now_us = 0
         self.encoder = Encoder()
-        self.last_index, self.is_torn = 0, False
+        self.last_index = 0
+        self.is_torn = False
         self.segments: list[tuple[str, bytes]] = []
         self._acts: dict[str, Callable[[list[str]], dict[str, object]]] = {
             "append": self._append,
@@ -132,7 +134,8 @@ class _Writer:
         return len(data)
 
     def _append(self, words: list[str]) -> dict[str, object]:
-        term, index = int(words[0]), int(words[1])
+        term = int(words[0])
+        index = int(words[1])
         if not 0 < index <= self.last_index + 1:
             raise LogStoryError(f"got entry {index}, expected 1 to {self.last_index + 1}.")
         data = encode_request(parse(" ".join(words[2:])), request_id=index) if words[2:] else b""
@@ -145,7 +148,8 @@ class _Writer:
 
     def _state(self, words: list[str]) -> dict[str, object]:
         term, vote, commit = map(int, words)
-        before, after = self.encoder.state, LogState(term, vote, commit)
+        before = self.encoder.state
+        after = LogState(term, vote, commit)
         written = self._write(self.encoder.save((), after))
         return {
             "term": term,

@@ -105,7 +105,9 @@ class Cluster(World):
         self.races = stream(self.seed, "races")
         self._unapplied: dict[str, RequestSender] = {}
         """The ID of each write that no member has applied yet → its client."""
-        self.members, self.agreement, self.snapshot_count = members, agreement, snapshot_count
+        self.members = members
+        self.agreement = agreement
+        self.snapshot_count = snapshot_count
         self.people: dict[str, SimulatedClient] = {}
         self._checked: dict[str, Frozen] = {}
         """Member → its last frame that passed the invariants."""
@@ -140,10 +142,8 @@ class Cluster(World):
 
     def _check_picture(self, member: Member, *, is_new: bool) -> None:
         """Check the invariants of a member's store after the last step."""
-        now, before = (
-            self.frame().nodes[member.name],
-            (None if is_new else self._checked.get(member.name)),
-        )
+        now = self.frame().nodes[member.name]
+        before = None if is_new else self._checked.get(member.name)
         self._checked[member.name] = now
         if before is not None and now.store is before.store and now.leases is before.leases:
             return
@@ -301,7 +301,8 @@ class Cluster(World):
         self, member: Member, request_id: str, request: Any, *, cause: str, detail: dict[str, Any]
     ) -> None:
         """Append a request to the leader's log, or forward it to the leader."""
-        node, data = member.node, write_entry(request_id, request)
+        node = member.node
+        data = write_entry(request_id, request)
         target = proposal_target(node)
         if target == node.id:
             self.carry_out(
@@ -466,7 +467,8 @@ class Cluster(World):
             self.answer(member, asker, response, index=entry.index)
 
     def _answer_due_reads(self, member: Member, new: tuple[Read, ...]) -> None:
-        applied, reads = member.etcd.consistent_index, [*member.reads, *new]
+        applied = member.etcd.consistent_index
+        reads = [*member.reads, *new]
         member.reads = [read for read in reads if read.index > applied]
         for read in reads:
             if read.index <= applied and member.reading.pop(read.context, 0):
@@ -494,10 +496,8 @@ class Cluster(World):
             # Only the winner notes the time, so only its timeouts blame the previous leader.
             if member.known_leader == member.name or self.legacy_requests:
                 member.elected_us = self.now_us
-        lessor, election_ms = (
-            member.etcd.lessor,
-            member.config.election_ticks_min * member.tick_us // 1000,
-        )
+        lessor = member.etcd.lessor
+        election_ms = member.config.election_ticks_min * member.tick_us // 1000
         change = follow_leadership(
             member.node, lessor, now_ms=member.clock_ms(self.now_us), election_ms=election_ms
         )

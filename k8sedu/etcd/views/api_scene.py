@@ -17,9 +17,11 @@ from k8sedu.stage.scenes.shapes import Icon, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit
 
 WIDTH = 904.0
-COLUMNS, SPACE = 3, 16.0
+COLUMNS = 3
+SPACE = 16.0
 CARD = (WIDTH - SPACE * (COLUMNS - 1)) / COLUMNS
-HEAD, ROW = 62.0, 44.0
+HEAD = 62.0
+ROW = 44.0
 LETTERS = 12.5
 BOLD = 1.1
 """Width of bold text relative to normal text."""

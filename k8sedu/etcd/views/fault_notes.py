@@ -31,6 +31,13 @@ def draw_fault_notes(
         name = f"{owner}/note/{incident.step}/{incident.actor or incident.verb}"
         role = "green" if incident.is_repair else "vermillion"
         notes.append(
-            RequiredNote(name, incident.time_us, incident.text, incident.verb, incident.icon, role)
+            RequiredNote(
+                id=name,
+                time_us=incident.time_us,
+                text=incident.text,
+                topic=incident.verb,
+                icon=incident.icon,
+                role=role,
+            )
         )
     return draw_required_notes(notes, axis, top=top, rows=ROWS[form.name])

@@ -54,7 +54,8 @@ def printable(text: str) -> str:
 
 def shared_folder(frame: StoreFrame) -> str:
     """Return the folder that contains all keys of a store, if it is long enough to be left out."""
-    nodes, ends = frame["index"]["nodes"], []
+    nodes = frame["index"]["nodes"]
+    ends = []
     for side in (0, -1):
         node = nodes[frame["index"]["root"]]
         while node["children"]:

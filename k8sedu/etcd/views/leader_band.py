@@ -74,7 +74,9 @@ class _Band:
     """The parts of the band in one window."""
 
     def __init__(self, leaders: Leadership, axis: TimeAxis, height: float) -> None:
-        self.leaders, self.axis, self.height = leaders, axis, height
+        self.leaders = leaders
+        self.axis = axis
+        self.height = height
         self.y = axis.top + height / 2
         self.notes = Notes(Box(axis.left, axis.top, axis.right - axis.left, height))
         self.riders: list[Shape] = []
@@ -82,7 +84,8 @@ class _Band:
 
     def area(self, reign: Reign, end_us: int, wash_bottom: float | None) -> Iterator[Shape]:
         """Draw a reign or a gap, with its ground."""
-        axis, box = self.axis, self._box(reign, end_us)
+        axis = self.axis
+        box = self._box(reign, end_us)
         name = f"{reign.start_us}/{reign.cause}"
         bottom = axis.bottom if reign.is_gap else wash_bottom
         if bottom is not None:
@@ -124,7 +127,8 @@ class _Band:
         """Write the term and the leader, or that there is none. Until the playhead has uncovered
         the label, it rides ahead of the playhead.
         """
-        box, own = self._box(reign, end_us), f"band/{reign.start_us}/{reign.cause}"
+        box = self._box(reign, end_us)
+        own = f"band/{reign.start_us}/{reign.cause}"
         wordings = list(_names(reign, has_terms=has_terms))
         # If an icon leaves no room at the start, the label goes behind it.
         starts = [box.x, *(x + SIGN / 2 for x in self._signs if x > box.x)]
@@ -134,7 +138,8 @@ class _Band:
         written = (self._write(own, parts, reign, each) for each, parts in choices)
         shown_us = next((time_us for time_us in written if time_us is not None), end_us)
         texts = [Words(*map(" ".join, zip(*parts, strict=True))) for parts in wordings]
-        at, period = (riding(self.axis, PADDING), self.y), (reign.start_us, min(shown_us, end_us))
+        at = (riding(self.axis, PADDING), self.y)
+        period = (reign.start_us, min(shown_us, end_us))
         ink = f"text:{reign.role}"
         self.riders += rider(f"{own}/now", texts, self.axis, at, period, fill=ink, weight=700)
 
@@ -182,8 +187,10 @@ class _Band:
 
 def _names(reign: Reign, *, has_terms: bool) -> Iterator[tuple[Words, ...]]:
     """Yield the labels of a reign or a gap, the longest first."""
-    who, number = reign.leader, str(reign.term)
-    term, bare = Words(f"term {number}", f"任期 {number}"), Words(number, number)
+    who = reign.leader
+    number = str(reign.term)
+    term = Words(f"term {number}", f"任期 {number}")
+    bare = Words(number, number)
     name = Words(f"· {who}", f"· {who}")
     if reign.is_gap:
         yield (_gap_name(reign),)

@@ -147,7 +147,8 @@ class Leadership(NamedTuple):
         return max(bisect_right(self.reigns, time_us, key=_START) - 1, 0)
 
     def _read(self, steps: Iterable[Step], end_us: int) -> Leadership:
-        reigns, incidents = list(self.reigns), list(self.incidents)
+        reigns = list(self.reigns)
+        incidents = list(self.incidents)
         for step in steps:
             if step.kind in KINDS:
                 incidents.append(read_incident(step))
@@ -184,4 +185,12 @@ def read_incident(step: Step) -> Incident:
     elif step.kind == "partition" and "sender" in step.detail:
         verb = "block"
     icon = kind.icon or "bolt"
-    return Incident(step.time_us, step.index, step.kind, step.actor, text, icon, verb)
+    return Incident(
+        step.time_us,
+        step=step.index,
+        kind=step.kind,
+        actor=step.actor,
+        text=text,
+        icon=icon,
+        verb=verb,
+    )

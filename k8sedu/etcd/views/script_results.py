@@ -97,7 +97,7 @@ def _answer_requests(trace: Trace, requests: Sequence[Fault], labels: Labels) ->
             headline = say("{c} is sent, but not answered", "{c}已发出，但没有回复", c=quoted)
         topic = f"{verb} {steps[-1].kind} {find_error(answer)}"
         indexes = tuple(step.index for step in steps)
-        yield Result(steps[-1].time_us, headline, topic, command, answer, indexes)
+        yield Result(steps[-1].time_us, headline, topic, command, answer, steps=indexes)
 
 
 def _follow_requests(trace: Trace) -> dict[str, list[list[Step]]]:

@@ -140,7 +140,8 @@ def fields(data: bytes) -> Iterator[tuple[int, int, Any, int]]:
     offset = 0
     while offset < len(data):
         tag, offset = read_varint(data, offset)
-        number, wire = tag >> 3, tag & 7
+        number = tag >> 3
+        wire = tag & 7
         if not number:
             raise ProtobufError(f"got field number 0 at offset {offset}, expected 1 or more.")
         item: int | bytes
@@ -152,7 +153,8 @@ def fields(data: bytes) -> Iterator[tuple[int, int, Any, int]]:
                 if wire == BYTES
                 else (8 if wire == FIXED64 else 4, offset)
             )
-            item, offset = data[offset : offset + size], offset + size
+            item = data[offset : offset + size]
+            offset = offset + size
             if offset > len(data):
                 raise ProtobufError(
                     f"field {number} is truncated: got {plural(len(data), 'byte')}, expected"

@@ -73,7 +73,9 @@ def runnable(source: str) -> str:
     if tree_of(source) is not None:
         return source
     if match := CELL_MAGIC.match(source):
-        name, options, body = match[1], match[2], source[match.end() :]
+        name = match[1]
+        options = match[2]
+        body = source[match.end() :]
         if name in ("writefile", "file") and (words := split_leniently(options)):
             return AS_WRITTEN.format(words[-1], "a" if "-a" in words else "w", body)
         if OTHER_LANGUAGES.fullmatch(name):

@@ -56,7 +56,8 @@ def copy_of(source: str, released: str, role: Cell) -> Copy:
     parts: tuple[list[Code], list[Code]] = [], []
     is_below = False
     for statement in statements:
-        is_own, remover = ast.dump(statement) not in known, _WithoutChecks()
+        is_own = ast.dump(statement) not in known
+        remover = _WithoutChecks()
         rest = remover.visit(statement) if role.is_test and not _defines(statement) else statement
         is_below = is_below or remover.has_found
         if not _does_nothing(rest):

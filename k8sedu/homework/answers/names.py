@@ -37,7 +37,10 @@ def names_of(source: str) -> Names:
             top = symtable.symtable(source, "cell", "exec")
         except (SyntaxError, ValueError, RecursionError, MemoryError):
             return Names()
-    tables, gives, needs, tools = [top], set(), set(), set()
+    tables = [top]
+    gives = set()
+    needs = set()
+    tools = set()
     for table in tables:
         tables += table.get_children()
         for symbol in table.get_symbols():

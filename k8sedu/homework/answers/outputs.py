@@ -125,7 +125,8 @@ def _picture(name: str, kind: str, content: str) -> tuple[str, str]:
 
 def within_limit(pictures: Sequence[tuple[str, str]]) -> Pictures:
     """Return the pictures that fit within the size limit."""
-    kept, room = [], PICTURES_MAX
+    kept = []
+    room = PICTURES_MAX
     for name, content in pictures:
         if len(content) <= room:
             kept.append((name, content))

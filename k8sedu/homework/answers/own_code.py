@@ -61,7 +61,8 @@ def lenient(assignment: Assignment, submitted: Notebook) -> list[Piece]:
     """Return the code with the original locked cells first, and with the text cells that contain a
     missing answer. Nothing that the assignment has handed out replaces a name of the student's.
     """
-    known, called = places(assignment), asked(assignment)
+    known = places(assignment)
+    called = asked(assignment)
     pieces = list(_pieces(assignment, submitted))
     missing = frozenset().union(*called.values()) - _bound(
         piece for piece in pieces if not piece.is_text or piece.is_answer
@@ -71,7 +72,8 @@ def lenient(assignment: Assignment, submitted: Notebook) -> list[Piece]:
         for piece in pieces
         if not piece.is_text or piece.is_answer or names_of(piece.source).gives & missing
     ]
-    bound, code = _bound(pieces), list(_locked(known, submitted))
+    bound = _bound(pieces)
+    code = list(_locked(known, submitted))
     for piece in pieces:
         source = piece.source
         if piece.role and is_trusted(piece.role):
@@ -128,7 +130,8 @@ def _pieces(assignment: Assignment, submitted: Notebook) -> Iterator[Piece]:
     """Yield the locked cells that the student has deleted, then all cells from top to bottom."""
     known = places(assignment)
     direct = {name for name, test in assignment.splits.items() if test.live and test.live.direct}
-    found, read = known.of_all(submitted), code_for_a_person(known, submitted)
+    found = known.of_all(submitted)
+    read = code_for_a_person(known, submitted)
     kept = [
         known.cells[place]
         for cell, place in zip(submitted.cells, found, strict=True)
@@ -158,11 +161,13 @@ def _pieces(assignment: Assignment, submitted: Notebook) -> Iterator[Piece]:
         elif role and (is_trusted(role) or role.is_test):
             yield from _of_given(role, copy_of(cell.source, released, role), name)
         else:
-            source, module = runnable(cell.source), written_module(cell.source)
+            source = runnable(cell.source)
+            module = written_module(cell.source)
             is_stub = role is not None and (is_untouched or _is_same_code(source, released))
             draws = known.cells[read[number]].grade_id if number in read else ""
             if not (is_stub and role and role.is_manual):
-                own, typed = "" if is_stub else source, (count, cell.source)
+                own = "" if is_stub else source
+                typed = (count, cell.source)
                 ran = ran_without_error(submitted.data["cells"][number - 1])
                 yield Piece(name, source, own, role, draws=draws, typed=typed, ran_at_home=ran)
                 yield Piece(name, module, module, role, is_text=True, draws=draws)

@@ -135,7 +135,8 @@ def places(assignment: Assignment) -> Places:
 @lru_cache(maxsize=4)  # the whole class shares one assignment
 def _places(content: bytes) -> Places:
     notebook = nb.parse(content)
-    cells, ids = notebook.cells, [str(raw.get("id") or "") for raw in notebook.data["cells"]]
+    cells = notebook.cells
+    ids = [str(raw.get("id") or "") for raw in notebook.data["cells"]]
     texts = tuple(_handed_out(cell) for cell in cells)
     numbered = list(enumerate(cells))
     names = {
@@ -161,9 +162,9 @@ def _places(content: bytes) -> Places:
         cells,
         texts,
         names,
-        {name: number for number, name in enumerate(ids) if name},
-        by_text,
-        lines,
+        ids={name: number for number, name in enumerate(ids) if name},
+        by_text=by_text,
+        lines=lines,
     )
 
 

@@ -145,17 +145,17 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
     answered = {*manual, *(name for name, _ in chosen)}
     files = {**files_of(submitted), **models.guard_files(files_of(assignment.notebook))}
     return Prepared(
-        with_local_paths(cells, files) if is_lenient else tuple(cells),
-        tuple(piece.name for piece in code),
-        manual,
-        (*_notes(submitted, known, answered, is_same=is_same), *_notes_on_pictures(manual)),
-        (*_flags(assignment, submitted), *describe_borrowing(assignment, own_texts)),
-        (*chosen, *_modules(assignment, submitted)),
-        dict(_places_of_tests(assignment, code)),
-        tuple(_share(piece, assignment) for piece in code),
-        limits_of(assignment.notebook),
-        files,
-        {
+        cells=with_local_paths(cells, files) if is_lenient else tuple(cells),
+        names=tuple(piece.name for piece in code),
+        manual=manual,
+        notes=(*_notes(submitted, known, answered, is_same=is_same), *_notes_on_pictures(manual)),
+        flags=(*_flags(assignment, submitted), *describe_borrowing(assignment, own_texts)),
+        code=(*chosen, *_modules(assignment, submitted)),
+        after=dict(_places_of_tests(assignment, code)),
+        shares=tuple(_share(piece, assignment) for piece in code),
+        limits=limits_of(assignment.notebook),
+        files=files,
+        plots={
             name: span
             for name, span in plots(code).items()
             if name in manual and not manual[name].pictures
@@ -265,7 +265,8 @@ def _notes(
         {cell.grade_id for cell in submitted.cells if cell.grade_id and cell.grade_id not in known}
     )
     if strangers and is_same:
-        name, more = strangers[0], len(strangers) - 1
+        name = strangers[0]
+        more = len(strangers) - 1
         several = told(
             f"{name} and {plural(more, 'more cell')} belong to another assignment",
             f"{name} 和另外 {more} 个单元属于别的作业",
@@ -291,7 +292,8 @@ def _notes_on_pictures(manual: Mapping[str, Written]) -> Iterable[str]:
 
 def _flags(assignment: Assignment, submitted: Notebook) -> Iterable[str]:
     """Return notes on the notebook for the grader."""
-    homework, answers = submitted.homework, assignment.answers
+    homework = submitted.homework
+    answers = assignment.answers
     for cell in submitted.cells:
         if cell.grade_id in answers and USES_MODELS.search(cell.source):
             yield (

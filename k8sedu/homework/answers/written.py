@@ -175,7 +175,8 @@ def _joined(parts: Sequence[Part]) -> Written:
 
 
 def _parts(assignment: Assignment, known: Places, submitted: Notebook) -> Iterator[Part]:
-    is_same, last = submitted.homework.get("edition") in (None, "", assignment.edition), -1
+    is_same = submitted.homework.get("edition") in (None, "", assignment.edition)
+    last = -1
     answers = {
         name: known.names[answer] for answer, names in asked(assignment).items() for name in names
     }

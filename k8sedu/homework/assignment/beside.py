@@ -40,8 +40,10 @@ from k8sedu.homework.assignment.notebook import Notebook, NotebookError, visible
 from k8sedu.host.files import write_whole
 from k8sedu.language import plural
 
-BYTES_MAX, FILES_MAX = 10_000_000, 100
-KEY, HIDDEN_KEY = "beside", "beside_hidden"
+BYTES_MAX = 10_000_000
+FILES_MAX = 100
+KEY = "beside"
+HIDDEN_KEY = "beside_hidden"
 OTHERS = re.compile(
     r"\._.*|\.DS_Store|\.git.*|\.ipynb_checkpoints|\.venv|__pycache__|__MACOSX"
     r"|.*\.(?:ipynb(?:\..*)?|secret|pyc)|.*_misconceptions\.py|(?:timestamp|late)\.txt"
@@ -162,7 +164,8 @@ def reachable(notebook: Notebook | None) -> Iterator[None]:
         yield
         return
     folder = _Folder(notebook.content).name
-    before, path = {*sys.modules}, [*sys.path]
+    before = {*sys.modules}
+    path = [*sys.path]
     sys.path.insert(0, folder)
     try:
         with chdir(folder):
@@ -325,7 +328,8 @@ def _contents(found: Mapping[str, Path], *, besides: Mapping[str, bytes] = {}) -
 
 def _names(text: str, path: Path, name: str) -> bool:
     """Return True if a text names a file or a folder, or imports it."""
-    stem, is_folder = name.removesuffix(".py"), path.is_dir()
+    stem = name.removesuffix(".py")
+    is_folder = path.is_dir()
     if stem not in text:
         return False
     if name.endswith(".ipynb"):

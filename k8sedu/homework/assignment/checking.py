@@ -93,7 +93,9 @@ class Answer:
         *,
         test: str = "",
     ) -> None:
-        self.name, self.arguments, self.path = name, arguments, path
+        self.name = name
+        self.arguments = arguments
+        self.path = path
         self.test = test
         """The grade_id of the cell with the check, and the check's number."""
         self.is_labelled = bool(path)
@@ -301,7 +303,9 @@ def check(
     elif ledger.records_only:
         answer = call if isinstance(call, Answer) else call()
         answer.is_labelled = answer.is_labelled or judge.reads_labels
-        ledger.claims.append(Claim(label, answer, judge, hint, weight, line))
+        ledger.claims.append(
+            Claim(label, call=answer, judge=judge, hint=hint, weight=weight, line=line)
+        )
     else:
         ledger.findings.append(ask(label, call, judge, hint=hint, weight=weight))
     return None
@@ -348,7 +352,8 @@ def earned(question: str, points: float) -> Earned:
             " check(…) above it"
         )
     ledger.earned.append((question, points))
-    findings, ledger.findings = without_constants(with_blame(ledger.findings)), []
+    findings = without_constants(with_blame(ledger.findings))
+    ledger.findings = []
     if not ledger.records_only:
         ledger.asked[question] = Asked(findings, _source_of_this_cell())
     return Earned.of(question, points, findings)
@@ -390,7 +395,8 @@ def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 
     if judge.batch:
         arguments = as_text(judge.batch)
     draw = None
-    answer, result = "", Verdict()
+    answer = ""
+    result = Verdict()
     try:
         value = plain(_apart(call)() if callable(call) else call, is_labelled=judge.reads_labels)
     except AnswerError as error:
@@ -421,10 +427,17 @@ def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 
         result.fault,
         hint,
         weight,
-        Given(function, arguments, answer or result.fault, not result.fault, is_hidden, weight),
-        result.data,
-        draw,
-        result.results,
+        given=Given(
+            function,
+            arguments,
+            answer=answer or result.fault,
+            is_right=not result.fault,
+            is_hidden=is_hidden,
+            weight=weight,
+        ),
+        data=result.data,
+        draw=draw,
+        results=result.results,
     )
 
 
@@ -473,7 +486,8 @@ def ask_again(question: str) -> Report:
             f"the checks of {question!r} have not run yet; run the cell below the question"
             f" first{known}"
         )
-    source, shell = ledger.asked[question].source, _shell()
+    source = ledger.asked[question].source
+    shell = _shell()
     if source and shell is not None:
         exec(compile(source, f"<checks of {question}>", "exec"), shell.user_ns)
         ledger.asked[question] = ledger.asked[question]._replace(source=source)
@@ -544,7 +558,8 @@ class Earned(float):
     def of(cls, question: str, points: float, findings: tuple[Finding, ...]) -> Earned:
         """Return the points for these findings."""
         earned_points = cls(points_for(findings, points))
-        earned_points.report, earned_points.points = Report(question, findings), points
+        earned_points.report = Report(question, findings)
+        earned_points.points = points
         return earned_points
 
     def _repr_html_(self) -> str:

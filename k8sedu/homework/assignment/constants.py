@@ -84,7 +84,8 @@ def _why(found: list[Given]) -> Words | None:
 
 
 def _is_constant(found: list[Given]) -> bool:
-    questions, answers = {answer.arguments for answer in found}, {answer.answer for answer in found}
+    questions = {answer.arguments for answer in found}
+    answers = {answer.answer for answer in found}
     return len(questions) > 1 and len(answers) == 1 and not all(answer.is_right for answer in found)
 
 
@@ -109,7 +110,8 @@ def question_in(call: Callable[[], Any]) -> tuple[str, str]:
     >>> question_in(lambda: unearned([]))[0], question_in(lambda: IGNORES)
     ('unearned', ('', ''))
     """
-    code, names = call.__code__, call.__globals__
+    code = call.__code__
+    names = call.__globals__
     if not code.co_names or not callable(names.get(code.co_names[0])):
         return "", ""
     others = [names.get(name) for name in code.co_names[1:]]

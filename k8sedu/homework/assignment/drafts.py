@@ -200,7 +200,8 @@ def _named(language: str, head: str, source: str, *, line: int) -> dict[str, Any
             " q1-tests 4 points or ```text q1-why 2 points"
         )
     name, points, locked = match.groups()
-    is_test, is_fixed = name.endswith(CHECKS), bool(locked) or name == "setup"
+    is_test = name.endswith(CHECKS)
+    is_fixed = bool(locked) or name == "setup"
     if meant := _meant(name, source):
         raise AssignmentError(f"line {line} names a block {name}, expected {meant}")
     if is_test and not points:

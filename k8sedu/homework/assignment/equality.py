@@ -50,7 +50,8 @@ def is_same(met: Any, expected: Any, tolerance: float = TOLERANCE) -> bool:
         return bool(met == expected)
     if {"series", "table"} & {*kinds}:
         return difference(met, expected, tolerance) is None
-    number, right = _number(met), _number(expected)
+    number = _number(met)
+    right = _number(expected)
     if number is not None and right is not None:
         return _is_same_number(number, right, tolerance)
     if kinds == ("dict", "dict"):
@@ -137,7 +138,8 @@ def difference(met: Any, expected: Any, tolerance: float = TOLERANCE) -> Words |
     A list or an array has no labels, so it equals a Series whose labels only number the rows. A
     dict has labels, but no order.
     """
-    answer, right = _table(met), _table(expected)
+    answer = _table(met)
+    right = _table(expected)
     if right is None:
         assert answer, "one of the two is a table"
         return _from_plain(answer, expected, tolerance)
@@ -188,7 +190,8 @@ def _like(value: Any, table: _Table) -> _Table | None:
     }
     pairs = value["$dict"] if kind_of(value) else [[key, item] for key, item in value.items()]
     pairs = sorted(pairs, key=lambda pair: order.get(_text(pair[0]), len(order)))
-    labels, items = [label for label, _ in pairs], [item for _, item in pairs]
+    labels = [label for label, _ in pairs]
+    items = [item for _, item in pairs]
     if table.is_column:
         return _Table([None], labels, [_cells(items)], is_column=True)
     if all(type(item) is list and len(item) == len(items[0]) for item in items):
@@ -233,7 +236,8 @@ def has_same_rows(met: Any, expected: Any) -> bool:
     """Return True if two DataFrames have the same columns and the same rows, in any order. The
     labels of the rows are compared, too, unless they only number the rows.
     """
-    answer, right = _table(met), _table(expected)
+    answer = _table(met)
+    right = _table(expected)
     if answer is None or right is None or _in_columns(answer, right):
         return False
     labels = ([], []) if right.labels is None else ([answer.rows], [right.rows])
@@ -245,7 +249,8 @@ def has_same_rows(met: Any, expected: Any) -> bool:
 
 
 def _in_columns(met: _Table, expected: _Table) -> Words | None:
-    names, wanted = [*map(_text, met.columns)], [*map(_text, expected.columns)]
+    names = [*map(_text, met.columns)]
+    wanted = [*map(_text, expected.columns)]
     if names == wanted:
         return None
     for column, name in zip(expected.columns, wanted, strict=True):

@@ -116,7 +116,8 @@ class Equals(Judge):
     """Accepts only this value, with the same type in every item; floats have a tolerance."""
 
     def __init__(self, expected: Any, tolerance: float = TOLERANCE) -> None:
-        self.expected, self.tolerance = plain(expected, is_labelled=True), tolerance
+        self.expected = plain(expected, is_labelled=True)
+        self.tolerance = tolerance
         self.reads_labels = type(self.expected) is dict or has_labels(self.expected)
 
     def fault(self, value: Any) -> str:
@@ -137,7 +138,8 @@ class Equals(Judge):
             return ()
         if max(len(in_full(value)), len(in_full(self.expected))) <= SHOWN_MAX:
             return ()
-        met, expected = _items(value), _items(self.expected)
+        met = _items(value)
+        expected = _items(self.expected)
         rows = [
             (str(key), *(shown(side[key]) if key in side else "–" for side in (met, expected)))
             for key in met | expected
@@ -181,7 +183,8 @@ class CloseTo(Judge):
     """Accepts a number close to the expected one."""
 
     def __init__(self, expected: float, within: float) -> None:
-        self.expected, self.within = expected, within
+        self.expected = expected
+        self.within = within
 
     def fault(self, value: Any) -> str:
         """Compare the two numbers with a tolerance."""

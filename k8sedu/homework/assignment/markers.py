@@ -201,7 +201,8 @@ def _marker(letters: str, *, is_loud: bool) -> str:
     if len(letters) > 30:
         return ""
     for cut in range(3, len(letters) - 2):
-        front, back = letters[:cut], letters[cut:]
+        front = letters[:cut]
+        back = letters[cut:]
         for verb, noun in ((front, back), (back, front)) if is_loud else ((front, back),):
             if (side := _side(verb, is_loud=is_loud)) and (region := _region(noun)):
                 return f"{side} {region.name}"

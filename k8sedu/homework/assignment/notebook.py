@@ -215,7 +215,7 @@ def parse(content: bytes, *, name: str = "notebook") -> Notebook:
     cells = tuple(
         _cell(cell, f"{name}, cell {number}") for number, cell in enumerate(data["cells"], 1)
     )
-    return Notebook(name, cells, data, digest_of(content), content)
+    return Notebook(name, cells, data, digest=digest_of(content), content=content)
 
 
 def _data(content: bytes, name: str) -> Any:
@@ -266,7 +266,8 @@ def _check_notebook(data: object, name: str) -> None:
 
 def _cell(cell: object, where: str) -> Cell:
     data = _mapping(cell)
-    kind, source = data.get("cell_type"), data.get("source", "")
+    kind = data.get("cell_type")
+    source = data.get("source", "")
     text = "".join(map(str, source)) if isinstance(source, list) else source
     if kind not in ("code", "markdown", "raw") or not isinstance(text, str):
         raise NotebookError(
@@ -274,8 +275,10 @@ def _cell(cell: object, where: str) -> Cell:
             " as source"
         )
     metadata = _mapping(data.get("metadata"))
-    nbgrader, own = _mapping(metadata.get("nbgrader")), _mapping(metadata.get("k8sedu"))
-    points, grade_id = nbgrader.get("points", 0), nbgrader.get("grade_id", "")
+    nbgrader = _mapping(metadata.get("nbgrader"))
+    own = _mapping(metadata.get("k8sedu"))
+    points = nbgrader.get("points", 0)
+    grade_id = nbgrader.get("grade_id", "")
     return Cell(
         kind,
         whole_text(text).replace("\r\n", "\n"),

@@ -68,7 +68,14 @@ def split_cells(
     for cell, live in lives(cells, known, older_asserts=older_asserts):
         hidden = tuple(region_lines(cell.source, HIDDEN))
         is_strict = live.has_older_asserts or not live.calls
-        yield Split(cell.grade_id, live.whole, live.answers, hidden, is_strict, live=live)
+        yield Split(
+            name=cell.grade_id,
+            code=live.whole,
+            answers=live.answers,
+            hidden=hidden,
+            is_strict=is_strict,
+            live=live,
+        )
 
 
 def split(source: str, *, name: str, trusted: Collection[str]) -> Split:

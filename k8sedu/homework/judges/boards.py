@@ -25,7 +25,16 @@ def draw_rows(rows: Sequence[Row], resources: tuple[str, ...], caption: str | Wo
     """Draw machines with their verdicts and scores."""
     board = Board(PLACING, resources, tuple(rows))
     bottom = 22 + 52 * len(rows)
-    area = Area(0, WIDTH, 22, bottom, WIDTH - 60, WIDTH - 60, WIDTH - 46, len(rows))
+    area = Area(
+        left=0,
+        right=WIDTH,
+        top=22,
+        bottom=bottom,
+        bars=WIDTH - 60,
+        narrow=WIDTH - 60,
+        scores=WIDTH - 46,
+        most=len(rows),
+    )
     shapes = tuple(draw_machines(board, rows, Hidden(), layout_in(area, board, rows, len(rows))))
     if resources[0] not in NAMES:  # a mere count has no capacity for a heading to name
         shapes = shapes[1:]

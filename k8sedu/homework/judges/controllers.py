@@ -194,7 +194,7 @@ class Case(NamedTuple):
 def _case(kind: str, given: Sequence[Document], names: str, finalizer: str = "") -> Case:
     files = tuple((f"{shop['metadata']['name']}.yaml", to_text(shop)) for shop in given[:2])
     foreign = tuple(given[0]["metadata"].get("finalizers", ()))
-    return Case(kind, names or NAMES[kind], files, finalizer, foreign)
+    return Case(kind, names=names or NAMES[kind], files=files, finalizer=finalizer, foreign=foreign)
 
 
 # -- stories ---------------------------------------------------------------------------------------

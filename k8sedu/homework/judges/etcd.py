@@ -94,10 +94,13 @@ def carry_out(lines: Iterable[str]) -> Story:
     Raises:
         CommandError: a line is not a command.
     """
-    server, now_ms = Server(), 0
+    server = Server()
+    now_ms = 0
     steps = []
     for line in (line.strip() for line in lines):
-        request, response, refusal = None, None, ""
+        request = None
+        response = None
+        refusal = ""
         wait = WAIT.fullmatch(line)
         if wait:
             now_ms += int(wait[1])
@@ -190,7 +193,8 @@ def holds(
             stored = story.value(key)
             met = None if stored is None else stored.value.decode("utf-8", "replace")
             if met != wanted:
-                left, right = _held(key, met), _held(key, wanted)
+                left = _held(key, met)
+                right = _held(key, wanted)
                 return told(
                     f"leaves {left.en}, expected {right.en}", f"最后是 {left.zh}，应为 {right.zh}"
                 )
@@ -220,7 +224,8 @@ def has(key: str, *, before: Iterable[str] = (), **fields: int) -> Judge:
         if stored is None:
             return told(f"ends without the key {key}", f"最后没有键 {key}，应当有")
         for name in (name for name, wanted in fields.items() if getattr(stored, name) != wanted):
-            met, wanted = getattr(stored, name), fields[name]
+            met = getattr(stored, name)
+            wanted = fields[name]
             return told(
                 f"leaves {key} with {name} {met}, expected {wanted}",
                 f"{key} 的 {name} 最后是 {met}，应为 {wanted}",
@@ -261,7 +266,8 @@ def refuses_none(*, before: Iterable[str] = ()) -> Judge:
         refused = [step for step in story.steps if step.refusal]
         if not refused:
             return ""
-        line, why = refused[0].line, refused[0].refusal
+        line = refused[0].line
+        why = refused[0].refusal
         return told(f"contains {line!r}, which is rejected: {why}", f"其中 {line!r} 被拒绝：{why}")
 
     return Commands(question, before=before)

@@ -290,7 +290,14 @@ class Examiner(Judge):
         is_explained = self._is_explained(wrong_indexes[0], value[wrong_indexes[0]])
         other_rules = self.exam.rules.keys() - {self.rule}
         exam_key = (id(self.exam), self._stream)
-        return Results(exam_key, self.rule, label, results, other_rules, is_explained)
+        return Results(
+            exam=exam_key,
+            rule=self.rule,
+            label=label,
+            results=results,
+            other_rules=other_rules,
+            is_explained=is_explained,
+        )
 
     def excerpt(self, value: Any) -> Any:
         """Return only the first difference: its arguments as text, and the student's value."""

@@ -75,7 +75,8 @@ class Placement(Judge):
     """Replays a placement, then checks one property of the result."""
 
     def __init__(self, cell: Cell, question: Callable[[Outcome], str]) -> None:
-        self.cell, self.question = cell, question
+        self.cell = cell
+        self.question = question
 
     def fault(self, value: Any) -> str:
         """Replay the placement, then check the property."""
@@ -103,7 +104,8 @@ def played(cell: Cell, value: Any) -> Outcome | str:
 
 
 def _booked(cell: Cell, value: Any) -> list[list[int]] | str:
-    machines, tasks = cell["machines"], cell["tasks"]
+    machines = cell["machines"]
+    tasks = cell["tasks"]
     if type(value) is not list or len(value) != len(tasks):
         return gave(
             value,
@@ -189,10 +191,13 @@ def place(cell: Cell, score: Score) -> list[int | None]:
     >>> place(cell, SCORES["best_fit"]), place(cell, SCORES["epvm"])
     ([1, 0], [0, None])
     """
-    free, chosen = [list(machine["free"]) for machine in cell["machines"]], list[int | None]()
+    free = [list(machine["free"]) for machine in cell["machines"]]
+    chosen = list[int | None]()
     known: list[dict[tuple[int, ...], float]] = [{} for _ in free]
     for request in cell["tasks"]:
-        kind, best, highest = tuple(request), None, float("-inf")
+        kind = tuple(request)
+        best = None
+        highest = float("-inf")
         for at, left in enumerate(free):
             if kind not in known[at]:
                 known[at][kind] = (
@@ -201,9 +206,11 @@ def place(cell: Cell, score: Score) -> list[int | None]:
                     else float("-inf")
                 )
             if known[at][kind] > highest:
-                best, highest = at, known[at][kind]
+                best = at
+                highest = known[at][kind]
         if best is not None:
-            free[best], known[best] = _minus(free[best], request), {}
+            free[best] = _minus(free[best], request)
+            known[best] = {}
         chosen.append(best)
     return chosen
 
@@ -247,7 +254,8 @@ def large_after_small(*, cores: int, machines: int, halves: int = 0) -> Cell:
     The machines are empty. They may be followed by `halves` half-full machines, which a first-fit
     scorer never uses.
     """
-    capacity, half = [cores, 4 * cores], [cores // 2, 2 * cores]
+    capacity = [cores, 4 * cores]
+    half = [cores // 2, 2 * cores]
     small = [[cores // 4, cores]] * max(machines, 2 * halves)
     free = machines - max(0, -(-(len(small) - 2 * halves) // 4))
     return _cell(
@@ -259,7 +267,8 @@ def two_shapes(*, cores: int) -> Cell:
     """Return a cell with one machine short of cores and one short of memory. Its first task needs
     cores; the second needs memory that only the first machine still has.
     """
-    sixteenth, capacity = cores // 16, [cores, 4 * cores]
+    sixteenth = cores // 16
+    capacity = [cores, 4 * cores]
     free = [[4 * sixteenth, 44 * sixteenth], [12 * sixteenth, 16 * sixteenth]]
     return _cell(
         [(capacity, amount) for amount in free],
@@ -271,7 +280,8 @@ def cores_and_gigabytes(*, cores: int) -> Cell:
     """Return a cell with one machine that has few cores but much memory, and one that is nearly
     empty. The first has more left if you add cores and gigabytes, the second if you add shares.
     """
-    unit, capacity = cores // 16, [cores, 4 * cores]
+    unit = cores // 16
+    capacity = [cores, 4 * cores]
     free = [[unit, 56 * unit], [16 * unit, 36 * unit]]
     return _cell(
         [(capacity, amount) for amount in free], [[unit, 4 * unit], [16 * unit, 36 * unit]]
@@ -313,13 +323,15 @@ def enough(cell: Cell) -> int:
 
 
 def _drawn(random: Random, machines: int) -> Cell:
-    capacity, spare = [16, 64], ([2, 7, 30, 60], [9, 16, 6, 24])
+    capacity = [16, 64]
+    spare = ([2, 7, 30, 60], [9, 16, 6, 24])
     bounds = [random.choice(spare) if random.random() < 0.8 else None for _ in range(machines)]
     free = [
         capacity if bound is None else [random.randrange(*bound[:2]), random.randrange(*bound[2:])]
         for bound in bounds
     ]
-    small, large = ((4, 4), (1, 12), (3, 2), (2, 8)), ((8, 32), (4, 16))
+    small = ((4, 4), (1, 12), (3, 2), (2, 8))
+    large = ((8, 32), (4, 16))
     tasks = [random.choice(small) for _ in range(5 * machines // 2)] + [
         random.choice(large) for _ in range(2 * machines)
     ]
@@ -403,7 +415,8 @@ def offered(
     master.decline(first.offer_id, now_ms=0)
     second = master.offers(now_ms=0)[0]
     master.accept(second.offer_id, {"new": _amount(launched)}, now_ms=0)
-    third, fourth = master.offers(now_ms=1), master.offers(now_ms=6_000)
+    third = master.offers(now_ms=1)
+    fourth = master.offers(now_ms=6_000)
     return [
         first.framework,
         second.framework,
@@ -417,7 +430,8 @@ class Listed(Judge):
     """
 
     def __init__(self, possible: Sequence[Any], count: int) -> None:
-        self.possible, self.count = list(possible), count
+        self.possible = list(possible)
+        self.count = count
 
     def fault(self, value: Any) -> str:
         """Check the length and each item."""
@@ -425,10 +439,8 @@ class Listed(Judge):
             return gave(
                 value, Words(f"a list of {plural(self.count, 'item')}", f"{self.count} 项的列表")
             )
-        strange, possible = (
-            [item for item in value if item not in self.possible],
-            ", ".join(map(shown, self.possible)),
-        )
+        strange = [item for item in value if item not in self.possible]
+        possible = ", ".join(map(shown, self.possible))
         if not strange:
             return ""
         met = shown(strange[0])
@@ -531,11 +543,12 @@ def admitted(jobs: Sequence[Sequence[Any]], grants: Mapping[str, Mapping[str, in
     [True, False, True, True]
     """
     rows = [
-        Grant(user, int(priority), _cores(cores), 0, 1)
+        Grant(user, priority=int(priority), amount=_cores(cores), from_s=0, until_s=1)
         for user, grant in grants.items()
         for priority, cores in grant.items()
     ]
-    quota, answers = Quota(rows), list[bool]()
+    quota = Quota(rows)
+    answers = list[bool]()
     for number, (user, priority, cores) in enumerate(jobs):
         job = BorgJob(f"job-{number}", user, Resources(cores * 1000), priority=priority)
         answers.append(not quota.why_not(job, now_s=0))

@@ -54,7 +54,10 @@ class Manifest(Judge):
         question: Callable[[ApiObject], str] = lambda _: "",
         draw: Callable[[ApiObject], str] = lambda _: "",
     ) -> None:
-        self.given, self.may_change, self.question, self.draw = given, may_change, question, draw
+        self.given = given
+        self.may_change = may_change
+        self.question = question
+        self.draw = draw
 
     def fault(self, value: Any) -> str:
         """Read the manifest, compare it with the given one, then check the property."""

@@ -28,7 +28,8 @@ NAMES = ("blog", "cart", "feed", "mail", "news", "shop", "wiki")
 
 def host_with_ports(random: Random) -> dict[str, dict[str, Any]]:
     """Return three containers with different ports. The last one has no published port."""
-    names, listens = random.sample(NAMES, 3), random.sample(range(3_000, 4_000), 3)
+    names = random.sample(NAMES, 3)
+    listens = random.sample(range(3_000, 4_000), 3)
     published = [*random.sample(range(8_001, 9_000), 2), None]
     return {
         name: {"address": f"172.17.0.{at}", "listens": port, "published": outer}

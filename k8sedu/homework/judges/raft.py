@@ -110,7 +110,9 @@ def play(text: str, table: Table, *, has_steps: bool = True) -> Played | Unreada
         trace = retell(actions, lambda: group) if has_steps else _without_steps(actions, group)
         broken = group.violation.name if group.violation else ""
         commands = tuple(action.text for action in group.actions if action.kind == "propose")
-        return Played(actions, _idle(actions, group), trace, broken, commands)
+        return Played(
+            actions, idle=_idle(actions, group), trace=trace, broken=broken, commands=commands
+        )
     except (K8sEduError, ValueError, RecursionError) as error:
         return Unreadable(Words(f"cannot be run: {error}", f"无法执行：{error}"))
 
@@ -150,7 +152,9 @@ class Schedule(Judge):
         has_steps: bool = True,
         crashes: str = "",
     ) -> None:
-        self.table, self.question, self.has_steps = table, question, has_steps
+        self.table = table
+        self.question = question
+        self.has_steps = has_steps
         self.crashes = crashes
         """The only server that may crash; empty if all may."""
 
@@ -430,7 +434,9 @@ class Timers(Judge):
     def __init__(
         self, size: int, delay_ms: tuple[float, float], question: Callable[[list[Elections]], str]
     ) -> None:
-        self.size, self.delay_ms, self.question = size, delay_ms, question
+        self.size = size
+        self.delay_ms = delay_ms
+        self.question = question
 
     def fault(self, value: Any) -> str:
         """Simulate, then check the property."""
@@ -481,7 +487,9 @@ class Timers(Judge):
         return _election_film(self.size, self.delay_ms, timeouts_ms, seeds[0])
 
 
-TIMEOUT_MS_MIN, TIMEOUT_MS_MAX, RATIO_MAX = 10, 20_000, 20
+TIMEOUT_MS_MIN = 10
+TIMEOUT_MS_MAX = 20_000
+RATIO_MAX = 20
 ELECTION_DELAYS = 3
 """An election takes three messages: the request, the vote, and the first heartbeat."""
 PATIENT_DELAYS = 15
@@ -521,7 +529,8 @@ def are_timeouts(value: Any, most_ms: int = TIMEOUT_MS_MAX) -> bool:
     """
     if type(value) is not list or len(value) != 2 or not all(type(item) is int for item in value):
         return False
-    low, high = int(value[0]), int(value[1])
+    low = int(value[0])
+    high = int(value[1])
     return TIMEOUT_MS_MIN <= low < high <= min(most_ms, RATIO_MAX * low)
 
 
@@ -551,7 +560,8 @@ def one_leader_per_term(*, size: int, delay_ms: tuple[float, float], runs_min: i
 
     def question(runs: list[Elections]) -> str:
         good = sum(run.terms == run.leaders > 0 for run in runs)
-        wasted, most = len(runs) - good, len(runs) - runs_min
+        wasted = len(runs) - good
+        most = len(runs) - runs_min
         english = (
             f"wastes a term in {wasted} of {plural(len(runs), 'run')}, expected at most {most}"
         )

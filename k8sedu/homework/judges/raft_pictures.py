@@ -169,9 +169,16 @@ def draw_next_index(yours: Any, right: str, given: Mapping[str, Any], next_index
     """Draw the logs of question 4 before and after the leader's next AppendEntries."""
     a, b, c = range(given["term"], given["term"] + 3)
     log = tuple(Entry(term, at, "no_op", "") for at, term in enumerate((a, a, b, b, c, c), 1))
-    follower = State("n2", c, None, log[:3], 0)
+    follower = State(name="n2", current_term=c, voted_for=None, log=log[:3], commit_index=0)
     previous = log[next_index - 2]
-    request = AppendRequest(c, "n1", previous.index, previous.term, log[previous.index :], 0)
+    request = AppendRequest(
+        term=c,
+        leader_id="n1",
+        prev_log_index=previous.index,
+        prev_log_term=previous.term,
+        entries=log[previous.index :],
+        leader_commit=0,
+    )
     decision = decide(follower, request)
     rows = {
         told("leader", "领导者"): log,

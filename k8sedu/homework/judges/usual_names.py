@@ -33,7 +33,8 @@ def renamed(texts: Iterable[str], names: Mapping[str, str]) -> tuple[str, ...] |
         texts: commands, manifests or lines of a scenario.
         names: old name → new name.
     """
-    pairs, back = tuple(names.items()), tuple((new, old) for old, new in names.items())
+    pairs = tuple(names.items())
+    back = tuple((new, old) for old, new in names.items())
     found = []
     for text in texts:
         new = _replaced(text, pairs)

@@ -90,10 +90,17 @@ APPEND_CHECKS = [
 def picture(question: str) -> Picture:
     """Draw one call of the function of "q1" or "q2", without its result."""
     log = tuple(Entry(term, index, "normal", "") for index, term in enumerate((1, 1, 2, 2), 1))
-    state = State("n2", 4, None, log, 1)
+    state = State(name="n2", current_term=4, voted_for=None, log=log, commit_index=1)
     if question == "q1":
         title = Words("Does n2 vote for n1?", "n2 会投票给 n1 吗？")
         return Picture(draw_call(state, VoteRequest(4, "n1", 3, 3)), title, TERMS)
-    request = AppendRequest(4, "n1", 2, 1, (Entry(3, 3, "normal", ""),), 4)
+    request = AppendRequest(
+        term=4,
+        leader_id="n1",
+        prev_log_index=2,
+        prev_log_term=1,
+        entries=(Entry(3, 3, "normal", ""),),
+        leader_commit=4,
+    )
     title = Words("What does n2 store and commit?", "n2 会存入和提交什么？")
     return Picture(draw_call(state, request), title, LEGEND)

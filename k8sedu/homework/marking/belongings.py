@@ -20,8 +20,10 @@ from k8sedu.homework.record.store import Store
 from k8sedu.homework.submissions.roster import Entry
 from k8sedu.homework.submissions.sources import KEPT
 
-ASSIGNMENT, SUBMISSION = "part of the assignment", "a submission"
-CLASS_LIST, SECRET = "the class list", "the course's secret"
+ASSIGNMENT = "part of the assignment"
+SUBMISSION = "a submission"
+CLASS_LIST = "the class list"
+SECRET = "the course's secret"
 
 
 def list_run_inputs(

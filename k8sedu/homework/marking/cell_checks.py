@@ -98,7 +98,14 @@ def _summarize_answer(
 ) -> Given:
     name = "" if claim.call.arguments is None else claim.call.name
     answer = call_result.fault or as_text(call_result.value)
-    return Given(name, json.dumps(claim.call.arguments), answer, not fault, is_hidden, claim.weight)
+    return Given(
+        function=name,
+        arguments=json.dumps(claim.call.arguments),
+        answer=answer,
+        is_right=not fault,
+        is_hidden=is_hidden,
+        weight=claim.weight,
+    )
 
 
 def _shorten_call(call: str) -> str:

@@ -31,7 +31,10 @@ def task_of(assignment: Assignment, submission: Submission, settings: Settings) 
     """Return the task for one submission. Its files are read here, so workers do not need access to
     the disk.
     """
-    content, fault, file, remarks = None, submission.fault, "notebook", submission.remarks
+    content = None
+    fault = submission.fault
+    file = "notebook"
+    remarks = submission.remarks
     if submission.path is not None:
         file = submission.path.name
         try:

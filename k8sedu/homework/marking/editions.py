@@ -149,7 +149,8 @@ def _find_instructor_file(store: Store) -> Path | None:
     """Return the instructor's notebook of the last call, or its copy if the file is gone. Return
     None for the course's own assignments.
     """
-    recorded_path, copy_path = store.rule.get("notebook", ""), store.folder / sources.KEPT
+    recorded_path = store.rule.get("notebook", "")
+    copy_path = store.folder / sources.KEPT
     is_built_in = store.assignment in sources.own()
     path = store.folder / recorded_path if recorded_path else Path(f"{store.assignment}.ipynb")
     if not copy_path.is_file() or (is_built_in and not recorded_path):

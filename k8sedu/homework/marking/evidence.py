@@ -172,13 +172,13 @@ def collect(
         for is_wanted, position in ((False, first - 1), (True, last))
     )
     job = sandbox.Job(
-        _build_sandbox_cells(prepared, limits),
-        (*visible_calls, *plots),
-        {"given": given},
-        (),
-        files,
-        prepared.restores_given,
-        prepared.is_for_ipython,
+        cells=_build_sandbox_cells(prepared, limits),
+        calls=(*visible_calls, *plots),
+        given={"given": given},
+        later=(),
+        files=files,
+        restores_given=prepared.restores_given,
+        needs_ipython=prepared.is_for_ipython,
         # without a sandbox, an honest `!pip uninstall` or `!docker rm` would change this machine
         starts_programs=prepared.is_for_ipython and not unsandboxed,
     )
@@ -199,13 +199,13 @@ def collect(
         )
     )
     return Evidence(
-        results,
-        tuple(_describe_exit(outcome)),
-        tuple(flags),
-        outcome.sandboxed,
-        outcome.cells,
-        tuple(_describe_failed_cells(outcome, prepared.cells)),
-        dict(zip(prepared.plots, map(_extract_pictures, figure_answers), strict=True)),
+        found=results,
+        notes=tuple(_describe_exit(outcome)),
+        flags=tuple(flags),
+        sandboxed=outcome.sandboxed,
+        cells=outcome.cells,
+        cell_notes=tuple(_describe_failed_cells(outcome, prepared.cells)),
+        pictures=dict(zip(prepared.plots, map(_extract_pictures, figure_answers), strict=True)),
     )
 
 
@@ -222,7 +222,13 @@ def _build_sandbox_cells(prepared: Prepared, limits: sandbox.Limits) -> tuple[sa
     """Return the cells for the sandbox, each with its time limit."""
     seconds = (limits.cell_s * share if share < 1 else 0 for share in prepared.shares)
     return tuple(
-        sandbox.Cell(name, source, limit_s, count, name in prepared.ran_at_home)
+        sandbox.Cell(
+            id=name,
+            source=source,
+            seconds=limit_s,
+            number=count,
+            ran_at_home=name in prepared.ran_at_home,
+        )
         for name, source, limit_s, (count, _) in zip(
             prepared.names, prepared.cells, seconds, prepared.typed, strict=True
         )

@@ -176,11 +176,11 @@ def _run_with_tests(
     return Examined(
         prepared,
         conversation.asked,
-        results_by_key,
-        evidence,
-        given,
-        rerun,
-        frozenset(conversation.doubts),
+        found=results_by_key,
+        evidence=evidence,
+        given=given,
+        converse=rerun,
+        doubts=frozenset(conversation.doubts),
     )
 
 

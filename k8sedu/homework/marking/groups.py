@@ -74,7 +74,9 @@ def read_groups(
         raise RosterError(str(error)) from None
     for guess in saved_table.notes:
         note(guess)
-    directory, seen_ids, previous_group = Directory(students), set(), ""
+    directory = Directory(students)
+    seen_ids = set()
+    previous_group = ""
     groups: dict[str, list[str]] = defaultdict(list)
     is_first = folded(next(filter(None, table.header))) in map(
         folded, (GROUP.name, *GROUP_HEADERS)

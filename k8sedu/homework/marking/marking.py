@@ -299,12 +299,12 @@ def _make_empty_result(
     )
     return Result(
         task.student,
-        assignment.name,
-        assignment.edition,
-        status,
-        questions,
-        notes,
-        flags,
+        assignment=assignment.name,
+        edition=assignment.edition,
+        status=status,
+        questions=questions,
+        notes=notes,
+        flags=flags,
         max=assignment.points,
         submission=nb.digest_of(task.content or b""),
         sandboxed=not task.settings.unsandboxed,
@@ -404,7 +404,8 @@ def _last_place(prepared: Prepared, *questions: Question) -> int:
 
 
 def _mark_attempt(assignment: Assignment, submitted: Notebook, examined: Examined) -> Result:
-    prepared, evidence = examined.prepared, examined.evidence
+    prepared = examined.prepared
+    evidence = examined.evidence
     seconds_by_question = estimate_time_spent(
         submitted.data,
         {
@@ -420,17 +421,17 @@ def _mark_attempt(assignment: Assignment, submitted: Notebook, examined: Examine
         for question in assignment.questions
     )
     return Result(
-        "",
-        assignment.name,
-        assignment.edition,
-        "graded",
-        questions,
-        (
+        student="",
+        assignment=assignment.name,
+        edition=assignment.edition,
+        status="graded",
+        questions=questions,
+        notes=(
             *prepared.notes,
             *map(strip_volatile_text, _select_cell_notes(assignment, examined, questions)),
             *evidence.notes,
         ),
-        (*prepared.flags, *evidence.flags),
+        flags=(*prepared.flags, *evidence.flags),
         submission=submitted.digest,
         sandboxed=evidence.sandboxed,
         max=assignment.points,
@@ -477,7 +478,9 @@ def _mark_question(
         (name, round(sum(check.points for check in cell_results), 2))
         for name, cell_results in judged_cells.items()
     )
-    return QuestionResult(question.id, question.title, question.points, results, manual, tests)
+    return QuestionResult(
+        question.id, question.title, max=question.points, checks=results, manual=manual, tests=tests
+    )
 
 
 def _collect_manual_answer(

@@ -27,7 +27,8 @@ def faults(
     Raises:
         AssignmentError, SplitError: the assignment does not work with one of these seeds.
     """
-    is_unsafe, reported = not has_sandbox() if unsandboxed is None else unsandboxed, set()
+    is_unsafe = not has_sandbox() if unsandboxed is None else unsandboxed
+    reported = set()
     for seed in seeds:
         examined = examine(
             assignment, assignment.notebook, student=REFERENCE[0], seed=seed, unsandboxed=is_unsafe

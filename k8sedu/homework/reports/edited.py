@@ -60,10 +60,8 @@ def edited(grades: Path, results: Iterable[Result], older: Older = lambda _: ())
         table = Table(read_saved(grades, columns).lines, columns, where=grades.name, least=1)
     except (OSError, TableError, TextInputError):
         return
-    people, rows = (
-        Directory(map(Student, marks)),
-        [(line, row) for line, row in table if isinstance(row, dict)],
-    )
+    people = Directory(map(Student, marks))
+    rows = [(line, row) for line, row in table if isinstance(row, dict)]
     known_rows = [(line, row, people.find(as_written(row["student"]))) for line, row in rows]
     for line, row, student in known_rows:
         changes = (

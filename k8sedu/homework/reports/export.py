@@ -74,7 +74,9 @@ def of_class(
     `before` is the class list used for grading. A later export of the list may have different
     columns, and therefore different ids.
     """
-    people, own, strangers = Directory(students), [], []
+    people = Directory(students)
+    own = []
+    strangers = []
     earlier = {student.id: student for student in before}
     for result in results:
         student = people.find(result.student) or people.same(earlier.get(result.student))
@@ -153,7 +155,8 @@ def gradescope(result: Result) -> dict[str, Any]:
 
 
 def _tests(question: QuestionResult) -> Iterable[dict[str, Any]]:
-    hidden, lost = 0, []
+    hidden = 0
+    lost = []
     now = visible_part(question._replace(hand=None)).checks
     for number, (check, shown) in enumerate(zip(question.checks, now, strict=True), 1):
         hidden += check.hidden
@@ -203,7 +206,8 @@ def canvas(results: Iterable[Result], students: Sequence[Student] = (), *, colum
     Canvas creates a new assignment. If the class list is Canvas's own gradebook, the table has the
     ids that Canvas uses.
     """
-    rows, people = list(results), Directory(students)
+    rows = list(results)
+    people = Directory(students)
     name = column or (rows[0].assignment if rows else "homework")
     out = [
         ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", name],
@@ -221,7 +225,8 @@ def moodle(results: Iterable[Result], students: Sequence[Student] = ()) -> str:
     """Return a table for Moodle's grade import: user name, email, ID number, grade and a comment.
     During the import, Moodle asks you to map the columns.
     """
-    rows, people = list(results), Directory(students)
+    rows = list(results)
+    people = Directory(students)
     head = f"{rows[0].assignment} (max {_number(_most(rows))})" if rows else "grade"
     has_numbers = any(student.others.get("number") for student in students)
     out = [["username", "email", *(["idnumber"] if has_numbers else []), head, "feedback"]]
@@ -273,7 +278,8 @@ def blackboard(
     `column` is its header as downloaded from Blackboard, with its number: "Raft [Total Pts: 60
     Score] |12345".
     """
-    rows, people = list(results), Directory(students)
+    rows = list(results)
+    people = Directory(students)
     out = [["Username", column or (rows[0].assignment if rows else "homework")]]
     for result in rows:
         student = people.find(result.student) or Student(result.student)

@@ -309,10 +309,8 @@ def _section(
     """Return the section of one question: its text, the answer, what the answer did, and the points
     that it earned.
     """
-    question, code = (
-        next(question for question in assignment.questions if question.id == result.id),
-        dict((*whole.code, *whole.as_typed)),
-    )
+    question = next(question for question in assignment.questions if question.id == result.id)
+    code = dict((*whole.code, *whole.as_typed))
     notes = [
         *([reason(result.id, result.hand, lang)] if result.hand else []),
         *(note for note in whole.notes if _concerns(note, question)),

@@ -90,7 +90,8 @@ def _write(book: Any, result: Result, student: Student, name: str) -> None:
                 manual,
                 auto is None and manual is None,
             )
-            grade.extra_credit, extra = extra, 0.0
+            grade.extra_credit = extra
+            extra = 0.0
         for answer in question.manual:
             if answer.comment:
                 note = book.find_comment(answer.id, result.assignment, name, result.student)

@@ -17,5 +17,6 @@ def hybrid_in_shares(
     after = [
         (have - need) / whole for have, need, whole in zip(free, request, capacity, strict=True)
     ]
-    left, was = sum(after) / 2, sum(before) / 2
+    left = sum(after) / 2
+    was = sum(before) / 2
     return 1 - left - (left - min(after)) + (was - min(before))

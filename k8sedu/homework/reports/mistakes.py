@@ -75,7 +75,8 @@ def same_for_all(assignment: Assignment) -> frozenset[str]:
 
 def _all_needs(names: frozenset[str], needs: Mapping[str, frozenset[str]]) -> frozenset[str]:
     """Return these names, and all names on which their values depend."""
-    found, new = frozenset[str](), names
+    found = frozenset[str]()
+    new = names
     while new:
         found |= new
         new = frozenset().union(*(needs.get(name, frozenset()) for name in new)) - found

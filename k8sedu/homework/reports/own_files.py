@@ -113,7 +113,8 @@ def exported(rows: Sequence[Sequence[str]], store: Store) -> Kind:
     """
 
     def has_form(data: bytes) -> bool:
-        old, new = _rows(data), [[str(harmless(cell)) for cell in row] for row in rows]
+        old = _rows(data)
+        new = [[str(harmless(cell)) for cell in row] for row in rows]
         marks = _marks(store)
         return (
             len(old) > 1

@@ -131,7 +131,8 @@ def report(
 
 def _list_claims(assignment: Assignment, language: str) -> dict[str, list[Claim]]:
     """Map each question to its checks in one language."""
-    names, splits = assignment.namespace(student=REFERENCE[0], seed=REFERENCE[1]), assignment.splits
+    names = assignment.namespace(student=REFERENCE[0], seed=REFERENCE[1])
+    splits = assignment.splits
     with speaking(language):
         return {
             question.id: [
@@ -144,29 +145,28 @@ def _list_claims(assignment: Assignment, language: str) -> dict[str, list[Claim]
 
 
 def _row(title: str, answers: Sequence[QuestionResult], missed: Missed | None) -> Row:
-    first, unread = (
-        answers[0],
-        sum(
-            answer.hand is None and any(text.points is None for text in answer.manual)
-            for answer in answers
-        ),
+    first = answers[0]
+    unread = sum(
+        answer.hand is None and any(text.points is None for text in answer.manual)
+        for answer in answers
     )
     most = sum(check.max for check in first.checks) if unread else first.max
     points = [answer.auto if unread else answer.points for answer in answers] if most else []
-    full, none = sum(point >= most for point in points), sum(point <= 0 for point in points)
+    full = sum(point >= most for point in points)
+    none = sum(point <= 0 for point in points)
     spent = [answer.spent_s / 60 for answer in answers if answer.spent_s]
     return Row(
         first.id,
         title,
-        round(most, 2),
-        fmean(points) if points else 0,
-        full,
-        len(points) - full - none,
-        none,
-        missed,
-        median(spent) if spent else None,
-        None if unread else _words(answers),
-        unread,
+        max=round(most, 2),
+        mean=fmean(points) if points else 0,
+        full=full,
+        some=len(points) - full - none,
+        none=none,
+        missed=missed,
+        minutes=median(spent) if spent else None,
+        words=None if unread else _words(answers),
+        unread=unread,
     )
 
 

@@ -98,7 +98,9 @@ def read_sheet(path: Path) -> Sheet | None:
         RosterError: the file is not a class list.
     """
     saved, table = opened(path)
-    people, rows, line = read_class(path).lines, [], table.header_line + 1
+    people = read_class(path).lines
+    rows = []
+    line = table.header_line + 1
     form = "canvas" if table.columns == CANVAS else _form(table.header, people.values())
     if not form:
         return None
@@ -114,7 +116,7 @@ def read_sheet(path: Path) -> Sheet | None:
         table.header,
         rows,
         table.separator,
-        _point(form, table.header, [cell for _, cells in rows for cell in cells]),
+        point=_point(form, table.header, [cell for _, cells in rows for cell in cells]),
     )
 
 
@@ -361,7 +363,8 @@ def _kept(sheet: Sheet, place: int) -> list[int]:
 def _row(sheet: Sheet, cells: list[str], mark: Result | None, to: Target) -> list[str]:
     if mark is None or cells[to.place].strip() in EXCUSED or _stands(cells, mark, to):
         return cells
-    points, new = mark.points * to.factor, list(cells)
+    points = mark.points * to.factor
+    new = list(cells)
     if sheet.form == "moodle":  # Moodle ignores a row with more than the maximum
         points = min(points, to.possible or points)
         for at in _comments(sheet, to.place):

@@ -193,7 +193,16 @@ def like_reference(
         if alike or share >= at_least:
             lines = _begins("\n".join(cells), (prints[value] for value in common))
             names = tuple(dict.fromkeys(name.partition(" ")[0] for name in alike if name))
-            matches.append(Pair(student, REFERENCE, share, len(common), lines, names))
+            matches.append(
+                Pair(
+                    first=student,
+                    second=REFERENCE,
+                    share=share,
+                    shared=len(common),
+                    lines=lines,
+                    answers=names,
+                )
+            )
     return matches
 
 
@@ -225,7 +234,13 @@ def _pair(
     shared = prints[one].keys() & prints[other].keys()
     smaller = min(len(prints[one]), len(prints[other]))
     begins = _begins(codes[one], (prints[one][value] for value in shared))
-    return Pair(one, other, round(len(shared) / smaller, 3), len(shared), begins)
+    return Pair(
+        first=one,
+        second=other,
+        share=round(len(shared) / smaller, 3),
+        shared=len(shared),
+        lines=begins,
+    )
 
 
 def _begins(code: str, lines: Iterable[int]) -> tuple[str, ...]:

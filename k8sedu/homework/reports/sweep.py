@@ -82,7 +82,9 @@ def earned(
         points = round(sum(check.points for check in checks), 2)
         most = round(sum(check.max for check in checks), 2)
         lost = tuple(check.label for check in checks if check.fault and check.max)
-        yield Earned(question.id, answer, seed, points, most, lost)
+        yield Earned(
+            question=question.id, answer=answer, seed=seed, points=points, most=most, lost=lost
+        )
 
 
 def differences(found: Iterable[Earned]) -> list[Difference]:

@@ -146,7 +146,8 @@ def _vary_file(path: Path, *, seed: str, language: str) -> Variant:
         for spoken in (language, "en" if language == "zh" else "zh")
     )
     elsewhere = "\n".join(cell.source for cell in other.cells)
-    data, rules = copy.deepcopy(dict(original.data)), {}
+    data = copy.deepcopy(dict(original.data))
+    rules = {}
     for question, possible in table.items():
         change = choose.choice(possible)
         for old, new in change.texts:

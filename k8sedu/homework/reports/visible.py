@@ -45,7 +45,8 @@ def check_file(path: Path) -> Result:
             tests were changed and are no longer valid.
     """
     try:
-        submitted, note = nb.parse(beside.read(path), name=path.name), ""
+        submitted = nb.parse(beside.read(path), name=path.name)
+        note = ""
     except beside.FilesError as error:
         submitted, note = nb.read(path), str(error)
     student, seed = owner(submitted)

@@ -207,16 +207,16 @@ def outcome(job: Job, raw: Raw, word: str, *, sandboxed: bool) -> Outcome:
     text = raw.output.decode("utf-8", "replace")
     return Outcome(
         answers,
-        reports,
-        text,
-        ended,
-        sandboxed,
-        raw.wall_ms,
-        cpu_ms,
-        tuple(notes),
-        later,
-        ("", 0) if reply.is_whole else reply.started,
-        raw.later is not None,
+        cells=reports,
+        output=text,
+        ended=ended,
+        sandboxed=sandboxed,
+        wall_ms=raw.wall_ms,
+        cpu_ms=cpu_ms,
+        notes=tuple(notes),
+        later=later,
+        stopped_at=("", 0) if reply.is_whole else reply.started,
+        has_told=raw.later is not None,
     )
 
 

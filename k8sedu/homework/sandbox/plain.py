@@ -75,7 +75,8 @@ class Plain:
         work = Path(folder, "work")
         job.write_bytes(text)
         work.mkdir()
-        package, sandbox = Path(k8sedu.__file__).parent.parent, Path(__file__).parent
+        package = Path(k8sedu.__file__).parent.parent
+        sandbox = Path(__file__).parent
         start = START.format(
             package=str(package), grader=str(sandbox.parent), sandbox=str(sandbox), job=str(job)
         )

@@ -47,7 +47,9 @@ def read(text: bytes, job: Job, word: str) -> Reply:
     """Read the whole channel. No content can make this function raise an error."""
     answers: dict[int, Value | Refusal] = {}
     cells: dict[int, CellReport] = {}
-    is_whole, forged, started = False, 0, ("", 0)
+    is_whole = False
+    forged = 0
+    started = ("", 0)
     for line in text.split(b"\n"):
         if not line:
             continue
@@ -68,7 +70,9 @@ def read(text: bytes, job: Job, word: str) -> Reply:
             forged += 1
             if kind == "call":
                 answers[index] = missing("forged")
-    return Reply(answers, cells, is_whole, ("forged result",) if forged else (), started)
+    return Reply(
+        answers, cells, is_whole, notes=("forged result",) if forged else (), started=started
+    )
 
 
 def _line(line: bytes, job: Job, word: str) -> tuple[str, int, Any]:
@@ -81,7 +85,9 @@ def _line(line: bytes, job: Job, word: str) -> tuple[str, int, Any]:
         raise StrangeLineError
     if data.get("kind") == "end":
         return "end", 0, None
-    kind, index, what = data.get("kind"), data.get("index"), data.get("what")
+    kind = data.get("kind")
+    index = data.get("index")
+    what = data.get("what")
     sizes = {"cell": len(job.cells), "call": len(job.calls)}
     size = sizes.get(str(what if kind == "start" else kind), 0)
     if type(index) is not int or not 0 <= index < size:
@@ -97,7 +103,8 @@ def _line(line: bytes, job: Job, word: str) -> tuple[str, int, Any]:
 
 def cell_report(found: dict[str, Any], name: str) -> CellReport:
     """Return the report on a cell, or raise `StrangeLineError`."""
-    status, says = found.get("status"), found.get("says", "")
+    status = found.get("status")
+    says = found.get("says", "")
     if status not in STATUSES or type(says) is not str:
         raise StrangeLineError
     return CellReport(name, status, says[:SAYS_MAX])
@@ -108,7 +115,8 @@ def answer_in(found: dict[str, Any]) -> Value | Refusal:
     if "value" in found:
         check_depth(found["value"])
         return Value(found["value"])
-    reason, says = found.get("reason"), found.get("says", "")
+    reason = found.get("reason")
+    says = found.get("says", "")
     if type(reason) is not str or reason not in REASONS or type(says) is not str:
         raise StrangeLineError
     return missing(reason, says[:SAYS_MAX])

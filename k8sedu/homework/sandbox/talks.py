@@ -147,7 +147,15 @@ class Talk:
             self._reply = None
         status, output, is_cut = self.stop()
         wall_ms = round((time.monotonic() - self._start_s) * 1000)
-        raw = Raw(self._results, output, status, is_cut, wall_ms, self._later, self._reply)
+        raw = Raw(
+            results=self._results,
+            output=output,
+            status=status,
+            is_cut=is_cut,
+            wall_ms=wall_ms,
+            later=self._later,
+            reply=self._reply,
+        )
         found = host.outcome(self._job, raw, self.word, sandboxed=self._sandboxed)
         if self._was_left and found.ended == "killed" and self._has_used_cpu(found):
             notes = tuple(note for note in found.notes if note != host.KILLED)

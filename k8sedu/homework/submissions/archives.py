@@ -26,7 +26,8 @@ from k8sedu.errors import K8sEduError
 from k8sedu.language import plural
 from k8sedu.text.code_pages import NAMED_PAGE, NoDetectorError, code_pages
 
-BYTES_MAX, FILES_MAX = 4 << 30, 50_000
+BYTES_MAX = 4 << 30
+FILES_MAX = 50_000
 STUDENTS_MAX = 100 << 20
 """Maximum size of a student's archive within the platform's archive."""
 LONGEST = 200
@@ -159,10 +160,8 @@ def _fitting(name: str) -> str:
     """
     if len(name.encode()) <= LONGEST:
         return name
-    start, ending = (
-        name.encode()[: LONGEST - 9].decode(errors="ignore"),
-        PurePosixPath(name).suffix[:10],
-    )
+    start = name.encode()[: LONGEST - 9].decode(errors="ignore")
+    ending = PurePosixPath(name).suffix[:10]
     return f"{start}~{zlib.crc32(name.encode()):08x}{ending}"
 
 

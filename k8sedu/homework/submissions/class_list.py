@@ -137,7 +137,8 @@ def _rows(table: Table) -> Iterator[tuple[int, Row]]:
         if isinstance(row, CellError):
             raise RosterError(f"{table.where}, line {line}: {row}")
         rows[line] = of_canvas(row) if table.columns == CANVAS else row
-    rows, names = _without_words(rows), set(map(folded, table.header))
+    rows = _without_words(rows)
+    names = set(map(folded, table.header))
     if table.columns in (BY_NAME, IN_TWO):
         yield from (
             (line, row | {"student": file_name(_spoken(full_name(row)))})

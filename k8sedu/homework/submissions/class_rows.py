@@ -141,11 +141,9 @@ def student_in(row: Row, where: str) -> Student:
     Raises:
         RosterError: the row has no valid id.
     """
-    number, account, email = (
-        plain_id(row.get("number", "")),
-        plain_id(row.get("account", "")),
-        row.get("email", ""),
-    )
+    number = plain_id(row.get("number", ""))
+    account = plain_id(row.get("account", ""))
+    email = row.get("email", "")
     participant = PARTICIPANT.fullmatch(row.get("identifier", ""))
     if "account id" in row:
         _expect_id(row["account id"], where)
@@ -169,12 +167,12 @@ def student_in(row: Row, where: str) -> Student:
         row["status"] if participant and read_written(row["status"]) else ""
     )  # Moodle writes no other dates in this column
     return Student(
-        called,
-        full_name(row),
-        email,
-        row.get("due", "") or extension or row.get("override", ""),  # Moodle's own precedence
-        known,
-        row.get("handed in", ""),
+        id=called,
+        name=full_name(row),
+        email=email,
+        due=row.get("due", "") or extension or row.get("override", ""),  # Moodle's own precedence
+        others=known,
+        submitted=row.get("handed in", ""),
         is_draft=bool(participant and DRAFT.match(row["status"])),
     )
 

@@ -54,7 +54,7 @@ def owner_of(notebook: Notebook) -> Owner:
     sources = [cell.source for cell in notebook.cells if cell.purpose == "seed"]
     sources += [cell.source for cell in notebook.cells if cell.source.startswith("STUDENT, SEED")]
     student, number = next((line for source in sources for line in seed_line(source)), (named, 0))
-    return Owner(student, number, assignment, edition, named)
+    return Owner(student, seed=number, assignment=assignment, edition=edition, named=named)
 
 
 def seed_line(source: str) -> Iterator[tuple[str, int]]:

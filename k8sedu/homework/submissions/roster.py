@@ -164,7 +164,13 @@ def in_folder(folder: Path, *, assignment: str, student: str) -> Submission:
     )
     entry, notebook = _chosen(entry, assignment)
     path, owner, submitted = notebook or Found(None)
-    return Submission(student, None if entry.fault else path, entry.fault, submitted, owner)
+    return Submission(
+        student,
+        path=None if entry.fault else path,
+        fault=entry.fault,
+        submitted=submitted,
+        owner=owner,
+    )
 
 
 # -- the files -------------------------------------------------------------------------------------
@@ -182,7 +188,8 @@ def entries(folder: Path, *, zone: tzinfo | None = None) -> list[Entry]:
             f"{folder} is not a folder; pass a folder that has one notebook or subfolder per"
             " student"
         )
-    noted, names = gradescope(_small_text(folder / METADATA)), notes.read(folder).sent
+    noted = gradescope(_small_text(folder / METADATA))
+    names = notes.read(folder).sent
     all_entries = []
     for path in sorted(folder.iterdir()):
         is_sent = not path.name.startswith("_") or bool(
@@ -224,7 +231,8 @@ def _stem(path: Path) -> str:
 
 
 def _entry(path: Path, by: Sender, zone: tzinfo | None) -> Iterator[Entry]:
-    name, when = normalize("NFC", _stem(path)), placed(by.submitted, zone) if by.submitted else None
+    name = normalize("NFC", _stem(path))
+    when = placed(by.submitted, zone) if by.submitted else None
     if (_is_notebook(path) or _is_export(path)) and (path.is_symlink() or not path.is_dir()):
         yield Entry(name, by, (Found(path, read_owner(path), when),))
     elif path.is_symlink():
@@ -387,14 +395,14 @@ def sent_by(
             late = (LATE,) if entry.sender.is_late and submitted is None else ()
             notes = (*remarks, *late, *_passed_over(entry, notebook, assignment))
             submission = Submission(
-                name,
-                None if fault else path,
-                fault,
-                submitted,
-                owner,
-                notes,
-                entry.source,
-                entry.sent,
+                student=name,
+                path=None if fault else path,
+                fault=fault,
+                submitted=submitted,
+                owner=owner,
+                remarks=notes,
+                source=entry.source,
+                sent=entry.sent,
             )
             by_student.setdefault(name, []).append(submission)
             together[str(entry.source)].add(name)

@@ -36,7 +36,8 @@ grading.
 
 def own() -> dict[str, Path]:
     """Map the name of each of the course's own assignments to its file."""
-    folder, archive = home() / "homework", home() / "homework.zip"
+    folder = home() / "homework"
+    archive = home() / "homework.zip"
     if not folder.is_dir() and archive.is_file():
         folder = _unpacked(archive)
     return {path.stem: path for path in sorted(folder.glob("*.ipynb"))}

@@ -178,10 +178,13 @@ def iso(text: str) -> str:
     date = next((match for form in _DAYS if (match := form.fullmatch(text.strip()))), None)
     if date is None:
         return text
-    first, second, year = date["first"], date["second"], int(date["year"])
+    first = date["first"]
+    second = date["second"]
+    year = int(date["year"])
     if not second.isdecimal():
         second = str(_month(second))
-    day, month = int(first), int(second)
+    day = int(first)
+    month = int(second)
     if date.re is _DAYS[1] and date["sign"] == "/" and day != month:
         if max(day, month) <= 12:
             return text

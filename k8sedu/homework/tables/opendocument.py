@@ -74,7 +74,13 @@ def _grid(table: ET.Element, *, is_hidden: bool) -> Grid:
         most -= len(cells) + 1
         if most < 0:
             raise ValueError("too many cells")
-    return Grid(table.get(f"{TABLE}name", ""), rows, is_hidden, hidden_rows, merged)
+    return Grid(
+        name=table.get(f"{TABLE}name", ""),
+        rows=rows,
+        is_hidden=is_hidden,
+        hidden_rows=hidden_rows,
+        merged=merged,
+    )
 
 
 def _repeated(elements: Iterable[ET.Element], what: str) -> Iterator[ET.Element]:
@@ -99,7 +105,8 @@ def _shown(cell: ET.Element) -> str:
     thousands separators.
     """
     text = "\n".join("".join(_letters(line)) for line in cell.findall(f"{TEXT}p"))
-    kind, value = cell.get(f"{OFFICE}value-type", ""), cell.get(f"{OFFICE}value", "")
+    kind = cell.get(f"{OFFICE}value-type", "")
+    value = cell.get(f"{OFFICE}value", "")
     if cell.tag == f"{TABLE}covered-table-cell":
         return ""
     if kind == "date":

@@ -59,7 +59,8 @@ def read_workbook(path: Path, columns: Sequence[Column]) -> Sheet:
     Raises:
         TextInputError: no reader is installed, the file is not a workbook, or several sheets match.
     """
-    sheets, needed = _sheets(path), [column for column in columns if column.is_needed]
+    sheets = _sheets(path)
+    needed = [column for column in columns if column.is_needed]
     fitting = [sheet for sheet in sheets if _found(sheet, needed) == len(needed)]
     shown_ones = [sheet for sheet in fitting if not sheet.is_hidden] or fitting
     different = list({sheet.text: sheet for sheet in reversed(shown_ones)}.values())[::-1]
@@ -170,7 +171,14 @@ def _of_excel(data: bytes, *, has_formulas: bool) -> Iterator[Grid]:
             for cell_range in sheet.merged_cells.ranges
             if cell_range.min_col == cell_range.max_col
         ]
-        yield Grid(sheet.title, rows, sheet.sheet_state != "visible", hidden, merged, unsolved)
+        yield Grid(
+            name=sheet.title,
+            rows=rows,
+            is_hidden=sheet.sheet_state != "visible",
+            hidden_rows=hidden,
+            merged=merged,
+            unsolved=unsolved,
+        )
 
 
 def _of_today(data: bytes) -> bytes:
@@ -211,7 +219,9 @@ def _of_old_excel(data: bytes) -> Iterator[Grid]:
             for first, end, column, behind in sheet.merged_cells
             if behind == column + 1
         ]
-        yield Grid(sheet.name, rows, sheet.visibility != 0, hidden, merged)
+        yield Grid(
+            sheet.name, rows, is_hidden=sheet.visibility != 0, hidden_rows=hidden, merged=merged
+        )
 
 
 def _of_old_cell(cell: Any, book: Any) -> str:

@@ -61,11 +61,14 @@ def _workbook(text: str) -> bytes:
     header, *rows = csv.reader(io.StringIO(text))
     for at, row in enumerate([header, *rows], 1):
         for column, (name, value) in enumerate(zip(header, row, strict=True), 1):
-            cell, shown = sheet.cell(at, column), as_written(value)
+            cell = sheet.cell(at, column)
+            shown = as_written(value)
             if _PLAIN_NUMBER.fullmatch(shown) and name not in TEXTS:
                 cell.value = float(shown)
             else:
-                cell.value, cell.data_type, cell.number_format = _UNSHOWN.sub("", shown), "s", "@"
+                cell.value = _UNSHOWN.sub("", shown)
+                cell.data_type = "s"
+                cell.number_format = "@"
     sheet.freeze_panes = "A2"
     written = io.BytesIO()
     book.save(written)

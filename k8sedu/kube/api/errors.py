@@ -102,13 +102,15 @@ def details_of(cls: type[ApiObject], name: str) -> dict[str, Any]:
 class BadRequestError(ApiError, ValueError):
     """The request itself is not valid, regardless of the state of the cluster."""
 
-    code, reason = 400, "BadRequest"
+    code = 400
+    reason = "BadRequest"
 
 
 class ForbiddenError(ApiError, PermissionError):
     """The request is not allowed now, for example in a terminating namespace."""
 
-    code, reason = 403, "Forbidden"
+    code = 403
+    reason = "Forbidden"
 
     @classmethod
     def of(
@@ -132,7 +134,8 @@ class ForbiddenError(ApiError, PermissionError):
 class NotFoundError(ApiError, LookupError):
     """The object does not exist."""
 
-    code, reason = 404, "NotFound"
+    code = 404
+    reason = "NotFound"
     always_has_details = True
 
     @classmethod
@@ -144,7 +147,8 @@ class NotFoundError(ApiError, LookupError):
 class AlreadyExistsError(ApiError, ValueError):
     """An object with that name already exists."""
 
-    code, reason = 409, "AlreadyExists"
+    code = 409
+    reason = "AlreadyExists"
 
     @classmethod
     def of(
@@ -167,7 +171,8 @@ MODIFIED = (
 class ConflictError(ApiError, RuntimeError):
     """The object has changed since it was read. Read it again, then decide again."""
 
-    code, reason = 409, "Conflict"
+    code = 409
+    reason = "Conflict"
 
     @classmethod
     def of(cls, kind: type[ApiObject], name: str, why: str = MODIFIED) -> ConflictError:
@@ -181,19 +186,22 @@ class ConflictError(ApiError, RuntimeError):
 class ExpiredError(ApiError, LookupError):
     """The requested version has been compacted. List the objects again."""
 
-    code, reason = 410, "Expired"
+    code = 410
+    reason = "Expired"
 
 
 class TooManyRequestsError(ApiError, RuntimeError):
     """The request is not possible now; try again later."""
 
-    code, reason = 429, "TooManyRequests"
+    code = 429
+    reason = "TooManyRequests"
 
 
 class InternalError(ApiError, RuntimeError):
     """The server encountered an unexpected condition; the client should start over."""
 
-    code, reason = 500, "InternalError"
+    code = 500
+    reason = "InternalError"
 
     @classmethod
     def of(cls, why: str) -> InternalError:
@@ -204,7 +212,8 @@ class InternalError(ApiError, RuntimeError):
 class ServerTimeoutError(ApiError, RuntimeError):
     """The server did not reach the requested version in time."""
 
-    code, reason = 504, "Timeout"
+    code = 504
+    reason = "Timeout"
 
 
 class Problem(NamedTuple):
@@ -225,7 +234,8 @@ class Problem(NamedTuple):
 class InvalidError(ApiError, ValueError):
     """The request contains an object that can be parsed, but is not valid."""
 
-    code, reason = 422, "Invalid"
+    code = 422
+    reason = "Invalid"
 
     @classmethod
     def of(cls, kind: type[ApiObject], name: str, problems: list[Problem]) -> InvalidError:

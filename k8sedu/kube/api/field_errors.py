@@ -21,7 +21,9 @@ class FieldError(K8sEduError, ValueError):
     """
 
     def __init__(self, path: str, met: object, expected: str) -> None:
-        self.path, self.met, self.expected = path, met, expected
+        self.path = path
+        self.met = met
+        self.expected = expected
         super().__init__(f"{path or 'the object'} is {_shown(met)}, expected {expected}")
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -43,7 +45,9 @@ class UnknownFieldError(FieldError):
     """The API does not have this field; it is probably misspelled."""
 
     def __init__(self, path: str, owner: str, hint: str) -> None:
-        self.path, self.met, self.expected = path, owner, hint
+        self.path = path
+        self.met = owner
+        self.expected = hint
         K8sEduError.__init__(self, f'strict decoding error: unknown field "{path}"; {hint}')
 
     def __reduce__(self) -> tuple[Any, ...]:

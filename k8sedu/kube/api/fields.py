@@ -114,7 +114,8 @@ class Value:
         self._take(given)
 
     def _take(self, given: dict[str, Any]) -> None:
-        fields, own = _FIELDS[type(self)], self.__dict__
+        fields = _FIELDS[type(self)]
+        own = self.__dict__
         if "kind" not in own and self.KIND:
             own.update(api_version=self.API_VERSION, kind=self.KIND)
         for name, value in given.items():
@@ -188,7 +189,8 @@ class Value:
     def __eq__(self, other: object) -> bool:
         if type(self) is not type(other):
             return NotImplemented
-        mine, theirs = self.__dict__, other.__dict__
+        mine = self.__dict__
+        theirs = other.__dict__
         if mine == theirs:
             return True
         return mine.keys() != theirs.keys() and all(
@@ -298,7 +300,8 @@ def _defaults(cls: type[Value]) -> tuple[tuple[str, Any], ...]:
 @cache
 def reader(annotation: Any) -> Reader:
     """Return the parser for values of a type; it is created once for each type."""
-    origin, arguments = get_origin(annotation), get_args(annotation)
+    origin = get_origin(annotation)
+    arguments = get_args(annotation)
     if origin in {Union, types.UnionType}:
         return _union([argument for argument in arguments if argument is not type(None)])
     if origin is Annotated:
@@ -382,7 +385,8 @@ def _parts_of(cls: type[Value]) -> dict[str, tuple[str, type | None, Reader]]:
 
 
 def _list(annotation: Any) -> Reader:
-    read_item, kind = reader(annotation), _itself(annotation)
+    read_item = reader(annotation)
+    kind = _itself(annotation)
 
     def read(found: Any, path: str) -> Any:
         if type(found) is not list and not isinstance(found, tuple | list):
@@ -395,7 +399,8 @@ def _list(annotation: Any) -> Reader:
 
 
 def _mapping(annotation: Any) -> Reader:
-    read_item, kind = reader(annotation), _itself(annotation)
+    read_item = reader(annotation)
+    kind = _itself(annotation)
 
     def read(found: Any, path: str) -> Any:
         if type(found) is not dict and not isinstance(found, Mapping):
@@ -491,7 +496,8 @@ def shallow(value: Value | Quantity) -> Any:
     if isinstance(value, Quantity):
         return str(value)
     kind: Any = type(value)
-    given, written = value.__dict__, {}
+    given = value.__dict__
+    written = {}
     for name, wire in _written(kind, tuple(given)):  # a comprehension is slower in Python 3.11
         written[wire] = given[name]
     return {**written, **given["extra"]} if "extra" in given else written
@@ -550,7 +556,8 @@ def has_same_document(ours: Any, theirs: Any) -> bool:
         if type(ours) is tuple:
             return len(ours) == len(theirs) and all(map(has_same_document, ours, theirs))
         if isinstance(ours, Value) and vars(ours).keys() == vars(theirs).keys():
-            own, other = vars(ours), vars(theirs)
+            own = vars(ours)
+            other = vars(theirs)
             return all(has_same_document(part, other[name]) for name, part in own.items())
     return bool(plain(ours) == plain(theirs))
 

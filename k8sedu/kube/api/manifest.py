@@ -51,7 +51,10 @@ class ManifestError(K8sEduError, ValueError):
     """An error in a manifest: the file, the line, the path, and what was expected."""
 
     def __init__(self, source: str, line: int, problem: str, *, path: str = "") -> None:
-        self.source, self.line, self.problem, self.path = source, line, problem, path
+        self.source = source
+        self.line = line
+        self.problem = problem
+        self.path = path
         super().__init__(f"{source}, line {line}: {problem}")
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -115,7 +118,8 @@ class Found(NamedTuple):
         """Return an error that explains why a release does not serve this kind in this version.
         Return None if the release serves it, or if the object is a custom resource.
         """
-        version, kind = self.document["apiVersion"], self.document["kind"]
+        version = self.document["apiVersion"]
+        kind = self.document["kind"]
         problem = recognised_document(self.document) or why_not_served(version, kind, release)
         return self.fault("apiVersion" if is_kind(kind) else "kind", problem) if problem else None
 
@@ -310,11 +314,15 @@ def _json_documents(text: str, source: str) -> Iterator[Document]:
     """Yield one or several JSON values. Their lines are found as in YAML, of which JSON is nearly a
     subset.
     """
-    decoder, end, line, counted = json.JSONDecoder(), 0, 0, 0
+    decoder = json.JSONDecoder()
+    end = 0
+    line = 0
+    counted = 0
     as_yaml = text.replace("\t", " ")
     try:
         while (start := _BLANK.match(text, end).end()) < len(text):  # type: ignore[union-attr]  # it always matches
-            line, counted = line + text.count("\n", counted, start), start
+            line = line + text.count("\n", counted, start)
+            counted = start
             value, end = decoder.raw_decode(text, start)
             # this check is too slow for long text from a program, for which only Python's own limit
             # applies

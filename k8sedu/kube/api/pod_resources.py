@@ -81,7 +81,8 @@ def _together(spec: PodSpec, part: Literal["requests", "limits"]) -> Amounts:
     for container in spec.init_containers:
         own = getattr(container.resources, part)
         if is_sidecar(container):
-            running, sidecars = _plus(running, own), _plus(sidecars, own)
+            running = _plus(running, own)
+            sidecars = _plus(sidecars, own)
             moment: Mapping[str, Quantity] = sidecars
         else:
             moment = _plus(sidecars, own)

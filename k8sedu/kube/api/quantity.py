@@ -154,10 +154,8 @@ def parse(text: str) -> Quantity:
     """
     sign, digits, fraction, base, power, form = _take_apart(text)
     whole = int(digits + fraction or "0") * NANO
-    numerator, denominator = (
-        whole * base ** max(power, 0),
-        10 ** len(fraction) * base ** max(-power, 0),
-    )
+    numerator = whole * base ** max(power, 0)
+    denominator = 10 ** len(fraction) * base ** max(-power, 0)
     nano = -(-numerator // denominator)
     if form == "BinarySI":
         nano = min(nano, MOST * NANO)
@@ -170,7 +168,14 @@ def _take_apart(text: str) -> _Parts:
     if match is None or not text:
         raise _refusal(text)
     sign, digits, fraction, suffix = match.groups(default="")
-    parts = _Parts(-1 if sign == "-" else 1, digits, fraction, 10, 0, "DecimalSI")
+    parts = _Parts(
+        sign=-1 if sign == "-" else 1,
+        digits=digits,
+        fraction=fraction,
+        base=10,
+        power=0,
+        format="DecimalSI",
+    )
     if suffix in DECIMAL:
         return parts._replace(power=DECIMAL[suffix])
     if suffix in BINARY:
@@ -209,7 +214,8 @@ def canonical(nano: int, form: Format) -> str:
         units, rest = divmod(nano, NANO)
         power = 0
         while not rest and abs(units) >= 1024 and units % 1024 == 0:
-            units, power = units // 1024, power + 10
+            units = units // 1024
+            power = power + 10
         if not rest and abs(nano) >= 1024 * NANO and (not power or power in BINARY_SUFFIX):
             return f"{units}{BINARY_SUFFIX.get(power, '')}"
     return _decimal(nano, exponent_form=form == "DecimalExponent")
@@ -218,8 +224,10 @@ def canonical(nano: int, form: Format) -> str:
 def _decimal(nano: int, *, exponent_form: bool) -> str:
     power = -9
     while nano % 10 == 0:
-        nano, power = nano // 10, power + 1
-    nano, power = nano * 10 ** (power % 3), power - power % 3
+        nano = nano // 10
+        power = power + 1
+    nano = nano * 10 ** (power % 3)
+    power = power - power % 3
     if power in DECIMAL_SUFFIX and not exponent_form:
         return f"{nano}{DECIMAL_SUFFIX[power]}"
     return f"{nano}e{power}" if power else str(nano)

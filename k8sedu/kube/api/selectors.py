@@ -252,7 +252,8 @@ class _Tokens:
         self.advance()
 
     def advance(self) -> str:
-        taken, token = self.next, next(self._left, None)
+        taken = self.next
+        token = next(self._left, None)
         self.next = (token[1] or token[2]) if token else ""
         self.is_word = token[2] or "" if token else ""
         return taken

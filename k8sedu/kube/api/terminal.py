@@ -41,13 +41,15 @@ def without_chatter(text: str) -> str:
     """
     if "\x1b" in text:
         text = COLOURS.sub("", text)
-    lines, start = 0, 0
+    lines = 0
+    start = 0
     while start < len(text):
         end = text.find("\n", start) + 1 or len(text)
         line = text[start:end].strip()
         if line and CHATTER.match(line) is None:
             break
-        lines, start = lines + 1, end
+        lines = lines + 1
+        start = end
     if text[:start].strip():
         text = "\n" * lines + text[start:]
     last = text[-LONGEST_PROMPT:].rstrip().rpartition("\n")[2]

@@ -49,7 +49,8 @@ def taken(
             "the body is not an object, expected a mapping with apiVersion, kind and metadata"
         )
     document = _document(found, stored) if isinstance(found, ApiObject) else converted(found)
-    version, kind = document.get("apiVersion"), document.get("kind")
+    version = document.get("apiVersion")
+    kind = document.get("kind")
     cls = (
         type(found)
         if isinstance(found, ApiObject) and found.KIND
@@ -174,7 +175,8 @@ def same_object(cls: type[ApiObject], metadata: Mapping[str, Any], old: ApiObjec
     Raises:
         ConflictError: the UID or the version differs.
     """
-    uid, version = metadata.get("uid"), metadata.get("resourceVersion")
+    uid = metadata.get("uid")
+    version = metadata.get("resourceVersion")
     if uid and uid != old.metadata.uid:
         why = (
             f"Precondition failed: UID in precondition: {uid}, UID in object meta:"

@@ -105,7 +105,8 @@ class CapacityCheck:
     """
 
     def __init__(self, capacity: Capacity, storage: Storage) -> None:
-        self.capacity, self.storage = capacity, storage
+        self.capacity = capacity
+        self.storage = storage
         self._room: dict[type[ApiObject], int] = {}
         """Kind → how many objects can be created before they have to be counted again."""
 
@@ -155,9 +156,11 @@ def _job_sizes(found: Job | CronJob) -> Iterator[tuple[str, int]]:
     completions is no problem, because the Pod garbage collector deletes its finished Pods.
     """
     if isinstance(found, Job):
-        path, spec = "spec", found.spec
+        path = "spec"
+        spec = found.spec
     else:
-        path, spec = "spec.jobTemplate.spec", found.spec.job_template.spec
+        path = "spec.jobTemplate.spec"
+        spec = found.spec.job_template.spec
     parallelism = spec.parallelism or 0
     if spec.completions is not None and spec.completions < parallelism:
         yield f"{path}.completions", spec.completions

@@ -113,7 +113,8 @@ EVERYTHING: list[Document] = [
     {"apiGroups": ["*"], "resources": ["*"], "verbs": ["*"]},
     {"nonResourceURLs": ["*"], "verbs": ["*"]},
 ]
-MASTERS, AUTHENTICATED = "system:masters", "system:authenticated"
+MASTERS = "system:masters"
+AUTHENTICATED = "system:authenticated"
 INFO = ("/healthz", "/livez", "/readyz", "/version", "/version/")
 DISCOVERY = ("/api", "/api/*", "/apis", "/apis/*", *INFO[:2], "/openapi", "/openapi/*", *INFO[2:])
 ISSUER = (

@@ -33,7 +33,8 @@ from k8sedu.kube.validation.validation import SYSTEM_PRIORITIES
 
 ObjectT = TypeVar("ObjectT", bound=ApiObject)
 Propagation: TypeAlias = Literal["Background", "Foreground", "Orphan"]
-FOREGROUND, ORPHAN = "foregroundDeletion", "orphan"
+FOREGROUND = "foregroundDeletion"
+ORPHAN = "orphan"
 GARBAGE_FINALIZERS = frozenset((FOREGROUND, ORPHAN))
 """The finalizers that the garbage collector removes."""
 POLICY_FINALIZERS: dict[str, tuple[str, ...]] = {
@@ -74,7 +75,8 @@ def check_preconditions(found: ApiObject, *, uid: str, resource_version: str) ->
     Raises:
         ConflictError: its UID or version differs.
     """
-    cls, meta = type(found), found.metadata
+    cls = type(found)
+    meta = found.metadata
     if isinstance(found, Namespace):  # checked later than for other kinds, as in an update
         same_object(cls, {"uid": uid, "resourceVersion": resource_version}, found)
         return

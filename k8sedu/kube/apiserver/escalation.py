@@ -28,12 +28,21 @@ def check_grant(access: Access, user: User, document: Document, namespace: str) 
     """
     if MASTERS in user.groups or not document.get("apiVersion", "").startswith(RBAC):
         return
-    name, ref = document["metadata"].get("name", ""), document.get("roleRef")
+    name = document["metadata"].get("name", "")
+    ref = document.get("roleRef")
     resource = f"{document['kind'].lower()}s"
     lifts = (
-        Attributes("bind", RBAC, f"{ref.get('kind', '').lower()}s", namespace, ref.get("name", ""))
+        Attributes(
+            verb="bind",
+            group=RBAC,
+            resource=f"{ref.get('kind', '').lower()}s",
+            namespace=namespace,
+            name=ref.get("name", ""),
+        )
         if ref
-        else Attributes("escalate", RBAC, resource, namespace, name)
+        else Attributes(
+            verb="escalate", group=RBAC, resource=resource, namespace=namespace, name=name
+        )
     )
     if access.allows(user, lifts):
         return
@@ -55,7 +64,8 @@ def check_grant(access: Access, user: User, document: Document, namespace: str) 
 def _permissions(rules: Iterable[Document]) -> Iterator[Attributes]:
     """Yield each single permission in some rules."""
     for rule in rules:
-        verbs, names = rule.get("verbs") or (), rule.get("resourceNames") or ("",)
+        verbs = rule.get("verbs") or ()
+        names = rule.get("resourceNames") or ("",)
         places = product(rule.get("apiGroups") or (), rule.get("resources") or (), verbs, names)
         for group, resource, verb, name in places:
             yield Attributes(verb, group, resource, name=name)

@@ -34,7 +34,12 @@ class EtcdLog:
         for revision, time_us in self.writes[history.etcd_key].items():
             before = whole[-1] if whole else history[0]
             own = Version(
-                time_us, revision, "kube-apiserver", "update", before.object, is_gone=False
+                time_us,
+                revision,
+                writer="kube-apiserver",
+                verb="update",
+                object=before.object,
+                is_gone=False,
             )
             whole.append(known.get(revision, own))
         return whole
@@ -46,6 +51,8 @@ class EtcdLog:
             first = max(bisect_left(own, start_us, key=_TIME) - 1, 0)
             steps += own[first : bisect_left(own, end_us + 1, key=_TIME)]
         steps.sort(key=attrgetter("index"))
-        steps.append(Step(0, end_us, "end", "", Frozen(), None))
+        steps.append(
+            Step(index=0, time_us=end_us, kind="end", actor="", detail=Frozen(), frame=None)
+        )
         numbered = (step._replace(index=index) for index, step in enumerate(steps))
         return Trace("etcd", 0, Frozen(), tuple(numbered))

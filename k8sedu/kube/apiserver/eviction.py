@@ -212,7 +212,8 @@ def with_allowed(
 
 
 def _why_none(budget: PodDisruptionBudget) -> str:
-    status, condition = budget.status, condition_of(budget.status.conditions, ALLOWED)
+    status = budget.status
+    condition = condition_of(budget.status.conditions, ALLOWED)
     if condition is not None and condition.reason == FAILED:
         return (
             f"The disruption budget {budget.name} does not allow evicting pods currently because it"

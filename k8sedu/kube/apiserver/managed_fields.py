@@ -80,9 +80,9 @@ def _manager(entry: Mapping[str, Any]) -> Manager:
         name,
         operation,
         version,
-        from_tree(entry.get("fieldsV1") or {}),
-        entry.get("time", ""),
-        entry.get("subresource", ""),
+        fields=from_tree(entry.get("fieldsV1") or {}),
+        time=entry.get("time", ""),
+        subresource=entry.get("subresource", ""),
     )
 
 
@@ -190,7 +190,15 @@ def applied(
         return with_managers(patch, [by._replace(fields=wanted)])
     owners = managers_of(old)
     if not owners and not components:
-        owners = [Manager(BEFORE, "Update", by.version, changed({}, old, schema)[0], by.time)]
+        owners = [
+            Manager(
+                name=BEFORE,
+                operation="Update",
+                version=by.version,
+                fields=changed({}, old, schema)[0],
+                time=by.time,
+            )
+        ]
     layout = layout_of(old, schema)
     others = [manager for manager in owners if manager.key != by.key]
     earlier = next((manager for manager in owners if manager.key == by.key), by._replace(time=""))
@@ -308,7 +316,9 @@ def _interleaved(old: list[str], new: list[str]) -> list[str]:
     ... )
     ('cab', 'axnb')
     """
-    order, done, known = list[str](), 0, set(old)
+    order = list[str]()
+    done = 0
+    known = set(old)
     positions = {place: number for number, place in enumerate(new)}
     for place in old:
         if place not in positions:
@@ -325,7 +335,8 @@ def without(document: Any, path: tuple[str, ...], layout: Layout) -> Any:
     >>> without({"data": {"a": "1", "b": "2"}}, ("f:data", "f:a"), layout_of({}))
     {'data': {'b': '2'}}
     """
-    part, rest = path[0], path[1:]
+    part = path[0]
+    rest = path[1:]
     kind, _, name = part.partition(":")
     if isinstance(document, Mapping) and kind == "f" and name in document:
         if not rest:

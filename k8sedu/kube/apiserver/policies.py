@@ -162,7 +162,9 @@ class Policies:
 
     def begin(self, user: User, *, is_trial: bool) -> None:
         """Store the user of the next request, and clear the warnings of the previous one."""
-        self.user, self.is_trial, self.warnings = user, is_trial, []
+        self.user = user
+        self.is_trial = is_trial
+        self.warnings = []
 
     def __call__(
         self,
@@ -196,7 +198,12 @@ class Policies:
         if options:
             sent["deleteOptions"] = options
         if self._is_in_use:
-            self._check(server, Write("CREATE", pod, None, "eviction", (sent, None)))
+            self._check(
+                server,
+                Write(
+                    operation="CREATE", new=pod, old=None, subresource="eviction", sent=(sent, None)
+                ),
+            )
         self._is_evicting = True
         try:
             yield
@@ -235,7 +242,8 @@ class Policies:
 
     def _judge(self, server: Any, policy: Document, binding: Document, write: Write) -> None:
         """Check a write against one policy, if the binding applies to this write."""
-        spec, bound = policy["spec"], binding["spec"]
+        spec = policy["spec"]
+        bound = binding["spec"]
         constraints = spec.get("matchConstraints") or {}
         if not _matches(server, constraints, write, must_match=True) or not _matches(
             server, bound.get("matchResources") or {}, write, must_match=False
@@ -268,7 +276,8 @@ class Policies:
         if values is None:
             return
         for validation in spec.get("validations") or ():
-            expression, reason = validation["expression"], validation.get("reason", "Invalid")
+            expression = validation["expression"]
+            reason = validation.get("reason", "Invalid")
             try:
                 if evaluate(expression, values) is not True:
                     message = message_of(validation, values)
@@ -330,7 +339,8 @@ class Policies:
         self, server: Any, spec: Document, bound: Document, write: Write
     ) -> Iterator[Document | None]:
         """Yield the parameter objects of a policy, or None if the policy has no parameters."""
-        wanted, reference = spec.get("paramKind"), bound.get("paramRef")
+        wanted = spec.get("paramKind")
+        reference = bound.get("paramRef")
         if not wanted or not reference:
             yield None
             return
@@ -433,7 +443,8 @@ def _matches(server: Any, constraints: Document, write: Write, *, must_match: bo
     """Return whether constraints select a write. Constraints without rules select every resource,
     or none if `must_match` is set.
     """
-    found, rules = write.object, constraints.get("resourceRules")
+    found = write.object
+    rules = constraints.get("resourceRules")
     if not (any(_rules_match(rule, write) for rule in rules) if rules else not must_match):
         return False
     if any(_rules_match(rule, write) for rule in constraints.get("excludeResourceRules") or ()):

@@ -122,7 +122,8 @@ class Access:
     """The permissions that the roles and bindings of a cluster grant."""
 
     def __init__(self, server: Any, catalog: Catalog) -> None:
-        self.server, self.catalog = server, catalog
+        self.server = server
+        self.catalog = catalog
 
     def _all(self, name: str, namespace: str = "") -> Iterable[Document]:
         kind = self.catalog.find(RBAC, "v1", name)
@@ -262,11 +263,11 @@ def _wanted(spec: Document) -> Attributes:
         return Attributes(asked.get("verb", ""), path=asked.get("path", ""))
     subresource = f"/{asked['subresource']}" if asked.get("subresource") else ""
     return Attributes(
-        asked.get("verb", ""),
-        asked.get("group", ""),
-        asked.get("resource", "") + subresource,
-        asked.get("namespace", ""),
-        asked.get("name", ""),
+        verb=asked.get("verb", ""),
+        group=asked.get("group", ""),
+        resource=asked.get("resource", "") + subresource,
+        namespace=asked.get("namespace", ""),
+        name=asked.get("name", ""),
     )
 
 
@@ -312,6 +313,7 @@ def covers(rule: Document, wanted: Attributes) -> bool:
         )
     if not {"*", wanted.group} & set(rule.get("apiGroups") or ()):
         return False
-    names, subresource = rule.get("resourceNames") or (), wanted.resource.partition("/")[2]
+    names = rule.get("resourceNames") or ()
+    subresource = wanted.resource.partition("/")[2]
     meant = {"*", wanted.resource, *([f"*/{subresource}"] if subresource else ())}
     return bool(meant & set(rule.get("resources") or ())) and (not names or wanted.name in names)

@@ -219,10 +219,13 @@ class Catalog(Kinds):
         """Serve the built-in resources, and the resources that these CustomResourceDefinitions
         define.
         """
-        known, served = self._custom, self._versions
-        self._custom, self._versions = {}, {}
+        known = self._custom
+        served = self._versions
+        self._custom = {}
+        self._versions = {}
         for definition in definitions:
-            uid, version = definition.metadata.uid, definition.metadata.resource_version
+            uid = definition.metadata.uid
+            version = definition.metadata.resource_version
             before = known.get(uid, ())
             is_same = uid in known and served[uid] == version
             self._custom[uid] = before if is_same else tuple(self._defined(definition, before))
@@ -294,15 +297,15 @@ def _resource(line: Line) -> Resource:
     place = line.version, line.kind
     return Resource(
         line.version,
-        line.plural,
-        line.kind,
-        line.namespaced,
-        line.short,
-        line.categories,
-        line.verbs,
-        line.subresources,
-        line.kind.lower(),
-        STORED.get(place)
+        name=line.plural,
+        kind=line.kind,
+        namespaced=line.namespaced,
+        short=line.short,
+        categories=line.categories,
+        verbs=line.verbs,
+        subresources=line.subresources,
+        singular=line.kind.lower(),
+        cls=STORED.get(place)
         or KINDS.get(place)
         or made_class(*place, line.plural, namespaced=line.namespaced),
         is_returned=line.is_returned,
@@ -391,18 +394,18 @@ def _resources(spec: Mapping[str, Any], cls: type[ApiObject]) -> Iterator[Resour
             schema = schema_of(spec, version)
             yield Resource(
                 version,
-                names["plural"],
-                names["kind"],
-                cls.NAMESPACED,
-                tuple(names.get("shortNames", ())),
-                tuple(names.get("categories", ())),
-                CUSTOM_VERBS,
-                tuple(sorted(version_spec.get("subresources") or (), reverse=True)),
-                names.get("singular") or names["kind"].lower(),
-                cls,
-                schema,
-                own_columns(version_spec.get("additionalPrinterColumns") or ()),
-                _replicas(version_spec),
+                name=names["plural"],
+                kind=names["kind"],
+                namespaced=cls.NAMESPACED,
+                short=tuple(names.get("shortNames", ())),
+                categories=tuple(names.get("categories", ())),
+                verbs=CUSTOM_VERBS,
+                subresources=tuple(sorted(version_spec.get("subresources") or (), reverse=True)),
+                singular=names.get("singular") or names["kind"].lower(),
+                cls=cls,
+                schema=schema,
+                columns=own_columns(version_spec.get("additionalPrinterColumns") or ()),
+                replicas=_replicas(version_spec),
                 has_rules=has_rules(schema),
                 warning=_deprecation_warning(spec, version_spec),
             )

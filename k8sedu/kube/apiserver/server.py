@@ -307,7 +307,8 @@ class ApiServer:
             BadRequestError: the object cannot be parsed.
         """
         new = taken(found, namespace, kinds=self.kinds)
-        cls, meta = type(new), new.metadata
+        cls = type(new)
+        meta = new.metadata
         if meta.resource_version:
             raise BadRequestError("resourceVersion should not be set on objects to be created")
         if meta.generate_name and not meta.name:
@@ -437,7 +438,8 @@ class ApiServer:
 
     def _change(self, new: ApiObject, *, status: bool, subresource: Subresource = "") -> ApiObject:
         """Check a change, and replace the stored object if the change is allowed."""
-        cls, meta = type(new), new.metadata
+        cls = type(new)
+        meta = new.metadata
         if status and "status" not in cls.SUBRESOURCES:
             raise NotFoundError("the server could not find the requested resource")
         old = self.get(cls, meta.name, namespace=meta.namespace)

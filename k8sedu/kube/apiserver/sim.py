@@ -245,7 +245,8 @@ class _Story:
 
     def _receive(self, name: str, client: _Client, event: WatchEvent) -> None:
         if event.type == "ERROR":
-            client.watch, client.is_watching = None, False
+            client.watch = None
+            client.is_watching = False
             status = event.object
             self.record(
                 "expired",

@@ -136,7 +136,8 @@ class Storage:
         """Return the revision at which an object was deleted, if that happened after this version
         of it; otherwise 0.
         """
-        first, key = int(found.metadata.resource_version) + 1, _key(found)
+        first = int(found.metadata.resource_version) + 1
+        key = _key(found)
         if first <= self.store.compact_revision:
             return 0
         changes = (kv for _, kv in self.hub.changes(first))
@@ -162,7 +163,8 @@ class Storage:
         """Remove the cached lists whose keys have changed, even if a different program wrote the
         keys.
         """
-        first, self._seen = self._seen + 1, self.store.revision
+        first = self._seen + 1
+        self._seen = self.store.revision
         if first <= self.store.compact_revision:  # the record of a deletion may have been compacted
             self._lists.clear()
             return
@@ -339,7 +341,14 @@ def with_version(found: ObjectT, revision: int) -> ObjectT:
 
 def _is_unchanged(old: ApiObject, key: bytes) -> Compare:
     """Return the condition that the key still has the version that was read."""
-    return Compare(key, "MOD", "EQUAL", 0, 0, int(old.metadata.resource_version))
+    return Compare(
+        key,
+        target="MOD",
+        result="EQUAL",
+        version=0,
+        create_revision=0,
+        mod_revision=int(old.metadata.resource_version),
+    )
 
 
 def _key(found: ApiObject) -> bytes:

@@ -140,7 +140,8 @@ def bound(pod: Pod, node: str, *, now_ms: int) -> Pod:
     Raises:
         ConflictError: the Pod already has a node, is being deleted, or has scheduling gates.
     """
-    name, spec = pod.name, pod.spec
+    name = pod.name
+    spec = pod.spec
     if pod.metadata.deletion_timestamp:
         raise ConflictError.of(
             Pod, name, f"pod {name} is being deleted, cannot be assigned to a host"
@@ -229,6 +230,7 @@ def _wants_the_same(new: ApiObject, old: ApiObject) -> bool:
     """
     if isinstance(new, Deployment) and new.metadata.annotations != old.metadata.annotations:
         return False
-    ours, theirs = shallow(new), shallow(old)
+    ours = shallow(new)
+    theirs = shallow(old)
     names = (ours.keys() | theirs.keys()) - {"apiVersion", "kind", "metadata", "status"}
     return all(has_same_document(ours.get(name), theirs.get(name)) for name in names)

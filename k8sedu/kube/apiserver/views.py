@@ -28,12 +28,19 @@ from k8sedu.trace import Frozen, Step, Trace
 
 __all__ = ["caption", "film", "play", "scene"]
 
-WIDTH, HEIGHT = 904.0, 400.0
-LEFT, CLIENT_WIDTH, CLIENT_HEIGHT, CLIENT_GAP = 12.0, 316.0, 102.0, 10.0
+WIDTH = 904.0
+HEIGHT = 400.0
+LEFT = 12.0
+CLIENT_WIDTH = 316.0
+CLIENT_HEIGHT = 102.0
+CLIENT_GAP = 10.0
 SERVER = Box(546, 12, 346, 326)
 ROW = 34.0
-ROWS, CLIENTS, CELLS = 7, 3, 14
-CELL, STRIP_Y = 26.0, 360.0
+ROWS = 7
+CLIENTS = 3
+CELLS = 14
+CELL = 26.0
+STRIP_Y = 360.0
 STEP_US = 1_000_000
 
 
@@ -171,8 +178,11 @@ def _request(step: Step, top: float) -> Iterator[Shape]:
     """Draw the request and the response between client and server; for an event of a watch, the
     arrow starts at the server.
     """
-    y, left, right = top + CLIENT_HEIGHT / 2, LEFT + CLIENT_WIDTH + 6, SERVER.x - 6
-    middle, detail = (left + right) / 2, step.detail
+    y = top + CLIENT_HEIGHT / 2
+    left = LEFT + CLIENT_WIDTH + 6
+    right = SERVER.x - 6
+    middle = (left + right) / 2
+    detail = step.detail
     code = detail.get("code", 0)
     role = "vermillion" if code >= 400 else "blue"
     if step.kind in {"told", "expired"}:
@@ -241,7 +251,8 @@ def _strip(frame: Frozen, first: int) -> Iterator[Shape]:
     """Draw the revisions of this story, the newest on the right; compacted ones are empty and
     dashed.
     """
-    y, name = STRIP_Y + CELL / 2, Words("revisions", "修订版本")
+    y = STRIP_Y + CELL / 2
+    name = Words("revisions", "修订版本")
     yield muted_text("strip/name", LEFT, y, name)
     shown = [entry for entry in frame.history if entry.revision > first][-CELLS:]
     for place, entry in enumerate(shown):

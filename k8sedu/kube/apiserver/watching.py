@@ -69,7 +69,10 @@ class Watch:
         stream: int,
         wants_bookmarks: bool,
     ) -> None:
-        self.storage, self.cls, self.selection, self.stream = storage, cls, selection, stream
+        self.storage = storage
+        self.cls = cls
+        self.selection = selection
+        self.stream = stream
         self.wants_bookmarks = wants_bookmarks
         self.is_open = True
         self._bookmark_due = False

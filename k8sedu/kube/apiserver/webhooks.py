@@ -229,7 +229,8 @@ def webhook_problems(document: Document) -> Iterator[Problem]:
     """
     names = set()
     for place, webhook in enumerate(document.get("webhooks") or ()):
-        where, name = f"webhooks[{place}]", str(webhook.get("name") or "")
+        where = f"webhooks[{place}]"
+        name = str(webhook.get("name") or "")
         if name.count(".") < 2:
             why = "should be a domain with at least three segments separated by dots"
             yield invalid(f"{where}.name", name, why)

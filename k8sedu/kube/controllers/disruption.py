@@ -158,7 +158,8 @@ class DisruptionController:
     """
 
     def __init__(self, server: ApiServer, *, events: EventRecorder | None = None) -> None:
-        self.server, self.events = server, events
+        self.server = server
+        self.events = events
         self.owners: dict[str, Informer[Any]] = {
             kind.KIND: Informer(server, kind) for kind in SCALABLE
         }

@@ -61,7 +61,8 @@ class NamespaceController:
     def __init__(
         self, server: ApiServer, *, more_kinds: Callable[[], Iterable[type[ApiObject]]] = tuple
     ) -> None:
-        self.server, self.more_kinds = server, more_kinds
+        self.server = server
+        self.more_kinds = more_kinds
         self.namespaces = Informer(server, Namespace)
         self.loop = Loop(self.sync, self.namespaces)
         self.namespaces.handlers.append(self._on_change)

@@ -34,7 +34,8 @@ from k8sedu.kube.controllers.runtime.ownership import FINISHED
 from k8sedu.kube.controllers.runtime.workqueue import WorkQueue
 
 COLLECT = "collect"
-PERIOD_MS, QUARANTINE_MS = 20_000, 40_000
+PERIOD_MS = 20_000
+QUARANTINE_MS = 40_000
 MOST_FINISHED = 12_500
 """How many finished Pods are kept: `--terminated-pod-gc-threshold` of kube-controller-manager."""
 
@@ -61,7 +62,8 @@ class PodGarbageCollector:
     """
 
     def __init__(self, server: ApiServer, *, most_finished: int = MOST_FINISHED) -> None:
-        self.server, self.most_finished = server, most_finished
+        self.server = server
+        self.most_finished = most_finished
         self.nodes = Informer(server, Node)
         self.pods = Informer(server, Pod, indexes={"node": node_of, "state": _state})
         self.quarantine: WorkQueue[str] = WorkQueue()

@@ -63,7 +63,8 @@ class NamespaceDefaults:
     """
 
     def __init__(self, server: ApiServer, document: dict[str, Any]) -> None:
-        self.server, self.document = server, document
+        self.server = server
+        self.document = document
         self.kind: type[ApiObject] = (
             ServiceAccount if document["kind"] == "ServiceAccount" else ConfigMap
         )

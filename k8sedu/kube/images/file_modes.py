@@ -29,13 +29,16 @@ from k8sedu.kube.kubelet.volumes import (
     spot_of,
 )
 
-FOLDER, FILE = 0o755, 0o644
+FOLDER = 0o755
+FILE = 0o644
 OPEN, STICKY, GROUP = 0o777, 0o1000, 0o2000
 """Every user can write to the folder of a volume; only the owner of a file in `/tmp` can remove it;
 new files in a folder belong to the folder's group.
 """
 LETTERS = "rwxrwxrwx"
-READ, WRITE, RUN = 4, 2, 1
+READ = 4
+WRITE = 2
+RUN = 1
 SPECIAL_FOLDERS = {"/root": 0o700, **dict.fromkeys(("/dev/shm", "/tmp", "/var/tmp"), OPEN | STICKY)}
 """Folder of an image or a node → its mode, if that is not the usual one."""
 
@@ -158,7 +161,8 @@ def may_run(files: Files, site: Site, path: str) -> bool:
 def _asked(spot: Spot) -> int:
     """Return the mode that a volume from API objects specifies for its files."""
     source = spot.volume.document() if spot.volume is not None else {}
-    default, modes = FILE, dict[str, int]()
+    default = FILE
+    modes = dict[str, int]()
     for part in _parts(source):
         default = part.get("defaultMode") or default
         modes |= {item["path"]: item["mode"] for item in part.get("items") or () if "mode" in item}

@@ -160,7 +160,9 @@ class Inside(NamedTuple):
             return True
         is_folder = self.content(path) is None
         while path and permits(self.files, self.site, path, access, is_folder=is_folder):
-            path, access, is_folder = path.rpartition("/")[0], RUN, True
+            path = path.rpartition("/")[0]
+            access = RUN
+            is_folder = True
         if path and is_known(self.files, self.site, path):
             return False
         if path:
@@ -217,7 +219,8 @@ class Inside(NamedTuple):
 
     def _in_proc(self, path: str) -> str | None:
         """Return a file in `/proc`. `/proc/PID/root` has the files of that process's container."""
-        text, match = self.files.read(self.site, path), ROOT_OF.fullmatch(path)
+        text = self.files.read(self.site, path)
+        match = ROOT_OF.fullmatch(path)
         if text is not None:
             return text
         if match is None:
@@ -231,7 +234,8 @@ class Inside(NamedTuple):
     def _usual(self) -> dict[str, str]:
         """Return the files that the kubelet and the container runtime write for every container."""
         pod = self.site.pod
-        name, namespace = self.environment.get("HOSTNAME", pod.name), pod.namespace or "default"
+        name = self.environment.get("HOSTNAME", pod.name)
+        namespace = pod.namespace or "default"
         # Once a served cluster has admitted a Pod, this file comes from the token's volume, if any.
         is_admitted = self.is_served and bool(pod.spec.service_account_name)
         is_declined = pod.spec.document().get("automountServiceAccountToken") is False
@@ -246,7 +250,8 @@ class Inside(NamedTuple):
 
     def _hosts(self, name: str) -> str:
         """Return the content of `/etc/hosts`: the names that a container knows without DNS."""
-        spec, namespace = self.site.pod.spec, self.site.pod.namespace or "default"
+        spec = self.site.pod.spec
+        namespace = self.site.pod.namespace or "default"
         if spec.host_network:
             return "# Kubernetes-managed hosts file (host network).\n127.0.0.1\tlocalhost\n"
         own = f"{name}.{spec.subdomain}.{namespace}.svc.cluster.local\t" if spec.subdomain else ""

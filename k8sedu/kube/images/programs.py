@@ -198,7 +198,8 @@ def pi(digits: int) -> str:
 
 def _arctan(inverse: int, one: int) -> int:
     """Return the arc tangent of 1 / inverse, in units of 1 / one."""
-    power, total = one // inverse, 0
+    power = one // inverse
+    total = 0
     for odd in count(1, 2):
         if not power:
             break

@@ -106,7 +106,8 @@ def read_call(words: list[str], *, redirected_to: str = "") -> Call | None:
     match = URL.fullmatch(redirected_to or next(iter([*urls, *options.get("url", [])]), ""))
     if match is None or int(match[3] or 0) > LAST_PORT:
         return None
-    scheme, host = (match[1] or "http").lower(), match[2]
+    scheme = (match[1] or "http").lower()
+    host = match[2]
     port = int(match[3] or PORTS[scheme])
     target = match[4] or "/"
     headers = {"user-agent": PROGRAMS[program], "accept": "*/*"}
@@ -211,7 +212,9 @@ def _options(program: str, words: list[str]) -> tuple[dict[str, list[str]], list
     """Return the options with their values, and the other words. A word after an unknown long
     option may be its value, as in `--tls-max 1.2`, so such words come last.
     """
-    options, plain, left = dict[str, list[str]](), list[str](), list(words)
+    options = dict[str, list[str]]()
+    plain = list[str]()
+    left = list(words)
     doubtful: list[str] = []
     while left:
         word = left.pop(0)
@@ -225,10 +228,12 @@ def _options(program: str, words: list[str]) -> tuple[dict[str, list[str]], list
         elif word.startswith("-") and len(word) > 1:
             letters = word[1:]
             while letters:
-                letter, letters = letters[0], letters[1:]
+                letter = letters[0]
+                letters = letters[1:]
                 value = ""
                 if letter in VALUES[program]:
-                    value, letters = letters or (left.pop(0) if left else ""), ""
+                    value = letters or (left.pop(0) if left else "")
+                    letters = ""
                 options.setdefault(NAMES.get(letter, letter), []).append(value)
         else:
             plain.append(word)
@@ -244,7 +249,8 @@ def printed(call: Call, response: HttpResponse) -> tuple[str, str, int]:
     >>> printed(read_call(["wget", "-qO-", "web"]), HttpResponse("", 404))
     ('', 'wget: server returned error: HTTP/1.1 404 Not Found\n', 1)
     """
-    options, head = call.options, response.head.replace("\r\n", "\n")
+    options = call.options
+    head = response.head.replace("\r\n", "\n")
     if call.program == "wget":
         # `-S` is short for `--server-response` here, and for `--show-error` in curl.
         shows_head = "server-response" in options or "show-error" in options
@@ -287,9 +293,11 @@ def with_progress(call: Call, output: Output, address: str) -> Output:
     file = next(iter(call.options.get("output-document", ())), "")
     file = file or call.request.path.rpartition("/")[2] or "index.html"
     size = len(output.text.encode(errors="surrogateescape"))
-    begins, ends = ("writing to stdout", "written to stdout")
+    begins = "writing to stdout"
+    ends = "written to stdout"
     if file != "-":
-        begins, ends = f"saving to '{file}'", f"'{file}' saved"
+        begins = f"saving to '{file}'"
+        ends = f"'{file}' saved"
     bar = f"{file.rpartition('/')[2]:<20.20} 100% |{'*' * 32}| {size:>5}  0:00:00 ETA"
     return output._replace(preface=f"{preface}{begins}\n", error=f"{output.error}{bar}\n{ends}\n")
 

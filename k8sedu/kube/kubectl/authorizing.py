@@ -98,7 +98,11 @@ def _wanted(call: Call, verb: str, what: str) -> tuple[list[str], Any]:
     resource = resources.name if resources else plain
     door = f"/{call.text('subresource')}" if call.text("subresource") else ""
     return notes, Attributes(
-        verb, resources.group if resources else group, resource + door, call.namespace, name
+        verb,
+        group=resources.group if resources else group,
+        resource=resource + door,
+        namespace=call.namespace,
+        name=name,
     )
 
 

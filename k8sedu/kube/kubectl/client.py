@@ -138,7 +138,13 @@ class Client:
         patch_type: str = "",
         options: Mapping[str, str] = EMPTY,
     ) -> Any:
-        request = ApiRequest(verb, place, plain(body), {**self.options, **options}, patch_type)
+        request = ApiRequest(
+            verb,
+            place,
+            body=plain(body),
+            options={**self.options, **options},
+            patch_type=patch_type,
+        )
         # A connection in a simulation records refusals in the run; a plain server has no run.
         recording = getattr(self.handler.server, "recording_refusals", nullcontext)
         with recording(request):

@@ -166,7 +166,14 @@ class Kubectl:
         arguments, flags = parse(rest, known_flags(EVERYWHERE + verb.flags), name)
         client = Client(Handler(self.server), User(), now_ms=now_ms)
         call = Call(
-            client, arguments, flags, self._text, self.namespace, now_ms, self.nodes, self.files
+            server=client,
+            words=arguments,
+            flags=flags,
+            read=self._text,
+            default_namespace=self.namespace,
+            now_ms=now_ms,
+            nodes=self.nodes,
+            file_names=self.files,
         )
         if call.has("record"):
             given = (f"--{flag}={value}" for flag in flags for value in flags[flag])
@@ -259,7 +266,9 @@ def _result(said: Iterator[OutputItem], line: str, until_ms: int | None) -> Resu
     """Collect the output of a command, including an error that ends the command."""
     lines: list[str] = []
     problems: list[str] = []
-    failed, unfinished, namespace = False, None, ""
+    failed = False
+    unfinished = None
+    namespace = ""
     try:
         for part in said:
             if isinstance(part, str):
@@ -279,4 +288,10 @@ def _result(said: Iterator[OutputItem], line: str, until_ms: int | None) -> Resu
     except K8sEduError as error:
         problems.append(sentence(error))
         failed = True
-    return Result(tuple(lines), "\n".join(problems), int(failed), unfinished, namespace)
+    return Result(
+        lines=tuple(lines),
+        problem="\n".join(problems),
+        exit=int(failed),
+        unfinished=unfinished,
+        namespace=namespace,
+    )

@@ -90,7 +90,8 @@ SEE = "See 'kubectl logs -h' for help and examples"
 def logs(call: Call) -> Iterator[OutputItem]:
     """Print the logs of a container."""
     call = _with_named_container(call)
-    pods, is_previous = _logged(call, call.words[0]), call.has("previous")
+    pods = _logged(call, call.words[0])
+    is_previous = call.has("previous")
     pod = pods[0]
     if len(pods) > 1:
         yield Note(f"Found {len(pods)} pods, using pod/{pod.name}")
@@ -252,10 +253,8 @@ def _container(call: Call, pod: Pod) -> Generator[OutputItem, None, str]:
     """Return the name of the container: the given one, or the Pod's default, or the first one. If
     there are several, a note names the one that was chosen.
     """
-    wanted, others = (
-        call.text("container") or pod.metadata.annotations.get(DEFAULT_CONTAINER, ""),
-        len(all_containers(pod)) > 1,
-    )
+    wanted = call.text("container") or pod.metadata.annotations.get(DEFAULT_CONTAINER, "")
+    others = len(all_containers(pod)) > 1
     if not wanted and others and not call.has("quiet"):
         names = [container.name for container in pod.spec.containers] + [
             f"{container.name} (ephem)" for container in debuggers(pod)

@@ -108,7 +108,9 @@ def run(call: Call) -> Iterator[OutputItem]:
     required(call, "image")
     if not words:
         raise CommandError("NAME is required for run\nSee 'kubectl run -h' for help and examples")
-    name, image, restart = words[0], required(call, "image"), call.text("restart", "Always")
+    name = words[0]
+    image = required(call, "image")
+    restart = call.text("restart", "Always")
     if IMAGE.fullmatch(image) is None:
         raise CommandError(f'Invalid image name "{image}": invalid reference format')
     if restart not in {"Always", "OnFailure", "Never"}:
@@ -259,7 +261,8 @@ def _selector_of(call: Call, each: Any) -> dict[str, str]:
 
 def autoscale(call: Call) -> Iterator[OutputItem]:
     """Create an autoscaler that sets the number of Pods."""
-    least, most = call.number("min", -1), call.number("max")
+    least = call.number("min", -1)
+    most = call.number("max")
     if "max" not in call.flags:
         raise CommandError('required flag(s) "max" not set')
     if most < 1:

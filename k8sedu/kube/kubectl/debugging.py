@@ -26,7 +26,8 @@ def debug(call: Call) -> Iterator[OutputItem]:
         raise CommandError("you must specify --image, --copy-to or --set-image.")
     pod: Pod = call.server.get(Pod, call.words[0].removeprefix("pod/"), namespace=call.namespace)
     there: list[Any] = [plain(container) for container in pod.spec.ephemeral_containers]
-    name, target = call.text("container"), call.text("target")
+    name = call.text("container")
+    target = call.text("target")
     if target and target not in {container.name for container in pod.spec.containers}:
         raise CommandError(f'couldn\'t find container "{target}" in pod "{pod.name}"')
     if target:

@@ -62,7 +62,8 @@ def delete(call: Call) -> Iterator[OutputItem]:
     grace = _grace_s(call)
     if grace == 0 and call.has("force"):
         yield Note(AT_ONCE)
-    left, is_any = [], False
+    left = []
+    is_any = False
     for item in find_objects(call, call.words, "error when deleting"):
         is_any = True
         if isinstance(item, Exception):

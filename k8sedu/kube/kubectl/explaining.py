@@ -53,13 +53,16 @@ def explain(call: Call) -> Iterator[OutputItem]:
         f"VERSION:    {resource.version.rpartition('/')[2]}",
         "",
     )
-    holds, explanation = kinds()[resource.version, resource.kind].holds, ""
+    holds = kinds()[resource.version, resource.kind].holds
+    explanation = ""
     for place, name in enumerate(path):
-        owner, listed = holds.strip("[]{}"), _fields(holds)
+        owner = holds.strip("[]{}")
+        listed = _fields(holds)
         if name not in listed:
             yield Note(f'error: field "{name}" does not exist', is_failure=True)
             return
-        holds, explanation = listed[name].holds, explained(owner, name)
+        holds = listed[name].holds
+        explanation = explained(owner, name)
         if place == len(path) - 1:
             yield from (f"FIELD: {name} <{type_of(name, holds)}>", "", "")
     yield from _description([explanation, explained(holds.strip("[]{}"))])

@@ -80,7 +80,8 @@ def _sources(call: Call) -> Iterator[str]:
 
 def _manifest(call: Call, source: str, part: manifest.Part) -> Manifest:
     document: Document = plain(part.value)
-    version, kind = str(document["apiVersion"]), str(document["kind"])
+    version = str(document["apiVersion"])
+    kind = str(document["kind"])
     metadata = document.get("metadata") or {}
     cls = call.server.kinds.of(version, kind)
     if cls is None or not isinstance(metadata, dict):

@@ -216,7 +216,8 @@ def _selector(text: str) -> Document:
     >>> _selector("app=web,tier in (a,b),!old")["matchExpressions"][1]
     {'key': 'old', 'operator': 'DoesNotExist'}
     """
-    labels, expressions = {}, []
+    labels = {}
+    expressions = []
     for key, operator, values in parse(text).requirements:
         if operator == "In" and len(values) == 1:
             labels[key] = values[0]

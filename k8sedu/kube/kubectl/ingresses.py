@@ -24,7 +24,8 @@ NOTHING = (
 
 def ingress(call: Call, _: str) -> Document:
     """Return an Ingress."""
-    default, rules = call.text("default-backend"), call.flags.get("rule", ())
+    default = call.text("default-backend")
+    rules = call.flags.get("rule", ())
     if not default and not rules:
         raise CommandError(NOTHING)
     spec: Document = {"ingressClassName": call.text("class")} if call.text("class") else {}

@@ -96,14 +96,16 @@ def secret(call: Call, name: str) -> Document:
     """Return a Secret. Its values are encoded in Base64, which does not hide them."""
     form = call.words[0]
     if form == "tls":
-        certificate, kind = _certificate(call), "kubernetes.io/tls"
+        certificate = _certificate(call)
+        kind = "kubernetes.io/tls"
     elif form == "docker-registry":
-        certificate, kind = _registry(call), "kubernetes.io/dockerconfigjson"
+        certificate = _registry(call)
+        kind = "kubernetes.io/dockerconfigjson"
     else:
-        certificate, kind = (
-            _data(call, "Secret", "cannot add key {}, another key by that name already exists"),
-            call.text("type"),
+        certificate = _data(
+            call, "Secret", "cannot add key {}, another key by that name already exists"
         )
+        kind = call.text("type")
     data = {key: base64.b64encode(value.encode()).decode() for key, value in certificate.items()}
     given = {"data": data, "type": kind}
     return _hashed(
@@ -130,7 +132,8 @@ def _registry(call: Call) -> dict[str, str]:
     """Return the credentials for an image registry."""
     if "from-file" in call.flags:
         return {".dockerconfigjson": next(text for _, text in _sources(call))}
-    user, password = call.text("docker-username"), call.text("docker-password")
+    user = call.text("docker-username")
+    password = call.text("docker-password")
     if not user or not password:
         raise CommandError(NO_REGISTRY)
     email = {"email": call.text("docker-email")} if call.text("docker-email") else {}

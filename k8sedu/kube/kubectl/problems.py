@@ -50,7 +50,8 @@ def sentence(error: Exception) -> str:
     if isinstance(error, ApiError) and error.reason == InvalidError.reason:
         if not error.details:
             return f"The request is invalid: {error.message}"
-        kind, name = error.details.get("kind"), error.details.get("name", "")
+        kind = error.details.get("kind")
+        name = error.details.get("name", "")
         subject = f'{kind} "{name}"' if kind else "request"
         return f"The {subject} is invalid{_causes(error.details)}"
     if isinstance(error, ApiError):

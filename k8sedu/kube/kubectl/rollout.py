@@ -121,7 +121,8 @@ def progress(found: Deployment) -> tuple[bool, str]:
     Raises:
         CommandError: it has exceeded its progress deadline.
     """
-    now, name = found.status, found.name
+    now = found.status
+    name = found.name
     if found.metadata.generation > now.observed_generation:
         return False, "Waiting for deployment spec update to be observed..."
     if any(
@@ -129,7 +130,8 @@ def progress(found: Deployment) -> tuple[bool, str]:
         for condition in now.conditions
     ):
         raise CommandError(f'deployment "{name}" exceeded its progress deadline')
-    waits, wanted = f'Waiting for deployment "{name}" rollout to finish:', found.spec.replicas
+    waits = f'Waiting for deployment "{name}" rollout to finish:'
+    wanted = found.spec.replicas
     if now.updated_replicas < wanted:
         return (
             False,
@@ -155,7 +157,8 @@ def progress(found: Deployment) -> tuple[bool, str]:
 
 
 def _daemon_progress(found: DaemonSet) -> tuple[bool, str]:
-    now, waits = found.status, f'Waiting for daemon set "{found.name}" rollout to finish:'
+    now = found.status
+    waits = f'Waiting for daemon set "{found.name}" rollout to finish:'
     if found.spec.update_strategy.type == "OnDelete":
         raise CommandError("rollout status is only available for RollingUpdate strategy type")
     if found.metadata.generation > now.observed_generation:
@@ -180,7 +183,8 @@ def _daemon_progress(found: DaemonSet) -> tuple[bool, str]:
 
 
 def _stateful_progress(found: StatefulSet) -> tuple[bool, str]:
-    now, wanted = found.status, found.spec.replicas
+    now = found.status
+    wanted = found.spec.replicas
     if found.spec.update_strategy.type == "OnDelete":
         raise CommandError("rollout status is only available for RollingUpdate strategy type")
     if found.metadata.generation > now.observed_generation or not now.observed_generation:

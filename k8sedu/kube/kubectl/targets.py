@@ -254,7 +254,8 @@ def selected(call: Call, cls: type[ApiObject]) -> tuple[Any, ...]:
     Raises:
         BadRequestError: a selector is not valid, or does not support a field.
     """
-    labels, fields = call.text("selector"), call.text("field-selector")
+    labels = call.text("selector")
+    fields = call.text("field-selector")
     namespace = call.namespace if cls.NAMESPACED else ""
     try:
         return call.server.list(

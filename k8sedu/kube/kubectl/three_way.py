@@ -72,10 +72,8 @@ def _list(
     whole list.
     """
     if name in UNIONS:
-        gone, more = (
-            [key for key in last if key not in wanted],
-            [key for key in wanted if key not in found],
-        )
+        gone = [key for key in last if key not in wanted]
+        more = [key for key in wanted if key not in found]
         return ({f"$deleteFromPrimitiveList/{name}": gone} if gone else {}) | (
             {name: more} if more else {}
         )

@@ -40,7 +40,8 @@ class Line(NamedTuple):
 
 def pods(call: Call) -> Iterator[OutputItem]:
     """Print the resource usage of Pods, or, with `--containers`, the usage of each container."""
-    server, name = _metrics(call, "pods", call.namespace), next(iter(call.words), "")
+    server = _metrics(call, "pods", call.namespace)
+    name = next(iter(call.words), "")
     if name and (call.text("selector") or call.text("field-selector")):
         raise CommandError("only one of NAME or selector can be provided")
     pods = [pod for pod in selected(call, Pod) if server.pod(pod.key) and name in {"", pod.name}]
@@ -98,7 +99,8 @@ def _nothing(call: Call) -> Iterator[OutputItem]:
 
 def nodes(call: Call) -> Iterator[OutputItem]:
     """Print the resource usage of nodes."""
-    server, wanted = _metrics(call, "nodes", ""), selectors.parse(call.text("selector"))
+    server = _metrics(call, "nodes", "")
+    wanted = selectors.parse(call.text("selector"))
     there = [
         node
         for node in call.server.list(Node).items
@@ -151,6 +153,12 @@ def _metrics(call: Call, resource: str, namespace: str) -> MetricsServer:
     if call.nodes is None or call.nodes.metrics is None:
         raise CommandError("Metrics API not available")
     name = next(iter(call.words), "")
-    wanted = Attributes("get" if name else "list", "metrics.k8s.io", resource, namespace, name)
+    wanted = Attributes(
+        verb="get" if name else "list",
+        group="metrics.k8s.io",
+        resource=resource,
+        namespace=namespace,
+        name=name,
+    )
     call.server.handler.access.check(call.server.user, wanted)
     return call.nodes.metrics

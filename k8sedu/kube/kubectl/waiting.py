@@ -150,6 +150,7 @@ def _holds(condition: WaitCondition, now: Any) -> bool:
             raise CommandError(NESTED)
         return bool(values) and (not condition.value or shown(values[0]) == condition.value)
     conditions = (now.document().get("status") or {}).get("conditions") or ()
-    name, value = condition.name.lower(), condition.value.lower()
+    name = condition.name.lower()
+    value = condition.value.lower()
     met: Any = next((each for each in conditions if each.get("type", "").lower() == name), {})
     return bool(met.get("status", "").lower() == value)

@@ -67,7 +67,8 @@ def _go_on(pod: Pod, seen: Observed, verdict: Verdict) -> Actions:
     if begun.ends_pod or not begun.is_done:
         return Actions(ends_pod=begun.ends_pod, kill=begun.kill, start=begun.start)
     kept = 0
-    kill, start = list(begun.kill), []
+    kill = list(begun.kill)
+    start = []
     for container in pod.spec.containers:
         record = seen.find(container.name)
         if record is None or record.state != "running":

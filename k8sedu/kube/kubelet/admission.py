@@ -58,10 +58,8 @@ def insufficient_resource(
     """
     taken = list(beside)
     for name, amount in asked.items():
-        used, capacity = (
-            sum([pod_requests.get(name, 0) for pod_requests in taken]),
-            allocatable.get(name, 0),
-        )
+        used = sum([pod_requests.get(name, 0) for pod_requests in taken])
+        capacity = allocatable.get(name, 0)
         if amount and amount + used > capacity:
             return InsufficientResource(name, amount, used, capacity)
     return None

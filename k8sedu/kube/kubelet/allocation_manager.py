@@ -56,7 +56,8 @@ class AllocationManager:
         """Update the requests of a running Pod. If the node has no room for them, return why the
         Pod cannot be resized.
         """
-        uid, requested = pod.metadata.uid, asked_by(pod)
+        uid = pod.metadata.uid
+        requested = asked_by(pod)
         if requested == self._requested[uid]:
             return None
         missing = self._missing(uid, requested)

@@ -31,7 +31,8 @@ if TYPE_CHECKING:
 
 Look: TypeAlias = Callable[[Container, str], Inside]
 """Returns what a command inside a container can see. The arguments are the container and its ID."""
-MESSAGE_FILE, MESSAGE_BYTES = "/dev/termination-log", 4096
+MESSAGE_FILE = "/dev/termination-log"
+MESSAGE_BYTES = 4096
 EXEC = (
     "rpc error: code = Unknown desc = failed to exec in container: OCI runtime exec failed: exec"
     " failed: unable to start container process"
@@ -183,7 +184,8 @@ class Commands:
         """Advance to `now_ms`. Return the commands that have ended since the last call."""
         if self.due_ms is not None and self.due_ms <= now_ms:
             self.catch_up(now_ms)
-        ended, self._ended = self._ended, []
+        ended = self._ended
+        self._ended = []
         return ended
 
     def catch_up(self, now_ms: int) -> None:
@@ -191,7 +193,8 @@ class Commands:
         if self._is_acting:  # another Pod has sent a request back
             return
         self._is_acting = True
-        begin_ms, rounds = self.next_ms or 0, 0
+        begin_ms = self.next_ms or 0
+        rounds = 0
         while (due_ms := self.next_ms) is not None and due_ms <= now_ms:
             rounds += 1
             if rounds == MOST_ROUNDS:
@@ -213,7 +216,8 @@ class Commands:
                 script.clock.next_ms = max(script.clock.next_ms, time_ms)
 
     def _go_on(self, container_id: str, now_ms: int) -> None:
-        script, name = self.scripts[container_id], self.containers[container_id].name
+        script = self.scripts[container_id]
+        name = self.containers[container_id].name
         inside = self._inside(container_id, now_ms)
         self.has_disks = any(
             volume.persistent_volume_claim or volume.host_path
@@ -252,7 +256,8 @@ class Commands:
         """Return the remarks about unsupported parts of commands since the last call, each preceded
         by the name of its container.
         """
-        remarks, self.remarks = self.remarks, []
+        remarks = self.remarks
+        self.remarks = []
         return remarks + self.guesses.take()
 
     # -- what others see ---------------------------------------------------------------------------
@@ -293,7 +298,9 @@ class Commands:
 
     def log_times(self, container_id: str) -> list[int]:
         """Return the time of each line in `logs`."""
-        times, script, is_open = list[int](), self.scripts.get(container_id), False
+        times = list[int]()
+        script = self.scripts.get(container_id)
+        is_open = False
         for piece in script.output.written if script is not None else ():
             lines = piece.text.splitlines(keepends=True)
             times += [piece.at_ms] * (len(lines) - is_open)
@@ -378,7 +385,8 @@ class Commands:
         inside = self._inside(container_id, now_ms)
         port = handler.get("port", 80)
         names = {named.name: named.container_port for named in inside.site.container.ports}
-        host, path = handler.get("host") or inside.address, str(handler.get("path") or "/")
+        host = handler.get("host") or inside.address
+        path = str(handler.get("path") or "/")
         url = f"http://{host}:{names.get(port, port)}/{path.lstrip('/')}"
         headers = [
             word

@@ -128,7 +128,8 @@ def host_name(pod: Pod) -> str:
     >>> host_name(Pod.of({"metadata": {"name": "web"}, "spec": spec}))
     'a.db.default.svc.cluster.local'
     """
-    spec, namespace = pod.spec, pod.namespace or "default"
+    spec = pod.spec
+    namespace = pod.namespace or "default"
     name = str(spec.extra.get("hostnameOverride") or spec.hostname or pod.name)
     is_long = bool(spec.subdomain and spec.extra.get("setHostnameAsFQDN"))
     return f"{name}.{spec.subdomain}.{namespace}.svc.cluster.local" if is_long else name
@@ -155,11 +156,9 @@ def service_variables(services: Iterable[Service]) -> dict[str, str]:
     """
     values: dict[str, str] = {}
     for service in services:
-        ip, ports, name = (
-            service.spec.cluster_ip,
-            service.spec.ports,
-            service.name.upper().replace("-", "_"),
-        )
+        ip = service.spec.cluster_ip
+        ports = service.spec.ports
+        name = service.name.upper().replace("-", "_")
         if ip in {"", "None"} or not ports:
             continue
         links = {port: f"{(port.protocol or 'TCP').lower()}://{ip}:{port.port}" for port in ports}
@@ -222,7 +221,8 @@ def _object(pod: Pod, kind: str, reference: Mapping[str, Any], known: Known) -> 
 
 
 def _key(pod: Pod, kind: str, reference: Mapping[str, Any], known: Known) -> str | None:
-    data, key = _object(pod, kind, reference, known), reference["key"]
+    data = _object(pod, kind, reference, known)
+    key = reference["key"]
     if key not in data and not reference.get("optional") and known is not anything:
         place = f"{pod.namespace or 'default'}/{reference['name']}"
         message = KEY_MISSING.format(key=key, kind=kind, object=place)
@@ -332,10 +332,8 @@ def _written(pod: Pod, source: Mapping[str, Any], known: Known) -> dict[str, str
             with _reading(field):
                 return _chosen(_object(pod, kind, source[field], known), source[field], kind, known)
     if "downwardAPI" in source:
-        items, first = (
-            source["downwardAPI"].get("items") or [],
-            next(iter(pod.spec.containers), Container()),
-        )
+        items = source["downwardAPI"].get("items") or []
+        first = next(iter(pod.spec.containers), Container())
         return {f"/{item['path']}": _value(pod, first, item, known) or "" for item in items}
     if "serviceAccountToken" not in source:
         return None
@@ -386,5 +384,12 @@ def find_failed_mount(
             if volume.name not in skipped:
                 message = MOUNT_FAILED.format(volume=volume.name, cause=error)
                 field = f"spec.volumes[{index}].{error.field}"
-                return ContainerEvent("Warning", "FailedMount", "", message, field, error.missing)
+                return ContainerEvent(
+                    type="Warning",
+                    reason="FailedMount",
+                    container="",
+                    message=message,
+                    field=field,
+                    missing=error.missing,
+                )
     return None

@@ -119,7 +119,8 @@ class NodeDisk:
     """
 
     def __init__(self, capacity: int, images: ImageRecords) -> None:
-        self.capacity, self.images = capacity, images
+        self.capacity = capacity
+        self.images = images
         self.system_bytes = 0
         """The size of the files that do not belong to any Pod, such as system logs."""
         self._kept: dict[Place, int] = {}

@@ -137,7 +137,8 @@ class EvictionManager:
     """
 
     def __init__(self, settings: EvictionSettings | None = None, *, capacity: Left = EMPTY) -> None:
-        self.settings, self.capacity = settings or EvictionSettings(), capacity
+        self.settings = settings or EvictionSettings()
+        self.capacity = capacity
         self.conditions: tuple[str, ...] = ()
         self._acting: list[Threshold] = []
         """Thresholds whose grace period had passed at the last check."""
@@ -244,10 +245,8 @@ class EvictionManager:
         least = threshold.quantity(self.capacity.get(threshold.signal))
         consumers = ""
         for container in (*evicted.pod.spec.containers, *evicted.pod.spec.init_containers):
-            used, requested = (
-                evicted.containers.get(container.name, {}).get(resource, ZERO),
-                container.resources.requests.get(resource, ZERO),
-            )
+            used = evicted.containers.get(container.name, {}).get(resource, ZERO)
+            requested = container.resources.requests.get(resource, ZERO)
             if requested < used:
                 consumers += CONSUMER.format(
                     container=container.name, used=used, requested=requested, resource=resource

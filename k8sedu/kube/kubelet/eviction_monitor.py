@@ -43,8 +43,10 @@ class EvictionMonitor:
         disk: NodeDisk,
         workers: Mapping[str, PodWorker],
     ) -> None:
-        self.manager, self.workers = manager, workers
-        self.memory, self.disk = memory, disk
+        self.manager = manager
+        self.workers = workers
+        self.memory = memory
+        self.disk = disk
         self.next_ms: int | None = None
         """The time of the next check, or None while nothing can change."""
 
@@ -132,7 +134,8 @@ class EvictionMonitor:
         """
         if not self.disk.capacity:
             return
-        images, runtimes = self.disk.images, self.runtimes
+        images = self.disk.images
+        runtimes = self.runtimes
         used = {record.image for _, runtime in runtimes for record in runtime.seen.containers}
         images.look(used, now_ms=now_ms)
         if now_ms % COLLECT_MS == 0:

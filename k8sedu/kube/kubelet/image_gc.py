@@ -18,7 +18,8 @@ from collections.abc import Iterable, Mapping
 from typing import NamedTuple, Protocol
 
 COLLECT_MS = 300_000
-HIGH_PERCENT, LOW_PERCENT = 85, 80
+HIGH_PERCENT = 85
+LOW_PERCENT = 80
 LEAST_AGE_MS = 120_000
 USUAL_BYTES = 1_048_576
 """The default size of an image."""

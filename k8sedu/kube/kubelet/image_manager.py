@@ -54,14 +54,24 @@ class ImageManager:
         """Check whether a container's image has to be pulled. Return the actions taken, the reason
         why the container cannot start yet, and whether a pull has begun.
         """
-        name, image, policy = container.name, container.image, pull_policy(container)
+        name = container.name
+        image = container.image
+        policy = pull_policy(container)
         if problem := name_problem(image):
             message = (
                 f'Failed to apply default image tag "{image}": couldn\'t parse image name "{image}":'
                 f" {problem}"
             )
             return (
-                [ContainerEvent("Warning", "InspectFailed", name, message, "image")],
+                [
+                    ContainerEvent(
+                        type="Warning",
+                        reason="InspectFailed",
+                        container=name,
+                        message=message,
+                        field="image",
+                    )
+                ],
                 Failure("InvalidImageName", message),
                 False,
             )
@@ -75,7 +85,15 @@ class ImageManager:
         if policy == "Never":
             message = f'Container image "{image}" is not present with pull policy of Never'
             return (
-                [ContainerEvent("Warning", "ErrImageNeverPull", name, message, "imagePullPolicy")],
+                [
+                    ContainerEvent(
+                        type="Warning",
+                        reason="ErrImageNeverPull",
+                        container=name,
+                        message=message,
+                        field="imagePullPolicy",
+                    )
+                ],
                 Failure("ErrImageNeverPull", message),
                 False,
             )
@@ -126,11 +144,11 @@ class ImageManager:
             self._backoff.raise_(image, failed_ms=now_ms, now_ms=now_ms)
             self._failed[image] = (now_ms, why)
             return ContainerEvent(
-                "Warning",
-                "Failed",
-                container.name,
-                f'Failed to pull image "{image}": {why}',
-                "image",
+                type="Warning",
+                reason="Failed",
+                container=container.name,
+                message=f'Failed to pull image "{image}": {why}',
+                field="image",
             ), Failure("ErrImagePull", why)
         source = self.runtime.source(image)
         took = duration_text(source.takes_ms)

@@ -153,7 +153,8 @@ class Killing:
         if victim.hook_ends_ms is not None:
             self._watch_hook(victim, runtime, now_ms, done)
         if victim.stage == "stop" and not runtime.is_running(victim.order.record.id):
-            victim.stage, victim.until_ms = "gone", None
+            victim.stage = "gone"
+            victim.until_ms = None
             return True
         is_over = victim.until_ms is not None and victim.until_ms <= now_ms
         if victim.stage == "hook" and is_over:
@@ -162,7 +163,8 @@ class Killing:
             return True
         if victim.stage == "turn" and (is_over or not self._waits(victim)):
             self._spend(victim, now_ms)
-            victim.stage, victim.until_ms = "stop", None
+            victim.stage = "stop"
+            victim.until_ms = None
             grace_s = max(victim.grace_s, LEAST_GRACE_S)
             done.append(Call("StopContainer", victim.order.record.name, grace_s))
             runtime.stop(victim.order.record.id, grace_ms=1000 * grace_s, now_ms=now_ms)

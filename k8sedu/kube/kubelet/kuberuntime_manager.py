@@ -30,7 +30,8 @@ class KubeRuntimeManager:
     """
 
     def __init__(self, runtime: ContainerRuntime, random: Random) -> None:
-        self.runtime, self.random = runtime, random
+        self.runtime = runtime
+        self.random = random
         self.backoff, self.images = Backoff(), ImageManager(runtime)
 
     def sync(self, pod: Pod, seen: Observed, verdict: Verdict, now_ms: int) -> Sync | Mounting:

@@ -47,7 +47,8 @@ class MemoryCgroup(NamedTuple):
 
     def full_ms(self, now_ms: int) -> int | None:
         """Return the time when the memory will be full if its usage keeps growing at this rate."""
-        excess, growth = self.excess(now_ms), self.growth
+        excess = self.excess(now_ms)
+        growth = self.growth
         if excess > 0 or not growth:
             return now_ms + 1 if excess > 0 else None
         return now_ms - excess * 1000 // growth + 1
@@ -78,7 +79,8 @@ class NodeMemory:
     """
 
     def __init__(self, capacity: Quantity, workers: Mapping[str, PodWorker]) -> None:
-        self.capacity, self.workers = capacity, workers
+        self.capacity = capacity
+        self.workers = workers
         self.next_ms: int | None = None
         """The time when the memory of the node or of a Pod is full if the memory usage of the
         containers keeps growing at the current rate.

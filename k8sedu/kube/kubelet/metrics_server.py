@@ -98,12 +98,15 @@ class MetricsServer(NoMetrics):
         }
         readings |= {(name, ""): reading for name, reading in (nodes or {}).items()}
         pairs = {key: self._paired(key, reading) for key, reading in readings.items()}
-        self.pods_known, self._last = dict(pods), readings
+        self.pods_known = dict(pods)
+        self._last = readings
         self._pairs = {key: pair for key, pair in pairs.items() if pair is not None}
 
     def _paired(self, key: tuple[str, str], new: Reading) -> Pair | None:
         """Pair a reading with an older one of the same run, if there is one."""
-        age_ms, last, before = new.at_ms - new.started_ms, self._last.get(key), self._pairs.get(key)
+        age_ms = new.at_ms - new.started_ms
+        last = self._last.get(key)
+        before = self._pairs.get(key)
         if FRESH_MS <= age_ms < self.resolution_ms:
             return Reading(new.started_ms, new.started_ms, 0), new
         if last is None or new.started_ms >= last.at_ms:
@@ -123,7 +126,8 @@ class MetricsServer(NoMetrics):
         """Return the usage of a Pod's containers. It is empty until the usage of all of them is
         known.
         """
-        pod, used = self.pods_known.get(key), {}
+        pod = self.pods_known.get(key)
+        used = {}
         for name in pod.containers if pod is not None else ():
             pair = self._pairs.get((key, name))
             if pair is None:
@@ -145,7 +149,9 @@ class MetricsServer(NoMetrics):
         Raises:
             MetricsError: there are no metrics for any of the selected Pods.
         """
-        wanted, place, is_cpu = selectors.parse(selector), f"{namespace}/", name == "cpu"
+        wanted = selectors.parse(selector)
+        place = f"{namespace}/"
+        is_cpu = name == "cpu"
         samples: dict[str, Sample] = {}
         for key, pod in self.pods_known.items():
             if not key.startswith(place) or not wanted.matches(pod.labels):

@@ -22,7 +22,8 @@ from k8sedu.kube.kubelet.configuration import find_failed_mount
 from k8sedu.kube.kubelet.records import ContainerEvent
 from k8sedu.kube.kubelet.volumes import Files, Site, is_plain, place_of, spot_of
 
-FIRST_MS, MOST_MS = 500, 122_000
+FIRST_MS = 500
+MOST_MS = 122_000
 LOOK_MS, PATIENCE_MS = 300, 123_000
 """The time between two checks for a disk, and the time after which the kubelet reports a
 timeout.
@@ -115,7 +116,8 @@ class Mounting:
     """
 
     def __init__(self, pod: Pod, files: Files, *, now_ms: int) -> None:
-        self.pod, self.files = pod, files
+        self.pod = pod
+        self.files = files
         self.next_ms: int | None = now_ms
         self.until_ms = now_ms + PATIENCE_MS
         self.wait_ms = FIRST_MS
@@ -147,10 +149,15 @@ class Mounting:
         ]
         return [
             ContainerEvent(
-                "Warning", "FailedMount", "", WAITS.format(" ".join(names)), "spec.volumes"
+                type="Warning",
+                reason="FailedMount",
+                container="",
+                message=WAITS.format(" ".join(names)),
+                field="spec.volumes",
             )
         ]
 
     def cancel(self) -> None:
         """Stop trying to mount the Pod's volumes."""
-        self.is_done, self.next_ms = True, None
+        self.is_done = True
+        self.next_ms = None

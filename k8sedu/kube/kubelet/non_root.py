@@ -35,7 +35,8 @@ def root_problem(pod: Pod, container: Container) -> str:
     ''
     """
     asked = security_of(pod, container)
-    user, name = asked.get("runAsUser"), short_name(container.image)
+    user = asked.get("runAsUser")
+    name = short_name(container.image)
     if (
         not asked.get("runAsNonRoot")
         or user

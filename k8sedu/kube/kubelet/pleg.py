@@ -43,7 +43,8 @@ class PodLifecycleEventGenerator:
     def __init__(
         self, runtime: ContainerRuntime, *, list_ms: int, now_ms: int, every_ms: int = LIST_MS
     ) -> None:
-        self.runtime, self.every_ms = runtime, every_ms
+        self.runtime = runtime
+        self.every_ms = every_ms
         self.seen: Observed = runtime.seen
         self.is_fresh = True
         """Whether the list was made after the last sync."""
@@ -72,7 +73,9 @@ class PodLifecycleEventGenerator:
 
     def look(self) -> PodLifecycleEvents:
         """List the containers, and return the changes since the previous list."""
-        before, self.seen, self.is_fresh = self.seen, self.runtime.seen, True
+        before = self.seen
+        self.seen = self.runtime.seen
+        self.is_fresh = True
         self.next_ms += self.every_ms
         if before is self.seen:
             return PodLifecycleEvents()

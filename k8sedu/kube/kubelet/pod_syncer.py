@@ -43,7 +43,8 @@ class PodSyncer:
         generator: StatusGenerator,
         is_brief: bool,
     ) -> None:
-        self.statuses, self.generator = statuses, generator
+        self.statuses = statuses
+        self.generator = generator
         self.containers = KubeRuntimeManager(runtime, random)
         known = (*pod.status.container_statuses, *pod.status.init_container_statuses)
         self.probers = ProberManager(runtime, random, is_brief=is_brief, known=known)
@@ -95,7 +96,8 @@ class PodSyncer:
 
     def _take_result(self, pod: Pod, prober: Prober, now_ms: int) -> None:
         """Write the result of a probe into the status."""
-        status, container = self.statuses.status, prober.container_id
+        status = self.statuses.status
+        container = prober.container_id
         if prober.kind == "readiness":
             status = with_readiness(pod, status, container, ready=bool(prober.result))
             self._set(status, now_ms)

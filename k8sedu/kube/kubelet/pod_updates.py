@@ -53,7 +53,8 @@ class PodUpdates:
         """
         if self.active is not None or not self.is_pending or stage == "finished":
             return False
-        self.active, self.is_pending = Update(stage, pod), False
+        self.active = Update(stage, pod)
+        self.is_pending = False
         return True
 
     def complete(self, *, wait_ms: int, now_ms: int) -> None:

@@ -102,7 +102,8 @@ class PodWorkers:
         disk: str = "",
         most_wait_ms: int = RESYNC_MS,
     ) -> None:
-        self.scenario, self.random = scenario, random
+        self.scenario = scenario
+        self.random = random
         self.files = files or Files(anything)
         self.fetch: Fetch | None = None
         """Sends the requests of `curl`; None if the node runs without a cluster."""
@@ -189,7 +190,8 @@ class PodWorkers:
         """Update a running Pod. If the Pod requests more than the node has left, the Pod is not
         resized, and its status shows this.
         """
-        uid, worker = pod.metadata.uid, self.workers[pod.metadata.uid]
+        uid = pod.metadata.uid
+        worker = self.workers[pod.metadata.uid]
         happened: list[Happening] = []
         refused = self.allocation.resize(pod)
         if refused is not None:

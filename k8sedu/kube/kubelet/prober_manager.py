@@ -39,7 +39,9 @@ class ProberManager:
         is_brief: bool = False,
         known: Iterable[ContainerStatus] = (),
     ) -> None:
-        self.runtime, self.random, self.is_brief = runtime, random, is_brief
+        self.runtime = runtime
+        self.random = random
+        self.is_brief = is_brief
         running = {record.id for record in runtime.seen.running}
         self.known = {status.name: status for status in known if status.container_id in running}
         self.changes = 0
@@ -169,7 +171,13 @@ class ProberManager:
             )
             field = prober.find_field(pod, is_refused=True)
             done.append(
-                ContainerEvent("Warning", "Unhealthy", prober.container.name, problem, field)
+                ContainerEvent(
+                    type="Warning",
+                    reason="Unhealthy",
+                    container=prober.container.name,
+                    message=problem,
+                    field=field,
+                )
             )
             return changed
         if self.is_brief and asked.answer and prober.result and prober.kind != "startup":
@@ -202,11 +210,11 @@ class ProberManager:
             )
             done.append(
                 ContainerEvent(
-                    "Warning",
-                    "Unhealthy",
-                    prober.container.name,
-                    f"{prober.kind.capitalize()} probe failed: {text}",
-                    prober.find_field(pod, **how),
+                    type="Warning",
+                    reason="Unhealthy",
+                    container=prober.container.name,
+                    message=f"{prober.kind.capitalize()} probe failed: {text}",
+                    field=prober.find_field(pod, **how),
                 )
             )
         return prober.hear(bool(answer))

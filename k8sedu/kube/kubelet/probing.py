@@ -163,7 +163,9 @@ class Prober:
     ) -> None:
         probe = probe_of(container, kind)
         assert probe is not None
-        self.container, self.kind, self.probe = container, kind, probe
+        self.container = container
+        self.kind = kind
+        self.probe = probe
         self.port = port_of(container, probe)
         self.period_ms = 1000 * probe.period_seconds
         self.next_ms = self.tick_ms = now_ms + self.period_ms
@@ -250,7 +252,8 @@ class Prober:
             )
         if self._is_held or container_status.state.running is not None:
             return is_new
-        changed, self.result = is_new or self.result is not False, False
+        changed = is_new or self.result is not False
+        self.result = False
         return changed
 
     def may_ask(self, container_status: ContainerStatus, started_ms: int, now_ms: int) -> bool:
@@ -370,7 +373,9 @@ class Prober:
         threshold = self.probe.success_threshold if answer else self.probe.failure_threshold
         if self._run < threshold:
             return False
-        changed, self.result = self.result is not answer, answer
+        changed = self.result is not answer
+        self.result = answer
         if self.kind == "startup" or (self.kind == "liveness" and not answer):
-            self._is_held, self._run = True, 0
+            self._is_held = True
+            self._run = 0
         return changed

@@ -30,7 +30,9 @@ from k8sedu.kube.kubelet.registry import ImageSource, digest_of
 from k8sedu.kube.kubelet.volumes import Files
 
 HookKind: TypeAlias = Literal["postStart", "preStop"]
-START_ERROR, KILLED, UNSEEN = 128, 137, 255
+START_ERROR = 128
+KILLED = 137
+UNSEEN = 255
 LAST_BYTES = 2048
 """The maximum number of bytes of a log that are used as a termination message."""
 DEFAULT = Behavior()
@@ -169,7 +171,8 @@ class ContainerRuntime:
         """Create a container, and return its ID."""
         name = container.name
         self._images[name] = container.image
-        self._known[name], self._specs[name] = behavior_of(container), container
+        self._known[name] = behavior_of(container)
+        self._specs[name] = container
         number = self._starts[name] = self._starts.get(name, -1) + 1
         self._limits[name] = {
             resource: amount.milli_value for resource, amount in container.resources.limits.items()
@@ -177,12 +180,12 @@ class ContainerRuntime:
         made = sha256(f"{self.uid}/{name}/{number}".encode()).hexdigest()
         image_id = digest_of(container.image)
         record = ContainerRecord(
-            f"containerd://{made}",
-            name,
-            container.image,
-            restart_count,
-            self.seen.sandboxes[0].attempt,
-            image_id,
+            id=f"containerd://{made}",
+            name=name,
+            image=container.image,
+            restart_count=restart_count,
+            sandbox=self.seen.sandboxes[0].attempt,
+            image_id=image_id,
         )
         record = record._replace(resources=container.resources)
         self._change_seen(containers=(record, *self.seen.containers))
@@ -207,7 +210,8 @@ class ContainerRuntime:
         record = self._replace(container_id, state="running", started_ms=now_ms)
         if is_taken:  # bind: address already in use
             self.plan(container_id, End(now_ms, 1, "Error"))
-        does, environment = self.behavior(record.name), self.environments.get(record.name, {})
+        does = self.behavior(record.name)
+        environment = self.environments.get(record.name, {})
         does = self.commands.start(
             container_id, self._specs[record.name], does, environment, now_ms=now_ms
         )
@@ -288,7 +292,8 @@ class ContainerRuntime:
 
     def signal(self, name: str, *, now_ms: int, is_kill: bool) -> None:
         """Send SIGTERM, which the process may ignore, or SIGKILL."""
-        record, behavior = self.seen.find(name), self.behavior(name)
+        record = self.seen.find(name)
+        behavior = self.behavior(name)
         if is_kill:
             self.kill(name, now_ms=now_ms)
         elif (
@@ -465,11 +470,9 @@ class ContainerRuntime:
 
     def cpu_milli(self, name: str) -> int:
         """Return the CPU that a container uses, which is what it needs, up to its limit."""
-        wanted, limit, record = (
-            self.behavior(name).cpu_milli,
-            self._limits[name].get("cpu", 0),
-            self.seen.find(name),
-        )
+        wanted = self.behavior(name).cpu_milli
+        limit = self._limits[name].get("cpu", 0)
+        record = self.seen.find(name)
         wanted = wanted or (1_000 if record is not None and self.commands.is_busy(record.id) else 0)
         return min(wanted, limit or wanted)
 
@@ -531,7 +534,8 @@ class ContainerRuntime:
         """Run a hook in a container, unless the scenario sets its result. Return how long it takes
         and whether it fails.
         """
-        result, record = self.hook(name, kind), self.seen.find(name)
+        result = self.hook(name, kind)
+        record = self.seen.find(name)
         handler = (self._specs[name].lifecycle or {}).get(kind) or {}
         command = (handler.get("exec") or {}).get("command")
         if result == Hook() and command and record is not None:

@@ -27,7 +27,8 @@ from k8sedu.kube.kubelet.runtime import End
 from k8sedu.kube.kubelet.volumes import Site, with_sub_paths
 from k8sedu.kube.kubelet.worker import PodWorker
 
-FIRST_PID, STEP = 7, 7
+FIRST_PID = 7
+STEP = 7
 UNKNOWN = 'this simulation does not know the programs, files and users of the image "{}"'
 MOST_NOTICES = 6
 OWN_EXIT = ("exec", "exit")
@@ -91,10 +92,10 @@ def inside(worker: PodWorker, container: str, fetch: Fetch | None = None) -> Ins
         site,
         worker.runtime.files,
         environment,
-        seen,
-        asks,
-        worker.pod_ip,
-        {
+        processes=seen,
+        fetch=asks,
+        address=worker.pod_ip,
+        neighbours={
             name: site._replace(container=specs[name], container_id=records[name].id)
             for name in records
         }
@@ -110,7 +111,8 @@ def _with_address(worker: PodWorker) -> Pod:
     """Return a Pod with the address of its sandbox. The Pod's own status shows this address only a
     moment later.
     """
-    pod, pod_ip = worker.pod, worker.pod_ip
+    pod = worker.pod
+    pod_ip = worker.pod_ip
     if pod.status.pod_ip == pod_ip:
         return pod
     return pod.evolve(status=pod.status.evolve(pod_ip=pod_ip))

@@ -45,7 +45,8 @@ class PodServer:
         """Return whether every running container responds on this port; 0 stands for any port."""
         runtime = self.runtime
         last = self._last.get(port)
-        seen, behaviors = runtime.seen, runtime.behaviors
+        seen = runtime.seen
+        behaviors = runtime.behaviors
         may_last = not runtime.has_network and not runtime.commands.scripts
         if last is not None and may_last and last.seen is seen and last.behaviors is behaviors:
             return last.serves

@@ -42,7 +42,11 @@ def sandbox_problem(pod: Pod) -> ContainerEvent | None:
             cause = f"write {folder}/{volume.name}/token: no space left on device"
             message = MOUNT_FAILED.format(volume=volume.name, cause=cause)
             return ContainerEvent(
-                "Warning", "FailedMount", "", message, blame_largest(pod, "limits", "memory").field
+                type="Warning",
+                reason="FailedMount",
+                container="",
+                message=message,
+                field=blame_largest(pod, "limits", "memory").field,
             )
     asked = pod.spec.security_context or {}
     if asked.get("runAsGroup") is not None and asked.get("runAsUser") is None:
@@ -61,7 +65,9 @@ def sandbox_problem(pod: Pod) -> ContainerEvent | None:
 
 def _failed_sandbox(cause: str, field: str) -> ContainerEvent:
     message = f"Failed to create pod sandbox: rpc error: code = Unknown desc = {cause}"
-    return ContainerEvent("Warning", "FailedCreatePodSandBox", "", message, field)
+    return ContainerEvent(
+        type="Warning", reason="FailedCreatePodSandBox", container="", message=message, field=field
+    )
 
 
 def _memory_limit_bytes(pod: Pod) -> int:

@@ -198,7 +198,8 @@ def final(pod: Pod, status: PodStatus) -> PodStatus:
     """Return the last status of a Pod. Containers that are not known to have succeeded count as
     failed.
     """
-    main, begun = status.container_statuses, status.init_container_statuses
+    main = status.container_statuses
+    begun = status.init_container_statuses
     if _was_initialized(pod):
         main = tuple(_ended(container_status) for container_status in main)
     tried = max(

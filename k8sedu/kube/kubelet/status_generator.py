@@ -27,7 +27,8 @@ class StatusGenerator:
     """
 
     def __init__(self, pod_ip: str, host_ip: str) -> None:
-        self.pod_ip, self.host_ip = pod_ip, host_ip
+        self.pod_ip = pod_ip
+        self.host_ip = host_ip
         self.failures: dict[str, Failure] = {}
         """Container → why it could not be started."""
         self.resizing: Condition | None = None
@@ -62,7 +63,8 @@ class StatusGenerator:
             now_ms: the time.
             is_terminal: whether no container will be restarted.
         """
-        events, verdict = [], self.eviction
+        events = []
+        verdict = self.eviction
         if verdict is None:
             due_ms = deadline_ms(pod, last)
             if due_ms is not None and due_ms <= now_ms:

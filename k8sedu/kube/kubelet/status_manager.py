@@ -33,7 +33,8 @@ class StatusManager:
     """
 
     def __init__(self, status: PodStatus, *, reconcile_ms: int = 0) -> None:
-        self.status, self.reconcile_ms = status, reconcile_ms
+        self.status = status
+        self.reconcile_ms = reconcile_ms
         self.is_reported = True
         """Whether the kubelet has sent this status."""
         self.may_differ = False
@@ -44,7 +45,8 @@ class StatusManager:
         status = stamped(status, self.status, now_ms)
         if not force and status == self.status:
             return False
-        self.status, self.is_reported = status, False
+        self.status = status
+        self.is_reported = False
         return True
 
     def next_ms(self, now_ms: int) -> int | None:

@@ -77,8 +77,12 @@ class Sync:
         random: Random,
         now_ms: int,
     ) -> None:
-        self.pod, self.seen, self.actions = pod, seen, actions
-        self.runtime, self.backoff, self.images = runtime, backoff, images
+        self.pod = pod
+        self.seen = seen
+        self.actions = actions
+        self.runtime = runtime
+        self.backoff = backoff
+        self.images = images
         self.outcome = Outcome()
         self.kills = [kill_pod(pod, seen, now_ms=now_ms)] if actions.ends_pod else []
         self.orders = in_any_order(actions.kill, random)
@@ -236,7 +240,8 @@ class Sync:
     def _resume(self, now_ms: int, done: list[Call | ContainerEvent]) -> None:
         """Continue after a pull or a postStart hook."""
         if self.pulling is not None:
-            container, self.pulling = self.pulling, None
+            container = self.pulling
+            self.pulling = None
             event, failure = self.images.finish(container, now_ms)
             done.append(event)
             if failure is not None:
@@ -244,7 +249,8 @@ class Sync:
             else:
                 self._run(container, now_ms, done)
         elif self.hooked is not None:
-            container, self.hooked = self.hooked, None
+            container = self.hooked
+            self.hooked = None
             self._after_hook(container, now_ms, done)
 
     def _run(self, container: Container, now_ms: int, done: list[Call | ContainerEvent]) -> None:
@@ -294,7 +300,8 @@ class Sync:
         """Return the environment variables of a container. The Pod's sandbox must already have an
         address.
         """
-        files, pod = self.runtime.files, self.pod
+        files = self.runtime.files
+        pod = self.pod
         if container.env:
             pod_ip, host_ip = self.runtime.addresses
             pod = pod.evolve(status=pod.status.evolve(pod_ip=pod_ip, host_ip=host_ip))
@@ -318,11 +325,11 @@ class Sync:
             return
         done.append(
             ContainerEvent(
-                "Warning",
-                "FailedPostStartHook",
-                container.name,
-                "PostStartHook failed",
-                "lifecycle.postStart",
+                type="Warning",
+                reason="FailedPostStartHook",
+                container=container.name,
+                message="PostStartHook failed",
+                field="lifecycle.postStart",
             )
         )
         record = self.runtime.seen.find(container.name)
@@ -350,7 +357,12 @@ class Sync:
         )
         done.append(
             ContainerEvent(
-                "Warning", "Failed", container.name, START_FAILED.format(cause=why), path, missing
+                type="Warning",
+                reason="Failed",
+                container=container.name,
+                message=START_FAILED.format(cause=why),
+                field=path,
+                missing=missing,
             )
         )
         self._end(container, failure)
@@ -372,7 +384,8 @@ class Sync:
 
 def in_any_order(orders: Iterable[Order], random: Random) -> list[Order]:
     """Shuffle the containers. A single container does not use a random number."""
-    left, made = list(orders), []
+    left = list(orders)
+    made = []
     while len(left) > 1:
         made.append(left.pop(int(random.random() * len(left))))
     return made + left

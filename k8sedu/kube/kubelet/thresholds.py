@@ -151,11 +151,10 @@ class EvictionSettings(NamedTuple):
                 f'the kubelet has no setting "{unknown}" here, expected'
                 f" {meant or ', '.join(FIELDS)}"
             )
-        hard, soft = document.get("evictionHard", HARD), document.get("evictionSoft", {})
-        grace, reclaim = (
-            document.get("evictionSoftGracePeriod", {}),
-            document.get("evictionMinimumReclaim", {}),
-        )
+        hard = document.get("evictionHard", HARD)
+        soft = document.get("evictionSoft", {})
+        grace = document.get("evictionSoftGracePeriod", {})
+        reclaim = document.get("evictionMinimumReclaim", {})
         for signal in (*hard, *soft, *grace, *reclaim):
             if signal not in RESOURCES:
                 raise ThresholdError(

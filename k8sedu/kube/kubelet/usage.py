@@ -65,10 +65,8 @@ def usage(pod: Pod, runtime: ContainerRuntime, now_ms: int) -> PodUsage:
 
 def with_disk(pod_usage: PodUsage, disk: PodDisk) -> PodUsage:
     """Add the disk usage of the Pod."""
-    total, own = (
-        in_pages(disk.total),
-        {name: in_pages(amount) for name, amount in disk.containers.items()},
-    )
+    total = in_pages(disk.total)
+    own = {name: in_pages(amount) for name, amount in disk.containers.items()}
     containers = {
         name: {**used, "ephemeral-storage": own.get(name, ZERO)}
         for name, used in pod_usage.containers.items()
@@ -137,7 +135,8 @@ def _stats(
     runtime: ContainerRuntime, record: ContainerRecord, now_ms: int, extra_us: ExtraUse
 ) -> dict[str, dict[str, Any]]:
     """Return the current usage of one container, and its total CPU time since the start."""
-    milli, running_ms = runtime.cpu_milli(record.name), now_ms - record.started_ms
+    milli = runtime.cpu_milli(record.name)
+    running_ms = now_ms - record.started_ms
     cpu = {
         "usageNanoCores": milli * MILLI,
         "usageCoreNanoSeconds": (milli * running_ms + extra_us(runtime.uid, record)) * 1_000,
@@ -219,11 +218,9 @@ def _counters(
     memory = runtime.memory_bytes(now_ms)
     counters: dict[str, tuple[float | None, ...]] = {}
     for record in runtime.seen.running:
-        running_ms, got, wanted = (
-            now_ms - record.started_ms,
-            runtime.cpu_milli(record.name),
-            runtime.behavior(record.name).cpu_milli,
-        )
+        running_ms = now_ms - record.started_ms
+        got = runtime.cpu_milli(record.name)
+        wanted = runtime.behavior(record.name).cpu_milli
         periods = running_ms * 1000 // PERIOD_US if runtime.has_quota(record.name) else None
         throttled = periods and (periods if got < wanted else 0)
         counters[record.name] = (

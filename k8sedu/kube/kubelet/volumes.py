@@ -266,10 +266,8 @@ class Files:
             for path in self._at(site, spot)
             if path.startswith(inner)
         }
-        folder, mounts = (
-            f"{path.rstrip('/')}/",
-            [mount.mount_path for mount in site.container.volume_mounts],
-        )
+        folder = f"{path.rstrip('/')}/"
+        mounts = [mount.mount_path for mount in site.container.volume_mounts]
         mounted = {
             mount[len(folder) :].partition("/")[0] for mount in mounts if mount.startswith(folder)
         }

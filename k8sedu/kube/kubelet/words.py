@@ -27,7 +27,8 @@ from k8sedu.kube.kubelet.behavior import Answer, Behavior, Hook, Run, Written
 from k8sedu.kube.kubelet.registry import ImageSource
 from k8sedu.text.spelling import nearest
 
-TIME, AMOUNT = r"([0-9][0-9.]*(?:ms|s|m|h)[0-9smh]*)", r"([0-9][0-9.]*[A-Za-z]*)"
+TIME = r"([0-9][0-9.]*(?:ms|s|m|h)[0-9smh]*)"
+AMOUNT = r"([0-9][0-9.]*[A-Za-z]*)"
 
 
 class BehaviorError(K8sEduError, ValueError):
@@ -185,7 +186,8 @@ def read_scenario(text: str) -> Scenario:
     Raises:
         BehaviorError: a line has no name, or a phrase is unknown.
     """
-    behaviors, images = {}, {}
+    behaviors = {}
+    images = {}
     for line in filter(str.strip, normalize("NFKC", text).replace("、", ",").splitlines()):
         is_image = line.strip().lower().startswith("image ")
         name, colon, phrases = line.rpartition(":") if is_image else line.partition(":")
@@ -194,10 +196,8 @@ def read_scenario(text: str) -> Scenario:
                 f'the line is "{line.strip()}", expected a container and what it does, such as'
                 ' "app: exits 1 at 40s"'
             )
-        name, notes = (
-            name.strip()[len("image ") if is_image else 0 :].strip(),
-            Notes({}, [Run()], [], {}),
-        )
+        name = name.strip()[len("image ") if is_image else 0 :].strip()
+        notes = Notes({}, [Run()], [], {})
         for phrase in filter(None, (" ".join(phrase.split()) for phrase in phrases.split(","))):
             _read(phrase, {**PHRASES, **IMAGES} if is_image else PHRASES, name, notes)
         if notes.source:

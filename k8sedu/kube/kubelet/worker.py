@@ -96,7 +96,9 @@ class PodWorker:
         list_every_ms: int = LIST_MS,
         most_wait_ms: int = RESYNC_MS,
     ) -> None:
-        self.pod, self.runtime, self.now_ms = pod, runtime, now_ms
+        self.pod = pod
+        self.runtime = runtime
+        self.now_ms = now_ms
         self.server = PodServer(runtime)
         self.most_wait_ms = most_wait_ms
         self.sync, self.updates = PodSyncStatus(), PodUpdates(random)
@@ -146,8 +148,10 @@ class PodWorker:
 
         The kubelet also receives its own status reports, and ignores them.
         """
-        before, self.pod = self.pod, pod
-        statuses, is_other_status = self.syncer.statuses, pod.status != before.status
+        before = self.pod
+        self.pod = pod
+        statuses = self.syncer.statuses
+        is_other_status = pod.status != before.status
         is_news = pod.spec != before.spec or _marks(pod) != _marks(before)
         statuses.may_differ = statuses.may_differ or is_news or is_other_status
         if not is_news and not (pod.spec.readiness_gates and is_other_status):
@@ -189,7 +193,8 @@ class PodWorker:
         says so.
         """
         generator = self.syncer.generator
-        is_new, generator.resizing = generator.resizing != why, why
+        is_new = generator.resizing != why
+        generator.resizing = why
         self._resync()
         return is_new
 
@@ -211,7 +216,9 @@ class PodWorker:
     @property
     def next_ms(self) -> int | None:
         """The time of the next action, or None if it depends on an outside event."""
-        pleg, updates, statuses = self.pleg, self.updates, self.syncer.statuses
+        pleg = self.pleg
+        updates = self.updates
+        statuses = self.syncer.statuses
         if self.stage == "finished":
             if not statuses.is_reported and not self.sync.is_gone:
                 return self.now_ms
@@ -288,7 +295,8 @@ class PodWorker:
 
     def _report(self) -> None:
         """Send the status if it has changed, and release a deleted Pod that has terminated."""
-        statuses, is_finished = self.syncer.statuses, self.stage == "finished"
+        statuses = self.syncer.statuses
+        is_finished = self.stage == "finished"
         if statuses.is_reported or self.sync.is_gone:
             return
         status = statuses.report(self.pod, may_run=self.may_run, is_finished=is_finished)
@@ -324,7 +332,8 @@ class PodWorker:
         if self._settled == self._situation(pod):
             self._end_round(RESYNC_MS, now_ms)
             return
-        syncer, seen = self.syncer, self.pleg.seen
+        syncer = self.syncer
+        seen = self.pleg.seen
         self._done += syncer.observe(pod, seen, now_ms)
         if self.status.phase in FINISHED:
             self._next_stage("terminating", now_ms)

@@ -87,7 +87,14 @@ def gather_facts(run: Trace, objects: ObjectObserver) -> Facts:
     manifests = Manifests(run.parameters.files, run.parameters.lines)
     requests = list(objects.requests.values())
     return Facts(
-        run, manifests, objects.histories, objects, None, (), [objects.take_snapshot()], requests
+        run,
+        manifests,
+        objects.histories,
+        witness=objects,
+        subject=None,
+        attempts=(),
+        snapshots=[objects.take_snapshot()],
+        requests=requests,
     )
 
 

@@ -411,7 +411,8 @@ class Laboratory(Explorer):
         return self._close_up[2]
 
     def _controls(self) -> Iterator[Control]:
-        printed, frame = self.printed, self.trace[-1].frame or Frozen()
+        printed = self.printed
+        frame = self.trace[-1].frame or Frozen()
         earlier = dict.fromkeys(
             line.arguments.text
             for line in reversed(self.history.done.lines)
@@ -424,11 +425,11 @@ class Laboratory(Explorer):
             said = Words(f"# at {when}, as in the picture\n{text}", f"# {when}，与画面一致\n{text}")
         known = tuple(dict.fromkeys((*known_commands(frame), *earlier)))
         yield Prompt(
-            "command",
-            "kubectl",
-            self._typed,
-            known,
-            said or self._reasons,
+            id="command",
+            label="kubectl",
+            value=self._typed,
+            known=known,
+            printed=said or self._reasons,
             failed=bool(printed.exit),
         )
         other = self._picture_after(Event(0, 0, control=SWITCH))
@@ -441,7 +442,12 @@ class Laboratory(Explorer):
         if which:
             wanted = replicas_of(frame, which)
             yield Slider(
-                "replicas", Words("desired Pods", "期望的 Pod 数"), 0, max(MOST, wanted), 1, wanted
+                id="replicas",
+                label=Words("desired Pods", "期望的 Pod 数"),
+                low=0,
+                high=max(MOST, wanted),
+                step=1,
+                value=wanted,
             )
         manifest = next(reversed(self.history.done.files.values()), WEB)
         yield TextBox(

@@ -19,7 +19,8 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Shape
 from k8sedu.trace import Frozen, Trace
 
-WHY, OPEN = "why", "open"
+WHY = "why"
+OPEN = "open"
 VIEWS = {
     "cluster": Words("← whole cluster", "← 整个集群"),
     "routing": Words("← routing", "← 路由"),

@@ -114,9 +114,16 @@ def drawing_of(
     if before is not None and before.board.run is trace:
         return before
     board = storyboard(trace, SELECTIONS[subject], before.board if before else None)
-    first, layout = beat_at(board, since_us / 1e6), _layout(board, subject)
+    first = beat_at(board, since_us / 1e6)
+    layout = _layout(board, subject)
     if before is None or before.first != first or not _looks_alike(before.layout, layout):
-        return Drawing(_whole(board, layout, first), subject, board, layout, first)
+        return Drawing(
+            film=_whole(board, layout, first),
+            subject=subject,
+            board=board,
+            layout=layout,
+            first=first,
+        )
     # the last kept beat is drawn again, because its frame shows the messages of the next one
     start = max(board.kept - 1, first)
     film = continued(before.film, _rest(board, layout, start), kept=start - first)
@@ -151,7 +158,8 @@ def _whole(board: Storyboard, layout: Layout | Plan, first: int) -> Document:
 
 def _rest(board: Storyboard, layout: Layout | Plan, start: int) -> Document:
     """Return the film from a beat on, with menus, and with a question in its last frame."""
-    trace, told = board.trace, board.told[start:]
+    trace = board.trace
+    told = board.told[start:]
     if isinstance(layout, Layout):
         film = film_from(board, layout, start)
     else:
@@ -185,12 +193,11 @@ def what_now(trace: Trace) -> Words:
         en = f"{ready} of {plural(wanted, 'Pod is', 'Pods are')} ready. "
         zh = f"{wanted} 个 Pod 中有 {ready} 个就绪。"
     else:
-        en, zh = (
-            f"{plural(ready, 'Pod is', 'Pods are')} ready; desired: {wanted}. ",
-            f"{ready} 个 Pod 就绪，期望 {wanted} 个。",
-        )
+        en = f"{plural(ready, 'Pod is', 'Pods are')} ready; desired: {wanted}. "
+        zh = f"{ready} 个 Pod 就绪，期望 {wanted} 个。"
     if not wanted and not ready:  # for example, if there is only a finished Job
-        en, zh = "", ""
+        en = ""
+        zh = ""
     return Words(
         f"**{en}What next?** Type a command, or click a Pod, Service, node or component.",
         f"**{zh}接下来做什么？** 输入命令，或点击 Pod、Service、节点或组件。",

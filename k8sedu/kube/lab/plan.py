@@ -87,7 +87,8 @@ class Runs:
     def __init__(self, settings: Settings, *, seed: int, **start: Any) -> None:
         """Use these settings, this seed and these arguments of `LiveCluster` for all plans."""
         self._start = start
-        self.settings, self.seed = settings, seed
+        self.settings = settings
+        self.seed = seed
         self.capacity = Capacity(LAB_REPLICAS.most)
         self._running: Running | None = None
         self._checkpoints = Checkpoints(ACCESSES)
@@ -165,7 +166,8 @@ class Runs:
         until it is clear that the control plane does not notice.
         """
         before = _status(self.at(plan, plan.lines[-1].at_us), node)
-        cluster, last_us = self.at(plan, plan.end_us), plan.end_us + CALM_US
+        cluster = self.at(plan, plan.end_us)
+        last_us = plan.end_us + CALM_US
         while not cluster.is_over and cluster.now_us < last_us and _status(cluster, node) == before:
             cluster.go_on(until_us=cluster.now_us + LOOK_US)
         return plan._replace(end_us=max(plan.end_us, cluster.now_us + SECOND_US))
@@ -173,7 +175,8 @@ class Runs:
     def quiet(self, plan: Plan) -> Plan:
         """Return the plan, extended until nothing changes in the cluster any more."""
         cluster = self.at(plan, plan.end_us)
-        longer, trace = plan, self.run(plan)
+        longer = plan
+        trace = self.run(plan)
         most_steps = len(trace) + MOST_STEPS
         while (
             not cluster.is_over
@@ -183,7 +186,8 @@ class Runs:
             before_us = cluster.last_us
             cluster.go_on(until_us=cluster.now_us + LOOK_US)
             if cluster.last_us != before_us:
-                longer, trace = plan._replace(end_us=cluster.now_us), cluster.trace()
+                longer = plan._replace(end_us=cluster.now_us)
+                trace = cluster.trace()
         self._known.append((longer, trace))  # a cluster cannot go back in time
         return longer
 

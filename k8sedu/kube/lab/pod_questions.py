@@ -85,7 +85,8 @@ class Told:
     metrics: MetricsServer | None = None
 
     def __init__(self, trace: Trace, time_us: int) -> None:
-        self.trace, self.time_us = trace, time_us
+        self.trace = trace
+        self.time_us = time_us
         self.server = ApiServer(Random(0))
         self.events = EventRecorder(self.server, "kubelet")
         self.pods, self.files = read_pods(str(trace.parameters.manifest))
@@ -112,7 +113,8 @@ class Told:
             self.unheard = []
         elif step.kind == "reconnect":
             self.server.update_status(Node.of({**node_document("node-1", 1)}))
-            unheard, self.unheard = self.unheard or [], None
+            unheard = self.unheard or []
+            self.unheard = None
             for unheard_step in unheard:
                 self._hear(unheard_step)
         elif self.unheard is not None and step.detail.get("reason") != "TaintManagerEviction":
@@ -204,7 +206,8 @@ class Told:
         """Return the output of a container's command. To obtain it, the command is run again
         separately.
         """
-        commands, environment = Commands(self.files), variables(pod, container, self.files.known)
+        commands = Commands(self.files)
+        environment = variables(pod, container, self.files.known)
         commands.look = lambda _, container_id: Inside(
             Site(pod, container, container_id), self.files, environment
         )

@@ -159,7 +159,9 @@ class PodLaboratory(Explorer):
 
     def _happen(self, event: Event) -> Document:
         """Handle an action of the reader and return the new film."""
-        plan, self.printed, self._typed = self.history.done, "", ""
+        plan = self.history.done
+        self.printed = ""
+        self._typed = ""
         now_us = min(-(-max(0, event.time_us) // 1_000) * 1_000, plan.end_us)
         if event.control == UNDO.id:
             self.history.undo()
@@ -198,7 +200,8 @@ class PodLaboratory(Explorer):
             later = sum(each.at_us > line.at_us for each in self.history.done.lines)
             self.history.change(self.history.done.then(line))
         except K8sEduError as error:
-            self.printed, self._typed = str(error), text
+            self.printed = str(error)
+            self._typed = text
             return self._film()
         self.printed = _answer(self.trace, line) or line.format(SYSTEM)
         return replace(self._film(now_us, plays=True), notice=dropped(later))
@@ -209,7 +212,8 @@ class PodLaboratory(Explorer):
         """Return the run as an interactive film that opens at `from_us`. If it is None, the film
         keeps its current position.
         """
-        document, menus = film(self.trace, language=self.language), _menus(self.trace)
+        document = film(self.trace, language=self.language)
+        menus = _menus(self.trace)
         frames = tuple(
             frame._replace(scene=_touchable(frame.scene, menus)) for frame in document.frames
         )
@@ -236,11 +240,11 @@ class PodLaboratory(Explorer):
     def _controls(self) -> Iterator[Control]:
         plan = self.history.done
         yield Prompt(
-            "command",
-            Words("do", "操作"),
-            self._typed,
-            _known(self.trace),
-            self.printed,
+            id="command",
+            label=Words("do", "操作"),
+            value=self._typed,
+            known=_known(self.trace),
+            printed=self.printed,
             failed=bool(self._typed),
         )
         seconds = self._go_on_us() // SECOND_US

@@ -36,7 +36,8 @@ class ReplicasLaboratory(Explorer):
 
     def __init__(self, *, seed: int = 0, language: str | None = None) -> None:
         """Open the laboratory with the film of `STORY`."""
-        self.seed, self.language = seed, language
+        self.seed = seed
+        self.language = language
         self.history = History(STORY, lambda orders: tell(orders, stream(seed, "reconciliation")))
         super().__init__(self._film(), self._happen, is_story=True)
 

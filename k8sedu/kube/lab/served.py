@@ -156,7 +156,8 @@ class Followed(Player):
         while not self.served.is_over.wait(AGAIN_S):
             if self._waits.is_set():
                 self._waits.clear()
-                seen, self._seen = self._seen, self.served.steps
+                seen = self._seen
+                self._seen = self.served.steps
                 self.show(newest(self.served, seen=seen))
 
 
@@ -192,7 +193,8 @@ def _film_json(served: ServedCluster, request: Request) -> Answer:
             served.live.people.api.check(request._replace(path="/api/v1/secrets", query={}))
     except ApiError as error:
         return refusal(error)
-    version, seen = str(served.steps), request.query.get("version", "")
+    version = str(served.steps)
+    seen = request.query.get("version", "")
     if seen == version:
         return Answer(204)
     film_data: Any = encode(newest(served, seen=int(seen) if seen.isdecimal() else 0))

@@ -22,7 +22,8 @@ def names() -> tuple[str, ...]:
     """Return the names of all tasks, sorted by group and level."""
     modules = [module.name for module in pkgutil.iter_modules(tasks.__path__)]
     found = {name.replace("_", "-"): summary_of(name.replace("_", "-")) for name in modules}
-    groups, levels = list(GROUPS), list(LEVELS)
+    groups = list(GROUPS)
+    levels = list(LEVELS)
     return tuple(
         sorted(
             found,

@@ -129,7 +129,8 @@ def judge(
         folder: the student's folder, if the task needs real programs.
     """
     live = prepared(task, seed=seed, clock_ms=clock_ms, certificate=certificate)
-    begin, typed = State(live), tuple(lines)
+    begin = State(live)
+    typed = tuple(lines)
     now_us = max([now_us, live.now_us, *(line.at_us for line in typed)])
     live.files.update(files or {})
     live.go_on(typed, until_us=now_us)
@@ -142,7 +143,8 @@ def conclude(task: Task, live: LiveCluster, begin: State, folder: Folder = NO_FO
     """
     _settle(task, live)
     live.files.update(task.all_files)
-    end, printed = State(live), []
+    end = State(live)
+    printed = []
     for line in lines_of(task.afterwards, since_us=live.now_us):
         live.go_on(until_us=line.at_us)
         if line.kind == "command":
@@ -151,7 +153,9 @@ def conclude(task: Task, live: LiveCluster, begin: State, folder: Folder = NO_FO
         else:
             live.go_on([line], until_us=line.at_us + 1)
     live.go_on(until_us=round(end.now_s * SECOND_US) + task.watch_s * SECOND_US)
-    attempt = Attempt(begin, end, State(live), tuple(printed), live.trace(), folder)
+    attempt = Attempt(
+        begin, end, after=State(live), printed=tuple(printed), trace=live.trace(), folder=folder
+    )
     checked = [(check, check.problem(attempt) or None) for check in task.checks]
     broken = [(rule, problem) for rule in task.rules if (problem := rule.problem(attempt))]
     return Verdict((*checked, *broken), attempt)

@@ -32,7 +32,9 @@ from k8sedu.stage.widgets.explore import Event, opens
 from k8sedu.stage.widgets.player import show_html
 from k8sedu.trace import Frozen
 
-CHECK, HINT, SOLUTION = "check", "hint", "solution"
+CHECK = "check"
+HINT = "hint"
+SOLUTION = "solution"
 MANIFEST = Words("your manifest (YAML)", "你的清单（YAML）")
 BUTTONS = (
     Button(CHECK, Words("check", "检查")),
@@ -54,7 +56,8 @@ class PracticeLaboratory(Laboratory):
     """
 
     def __init__(self, task: Task, *, seed: int, language: str | None = None) -> None:
-        self.task, self._hints = task, 0
+        self.task = task
+        self._hints = 0
         self._needs_manifest = bool(task.hidden_files and solution_files(task, seed=seed))
         super().__init__(settings=settings_of(task), seed=seed, language=language, shows="pods")
 
@@ -96,7 +99,8 @@ class PracticeLaboratory(Laboratory):
         try:
             commands_of(f"at {now_us // 1_000} {text}" if text.strip() else "")
         except K8sEduError as error:
-            self.printed, self._typed = Result(problem=str(error), exit=1), text
+            self.printed = Result(problem=str(error), exit=1)
+            self._typed = text
             return self._film()
         return super()._do(plan, text, now_us, is_playing=is_playing)
 

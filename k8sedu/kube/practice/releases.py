@@ -89,13 +89,13 @@ def _decoded(data: str) -> Revision:
     info = record["info"]
     templates = record["chart"].get("templates") or ()
     return Revision(
-        record["version"],
-        info["status"],
-        info.get("description", ""),
-        info.get("first_deployed", ""),
-        {each["name"]: base64.b64decode(each["data"] or "") for each in templates},
-        record.get("config") or {},
-        objects_in(record.get("manifest", "")),
+        number=record["version"],
+        status=info["status"],
+        description=info.get("description", ""),
+        first_deployed=info.get("first_deployed", ""),
+        templates={each["name"]: base64.b64decode(each["data"] or "") for each in templates},
+        values=record.get("config") or {},
+        objects=objects_in(record.get("manifest", "")),
     )
 
 

@@ -108,9 +108,9 @@ class ServedTask(ServedCluster):
         return Work(
             self.task,
             self.live.seed,
-            lines[len(lines_of(self.task.prepare)) :],
-            now_us,
-            clock_ms,
+            lines=lines[len(lines_of(self.task.prepare)) :],
+            now_us=now_us,
+            clock_ms=clock_ms,
             certificate=self.certificate,
             folder=read_folder(self.folder) if self.task.programs else None,
         )

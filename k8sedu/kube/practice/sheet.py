@@ -39,7 +39,8 @@ def rules_of(task: Task) -> Words:
 
 def story_text(task: Task) -> str:
     """Return the introduction to a task for a terminal: title, story and goal."""
-    story, goal = _wrapped(task.story.in_()), _wrapped(f"→ {task.goal.in_()}")
+    story = _wrapped(task.story.in_())
+    goal = _wrapped(f"→ {task.goal.in_()}")
     rules = f"\n{_wrapped(rules_of(task).in_())}\n" if task.rules else ""
     return f"\n{task.title.in_()}\n{about(task).in_()}\n\n{story}\n\n{goal}\n{rules}"
 

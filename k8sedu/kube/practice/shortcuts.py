@@ -188,7 +188,7 @@ class _Trial:
         if not [step for step in shortcut.steps if _has_effect(live, step)]:
             return False
         now = State(live)
-        attempt = Attempt(self._begin, now, now, (), live.trace())
+        attempt = Attempt(begin=self._begin, end=now, after=now, printed=(), trace=live.trace())
         # Time does not mend a broken rule, so the future need not be simulated.
         if any(rule.problem(attempt) for rule in self._task.rules):
             return False

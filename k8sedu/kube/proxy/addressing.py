@@ -149,7 +149,8 @@ def client_of(text: str, cluster: ProxyCluster, *, node: str = "") -> Client:
             f"{text!r} is not a client, expected pod/NAME, pod/NAMESPACE/NAME, node/NAME, world or"
             " an address"
         )
-    pod, machine_ = cluster.pod_at(ip), cluster.machine_at(ip)
+    pod = cluster.pod_at(ip)
+    machine_ = cluster.machine_at(ip)
     if pod is not None:
         return Client(ip, pod.spec.node_name, pod.namespace, f"pod {pod.key}")
     if machine_ is not None:
@@ -421,4 +422,10 @@ def packet_of(client: Client, target: Target, *, source_port: int = 40_001) -> P
     loopback address, so is the source.
     """
     source = target.ip if ip_address(target.ip).is_loopback else client.sender or client.ip
-    return Packet(source, source_port, target.ip, target.port, cast(Protocol, target.protocol))
+    return Packet(
+        source,
+        source_port,
+        destination=target.ip,
+        destination_port=target.port,
+        protocol=cast(Protocol, target.protocol),
+    )

@@ -209,7 +209,8 @@ def stale_connections(
     `ip A UDP` means all connections to address A, `port N …` means all connections to node port N,
     and `nat A -> B UDP` means the connections to A that were forwarded to B.
     """
-    ips, node_ports = dict.fromkeys(update.gone_udp_ips), dict[int, None]()
+    ips = dict.fromkeys(update.gone_udp_ips)
+    node_ports = dict[int, None]()
     for name in update.woken_udp_ports:
         if (port := ports.get(name)) is not None:
             ips |= dict.fromkeys((port.cluster_ip, *port.external_ips, *port.load_balancer_vips))

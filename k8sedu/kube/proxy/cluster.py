@@ -314,10 +314,10 @@ def _machines(nodes: list[Node], pods: list[Pod]) -> Iterator[Machine]:
         )
         yield Machine(
             name,
-            ip or host,
-            cidr or _cidr_of(here, place),
-            node.labels if node is not None else {},
-            outside,
+            ip=ip or host,
+            pod_cidr=cidr or _cidr_of(here, place),
+            labels=node.labels if node is not None else {},
+            outside=outside,
         )
 
 
@@ -372,7 +372,8 @@ def _placed(pods: list[Pod], machines: Mapping[str, Machine]) -> Iterator[Pod]:
     """Yield all Pods after giving them a node and an address where these are missing. A Pod without
     a status becomes running and ready.
     """
-    turn, taken = cycle(machines), {ip for pod in pods for ip in ips_of(pod)}
+    turn = cycle(machines)
+    taken = {ip for pod in pods for ip in ips_of(pod)}
     free = {name: _free_ips(machine, taken) for name, machine in machines.items()}
     for pod in pods:
         name = pod.spec.node_name or next(turn)
@@ -420,7 +421,8 @@ def _service_cidr(services: list[Service]) -> str:
 
 def _addressed(services: list[Service], cidr: str, seed: int) -> Iterator[Service]:
     """Yield the Services with the addresses and ports that an API server would allocate."""
-    addresses, rng = ServiceAddresses((cidr, "fd00:10:96::/112")), Random(seed)
+    addresses = ServiceAddresses((cidr, "fd00:10:96::/112"))
+    rng = Random(seed)
     addresses.learn(services)
     for service in services:
         yield (

@@ -110,7 +110,11 @@ class Conntrack:
             self.remove(old)
         state = "UNREPLIED" if asked.protocol == "UDP" else "ESTABLISHED"
         made = Connection(
-            asked, sent, now_ms + self.timeouts[asked.protocol, state], chosen_by, state
+            asked,
+            sent,
+            expires_ms=now_ms + self.timeouts[asked.protocol, state],
+            chosen_by=chosen_by,
+            state=state,
         )
         self._asked[asked.flow] = made
         self._answers[sent.answer().flow] = asked.flow

@@ -8,7 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
-ADDRESS, PORT, TARGET = "10.96.0.7", 80, 8080
+ADDRESS = "10.96.0.7"
+PORT = 80
+TARGET = 8080
 APP = {"app": "web"}
 NODE_PORT = 30080
 OUTSIDE = "203.0.113.9"

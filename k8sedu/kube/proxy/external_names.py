@@ -143,7 +143,8 @@ def _passed_on(name: str) -> Words:
 
 
 def _everywhere(key: Name, who: Words) -> Words:
-    service, command = "/".join(key), f"`kubectl get services,endpointslices -n {key[0]} -o yaml`"
+    service = "/".join(key)
+    command = f"`kubectl get services,endpointslices -n {key[0]} -o yaml`"
     return Words(
         f"every cluster has the Service {service}, served by {who.en}, but these manifests do not"
         f" contain it; to print it, run {command}",

@@ -50,13 +50,11 @@ class NetfilterPath:
         now_ms: int = 0,
         with_misses: bool = False,
     ) -> None:
-        self.settings, self.conntrack, self.rng, self.now_ms, self.with_misses = (
-            settings,
-            conntrack,
-            rng,
-            now_ms,
-            with_misses,
-        )
+        self.settings = settings
+        self.conntrack = conntrack
+        self.rng = rng
+        self.now_ms = now_ms
+        self.with_misses = with_misses
         self.steps: list[Step] = []
         self.asked = 0
         self.sent: Packet | None = None
@@ -89,7 +87,8 @@ class NetfilterPath:
         packet = normal(packet)
         known = self.conntrack.find(packet, now_ms=self.now_ms)
         ended = self.go(packet, known)
-        there, asked = tuple(self.steps), self.asked
+        there = tuple(self.steps)
+        asked = self.asked
         service = known.chosen_by if known is not None else self.service_named(there)
         walk = Walk(
             self.mode,
@@ -201,7 +200,16 @@ class NetfilterPath:
             where = f"to {rerouted.destination}"
             way = Verdict("out", rerouted.out_interface, link="by")
             self.steps.append(
-                Step(tell, "routing", "", 0, where, is_match=True, verdict=way, packet=rerouted)
+                Step(
+                    hook=tell,
+                    table="routing",
+                    chain="",
+                    number=0,
+                    rule=where,
+                    is_match=True,
+                    verdict=way,
+                    packet=rerouted,
+                )
             )
         return rerouted
 
@@ -243,10 +251,10 @@ class NetfilterPath:
         self.steps.append(
             Step(
                 hook,
-                "conntrack",
-                "",
-                0,
-                KNOWN_CONNECTION,
+                table="conntrack",
+                chain="",
+                number=0,
+                rule=KNOWN_CONNECTION,
                 is_match=True,
                 verdict=verdict,
                 packet=after,
@@ -273,7 +281,8 @@ class NetfilterPath:
 
 def normal(packet: Packet) -> Packet:
     """Return the packet with normalized addresses, so that rules can be compared with them."""
-    source, destination = _normal(packet.source), _normal(packet.destination)
+    source = _normal(packet.source)
+    destination = _normal(packet.destination)
     is_normal = (source, destination) == (packet.source, packet.destination)
     return packet if is_normal else packet._replace(source=source, destination=destination)
 

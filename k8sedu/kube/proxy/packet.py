@@ -70,7 +70,11 @@ class Packet(NamedTuple):
     def answer(self) -> Packet:
         """Return the reply to this packet."""
         return Packet(
-            self.destination, self.destination_port, self.source, self.source_port, self.protocol
+            source=self.destination,
+            source_port=self.destination_port,
+            destination=self.source,
+            destination_port=self.source_port,
+            protocol=self.protocol,
         )
 
     @property
@@ -123,7 +127,8 @@ class Verdict(str):
     def __new__(cls, action: str = "", target: str = "", *, link: str = "") -> Verdict:
         """Create a verdict; its text consists of the action, `link` and the target."""
         verdict = super().__new__(cls, " ".join(filter(None, (action, link, target))))
-        verdict.action, verdict.target = action, target
+        verdict.action = action
+        verdict.target = target
         return verdict
 
 
@@ -226,5 +231,6 @@ def is_inside(address: str, network: str) -> bool:
     >>> is_inside("10.244.1.7", "10.244.0.0/16"), is_inside("::1", "10.244.0.0/16")
     (True, False)
     """
-    block, ip = ip_network(network, strict=False), ip_address(address)
+    block = ip_network(network, strict=False)
+    ip = ip_address(address)
     return ip.version == block.version and ip in block

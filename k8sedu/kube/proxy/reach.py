@@ -128,7 +128,8 @@ def entering(client: Client, target: Target, cluster: ProxyCluster) -> tuple[Cli
 
 def held_up(asked: Asked) -> Seen | None:
     """Return why a request does not reach a node's rules, or None if the request reaches them."""
-    target, cluster = asked.target, asked.cluster
+    target = asked.target
+    cluster = asked.cluster
     if ip_address(target.ip).is_loopback and cluster.machine_at(asked.client.ip) is None:
         return _asks_itself(asked)
     is_named = target.name.endswith(f".svc.{ZONE}")
@@ -161,10 +162,8 @@ def held_up(asked: Asked) -> Seen | None:
 
 def _asks_itself(asked: Asked) -> Seen:
     """Return the result for a loopback address that does not belong to a node."""
-    pod, port = (
-        asked.cluster.pod_at(asked.client.ip),
-        f"{asked.target.port}/{asked.target.protocol}",
-    )
+    pod = asked.cluster.pod_at(asked.client.ip)
+    port = f"{asked.target.port}/{asked.target.protocol}"
     if pod is None:
         return Seen("not known", "unserved", own_machine(asked.client.name))
     is_open = is_listening(pod, asked.target.port, asked.target.protocol)

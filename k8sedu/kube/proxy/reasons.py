@@ -93,10 +93,8 @@ def dropped(service: str, step: Step) -> Words:
 
 def unanswered(packet: Packet, answer: Packet) -> Words:
     """Explain that the reply comes from the wrong address, so the client discards it."""
-    asked, came = (
-        socket_text(packet.destination, packet.destination_port),
-        socket_text(answer.source, answer.source_port),
-    )
+    asked = socket_text(packet.destination, packet.destination_port)
+    came = socket_text(answer.source, answer.source_port)
     return Words(
         f"the reply bypasses this node: it comes from {came}, but the client connected to {asked},"
         " so it discards the reply",

@@ -92,8 +92,10 @@ def seen(walk: Walk, asked: Asked) -> Seen:
     """Return what the client sees after a walk through the rules of a node."""
     if walk.arrived is None:
         return _refused(walk, asked)
-    arrived, cluster = walk.arrived, asked.cluster
-    pod, machine = cluster.pod_at(arrived.destination), _machine(arrived.destination, asked)
+    arrived = walk.arrived
+    cluster = asked.cluster
+    pod = cluster.pod_at(arrived.destination)
+    machine = _machine(arrived.destination, asked)
     server = Party(arrived.destination, pod, machine.name if machine is not None else "")
     is_rewritten_before = pod is not None and pod.spec.node_name != asked.client.node
     seen_as = _party(
@@ -183,7 +185,8 @@ def _at_pod(walk: Walk, pod: Pod, *, is_headless: bool) -> Seen:
     the Pod listens on the port.
     """
     assert walk.arrived is not None, walk
-    port, protocol = walk.arrived.destination_port, walk.arrived.protocol
+    port = walk.arrived.destination_port
+    protocol = walk.arrived.protocol
     is_open = is_listening(pod, port, protocol)
     if is_open is False:
         ports = ", ".join(map(str, declared(pod, protocol)))
@@ -203,7 +206,8 @@ def _at_node(walk: Walk, machine: Machine, asked: Asked) -> Seen:
     """Return the result for a packet to a node itself that no rule matches. A Pod on the host
     network or with a host port may listen there.
     """
-    port, protocol = walk.packet.destination_port, walk.packet.protocol
+    port = walk.packet.destination_port
+    protocol = walk.packet.protocol
     door = at_node(machine, port, protocol, asked.cluster)
     if door is not None:
         return Seen("answered", walk.outcome, at_the_node(machine.name, port, door.pod.key))
@@ -244,7 +248,8 @@ the program runs.
 
 def nobody(packet: Packet, asked: Asked) -> Seen:
     """Return the result for a packet whose address belongs to no rule, Pod or node."""
-    cluster, place = asked.cluster, socket_text(packet.destination, packet.destination_port)
+    cluster = asked.cluster
+    place = socket_text(packet.destination, packet.destination_port)
     service = cluster.service_at(packet.destination)
     if (
         service is not None
@@ -277,7 +282,8 @@ def _listens(service: Service, packet: Packet) -> bool:
 
 def _other_port(service: Service, packet: Packet) -> Words:
     """Return the explanation that a Service does not have this port and protocol."""
-    port, ports = packet.destination_port, service.spec.ports
+    port = packet.destination_port
+    ports = service.spec.ports
     listed = ", ".join(
         f"{service_port.port}/{service_port.protocol or 'TCP'}" for service_port in ports
     )

@@ -104,10 +104,8 @@ def _parted(
     """
     if len(set(kinds)) == 1:
         return [(0, ())]
-    answers, best = (
-        [dict(path.assumed) for path in paths],
-        dict[Hashable, tuple[int, tuple[tuple[UnknownCondition, bool], ...]]](),
-    )
+    answers = [dict(path.assumed) for path in paths]
+    best = dict[Hashable, tuple[int, tuple[tuple[UnknownCondition, bool], ...]]]()
     for place, (mine, kind) in enumerate(zip(answers, kinds, strict=True)):
         others = (
             _only_difference(mine, theirs)
@@ -151,7 +149,9 @@ class RulesView:
     def __init__(
         self, ruleset: Ruleset, settings: ProxySettings, *, comes_in: bool = False
     ) -> None:
-        self.ruleset, self.settings, self.comes_in = ruleset, settings, comes_in
+        self.ruleset = ruleset
+        self.settings = settings
+        self.comes_in = comes_in
         self._lost: dict[tuple[str, str], bool] = {}
 
     def see(self, walk: Walk) -> Seen:
@@ -205,10 +205,8 @@ class RulesView:
         """Return the result for an untranslated packet. Its address may belong to a Service, to an
         endpoint, or to nothing that the rules mention.
         """
-        ports, place = (
-            ports_of(self.ruleset, packet.destination),
-            socket_text(packet.destination, packet.destination_port),
-        )
+        ports = ports_of(self.ruleset, packet.destination)
+        place = socket_text(packet.destination, packet.destination_port)
         asked = f"{packet.destination_port}/{packet.protocol}"
         marked = next(
             (step for step in walk.steps if step.is_match and MARKED.search(step.rule)), None

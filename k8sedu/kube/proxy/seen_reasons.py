@@ -307,7 +307,8 @@ def sender_hangs_on(walk: Walk, question: UnknownCondition) -> Words:
     """Explain a response for which the dump leaves only one thing open: the source address that the
     endpoint sees.
     """
-    client, service = walk.packet.source, walk.service_port or "the address"
+    client = walk.packet.source
+    service = walk.service_port or "the address"
     return Words(
         f"{walk.endpoint} answers for {service}; whether it sees the client {client} or the node"
         f" depends on whether {question.yes.en}, which this dump does not show",

@@ -93,7 +93,8 @@ SUBRESOURCE_METHODS = {
 class NoMetricsError(ApiError):
     """The metrics server is not running."""
 
-    code, reason = 503, "ServiceUnavailable"
+    code = 503
+    reason = "ServiceUnavailable"
 
     def __init__(self) -> None:
         super().__init__(
@@ -369,7 +370,8 @@ class RestApi(Handler):
         """Return the log of a container, or a stream that follows it until the container
         terminates.
         """
-        name, nodes = query.get("container", ""), self.nodes
+        name = query.get("container", "")
+        nodes = self.nodes
         if nodes is None:
             return Answer(200, b"", TEXT)
         lines = list(lines_of(pod, name, query, nodes, now_ms=now_ms))

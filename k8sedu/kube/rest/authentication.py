@@ -79,7 +79,13 @@ def impersonated(request: Request) -> Iterator[Attributes]:
     user = user_of(request)
     namespace, _, account = user.name.removeprefix(ACCOUNTS).partition(":")
     if user.name.startswith(ACCOUNTS) and namespace and account:
-        yield Attributes("impersonate", "", "serviceaccounts", namespace, account)
+        yield Attributes(
+            verb="impersonate",
+            group="",
+            resource="serviceaccounts",
+            namespace=namespace,
+            name=account,
+        )
     else:
         yield Attributes("impersonate", "", "users", name=user.name)
     for group in filter(None, request.header("impersonate-group").split(SEPARATOR)):

@@ -55,7 +55,8 @@ class Credentials:
     """
 
     def __init__(self, authority: Authority, *, clock_ms: int = 0) -> None:
-        self.authority, self.clock_ms = authority, clock_ms
+        self.authority = authority
+        self.clock_ms = clock_ms
         self.shift_ms: Callable[[], int] = lambda: clock_ms
         """Returns how far real time is ahead of simulated time now. TLS checks a certificate
         against the real clock, which a fast cluster leaves behind.
@@ -116,7 +117,8 @@ class Credentials:
         self, account: ApiObject, spec: Mapping[str, Any], *, now_ms: int
     ) -> dict[str, str]:
         """Return the status of a TokenRequest."""
-        seconds, audiences = spec.get("expirationSeconds") or HOUR_S, spec.get("audiences") or ()
+        seconds = spec.get("expirationSeconds") or HOUR_S
+        audiences = spec.get("audiences") or ()
         token = self.token(
             account,
             now_ms=now_ms,
@@ -204,7 +206,8 @@ class Credentials:
         """Return the status of a CertificateSigningRequest after the signer has processed it: an
         approved request gets its certificate.
         """
-        spec, status = request["spec"], request.get("status") or {}
+        spec = request["spec"]
+        status = request.get("status") or {}
         conditions = status.get("conditions") or []
         approved = any(condition["type"] == "Approved" for condition in conditions)
         if not approved or status.get("certificate") or spec.get("signerName") not in SIGNERS:

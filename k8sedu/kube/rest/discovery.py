@@ -112,7 +112,8 @@ def storage_hash(found: Resource) -> str:
     >>> storage_hash(Resource("apps/v1", "deployments", "Deployment", cls=Deployment))
     '8aSe+NMegvE='
     """
-    version, cls = found.cls.API_VERSION, found.cls
+    version = found.cls.API_VERSION
+    cls = found.cls
     digest = sha256(
         f"{version.rpartition('/')[0]}/{version.rpartition('/')[2]}/{cls.KIND}".encode()
     ).digest()

@@ -142,7 +142,8 @@ class EventWriter:
 
     def __call__(self, event: WatchEvent, now_ms: int) -> bytes:
         """Return an event as one line."""
-        item, resource = event.object, self.resource
+        item = event.object
+        resource = self.resource
         if event.type == "ERROR":
             return _line(event.type, written(item))
         if event.type == "BOOKMARK" and self.form != "Table":

@@ -38,7 +38,8 @@ def lines_of(
     Raises:
         BadRequestError: the container does not exist or has not started.
     """
-    since, is_timed = _since(query, now_ms), query.get("timestamps", "false") == "true"
+    since = _since(query, now_ms)
+    is_timed = query.get("timestamps", "false") == "true"
     written = log_of(
         nodes,
         pod,
@@ -68,7 +69,8 @@ def _since(query: Mapping[str, str], now_ms: int) -> str:
 
 
 def _meant(pod: Pod, name: str) -> Container:
-    first, before = pod.spec.containers, pod.spec.init_containers
+    first = pod.spec.containers
+    before = pod.spec.init_containers
     if not name and len(first) > 1:
         also = (
             f" or one of the init containers: [{' '.join(container.name for container in before)}]"
@@ -117,7 +119,8 @@ class FollowedLog:
     """
 
     def __init__(self, read: Callable[[], tuple[list[str], bool]], *, skipped: int = 0) -> None:
-        self._read, self._seen = read, skipped
+        self._read = read
+        self._seen = skipped
 
     def receive(self) -> list[LogEvent]:
         """Return the new lines.
@@ -127,7 +130,8 @@ class FollowedLog:
         [('LINE', 'two'), ('END', '')]
         """
         lines, is_running = self._read()
-        fresh, self._seen = lines[self._seen :], max(self._seen, len(lines))
+        fresh = lines[self._seen :]
+        self._seen = max(self._seen, len(lines))
         events = [LogEvent("LINE", line) for line in fresh]
         return events if is_running else [*events, LogEvent("END", "")]
 

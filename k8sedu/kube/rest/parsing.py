@@ -88,7 +88,8 @@ def _unrecognized(error: Exception, body: bytes, kind: str) -> BadRequestError:
             if isinstance(error, ApiError)
             else f"the object provided is unrecognized: {error}"
         )
-    start, more = body[:MOST_SHOWN], " ..." if len(body) > MOST_SHOWN else ""
+    start = body[:MOST_SHOWN]
+    more = " ..." if len(body) > MOST_SHOWN else ""
     shown = (
         (start.decode(errors="replace") if body[:1] == b"{" else start.hex()) + more
         if body

@@ -43,7 +43,8 @@ def place_of(path: str, catalog: Catalog) -> Place:
     )
     namespace = ""
     if rest[0] == "namespaces" and len(rest) > 2 and rest[2] not in {"status", "finalize"}:
-        namespace, rest = rest[1], rest[2:]
+        namespace = rest[1]
+        rest = rest[2:]
     resource = catalog.find(group, version, rest[0])
     if resource is None:
         raise (

@@ -21,9 +21,15 @@ from typing import NamedTuple, TypeAlias
 
 from k8sedu.errors import K8sEduError
 
-SYN_STREAM, SYN_REPLY, RST_STREAM, PING, GOAWAY, HEADERS = 1, 2, 3, 6, 7, 8
+SYN_STREAM = 1
+SYN_REPLY = 2
+RST_STREAM = 3
+PING = 6
+GOAWAY = 7
+HEADERS = 8
 FIN = 0x01
-CONTROL, VERSION = 0x8000, 3
+CONTROL = 0x8000
+VERSION = 3
 _HEAD = struct.Struct(">IBBH")
 """The head of a frame: a stream, or version and type; then the flags, and the length in 24 bits."""
 WORDS = """
@@ -125,7 +131,8 @@ class Spdy:
             end = _HEAD.size + (high << 16 | low)
             if len(self._waiting) < end:
                 break
-            body, self._waiting = self._waiting[_HEAD.size : end], self._waiting[end:]
+            body = self._waiting[_HEAD.size : end]
+            self._waiting = self._waiting[end:]
             if first >> 16 & CONTROL:
                 events += self._control(first & 0xFFFF, flags, body)
             else:
@@ -153,7 +160,8 @@ class Spdy:
     def _headers(self, packed: bytes) -> dict[str, str]:
         try:
             block = self._unpacker.decompress(packed)
-            count, offset = struct.unpack_from(">I", block)[0], 4
+            count = struct.unpack_from(">I", block)[0]
+            offset = 4
             words = []
             for _ in range(2 * count):
                 size = struct.unpack_from(">I", block, offset)[0]

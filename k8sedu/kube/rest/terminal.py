@@ -38,14 +38,18 @@ MORE = "> "
 """The prompt after a line that is not complete."""
 MOVES = re.compile(r"cd\s+([\w./-]*[\w./])\s*")
 """Matches a `cd` command whose path contains no variables."""
-ENTER, BACKSPACE, END, INTERRUPT = "\r\n", "\x7f\b", "\x04", "\x03"
+ENTER = "\r\n"
+BACKSPACE = "\x7f\b"
+END = "\x04"
+INTERRUPT = "\x03"
 KEYS = re.compile(f"[^{ENTER}{BACKSPACE}{END}{INTERRUPT}]+|.", re.DOTALL)
 """Matches ordinary text, or one key that the terminal handles."""
 MESSAGE_BYTES = 32 * 1024
 """The most output in one message."""
 SETTINGS = {".", "alias", "cd", "eval", "set", "source", "trap", "umask"}
 """The built-in commands whose effect outlasts their line in a real shell."""
-INTERRUPTED, KILLED = 130, 137
+INTERRUPTED = 130
+KILLED = 137
 READERS = re.compile(
     r"(^|[;&|(]\s*|\b(?:do|then|exec|env|xargs|sudo)\s+)(?:(?:tee|xargs|psql|mysql|mongosh?|read|dd|patch)\b"
     r"|tar\s+-?-?(?:x|extract)|(?:cat|sh|bash|sort|wc|base64|sha256sum|md5sum|redis-cli)(?:\s+-\S*)*\s*($|[;&|>)]))"
@@ -96,9 +100,15 @@ class Terminal:
         has_code: bool = True,
         container: str = "",
     ) -> None:
-        self.words, self.run, self.write, self.is_keyboard = words, run, write, is_keyboard
-        self.pause, self.prompt, self.has_code = pause, prompt, has_code
-        self.container, self._is_killed = container, False
+        self.words = words
+        self.run = run
+        self.write = write
+        self.is_keyboard = is_keyboard
+        self.pause = pause
+        self.prompt = prompt
+        self.has_code = has_code
+        self.container = container
+        self._is_killed = False
         self._folder, self._code = folder, 0
         """The current folder, and the exit code of the last command."""
         self.is_shell = is_interactive(words)
@@ -184,7 +194,8 @@ class Terminal:
         return self._end()
 
     def _enter(self) -> bool:
-        line, self._line = self._line.strip(), ""
+        line = self._line.strip()
+        self._line = ""
         self._say("\n" if self.is_keyboard else "")
         if line.split()[:1] in (["exit"], ["quit"]) and not self._begun:
             code = line.partition(" ")[2].strip()
@@ -199,7 +210,8 @@ class Terminal:
         elif line or self._begun:
             self._begun += f"{line}\n"
             if is_complete(self._begun):
-                text, self._begun = self._begun.removesuffix("\n"), ""
+                text = self._begun.removesuffix("\n")
+                self._begun = ""
                 self._code = self._run_line(text)
                 if self._is_killed:
                     return True

@@ -18,7 +18,8 @@ from typing import NamedTuple
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
 
-OLDEST, NEWEST = "1.22", "1.37"
+OLDEST = "1.22"
+NEWEST = "1.37"
 _FORM = re.compile(r"v?1\.(\d{1,3})(\.\d+)?")
 
 

@@ -228,13 +228,11 @@ class Run:
         delays: Delays,
         recorder: Recorder,
     ) -> None:
-        self.hpa, self.load, self.spec, self.delays, self.recorder = (
-            hpa,
-            load,
-            spec,
-            delays,
-            recorder,
-        )
+        self.hpa = hpa
+        self.load = load
+        self.spec = spec
+        self.delays = delays
+        self.recorder = recorder
         self.queue, self.memory, self.metrics = (
             Queue(),
             Memory(),
@@ -319,9 +317,12 @@ class Run:
 
     def look(self, now_ms: int) -> None:
         """Sync the autoscaler, which may change the number of Pods."""
-        replicas, behavior = len(self.members), self.hpa.spec.behavior
+        replicas = len(self.members)
+        behavior = self.hpa.spec.behavior
         pods = tuple(member.pod for member in self.members.values())
-        workload = Workload(pods, replicas, replicas, now_ms, tolerance_of(behavior, 0.1))
+        workload = Workload(
+            pods, replicas, counted=replicas, now_ms=now_ms, tolerance=tolerance_of(behavior, 0.1)
+        )
         query = MetricsQuery(self.metrics, "default", "app=web", workload)
         decision = decide(
             self.hpa,

@@ -166,7 +166,8 @@ def _stored(
         ConflictError: the object has changed since the client read it.
         NotFoundError: the object does not exist.
     """
-    cls, meta = type(found), found.metadata
+    cls = type(found)
+    meta = found.metadata
     old = server.get(cls, meta.name, namespace=meta.namespace)
     same_object(cls, {"uid": meta.uid, "resourceVersion": meta.resource_version}, old)
     new = merge(found, old)

@@ -38,7 +38,8 @@ class Client:
     """The client on one node."""
 
     def __init__(self, clients: Clients, node: str) -> None:
-        self.clients, self.node = clients, node
+        self.clients = clients
+        self.node = node
         seed = clients.cluster.seed
         self.times, self.draws = stream(seed, "client", node), stream(seed, "kernel", node)
         self.ip = f"{pod_network(clients.cluster.kubelets.on[node].number)}.255"

@@ -179,7 +179,8 @@ class Cluster:
         self.env = simpy.Environment(initial_time=0)
         self.without = without
         """The rules of `kube.sim.rules` that are switched off."""
-        self.settings, self.seed = settings, seed
+        self.settings = settings
+        self.seed = seed
         self._left = objects or {}
         self._listeners: dict[type[ApiObject], list[Listener]] = {}
         self.places: defaultdict[str, Places] = defaultdict(Places)
@@ -533,7 +534,8 @@ class ApiServers:
         """Start a server with the data in etcd. While no member of etcd is running, the server
         exits at once and is restarted.
         """
-        place, etcd = self.names.index(name), self.cluster.etcd
+        place = self.names.index(name)
+        etcd = self.cluster.etcd
         store: Any = self._store
         if etcd is not None:
             if not any(map(etcd.works, etcd.names)):

@@ -26,7 +26,10 @@ class Listener:
     def __init__(
         self, hear: Callable[[], None], delay_us: Callable[[], int], name: str = ""
     ) -> None:
-        self.hear, self.delay_us, self.name, self.is_told = hear, delay_us, name, False
+        self.hear = hear
+        self.delay_us = delay_us
+        self.name = name
+        self.is_told = False
 
 
 class ErrorHandler(Protocol):

@@ -30,7 +30,8 @@ def component_statuses(works: Mapping[str, bool]) -> ApiServer:
     etcd-1      Healthy     ok
     scheduler   Unhealthy   Get "https://127.0.0.1:10259/healthz": dial t
     """
-    server, kind = ApiServer(Random(0)), Catalog().of_kind("v1", "ComponentStatus")
+    server = ApiServer(Random(0))
+    kind = Catalog().of_kind("v1", "ComponentStatus")
     assert kind is not None, "the API has it"
     for name, is_healthy in works.items():
         page = PAGES.get(name, "2379/health")

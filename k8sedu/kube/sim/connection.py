@@ -156,7 +156,9 @@ class Connection:
     """
 
     def __init__(self, cluster: ControlPlane, name: str, *, node: str = "") -> None:
-        self.cluster, self.name, self.node = cluster, name, node
+        self.cluster = cluster
+        self.name = name
+        self.node = node
         self._server = ""
         self.because = NOTHING
         """The step that caused the current action of this component."""

@@ -60,7 +60,8 @@ def set_behaviors(
     guesses = runtime.commands.guesses
     guesses.is_on = settings.has_detailed_nodes
     for container in all_containers(pod):
-        name, image = container.name, container.image
+        name = container.name
+        image = container.image
         behavior, guesses.at_start[name] = _behavior_and_guess(pod, container, scenario, settings)
         runtime.behaviors = {**runtime.behaviors, name: behavior}
         source = _image_source(image, scenario, settings)
@@ -218,7 +219,8 @@ def usual(said: Behavior | None, ends: tuple[Run, ...], stop_ms: int) -> Behavio
     finish by themselves, and every container takes a while to stop.
     """
     behavior = said or Behavior()
-    runs, works_ms = behavior.runs, behavior.works_ms
+    runs = behavior.runs
+    works_ms = behavior.works_ms
     if ends and behavior.command:  # the container finishes when its command does
         works_ms = ends[0].ends_after_ms
     elif ends and runs == (Run(),):

@@ -79,7 +79,8 @@ class Containers:
 
     def take_output(self) -> Output | None:
         """Return the exact output of the last command, and forget the output afterwards."""
-        output, self._output = self._output, None
+        output = self._output
+        self._output = None
         return output
 
     def logs(self, pod: Pod, container_id: str) -> list[str] | None:
@@ -148,7 +149,8 @@ class Containers:
         Raises:
             NotFoundError: the kubelet does not serve this path.
         """
-        kubelet, now_ms = self._kubelet(node, Node), self.cluster.now_ms
+        kubelet = self._kubelet(node, Node)
+        now_ms = self.cluster.now_ms
         pods = kubelet.workers.eviction.runtimes
         if path == "stats/summary":
             return json.dumps(

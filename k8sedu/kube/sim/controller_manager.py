@@ -113,7 +113,8 @@ class ControllerManager:
         for worker in self.workers.values():
             worker.stop()
         self.cluster.forget(list(self._waiting.values()))
-        self.workers, self._waiting = {}, {}
+        self.workers = {}
+        self._waiting = {}
 
     def sync_caches(self) -> None:
         """Process the pending watch events of every controller."""

@@ -56,7 +56,10 @@ from k8sedu.kube.sim.routing import (
 from k8sedu.kube.sim.traffic import Traffic, TrafficContext, main_container
 from k8sedu.sim.seeds import stream
 
-NO_NAME, REFUSED, SILENT, UNTRUSTED = "no name", "refused", "silent", "untrusted"
+NO_NAME = "no name"
+REFUSED = "refused"
+SILENT = "silent"
+UNTRUSTED = "untrusted"
 NO_TLS = "no TLS"
 HUNG_UP = "hung up"
 PROBLEMS = {
@@ -475,7 +478,8 @@ class Curl:
         """Return the Pod that listens on a port in the network of its node. If several Pods may
         listen on it, because their programs are unknown, return the client's own Pod.
         """
-        kubelet, own = self.cluster.kubelets.on[node], source.metadata.uid if source else ""
+        kubelet = self.cluster.kubelets.on[node]
+        own = source.metadata.uid if source else ""
         pods = sorted(kubelet.running, key=lambda pod: pod.metadata.uid != own)
         for pod in pods:
             if pod.spec.host_network and kubelet.listens(pod.metadata.uid, port):
@@ -546,7 +550,8 @@ class Curl:
         if len(plain) < 2 or not plain[1].isdecimal():
             notice = 'this simulation knows only the form "nc HOST PORT", with one port number'
             return Output(error="nc: expected a host and a port\n", code=1, notices=(notice,))
-        host, port = plain[0], int(plain[1])
+        host = plain[0]
+        port = int(plain[1])
         address = self._names.address(source, host)
         if not address:
             return Output(error=f"nc: bad address '{host}'\n", code=1)

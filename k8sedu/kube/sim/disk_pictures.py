@@ -21,20 +21,17 @@ class DiskPictures:
         """Add or update an object."""
         if isinstance(found, PersistentVolumeClaim):
             phase = "Terminating" if found.metadata.deletion_timestamp else found.status.phase
-            self._claims[found.key], self._made = (found.spec.volume_name, phase), None
+            self._claims[found.key] = (found.spec.volume_name, phase)
+            self._made = None
         elif isinstance(found, VolumeAttachment):
-            spec, is_done = (
-                found.spec,
-                found.status.attached and not found.metadata.deletion_timestamp,
+            spec = found.spec
+            is_done = found.status.attached and not found.metadata.deletion_timestamp
+            self._attached[found.name] = (
+                spec.source.persistent_volume_name,
+                spec.node_name,
+                is_done,
             )
-            self._attached[found.name], self._made = (
-                (
-                    spec.source.persistent_volume_name,
-                    spec.node_name,
-                    is_done,
-                ),
-                None,
-            )
+            self._made = None
 
     def drop(self, found: ApiObject) -> None:
         """Remove an object."""

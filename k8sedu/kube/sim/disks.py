@@ -69,7 +69,8 @@ class Disks:
     """
 
     def __init__(self, cluster: ComponentContext, tell: Callable[[str], None]) -> None:
-        self.cluster, self.tell = cluster, tell
+        self.cluster = cluster
+        self.tell = tell
         self.files = Files(self._texts, has_disks=self.mount)
         """The files of containers, including ConfigMaps and Secrets from the API server."""
         if cluster.settings.has_detailed_nodes:
@@ -151,7 +152,8 @@ class Disks:
 
     def mount(self, pod: Pod) -> bool:
         """Mount the volumes of a Pod's claims on its node, if all of them are attached."""
-        keys, node = list(claims_of(pod)), pod.spec.node_name
+        keys = list(claims_of(pod))
+        node = pod.spec.node_name
         if not keys or pod.metadata.uid in self.mounted.get(node, {}):
             return True
         mounted = [self._volume_of(key) for key in keys]

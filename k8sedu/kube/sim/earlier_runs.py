@@ -52,14 +52,20 @@ def _record_earlier_runs(runtime: ContainerRuntime, pod: Pod, now_ms: int) -> No
 def _ended(record: ContainerRecord, status: ContainerStatus, now_ms: int) -> ContainerRecord:
     """Return the record of a container's last run. One that was still running ends now."""
     if status.state.running is not None:
-        started_at, finished_at = status.state.running.started_at, None
-        code, reason = UNSEEN, "Unknown"
+        started_at = status.state.running.started_at
+        finished_at = None
+        code = UNSEEN
+        reason = "Unknown"
     elif (end := status.state.terminated or status.last_state.terminated) is not None:
-        started_at, finished_at = end.started_at, end.finished_at
-        code, reason = end.exit_code, end.reason
+        started_at = end.started_at
+        finished_at = end.finished_at
+        code = end.exit_code
+        reason = end.reason
     else:
-        started_at, finished_at = None, None
-        code, reason = UNSEEN, "Unknown"
+        started_at = None
+        finished_at = None
+        code = UNSEEN
+        reason = "Unknown"
     return record._replace(
         state="exited",
         started_ms=to_ms(started_at) if started_at else now_ms,

@@ -44,7 +44,8 @@ class Etcd:
     def __init__(
         self, cluster: ComponentContext, members: int, *, policy: SnapshotPolicy = ETCD
     ) -> None:
-        self.cluster, self._policy = cluster, policy
+        self.cluster = cluster
+        self._policy = policy
         self.names = tuple(f"{PREFIX}{number}" for number in range(1, members + 1))
         voters = tuple(map(_raft_name, self.names))
         self.group = Group(

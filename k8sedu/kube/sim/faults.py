@@ -329,7 +329,8 @@ def fill_disk(cluster: Cluster, *, target: str) -> None:
     logs.
     """
     kubelet = _node(cluster, "fill disk", target)
-    disk, runtimes = kubelet.workers.disk, kubelet.workers.eviction.runtimes
+    disk = kubelet.workers.disk
+    runtimes = kubelet.workers.eviction.runtimes
     free = disk.left(runtimes, cluster.now_ms)
     disk.system_bytes += max(free - disk.capacity // 20, 0)
     cluster.recording.fault(target, f"fill disk of {target}")

@@ -58,7 +58,8 @@ def _sizes(frame: Frozen, now: Frozen) -> dict[str, int]:
     delete. The Pods of a ReplicaSet count for the Deployment that owns it `now`, because an adopted
     Pod is not a new one.
     """
-    live, sizes = _live(frame), dict.fromkeys(now.deployments, 0)
+    live = _live(frame)
+    sizes = dict.fromkeys(now.deployments, 0)
     for key, replica_set in now.sets.items():
         name = replica_set.owner.removeprefix("Deployment/")
         if name in sizes and key in frame.sets:
@@ -110,7 +111,8 @@ def _available(step: Step, before: Frozen, after: Frozen) -> str:
     if step.kind != "update" or step.actor != "deployment-controller" or after.sets is before.sets:
         return ""
     for name, deployment in after.deployments.items():
-        kept, was = _reported(after, before, name), _reported(before, before, name)
+        kept = _reported(after, before, name)
+        was = _reported(before, before, name)
         is_known = deployment.observed == deployment.generation
         if is_known and kept < was and kept < deployment.least <= deployment.replicas:
             return f"{name} keeps {kept} available Pods, expected at least {deployment.least}"

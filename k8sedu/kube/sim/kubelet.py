@@ -67,7 +67,10 @@ class Kubelet:
     def __init__(
         self, cluster: KubeletContext, name: str, number: int, *, disks: Disks, fetch: Fetch
     ) -> None:
-        self.cluster, self.name, self.number, self.disks = cluster, name, number, disks
+        self.cluster = cluster
+        self.name = name
+        self.number = number
+        self.disks = disks
         self.has_power = self.is_reachable = self.works = True
         self.pods: dict[str, Pod] = {}
         """UID → the latest version of each Pod on this node."""
@@ -79,7 +82,8 @@ class Kubelet:
         self.reporter = PodReporter(cluster, self.connection, self.pods, host=host)
         self.writes_pod_events = True
         self.node_status = NodeStatusReporter(cluster, self.connection, name)
-        rng, list_ms = stream(cluster.seed, "kubelet", name), cluster.settings.list_ms
+        rng = stream(cluster.seed, "kubelet", name)
+        list_ms = cluster.settings.list_ms
         self.workers = PodWorkers(
             cluster.scenario,
             rng,
@@ -154,7 +158,8 @@ class Kubelet:
 
     def see(self, pod: Pod) -> None:
         """Handle a new or changed Pod of this node."""
-        uid, is_new = pod.metadata.uid, pod.metadata.uid not in self.workers.workers
+        uid = pod.metadata.uid
+        is_new = pod.metadata.uid not in self.workers.workers
         if not self.can_speak:
             return
         if is_new and (pod.status.phase in FINISHED or uid in self.pods):
@@ -169,7 +174,8 @@ class Kubelet:
 
     def run(self, pod: Pod) -> None:
         """Start or update a Pod."""
-        uid, is_new = pod.metadata.uid, pod.metadata.uid not in self.workers.workers
+        uid = pod.metadata.uid
+        is_new = pod.metadata.uid not in self.workers.workers
         has_new_image = not is_new and images_of(self.pods[uid]) != images_of(pod)
         if uid not in self.pods or not is_mirror(
             self.pods[uid]
@@ -179,7 +185,8 @@ class Kubelet:
         if node is not None:
             self._learn_resources(pod, node)
         ip = self._address_for(pod) if is_new else ""
-        probed, now_ms = with_probes(pod, self.cluster.scenario), self.cluster.now_ms
+        probed = with_probes(pod, self.cluster.scenario)
+        now_ms = self.cluster.now_ms
         happened = []
         if is_new and has_earlier_runs(pod):
             resume(self.workers, probed, now_ms=now_ms, pod_ip=ip)
@@ -236,7 +243,8 @@ class Kubelet:
 
     def adopt(self, pod: Pod) -> None:
         """Add a Pod whose containers are already running when the cluster starts."""
-        uid, now_ms = pod.metadata.uid, self.cluster.now_ms
+        uid = pod.metadata.uid
+        now_ms = self.cluster.now_ms
         self.pods[uid] = pod
         runtime = self.workers.new_runtime(uid)
         self._set_behaviors(runtime, pod)

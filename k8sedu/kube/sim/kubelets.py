@@ -40,7 +40,8 @@ class Kubelets:
     name = "kubelet"
 
     def __init__(self, cluster: KubeletContext, *, fetch: Fetch) -> None:
-        self.cluster, self.fetch = cluster, fetch
+        self.cluster = cluster
+        self.fetch = fetch
         self.works = True
         self.on: dict[str, Kubelet] = {}
         self._by_network: dict[str, str] = {}
@@ -145,10 +146,8 @@ class Kubelets:
 
     def catch_up(self, name: str) -> None:
         """Process all Pods on the node of a restarted or reconnected kubelet."""
-        kubelet, mine = (
-            self.on[name],
-            {pod.metadata.uid: pod for pod in self.pods.cache.by("node", name)},
-        )
+        kubelet = self.on[name]
+        mine = {pod.metadata.uid: pod for pod in self.pods.cache.by("node", name)}
         for uid in [
             uid
             for uid in kubelet.workers.workers

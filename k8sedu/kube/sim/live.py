@@ -137,7 +137,9 @@ class LiveCluster:
         of simulated time, and `certificate` is the certificate with which they verify the API
         server. By default, the `capacity` follows from the settings.
         """
-        self.settings, self.seed, self.without = settings, seed, without
+        self.settings = settings
+        self.seed = seed
+        self.without = without
         self.lines: tuple[Fault, ...] = ()
         self.earlier_lines: Iterable[Fault] = ()
         """The oldest lines of a long session, which are stored on disk. The newer ones are in
@@ -220,7 +222,8 @@ class LiveCluster:
         """Simulate until the scheduler waits for Pods, but at most for a second. Only then can the
         cluster return to a checkpoint, because the scheduler's loop is a generator.
         """
-        scheduler, last_us = self.cluster.components.get(Scheduler.name), self.now_us + 1_000_000
+        scheduler = self.cluster.components.get(Scheduler.name)
+        last_us = self.now_us + 1_000_000
         while isinstance(scheduler, Scheduler) and scheduler.loop.alarm.triggered:
             if self.is_over or self.now_us >= last_us:
                 return
@@ -320,7 +323,14 @@ class LiveCluster:
             frame = recording.frame() if self._recorder.frames else None
             steps = (
                 *steps,
-                Step(len(steps), self.now_us, "end", "", Frozen(because=NOTHING), frame),
+                Step(
+                    index=len(steps),
+                    time_us=self.now_us,
+                    kind="end",
+                    actor="",
+                    detail=Frozen(because=NOTHING),
+                    frame=frame,
+                ),
             )
         parameters = self._parameters(self.all_lines if lines is None else lines)
         return Trace(SYSTEM, self.seed, Frozen(parameters), steps)

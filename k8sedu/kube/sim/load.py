@@ -35,10 +35,8 @@ FULL = 50
 utilization, the actual queue adds the rest.
 """
 
-_RATE, _TIME = (
-    r"([0-9]+(?:\.[0-9]{1,3})?) ?/ ?s",
-    r"([0-9][0-9.]* ?[a-z]+(?: ?[0-9][0-9.]* ?[a-z]+)*)",
-)
+_RATE = r"([0-9]+(?:\.[0-9]{1,3})?) ?/ ?s"
+_TIME = r"([0-9][0-9.]* ?[a-z]+(?: ?[0-9][0-9.]* ?[a-z]+)*)"
 _STEP = re.compile(
     rf"(?:{_RATE} ?)?(?:(?:rising|falling) to {_RATE} (?:in|within|over) {_TIME}|for {_TIME})?"
 )
@@ -103,7 +101,9 @@ def read_load(text: str) -> Load:
         LoadError: the text is not valid.
     """
     points: list[Point] = []
-    now_ms, period_ms, request_us = 0, 0, REQUEST_US
+    now_ms = 0
+    period_ms = 0
+    request_us = REQUEST_US
     normalized = " ".join(normalize("NFKC", text).replace("、", ",").lower().split())
     for part in filter(
         None, (part.strip().removeprefix("then ") for part in re.split(r"[,;]", normalized))
@@ -112,7 +112,9 @@ def read_load(text: str) -> Load:
         if answering is not None:
             request_us = 1_000 * _ms(answering[1], text)
         elif wave is not None and not points:
-            low, high, period_ms = _milli(wave[1]), _milli(wave[2]), _ms(wave[3], text)
+            low = _milli(wave[1])
+            high = _milli(wave[2])
+            period_ms = _ms(wave[3], text)
             points = [Point(0, low), Point(period_ms // 2, high), Point(period_ms, low)]
         elif step is not None and not period_ms and (step[1] or points):
             points.append(Point(now_ms, _milli(step[1]) if step[1] else points[-1].per_s))
@@ -201,10 +203,8 @@ class Queue(NamedTuple):
         worked_us = (
             (queue.served - self.requests.served) * load.request_us // (MILLION * backends.working)
         )
-        alone_us, spare = (
-            load.request_us * 1_000 // backends.cpu_milli,
-            max(FULL, 1_000 - (comes - missed) * 1_000 // able),
-        )
+        alone_us = load.request_us * 1_000 // backends.cpu_milli
+        spare = max(FULL, 1_000 - (comes - missed) * 1_000 // able)
         return Queue(
             queue,
             self.cpu_us + worked_us,

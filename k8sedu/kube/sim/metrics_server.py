@@ -48,10 +48,8 @@ IDLE_MIB = {
 """Image → the memory that its server uses without any requests."""
 OTHER_MIB = 3
 """The memory that the program of any other image uses. A shell needs less than 1 MiB."""
-STOPPED, NEVER = (
-    "is currently unable to handle the request",
-    "could not find the requested resource",
-)
+STOPPED = "is currently unable to handle the request"
+NEVER = "could not find the requested resource"
 
 
 class MetricsContext(ComponentContext, Protocol):
@@ -161,11 +159,16 @@ class Metrics(NoMetrics):
 
 def readings(cluster: MetricsContext, kubelet: Kubelet) -> tuple[dict[str, PodReadings], Reading]:
     """Return the current counters of a node: for each container, and in total."""
-    now_ms, by_pod, total_us, total_bytes = cluster.now_ms, {}, 0, 0
+    now_ms = cluster.now_ms
+    by_pod = {}
+    total_us = 0
+    total_bytes = 0
     is_whole = cluster.settings.has_detailed_nodes
     for uid, worker in kubelet.workers.workers.items() if kubelet.has_power else ():
-        pod, runtime = kubelet.pods[uid], worker.runtime
-        memory, containers = runtime.memory_bytes(now_ms), {}
+        pod = kubelet.pods[uid]
+        runtime = worker.runtime
+        memory = runtime.memory_bytes(now_ms)
+        containers = {}
         for record in runtime.seen.running:
             own_us = runtime.cpu_milli(record.name) * (now_ms - record.started_ms)
             used_us = own_us + cluster.traffic.used_us(uid, record)
@@ -173,7 +176,8 @@ def readings(cluster: MetricsContext, kubelet: Kubelet) -> tuple[dict[str, PodRe
             if is_whole:
                 used_bytes = used_bytes or _idle_mib(record.image) * 2**20
             containers[record.name] = Reading(now_ms, record.started_ms, used_us, used_bytes)
-            total_us, total_bytes = total_us + used_us, total_bytes + used_bytes
+            total_us = total_us + used_us
+            total_bytes = total_bytes + used_bytes
         if containers:
             by_pod[pod.key] = PodReadings(pod.labels, containers)
     if is_whole:

@@ -33,7 +33,9 @@ class NodeStatusReporter:
     """
 
     def __init__(self, cluster: ComponentContext, connection: Connection, name: str) -> None:
-        self.cluster, self.connection, self.name = cluster, connection, name
+        self.cluster = cluster
+        self.connection = connection
+        self.name = name
         self.events = EventRecorder(cast(ApiServer, connection), "kubelet")
 
     def register(self, document: Mapping[str, Any]) -> Node:
@@ -90,5 +92,6 @@ class NodeStatusReporter:
         about = Node.of({"metadata": {"name": self.name, "uid": self.name}})
         for condition in sorted(EVENTS.keys() & (set(before) ^ set(conditions))):
             for kind, reason, message in EVENTS[condition][condition in conditions]:
-                text, now_ms = message.format(self.name), self.cluster.now_ms
+                text = message.format(self.name)
+                now_ms = self.cluster.now_ms
                 self.events.write(about, reason, text, type=kind, now_ms=now_ms)

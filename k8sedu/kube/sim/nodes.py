@@ -105,7 +105,8 @@ def own_document(node: Node, number: int) -> dict[str, Any]:
 
 def whole_document(name: str, number: int) -> dict[str, Any]:
     """Return the Node with all fields of a real kubelet, for clients that display these fields."""
-    document, network = node_document(name, number), f"{pod_network(number)}.0/24"
+    document = node_document(name, number)
+    network = f"{pod_network(number)}.0/24"
     machine = md5(name.encode(), usedforsecurity=False).hexdigest()
     amounts = {**AMOUNTS, "ephemeral-storage": "100Gi", "hugepages-1Gi": "0", "hugepages-2Mi": "0"}
     identity = {
@@ -126,13 +127,11 @@ def whole_document(name: str, number: int) -> dict[str, Any]:
         "node.alpha.kubernetes.io/ttl": "0",
         "volumes.kubernetes.io/controller-managed-attach-detach": "true",
     }
-    metadata, spec = (
-        {**document["metadata"], "annotations": notes},
-        {
-            "podCIDR": network,
-            "podCIDRs": [network],
-        },
-    )
+    metadata = {**document["metadata"], "annotations": notes}
+    spec = {
+        "podCIDR": network,
+        "podCIDRs": [network],
+    }
     return {**document, "metadata": metadata, "spec": spec, "status": status}
 
 
@@ -156,7 +155,8 @@ def pod_network(number: int) -> str:
 
 def proxy_settings(name: str, number: int) -> ProxySettings:
     """Return the machine settings of a node's kube-proxy."""
-    own, network = node_ip(number), pod_network(number)
+    own = node_ip(number)
+    network = pod_network(number)
     interfaces = {"lo": ("127.0.0.1/8",), "eth0": (f"{own}/16",), "cbr0": (f"{network}.1/24",)}
     return ProxySettings(
         node_name=name, node_ip=own, interfaces=interfaces, local_value="10.244.0.0/14"
@@ -182,10 +182,8 @@ def as_it_is(node: Node, pressures: Collection[str], *, now_ms: int) -> Node:
     [('MemoryPressure', 'True', '2026-01-01T00:00:09Z'), ('DiskPressure', 'False',
     '2026-01-01T00:00:00Z')]
     """
-    now, known = (
-        times.to_text(now_ms),
-        {condition.type: condition for condition in node.status.conditions},
-    )
+    now = times.to_text(now_ms)
+    known = {condition.type: condition for condition in node.status.conditions}
     made = []
     for kind, fine in FINE.items():
         is_so, reason, message = PRESSED[kind] if kind in pressures else fine
@@ -205,7 +203,8 @@ def as_it_is(node: Node, pressures: Collection[str], *, now_ms: int) -> Node:
                     }
                 )
             )
-    conditions, status = (*made, *known.values()), node.status
+    conditions = (*made, *known.values())
+    status = node.status
     devices = {name: amount for name, amount in status.capacity.items() if "/" in name}
     allocatable = {**status.allocatable, **devices}
     return (

@@ -129,7 +129,9 @@ def _set(found: ReplicaSet, _: int) -> Frozen:
 
 
 def _deployment(found: Deployment, _: int) -> Frozen:
-    wanted, bounds, status = wanted_by(found), bounds_for(found), found.status
+    wanted = wanted_by(found)
+    bounds = bounds_for(found)
+    status = found.status
     progress = next(
         (condition for condition in status.conditions if condition.type == "Progressing"), None
     )
@@ -166,7 +168,9 @@ def _daemons(found: DaemonSet, _: int) -> Frozen:
 
 
 def _job(found: Job, _: int) -> Frozen:
-    spec, status, planned = found.spec, found.status, found.metadata.annotations.get(SCHEDULED, "")
+    spec = found.spec
+    status = found.status
+    planned = found.metadata.annotations.get(SCHEDULED, "")
     end = next(
         (
             condition

@@ -107,7 +107,8 @@ class LateEvents:
     """A watch whose first events arrive only after some time."""
 
     def __init__(self, events: Events, is_held: Callable[[], bool]) -> None:
-        self._events, self._is_held = events, is_held
+        self._events = events
+        self._is_held = is_held
 
     def receive(self) -> list[Any]:
         """Return the new events, or none while they are held back."""

@@ -41,7 +41,9 @@ class PodReporter:
         *,
         host: str = "",
     ) -> None:
-        self.cluster, self.connection, self.pods = cluster, connection, pods
+        self.cluster = cluster
+        self.connection = connection
+        self.pods = pods
         self.events = EventRecorder(cast(ApiServer, connection), "kubelet", host)
         self._unsent: dict[str, PodStatus] = {}
         """UID → a status that the API server has not accepted yet."""
@@ -67,7 +69,8 @@ class PodReporter:
         self._send(uid)
 
     def _send(self, uid: str) -> None:
-        status, pod = self._unsent.get(uid), self.pods.get(uid)
+        status = self._unsent.get(uid)
+        pod = self.pods.get(uid)
         if status is None or pod is None:  # it was sent, or the Pod was removed in the meantime
             self._unsent.pop(uid, None)
             return

@@ -62,14 +62,16 @@ class Proxy:
     """The kube-proxy of one node."""
 
     def __init__(self, cluster: ProxyContext, name: str, number: int) -> None:
-        self.cluster, self.name = cluster, name
+        self.cluster = cluster
+        self.name = name
         self.works = True
         self.tracker = ChangeTracker(proxy_settings(name, number))
         self.routes = Routes()
         self.because = NOTHING
         self.syncs = 0
         self._period_us = cluster.settings.proxy_sync_ms * 1_000
-        self._allowance_us, self._since_us = BURST * self._period_us, 0
+        self._allowance_us = BURST * self._period_us
+        self._since_us = 0
         self.is_planned = False
         self.unheard: dict[tuple[str, str], Change[Any]] = {}
         """Kind and key → the last change of an object that has not reached the node yet."""
@@ -107,7 +109,8 @@ class Proxy:
         """Return the time until the next allowed sync. It is computed with a token bucket, in which
         each sync costs one sync period.
         """
-        now_us, period_us = self.cluster.now_us, self._period_us
+        now_us = self.cluster.now_us
+        period_us = self._period_us
         allowance_us = min(BURST * period_us, self._allowance_us + now_us - self._since_us)
         wait_us = max(0, period_us - allowance_us)
         self._allowance_us, self._since_us = max(0, allowance_us - period_us), now_us + wait_us

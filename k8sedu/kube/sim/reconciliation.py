@@ -128,7 +128,9 @@ class Reconciliation:
         self, kind: Literal["ask", "delete", "create", "remove", "bind", "run"], *names: str
     ) -> Moment:
         replica_set = self.server.get(ReplicaSet, NAME)
-        moment = Moment(kind, names, replica_set.spec.replicas or 0, self._before, self.pods)
+        moment = Moment(
+            kind, names, wanted=replica_set.spec.replicas or 0, before=self._before, pods=self.pods
+        )
         self._before = moment.there
         return moment
 
@@ -174,7 +176,8 @@ def tell(orders: Iterable[int | str], rng: Random) -> list[list[Moment]]:
     """Return the steps that result from a list of orders. A number sets the desired number of Pods,
     a name deletes the Pod with that name, and "oldest" deletes the oldest Pod.
     """
-    story, moments = Reconciliation(rng), []
+    story = Reconciliation(rng)
+    moments = []
     for order in orders:
         if isinstance(order, int):
             moments.append(story.ask(order))

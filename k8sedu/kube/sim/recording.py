@@ -114,7 +114,8 @@ def decision_of(found: HorizontalPodAutoscaler) -> dict[str, Any]:
     """Return the decision of an autoscaler: the desired replicas, the utilization and target of its
     first metric with one, the bounds, and the reasons.
     """
-    status, spec = found.status, found.spec
+    status = found.status
+    spec = found.spec
     shares = (metric.source.current.average_utilization for metric in status.current_metrics)
     targets = (metric.source.target.average_utilization for metric in spec.metrics)
     return {
@@ -133,7 +134,8 @@ class Recording:
     observers: tuple[Observer, ...] = ()
 
     def __init__(self, cluster: RecordingContext, recorder: Recorder) -> None:
-        self.cluster, self.recorder = cluster, recorder
+        self.cluster = cluster
+        self.recorder = recorder
         self.pictures = Pictures()
         self._events: deque[tuple[str, str, str, str, int]] = deque(maxlen=12)
         """The latest Events, as frames show them."""
@@ -179,7 +181,16 @@ class Recording:
             # The response to a delete can have the resourceVersion of the write before it.
             revision = self._revision() if is_gone else int(found.metadata.resource_version)
             now_us = self.cluster.now_us
-            observer.on_write(Version(now_us, revision, connection.name, verb, found, is_gone))
+            observer.on_write(
+                Version(
+                    time_us=now_us,
+                    revision=revision,
+                    writer=connection.name,
+                    verb=verb,
+                    object=found,
+                    is_gone=is_gone,
+                )
+            )
         if isinstance(found, Event):
             self._events.append(_told(found))
         if isinstance(found, SILENT) or not self.has_begun:
@@ -231,7 +242,14 @@ class Recording:
                 observer.on_step(kind, actor, details)
             if frame is not None:
                 self._judge(
-                    Step(len(self.recorder) - 1, self.cluster.now_us, kind, actor, details, frame),
+                    Step(
+                        index=len(self.recorder) - 1,
+                        time_us=self.cluster.now_us,
+                        kind=kind,
+                        actor=actor,
+                        detail=details,
+                        frame=frame,
+                    ),
                     frame,
                 )
 
@@ -239,7 +257,8 @@ class Recording:
         """Check the invariants after a step. The first violation ends the run, unless there is an
         alarm.
         """
-        before, self._last = self._last, frame
+        before = self._last
+        self._last = frame
         violation = broken_by(step, before, frame) if before is not None else None
         if violation is not None and self.alarm is not None:
             self.alarm(violation)

@@ -77,7 +77,14 @@ def route_connection(
         route.port, backends, client_ip, rng=rng, now_ms=proxy.cluster.now_ms
     )
     failure = delivery_failure(kubelets, endpoint.ip, endpoint.port, source=node)
-    return Decision(client_node, node, route, failure, endpoint, is_sticky)
+    return Decision(
+        client_node,
+        rules_node=node,
+        route=route,
+        failure=failure,
+        endpoint=endpoint,
+        is_sticky=is_sticky,
+    )
 
 
 def delivery_failure(kubelets: Kubelets, ip: str, port: int, *, source: str) -> Failure:

@@ -33,7 +33,8 @@ from k8sedu.sim.settings import Need
 from k8sedu.trace import Trace
 from k8sedu.workload.sim.reruns import Call
 
-USUAL_MS, REST_MS = 60_000, 30_000
+USUAL_MS = 60_000
+REST_MS = 30_000
 STARTING = Words("Starting the cluster", "正在启动集群")
 
 
@@ -153,7 +154,13 @@ def create_call(settings: Settings, lines: tuple[Fault, ...], **inputs: Any) -> 
     """Return the call that runs a cluster, which a fork repeats. `inputs` are those of `_run`."""
     read_script = partial(read_faults, system=SYSTEM)
     run = partial(_run, settings, **inputs)
-    return Call(run, lines, settings.duration_ms * 1_000, read_script, REST_MS)
+    return Call(
+        simulate=run,
+        faults=lines,
+        duration_us=settings.duration_ms * 1_000,
+        read_script=read_script,
+        margin_ms=REST_MS,
+    )
 
 
 def _run(

@@ -63,7 +63,8 @@ class SchedulerLoop:
         self._begin()
 
     def _begin(self) -> None:
-        settings, profile = self.settings, self.settings.chosen_profile
+        settings = self.settings
+        profile = self.settings.chosen_profile
         self.cluster = Cluster(release=settings.release)
         self.cache = SchedulerCache(self.cluster)
         self.framework = Framework(profile, self.cluster)
@@ -151,7 +152,8 @@ class SchedulerLoop:
     # -- one attempt -------------------------------------------------------------------------------
 
     def _attempt(self, queued: QueuedPod) -> Generator[simpy.Event, Any, None]:
-        scheduler, generation = self.scheduler, self.generation
+        scheduler = self.scheduler
+        generation = self.generation
         if not scheduler.is_waiting(queued.pod):
             self.queue.done(queued.pod.metadata.uid)
             return
@@ -218,7 +220,9 @@ class SchedulerLoop:
 
     def _assume(self, queued: QueuedPod, decision: Decision) -> None:
         """Assume the Pod on its node, run the Reserve and Permit plugins, and send the binding."""
-        pod, node, cycle = queued.pod, decision.node, decision.cycle
+        pod = queued.pod
+        node = decision.node
+        cycle = decision.cycle
         self.cache.assume(pod, node)
         self.thinking = ""
         status = self.framework.run("reserve", cycle, node)
@@ -239,7 +243,9 @@ class SchedulerLoop:
     def _bind(
         self, queued: QueuedPod, decision: Decision, status: Status
     ) -> Generator[simpy.Event, Any, None]:
-        generation, pod, node = self.generation, queued.pod, decision.node
+        generation = self.generation
+        pod = queued.pod
+        node = decision.node
         if status.code is Code.WAIT:
             status = yield from self._wait_for_permit(pod, decision, status)
         try:
@@ -272,7 +278,8 @@ class SchedulerLoop:
         """Wait for a Permit plugin while the Pod's resources are reserved. The plugin is called
         again until it approves the Pod or the wait times out.
         """
-        scheduler, generation = self.scheduler, self.generation
+        scheduler = self.scheduler
+        generation = self.generation
         until_us = scheduler.now_us + status.timeout_s * SECOND_US
         scheduler.tell(
             "permit_wait",
@@ -296,7 +303,8 @@ class SchedulerLoop:
         """Return how long a request waits because of the client's rate limit."""
         if not self.settings.client_qps:
             return 0
-        every_us, now_us = SECOND_US // self.settings.client_qps, self.scheduler.now_us
+        every_us = SECOND_US // self.settings.client_qps
+        now_us = self.scheduler.now_us
         self._next_request_us = max(self._next_request_us, now_us) + every_us
         return max(0, self._next_request_us - self.settings.client_burst * every_us - now_us)
 
@@ -306,7 +314,8 @@ class SchedulerLoop:
         """Remove the assumed Pod after a failed binding, and wake Pods that may use its
         resources.
         """
-        pod, node = queued.pod, decision.node
+        pod = queued.pod
+        node = decision.node
         self.thinking = ""
         self.framework.unreserve(decision.cycle, node)
         if self.cache.state_of(pod) == "assumed":
@@ -331,7 +340,9 @@ class SchedulerLoop:
         """Handle a Pod that fits on no node: try preemption, write the reason into its status, and
         queue it again.
         """
-        scheduler, pod, generation = self.scheduler, queued.pod, self.generation
+        scheduler = self.scheduler
+        pod = queued.pod
+        generation = self.generation
         candidates = decision.diagnosis.candidates()
         decision.cycle.state[f"{PREEMPTION}.offset"] = (
             self.rng.randrange(len(candidates)) if candidates else 0

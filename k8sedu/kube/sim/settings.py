@@ -13,7 +13,8 @@ from k8sedu.limits import DURATION, HOUR_MS, NODES
 from k8sedu.loading.settings_classes import settings_class
 from k8sedu.sim.settings import Reader, choice, positive, switch, whole
 
-MOST_NODES, MOST_SERVERS = NODES.most, 5
+MOST_NODES = NODES.most
+MOST_SERVERS = 5
 ETCD_SIZES = (0, 1, 3, 5)
 READER = Reader(
     ClusterError,

@@ -48,9 +48,11 @@ def _guesses(found: ApiObject, scenario: Scenario, settings: Settings) -> list[s
 
 def _pod_of(workload: ApiObject) -> Pod:
     """Return a Pod as a workload would create it. Its owner decides whether it is a task."""
-    kind, spec = workload.KIND, workload.document()["spec"]
+    kind = workload.KIND
+    spec = workload.document()["spec"]
     if kind == "CronJob":
-        kind, spec = "Job", spec["jobTemplate"]["spec"]
+        kind = "Job"
+        spec = spec["jobTemplate"]["spec"]
     pod = Pod.of(spec.get("template") or {})
     owner = OwnerReference(kind=kind, controller=True)
     return pod.evolve(metadata=pod.metadata.evolve(owner_references=(owner,)))

@@ -66,7 +66,8 @@ class StaticPods:
 
     def _draw(self, uid: str) -> None:
         """Create the mirror Pod, and retry every second until the API server has stored it."""
-        pod, kubelet = self.uids.get(uid), self.kubelet
+        pod = self.uids.get(uid)
+        kubelet = self.kubelet
         if pod is None:
             return
         try:
@@ -88,7 +89,8 @@ class StaticPods:
         """Handle a changed mirror Pod. The static Pod does not change. A deleted mirror Pod is
         removed at once and created again.
         """
-        uid, meta = mirror.metadata.annotations[HASH], mirror.metadata
+        uid = mirror.metadata.annotations[HASH]
+        meta = mirror.metadata
         if uid in self.uids and meta.deletion_timestamp is not None:
             try:
                 self.kubelet.connection.delete(

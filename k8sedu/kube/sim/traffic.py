@@ -25,7 +25,8 @@ from k8sedu.kube.sim.clients import ClientContext, Clients
 from k8sedu.kube.sim.load import MILLION, Backends, Load, Queue
 from k8sedu.kube.sim.routing import NO_NODE, delivery_failure, entry_node
 
-TICK_MS, TELL_MS = 1_000, 5_000
+TICK_MS = 1_000
+TELL_MS = 5_000
 ONE_THREAD = 1_000
 """The maximum CPU of a Pod without a limit, in thousandths, because its program has one thread."""
 
@@ -79,7 +80,8 @@ class Traffic:
         """Send a single request, which waits for the earlier ones. Return its response time in
         microseconds.
         """
-        key, need_us = (pod.metadata.uid, container.id), request_us(container.image)
+        key = (pod.metadata.uid, container.id)
+        need_us = request_us(container.image)
         begin_us = max(self.cluster.now_us, self._free_us.get(key, 0))
         self._free_us[key] = begin_us + need_us * 1_000 // _cpu_of(pod.spec)
         self._used_us[key] = self._used_us.get(key, 0) + need_us

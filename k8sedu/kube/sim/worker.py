@@ -44,7 +44,9 @@ class Worker:
     """Runs one loop in simulated time."""
 
     def __init__(self, cluster: WorkerContext, loop: Loop, connection: Connection) -> None:
-        self.cluster, self.loop, self.connection = cluster, loop, connection
+        self.cluster = cluster
+        self.loop = loop
+        self.connection = connection
         self.works = True
         self._causes: dict[str, int] = {}
         """Key → the step that caused its sync."""
@@ -112,7 +114,8 @@ class Worker:
 
     def _plan(self) -> None:
         """Schedule the loop for the next time at which it has something to do."""
-        queue, now_us = self.loop.queue, self.cluster.now_us
+        queue = self.loop.queue
+        now_us = self.cluster.now_us
         due_us = (
             now_us if len(queue) else queue.next_ms * 1_000 if queue.next_ms is not None else None
         )
@@ -127,7 +130,8 @@ class Worker:
         if self._planned_us != at_us or not self.works:
             return
         self._planned_us = None
-        before, self.connection.because = self.connection.requests, NOTHING
+        before = self.connection.requests
+        self.connection.because = NOTHING
         actions = self.loop.work(now_ms=self.cluster.now_ms)
         sent = self.connection.requests - before
         self._busy_until_us = (

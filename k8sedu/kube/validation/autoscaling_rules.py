@@ -21,7 +21,8 @@ from k8sedu.kube.api.objects.autoscaling import (
 from k8sedu.kube.api.objects.meta import ApiObject
 
 Problems = Iterator[Problem]
-LONGEST_WINDOW_S, LONGEST_PERIOD_S = 3_600, 1_800
+LONGEST_WINDOW_S = 3_600
+LONGEST_PERIOD_S = 1_800
 
 
 def autoscaler_problems(found: ApiObject) -> Problems:
@@ -39,7 +40,8 @@ def autoscaler_problems(found: ApiObject) -> Problems:
     ['spec.maxReplicas: Invalid value: 2: must be greater than or equal to `minReplicas`']
     """
     spec = cast(HorizontalPodAutoscaler, found).spec
-    least, most = spec.min_replicas, spec.max_replicas
+    least = spec.min_replicas
+    most = spec.max_replicas
     if least < 1:
         yield invalid("spec.minReplicas", least, "must be greater than or equal to 1")
     if most < 1:

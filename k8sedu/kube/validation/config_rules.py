@@ -104,7 +104,8 @@ def fixed_problems(found: ApiObject, old: ApiObject) -> Problems:
     """Yield the forbidden changes. The type of a Secret can never change, and data cannot change if
     `immutable` is set.
     """
-    new, before = cast(Any, found), cast(Any, old)
+    new = cast(Any, found)
+    before = cast(Any, old)
     if isinstance(found, Secret) and new.type != before.type:
         yield invalid("type", new.type, "field is immutable")
     if not before.immutable:

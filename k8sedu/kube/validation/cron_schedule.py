@@ -23,7 +23,9 @@ from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.time_zones import offset_ms, time_zones
 from k8sedu.kube.api.times import date_of
 
-MINUTE_MS, HOUR_MS, DAY_MS = 60_000, 3_600_000, 86_400_000
+MINUTE_MS = 60_000
+HOUR_MS = 3_600_000
+DAY_MS = 86_400_000
 FIRST_WEEKDAY = 4
 """The day of the week at which a simulation starts: Thursday."""
 FURTHEST_DAYS = 5 * 366
@@ -171,7 +173,8 @@ def _values(piece: str, field: Bounds) -> range:
         raise ScheduleError(f"too many {'slashes' if len(steps) > 1 else 'hyphens'}: {piece}")
     step = _number(steps[0]) if steps else 1
     if first in {"*", "?"}:
-        low, high = field.low, field.high
+        low = field.low
+        high = field.high
     else:
         low = _number(first, field.names)
         high = _number(lasts[0], field.names) if lasts else field.high if steps else low

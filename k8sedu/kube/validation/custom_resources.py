@@ -41,7 +41,8 @@ def established(definition: Document, *, now_ms: int) -> Document:
     """Return a CustomResourceDefinition with the status that the server sets once it serves the
     kind.
     """
-    spec, moment = definition["spec"], to_text(now_ms)
+    spec = definition["spec"]
+    moment = to_text(now_ms)
     names = _names(spec)
     conditions = [
         {
@@ -72,7 +73,8 @@ def redefined(definition: Document) -> Document:
     """Return a changed CustomResourceDefinition with its new status. Objects may still be stored in
     an earlier version, so that version stays listed.
     """
-    spec, status = definition["spec"], definition.get("status") or {}
+    spec = definition["spec"]
+    status = definition.get("status") or {}
     stored = dict.fromkeys((*(status.get("storedVersions") or ()), *_storage_versions(spec)))
     changed = {"acceptedNames": _names(spec), "storedVersions": list(stored)}
     return {**definition, "status": {**status, **changed}}
@@ -116,7 +118,8 @@ def pruned(value: Any, schema: Mapping[str, Any], path: str = "") -> tuple[Any, 
         return value, []
     keeps_all = schema.get("x-kubernetes-preserve-unknown-fields")
     is_object = not path or schema.get("x-kubernetes-embedded-resource")
-    kept, gone = {}, []
+    kept = {}
+    gone = []
     for name, item in value.items():
         place = f"{path}.{name}" if path else name
         if path and is_object and name == "metadata" and isinstance(item, dict):
@@ -223,7 +226,8 @@ def _is_a(value: Any, kind: str) -> bool:
 
 def _sizes(value: str | list[Any], schema: Mapping[str, Any], path: str) -> Iterator[Problem]:
     """Yield an error for a string or a list that is too long or too short."""
-    size, is_text = len(value), isinstance(value, str)
+    size = len(value)
+    is_text = isinstance(value, str)
     most = schema.get("maxLength" if is_text else "maxItems", size)
     least = schema.get("minLength" if is_text else "minItems", size)
     if size > most and is_text:

@@ -68,8 +68,11 @@ def definition_problems(definition: Document) -> Iterator[Problem]:
     >>> [each.sentence for each in definition_problems(found)]
     ['metadata.name: Invalid value: "boat": must be spec.names.plural+"."+spec.group']
     """
-    metadata, spec = definition.get("metadata") or {}, definition.get("spec") or {}
-    names, group, name = spec.get("names") or {}, spec.get("group") or "", metadata.get("name", "")
+    metadata = definition.get("metadata") or {}
+    spec = definition.get("spec") or {}
+    names = spec.get("names") or {}
+    group = spec.get("group") or ""
+    name = metadata.get("name", "")
     if why := subdomain_problem(name):
         yield invalid("metadata.name", name, why)
     elif name != f"{names.get('plural', '')}.{group}":
@@ -209,7 +212,8 @@ def _path(path: str | None, field: str) -> Iterator[Problem]:
 def _subresources(given: Document, field: str) -> Iterator[Problem]:
     if (scale := given.get("scale")) is not None:
         for name, half in (("specReplicasPath", ".spec"), ("statusReplicasPath", ".status")):
-            where, path = f"{field}.scale.{name}", scale.get(name) or ""
+            where = f"{field}.scale.{name}"
+            path = scale.get(name) or ""
             yield from _path(path, where)
             if path.startswith(".") and not f"{path}.".startswith(f"{half}."):
                 yield invalid(where, path, f"should be a json path under {half}")
@@ -235,7 +239,8 @@ def _schema(given: Document, field: str) -> Iterator[Problem]:
     """Yield the errors at the root of a schema. A schema must describe every field, since the
     server removes unknown fields.
     """
-    schema, where = given.get("openAPIV3Schema") or {}, f"{field}.openAPIV3Schema"
+    schema = given.get("openAPIV3Schema") or {}
+    where = f"{field}.openAPIV3Schema"
     if schema.get("nullable"):
         yield forbidden(f"{where}.nullable", "nullable cannot be true at the root")
     if schema and not schema.get("type"):

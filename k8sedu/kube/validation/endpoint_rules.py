@@ -20,7 +20,9 @@ from k8sedu.kube.api.objects import ApiObject
 from k8sedu.kube.api.objects.service import Endpoint, Endpoints, EndpointSlice
 
 Problems = Iterator[Problem]
-MOST_ENDPOINTS, MOST_ADDRESSES, MOST_PORTS = 1000, 100, 20_000
+MOST_ENDPOINTS = 1000
+MOST_ADDRESSES = 100
+MOST_PORTS = 20_000
 CIDR = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)"
 MULTICAST = ip_network("224.0.0.0/24"), ip_network("ff02::/16")
 
@@ -78,7 +80,8 @@ def slice_problems(found: ApiObject) -> Problems:
 
 def slice_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     """Yield the forbidden changes to an EndpointSlice."""
-    new, before = cast(EndpointSlice, found), cast(EndpointSlice, old)
+    new = cast(EndpointSlice, found)
+    before = cast(EndpointSlice, old)
     if new.address_type != before.address_type:
         yield invalid("addressType", new.address_type, "field is immutable")
 

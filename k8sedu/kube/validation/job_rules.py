@@ -80,7 +80,8 @@ def job_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     """Yield the forbidden changes to a Job. `completions` of an Indexed Job can only change
     together with `parallelism`.
     """
-    new, before = cast(Job, found).spec, cast(Job, old).spec
+    new = cast(Job, found).spec
+    before = cast(Job, old).spec
     is_queued = before.suspend and cast(Job, old).status.start_time is None
     if before.template != (
         _placed_as(new.template, before.template) if is_queued else new.template
@@ -94,7 +95,8 @@ def job_update_problems(found: ApiObject, old: ApiObject) -> Problems:
             new.completions,
             "can only be modified in tandem with spec.parallelism",
         )
-    ours, theirs = shallow(new), shallow(before)
+    ours = shallow(new)
+    theirs = shallow(before)
     for name in FIXED:
         if ours.get(name) != theirs.get(name):
             yield invalid(f"spec.{name}", new.document().get(name), IMMUTABLE)
@@ -102,7 +104,8 @@ def job_update_problems(found: ApiObject, old: ApiObject) -> Problems:
 
 def job_status_problems(found: ApiObject, old: ApiObject) -> Problems:
     """Yield the errors in a Job's status: every ready Pod must also be active."""
-    new, before = cast(Job, found).status, cast(Job, old).status
+    new = cast(Job, found).status
+    before = cast(Job, old).status
     if (new.ready or 0) > new.active and (new.ready, new.active) != (before.ready, before.active):
         yield invalid("status.ready", new.ready, "cannot set more ready pods than active")
 
@@ -172,7 +175,8 @@ def _numbers(spec: JobSpec, field: str) -> Problems:
 
 def _limits_of_parts(spec: JobSpec, field: str) -> Problems:
     """Check the limits for failures of single indexes, which only an Indexed Job can have."""
-    per_index, most = spec.backoff_limit_per_index, spec.max_failed_indexes
+    per_index = spec.backoff_limit_per_index
+    most = spec.max_failed_indexes
     yield from not_negative(f"{field}.backoffLimitPerIndex", per_index)
     yield from not_negative(f"{field}.maxFailedIndexes", most)
     if per_index is None and most is not None:

@@ -115,7 +115,9 @@ def _paths(paths: tuple[Mapping[str, Any], ...], field: str) -> Problems:
     if not paths:
         yield required(field)
     for place, rule in enumerate(paths):
-        where, kind, path = f"{field}[{place}]", rule.get("pathType"), rule.get("path") or ""
+        where = f"{field}[{place}]"
+        kind = rule.get("pathType")
+        path = rule.get("path") or ""
         if kind is None:
             yield required(f"{where}.pathType", "pathType must be specified")
             continue
@@ -184,7 +186,8 @@ def policy_problems(found: ApiObject) -> Problems:
 
 
 def _port(found: NetworkPolicyPort, field: str) -> Problems:
-    port, last = found.port, found.end_port
+    port = found.port
+    last = found.end_port
     if isinstance(port, int) and not 0 < port < 65_536:
         yield invalid(f"{field}.port", port, PORT)
     elif isinstance(port, str):

@@ -296,7 +296,8 @@ POD_UPDATE = (
 
 def pod_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     """Yield the forbidden changes to a Pod."""
-    new, before = cast(Pod, found).spec, cast(Pod, old).spec
+    new = cast(Pod, found).spec
+    before = cast(Pod, old).spec
     if new is before:
         return
     for name, now, known in (
@@ -316,7 +317,8 @@ def pod_update_problems(found: ApiObject, old: ApiObject) -> Problems:
             "spec.tolerations",
             "existing toleration can not be modified except its tolerationSeconds",
         )
-    was_s, now_s = before.active_deadline_seconds, new.active_deadline_seconds
+    was_s = before.active_deadline_seconds
+    now_s = new.active_deadline_seconds
     if was_s is not None and (now_s is None or now_s > was_s):
         why = (
             "must not update from a positive integer to nil value"

@@ -122,7 +122,8 @@ def _of_spec(spec: PodSpec, field: str) -> Iterator[str]:
     if spec.affinity is not None:
         yield from _of_node_terms(spec.affinity, f"{field}.affinity.nodeAffinity")
     for place, constraint in enumerate(spec.topology_spread_constraints):
-        where, key = f"{field}.topologySpreadConstraints[{place}]", constraint.topology_key
+        where = f"{field}.topologySpreadConstraints[{place}]"
+        key = constraint.topology_key
         if key in DEPRECATED:
             yield f"{where}.topologyKey: {key} is {DEPRECATED[key]}"
         if constraint.label_selector is None:

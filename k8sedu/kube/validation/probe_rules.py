@@ -76,7 +76,8 @@ def _handler(found: Mapping[str, Any], field: str) -> Problems:
     if not given:
         yield required(field, "must specify a handler type")
         return
-    kind, handler = given[0], found[given[0]]
+    kind = given[0]
+    handler = found[given[0]]
     if kind == "exec" and not handler.get("command"):
         yield required(f"{field}.exec.command")
     if kind == "httpGet" and not handler.get("path"):

@@ -117,7 +117,8 @@ def _amount(name: str, amount: Quantity, field: str) -> Problems:
 def _against_limit(
     name: str, amount: Quantity, limits: Mapping[str, Quantity], field: str
 ) -> Problems:
-    limit, may_be_less = limits.get(name), is_native(name) and not name.startswith(HUGE_PAGES)
+    limit = limits.get(name)
+    may_be_less = is_native(name) and not name.startswith(HUGE_PAGES)
     if limit is None:
         if not may_be_less:
             yield required(
@@ -252,7 +253,8 @@ def limit_problems(item: LimitRangeItem, field: str) -> Problems:
         item = item.without("default", "default_request")
     for name in dict.fromkeys([*item.max, *item.min, *item.default, *item.default_request]):
         for less, more, part, says in ORDER:
-            small, large = getattr(item, less).get(name), getattr(item, more).get(name)
+            small = getattr(item, less).get(name)
+            large = getattr(item, more).get(name)
             if small is not None and large is not None and small > large:
                 # the real server shows this value in the error, too
                 value = large if (less, more) == ("default", "max") else getattr(item, part)[name]

@@ -65,7 +65,8 @@ def binding_problems(found: ApiObject) -> Problems:
 
 
 def _subject(found: Mapping[str, Any], field: str, *, is_global: bool) -> Problems:
-    name, kind = found.get("name"), found.get("kind", "")
+    name = found.get("name")
+    kind = found.get("kind", "")
     if not name:
         yield required(f"{field}.name")
     if kind not in SUBJECTS:

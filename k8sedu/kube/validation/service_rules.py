@@ -110,7 +110,8 @@ def _service_type(spec: ServiceSpec) -> Problems:
 
 def service_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     """Yield an error if an update changes the cluster IP, which clients may already know."""
-    new, before = cast(Service, found).spec, cast(Service, old).spec
+    new = cast(Service, found).spec
+    before = cast(Service, old).spec
     stays = "ExternalName" not in {new.type, before.type}
     if stays and before.cluster_ip and new.cluster_ip != before.cluster_ip:
         yield invalid("spec.clusterIPs[0]", [new.cluster_ip], "may not change once set")

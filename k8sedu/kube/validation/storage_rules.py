@@ -70,7 +70,8 @@ def claim_spec_problems(spec: PersistentVolumeClaimSpec, field: str) -> Problems
 
 def claim_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     """Yield the forbidden changes to a claim. Only its size may grow."""
-    new, before = cast(PersistentVolumeClaim, found), cast(PersistentVolumeClaim, old)
+    new = cast(PersistentVolumeClaim, found)
+    before = cast(PersistentVolumeClaim, old)
     free = ["resources"] if before.status.phase == "Bound" else []
     free += ["volume_name"] * (not before.spec.volume_name) + ["storage_class_name"] * (
         before.spec.storage_class_name is None
@@ -80,7 +81,8 @@ def claim_update_problems(found: ApiObject, old: ApiObject) -> Problems:
             before.spec.document(), new.spec.document(), "v1.PersistentVolumeClaimSpec"
         )
         yield forbidden("spec", f"{CLAIM_UPDATE}\n{changes}\n")
-    wanted, has = new.spec.resources.requests.get("storage"), before.status.capacity.get("storage")
+    wanted = new.spec.resources.requests.get("storage")
+    has = before.status.capacity.get("storage")
     asked = before.spec.resources.requests.get("storage")
     if (
         wanted is not None

@@ -453,7 +453,8 @@ def _namespace(found: ApiObject) -> Problems:
     """Check the labels that set the levels of Pod Security."""
     for key, value in found.labels.items():
         domain, _, name = key.partition("/")
-        mode, field = name.removesuffix("-version"), f"metadata.labels[{key}]"
+        mode = name.removesuffix("-version")
+        field = f"metadata.labels[{key}]"
         if domain != "pod-security.kubernetes.io" or mode not in {"enforce", "audit", "warn"}:
             continue
         if mode == name and value not in {"privileged", "baseline", "restricted"}:

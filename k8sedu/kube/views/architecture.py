@@ -37,7 +37,8 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Circle, Detail, Icon, Label, Line, Rect, Shape, Token
 from k8sedu.stage.widgets.player import player_of
 
-WIDTH, HEIGHT = 590.0, 430.0
+WIDTH = 590.0
+HEIGHT = 430.0
 CARD_HEIGHT = 288.0
 LETTERS = 13.0
 STEP_US = 1_000_000
@@ -58,18 +59,28 @@ class Part(NamedTuple):
 def _node_boxes(node: str, x: float) -> dict[str, Part]:
     return {
         f"kubelet/{node}": Part(
-            x + 12, 276, 98, 46, Words("kubelet", "kubelet"), Words("runs pods", "本机的 Pod")
+            x=x + 12,
+            y=276,
+            w=98,
+            h=46,
+            name=Words("kubelet", "kubelet"),
+            what=Words("runs pods", "本机的 Pod"),
         ),
         f"proxy/{node}": Part(
-            x + 122,
-            276,
-            108,
-            46,
-            Words("kube-proxy", "kube-proxy"),
-            Words("Service rules", "Service 规则"),
+            x=x + 122,
+            y=276,
+            w=108,
+            h=46,
+            name=Words("kube-proxy", "kube-proxy"),
+            what=Words("Service rules", "Service 规则"),
         ),
         f"runtime/{node}": Part(
-            x + 12, 346, 218, 28, Words("container runtime", "容器运行时（runtime）"), Words("", "")
+            x=x + 12,
+            y=346,
+            w=218,
+            h=28,
+            name=Words("container runtime", "容器运行时（runtime）"),
+            what=Words("", ""),
         ),
     }
 
@@ -217,7 +228,8 @@ def _kubectl(chapter: Chapter) -> Iterator[Shape]:
 
 
 def _box(part: str, chapter: Chapter) -> Iterator[Shape]:
-    box, own = BOXES[part], f"part/{part}"
+    box = BOXES[part]
+    own = f"part/{part}"
     is_active = any(part in hop.split(">") for hop in chapter.hops)
     stroke, width = ("accent", 2.5) if is_active else ("muted", 1.5)
     rect = Rect(
@@ -247,7 +259,8 @@ def _spoken(part: str, box: Part) -> Words:
 def _members() -> Iterator[Shape]:
     """Draw the three etcd members, one of which is the leader."""
     for place in range(3):
-        x, is_leader = BOXES["etcd"].x + 28 + 34 * place, place == 0
+        x = BOXES["etcd"].x + 28 + 34 * place
+        is_leader = place == 0
         yield Circle(
             f"etcd/{place}",
             x,
@@ -321,7 +334,8 @@ POD_CHIPS = {"n1": (290.0, 86.0), "n2": (382.0, 86.0)}
 
 def _objects(chapter: Chapter) -> Iterator[Shape]:
     """Draw the objects that are stored in this chapter."""
-    y, box = BOXES["api"].y + 34, BOXES["api"]
+    y = BOXES["api"].y + 34
+    box = BOXES["api"]
     note = Words("checks requests, notifies watchers", "检查请求，通知变化")
     yield muted_right("objects/what", box.x + box.w - 12, box.y + 17, note, size=LETTERS, layer=2)
     for name in ALL:

@@ -43,7 +43,9 @@ STAGES = (
 )
 """The stages of a Deployment, counted from 1."""
 
-DEPLOYMENT, SET, SLICE = "Deployment", "ReplicaSet", "EndpointSlice"
+DEPLOYMENT = "Deployment"
+SET = "ReplicaSet"
+SLICE = "EndpointSlice"
 ALL = (DEPLOYMENT, SET, "pods", SLICE)
 
 WHOLE = {

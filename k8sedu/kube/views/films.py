@@ -92,7 +92,14 @@ def until(trace: Trace, end_us: int) -> Trace:
     last = trace.at(end_us - 1)
     after = trace[last.index + 1]
     share = (end_us - last.time_us) / (after.time_us - last.time_us)
-    end = Step(last.index + 1, end_us, "end", "", Frozen(because=-1), _served(last, after, share))
+    end = Step(
+        index=last.index + 1,
+        time_us=end_us,
+        kind="end",
+        actor="",
+        detail=Frozen(because=-1),
+        frame=_served(last, after, share),
+    )
     return replace(trace, steps=(*trace.steps[: last.index + 1], end))
 
 

@@ -88,7 +88,8 @@ def moments(trace: Trace, told: Sequence[Beat], start_us: int) -> list[Moment]:
 
 
 def _continues(trace: Trace, group: list[Beat], beat: Beat) -> bool:
-    first, last = group[0].kind, group[-1]
+    first = group[0].kind
+    last = group[-1]
     if first in OUTSIDE or beat.kind in OUTSIDE:
         is_same = first == beat.kind == "fault" and last.step.time_us == beat.step.time_us
         is_effect = beat.kind not in OUTSIDE and beat.step.actor == "kubectl"
@@ -195,7 +196,8 @@ def _serving(count: int) -> str:
 
 def opening(frame: Frozen) -> Words:
     """Return the sentence of the first picture."""
-    count, nodes = len(answering(frame)), len(frame.get("nodes", ()))
+    count = len(answering(frame))
+    nodes = len(frame.get("nodes", ()))
     if count:
         who = plural(count, "Pod serves", "Pods serve")
         return Words(f"**{who}** the requests.", f"**{count} 个 Pod** 应答请求。")
@@ -284,7 +286,8 @@ def _fault(_: Trace, moment: Moment, __: Names) -> Said | None:
             f"**控制平面回来了。**{describe_losses(lost).zh}",
         ), ()
     marks = [fault_mark(step)[1] for step in faults]
-    en, zh = " and ".join(mark.en for mark in marks), "，".join(mark.zh for mark in marks)
+    en = " and ".join(mark.en for mark in marks)
+    zh = "，".join(mark.zh for mark in marks)
     if (word := en.partition(" ")[0]).isalpha() and word not in faults[0].actor:  # not a name
         en = en[:1].upper() + en[1:]
     if is_node and any(step.detail.text.startswith("stop") for step in faults):
@@ -342,7 +345,8 @@ def _recovers(trace: Trace, moment: Moment, _: Names) -> Said | None:
         service = moment.after.get("services", Frozen()).get(key)
         if service is None or not service.lost or not trace.where("traffic", service=key):
             continue
-        name, lost = key.rpartition("/")[2], describe_losses(service.lost)
+        name = key.rpartition("/")[2]
+        lost = describe_losses(service.lost)
         return Words(
             f"**{name} responds again.** {lost.en}", f"**{name} 又能应答了。**{lost.zh}"
         ), ()
@@ -355,12 +359,14 @@ def _completes(_: Trace, moment: Moment, names: Names) -> Said | None:
     alive = [key for key, state in states_of(moment.after).items() if state == "Ready"]
     what = {names.pod(moment.after.pods[key]) for key in alive}
     if len(moment.after.get("sets", ())) < 2 or len(what) != 1:
-        count, done = len(alive), {"Ready", "Terminating", "Completed", *GONE}
+        count = len(alive)
+        done = {"Ready", "Terminating", "Completed", *GONE}
         if count != 1 and set(states_of(moment.after).values()) <= done:
             return Words(f"**All {count} Pods are ready.**", f"**{count} 个 Pod 都已就绪。**"), ()
         pods_are = plural(count, "Pod is", "Pods are")
         return Words(f"**{pods_are} ready.**", f"**{count} 个 Pod 已就绪。**"), ()
-    name, (answered, lost) = what.pop(), requests(moment.after)
+    name = what.pop()
+    (answered, lost) = requests(moment.after)
     if not answered + lost:
         return Words(f"**All Pods run {name}.**", f"**所有 Pod 都运行 {name}。**"), ()
     pods_run = inflected(len(alive), "The Pod runs", f"All {plural(len(alive), 'Pod')} run")
@@ -374,7 +380,8 @@ def _crashes(_: Trace, moment: Moment, names: Names) -> Said | None:
     failing = moment.became(*FAILED)
     if not failing:
         return None
-    name, count = names.pod(moment.after.pods[failing[0]]), len(answering(moment.after))
+    name = names.pod(moment.after.pods[failing[0]])
+    count = len(answering(moment.after))
     state = states_of(moment.after)[failing[0]]
     if state in FAILURES:
         what = FAILURES[state]
@@ -392,7 +399,8 @@ def _crashes(_: Trace, moment: Moment, names: Names) -> Said | None:
 
 def _replaces(trace: Trace, moment: Moment, names: Names) -> Said | None:
     """Return the sentence for Pods of a lost node that are deleted and replaced."""
-    states, old = states_of(moment.after), states_of(moment.before)
+    states = states_of(moment.after)
+    old = states_of(moment.before)
     created = [key for key in states if key not in old]
     deleted = [
         step
@@ -414,12 +422,14 @@ def _replaces(trace: Trace, moment: Moment, names: Names) -> Said | None:
 def _changes(_: Trace, moment: Moment, names: Names) -> Said | None:
     """Return the sentence for Pods that start, become ready or stop."""
     after = moment.after
-    ready, stopping = moment.became("Ready"), moment.became("Terminating")
+    ready = moment.became("Ready")
+    stopping = moment.became("Terminating")
     old = states_of(moment.before)
     starting = [key for key in moment.became(*STARTING) if old.get(key, "Pending") == "Pending"]
     count = len(answering(after))
     if ready and stopping:
-        version, gone = names.pod(after.pods[ready[0]]), names.some(after, stopping)
+        version = names.pod(after.pods[ready[0]])
+        gone = names.some(after, stopping)
         same = [key for key in answering(after) if names.pod(after.pods[key]) == version]
         now = names.some(after, same or ready)
         is_one = len(same or ready) == 1
@@ -438,7 +448,8 @@ def _changes(_: Trace, moment: Moment, names: Names) -> Said | None:
             f"**{new.zh} 启动。**{f'{count} 个 Pod 应答。' if count else ''}",
         ), starting
     if ready:
-        new, verb = names.some(after, ready), inflected(len(ready), "is", "are")
+        new = names.some(after, ready)
+        verb = inflected(len(ready), "is", "are")
         more = (
             Words(f" {_serving(count)}", f"{count} 个 Pod 应答。") if count > 1 else Words("", "")
         )
@@ -492,7 +503,8 @@ def _busier(trace: Trace, moment: Moment, __: Names) -> Said | None:
     report = next((step for step in moment.steps if step.kind == "traffic"), None)
     if report is None or trace.where("fault"):
         return None
-    name, rate = report.detail.service.rpartition("/")[2], report.detail.per_s
+    name = report.detail.service.rpartition("/")[2]
+    rate = report.detail.per_s
     return Words(
         f"**{rate} requests a second** reach {name}.", f"**每秒 {rate} 个请求**发给 {name}。"
     ), ()

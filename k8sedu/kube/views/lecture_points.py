@@ -76,7 +76,14 @@ def find_unrecorded_lines(trace: Trace, start_us: int) -> Iterator[Moment]:
     placed = tuple(kind.name for kind in PLACED)
     for match in filter(None, map(_LINE.fullmatch, trace.parameters.get("lines", ()))):
         text = match["text"]
-        step = Step(0, parse_time(match["time"]), "line", "", Frozen(text=text), None)
+        step = Step(
+            index=0,
+            time_us=parse_time(match["time"]),
+            kind="line",
+            actor="",
+            detail=Frozen(text=text),
+            frame=None,
+        )
         if text.startswith(placed) and not _is_triggered(trace, step):
             step = step._replace(kind="untriggered")
         elif not text.startswith(("image ", "requests ")):

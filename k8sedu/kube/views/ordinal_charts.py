@@ -63,7 +63,8 @@ def ordinal_timeline(
     Raises:
         OrdinalsError: the run has no frames, or no such StatefulSet.
     """
-    plan, part = plan_of(trace, name), drawn_part(trace, start_s, end_s)
+    plan = plan_of(trace, name)
+    part = drawn_part(trace, start_s, end_s)
     shades = {
         node: colour(f"text:{VERSION_COLORS[place]}", theme)
         for place, node in enumerate(plan.nodes)
@@ -113,13 +114,15 @@ def ordinal_timeline(
 
 def stays(trace: Trace, plan: Plan, ordinal: int) -> Iterator[Stay]:
     """Yield the periods in which the disk of an ordinal was attached to a node; O(steps)."""
-    node, since_us = "", 0
+    node = ""
+    since_us = 0
     for step in trace:
         disk = disk_of(step.frame, plan, ordinal) if step.frame is not None else None
         now = disk.node if disk is not None else ""
         if now != node:
             if node:
                 yield Stay(node, since_us, step.time_us)
-            node, since_us = now, step.time_us
+            node = now
+            since_us = step.time_us
     if node:
         yield Stay(node, since_us, trace.duration_us)

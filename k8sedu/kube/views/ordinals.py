@@ -39,9 +39,14 @@ from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.view_options import takes
 
 TITLE = Words("Stable names and disks", "稳定的名字和磁盘")
-WIDTH, TOP, ROW, LEFT = 904.0, 44.0, 92.0, 150.0
-MOST_ROWS, MOST_NODES = 5, 4
-LETTERS, LARGE = 15.0, 19.0
+WIDTH = 904.0
+TOP = 44.0
+ROW = 92.0
+LEFT = 150.0
+MOST_ROWS = 5
+MOST_NODES = 4
+LETTERS = 15.0
+LARGE = 19.0
 POD, DISK = 36.0, 28.0
 """The heights of a Pod and of a disk."""
 TOLD = ("command", "fault", "start", "end", "node state")
@@ -132,10 +137,11 @@ play_ordinals = player_of(ordinals_film, "play_ordinals")
 
 def film_of_beats(trace: Trace, plan: Plan, told: Sequence[Beat], times: Sequence[int]) -> Document:
     """Return the film that shows these beats at these times."""
-    frames, marks = list[Frame](), list[Mark]()
+    frames = list[Frame]()
+    marks = list[Mark]()
     for beat, time_us in zip(told, times, strict=True):
         scene = ordinals_scene(trace[beat.last].frame or Frozen(), plan, said(trace, beat))
-        frames.append(Frame(time_us, beat.kind, beat.step.actor, scene, beat.last + 1))
+        frames.append(Frame(time_us, beat.kind, beat.step.actor, scene, reached=beat.last + 1))
         if beat.kind in {"command", "fault"}:
             is_typed = beat.kind == "command"
             sign = ("person", typed(beat.step.detail.text)) if is_typed else fault_mark(beat.step)
@@ -211,10 +217,10 @@ def plan_of(trace: Trace, name: str = "") -> Plan:
     )
     return Plan(
         key,
-        tuple(ordinals[:MOST_ROWS]),
-        tuple(sorted(nodes, key=lambda node: (len(node), node))),
-        versions,
-        claims,
+        ordinals=tuple(ordinals[:MOST_ROWS]),
+        nodes=tuple(sorted(nodes, key=lambda node: (len(node), node))),
+        versions=versions,
+        claims=claims,
     )
 
 
@@ -239,25 +245,33 @@ def ordinals_scene(frame: Frozen, plan: Plan, caption: str | Words = "") -> Scen
 
 def _panels(plan: Plan) -> Iterator[Panel]:
     """Yield the layout for a telephone, where the name of a row is above its first column."""
-    narrow, head, rows = 14 * LETTERS_ACROSS, 40.0, len(plan.ordinals)
-    column, pitch = narrow / (len(plan.nodes) + 1), ROW + head
+    narrow = 14 * LETTERS_ACROSS
+    head = 40.0
+    rows = len(plan.ordinals)
+    column = narrow / (len(plan.nodes) + 1)
+    pitch = ROW + head
     for node in plan.nodes:
         yield left_out(f"node/{node}/state")  # the icon shows the state, too
     yield Panel(Box(LEFT, 0, WIDTH - LEFT, TOP - 1), Box(0, 0, narrow, TOP - 1))
     ground = Box(LEFT, 0, WIDTH - LEFT, TOP + ROW * rows)
     yield Panel(ground, Box(0, 0, narrow, TOP + pitch * rows), ("node/",))
     for number, ordinal in enumerate(plan.ordinals):
-        old, new = plan.y(ordinal), TOP + pitch * number
+        old = plan.y(ordinal)
+        new = TOP + pitch * number
         yield Panel(Box(0, old, LEFT - 1, 60), Box(3, new, column - 6, head + 4))
         yield Panel(Box(LEFT, old, WIDTH - LEFT, ROW), Box(0, new + head, narrow, ROW))
 
 
 def _columns(frame: Frozen, plan: Plan) -> Iterator[Shape]:
-    height, room = TOP + ROW * len(plan.ordinals) - 2, plan.column - 8
-    nowhere, at = Words("no node", "没有节点"), (plan.x("") + 6, 20)
+    height = TOP + ROW * len(plan.ordinals) - 2
+    room = plan.column - 8
+    nowhere = Words("no node", "没有节点")
+    at = (plan.x("") + 6, 20)
     yield muted_text("nowhere", *at, nowhere, size=LETTERS)
     for name in plan.nodes:
-        node, x, own = frame.nodes.get(name), plan.x(name), f"node/{name}"
+        node = frame.nodes.get(name)
+        x = plan.x(name)
+        own = f"node/{name}"
         label = label_objects(plan.nodes, 84)[name]
         look = NODE_LOOKS[node_state(node) if node is not None else "Ready"]
         rows = [TextRow("name", label, 20, left=10, weight=600)]
@@ -274,7 +288,8 @@ def _columns(frame: Frozen, plan: Plan) -> Iterator[Shape]:
 
 def _row(frame: Frozen, plan: Plan, found: Frozen | None, ordinal: int) -> Iterator[Shape]:
     """Draw the row for an ordinal, with its current Pod and disk."""
-    name, y = f"{plan.key}-{ordinal}", plan.y(ordinal)
+    name = f"{plan.key}-{ordinal}"
+    y = plan.y(ordinal)
     pod = frame.pods.get(name)
     is_wanted = found is not None and ordinal in range(found.start, found.start + found.replicas)
     yield Line(f"row/{ordinal}", 0, y, LEFT - 8, y, stroke="line")
@@ -327,11 +342,14 @@ def _disk(frame: Frozen, plan: Plan, ordinal: int, pod: Frozen | None) -> Iterat
     """Draw the disk of an ordinal. A disk that does not need to be attached is drawn on its Pod's
     node.
     """
-    disk, key = disk_of(frame, plan, ordinal), plan.claim(ordinal)
+    disk = disk_of(frame, plan, ordinal)
+    key = plan.claim(ordinal)
     if disk is None:
         return
     node = disk.node or (pod.node if pod is not None and not disk.attachment else "")
-    x, y, w = plan.x(node) + 6, plan.y(ordinal) + 54, plan.column - 20
+    x = plan.x(node) + 6
+    y = plan.y(ordinal) + 54
+    w = plan.column - 20
     is_behind = bool(node) and pod is not None and bool(pod.node) and pod.node != node
     role = "vermillion" if is_behind else "purple"
     label = Words(

@@ -41,8 +41,13 @@ from k8sedu.stage.scenes.shapes import Group, Icon, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.trace import Frozen, Trace
 
-LEFT, RIGHT, TOP, BOTTOM, NAMES = 40.0, 1240.0, 8.0, 552.0, 180.0
-HEAD, GAP = 44.0, 18.0
+LEFT = 40.0
+RIGHT = 1240.0
+TOP = 8.0
+BOTTOM = 552.0
+NAMES = 180.0
+HEAD = 44.0
+GAP = 18.0
 CLOCK = 18.0, 30.0
 STATES = {
     "Ready": Words("running", "运行中"),
@@ -156,10 +161,12 @@ def _written(trace: Trace, until_us: int) -> dict[str, str]:
 
 
 def _rows(frame: Frozen, rows: Rows) -> Iterator[Row]:
-    pods, disks = frame.get("pods", Frozen()), frame.get("disks", Frozen())
+    pods = frame.get("pods", Frozen())
+    disks = frame.get("disks", Frozen())
     for ordinal in rows.ordinals:
         key = f"{rows.key}-{ordinal}"
-        pod, disk = pods.get(key), disks.get(rows.claim(ordinal))
+        pod = pods.get(key)
+        disk = disks.get(rows.claim(ordinal))
         state = pod_state(pod, frame.nodes.get(pod.node)) if pod is not None else ""
         node = pod.node if pod is not None else ""
         place = None if disk is None else disk.node or ("" if disk.attachment else node)
@@ -195,7 +202,8 @@ def _news(moment: Moment, rows: Rows, known: set[str]) -> Said | None:
         row for row in changed if row.state in STARTING and old[row.name].state not in STARTING
     ]
     if ready:
-        name, node = ready[0].name, ready[0].node
+        name = ready[0].name
+        node = ready[0].node
         if name in known:
             disk = " with its old disk" if ready[0].disk is not None else ""
             return (
@@ -253,7 +261,8 @@ def _stops(moment: Moment, rows: Rows) -> Said | None:
     before = moment.before.get("pods", Frozen())
     for ordinal in reversed(rows.ordinals):
         key = f"{rows.key}-{ordinal}"
-        pod, name = pods.get(key), label_object(key)
+        pod = pods.get(key)
+        name = label_object(key)
         if pod is None or pod.phase != "Terminating" or before.get(key, pod).phase == "Terminating":
             continue
         if pod_state(pod, moment.after.nodes.get(pod.node)) in GONE:

@@ -73,7 +73,8 @@ def pod_box(
     look = POD_LOOKS[state]
     paint = look.paint(owner)
     fill, ink = ("paper", "ink") if is_quiet else (paint.fill, paint.ink)
-    left, is_tall = _left(box, size), box.h >= TALL
+    left = _left(box, size)
+    is_tall = box.h >= TALL
     first = box.h / 2 - (9 if is_tall else 0)
     shapes: tuple[Shape, ...] = (
         Rect(

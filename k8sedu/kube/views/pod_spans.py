@@ -60,7 +60,9 @@ def spans(trace: Trace) -> list[Span]:
             before = begun.get(key)
             if before is None or (before.state, before.node) != (state, pod.node):
                 _end(by_pod, begun.pop(key, None), step.time_us)
-                begun[key] = Span(key, pod.owner, pod.node, state, step.time_us, step.time_us)
+                begun[key] = Span(
+                    key, pod.owner, pod.node, state, start_us=step.time_us, end_us=step.time_us
+                )
         for key in [key for key in begun if key not in frame.pods]:
             _end(by_pod, begun.pop(key), step.time_us)
     for span in begun.values():
@@ -107,10 +109,12 @@ def counts(trace: Trace, deployment: str) -> list[Count]:
     key = deployment_key(trace, deployment)
     pod_counts = []
     for step in changes(trace):
-        wanted, frame = pictured(step.frame, "Deployment", key), step.frame or Frozen()
+        wanted = pictured(step.frame, "Deployment", key)
+        frame = step.frame or Frozen()
         if not wanted:
             continue
-        ready, others = Counter[str](), Counter[str]()
+        ready = Counter[str]()
+        others = Counter[str]()
         for pod in frame.pods.values():
             is_ours = (
                 pictured(frame, "ReplicaSet", pod.owner.partition("/")[2]).get("owner")

@@ -22,11 +22,17 @@ from k8sedu.stage.layout.text_styles import body_text
 from k8sedu.stage.scenes.shapes import Group, Label, Line, Rect, Shape
 from k8sedu.trace import Frozen, Trace
 
-LEFT, RIGHT, GAP = 40.0, 1240.0, 16.0
-PROGRAMS_Y, PROGRAM_H = 14.0, 88.0
-SERVER_Y, SERVER_H = 164.0, 100.0
-NODES_Y, NODES_H = 330.0, 222.0
-POD_W, POD_H = 104.0, 76.0
+LEFT = 40.0
+RIGHT = 1240.0
+GAP = 16.0
+PROGRAMS_Y = 14.0
+PROGRAM_H = 88.0
+SERVER_Y = 164.0
+SERVER_H = 100.0
+NODES_Y = 330.0
+NODES_H = 222.0
+POD_W = 104.0
+POD_H = 76.0
 PROGRAMS = {
     "kubelet": Words("kubelet", "kubelet"),
     "deployment-controller": Words("Deployment controller", "Deployment 控制器"),
@@ -87,7 +93,8 @@ def _acts(trace: Trace, told: Sequence[Beat]) -> Iterator[Act]:
     """
     done = set[tuple[str, str]]()
     for beat in told:
-        actor, count = beat.step.actor.partition("/")[0], len(beat.steps)
+        actor = beat.step.actor.partition("/")[0]
+        count = len(beat.steps)
         caption = SENTENCES.get((actor, beat.kind))
         if caption is None or (actor, beat.kind) in done:
             continue
@@ -155,7 +162,8 @@ def _picture(act: Act, pods: Sequence[str]) -> Iterator[Shape]:
 def _programs(actor: str) -> Iterator[Shape]:
     w = (RIGHT - LEFT - GAP * (len(PROGRAMS) - 1)) / len(PROGRAMS)
     for number, (name, words) in enumerate(PROGRAMS.items()):
-        x, is_lit = LEFT + number * (w + GAP), name == actor
+        x = LEFT + number * (w + GAP)
+        is_lit = name == actor
         ink = "on:orange" if is_lit else "ink"
         if is_lit:
             around = x - 9, PROGRAMS_Y - 9, w + 18, PROGRAM_H + 18
@@ -173,7 +181,8 @@ def _programs(actor: str) -> Iterator[Shape]:
             stroke="orange" if is_lit else "ink",
             width=3,
         )
-        en, zh = words.en.split(" "), words.zh.split(" ")
+        en = words.en.split(" ")
+        zh = words.zh.split(" ")
         for line, text in enumerate(zip(en, zh, strict=True)):
             y = PROGRAMS_Y + PROGRAM_H / 2 + (line - (len(en) - 1) / 2) * 34
             own = f"program/{name}/{line}"
@@ -203,7 +212,8 @@ def _pods(frame: Frozen, pods: Sequence[str], lefts: dict[str, float], w: float)
     """Draw each Pod in the API server until it is assigned to a node, and on that node from then
     on.
     """
-    states, seats = states_of(frame), dict.fromkeys(lefts, 0)
+    states = states_of(frame)
+    seats = dict.fromkeys(lefts, 0)
     for number, key in enumerate(pods):
         if key not in states:
             continue
@@ -214,7 +224,8 @@ def _pods(frame: Frozen, pods: Sequence[str], lefts: dict[str, float], w: float)
             y = NODES_Y + 94
             seats[node] += 1
         else:
-            x, y = 722 + number * (POD_W + 12), SERVER_Y + SERVER_H / 2
+            x = 722 + number * (POD_W + 12)
+            y = SERVER_Y + SERVER_H / 2
         is_ready = state == "Ready"
         words = (
             POD_LOOKS["ContainerCreating"].words if node in lefts else Words("no node", "无节点")

@@ -49,10 +49,12 @@ def load_film(trace: Trace, service: str, *, start_us: int) -> Document:
     lanes = []
     for role, name, value, format_value in CURVES.values():
         curve = {moment.time_us: value(moment) for moment in run.moments}
-        lanes.append(Lane(name, role, [curve], max(curve.values()), format_value))
+        lanes.append(Lane(name, role, curves=[curve], top=max(curve.values()), format=format_value))
     queue = {step.time_us: step.detail.waiting for step in reports}
     name = Words("waiting requests", "等待中的请求")
-    lanes.append(Lane(name, "vermillion", [queue], max(queue.values()), "{:,}".format))
+    lanes.append(
+        Lane(name, role="vermillion", curves=[queue], top=max(queue.values()), format="{:,}".format)
+    )
     captions = {step.time_us: traffic(trace, step) for step in reports}
     title = say("The load on {x}", "{x} 的负载", x=run.service.removeprefix("default/"))
     return _lanes_film(title, lanes, captions, start_us=start_us, end_us=trace.duration_us)
@@ -73,11 +75,11 @@ def memory_film(samples: Sequence[Frozen], names: Sequence[str], *, start_us: in
     top = max(peaks.values())
     lanes = [
         Lane(
-            labels[short[name]],
-            "blue",
-            list(curves[name].values()),
-            top,
-            "{} MiB".format,
+            name=labels[short[name]],
+            role="blue",
+            curves=list(curves[name].values()),
+            top=top,
+            format="{} MiB".format,
             holds=False,
         )
         for name in largest

@@ -22,7 +22,8 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Line, Rect, Shape
 
-WIDTH, HEIGHT = 904.0, 330.0
+WIDTH = 904.0
+HEIGHT = 330.0
 STEP_US = 1_000_000
 TITLE = Words("You set a number, Kubernetes maintains it", "你指定数量，Kubernetes 负责维持")
 MENUS = {"pod": (Action("delete", Words("delete", "删除")),)}
@@ -110,7 +111,8 @@ def _controller(moment: Moment) -> Iterator[Shape]:
 
 def _bands() -> Iterator[Shape]:
     for number, (node, words) in enumerate(BANDS.items()):
-        place, fill = (430, 112 * number, 474, 106), "card" if node else None
+        place = (430, 112 * number, 474, 106)
+        fill = "card" if node else None
         yield from named_box(
             Rect(f"band/{number}", *place, r=10, fill=fill, stroke="line", dashed=not node),
             TextRow("name", words, 14, left=12, fill="muted"),
@@ -122,9 +124,11 @@ def _pods(pods: Iterable[Copy]) -> Iterator[Shape]:
     """Draw each Pod in the next free place of its node."""
     taken = dict.fromkeys(BANDS, 0)
     for pod in pods:
-        place, band = taken[pod.node], [*BANDS].index(pod.node)
+        place = taken[pod.node]
+        band = [*BANDS].index(pod.node)
         taken[pod.node] += 1
-        x, y = 438 + 116 * (place % PER_ROW), 112 * band + 26 + 39 * (place // PER_ROW)
+        x = 438 + 116 * (place % PER_ROW)
+        y = 112 * band + 26 + 39 * (place // PER_ROW)
         yield pod_box(
             f"pod/{pod.name}",
             Box(x, y, 111, 36),
@@ -139,12 +143,10 @@ def _pods(pods: Iterable[Copy]) -> Iterator[Shape]:
 
 def caption(moment: Moment) -> Words:
     """Return the caption, which says which component did what, and why."""
-    wanted, before, count, names = (
-        moment.wanted,
-        moment.before,
-        len(moment.names),
-        ", ".join(moment.names),
-    )
+    wanted = moment.wanted
+    before = moment.before
+    count = len(moment.names)
+    names = ", ".join(moment.names)
     pods = inflected(count, "Pod")
     return {
         "ask": Words(

@@ -16,9 +16,13 @@ from k8sedu.stage.animation.story import Point, Role, choose_steps
 from k8sedu.stage.layout.text_styles import body_text
 from k8sedu.stage.scenes.shapes import Group, Label, Line, Rect, Shape
 
-NUMBERS_X, NUMBER_W, NUMBER_H = 40.0, 220.0, 240.0
+NUMBERS_X = 40.0
+NUMBER_W = 220.0
+NUMBER_H = 240.0
 CONTROLLER = (330.0, 200.0, 230.0, 160.0)
-LEFT, BAND_W, BAND_H = 640.0, 600.0, 172.0
+LEFT = 640.0
+BAND_W = 600.0
+BAND_H = 172.0
 PER_ROW = 4
 ROLES: dict[str, Role] = {"ask": "line", "delete": "line", "run": "detail", "bind": "detail"}
 """Kind of moment → its role in the story. What the controller does is an outcome."""
@@ -111,12 +115,14 @@ def _pods(pods: Sequence[Copy]) -> Iterator[Shape]:
         for place, pod in enumerate(mine):
             row, column = divmod(place, PER_ROW)
             height = 104.0 if rows < 2 else 56.0
-            x, y = LEFT + 84 + 144 * column, top + 48 + height / 2 + row * 60
+            x = LEFT + 84 + 144 * column
+            y = top + 48 + height / 2 + row * 60
             yield _pod(pod, x, y, height)
 
 
 def _pod(pod: Copy, x: float, y: float, height: float) -> Group:
-    is_ready, own = pod.state == "running", f"pod/{pod.name}"
+    is_ready = pod.state == "running"
+    own = f"pod/{pod.name}"
     box = -66.0, -height / 2, 132.0, height
     words = Words("stopping", "停止中") if pod.state == "ending" else Words("new", "新")
     has_word = not is_ready and height > 80
@@ -144,7 +150,10 @@ def _pod(pod: Copy, x: float, y: float, height: float) -> Group:
 
 def caption(moment: Moment) -> Words:
     """Return the short sentence for a step."""
-    wanted, before, there, count = moment.wanted, moment.before, moment.there, len(moment.names)
+    wanted = moment.wanted
+    before = moment.before
+    there = moment.there
+    count = len(moment.names)
     compared = Words(
         f"**{wanted} desired, {before} exist:**", f"**期望 {wanted}，现有 {before}：**"
     )

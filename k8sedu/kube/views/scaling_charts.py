@@ -92,13 +92,12 @@ def _lane(
     ax: Axes, run: ScalingRun, lane: Lane, place: int, *, language: str | None, theme: Theme
 ) -> None:
     """Draw one curve, scaled from zero to its highest value."""
-    times, values = (
-        [moment.time_us for moment in run.moments],
-        [lane.value(moment) for moment in run.moments],
-    )
+    times = [moment.time_us for moment in run.moments]
+    values = [lane.value(moment) for moment in run.moments]
     is_pods = lane.role == "blue"
     top = max([*values, *([moment.wanted for moment in run.moments] if is_pods else []), 1])
-    shade, ink = colour(lane.role, theme), colour("ink", theme)
+    shade = colour(lane.role, theme)
+    ink = colour("ink", theme)
     heights = [place + ROOM * value / top for value in values]
     ax.fill_between(
         times,
@@ -178,7 +177,8 @@ def _mark_queues(
 
 def _losses(ax: Axes, run: ScalingRun, *, language: str | None, theme: Theme) -> None:
     """Mark when requests were lost."""
-    lost, red = run.lost, colour("vermillion", theme)
+    lost = run.lost
+    red = colour("vermillion", theme)
     for before, now in zip(run.moments, run.moments[1:], strict=False):
         if now.lost:
             ax.barh(

@@ -27,8 +27,10 @@ from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
 TITLE = Words("How many Pods are enough?", "多少个 Pod 才够？")
-WIDTH, HEIGHT = 904.0, 430.0
-LEFT, RIGHT = 112.0, 772.0
+WIDTH = 904.0
+HEIGHT = 430.0
+LEFT = 112.0
+RIGHT = 772.0
 LETTERS = 15.0
 LANES = {"load": (16.0, 84.0), "pods": (122.0, 84.0), "latency": (228.0, 66.0)}
 """Curve → its upper edge and its height."""
@@ -39,7 +41,8 @@ CURVES: dict[str, tuple[str, Words, Callable[[Moment], int], Callable[[int], str
 }
 """Curve → its color, its name, the function that returns its value, and its number format."""
 FLOOR = 304.0
-SLOTS, SLOT = 336.0, 64.0
+SLOTS = 336.0
+SLOT = 64.0
 MOST_SLOTS = 20
 ICONS = {
     "up": "plus",
@@ -112,7 +115,8 @@ def _x(run: ScalingRun, time_us: float) -> float:
 
 
 def _scene(run: ScalingRun, beat: Beat, end_us: int, curves: tuple[Shape, ...]) -> Scene:
-    now, later = _x(run, beat.time_us), _x(run, min(end_us, run.duration_us))
+    now = _x(run, beat.time_us)
+    later = _x(run, min(end_us, run.duration_us))
     span = beat.time_us, end_us
     sheet = Rect(
         "sheet",
@@ -233,7 +237,9 @@ def _slots(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
     """Draw a slot for each possible Pod. A solid slot is a Pod that responds, a dashed one is a
     requested Pod, and the level shows the CPU usage.
     """
-    count, share, target = min(run.most, MOST_SLOTS), beat.utilization or 0, beat.target or 100
+    count = min(run.most, MOST_SLOTS)
+    share = beat.utilization or 0
+    target = beat.target or 100
     width = (RIGHT - LEFT) / count
     role = "vermillion" if share > 1.1 * target else "blue"
     level = (SLOT - 4) * min(1.0, share / max(200, target))
@@ -242,7 +248,8 @@ def _slots(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
     yield muted_right("cpu/target", LEFT - 10, SLOTS + SLOT / 2 + 12, words, size=13)
     yield bold_text("cpu/now", RIGHT + 14, SLOTS + SLOT / 2, f"{share} %", size=24)
     for place in range(count):
-        x, is_there = LEFT + width * place + 3, place < beat.moment.pods
+        x = LEFT + width * place + 3
+        is_there = place < beat.moment.pods
         is_coming = beat.moment.pods <= place < beat.wanted
         look = {"stroke": "ink", "width": 2.5} if is_there or is_coming else {"stroke": "line"}
         yield Rect(

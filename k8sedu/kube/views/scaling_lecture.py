@@ -21,7 +21,9 @@ from k8sedu.stage.layout.text_styles import body_text, bold_text
 from k8sedu.stage.scenes.shapes import Icon, Label, Line, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import text_width
 
-NAMES, LEFT, RIGHT = 40.0, 320.0, 1240.0
+NAMES = 40.0
+LEFT = 320.0
+RIGHT = 1240.0
 TOP, FLOOR = 24.0, 262.0
 """The upper and lower edge of the load curve."""
 PODS, BOX = 346.0, 196.0
@@ -136,8 +138,10 @@ def _pods(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
     """Draw a box for each Pod, filled to the level of its CPU usage, or dashed until the Pod
     responds.
     """
-    there, wanted = beat.moment.pods, beat.wanted
-    share, target = beat.utilization, beat.target
+    there = beat.moment.pods
+    wanted = beat.wanted
+    share = beat.utilization
+    target = beat.target
     count = Words(plural(there, "Pod"), f"{there} 个 Pod")
     yield body_text("pods/count", NAMES, PODS + 32, count, size=46, weight=700)
     if share is not None:
@@ -152,8 +156,10 @@ def _pods(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
     for place in range(max(there, wanted)):
         if place >= most:
             break
-        x, w = LEFT + pitch * place, pitch - 10
-        is_new, is_leaving = place >= there, place >= wanted
+        x = LEFT + pitch * place
+        w = pitch - 10
+        is_new = place >= there
+        is_leaving = place >= wanted
         role = "orange" if is_busy else "blue"
         yield Rect(
             f"pod/{place}",
@@ -192,7 +198,9 @@ def _pods(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
 
 def caption(run: ScalingRun, beat: Beat) -> Words:
     """Return a short sentence that describes one moment of an autoscaler's run."""
-    pods, rate, wanted = beat.moment.pods, beat.moment.per_s, beat.wanted
+    pods = beat.moment.pods
+    rate = beat.moment.per_s
+    wanted = beat.wanted
     if beat.kind in LINES:
         return beat.words
     if beat.kind == "start":
@@ -228,8 +236,10 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
     if beat.kind == "down":
         return _down(run, beat)
     if asked == wanted:
-        share, target = detail["utilization"], detail["target"]
-        result, value = f"{before} × {share} / {target}", before * share / target
+        share = detail["utilization"]
+        target = detail["target"]
+        result = f"{before} × {share} / {target}"
+        value = before * share / target
         return Words(
             f"**{result} = {value:.1f}:** the autoscaler wants {plural(wanted, 'Pod')}.",
             f"**{result} = {value:.1f}：**自动扩缩器要 {wanted} 个 Pod。",

@@ -108,7 +108,8 @@ def scaling_run(trace: Trace, service: str = "") -> ScalingRun:
     )
     moments: list[Moment] = []
     decisions: list[Decision] = []
-    wanted, lost = None, 0
+    wanted = None
+    lost = 0
     for step in trace:
         if step.kind == "status" and "wanted" in step.detail:
             decisions.append(Decision(step, step.detail.wanted if wanted is None else wanted))
@@ -120,10 +121,10 @@ def scaling_run(trace: Trace, service: str = "") -> ScalingRun:
                     step.time_us,
                     report.per_s,
                     report.pods,
-                    report.pods if wanted is None else wanted,
-                    report.latency_us,
-                    report.lost - lost,
-                    report.get("dead", 0),
+                    wanted=report.pods if wanted is None else wanted,
+                    latency_us=report.latency_us,
+                    lost=report.lost - lost,
+                    dead=report.get("dead", 0),
                 )
             )
             lost = report.lost
@@ -133,7 +134,13 @@ def scaling_run(trace: Trace, service: str = "") -> ScalingRun:
         )
     commands = (step for step in trace.where("command") if step.time_us > moments[0].time_us)
     lines = (*trace.where("fault"), *commands)
-    return ScalingRun(tuple(moments), tuple(decisions), trace.duration_us, name, lines)
+    return ScalingRun(
+        moments=tuple(moments),
+        decisions=tuple(decisions),
+        duration_us=trace.duration_us,
+        service=name,
+        lines=lines,
+    )
 
 
 def duration_text(time_us: int) -> str:

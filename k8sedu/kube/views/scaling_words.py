@@ -64,14 +64,14 @@ def beats(run: ScalingRun) -> tuple[Beat, ...]:
         wanted = last.wanted if last is not None else moment.wanted
         beat_list.append(
             Beat(
-                instant_us,
-                kind,
-                words,
-                moment,
-                wanted,
-                detail.get("utilization"),
-                detail.get("target") or first,
-                last,
+                time_us=instant_us,
+                kind=kind,
+                words=words,
+                moment=moment,
+                wanted=wanted,
+                utilization=detail.get("utilization"),
+                target=detail.get("target") or first,
+                decision=last,
             )
         )
     return tuple(beat_list)
@@ -92,7 +92,8 @@ def _describe_lines(run: ScalingRun) -> Iterator[Told]:
 def _decided(run: ScalingRun) -> Iterator[Told]:
     seen = set[str]()
     for decision in run.decisions:
-        detail, time_us = decision.step.detail, decision.step.time_us
+        detail = decision.step.detail
+        time_us = decision.step.time_us
         if time_us <= run.moments[0].time_us:
             continue
         if decision.wanted != decision.before:
@@ -131,13 +132,17 @@ def _start(run: ScalingRun) -> Words:
 
 
 def _changes(each: Decision) -> Words:
-    detail, before, wanted = each.step.detail, each.before, each.wanted
+    detail = each.step.detail
+    before = each.before
+    wanted = each.wanted
     if detail.utilization is None or not detail.target:
         return Words(
             f"**The autoscaler asks for {plural(wanted, 'Pod')}** instead of {before}.",
             f"**自动扩缩器要 {wanted} 个 Pod**，不再是 {before} 个。",
         )
-    share, target, asked = detail.utilization, detail.target, asked_pods(each)
+    share = detail.utilization
+    target = detail.target
+    asked = asked_pods(each)
     result = f"{before} × {share} / {target} = {before * share / target:.1f}"
     if wanted < before:
         return Words(
@@ -168,7 +173,8 @@ def _changes(each: Decision) -> Words:
 
 
 def _held(each: Decision) -> Words:
-    asked, before = max(asked_pods(each), int(each.step.detail.least)), each.before
+    asked = max(asked_pods(each), int(each.step.detail.least))
+    before = each.before
     return Words(
         f"**{plural(asked, 'Pod')} would be enough now, but {before} stay.** The highest"
         " recent recommendation applies, in case the load returns.",
@@ -204,7 +210,9 @@ def _lost(run: ScalingRun) -> Iterator[Told]:
 
 
 def _end(run: ScalingRun) -> Words:
-    lost, cost, worst = run.lost, run.pod_minutes, duration_text(run.slowest_us)
+    lost = run.lost
+    cost = run.pod_minutes
+    worst = duration_text(run.slowest_us)
     return Words(
         f"**{lost:,} {inflected(lost, 'request was', 'requests were')} lost, the slowest took"
         f" {worst}, and it cost {cost:,.0f} Pod-minutes.** Fewer Pods cost less, but clients wait"

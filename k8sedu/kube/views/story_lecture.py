@@ -18,10 +18,17 @@ from k8sedu.stage.scenes.shapes import Circle, Icon, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.trace import Frozen, Step, Trace
 
-CLIENTS, OBJECTS = 3, 3
-LEFT, CLIENT_W, CLIENT_H, GAP = 40.0, 540.0, 172.0, 14.0
+CLIENTS = 3
+OBJECTS = 3
+LEFT = 40.0
+CLIENT_W = 540.0
+CLIENT_H = 172.0
+GAP = 14.0
 OBJECT_H = 110.0
-SERVER_X, SERVER_W, TOP, HEIGHT = 790.0, 450.0, 8.0, 544.0
+SERVER_X = 790.0
+SERVER_W = 450.0
+TOP = 8.0
+HEIGHT = 544.0
 ROLES: dict[str, Role] = {"told": "detail", "expired": "outcome"}
 """Kind of step → its role in the story. All other steps are lines that the user wrote."""
 
@@ -55,7 +62,8 @@ def _picture(step: Step, frame: Frozen) -> Iterator[Shape]:
 
 def _client(name: str, frame: Frozen, top: float, *, is_acting: bool) -> Iterator[Shape]:
     """Draw a client with its newest copy, which is dashed if it is outdated."""
-    client, own = frame.clients[name], f"client/{name}"
+    client = frame.clients[name]
+    own = f"client/{name}"
     if is_acting:
         box = LEFT - 9, top - 7, CLIENT_W + 18, CLIENT_H + 14
         yield Rect("halo", *box, r=24, fill="tint:orange", layer=-1)
@@ -91,7 +99,8 @@ def _object(
     yield body_text(f"{own}/name", x + 16, y + 24, fit(name, w - 100, 28), size=28, weight=700)
     first, *others = [f"{key}={value}" for key, value in item.data.items()] or [""]
     for line, data in enumerate((first, "  ".join(others))):
-        text, height = fit(data, w - 94, SMALLEST), y + 58 + 30 * line
+        text = fit(data, w - 94, SMALLEST)
+        height = y + 58 + 30 * line
         yield body_text(f"{own}/data/{line}", x + 16, height, text, size=SMALLEST)
     at = x + w - 42, y + h / 2
     fill, ink = ("tint:orange", "ink") if is_old else ("blue", "on:blue")
@@ -123,7 +132,8 @@ def _request(step: Step, y: float) -> Iterator[Shape]:
     is_event = step.kind in {"told", "expired"}
     is_refused = step.detail.get("code", 0) >= 400
     role = "bad" if is_refused else "muted" if step.kind == "away" else "blue"
-    left, right = LEFT + CLIENT_W + 14, SERVER_X - 14
+    left = LEFT + CLIENT_W + 14
+    right = SERVER_X - 14
     ends = (right, y, left, y) if is_event else (left, y, right, y)
     is_away = step.kind == "away"
     yield Line("request", *ends, stroke=role, width=6, arrow=not is_away, dashed=is_away, layer=2)

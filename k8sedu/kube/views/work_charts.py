@@ -63,10 +63,8 @@ def node_timeline(
     Raises:
         RunError: the run has no frames, or no such DaemonSet.
     """
-    key, part = (
-        object_key(trace, "daemons", "DaemonSet", daemon_set),
-        drawn_part(trace, start_s, end_s),
-    )
+    key = object_key(trace, "daemons", "DaemonSet", daemon_set)
+    part = drawn_part(trace, start_s, end_s)
     daemon_spans = [span for span in spans(trace) if span.owner == f"DaemonSet/{key}" and span.node]
     images = _images(trace, {span.key for span in daemon_spans})
     there = _nodes(trace, part)
@@ -130,7 +128,8 @@ def _rows(found: list[Span]) -> Iterator[tuple[Span, int]]:
     """Yield each span with its row. If a node has two daemon Pods at the same time, they are drawn
     below each other: each Pod gets the first row that is free when it starts.
     """
-    rows, free_us = dict[str, int](), [0, 0]
+    rows = dict[str, int]()
+    free_us = [0, 0]
     last_us = {span.key: span.end_us for span in sorted(found, key=lambda span: span.end_us)}
     for span in sorted(found, key=lambda span: span.start_us):
         if span.key not in rows:
@@ -286,7 +285,8 @@ def _results(
     jobs = {key: job for step in trace for key, job in (step.frame or Frozen()).jobs.items()}
     for name in dict.fromkeys(attempt.job for attempt in tries):
         lane = next(lane for lane, attempt in enumerate(tries) if attempt.job == name)
-        job, ink = jobs[name], colour("ink", theme)
+        job = jobs[name]
+        ink = colour("ink", theme)
         ends = {
             "Complete": Words("complete", "完成"),
             "Failed": Words(f"failed: {job.reason}", f"失败：{job.reason}"),

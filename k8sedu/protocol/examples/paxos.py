@@ -240,7 +240,15 @@ def agreement(world: World) -> None:
 def linearizable(world: World) -> None:
     """The clients get the answers that a single register would give."""
     history = [
-        Operation(client, "x", request[0], request[1], called, returned, answer or "")
+        Operation(
+            client,
+            key="x",
+            verb=request[0],
+            value=request[1],
+            called=called,
+            answered=returned,
+            answer=answer or "",
+        )
         for client, request, called, returned, answer in world.history
     ]
     assert is_linearizable(history), "; ".join(map(str, history))

@@ -150,7 +150,12 @@ class Reel:
             kind = f"{step.kind} {name}" if name and not self.trace.parameters.is_lab else step.kind
             scene = self._scene(number, diagram, form)
             yield Frame(
-                self.times[number], kind, step.actor, scene, step.index + 1, number in self.story
+                time_us=self.times[number],
+                kind=kind,
+                actor=step.actor,
+                scene=scene,
+                reached=step.index + 1,
+                is_key=number in self.story,
             )
 
     def short(self) -> Document:

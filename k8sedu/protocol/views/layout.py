@@ -129,7 +129,7 @@ def families_of(trace: Trace, rows: Sequence[Row], variables: Sequence[str] | No
         else:
             ranked = [each for each in (*variables, CALLS) if each in order]
         states = dict.fromkeys(row.step.expect_frame().nodes[n] for row in rows for n in names)
-        families.append(Family(names, ranked, order, list(states), labels))
+        families.append(Family(names, ranked, order, states=list(states), labels=labels))
     return families
 
 
@@ -158,7 +158,15 @@ def _place_cards(trace: Trace, rows: Sequence[Row], families: list[Family], form
         return _with_lanes(names, _table(largest, families, form.width), form, left)
     cards = _side_by_side(names, families, form, left)
     lanes = {name: card.box.x + min(STEM, card.box.w / 2) for name, card in cards.items()}
-    return Layout(form, cards, lanes, left, _bottom(cards), max(lanes.values()) + 2 * STEM, {})
+    return Layout(
+        form,
+        cards,
+        lanes,
+        left,
+        bottom=_bottom(cards),
+        column=max(lanes.values()) + 2 * STEM,
+        titles={},
+    )
 
 
 @lru_cache(maxsize=4096)
@@ -283,7 +291,9 @@ def _with_lanes(names: list[str], cards: dict[str, Card], form: Form, left: floa
     for name in names:
         lanes[name] = x + shares[name] / 2
         x += shares[name]
-    return Layout(form, cards, lanes, left, _bottom(cards) + HEAD + 1, x + PAD, titles)
+    return Layout(
+        form, cards, lanes, left, bottom=_bottom(cards) + HEAD + 1, column=x + PAD, titles=titles
+    )
 
 
 # -- a page or a slide -----------------------------------------------------------------------------
@@ -364,7 +374,7 @@ def _columns(family: Family, x: float, right: float) -> tuple[Slot, ...]:
     shares = _shares(wishes, right - x) if wishes else {}
     slots = []
     for variable in sorted(shares, key=family.order.index):
-        slots.append(Slot(variable, x, HEAD / 2, shares[variable] - 2 * GAP, 0))
+        slots.append(Slot(variable, x, y=HEAD / 2, w=shares[variable] - 2 * GAP, indent=0))
         x += shares[variable]
     return tuple(slots)
 
@@ -402,7 +412,7 @@ def _column(family: Family, wide: float, most: int, *, is_named: bool) -> tuple[
     slots = {}
     for variable in family.ranked:
         indent = min(_name_width(variable), max(wide - 14, 0)) if is_named else 0
-        slot = Slot(variable, PAD, 0, wide, indent)
+        slot = Slot(variable, x=PAD, y=0, w=wide, indent=indent)
         more = min(max(family.lines_needed(slot) - 1, 0), spare)
         spare -= more
         slots[variable] = slot._replace(lines=1 + more)
@@ -445,7 +455,7 @@ def _flow(family: Family, left: float, right: float, most: int) -> tuple[Slot, .
         line = next((at for at, end in enumerate(ends) if end + wide <= right), None)
         if line is None:
             continue
-        slot = Slot(variable, ends[line], HEAD / 2 + line * LINE, wide, indent)
+        slot = Slot(variable, x=ends[line], y=HEAD / 2 + line * LINE, w=wide, indent=indent)
         if variable == CALLS and not slots:
             slot = slot._replace(lines=max(min(family.lines_needed(slot), most), 1))
         slots.append(slot)

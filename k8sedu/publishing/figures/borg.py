@@ -83,7 +83,8 @@ def polled() -> tuple[Load, ...]:
 
 def failovers() -> str:
     """Draw four failovers and their phases."""
-    machines, core = [Machine("m1", Resources.of(cpu="8"))], Resources.of(cpu="1")
+    machines = [Machine("m1", Resources.of(cpu="8"))]
+    core = Resources.of(cpu="1")
     workload = Workload.of(
         machines, [Job("web", "ann", core), Job("late", "ann", core, arrival_ms=6_000)]
     )

@@ -181,7 +181,13 @@ def _key_cards(server: etcd.Server) -> Iterator[Card]:
             ),
         ),
     )
-    yield Card("Put, Delete", Words("change the data", "修改数据"), "box", "/v3/kv/put", writes)
+    yield Card(
+        name="Put, Delete",
+        what=Words("change the data", "修改数据"),
+        icon="box",
+        route="/v3/kv/put",
+        calls=writes,
+    )
     reads = (
         _call(server, "get key1", _value),
         _call(server, "get key1 at 2", _value),
@@ -193,18 +199,18 @@ def _key_cards(server: etcd.Server) -> Iterator[Card]:
         ),
     )
     yield Card(
-        "Range",
-        Words("read keys, now or at a revision", "读取键：现在的，或某个修订版本的"),
-        "eye",
-        "/v3/kv/range",
-        reads,
+        name="Range",
+        what=Words("read keys, now or at a revision", "读取键：现在的，或某个修订版本的"),
+        icon="eye",
+        route="/v3/kv/range",
+        calls=reads,
     )
     yield Card(
-        "Watch",
-        Words("changes since any revision", "任意修订版本之后的变化"),
-        "flag",
-        "/v3/watch",
-        _watched(server),
+        name="Watch",
+        what=Words("changes since any revision", "任意修订版本之后的变化"),
+        icon="flag",
+        route="/v3/watch",
+        calls=_watched(server),
     )
 
 
@@ -245,11 +251,11 @@ def _other_cards(server: etcd.Server) -> Iterator[Card]:
         )
     )
     yield Card(
-        "Txn",
-        Words("if all comparisons hold, then … else …", "比较全部成立则 then，否则 else"),
-        "swap",
-        "/v3/kv/txn",
-        txns,
+        name="Txn",
+        what=Words("if all comparisons hold, then … else …", "比较全部成立则 then，否则 else"),
+        icon="swap",
+        route="/v3/kv/txn",
+        calls=txns,
     )
     leases = (
         _call(
@@ -272,11 +278,11 @@ def _other_cards(server: etcd.Server) -> Iterator[Card]:
         ),
     )
     yield Card(
-        "Lease",
-        Words("keys that expire unless renewed", "不续约就会过期的键"),
-        "clock",
-        "/v3/lease/grant",
-        leases,
+        name="Lease",
+        what=Words("keys that expire unless renewed", "不续约就会过期的键"),
+        icon="clock",
+        route="/v3/lease/grant",
+        calls=leases,
     )
     rest = (
         _call(
@@ -288,7 +294,11 @@ def _other_cards(server: etcd.Server) -> Iterator[Card]:
         Call("status", f"revision {server.store.revision}"),
     )
     yield Card(
-        "Maintenance", Words("the whole store", "整个存储"), "disk", "/v3/kv/compaction", rest
+        name="Maintenance",
+        what=Words("the whole store", "整个存储"),
+        icon="disk",
+        route="/v3/kv/compaction",
+        calls=rest,
     )
 
 

@@ -159,7 +159,8 @@ def _names_for(word: str, course: Sequence[Entry]) -> list[str]:
         return names
     highest = LESSONS[-1].number
     if numbers := re.fullmatch(r"([0-9]{1,3})(?:[-–]([0-9]{1,3}))?", word):
-        first, last = int(numbers[1]), int(numbers[2] or numbers[1])
+        first = int(numbers[1])
+        last = int(numbers[2] or numbers[1])
         names = [name for name, lesson in lessons.items() if first <= lesson.number <= last]
         if names and last <= highest:
             return names
@@ -325,7 +326,8 @@ def _write_starts(
     """
     names: list[str] = []
     for language in LANGUAGES:
-        at, about = folder_of(language), front.LEAD.in_(language)
+        at = folder_of(language)
+        about = front.LEAD.in_(language)
         key = key_of(Path(), course, host, is_live)
         pages = {
             f"{at}index": partial(contents, course, language, is_live=is_live),
@@ -387,7 +389,8 @@ def carry_out(task: Task) -> Written:
         notebook = replace(generate.run(lesson, language), path=path)
     else:
         notebook = execute(task.notebook, language=task.language)
-    entry, at = task.entry, folder_of(task.language)
+    entry = task.entry
+    at = folder_of(task.language)
     about = entry.about.in_(task.language) or entry.title.in_(task.language)
 
     def written(page: str, path: str) -> list[str]:
@@ -402,7 +405,8 @@ def carry_out(task: Task) -> Written:
     if entry.own_source or source_of(read(task.notebook)):
         lecture = run_for_deck(entry.own_source or task.notebook, language=task.language)
     deck, html = made(lecture, order)
-    paths, remarks = written(html, slides), list(deck.remarks)
+    paths = written(html, slides)
+    remarks = list(deck.remarks)
     if not entry.is_lecture:
         page, remarks = page_of(notebook, around=task.around)
         paths += written(page, f"{at}{entry.name}.html")
@@ -431,7 +435,18 @@ def _tasks(
         )
         if python:
             around = replace(around, python=f"../{python}" if place(language) != "." else python)
-        tasks.append(Task(entry, language, notebook, folder, around, targets, measured, host))
+        tasks.append(
+            Task(
+                entry,
+                language,
+                notebook,
+                site=folder,
+                around=around,
+                targets=targets,
+                measured=measured,
+                host=host,
+            )
+        )
     return tasks
 
 
@@ -452,10 +467,8 @@ def surroundings(
     if entry in core and all(one in lessons for one in core[1:]):
         lessons = [one for one in lessons if one in core or one.own_source]
     at = lessons.index(entry)
-    before, after = (
-        lessons[at - 1] if at else None,
-        (lessons[at + 1] if at + 1 < len(lessons) else None),
-    )
+    before = lessons[at - 1] if at else None
+    after = lessons[at + 1] if at + 1 < len(lessons) else None
     slides = _link(f"slides/{entry.name}.html", SLIDES.in_(language))
     file = Path(entry.file or "")
     notebook = (file.parent / place(language) / file.name).as_posix()

@@ -63,7 +63,8 @@ class Record:
         """Delete the files of all pages except these, and files left by interrupted builds. Return
         the paths of the site's files.
         """
-        before, self.pages = self.pages, {name: self.pages[name] for name in names}
+        before = self.pages
+        self.pages = {name: self.pages[name] for name in names}
         paths = _files(self.pages)
         shared = {path.relative_to(self.site).as_posix() for path in self.site.glob(f"{FOLDER}/*")}
         shared = set(filter(SHARED.fullmatch, shared))

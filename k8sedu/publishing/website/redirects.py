@@ -35,7 +35,8 @@ def pages(names: Container[str], language: str) -> dict[str, str]:
     """
     found = {}
     for former_file, file in moved().items():
-        former, name = former_file.removesuffix(".ipynb"), file.removesuffix(".ipynb")
+        former = former_file.removesuffix(".ipynb")
+        name = file.removesuffix(".ipynb")
         if name in names:
             page = PAGE.format(
                 code="zh-Hans" if language == "zh" else "en",

@@ -76,7 +76,8 @@ def apart(page: str, site: Path, path: str) -> tuple[str, list[str]]:
         site: the folder of the site.
         path: the path of the page in this folder, such as `zh/slides/01_raft_election.html`.
     """
-    up, names = "../" * path.count("/"), []
+    up = "../" * path.count("/")
+    names = []
 
     def written(content: bytes, kind: str) -> str:
         name = f"{FOLDER}/{sha256(content).hexdigest()[:16]}.{kind}"

@@ -92,7 +92,8 @@ class Voting:
         self, poll: Poll, *, host: str = "127.0.0.1", port: int = 0, language: str | None = None
     ) -> None:
         """Listen and serve the pages. Port 0 selects a free port."""
-        self.poll, self.language = poll.checked(), language
+        self.poll = poll.checked()
+        self.language = language
         self.votes: dict[str, int] = {}
         self.id = secrets.token_hex(8)
         """Lets an open page notice that the next poll has begun at the same address."""

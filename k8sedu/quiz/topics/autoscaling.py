@@ -96,7 +96,7 @@ def _scaling(random: Random) -> Scaling:
     limit = request * random.randint(3, 8) // 2
     most = random.randint(24, 30)
     least = random.randint(2, 3)
-    return Scaling(least, most, target, request, limit, usage, _evening(random, most))
+    return Scaling(least, most, target, request, limit, usage, recommended=_evening(random, most))
 
 
 def _evening(random: Random, most: int) -> tuple[int, ...]:
@@ -110,7 +110,8 @@ def _evening(random: Random, most: int) -> tuple[int, ...]:
 
 
 def _legacy_scaling(random: Random) -> Scaling:
-    target, request = random.randrange(40, 81, 10), random.choice((200, 400, 500))
+    target = random.randrange(40, 81, 10)
+    request = random.choice((200, 400, 500))
     percent = random.randrange(60, 151, 10)
     needed = PODS * percent / target
     if needed.is_integer() or not PODS + 1 < needed < 2 * PODS - 1:
@@ -118,10 +119,13 @@ def _legacy_scaling(random: Random) -> Scaling:
     near, far = random.sample((10, 20, 30, 40, 50), 2)
     spread = random.sample((-far, -near, 0, near, far), PODS)
     usage = tuple(request * percent // 100 + difference for difference in spread)
-    least, most = random.randint(2, 3), random.randint(15, 20)
+    least = random.randint(2, 3)
+    most = random.randint(15, 20)
     last, low, high, older, oldest = sorted(random.sample(range(least + 1, most), 5))
     recommended = (oldest, older, *random.sample((low, high), 2), last)
-    return Scaling(least, most, target, request, 2 * request, usage, recommended)
+    return Scaling(
+        least, most, target, request, limit=2 * request, usage=usage, recommended=recommended
+    )
 
 
 # -- the model -------------------------------------------------------------------------------------
@@ -161,7 +165,8 @@ def _percent(value: float, en: str, zh: str) -> Choice:
 
 def _utilization(facts: Scaling, noon: Proposal, random: Random) -> Question:
     assert noon.utilization is not None
-    mean, request = noon.value, facts.request
+    mean = noon.value
+    request = facts.request
     right = _percent(
         noon.utilization,
         f"The Pods use `{mean}m` on average, which is {noon.utilization}% of the request of"
@@ -210,10 +215,8 @@ def _wrong_utilization(facts: Scaling, mean: int) -> Iterator[Choice]:
 
 def _scale_up(facts: Scaling, noon: Proposal, random: Random) -> Question:
     assert noon.utilization is not None
-    replicas, exact = (
-        _replicas_after(facts, facts.pods, [noon.replicas]),
-        facts.pods * noon.utilization,
-    )
+    replicas = _replicas_after(facts, facts.pods, [noon.replicas])
+    exact = facts.pods * noon.utilization
     formula = f"{facts.pods} × {noon.utilization} / {facts.target} ≈ {exact / facts.target:.2f}"
     right = number_choice(
         replicas,
@@ -375,7 +378,8 @@ def _shapes(facts: Scaling) -> Iterator[Shape]:
     yield body_text("noon", 6, 13, noon, weight=700)
     yield body_text("evening", 312, 13, evening, weight=700)
     for number, used in enumerate(facts.usage):
-        x, name = 32 + 265 // facts.pods * number, f"pod/{number}"
+        x = 32 + 265 // facts.pods * number
+        name = f"pod/{number}"
         yield from _bar(name, x, used / max(facts.usage), f"{used}m", width=36, role="blue")
         yield Label(f"{name}/name", x, FLOOR + 14, f"Pod {number + 1}")
     width = 24 * facts.step_minutes

@@ -31,7 +31,8 @@ RULE = Words(
 def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return five logs with four questions about them."""
     logs = _logs(random, is_legacy=is_legacy)
-    named, term = dict(zip(NAMES, logs, strict=True)), max(map(max, logs))
+    named = dict(zip(NAMES, logs, strict=True))
+    term = max(map(max, logs))
     exam = Situation(named, term=term)
     listed = [f"{name}: {' '.join(map(str, log))}" for name, log in named.items()]
     return Variant(
@@ -111,7 +112,8 @@ def _with_other_servers(asked: Question, wrong: list[Choice], names: Iterable[st
 def _votes(exam: Situation, random: Random, *, is_legacy: bool) -> Question:
     # For any other candidate, comparing only the last terms would give the right answer.
     candidate = random.choice(_ranked(exam)[2:4]) if is_legacy else _ranked(exam)[3]
-    own, ballot = candidate.log, exam.ballots[candidate.name]
+    own = candidate.log
+    ballot = exam.ballots[candidate.name]
     others = [server for server in exam.servers if server is not candidate]
     by_length = Words("Length alone does not decide.", "不能只看日志长度。")
     mistakes: list[tuple[Callable[[Terms], bool], Words]] = [
@@ -154,7 +156,8 @@ def _votes(exam: Situation, random: Random, *, is_legacy: bool) -> Question:
 
 
 def _electable(exam: Situation, random: Random) -> Question:
-    ranked, stored = _ranked(exam), on_a_majority(exam.servers)
+    ranked = _ranked(exam)
+    stored = on_a_majority(exam.servers)
     longest = sorted(ranked, key=lambda server: len(server.log))[2:]
     weakest = exam.ballots[ranked[2].name]
     enough = say(
@@ -237,7 +240,8 @@ def _deleted(exam: Situation, random: Random) -> Question:
     group = Group(NAMES, logs={server.name: server.log for server in exam.servers})
     group.elect(leader.name)
     group.stabilize()
-    length, kept = len(follower.log), len(shared(follower.log, group.terms(follower.name)))
+    length = len(follower.log)
+    kept = len(shared(follower.log, group.terms(follower.name)))
     why = say(
         "{l} becomes the leader. {f} agrees with it up to index {i}, and deletes everything after"
         " that.",

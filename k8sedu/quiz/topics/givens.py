@@ -36,7 +36,8 @@ def box(
     """Return a box with centered lines of text, from its upper left corner. The first is bold."""
     fill = "paper" if is_dashed else "wash:blue"
     height = LINE * len(lines) + 8
-    middle, top = x + width / 2, y + 4 + LINE / 2
+    middle = x + width / 2
+    top = y + 4 + LINE / 2
     return [
         Rect(name, x, y, width, height, r=4, fill=fill, stroke="muted", width=1, dashed=is_dashed),
         *(

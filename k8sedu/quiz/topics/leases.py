@@ -25,7 +25,8 @@ OTHER_TTL_S = 5
 END_S = 60
 """A time by which both leases have expired, under every misconception that lets them expire."""
 AXIS_S = 30
-LEFT, PX_PER_S = 110, 15
+LEFT = 110
+PX_PER_S = 15
 LANES = (34, 92, 150)
 AXIS = 182
 
@@ -97,7 +98,14 @@ def _timeline(random: Random, *, is_legacy: bool) -> Timeline:
     if not crashed.silent_s < crash_s < crashed.deadline_s - 1:
         raise UnsuitableError("the leader must crash while lease 2 runs out")
     healed_s = elected_s + random.randint(1, 4)
-    return Timeline(random.randint(20, 80), isolated, crashed, crash_s, elected_s, healed_s)
+    return Timeline(
+        start=random.randint(20, 80),
+        isolated=isolated,
+        crashed=crashed,
+        crash_s=crash_s,
+        elected_s=elected_s,
+        healed_s=healed_s,
+    )
 
 
 def _holder(random: Random, ttl_s: int, keys: int, gaps_s: list[int]) -> Holder:
@@ -106,7 +114,8 @@ def _holder(random: Random, ttl_s: int, keys: int, gaps_s: list[int]) -> Holder:
 
 def _run(timeline: Timeline) -> tuple[dict[int, int], int]:
     """Return the second in which each lease expires, and the final revision."""
-    server, holders = Server(), {1: timeline.isolated, 2: timeline.crashed}
+    server = Server()
+    holders = {1: timeline.isolated, 2: timeline.crashed}
     for lease, keys in enumerate(timeline.other_keys, 3):
         holders[lease] = Holder(OTHER_TTL_S, keys, (), 0)
     for lease, holder in holders.items():
@@ -130,7 +139,8 @@ def _run(timeline: Timeline) -> tuple[dict[int, int], int]:
 
 
 def _situation(timeline: Timeline) -> Words:
-    one, two = timeline.isolated, timeline.crashed
+    one = timeline.isolated
+    two = timeline.crashed
     return Words(
         f"At 0 s, a three-member etcd cluster grants lease 1 (TTL {one.ttl_s} s) to client c1 and"
         f" lease 2 (TTL {two.ttl_s} s) to client c2. The clients immediately attach"
@@ -149,7 +159,8 @@ def _situation(timeline: Timeline) -> Words:
 
 
 def _description(timeline: Timeline) -> Words:
-    one, two = timeline.isolated, timeline.crashed
+    one = timeline.isolated
+    two = timeline.crashed
     first, second = (listed(map(str, holder.renewals_s)) for holder in (one, two))
     return Words(
         f"c1 renews lease 1 at {first.en} s, and is cut off from etcd from {one.silent_s} to"
@@ -167,7 +178,8 @@ def _x(time_s: int) -> float:
 
 
 def _shapes(timeline: Timeline) -> Iterator[Shape]:
-    one, two = timeline.isolated, timeline.crashed
+    one = timeline.isolated
+    two = timeline.crashed
     for number, holder in enumerate((one, two), 1):
         y = LANES[number - 1]
         names = [
@@ -231,7 +243,8 @@ def _at(time_s: int, reason: Words) -> Choice:
 
 
 def _expiry(random: Random, holder: Holder, expired_s: int) -> Question:
-    ttl_s, last_s = holder.ttl_s, holder.renewals_s[-1]
+    ttl_s = holder.ttl_s
+    last_s = holder.renewals_s[-1]
     rule = Words(
         f"The last KeepAlive, at {last_s} s, resets the remaining time to the TTL:"
         f" {last_s} + {ttl_s} = {expired_s} s.",
@@ -258,7 +271,8 @@ def _expiry(random: Random, holder: Holder, expired_s: int) -> Question:
 
 
 def _new_leader(random: Random, timeline: Timeline, expired_s: int) -> Question:
-    holder, elected_s = timeline.crashed, timeline.elected_s
+    holder = timeline.crashed
+    elected_s = timeline.elected_s
     left_s = holder.deadline_s - timeline.crash_s
     total = f"{elected_s} + {holder.ttl_s} + {ELECTION_TIMEOUT_S} = {expired_s}"
     rule = Words(

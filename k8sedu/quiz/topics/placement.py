@@ -91,7 +91,8 @@ def _repelled(site: Site, pod: str) -> Words:
 
 
 def _requested(site: Site) -> Words:
-    idle, busy = site.idle, site.busy
+    idle = site.idle
+    busy = site.busy
     return Words(
         f"The scheduler counts requests, not actual use: {idle.name} has {cores(idle.free).en} left,"
         f" and {busy.name} has {busy.free}.",
@@ -102,7 +103,8 @@ def _requested(site: Site) -> Words:
 def _feasible(site: Site, decision: Decision) -> Question:
     by_use = {host.name for host in site.hosts if host.cpu - host.used >= site.web_cpu}
     by_request = {host.name for host in site.hosts if host.free >= site.web_cpu}
-    requested, repelled = _requested(site), _repelled(site, "web")
+    requested = _requested(site)
+    repelled = _repelled(site, "web")
     both = sentences(requested, repelled)
     wrong = [
         names_choice(by_use - {site.tainted.name}, requested),

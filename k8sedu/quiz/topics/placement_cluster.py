@@ -33,7 +33,9 @@ the 6 cores that `urgent` lacks there, but the two lowest do not.
 PAIRS = ((4, 2, 1), (3, 3, 2), (3, 3, 1), (5, 2, 1), (4, 3, 2), (5, 1, 1))
 SINGLES = ((6, 1, 1), (6, 2, 1), (6, 1, 2))
 """The `CROWDS` of generator 2: the first Pod is evicted with the second, the third, or alone."""
-LEFT, CARD, ROW = 186, 101, 62
+LEFT = 186
+CARD = 101
+ROW = 62
 
 
 class Running(NamedTuple):
@@ -78,7 +80,8 @@ class Site(NamedTuple):
 
 def random_site(random: Random, *, is_legacy: bool = False) -> Site:
     """Return a cluster with random names, requests and priorities."""
-    web, top = random.randint(1, 3), random.randrange(200, 700, 100)
+    web = random.randint(1, 3)
+    top = random.randrange(200, 700, 100)
     levels = sorted(random.sample(range(10, 200, 10), 7))
     crowd = random.choice(CROWDS if is_legacy else PAIRS + SINGLES)
     if not is_legacy and crowd in PAIRS and random.choice((True, False)):
@@ -89,12 +92,14 @@ def random_site(random: Random, *, is_legacy: bool = False) -> Site:
     lows = ((5, 0), (5, middle), (middle, middle))
     spared, cheap = (top + 100, 0) if is_legacy else random.choice(lows)
     lowest = list(zip(crowd, (levels[5], levels[2], levels[0]), strict=True))
-    small, big = random.choice((10, 12)), random.choice((24, 32))
+    small = random.choice((10, 12))
+    big = random.choice((24, 32))
     names = iter(random.sample(list(POD_NAMES), 4))
 
     def host(cpu: int, used: int, free: int, pods: list[tuple[int, int]], rest: int) -> Host:
         """Add a Pod of the priority `rest` that leaves `free` cores, and name the Pods."""
-        name, pods = next(names), [*pods, (cpu - free - sum(each for each, _ in pods), rest)]
+        name = next(names)
+        pods = [*pods, (cpu - free - sum(each for each, _ in pods), rest)]
         random.shuffle(pods)
         named = (Running(POD_NAMES[name][place], *pod) for place, pod in enumerate(pods))
         return Host(name, cpu, used, tuple(named))
@@ -116,7 +121,15 @@ def random_site(random: Random, *, is_legacy: bool = False) -> Site:
         busy = host(2 * small, random.randint(11, 20), web + 2, victims(3, are_two=on_busy), top)
         used = 2 * big - random.randint(0, 16)
         large = host(2 * big, used, web + 3, victims(2, are_two=not on_busy), top)
-        return Site(web, web + 5, top, idle, tainted._replace(is_tainted=True), busy, large)
+        return Site(
+            web_cpu=web,
+            urgent_cpu=web + 5,
+            priority=top,
+            idle=idle,
+            tainted=tainted._replace(is_tainted=True),
+            busy=busy,
+            large=large,
+        )
     return Site(
         web,
         web + 5,

@@ -26,7 +26,10 @@ from k8sedu.stage.scenes.shapes import Label, Line, Shape
 KEYS = ("/app", "/db", "/dns", "/job", "/log", "/web")
 VALUES = ("blue", "gold", "gray", "jade", "lime", "mint", "navy", "pink", "plum", "rose", "teal")
 REQUESTS = 12
-LEFT, COLUMN, TOP, LANE = 68, 47, 48, 52
+LEFT = 68
+COLUMN = 47
+TOP = 48
+LANE = 52
 
 
 class Request(NamedTuple):
@@ -119,11 +122,18 @@ def _history(random: Random, *, is_legacy: bool) -> History:
         idle = Request("get", random.choice((recreated, repeated, missing)))
         requests.insert(random.randint(1, len(requests)), idle)
     start = random.randint(20, 80)
-    return History(start, tuple(requests), random.randint(3, 8), recreated, repeated)
+    return History(
+        start,
+        requests=tuple(requests),
+        election=random.randint(3, 8),
+        recreated=recreated,
+        repeated=repeated,
+    )
 
 
 def _run(history: History) -> Run:
-    server, writes = Server(), {}
+    server = Server()
+    writes = {}
     while server.store.revision < history.start:
         server.store.put("/other")
     for done, request in enumerate(history.requests):
@@ -166,7 +176,8 @@ def _shapes(history: History) -> Iterator[Shape]:
         yield from heading(f"key/{lane}", 4, y, [key])
         yield Line(f"lane/{lane}", LEFT - 16, y, LEFT + column * len(history.requests), y)
     for place, request in enumerate(history.requests):
-        x, y = LEFT + column * place, TOP + LANE * keys.index(request.key)
+        x = LEFT + column * place
+        y = TOP + LANE * keys.index(request.key)
         yield Label(f"number/{place}", x + column / 2, TOP - 14, str(place + 1))
         if request.verb == "put":
             yield from box(f"request/{place}", x + 3, y, column - 6, ["put", request.value])
@@ -179,7 +190,8 @@ def _shapes(history: History) -> Iterator[Shape]:
 
 
 def _final_revision(random: Random, history: History, run: Run) -> Question:
-    last, count = run.store.revision, len(run.writes)
+    last = run.store.revision
+    count = len(run.writes)
     same = Words(
         f"etcd does not compare values, so the second put of `{history.repeated}` counts, too.",
         f"etcd 不比较新旧值，所以对 `{history.repeated}` 的第二次 put 也算一次修改。",
@@ -220,7 +232,8 @@ def _final_revision(random: Random, history: History, run: Run) -> Question:
 
 
 def _past_read(random: Random, history: History, run: Run) -> Question:
-    key, other = history.recreated, history.repeated
+    key = history.recreated
+    other = history.repeated
     at = random.choice(run.revisions(other))
     found = run.record(key, at)
     value = found.value.decode()
@@ -259,8 +272,11 @@ def _other_value(value: str, revision: int, rule: Words) -> Choice:
 
 def _recreated_key(history: History, run: Run) -> Question:
     key = history.recreated
-    found, changes = run.record(key), run.revisions(key)
-    created, version, puts = found.create_revision, found.version, len(changes) - 1
+    found = run.record(key)
+    changes = run.revisions(key)
+    created = found.create_revision
+    version = found.version
+    puts = len(changes) - 1
     again = Words(
         f"`{key}` was deleted, and the put at revision {created} created it again.",
         f"`{key}` 曾被删除，修订版本 {created} 的 put 重新创建了它。",
@@ -320,7 +336,8 @@ def _legacy_compaction(random: Random, history: History, run: Run) -> Question:
     at = random.randrange(written + 1, rewritten)
     run.store.compact(at)
     oldest = run.store.compact_revision
-    value, newer = run.record(key, oldest).value.decode(), run.record(key).value.decode()
+    value = run.record(key, oldest).value.decode()
+    newer = run.record(key).value.decode()
     kept = Words(
         f"Compaction keeps what a read at revision {at} needs, including the put of `{value}` at"
         f" revision {written}.",

@@ -80,8 +80,10 @@ class Rollout(NamedTuple):
 def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a Deployment that is about to be updated, with four questions."""
     facts = _rollout(random, is_legacy=is_legacy)
-    name, count = facts.name, facts.replicas
-    old, new = facts.image(facts.history[-1]), facts.image(facts.newest)
+    name = facts.name
+    count = facts.replicas
+    old = facts.image(facts.history[-1])
+    new = facts.image(facts.newest)
     return Variant(
         situation=Words(
             f"The Deployment `{name}` has the settings below, and all {count} of its `{old}` Pods"
@@ -116,8 +118,18 @@ def _rollout(random: Random, *, is_legacy: bool) -> Rollout:
     # Earlier rollbacks leave gaps in a history, but never directly below the current revision.
     current = random.randint(3, 7)
     history = (random.randint(1, current - 2), current - 1, current)
-    name, ready, restored = random.choice(NAMES), random.randint(2, 4), random.choice(history)
-    facts = Rollout(name, replicas, surge, unavailable, history, ready, restored)
+    name = random.choice(NAMES)
+    ready = random.randint(2, 4)
+    restored = random.choice(history)
+    facts = Rollout(
+        name,
+        replicas,
+        surge_percent=surge,
+        unavailable_percent=unavailable,
+        history=history,
+        ready=ready,
+        restored=restored,
+    )
     if min(facts.bounds) < 1 or not ready < sum(facts.bounds) < replicas - ready:
         raise UnsuitableError("the update is not halfway in the question about progress")
     return facts
@@ -144,9 +156,12 @@ def _unavailable(facts: Rollout) -> Words:
 
 def _limits(facts: Rollout, random: Random) -> Question:
     """Ask for both limits. The trap rounds both the wrong way."""
-    count, up, down = facts.replicas, _surge(facts), _unavailable(facts)
+    count = facts.replicas
+    up = _surge(facts)
+    down = _unavailable(facts)
     waiting = facts.sizes(ready=0)
-    most, least = sum(waiting), waiting.old
+    most = sum(waiting)
+    least = waiting.old
     too_many = number_choice(
         most + facts.bounds.unavailable,
         f"Only `maxSurge` allows extra Pods, so the limit is {most}.",
@@ -188,8 +203,11 @@ def _pair(most: int, least: int, reason: Words) -> Choice:
 
 
 def _progress(facts: Rollout, random: Random) -> Question:
-    count, ready, down = facts.replicas, facts.ready, _unavailable(facts)
-    old, least = facts.sizes(ready=ready).old, count - facts.bounds.unavailable
+    count = facts.replicas
+    ready = facts.ready
+    down = _unavailable(facts)
+    old = facts.sizes(ready=ready).old
+    least = count - facts.bounds.unavailable
     right = number_choice(
         old,
         f"{down.en}, so {plural(least, 'Pod')} must be available: the {ready} new ones and {old}"
@@ -206,7 +224,9 @@ def _progress(facts: Rollout, random: Random) -> Question:
 
 
 def _wrong_progress(facts: Rollout, old: int) -> Iterator[Choice]:
-    count, ready, down = facts.replicas, facts.ready, _unavailable(facts)
+    count = facts.replicas
+    ready = facts.ready
+    down = _unavailable(facts)
     yield number_choice(
         count - ready,
         f"Old Pods are not replaced one for one. Fewer than {count} may be available: {down.en}.",
@@ -237,8 +257,10 @@ def _wrong_progress(facts: Rollout, old: int) -> Iterator[Choice]:
 
 
 def _stall(facts: Rollout, random: Random) -> Question:
-    image, (old, new) = facts.image(facts.newest), facts.sizes(ready=0)
-    up, down = _surge(facts), _unavailable(facts)
+    image = facts.image(facts.newest)
+    (old, new) = facts.sizes(ready=0)
+    up = _surge(facts)
+    down = _unavailable(facts)
     right = number_choice(
         new,
         f"{down.en}, so {old} old Pods stay. {up.en}, so {plural(old + new, 'Pod')} may exist. The"
@@ -289,7 +311,8 @@ def _wrong_stall(facts: Rollout) -> Iterator[Choice]:
 
 
 def _rollback(facts: Rollout, random: Random) -> Question:
-    restored, before = facts.restored, (*facts.history, facts.newest)
+    restored = facts.restored
+    before = (*facts.history, facts.newest)
     after = _history_after(before, restored)
     right = _listed(
         after,
@@ -361,7 +384,8 @@ def _shapes(facts: Rollout) -> Iterator[Shape]:
     for name, (x, heading) in columns.items():
         yield body_text(f"heading/{name}", x, 15, heading, weight=700)
     for row, revision in enumerate(facts.history):
-        y, name = 48 + 33 * row, f"revision/{revision}"
+        y = 48 + 33 * row
+        name = f"revision/{revision}"
         yield Line(f"{name}/rule", 4, y - 16.5, FIGURE_WIDTH - 4, y - 16.5, stroke="grey", width=1)
         yield body_text(name, 12, y, str(revision), size=14)
         yield body_text(f"{name}/image", 100, y, facts.image(revision), size=14)

@@ -82,7 +82,8 @@ def _from_client(network: Network) -> Packet:
 
 def _choosing_rules(kernel: Iptables, walk: Walk) -> list[tuple[str, Fraction]]:
     """Return the address and the probability of each endpoint's rule in the chain that chose."""
-    tables, found = kernel.ruleset(), []
+    tables = kernel.ruleset()
+    found = []
     chain = next(name for name in walk.chains if name.startswith("KUBE-SVC-"))
     for rule in tables.rules("nat", chain) or ():
         if rule.target.startswith("KUBE-SEP-"):
@@ -107,7 +108,9 @@ def _shares(kernel: Iptables, walk: Walk) -> dict[str, Fraction]:
 
 def _endpoints(network: Network, shares: dict[str, Fraction]) -> Question:
     served = {pod.name for pod in network.pods if pod.ip in shares}
-    unready, partial, extra = network.unready.name, network.partial.name, network.extra.name
+    unready = network.unready.name
+    partial = network.partial.name
+    extra = network.extra.name
     not_ready = Words(
         f"{unready} matches the selector, but a Pod that is not Ready gets no new connections.",
         f"{unready} 与选择算符匹配，但未就绪的 Pod 不会收到新连接。",
@@ -137,7 +140,9 @@ def _endpoints(network: Network, shares: dict[str, Fraction]) -> Question:
 def _addresses(
     random: Random, network: Network, chosen: Member, walk: Walk, *, is_legacy: bool
 ) -> Question:
-    service, client, arrived = network.service, network.client, walk.arrived
+    service = network.service
+    client = network.client
+    arrived = walk.arrived
     assert arrived is not None
     target = f"{arrived.destination}:{arrived.destination_port}"
     source_kept = Words(
@@ -172,8 +177,10 @@ def _packet(source: str, destination: str, reason: Words) -> Choice:
 
 
 def _requests(random: Random, network: Network, chosen: Member, kernel: Iptables) -> Question:
-    home, port = network.client.node, network.service.node_port
-    kept, fresh = random.randrange(20, 100, 4), random.randrange(120, 660, 60)
+    home = network.client.node
+    port = network.service.node_port
+    kept = random.randrange(20, 100, 4)
+    fresh = random.randrange(120, 660, 60)
     # conntrack treats all later packets of a connection alike, so one of them stands for all.
     later = kernel.route(_from_client(network), rng=random)
     stayed = kept if later.is_known and later.endpoint.startswith(f"{chosen.ip}:") else 0
@@ -202,7 +209,9 @@ def _requests(random: Random, network: Network, chosen: Member, kernel: Iptables
 
 
 def _wrong_totals(network: Network, *, kept: int, fresh: int, endpoints: int) -> dict[int, Words]:
-    home, unready, extra = network.client.node, network.unready.name, network.extra.name
+    home = network.client.node
+    unready = network.unready.name
+    extra = network.extra.name
     return {
         (kept + fresh) // endpoints: Words(
             "A Service balances connections, not requests.", "Service 均衡的是连接，而不是请求。"

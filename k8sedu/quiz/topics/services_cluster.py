@@ -19,7 +19,9 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Label, Rect, Shape
 
 NODES = ("n1", "n2", "n3")
-COLUMN, TOP, CARD = 196, 54, 65
+COLUMN = 196
+TOP = 54
+CARD = 65
 
 
 class Member(NamedTuple):
@@ -91,11 +93,11 @@ def random_network(random: Random) -> Network:
     )
     return Network(
         service,
-        tuple(plain),
-        extra._replace(labels=service.selector | {"v": str(random.randint(2, 9))}),
-        unready._replace(is_ready=False),
-        partial._replace(labels=service.selector | {"env": random.choice(("dev", "test"))}),
-        Member("client", home, addresses[-1], {}),
+        plain=tuple(plain),
+        extra=extra._replace(labels=service.selector | {"v": str(random.randint(2, 9))}),
+        unready=unready._replace(is_ready=False),
+        partial=partial._replace(labels=service.selector | {"env": random.choice(("dev", "test"))}),
+        client=Member("client", home, addresses[-1], {}),
     )
 
 
@@ -103,11 +105,11 @@ def _random_service(random: Random) -> Front:
     name = random.choice(("api", "blog", "cart", "chat", "shop", "wiki"))
     return Front(
         name,
-        {"app": name, "env": "prod"},
-        f"10.96.0.{random.randint(20, 99)}",
-        random.choice((80, 81, 88, 90)),
-        random.choice((3000, 5000, 8000, 8080, 9090)),
-        random.randint(30_000, 32_767),
+        selector={"app": name, "env": "prod"},
+        ip=f"10.96.0.{random.randint(20, 99)}",
+        port=random.choice((80, 81, 88, 90)),
+        target_port=random.choice((3000, 5000, 8000, 8080, 9090)),
+        node_port=random.randint(30_000, 32_767),
     )
 
 
@@ -189,7 +191,8 @@ def _shapes(network: Network) -> Iterator[Shape]:
 def description(network: Network) -> Words:
     """Return everything that the figure shows, in words."""
     first, second = _service_lines(network.service)
-    english, chinese = [f"{first.en}; {second.en}."], [f"{first.zh}；{second.zh}。"]
+    english = [f"{first.en}; {second.en}."]
+    chinese = [f"{first.zh}；{second.zh}。"]
     for node in NODES:
         pods = [pod for pod in network.pods if pod.node == node]
         here = [_described(pod) for pod in pods]
@@ -199,7 +202,8 @@ def description(network: Network) -> Words:
 
 
 def _described(pod: Member) -> Words:
-    labels, state = _written(pod.labels), _state(pod)
+    labels = _written(pod.labels)
+    state = _state(pod)
     return Words(
         f"{pod.name} ({state.en}; {pod.ip}; {labels or 'no labels'})",
         f"{pod.name}（{state.zh}；{pod.ip}；{labels or '没有标签'}）",

@@ -115,7 +115,8 @@ def _record(store: Store, key: str) -> KeyValue:
 
 
 def _sale(random: Random, store: Store, *, is_legacy: bool) -> Sale:
-    tickets, status = _record(store, "/tickets"), _record(store, "/status")
+    tickets = _record(store, "/tickets")
+    status = _record(store, "/status")
     one, two, lock, update = random.sample(range(1, 5 if is_legacy else 8), 4)
     early, late = random.sample(range(1, 10), 2)
     old = status.value.decode()
@@ -178,7 +179,9 @@ def _situation(sale: Sale) -> Words:
 
 
 def _legacy_situation(sale: Sale) -> Words:
-    first, second, (early, late) = sale.first.name, sale.second.name, sale.sold
+    first = sale.first.name
+    second = sale.second.name
+    (early, late) = sale.sold
     return Words(
         f"An etcd store is at revision {sale.start}. The figure shows two of its keys; `/buyer`,"
         " `/job` and `/lock` do not exist. Four clients each send one transaction, and etcd applies"
@@ -194,7 +197,8 @@ def _legacy_situation(sale: Sale) -> Words:
 
 
 def _described(record: KeyValue) -> Words:
-    key, value = record.key.decode(), record.value.decode()
+    key = record.key.decode()
+    value = record.value.decode()
     fields = listed(f"{field} {getattr(record, field)}" for field in FIELDS)
     return Words(
         f"{key} has the value {value}, {fields.en}.", f"{key} 的值是 {value}，{fields.zh}。"
@@ -215,7 +219,9 @@ def _shapes(sale: Sale) -> Iterator[Shape]:
 
 
 def _stale(sale: Sale) -> Words:
-    first, second, seen = sale.first.name, sale.second.name, sale.tickets.mod_revision
+    first = sale.first.name
+    second = sale.second.name
+    seen = sale.tickets.mod_revision
     overtaken = Words(
         f"{first} succeeds and changes `/tickets`, so its `mod_revision` is no longer {seen} when"
         f" etcd checks {second}, and {second} fails.",
@@ -230,7 +236,8 @@ def _stale(sale: Sale) -> Words:
 
 
 def _successes(sale: Sale, responses: dict[str, TxnResponse]) -> Question:
-    second, lock = sale.second.name, sale.lock.name
+    second = sale.second.name
+    lock = sale.lock.name
     asked = [each.name for each in sale.transactions if each != sale.update]
     succeeded = {name for name in asked if responses[name].succeeded}
     missing = Words(
@@ -253,8 +260,10 @@ def _successes(sale: Sale, responses: dict[str, TxnResponse]) -> Question:
 
 
 def _values(random: Random, sale: Sale, store: Store) -> Question:
-    left, state = int(_record(store, "/tickets").value), _record(store, "/status").value.decode()
-    second, update = sale.second.name, sale.update.name
+    left = int(_record(store, "/tickets").value)
+    state = _record(store, "/status").value.decode()
+    second = sale.second.name
+    update = sale.update.name
     no_retry = Words(f"etcd does not retry {second}.", f"etcd 不会重试 {second}。")
     counts = {
         int(sale.tickets.value) - sale.sold[1]: _stale(sale),
@@ -331,7 +340,8 @@ def _final_revision(
 
 def _shared_revision(sale: Sale, store: Store, responses: dict[str, TxnResponse]) -> Question:
     tickets, buyer = (_record(store, key).mod_revision for key in ("/tickets", "/buyer"))
-    first, second = sale.first.name, sale.second.name
+    first = sale.first.name
+    second = sale.second.name
     atomic = Words(
         f"{first} writes both keys atomically, so both get the revision of {first}, {tickets}.",
         f"{first} 原子地写入这两个键，所以它们都得到 {first} 的修订版本 {tickets}。",

@@ -282,7 +282,8 @@ class Adversary:
 
     def _exchange(self, side: list[str], *, kinds: Container[str] = MESSAGE_NAMES) -> None:
         """Deliver messages within one side of the partition: usually all, sometimes only a few."""
-        random, group = self.random, self.group
+        random = self.random
+        group = self.group
         amounts = self._flavour.exchange
         left = amounts[self._below(len(amounts))]
         mixes = random.random() < 0.3
@@ -306,7 +307,8 @@ class Adversary:
 
     def _clear_the_air(self) -> None:
         """Lose most of the messages in flight."""
-        random, group = self.random.random, self.group
+        random = self.random.random
+        group = self.group
         for number in tuple(group.messages):
             if random() < 0.85:
                 group.lose(number)
@@ -326,7 +328,8 @@ class Adversary:
     def _some(self, names: Sequence[str], *, smallest: int) -> list[str]:
         """Return a random subset of the servers, in their usual order."""
         count = smallest + self._below(len(names) + 1 - smallest)
-        pool, chosen = list(names), []
+        pool = list(names)
+        chosen = []
         for last in range(len(names) - 1, len(names) - 1 - count, -1):
             place = self._below(last + 1)
             chosen.append(pool[place])

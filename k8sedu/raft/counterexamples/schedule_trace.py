@@ -137,7 +137,8 @@ class _StoryRecorder:
 
     def close(self, *, pause_us: int = STEP_US) -> None:
         """End the current action: create its frame, and advance the clock."""
-        group, now_us = self.group, self.now_us
+        group = self.group
+        now_us = self.now_us
         for number, message in group.messages.items():
             self.sent.setdefault(number, (message, now_us))
         for number in self._flying:
@@ -148,12 +149,12 @@ class _StoryRecorder:
         clients = Frozen({name: self._client(name) for name in group.clientele.clients})
         self.scenes.append(
             Scene(
-                now_us,
-                tuple(self._pending),
-                nodes,
-                tuple(group.messages),
-                tuple(group.blocked),
-                clients,
+                time_us=now_us,
+                steps=tuple(self._pending),
+                nodes=nodes,
+                flying=tuple(group.messages),
+                blocked=tuple(group.blocked),
+                clients=clients,
             )
         )
         self._pending = []
@@ -209,7 +210,8 @@ class _StoryRecorder:
 
     def _node(self, name: str) -> Frozen:
         host = self.group.hosts[name]
-        node, is_up = host.node, name in self.group.nodes
+        node = host.node
+        is_up = name in self.group.nodes
         frame = node_frame(
             node,
             status="up" if is_up else "stopped",

@@ -134,12 +134,12 @@ class Search(NamedTuple):
         size = random.choice((1, 2, 3, 3, 3, 4, 5, 5)) if all_on else 3
         return Plan(
             self.rules,
-            self.size or size,
-            flavour,
-            self.config or config,
-            self.steps or steps,
-            self.invariants,
-            self.make_host,
+            size=self.size or size,
+            flavour=flavour,
+            config=self.config or config,
+            steps=self.steps or steps,
+            invariants=self.invariants,
+            make_host=self.make_host,
         )
 
     def play(self, number: int) -> tuple[Plan, Group]:
@@ -211,7 +211,7 @@ def find_violation(
         if invariants is None
         else known_names(invariants)
     )
-    search = Search(rules, size, seed, steps, config, judged)
+    search = Search(rules, size, seed, steps, config, invariants=judged)
     number = _first(search, schedules, executor, _reporter(progress))
     if number is None:
         return None

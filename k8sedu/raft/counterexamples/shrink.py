@@ -67,7 +67,8 @@ def _simplified(best: Schedule, attempt: Attempt) -> Schedule:
 def _asked_at_once(best: Schedule, attempt: Attempt) -> Schedule:
     """Send a client's request directly to the server where its retry succeeds."""
     for first, second in combinations(range(len(best)), 2):
-        asks, again = best[first], best[second]
+        asks = best[first]
+        again = best[second]
         if (
             asks.kind in ("request", "read")
             and again.kind == "retry"

@@ -68,7 +68,9 @@ class ClientSessions:
             is_log_entry,
             len(self.operations),
         )
-        self.operations.append(Operation(name, parsed.key, parsed.verb, parsed.value, now))
+        self.operations.append(
+            Operation(client=name, key=parsed.key, verb=parsed.verb, value=parsed.value, called=now)
+        )
         return client
 
     def record_command(self, command: str, *, now: int) -> None:
@@ -76,7 +78,11 @@ class ClientSessions:
         answer.
         """
         parsed = Command.parse(command)
-        self.operations.append(Operation("nobody", parsed.key, parsed.verb, parsed.value, now))
+        self.operations.append(
+            Operation(
+                client="nobody", key=parsed.key, verb=parsed.verb, value=parsed.value, called=now
+            )
+        )
 
     def waiting(self, name: str) -> Client | None:
         """Return the client of that name if it is waiting for an answer."""

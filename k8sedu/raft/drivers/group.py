@@ -99,7 +99,8 @@ class Group:
         )
         if not names:
             raise GroupError("got a group of 0 servers, expected at least 1.")
-        self.config, self.rules = config, rules
+        self.config = config
+        self.rules = rules
         self.names = (*names, *spares)
         first = Snapshot(
             0, 0, tuple(name for name in names if name not in learners), learners=tuple(learners)

@@ -59,13 +59,11 @@ class Host:
         rules: Rules = ALL_RULES,
         generator: Random | None = None,
     ) -> None:
-        self.name, self.storage, self.config, self.rules, self.generator = (
-            name,
-            storage,
-            config,
-            rules,
-            generator,
-        )
+        self.name = name
+        self.storage = storage
+        self.config = config
+        self.rules = rules
+        self.generator = generator
         self.boot()
 
     def boot(self) -> Node:

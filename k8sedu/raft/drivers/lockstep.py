@@ -28,7 +28,8 @@ def is_in_step(leader: Node, followers: Sequence[Node]) -> bool:
     >>> is_in_step(nodes[0], nodes[1:])
     False
     """
-    membership, last = leader.membership, leader.log.last_index
+    membership = leader.membership
+    last = leader.log.last_index
     return (
         leader.role == "leader"
         and leader.commit_index == last

@@ -56,7 +56,8 @@ class Command(NamedTuple):
             raise CommandError(
                 f"invalid command {text!r}, expected 'key=value', 'key+=number' or 'key?'."
             )
-        verb, value = match["verb"] or "?", match["value"] or ""
+        verb = match["verb"] or "?"
+        value = match["value"] or ""
         if verb == "+=" and not re.fullmatch(r"-?\d+", value):
             raise CommandError(f"invalid command {text!r}, expected a whole number after '+='.")
         return cls(match["key"], verb, value, match["client"] or "", int(match["serial"] or 0))

@@ -60,7 +60,8 @@ def pause(world: World, *, node: str, until_us: int | None = None) -> None:
     server = world.servers[node]
     if server.status == "up":
         begun_us = world.now_us
-        server.status, server.paused_us = "paused", begun_us
+        server.status = "paused"
+        server.paused_us = begun_us
         world.touch(server)
         world.record("pause", node)
         schedule_end(
@@ -94,7 +95,8 @@ def resume(world: World, *, node: str) -> None:
 ).does
 def slow_disk(world: World, *, node: str, write_us: int, until_us: int | None = None) -> None:
     """Slow down the node's disk; the server does nothing else until a write is complete."""
-    server, cause = world.servers[node], len(world.recorder)
+    server = world.servers[node]
+    cause = len(world.recorder)
     server.change_disk(cause, write_us)
     world.record("slow_disk", node, write_us=write_us)
     schedule_end(world, until_us, lambda: server.change_disk(cause, None))
@@ -137,7 +139,8 @@ def force_new_cluster(world: World, *, node: str) -> None:
     """
     crash.do(world, node=node)
     server = world.servers[node]
-    storage, committed = server.storage, server.node.commit_index
+    storage = server.storage
+    committed = server.node.commit_index
     del storage.entries[committed - storage.snapshot.index :]
     members = Membership.replay(storage.snapshot, storage.entries).members
     changes = [f"remove {name}" for name in members if name != node]

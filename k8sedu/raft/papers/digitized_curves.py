@@ -38,7 +38,7 @@ def _curve(
     ninth decile.
     """
     shares = SHARES if len(times_ms) == len(SHARES) else MEDIAN_AND_P90
-    return Curve(name, trials, mean_ms, max_ms, tuple(zip(shares, times_ms, strict=True)))
+    return Curve(name, trials, mean_ms, max_ms, quantiles=tuple(zip(shares, times_ms, strict=True)))
 
 
 PAPER = {

@@ -56,7 +56,16 @@ class Checker:
 
     def adopt(self, server: Server) -> None:
         """Start to follow a server from its current state, without checking its history."""
-        blank = Seen("follower", 0, None, 0, -1, 0, 0, server.membership)
+        blank = Seen(
+            role="follower",
+            term=0,
+            voted_for=None,
+            last_index=0,
+            truncations=-1,
+            commit_index=0,
+            last_applied=0,
+            membership=server.membership,
+        )
         self.history.servers[server.id] = server
         self.history.record(Change.between(blank, server), Seen.of(server))
 
@@ -75,7 +84,7 @@ class Checker:
         """Check a leader after an event that changed only its view of the followers."""
         if not self._by_flags[LEADING]:
             return None
-        change = Change(server, now, (), (), ())
+        change = Change(server, before=now, new_entries=(), newly_committed=(), newly_applied=())
         for invariant in self._by_flags[LEADING]:
             message = invariant.predicate(self.history, change)
             if message:
@@ -96,7 +105,8 @@ class Checker:
         return self.observe(server)
 
     def _judge(self, server: Server, before: Seen, now: Seen) -> Violation | None:
-        flags, history = _flags(before, now), self.history
+        flags = _flags(before, now)
+        history = self.history
         if flags & ROLE or now.truncations != before.truncations:
             history.proven.clear()
         invariants = self._by_flags[flags]

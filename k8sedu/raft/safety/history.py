@@ -161,7 +161,8 @@ class Change(NamedTuple):
             before.last_applied,
         ):
             return new(cls, (server, before, (), (), (), ()))
-        commit_index, last_applied = server.commit_index, server.last_applied
+        commit_index = server.commit_index
+        last_applied = server.last_applied
         committed: Sequence[Entry] = ()
         entries: Sequence[Entry] = ()
         if commit_index != before.commit_index:
@@ -187,7 +188,8 @@ class Change(NamedTuple):
     @property
     def took_office(self) -> bool:
         """Whether this event made the server leader of a term."""
-        server, before = self.server, self.before
+        server = self.server
+        before = self.before
         return server.role == "leader" and (before.role != "leader" or before.term != server.term)
 
 
@@ -242,7 +244,8 @@ class History:
         enough.
         """
         self.seen[name] = now
-        candidate, term = now.voted_for, now.term
+        candidate = now.voted_for
+        term = now.term
         if candidate is not None and (candidate != before.voted_for or term != before.term):
             known = self.ballots.get((term, name), ())
             if candidate not in known:

@@ -83,7 +83,8 @@ def election_safety(history: History, change: Change) -> str:
 
 def leader_append_only(_: History, change: Change) -> str:
     """A leader never overwrites or deletes entries in its log."""
-    server, before = change.server, change.before
+    server = change.server
+    before = change.before
     if not (server.role == before.role == "leader" and server.term == before.term):
         return ""
     if server.log.truncations == before.truncations and server.log.last_index >= before.last_index:
@@ -120,7 +121,8 @@ def leader_completeness(history: History, change: Change) -> str:
 
 
 def _lacks_committed(history: History, server: Server) -> str:
-    log, index = server.log, server.log.first_index
+    log = server.log
+    index = server.log.first_index
     while (commitment := history.committed.get(index)) is not None:
         if commitment.term < server.term and log.term_at(index) != commitment.entry.term:
             return (
@@ -183,7 +185,8 @@ def votes_consistent(history: History, change: Change) -> str:
     """A vote is never changed or forgotten within its term, and candidates count only votes that
     were granted.
     """
-    server, before = change.server, change.before
+    server = change.server
+    before = change.before
     cast = history.ballots.get((server.term, server.id), ())
     if cast and server.voted_for not in cast:
         return (
@@ -255,7 +258,8 @@ def commit_index_consistent(_: History, change: Change) -> str:
     """snapshot_index ≤ last_applied ≤ commit_index ≤ last index, and the two in the middle never
     decrease while a server is up.
     """
-    server, before = change.server, change.before
+    server = change.server
+    before = change.before
     chain = (
         server.log.snapshot_index,
         server.last_applied,
@@ -314,15 +318,15 @@ def leader_peers_consistent(history: History, change: Change) -> str:
     leader = change.server
     if leader.role != "leader":
         return ""
-    log, end, servers, proven = (
-        leader.log,
-        leader.log.last_index + 1,
-        history.servers,
-        history.proven[leader.id],
-    )
-    looked_up, term = 0, None
+    log = leader.log
+    end = leader.log.last_index + 1
+    servers = history.servers
+    proven = history.proven[leader.id]
+    looked_up = 0
+    term = None
     for name, peer in leader.progress.items():
-        index, following = peer.match_index, peer.next_index
+        index = peer.match_index
+        following = peer.next_index
         if not index < following <= end:
             return f"{leader.id} has match_index {index} and next_index {following} for {name}."
         if proven.get(name) == index:
@@ -331,7 +335,8 @@ def leader_peers_consistent(history: History, change: Change) -> str:
         if other is None or other is leader or not index or other.term > leader.term:
             continue
         if index != looked_up:  # most followers store the same entries
-            looked_up, term = index, log.term_at(index)
+            looked_up = index
+            term = log.term_at(index)
         if term and index > other.log.snapshot_index and other.log.term_at(index) != term:
             return (
                 f"{leader.id} believes that {name} stores entry {index} of term {term}, but {name}"
@@ -355,7 +360,8 @@ def _judged_by_clients(_: History, __: Change) -> str:
 
 # -- the table -------------------------------------------------------------------------------------
 
-_PAPER, _RUNWAY = "raft.pdf Figure 3", "runway-model-raft raft.model"
+_PAPER = "raft.pdf Figure 3"
+_RUNWAY = "runway-model-raft raft.model"
 
 INVARIANTS: dict[str, Invariant] = {
     invariant.name: invariant

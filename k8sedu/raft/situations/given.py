@@ -112,7 +112,8 @@ def reigns(servers: Sequence[Given]) -> dict[int, Reign]:
 
 
 def _reigns_in(server: Given) -> Iterator[tuple[int, Reign]]:
-    log, start = server.log, 0
+    log = server.log
+    start = 0
     for term, entries in groupby(log):
         end = start + len(list(entries))
         yield term, Reign(log[:start], log[:end], server)
@@ -212,7 +213,8 @@ def at_start(
 
 
 def _own_faults(server: Given) -> Iterator[Words]:
-    name, log = server.name, server.log
+    name = server.name
+    log = server.log
     if min(log, default=1) < 1:
         yield say(
             "{n} has an entry of term {t}, but the first term with a leader is 1.",
@@ -345,7 +347,8 @@ def _history_faults(voters: Sequence[Given]) -> Iterator[Words]:
 
 def _not_elected(term: int, led: dict[int, Reign], voters: Sequence[Given]) -> Iterator[Words]:
     """Yield the reason why the leader of a term cannot have had a majority of the votes."""
-    reign, needed = led[term], majority(len(voters))
+    reign = led[term]
+    needed = majority(len(voters))
     early = [server for server in voters if server.current_term < term]
     ahead = [server for server in voters if _was_ahead(server, term, led, voters)]
     known = [*early, *ahead]

@@ -77,7 +77,13 @@ def ballot(candidate: Given, servers: Sequence[Given]) -> Ballot:
         *([_after_restart(asleep, len(willing))] if len(granted) < needed <= len(willing) else []),
     )
     can_win = len(granted) >= needed and not candidate.is_down
-    return Ballot(candidate.name, _names(granted), _names(refused), can_win, reason)
+    return Ballot(
+        candidate=candidate.name,
+        granted=_names(granted),
+        refused=_names(refused),
+        can_win=can_win,
+        reason=reason,
+    )
 
 
 def _votes(candidate: Given, granted: Sequence[Given], size: int) -> Words:
@@ -170,7 +176,8 @@ def _future_leaders(servers: Sequence[Given]) -> set[Terms]:
     """Return the logs with which a server can be elected, now or after unfinished repairs."""
     starts = product(*(_before_elections(server, servers) for server in servers))
     seen = {tuple(sorted(logs)) for logs in starts}
-    waiting, leaders = sorted(seen), set()
+    waiting = sorted(seen)
+    leaders = set()
     while waiting:
         logs = waiting.pop()
         winners = _electable(logs)
@@ -205,14 +212,20 @@ def fates(servers: Sequence[Given]) -> tuple[Fate, ...]:
         holders = _holders(entry, servers)
         status: Status
         if holds(committed, entry):
-            status, reason = "committed", why_committed
+            status = "committed"
+            reason = why_committed
         elif holds(safe, entry):
-            status, reason = "safe", _why_safe(safe, servers)
+            status = "safe"
+            reason = _why_safe(safe, servers)
         elif any(holds(leader, entry) for leader in leaders):
-            status, reason = "open", _why_open(entry, servers)
+            status = "open"
+            reason = _why_open(entry, servers)
         else:
-            status, reason = "doomed", _why_doomed(holders)
-        found.append(Fate(len(entry), entry[-1], holders, status, reason))
+            status = "doomed"
+            reason = _why_doomed(holders)
+        found.append(
+            Fate(index=len(entry), term=entry[-1], holders=holders, status=status, reason=reason)
+        )
     return tuple(found)
 
 
@@ -252,7 +265,8 @@ def _why_safe(entry: Terms, servers: Sequence[Given]) -> Words:
 
 
 def _why_open(entry: Terms, servers: Sequence[Given]) -> Words:
-    holders, winners = _holders(entry, servers), _electable([server.log for server in servers])
+    holders = _holders(entry, servers)
+    winners = _electable([server.log for server in servers])
     threats = [s for s in servers if s.log in winners and not holds(s.log, entry)]
     ready = [server for server in threats if ballot(server, servers).can_win]
     stored = Words("Stored on {n}", "保存在 {n} 上")

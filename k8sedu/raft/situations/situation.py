@@ -188,7 +188,8 @@ def _alike(fate: Fate) -> tuple[Words, int]:
 
 
 def _line(fates: Sequence[Fate]) -> Words:
-    first, last = fates[0], fates[-1]
+    first = fates[0]
+    last = fates[-1]
     which = (
         Words("Entry {a}", "条目 {a}")
         if first is last

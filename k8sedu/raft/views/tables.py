@@ -81,7 +81,8 @@ def table(trace: Trace) -> pd.DataFrame:
 
 
 def _row(step: Step) -> tuple[Any, ...]:
-    detail, node = step.detail, _actor(step)
+    detail = step.detail
+    node = _actor(step)
     rest = "  ".join(f"{key}={_text(value)}" for key, value in _worth_telling(step))
     state = (
         (node["term"], node["role"], node["leader"], _last_index(node), node["commit_index"])

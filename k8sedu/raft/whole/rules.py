@@ -398,7 +398,15 @@ def _operation(call: Call) -> Operation:
     key, verb, value = call.request
     # The checker's store begins with empty strings, where this one has 0.
     answer = "" if call.answer in (0, None) else str(call.answer)
-    return Operation(call.client, key, verb, str(value), call.called, call.returned, answer)
+    return Operation(
+        call.client,
+        key,
+        verb,
+        value=str(value),
+        called=call.called,
+        answered=call.returned,
+        answer=answer,
+    )
 
 
 def _without_unheard(world: World, history: tuple[Operation, ...]) -> tuple[Operation, ...]:

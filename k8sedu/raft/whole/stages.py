@@ -162,7 +162,7 @@ def task(
         }
 
     systems = partial(groups, stage=own, sizes=sizes)
-    return Task(systems, observe, steps, seed, REASONS, scripts=scripts_of)
+    return Task(systems, observe, steps, seed, reasons=REASONS, scripts=scripts_of)
 
 
 def _check_class(server: object) -> None:

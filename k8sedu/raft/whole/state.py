@@ -90,7 +90,14 @@ class Layout(NamedTuple):
         log = _entries(tuple(_log(server)[self.placeholders :]))
         commit_index = _integer(server, "commit_index") - self.no_index
         matches = self._matches(server) if role == "leader" else {}
-        return State(term, role, vote, log, commit_index, matches)
+        return State(
+            current_term=term,
+            role=role,
+            voted_for=vote,
+            log=log,
+            commit_index=commit_index,
+            match_index=matches,
+        )
 
     def _matches(self, server: Any) -> dict[str, int]:
         matches = getattr(server, "match_index", None)
@@ -121,7 +128,13 @@ def layout_of(server: Any, *, has_log: bool) -> Layout:
         raise _wrong_value("voted_for", no_vote)
     if not has_log:
         return Layout(term_name, no_vote)
-    return Layout(term_name, no_vote, has_log, len(_log(server)), _integer(server, "commit_index"))
+    return Layout(
+        term_name,
+        no_vote,
+        has_log,
+        placeholders=len(_log(server)),
+        no_index=_integer(server, "commit_index"),
+    )
 
 
 def _variable(server: Any, name: str) -> Any:

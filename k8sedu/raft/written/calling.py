@@ -254,7 +254,8 @@ def _stopped(name: str, function: Any, error: BaseException) -> CodeError:
             "cannot be called with two arguments, server and request.",
             "不能用 server 和 request 两个参数调用。",
         )
-    owner, missing = getattr(error, "obj", None), getattr(error, "name", "")
+    owner = getattr(error, "obj", None)
+    missing = getattr(error, "name", "")
     if "set attribute" in str(error) or "has no setter" in str(error):
         return _changes_request(name)
     place = _place(function, error)

@@ -72,8 +72,8 @@ def answer(server: Server, request: Request) -> bool:
         server.name,
         server.current_term,
         server.voted_for,
-        tuple(server.log[1:]),
-        server.commit_index,
+        log=tuple(server.log[1:]),
+        commit_index=server.commit_index,
     )
     decision = decide(state, request)
     server.voted_for, server.commit_index = decision.voted_for, decision.commit_index
@@ -143,7 +143,9 @@ def mistake(state: State, request: Request, decision: Decision) -> Words | None:
 
 
 def _wrong_vote(state: State, request: VoteRequest, decision: Decision) -> Words:
-    name, candidate, term = state.name, request.candidate_id, state.current_term
+    name = state.name
+    candidate = request.candidate_id
+    term = state.current_term
     if decision.log != state.log or decision.commit_index != state.commit_index:
         field = "log" if decision.log != state.log else "commit_index"
         return Words(
@@ -191,7 +193,9 @@ def _wrong_vote(state: State, request: VoteRequest, decision: Decision) -> Words
 
 
 def _wrong_reply(state: State, request: AppendRequest) -> Words:
-    name, leader, index = state.name, request.leader_id, request.prev_log_index
+    name = state.name
+    leader = request.leader_id
+    index = request.prev_log_index
     what = Words("entries", "条目") if request.entries else Words("a heartbeat", "心跳")
     why = refusal(state, request)
     if not why:

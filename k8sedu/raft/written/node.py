@@ -92,7 +92,13 @@ class WrittenNode(Node):
 
     def _answer(self, message: Message) -> None:
         log = tuple(self.log.entries)
-        state = State(self.id, self.term, self.voted_for, log, self.commit_index)
+        state = State(
+            name=self.id,
+            current_term=self.term,
+            voted_for=self.voted_for,
+            log=log,
+            commit_index=self.commit_index,
+        )
         request = request_of(message)
         decision = self.functions.decide(state, request)
         if self.review is not None:
@@ -160,7 +166,8 @@ class WrittenHost(Host):
         review: Review | None = None,
         **settings: Any,
     ) -> None:
-        self.functions, self.review = functions, review
+        self.functions = functions
+        self.review = review
         super().__init__(name, storage, **settings)
 
     def make_node(self) -> Node:

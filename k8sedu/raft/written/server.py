@@ -51,11 +51,11 @@ def request_of(message: Message) -> Request:
         return VoteRequest(message.term, message.sender, message.index, message.log_term)
     return AppendRequest(
         message.term,
-        message.sender,
-        message.index,
-        message.log_term,
-        message.entries,
-        message.commit,
+        leader_id=message.sender,
+        prev_log_index=message.index,
+        prev_log_term=message.log_term,
+        entries=message.entries,
+        leader_commit=message.commit,
     )
 
 

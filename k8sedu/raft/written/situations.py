@@ -149,7 +149,13 @@ def _votes(own: Terms, other: Terms, votes: Sequence[str | None]) -> Iterator[Si
     last_term = max(other, default=0)
     newest = max((*own, last_term + 1))
     for term, voted_for in product((newest, newest + 1), votes):
-        state = State("n2", term, voted_for, _entries(own), min(_shared(own, other), len(own) // 2))
+        state = State(
+            name="n2",
+            current_term=term,
+            voted_for=voted_for,
+            log=_entries(own),
+            commit_index=min(_shared(own, other), len(own) // 2),
+        )
         request = VoteRequest(term, "n1", len(other), last_term)
         # After a vote for n1, only the leader of that term can have made the voter's log newer.
         if voted_for != "n1" or term in own or not refusal(state, request):
@@ -174,7 +180,9 @@ def _short_appends() -> Iterator[Situation]:
 
 def _short_commits(own: Terms, other: Terms, request: AppendRequest) -> Iterator[Situation]:
     """Yield a request with different commit indexes, and as a message of an old term."""
-    state = State("n2", request.term, None, _entries(own), 0)
+    state = State(
+        name="n2", current_term=request.term, voted_for=None, log=_entries(own), commit_index=0
+    )
     request = request._replace(leader_commit=len(other))
     yield state, request
     if not refusal(state, request):
@@ -194,15 +202,22 @@ def _long_appends() -> Iterator[Situation]:
         for before in (random.randint(0, shared), shared, random.randint(0, len(other))):
             request = _request(term, other, before, random.randint(before, len(other)))
             state = State(
-                "n2",
-                term + random.choice((0, 0, 0, 0, 0, 0, 1, 2)),
-                random.choice((None, "n1", "n2", "n3")),
-                _entries(own),
-                random.randint(0, shared),
+                name="n2",
+                current_term=term + random.choice((0, 0, 0, 0, 0, 0, 1, 2)),
+                voted_for=random.choice((None, "n1", "n2", "n3")),
+                log=_entries(own),
+                commit_index=random.randint(0, shared),
             )
             yield state, request._replace(leader_commit=random.randint(0, len(other)))
 
 
 def _request(term: int, log: Terms, before: int, end: int) -> AppendRequest:
     """Return the message with which n1 sends the entries after index `before`, up to `end`."""
-    return AppendRequest(term, "n1", before, (0, *log)[before], _entries(log)[before:end], 0)
+    return AppendRequest(
+        term,
+        leader_id="n1",
+        prev_log_index=before,
+        prev_log_term=(0, *log)[before],
+        entries=_entries(log)[before:end],
+        leader_commit=0,
+    )

@@ -372,7 +372,15 @@ class _Outline:
             part.cell, f"## {title}", "slide", *(() if part.cell in self.unposed else tags)
         )
         if situation := self.unposed.pop(part.cell, None):
-            self.cells.append(Cell(part.cell, "code", "", {"tags": [HANDOUT_ONLY]}, (situation,)))
+            self.cells.append(
+                Cell(
+                    id=part.cell,
+                    kind="code",
+                    source="",
+                    metadata={"tags": [HANDOUT_ONLY]},
+                    outputs=(situation,),
+                )
+            )
         if is_beside and (words or figure or part.kind != "solution"):
             self._add_cell(part.cell, exhibit, *tags)
             self._add_cell(part.cell, wrap("cue", prose.close_colons(words)), "column", *tags)
@@ -385,7 +393,15 @@ class _Outline:
             self.answer_pictures |= {figure.cell} if tags else set()
             if part.kind == "text" and figure.cell in self.answer_pictures:
                 tags = ("answer",)  # a later text shows it again
-            self.cells.append(Cell(figure.cell, "code", "", {"tags": tags}, (figure.output,)))
+            self.cells.append(
+                Cell(
+                    id=figure.cell,
+                    kind="code",
+                    source="",
+                    metadata={"tags": tags},
+                    outputs=(figure.output,),
+                )
+            )
             self.lines = MOST_LINES
         self._add_cell(part.cell, below)
         self._add_notes(part)

@@ -321,7 +321,9 @@ class LazyFrames(CheckedFrames):
         self, length: int, draw: Callable[[], Iterable[Frame]], last_us: int | None = None
     ) -> None:
         """Store the function without calling it."""
-        self._length, self._draw, self.last_us = length, draw, last_us
+        self._length = length
+        self._draw = draw
+        self.last_us = last_us
 
     @cached_property
     def _frames(self) -> tuple[Frame, ...]:

@@ -22,7 +22,8 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Circle, Group, Icon, Label, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit, text_width
 
-WIDTH, HEIGHT = 1280.0, 560.0
+WIDTH = 1280.0
+HEIGHT = 560.0
 SMALLEST = 24.0
 NAME = 34.0
 MOST_STEPS = 10
@@ -173,7 +174,8 @@ def tally(
     """Draw a count such as (3, 5), three out of five, as a row of dots followed by a text. The row
     is centered at `at`.
     """
-    (x, y), (count, size) = at, share
+    (x, y) = at
+    (count, size) = share
     words = both(text)
     wide = 34 * size + 16 + max(text_width(words.en, 32), text_width(words.zh, 32))
     left = x - wide / 2

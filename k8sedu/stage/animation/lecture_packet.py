@@ -19,9 +19,15 @@ from k8sedu.stage.layout.text_styles import body_text
 from k8sedu.stage.scenes.shapes import Group, Icon, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit
 
-CLIENT_X, CARD_Y, CARD_W, CARD_H = 165.0, 312.0, 290.0, 112.0
-RULES_X, RULES_W = 385.0, 500.0
-PROGRAM_X, PROGRAM_W, PROGRAM_H = 1120.0, 240.0, 112.0
+CLIENT_X = 165.0
+CARD_Y = 312.0
+CARD_W = 290.0
+CARD_H = 112.0
+RULES_X = 385.0
+RULES_W = 500.0
+PROGRAM_X = 1120.0
+PROGRAM_W = 240.0
+PROGRAM_H = 112.0
 MOST_ROWS = 4
 HEAD = 38.0
 """The length of an arrowhead."""
@@ -130,7 +136,8 @@ def rules(shown: Sequence[Rule | None], *, has_halo: bool = True) -> Iterator[Sh
 def _fitting(rule: Rule, y: float, high: float) -> Iterator[Shape]:
     own = f"rule/{rule.name}"
     yield Rect(own, RULES_X, y - high / 2, RULES_W, high, r=14, fill="orange", layer=1)
-    left, half = RULES_X + 24, 0.22 * high if rule.target else 0.0
+    left = RULES_X + 24
+    half = 0.22 * high if rule.target else 0.0
     room = RULES_W - 48
     size = 42 if high > 120 else 34
     yield body_text(
@@ -158,7 +165,8 @@ def _fitting(rule: Rule, y: float, high: float) -> Iterator[Shape]:
 
 
 def _other(rule: Rule, y: float) -> Iterator[Shape]:
-    own, is_out = f"rule/{rule.name}", rule.state == "passed"
+    own = f"rule/{rule.name}"
+    is_out = rule.state == "passed"
     yield Rect(
         own,
         RULES_X,
@@ -173,7 +181,8 @@ def _other(rule: Rule, y: float) -> Iterator[Shape]:
         layer=1,
     )
     ink = "muted" if is_out else "ink"
-    left, middle = RULES_X + 24, RULES_X + 210
+    left = RULES_X + 24
+    middle = RULES_X + 210
     yield body_text(
         f"{own}/text",
         left,
@@ -198,7 +207,8 @@ def _other(rule: Rule, y: float) -> Iterator[Shape]:
 
 def program(shown: Program, y: float, high: float = PROGRAM_H) -> Iterator[Shape]:
     """Draw a program that can answer. Its box is filled when the packet has reached it."""
-    own, ink = f"program/{shown.name}", "on:blue" if shown.is_lit else "ink"
+    own = f"program/{shown.name}"
+    ink = "on:blue" if shown.is_lit else "ink"
     stroke = "bad" if shown.is_dead else "blue"
     yield Rect(
         own,

@@ -175,7 +175,9 @@ def _captioned_steps(document: Document) -> frozenset[int]:
     routine = {
         kind for kind, count in counts.items() if count > max(8, ROUTINE_SHARE * len(frames))
     }
-    steps, ever, lately = [0], {frames[0].kind}, set[str]()
+    steps = [0]
+    ever = {frames[0].kind}
+    lately = set[str]()
     for number, frame in enumerate(frames[1:], start=1):
         if number in turns and _plain_ms(document, number - 1) > LONGEST_MOVE_MS:
             lately.clear()
@@ -219,7 +221,8 @@ def _ways(document: Document, steps: frozenset[int]) -> Iterator[int]:
         elif after.scene.axis is not None:  # a playhead must not race over routine steps
             least, most = MOVE_ON_AXIS_MS
         elif seen[after.kind] <= 8:
-            least, most = 150, 500
+            least = 150
+            most = 500
         yield round(min(max(_plain_ms(document, number - 1), least), most))
 
 

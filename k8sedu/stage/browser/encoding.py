@@ -284,7 +284,8 @@ class Encoder:
             now = _by_identity(frame.scene)
             left = [self._parts[key] for key in filterfalse(now.__contains__, shown)]
             added = [self.flat(key, now[key]) for key in filterfalse(shown.__contains__, now)]
-            old, new = _joined(left), _joined(added)
+            old = _joined(left)
+            new = _joined(added)
             total += sum(map(len, added)) - sum(map(len, left))
             present.difference_update(old)
             present.update(new)

@@ -97,7 +97,8 @@ def _stops(last_kept: list[int], film: Document, kept: int) -> list[list[int]]:
 
 
 def _patched(json: dict[str, Json], patch: dict[str, Json]) -> dict[str, Json]:
-    kept, rest = patch["kept"], patch["rest"]
+    kept = patch["kept"]
+    rest = patch["rest"]
     return {
         **rest,
         **{name: json[name][: patch["tables"][name]] + rest[name] for name in TABLES},

@@ -39,8 +39,10 @@ class Canvas:
         self, renderer: RendererBase, height: float, *, zoom: float = 1, real_text: bool = False
     ) -> None:
         """Store the settings."""
-        self._renderer, self._height = renderer, height
-        self._zoom, self._real_text = zoom, real_text
+        self._renderer = renderer
+        self._height = height
+        self._zoom = zoom
+        self._real_text = real_text
 
     def draw(self, marks: Iterable[Mark]) -> None:
         """Draw marks, the first one lowest."""
@@ -59,7 +61,8 @@ class Canvas:
         self._renderer.draw_path(self._pen(mark.style, mark.opacity), path_of(d), place, fill)
 
     def _write(self, mark: Mark) -> None:
-        style, opacity = mark.style, mark.opacity
+        style = mark.style
+        opacity = mark.opacity
         scale = style.size / EM
         x = mark.x - ANCHOR_SHARE[style.anchor] * width_of(style.runs, style.size)
         for run in style.runs:
@@ -122,7 +125,8 @@ class _Marks(Artist):
 
     def __init__(self, marks: Sequence[Mark], height: float) -> None:
         super().__init__()
-        self._marks, self._height = marks, height
+        self._marks = marks
+        self._height = height
 
     def draw(self, renderer: RendererBase) -> None:
         """Draw the marks."""

@@ -37,7 +37,8 @@ def write(pages: Pages) -> bytes:
 
 def _blocks(pages: Pages, playback: Playback) -> Iterator[bytes]:
     width = pages.options.width or WIDTH
-    size, zoom = pixels_of((pages.width, pages.height), width), width / pages.width
+    size = pixels_of((pages.width, pages.height), width)
+    zoom = width / pages.width
     palette = _Palette(pages)
     before = None
     for marks, ticks in playback.shots(PER_SECOND):

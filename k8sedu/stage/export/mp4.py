@@ -34,7 +34,8 @@ def write(pages: Pages) -> bytes:
     Raises:
         ExportError: the encoder is not installed.
     """
-    av, playback = _av(), Playback(pages)
+    av = _av()
+    playback = Playback(pages)
     # FFmpeg opens the file a second time to move the index, so it needs a real file.
     with tempfile.TemporaryDirectory(prefix="k8sedu-") as folder:
         path = Path(folder) / "animation.mp4"

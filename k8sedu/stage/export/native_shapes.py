@@ -53,7 +53,8 @@ class Drawn:
     def box(self, x: float, y: float, width: float, height: float) -> Box:
         """Return the place on the slide of a box that is relative to the mark."""
         left, top = self.origin
-        scale, mark = self.scale, self.mark
+        scale = self.scale
+        mark = self.mark
         return Box(
             left + scale * (mark.x + x), top + scale * (mark.y + y), scale * width, scale * height
         )
@@ -94,7 +95,8 @@ def _label(drawn: Drawn) -> TextBox:
         Run(run.text, size * drawn.scale, style.fill, is_bold=run.is_bold, highlight=halo)
         for run in style.runs
     )
-    left, top = -ANCHOR_SHARE[style.anchor] * width, -(BASELINE + 0.7) * size
+    left = -ANCHOR_SHARE[style.anchor] * width
+    top = -(BASELINE + 0.7) * size
     paragraph = Paragraph(runs, align=ALIGNED[style.anchor])
     return TextBox(drawn.name, drawn.box(left, top, width, 1.4 * size), (paragraph,), anchor="ctr")
 
@@ -127,8 +129,10 @@ def _freeform(drawn: Drawn) -> _Geometry:
         for name, points in segments(d)
     ]
     xs, ys = zip(*[point for _, points in parts for point in points] or [(0, 0)], strict=True)
-    left, top = min(xs), min(ys)
-    width, height = max(max(xs) - left, 0.1), max(max(ys) - top, 0.1)
+    left = min(xs)
+    top = min(ys)
+    width = max(max(xs) - left, 0.1)
+    height = max(max(ys) - top, 0.1)
     commands = "".join(
         f"<a:{name}>"
         + "".join(f'<a:pt x="{emu(x - left)}" y="{emu(y - top)}"/>' for x, y in points)

@@ -173,8 +173,16 @@ class Pages:
 
     def plain_marks(self, step: int, time_us: float | None = None) -> tuple[Mark, ...]:
         """Return `marks` before their zoom."""
-        scene, pen = self.document.frames[step].scene, self._pen(step, time_us)
-        paper = Mark("#paper", "rect", 0, 0, (self.width, self.height), Style(self.paper))
+        scene = self.document.frames[step].scene
+        pen = self._pen(step, time_us)
+        paper = Mark(
+            id="#paper",
+            kind="rect",
+            x=0,
+            y=0,
+            numbers=(self.width, self.height),
+            style=Style(self.paper),
+        )
         marks = (paper, *self._picture(scene, pen), *self._words(self._told(step), scene, pen))
         return tuple(_unique(mark for mark in marks if mark.kind != "text" or mark.text.strip()))
 
@@ -224,14 +232,17 @@ class Pages:
             yield from filter(None, (rule, *texts))
 
     def _words(self, told: int, scene: Scene, pen: Pen) -> Iterator[Mark]:
-        ink, left, size = pen.colour("ink"), self._margin, self._title_size
+        ink = pen.colour("ink")
+        left = self._margin
+        size = self._title_size
         headline = self._title_lines(told)
         for row, line in enumerate(headline):
             y = self._margin + size * (1 + LINE_HEIGHT * row)
             yield text_mark(f"#title/{row}", (left, y), (Run(line, 600),), ink, size=size)
         # The time of an animation in single steps may only count them, so it gets no clock.
         clock = pen if self.document.pace == "time" else pen._replace(time_us=0)
-        beside, small = beside_title(scene, clock), 0.75 * size
+        beside = beside_title(scene, clock)
+        small = 0.75 * size
         if headline and widest(headline[0], size, weight=600) + widest(beside, small) < self._inner:
             at = left + self._inner, self._margin + size
             yield text_mark("#beside", at, beside, pen.colour("muted"), size=small, anchor="end")

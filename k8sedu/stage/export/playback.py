@@ -68,9 +68,11 @@ class Playback:
 
     def locate(self, now_ms: float) -> tuple[int, float]:
         """Return the frame and the simulated time at a time of the video."""
-        pages, frames = self._pages, self._pages.document.frames
+        pages = self._pages
+        frames = self._pages.document.frames
         index = min(bisect_right(self._starts, now_ms), len(self._stops)) - 1
-        step, (read_ms, move_ms) = pages.first + index, self._stops[index]
+        step = pages.first + index
+        (read_ms, move_ms) = self._stops[index]
         if not move_ms:
             return step, frames[step].time_us
         share = max(0, (now_ms - self._starts[index] - read_ms) / move_ms)
@@ -95,13 +97,15 @@ class Playback:
                 advance(ticks)
 
     def _pictures(self, times: Iterable[float]) -> Iterator[tuple[tuple[Mark, ...], Zoom]]:
-        pages, frames = self._pages, self._pages.document.frames
+        pages = self._pages
+        frames = self._pages.document.frames
         glides = _Glides(self._glide_ms)
         place = self.locate(0)
         goal = pages.plain_marks(*place)
         lens = _Lens(pages.zoom_at(place[0]))
         for now_ms in times:
-            before, place = place, self.locate(now_ms)
+            before = place
+            place = self.locate(now_ms)
             if place != before:
                 goal = pages.plain_marks(*place)
             if len({frames[step].scene.axis for step, _ in (place, before)} - {None}) > 1:
@@ -163,7 +167,8 @@ class _Glides:
         """Let every mark that differs between two frames glide from where it is shown now."""
         before, after = ({mark.id: mark for mark in marks} for marks in (old, new))
         for name, mark in (before | after).items():
-            was, goal = before.get(name), after.get(name)
+            was = before.get(name)
+            goal = after.get(name)
             if was == goal or name.startswith(STEADY):
                 continue
             if was is None or was.kind != mark.kind:
@@ -188,14 +193,23 @@ class _Glides:
         return tuple(self._glided(every[name], now_ms) for name in self._order)
 
     def _glided(self, mark: Mark, now_ms: float) -> Mark:
-        glide, values = self._glides.get(mark.id), _values(mark)
+        glide = self._glides.get(mark.id)
+        values = _values(mark)
         # A mark of another kind can take over an id while its old owner fades out.
         if glide is None or len(glide.distances) != len(values):
             return mark
         left = 1 - _ease((now_ms - glide.start_ms) / self._glide_ms)
         pairs = zip(values, glide.distances, strict=True)
         x, y, *numbers, opacity = (value + left * distance for value, distance in pairs)
-        return Mark(mark.id, mark.kind, x, y, tuple(numbers), mark.style, min(max(opacity, 0), 1))
+        return Mark(
+            mark.id,
+            mark.kind,
+            x,
+            y,
+            numbers=tuple(numbers),
+            style=mark.style,
+            opacity=min(max(opacity, 0), 1),
+        )
 
 
 def _values(mark: Mark) -> tuple[float, ...]:

@@ -21,7 +21,8 @@ def write(pages: Pages) -> bytes:
             f"a PNG shows one step, but got the steps {pages.first} to {pages.last}; choose one"
             " step, or save as .pdf, .pptx or .gif"
         )
-    page, width = pages.page(pages.last), pages.options.width or WIDTH
+    page = pages.page(pages.last)
+    width = pages.options.width or WIDTH
     image = picture(page.marks, pixels_of((pages.width, pages.height), width), width / pages.width)
     about = PngInfo()
     about.add_text("Software", "k8sedu")

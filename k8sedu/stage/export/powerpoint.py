@@ -28,7 +28,9 @@ from k8sedu.stage.scenes.theme import colour
 
 SIDE, EDGE, GAP = 40, 22, 14
 """The margins of a slide at its sides and at its top and bottom, and the gap between its parts."""
-TITLE_SIZE, BESIDE_SIZE, CAPTION_SIZE = 32, 20, 24
+TITLE_SIZE = 32
+BESIDE_SIZE = 20
+CAPTION_SIZE = 24
 SHORT_CAPTION_SIZE = 30
 """For a lecture hall, if every caption then fits on one line."""
 RIM = 6
@@ -56,8 +58,10 @@ class Pictures:
         self.transition: Transition = "morph" if pages.document.pace == "step" else "fade"
         scene = film.frames[pages.first].scene
         self._scale = scale = min(room.width / full_width(scene), room.height / scene.height)
-        width, height = scale * full_width(scene), scale * scene.height
-        x, y = room.x + (room.width - width) / 2, room.y + (room.height - height) / 2
+        width = scale * full_width(scene)
+        height = scale * scene.height
+        x = room.x + (room.width - width) / 2
+        y = room.y + (room.height - height) / 2
         self._box = Box(x - RIM, y - RIM, width + 2 * RIM, height + 2 * RIM)
         margin = scale * (self._pages.width - full_width(scene)) / 2
         self._origin = x - margin, y - margin

@@ -82,7 +82,8 @@ def _document(pages: Pages, shots: Iterator[tuple[Shot, Zoom]], step: int) -> st
     lens = Track()
     tracks = tracks_of(_record_zoom(shots, lens))
     end = max(track.spans[-1][1] for track in tracks)
-    page, options = pages.page(step), pages.options
+    page = pages.page(step)
+    options = pages.options
     words = page.title if options.title else "", page.caption if options.caption else ""
     label = join_sentences([": ".join(filter(None, words)), pages.describe_state(step)])
     width = options.width or pages.width
@@ -105,7 +106,11 @@ def _record_zoom(shots: Iterator[tuple[Shot, Zoom]], lens: Track) -> Iterator[Sh
     """Yield the shots, and add their zoom to a track, as a circle with the scale as its radius."""
     tick = 0
     for (marks, ticks), (x, y, scale) in shots:
-        lens.add(Mark("#zoom", "circle", x, y, (scale,), Style()), tick, tick + ticks)
+        lens.add(
+            Mark(id="#zoom", kind="circle", x=x, y=y, numbers=(scale,), style=Style()),
+            tick,
+            tick + ticks,
+        )
         tick += ticks
         yield Shot(tuple(_drawable(marks)), ticks)
 

@@ -23,7 +23,8 @@ from k8sedu.stage.export.drawingml import CHINESE, EMU_PER_PX, SANS, SPACES, Box
 from k8sedu.stage.export.options import ExportError
 from k8sedu.stage.scenes.theme import Theme, colour
 
-WIDTH, HEIGHT = 1280, 720
+WIDTH = 1280
+HEIGHT = 720
 RELATED = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 MAIN_PART = "application/vnd.openxmlformats-officedocument.presentationml.{}.main+xml"
 ON_MASTER = {"ctrTitle": "title", "subTitle": "body", "obj": "body"}
@@ -239,7 +240,14 @@ def _choose_layouts(show: Any, path: Path | None) -> Template:
     sections = (layout for layout in layouts if _type_of(layout) == "secHead")
     opening = next(openings, content)
     content = content._replace(bodies=content.bodies[:1])
-    return Template(show, content, next(twins, content), opening, next(sections, opening), not path)
+    return Template(
+        show,
+        content,
+        two_contents=next(twins, content),
+        opening=opening,
+        section=next(sections, opening),
+        is_own=not path,
+    )
 
 
 def _type_of(layout: Layout) -> str:
@@ -269,7 +277,7 @@ def _read_layouts(master: Any) -> Iterator[Layout]:
         footer = next(iter(_read_placeholders(source, "ftr")), None)
         number = next(iter(_read_placeholders(source, "sldNum")), None)
         bodies = (*_read_placeholders(source, "subTitle"), *texts)
-        yield Layout(source, titles[0], bodies, footer, number)
+        yield Layout(source, title=titles[0], bodies=bodies, footer=footer, number=number)
 
 
 def _find_shapes(owner: Any, *types: str) -> list[Any]:

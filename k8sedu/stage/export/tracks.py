@@ -63,7 +63,8 @@ def tracks_of(shots: Iterable[Shot]) -> list[Track]:
     for marks, ticks in shots:
         is_passing = ticks == 1 and tick % COUNT_EVERY != 0
         shown = {it.id: _slowed(it, shown.get(it.id)) if is_passing else it for it in marks}
-        numbers, highest = [], -1
+        numbers = []
+        highest = -1
         for mark in shown.values():
             radius = round(mark.numbers[0], 1) if mark.kind == "arc" else 0
             name = _Name(mark.id, mark.kind, mark.style, radius)
@@ -96,8 +97,10 @@ def corners(ticks: Sequence[int], values: Sequence[Sequence[float]], tolerance: 
     >>> corners([0, 1, 2, 3], [[0], [5], [10], [10]], 0.5)
     [0, 2, 3]
     """
-    times, table = np.array(ticks), np.array(values)
-    kept, pieces = {0, len(ticks) - 1}, [(0, len(ticks) - 1)]
+    times = np.array(ticks)
+    table = np.array(values)
+    kept = {0, len(ticks) - 1}
+    pieces = [(0, len(ticks) - 1)]
     while pieces:
         first, last = pieces.pop()
         if last - first < 2:

@@ -51,14 +51,19 @@ def named_box(box: Rect, *rows: TextRow, size: float = 13) -> Iterator[Shape]:
     (210, 'end')
     """
     yield box
-    x, y, w, h = _still(box.x), _still(box.y), _still(box.w), _still(box.h)
+    x = _still(box.x)
+    y = _still(box.y)
+    w = _still(box.w)
+    h = _still(box.h)
     for row in rows:
         anchor: Anchor = "middle"
         at = x + w / 2
         if row.left is not None:
-            anchor, at = "start", x + row.left
+            anchor = "start"
+            at = x + row.left
         elif row.right is not None:
-            anchor, at = "end", x + w - row.right
+            anchor = "end"
+            at = x + w - row.right
         yield Label(
             f"{box.id}/{row.part}",
             at,

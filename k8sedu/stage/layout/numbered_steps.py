@@ -23,7 +23,8 @@ def numbered_steps(
     """Yield the title and a row for each step; the first step has the number 1."""
     yield bold_text(f"{id_}/head", 18, 24, title)
     for number, words in enumerate(steps, start=1):
-        y, is_now = 28 + row_height * number, number in current
+        y = 28 + row_height * number
+        is_now = number in current
         fill, stroke = ("accent", "accent") if is_now else ("paper", "muted")
         yield Circle(f"{id_}/{number}", 28, y, 9.5, fill=fill, stroke=stroke)
         fill = "on:accent" if is_now else "muted"

@@ -105,7 +105,8 @@ class _Drawing(Artist):
 
     def __init__(self, ax: Axes, paper: Transform) -> None:
         super().__init__()
-        self._ax, self._paper = ax, paper
+        self._ax = ax
+        self._paper = paper
         self._marks: list[tuple[Text | PathPatch, Mark]] = []
         self.set(zorder=-1, in_layout=False)
         ax.add_artist(self)

@@ -38,7 +38,9 @@ What: TypeAlias = Literal["fault", "repair", "leader", "command"]
 Kind: TypeAlias = tuple[What, Words]
 """What a kind of step is, and its label with `{}` for the actor."""
 ROLES = {"fault": "vermillion", "repair": "green", "leader": "blue", "command": "grey"}
-SIZE_PT, ROW_PT, LONGEST_PT = 9, 12, 190
+SIZE_PT = 9
+ROW_PT = 12
+LONGEST_PT = 190
 MOST_ROWS = 3
 MOST_KEY_ROWS = 5
 """In a key that would be longer, similar incidents share an entry."""

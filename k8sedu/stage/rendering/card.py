@@ -13,7 +13,8 @@ from k8sedu.stage.scenes.text_metrics import wrap
 GAP = 12.0
 """The space between the stage and the card."""
 PADDING = 18
-ROW, LINE = 23.0, 18.0
+ROW = 23.0
+LINE = 18.0
 
 
 class Card(NamedTuple):
@@ -32,19 +33,30 @@ def full_width(scene: Scene) -> float:
 
 def card_of(scene: Scene, pen: Pen, at: tuple[float, float], selected: str | None = None) -> Card:
     """Return the card of a scene whose stage has its upper left corner at `at`."""
-    x, top = at[0] + scene.width + GAP, at[1]
+    x = at[0] + scene.width + GAP
+    top = at[1]
     room = scene.card_width - 2 * PADDING
     line = pen.colour("line")
     style = Style(pen.colour("card"), line, 1, size=8)
-    frame = Mark("#card", "rect", x, top, (scene.card_width, scene.height), style)
+    frame = Mark(
+        id="#card", kind="rect", x=x, y=top, numbers=(scene.card_width, scene.height), style=style
+    )
     rows = _placed(_rows(scene, selected), pen, room, scene.height - scene.card_height)
-    left, below = x + PADDING, top + scene.card_height
+    left = x + PADDING
+    below = top + scene.card_height
     texts = tuple(
         mark
         for number, (row, y) in enumerate(rows)
         for mark in _row(f"#card/{number}", row, pen, (left, below + y), room)
     )
-    rule = Mark("#card/rule", "line", left, below, (0, 0, room, 0), Style(stroke=line, width=1))
+    rule = Mark(
+        id="#card/rule",
+        kind="line",
+        x=left,
+        y=below,
+        numbers=(0, 0, room, 0),
+        style=Style(stroke=line, width=1),
+    )
     return Card(frame, rule if rows and scene.card_height else None, texts)
 
 

@@ -50,7 +50,8 @@ def redressed(svg: str, theme: Theme) -> str:
     """
     if theme == "light" or "prefers-color-scheme" in svg:
         return svg
-    parts, last = [], 0
+    parts = []
+    last = 0
     for match in LETTERS.finditer(svg):
         begin = match.end("box") if match["box"] else match.start()
         parts += [

@@ -35,7 +35,8 @@ def _element(shape: Shape, pen: Pen) -> str:
     if not isinstance(shape, Group | Token):
         mark = mark_of(shape, pen)
         return _ELEMENTS[mark.kind](mark)
-    place, opacity = _translate(pen.at(shape.x), pen.at(shape.y)), pen.at(shape.opacity)
+    place = _translate(pen.at(shape.x), pen.at(shape.y))
+    opacity = pen.at(shape.opacity)
     if isinstance(shape, Group):
         return f'<g transform="{place}"{_opacity(opacity)}>{drawn(shape.shapes, pen)}</g>'
     parts = "".join(_token_part(part, opacity) for part in token_parts(shape, pen))

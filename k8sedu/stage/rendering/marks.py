@@ -142,7 +142,15 @@ class Mark(NamedTuple):
     def moved(self, dx: float, dy: float, opacity: float = 1.0) -> Mark:
         """Return the mark shifted, and with its opacity multiplied."""
         name, kind, x, y, numbers, style, own = self
-        return Mark(name, kind, dx + x, dy + y, numbers, style, opacity * own)
+        return Mark(
+            id=name,
+            kind=kind,
+            x=dx + x,
+            y=dy + y,
+            numbers=numbers,
+            style=style,
+            opacity=opacity * own,
+        )
 
     def enlarge(self, zoom: Zoom) -> Mark:
         """Return the mark with its place and all its lengths zoomed."""
@@ -208,26 +216,64 @@ def stacked(shapes: tuple[Shape, ...]) -> list[Shape]:
 def mark_of(shape: Shape, pen: Pen) -> Mark:
     """Return the mark of a shape that is neither a group nor a token."""
     at = pen.at
-    name, opacity = shape.id, at(shape.opacity)
+    name = shape.id
+    opacity = at(shape.opacity)
     if isinstance(shape, Label):
         return _label(shape, pen)
     if isinstance(shape, Icon):
         style = _icon_style(shape.name, shape.size, pen.colour(shape.fill))
-        return Mark(name, "icon", at(shape.x), at(shape.y), (), style, opacity)
+        return Mark(
+            id=name,
+            kind="icon",
+            x=at(shape.x),
+            y=at(shape.y),
+            numbers=(),
+            style=style,
+            opacity=opacity,
+        )
     style = _paint(shape, pen)
     if isinstance(shape, Line):
         ends = at(shape.x1), at(shape.y1), at(shape.x2), at(shape.y2)
-        return Mark(name, "line", 0, 0, ends, style._replace(arrow=shape.arrow), opacity)
+        return Mark(
+            id=name,
+            kind="line",
+            x=0,
+            y=0,
+            numbers=ends,
+            style=style._replace(arrow=shape.arrow),
+            opacity=opacity,
+        )
     assert isinstance(shape, Circle | Rect | Arc | Path), shape
-    x, y = at(shape.x), at(shape.y)
+    x = at(shape.x)
+    y = at(shape.y)
     if isinstance(shape, Circle):
-        return Mark(name, "circle", x, y, (at(shape.r),), style, opacity)
+        return Mark(
+            id=name, kind="circle", x=x, y=y, numbers=(at(shape.r),), style=style, opacity=opacity
+        )
     if isinstance(shape, Rect):
         sides = at(shape.w), at(shape.h)
-        return Mark(name, "rect", x, y, sides, style._replace(size=shape.r), opacity)
+        return Mark(
+            id=name,
+            kind="rect",
+            x=x,
+            y=y,
+            numbers=sides,
+            style=style._replace(size=shape.r),
+            opacity=opacity,
+        )
     if isinstance(shape, Arc):
-        return Mark(name, "arc", x, y, (at(shape.r), at(shape.sweep)), style, opacity)
-    return Mark(name, "path", x, y, (), style._replace(d=shape.d), opacity)
+        return Mark(
+            id=name,
+            kind="arc",
+            x=x,
+            y=y,
+            numbers=(at(shape.r), at(shape.sweep)),
+            style=style,
+            opacity=opacity,
+        )
+    return Mark(
+        id=name, kind="path", x=x, y=y, numbers=(), style=style._replace(d=shape.d), opacity=opacity
+    )
 
 
 def text_mark(
@@ -250,7 +296,8 @@ def outline_of(mark: Mark) -> Outline:
     >>> outline_of(Mark("link", "line", 0, 0, (1, 2, 3, 4), Style()))
     Outline(d='M1,2L3,4', scale=1, shift=0)
     """
-    numbers, style = mark.numbers, mark.style
+    numbers = mark.numbers
+    style = mark.style
     match mark.kind:
         case "circle":
             return Outline(arc_path(numbers[0], 1) + "Z" if numbers[0] > 0 else "")
@@ -285,7 +332,15 @@ def _label(label: Label, pen: Pen) -> Mark:
         tooltip=pen.says(label.label) if label.label else "",
     )
     y = pen.at(label.y) + BASELINE * label.size
-    return Mark(label.id, "text", pen.at(label.x), y, (), style, pen.at(label.opacity))
+    return Mark(
+        label.id,
+        kind="text",
+        x=pen.at(label.x),
+        y=y,
+        numbers=(),
+        style=style,
+        opacity=pen.at(label.opacity),
+    )
 
 
 def _icon_style(name: str, size: float, ink: str) -> Style:
@@ -299,13 +354,24 @@ def token_parts(token: Token, pen: Pen) -> Iterator[Mark]:
     """Yield the tail, the dot and the sign of a token, relative to its center and opacity."""
     if ends := _tail(token, pen):
         style = Style(stroke=pen.colour(token.stroke or token.fill), width=3)
-        yield Mark(f"{token.id}/tail", "line", 0, 0, ends, style, 0.45)
-    yield Mark(token.id, "circle", 0, 0, (token.r,), _paint(token, pen))
-    ink, size = _ink_on(token, pen), 1.2 * token.r
+        yield Mark(
+            id=f"{token.id}/tail", kind="line", x=0, y=0, numbers=ends, style=style, opacity=0.45
+        )
+    yield Mark(token.id, kind="circle", x=0, y=0, numbers=(token.r,), style=_paint(token, pen))
+    ink = _ink_on(token, pen)
+    size = 1.2 * token.r
     if token.icon:
-        yield Mark(f"{token.id}/icon", "icon", 0, 0, (), _icon_style(token.icon, size, ink))
+        yield Mark(
+            id=f"{token.id}/icon",
+            kind="icon",
+            x=0,
+            y=0,
+            numbers=(),
+            style=_icon_style(token.icon, size, ink),
+        )
     else:
-        at, runs = (0, 0.42 * token.r), (Run(token.text, 700),)
+        at = (0, 0.42 * token.r)
+        runs = (Run(token.text, 700),)
         yield text_mark(f"{token.id}/text", at, runs, ink, size=size, anchor="middle")
 
 

@@ -100,7 +100,8 @@ def balanced(lines: list[str]) -> list[str]:
     """Split a bold part that continues on the next line, so that each line has its own pair of
     `**`.
     """
-    result, is_strong = [], False
+    result = []
+    is_strong = False
     for line in lines:
         text = ("**" if is_strong else "") + line
         is_strong = text.count("**") % 2 == 1

@@ -269,7 +269,8 @@ class Explorer(Player):
         """Mark that an event is being handled, so that its consequences do not count as separate
         events.
         """
-        before, self._is_acting = self._is_acting, True
+        before = self._is_acting
+        self._is_acting = True
         try:
             yield
         finally:
@@ -389,7 +390,8 @@ class Explorer(Player):
         start = self._beginning
         self.__dict__.update(_copied(start.state))
         del self.events[start.events :]
-        self.kept, self._actions = 0, []
+        self.kept = 0
+        self._actions = []
         if self._session is not None:
             self._session.keep(())
         self.show(replace(start.film, start=start.step, plays=False))
@@ -548,10 +550,8 @@ def opens(
                 key: kwargs.pop(key) for key in sorted({"parts", "hide"} & {*kwargs})
             }
             laboratory = function(*args, **kwargs)
-            positional, named = (
-                tuple(map(plain, args)),
-                {key: plain(value) for key, value in kwargs.items()},
-            )
+            positional = tuple(map(plain, args))
+            named = {key: plain(value) for key, value in kwargs.items()}
             if _is_json([*positional, named]):
                 laboratory.opened = Recipe(name, positional, named)
             return laboratory.show_parts(**choice) if choice else laboratory

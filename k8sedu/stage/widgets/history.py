@@ -95,7 +95,8 @@ class History(Generic[Done, Run]):
         """Replace the actions and run them. If this raises an error, nothing changes."""
         run = self._live(done)
         self._past.append(self.done)
-        self.done, self.run = done, run
+        self.done = done
+        self.run = run
 
     def again(self) -> None:
         """Repeat the run with the same actions, for example after a setting has changed."""

@@ -292,7 +292,8 @@ class Player(anywidget.AnyWidget):
         """Return a player of the short film that slides show, or of the same film if there is
         none.
         """
-        film, short = self.film, self.film.lecture or self.film
+        film = self.film
+        short = self.film.lecture or self.film
         player = Player(replace(short, language=film.language or short.language, theme=film.theme))
         player.is_private = self.is_private
         return player

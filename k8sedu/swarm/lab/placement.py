@@ -26,8 +26,10 @@ class Laboratory(Explorer):
     """Four hosts, a manager, and a list of clicks."""
 
     def __init__(self, *, seed: int = 0, language: str | None = None) -> None:
-        self.seed, self.language = seed, language
-        self.strategy, self.reschedules = "spread", False
+        self.seed = seed
+        self.language = language
+        self.strategy = "spread"
+        self.reschedules = False
         self.history = History[tuple[Click, ...], Trace]((), self._run)
         for click in (Click("small"), Click("large")):
             self._click(click)

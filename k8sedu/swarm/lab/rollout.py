@@ -35,9 +35,14 @@ class RolloutLaboratory(Explorer):
     """
 
     def __init__(self, *, seed: int = 0, language: str | None = None) -> None:
-        self.seed, self.language = seed, language
-        self.parallelism, self.delay_ms, self.percent = 1, 0, 0
-        self.failure_action, self.order, self.bad = "pause", "stop-first", False
+        self.seed = seed
+        self.language = language
+        self.parallelism = 1
+        self.delay_ms = 0
+        self.percent = 0
+        self.failure_action = "pause"
+        self.order = "stop-first"
+        self.bad = False
         self._trace = self._run()
         super().__init__(replace(self.picture(), plays=False), self._act)
 
@@ -106,7 +111,8 @@ class RolloutLaboratory(Explorer):
         )
 
     def _act(self, event: Event) -> Document | None:
-        name, value = event.control, event.value
+        name = event.control
+        value = event.value
         if name == "bad":
             self.bad = bool(value)
         elif name == "order" and value in ORDERS:

@@ -17,7 +17,8 @@ from k8sedu.swarm.mode.store import Node
 OPERATORS = ("==", "!=")
 _KEY = re.compile(r"(?i)[a-z_][a-z0-9\-_.]+")
 _VALUE = re.compile(r"(?i)[a-z0-9:\-_\s.*()?+\[\]\\^$|/]+")
-NODE_LABELS, ENGINE_LABELS = "node.labels.", "engine.labels."
+NODE_LABELS = "node.labels."
+ENGINE_LABELS = "engine.labels."
 
 
 class Constraint(NamedTuple):

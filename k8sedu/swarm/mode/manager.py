@@ -99,7 +99,8 @@ class Manager:
 
     def work(self, *, now_ms: int) -> list[Change]:
         """Run all control loops once, and return the changed objects."""
-        draft, touched = self.store.copy(), dict[tuple[type, str], Change]()
+        draft = self.store.copy()
+        touched = dict[tuple[type, str], Change]()
 
         def put(changes: Iterable[Change]) -> None:
             for change in changes:
@@ -111,7 +112,8 @@ class Manager:
         put(self._nodes(draft, now_ms))
         put(self._reports(draft, now_ms))
         put(self.restarts.due(draft, now_ms=now_ms))
-        news, self.looks = self.looks, {}
+        news = self.looks
+        self.looks = {}
         for service in [
             service
             for service in draft.services.values()

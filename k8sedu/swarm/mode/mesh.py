@@ -193,7 +193,11 @@ class Mesh:
         ]
         if backend.node != node:
             outer = Packet(
-                self.nodes[node], VXLAN_PORT, self.nodes[backend.node], VXLAN_PORT, "udp"
+                source=self.nodes[node],
+                source_port=VXLAN_PORT,
+                destination=self.nodes[backend.node],
+                destination_port=VXLAN_PORT,
+                protocol="udp",
             )
             hops.append(Hop(backend.node, "VXLAN", outer, _wrapped(node, backend)))
         hops.append(Hop(backend.name, "", to_task, _arrives(backend, published)))

@@ -155,7 +155,15 @@ def _per_node(
 
 
 def _new(service: Service, task_id: str, slot: int, node: str, now_ms: int) -> Task:
-    return Task(task_id, service.name, service.version, service.spec, slot, node, since_ms=now_ms)
+    return Task(
+        task_id,
+        service=service.name,
+        version=service.version,
+        spec=service.spec,
+        slot=slot,
+        node=node,
+        since_ms=now_ms,
+    )
 
 
 def reap(store: Store) -> list[Removed]:

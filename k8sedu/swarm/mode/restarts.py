@@ -54,11 +54,11 @@ class Restarts:
         dead = task.is_over or node is None or node.status == "down"
         delay_ms = 0 if drained else service.restart.delay_ms
         fresh = Task(
-            new_id,
-            service.name,
-            service.version,
-            service.spec,
-            task.slot,
+            task_id=new_id,
+            service=service.name,
+            version=service.version,
+            spec=service.spec,
+            slot=task.slot,
             desired="ready",
             since_ms=now_ms,
         )

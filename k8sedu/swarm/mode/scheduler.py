@@ -85,7 +85,8 @@ class Round:
     """
 
     def __init__(self, store: Store, *, now_ms: int, failures: Failures | None = None) -> None:
-        self.store, self.now_ms = store, now_ms
+        self.store = store
+        self.now_ms = now_ms
         self.failures = failures or Failures()
         self.infos = {name: NodeInfo(node) for name, node in sorted(store.nodes.items())}
         for task in store.tasks.values():
@@ -124,7 +125,8 @@ class Round:
         }
 
     def _confirm(self, task: Task) -> Decision:
-        info, pipeline = self.infos.get(task.node), Pipeline(task)
+        info = self.infos.get(task.node)
+        pipeline = Pipeline(task)
         if info is None or not pipeline.passes(info):
             return Decision(
                 task._replace(message=pipeline.explain() or "no such node"),
@@ -160,7 +162,8 @@ class Group:
     def _tree(self) -> Branch:
         root = Branch()
         for info in self.round.infos.values():
-            branch, count = root, self._count(info)
+            branch = root
+            count = self._count(info)
             for preference in self.like.spec.preferences:
                 value = value_of(info.node, preference)
                 branch.tasks += count
@@ -176,7 +179,9 @@ class Group:
         """
         if not branch.next:
             return self._fill(count, branch.nodes)
-        dealt, held, full = 0, branch.tasks, list[str]()
+        dealt = 0
+        held = branch.tasks
+        full = list[str]()
         while dealt < count and len(full) < len(branch.next):
             share, more = divmod(held + count - dealt, len(branch.next) - len(full))
             for value, below in branch.next.items():
@@ -203,7 +208,9 @@ class Group:
         ordered = sorted(
             (info for info in nodes if self.pipeline.passes(info)), key=cmp_to_key(self._compare)
         )
-        full, at, dealt = list[int](), 0, 0
+        full = list[int]()
+        at = 0
+        dealt = 0
         while ordered and self.left and dealt < count and at >= 0:
             info = ordered[at % len(ordered)]
             task = self.round.assigned(self.left.pop(0), info, "scheduler assigned task to node")

@@ -94,7 +94,9 @@ class Store:
 
     def load(self, data: str) -> None:
         """Load a snapshot; an empty string means an empty store."""
-        self.services, self.tasks, self.nodes = {}, {}, {}
+        self.services = {}
+        self.tasks = {}
+        self.nodes = {}
         if data:
             self.apply(data)
 

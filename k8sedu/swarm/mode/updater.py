@@ -179,11 +179,11 @@ class Updater:
     ) -> list[Change]:
         fresh = Task(
             task_id,
-            service.name,
-            service.version,
-            service.spec,
-            place[0],
-            place[1],
+            service=service.name,
+            version=service.version,
+            spec=service.spec,
+            slot=place[0],
+            node=place[1],
             desired="ready",
             since_ms=now_ms,
         )

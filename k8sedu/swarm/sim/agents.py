@@ -54,7 +54,9 @@ class Agent:
     """One node."""
 
     def __init__(self, name: str, around: Around, rng: Random) -> None:
-        self.name, self.around, self.rng = name, around, rng
+        self.name = name
+        self.around = around
+        self.rng = rng
         self.is_up = True
         self.life = 1
         self.containers: dict[str, Container] = {}
@@ -66,7 +68,8 @@ class Agent:
 
     def call(self) -> Any:
         """Find a leader and send it heartbeats."""
-        life, known = self.life, None
+        life = self.life
+        known = None
         while self.is_up and self.life == life:
             manager = self.around.manager
             if manager is None:
@@ -114,7 +117,8 @@ class Agent:
             return
         if container.task.desired != task.desired:
             container.task = task
-            news, container.news = container.news, self.around.env.event()
+            news = container.news
+            container.news = self.around.env.event()
             news.succeed()
 
     def crash(self) -> None:
@@ -143,7 +147,8 @@ class Agent:
         """Run a container, from the acceptance of its task to its end, according to the desired
         state.
         """
-        spec, chosen = container.task.spec, self.around.chosen
+        spec = container.task.spec
+        chosen = self.around.chosen
         for state, time_ms in (("accepted", 10), ("preparing", chosen["prepare_ms"]), ("ready", 0)):
             self._say(container, state)
             if not (yield from self._stay(container, life, time_ms)):

@@ -38,7 +38,8 @@ def by_hand(
         Machine(name, Resources.of(cpu=cores, memory=f"{2 * int(cores)}Gi"))
         for name, cores in HOSTS
     ]
-    jobs, faults = list[Job](), list[str]()
+    jobs = list[Job]()
+    faults = list[str]()
     for number, click in enumerate(clicks, start=1):
         at_ms = GAP_MS * number
         if click.what in SIZES:

@@ -120,7 +120,8 @@ class World:
 
     def __init__(self, workload: Workload, recorder: Recorder, chosen: dict[str, Any]) -> None:
         self.env = simpy.Environment()
-        self.workload, self.chosen = workload, chosen
+        self.workload = workload
+        self.chosen = chosen
         self.scribe = Scribe(recorder, Cluster(workload.machines, overcommit=True), actor=MANAGER)
         self.jobs = {job.name: job for job in workload.jobs}
         self.rng: Random = stream(recorder.seed, "strategy")

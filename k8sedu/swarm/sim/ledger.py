@@ -32,7 +32,9 @@ class Ledger:
     """
 
     def __init__(self, scribe: Scribe, jobs: dict[str, Job], nodes: list[str]) -> None:
-        self.scribe, self.jobs, self.nodes = scribe, jobs, nodes
+        self.scribe = scribe
+        self.jobs = jobs
+        self.nodes = nodes
         self.names: dict[str, str] = {}
         """Task ID → the name under which the task is recorded, while the task is pending or
         running.

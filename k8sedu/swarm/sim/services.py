@@ -91,7 +91,8 @@ def settings(**more: Any) -> dict[str, Any]:
 
 def jobs_of(orders: Iterable[Order], machines: tuple[Machine, ...]) -> dict[str, Job]:
     """Return the planned services as jobs, with all possible versions."""
-    jobs, versions = dict[str, Job](), dict[str, int]()
+    jobs = dict[str, Job]()
+    versions = dict[str, int]()
     for order in orders:
         service = order.service
         if service is not None:
@@ -281,14 +282,18 @@ class World:
             return
         store = member.machine
         assert isinstance(store, Store)
-        self.leader, self.view, self.in_flight = name, store, 0
+        self.leader = name
+        self.view = store
+        self.in_flight = 0
         self.manager = Manager(store, now_ms=self.now_ms)
         self._observe([*store.services.values(), *store.tasks.values()])
         self.note("become_leader", name, {"term": term, "tasks": len(store.tasks)})
         self.kick()
 
     def _lose_leader(self, name: str, kind: str) -> None:
-        self.manager, self.leader, self.in_flight = None, "", 0
+        self.manager = None
+        self.leader = ""
+        self.in_flight = 0
         running = sum(1 for _ in self.scribe.cluster.placed())
         self.note(kind, name, {"running": running, "quorum": self.replicas.has_quorum})
 
@@ -444,7 +449,9 @@ class World:
             led = name == self.leader
             self.replicas.crash(name)
             if led:
-                self.manager, self.leader, self.in_flight = None, "", 0
+                self.manager = None
+                self.leader = ""
+                self.in_flight = 0
             self.note("manager_down", name, {"leader": led, "quorum": self.replicas.has_quorum})
             if led:
                 self._lose_leader(name, "leader_lost")

@@ -276,12 +276,14 @@ def _reigns(trace: Trace) -> Iterator[tuple[int, int, list[str], str]]:
     """Yield the periods in which the managers do not change: start, end, the managers that are up,
     and the leader.
     """
-    start_us, known = 0, _reign(trace[0].frame)
+    start_us = 0
+    known = _reign(trace[0].frame)
     for step in _pictured(trace):
         now = _reign(step.frame)
         if now != known:
             yield start_us, step.time_us, *known
-            start_us, known = step.time_us, now
+            start_us = step.time_us
+            known = now
     yield start_us, trace.duration_us, *known
 
 

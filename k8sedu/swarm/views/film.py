@@ -55,7 +55,8 @@ def film(
     whole = schedule_film(
         trace, title=title_of(trace), language=language, theme=theme, say=caption, **more
     )
-    marks, jumps = (*whole.marks, *_marks(trace)), (*whole.jumps, *_jumps(whole))
+    marks = (*whole.marks, *_marks(trace))
+    jumps = (*whole.jumps, *_jumps(whole))
     shown = drawn_upon(
         whole, trace, lambda frame: _group(frame) if frame.more.mode == "swarm" else _classic(frame)
     )
@@ -95,11 +96,14 @@ def _group(frame: Frozen) -> Iterator[Shape]:
         )
     leader = frame.more.leader
     if not frame.more.quorum:
-        text, role = Words("no majority: no new decisions", "没有多数派：不再有新决定"), "ink"
+        text = Words("no majority: no new decisions", "没有多数派：不再有新决定")
+        role = "ink"
     elif not leader:
-        text, role = Words("no leader yet", "尚无领导者"), "muted"
+        text = Words("no leader yet", "尚无领导者")
+        role = "muted"
     else:
-        text, role = Words(f"{leader} leads", f"{leader} 领导"), "muted"
+        text = Words(f"{leader} leads", f"{leader} 领导")
+        role = "muted"
     yield body_text("managers/state", 8, FOOT + 80, text, size=LETTERS, fill=role)
     yield from _unsure(frame)
 
@@ -169,13 +173,15 @@ WORDS = {
 
 
 def _classic(frame: Frozen) -> Iterator[Shape]:
-    more, title = frame.more, Words("manager", "管理者（manager）")
+    more = frame.more
+    title = Words("manager", "管理者（manager）")
     yield bold_text("managers/title", 8, FOOT - 14, title, size=LETTERS)
     look = ("tint:blue", "blue") if more.manager else ("card", "grey")
     box = Rect("manager", 8, FOOT, QUEUE_WIDTH, 48, r=8, fill=look[0], stroke=look[1], width=2)
     if not more.manager:
         yield replace(box, dashed=True)
-        x, y = 8 + QUEUE_WIDTH / 2, FOOT + 24
+        x = 8 + QUEUE_WIDTH / 2
+        y = FOOT + 24
         yield Icon("manager/cross", x, y, "cross", size=20, fill="muted", layer=2)
         below = Words("running tasks continue", "运行中的照常运行")
         yield body_text("managers/state", 8, FOOT + 66, below, size=LETTERS)

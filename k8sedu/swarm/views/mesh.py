@@ -28,16 +28,15 @@ from k8sedu.swarm.views.mesh_lecture import label_mesh, mesh_lecture
 from k8sedu.trace import Frozen
 from k8sedu.workload.views.film import ScheduleError
 
-WIDTH, HEIGHT = 904.0, 420.0
-CLIENT_Y, PORT_Y, INGRESS_Y, TASK_Y, TOP, BOTTOM, LINE_Y = (
-    30.0,
-    112.0,
-    196.0,
-    296.0,
-    100.0,
-    350.0,
-    388.0,
-)
+WIDTH = 904.0
+HEIGHT = 420.0
+CLIENT_Y = 30.0
+PORT_Y = 112.0
+INGRESS_Y = 196.0
+TASK_Y = 296.0
+TOP = 100.0
+BOTTOM = 350.0
+LINE_Y = 388.0
 ROLES = VERSION_COLORS
 LETTERS = 13.0
 STEP_US = 1_000_000
@@ -62,7 +61,9 @@ def mesh_film(
     if not requests or len(mesh.nodes) > NODES:
         met = f"got {plural(len(requests), 'request')} and {plural(len(mesh.nodes), 'node')}"
         raise ScheduleError(f"{met}, expected at least 1 request and at most {NODES} nodes")
-    running, answered, frames = mesh.copy(), dict[str, int](), list[Frame]()
+    running = mesh.copy()
+    answered = dict[str, int]()
+    frames = list[Frame]()
     routes = []
     for node, port in requests:
         route = running.request(node, port)
@@ -230,7 +231,8 @@ def _client(mesh: Mesh) -> Iterator[Shape]:
 def _network(mesh: Mesh) -> Iterator[Shape]:
     """Yield the network that connects all nodes."""
     boxes = list(_boxes(mesh).values())
-    left, right = boxes[0][0] - 8, boxes[-1][0] + boxes[-1][1] + 8
+    left = boxes[0][0] - 8
+    right = boxes[-1][0] + boxes[-1][1] + 8
     yield Rect(
         "ingress",
         left,
@@ -269,7 +271,8 @@ def _node(mesh: Mesh, name: str, x: float, width: float, *, is_up: bool) -> Iter
     label = label_mesh(mesh)[name]
     address = mesh.nodes[name]
     is_beside = widest(label, weight=600) + widest(address) + 24 <= width
-    place, opacity = (x, TOP, width, BOTTOM - TOP), 1.0 if is_up else 0.6
+    place = (x, TOP, width, BOTTOM - TOP)
+    opacity = 1.0 if is_up else 0.6
     yield from named_box(
         Rect(
             own,

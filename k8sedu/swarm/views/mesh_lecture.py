@@ -18,9 +18,12 @@ from k8sedu.stage.layout.text_styles import body_text, bold_right
 from k8sedu.stage.scenes.shapes import Rect, Shape
 from k8sedu.swarm.mode.mesh import Mesh, Route
 
-LEFT, WIDE = 385.0, 870.0
-PORT_X, PORT_W = 400.0, 170.0
-TASK_X, TASK_W = 690.0, 132.0
+LEFT = 385.0
+WIDE = 870.0
+PORT_X = 400.0
+PORT_W = 170.0
+TASK_X = 690.0
+TASK_W = 132.0
 MOST_TASKS = 3
 STEP_US = 1_000_000
 PARTS: dict[str, Role] = {
@@ -66,7 +69,8 @@ def label_mesh(mesh: Mesh) -> Labels:
 
 
 def _says(route: Route, kind: str, request: int) -> Words:
-    entered, backend = route.entered, route.backend
+    entered = route.entered
+    backend = route.backend
     if kind == "ask":
         if request:
             return Words(f"**Now a client calls {entered}.**", f"**现在客户端访问 {entered}。**")
@@ -119,7 +123,8 @@ def _picture(mesh: Mesh, route: Route, kind: str) -> Iterator[Shape]:
     ends = [("way/in", (CLIENT_X + CARD_W / 2, CARD_Y), (PORT_X - 4, y))]
     place = _task_place(mesh, route)
     if route.backend is not None and place is not None:
-        x, task_y = TASK_X + (TASK_W + 8) * place, rows[route.backend.node]
+        x = TASK_X + (TASK_W + 8) * place
+        task_y = rows[route.backend.node]
         ends.append(("way/out", (PORT_X + PORT_W, y), (x - 4, task_y)))
         if kind == "choose":
             yield halo_box("halo", (x, task_y - 27, TASK_W, 54), "blue")

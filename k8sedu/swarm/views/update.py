@@ -30,9 +30,12 @@ from k8sedu.trace import Frozen, Step, Trace
 from k8sedu.trace.view_options import takes
 from k8sedu.workload.views.film import ScheduleError
 
-WIDTH, HEIGHT = 904.0, 420.0
-LEFT, TOP = 98.0, 58.0
-ROWS, COLUMNS = 12, 3
+WIDTH = 904.0
+HEIGHT = 420.0
+LEFT = 98.0
+TOP = 58.0
+ROWS = 12
+COLUMNS = 3
 PANEL = 640.0
 LETTERS = 12.0
 ROLES = VERSION_COLORS
@@ -298,7 +301,8 @@ def pill(task_id: str, task: Frozen, frame: Frozen) -> Pill:
 
 
 def _pill(drawn: Pill, x: float, y: float, w: float, h: float) -> Iterator[Shape]:
-    grey, own = drawn.role == "grey", f"task/{drawn.task_id}"
+    grey = drawn.role == "grey"
+    own = f"task/{drawn.task_id}"
     box = Rect(
         own,
         x,
@@ -363,7 +367,8 @@ def _bar(
     """Yield the running tasks as a bar in the colors of their versions; the outline shows the
     desired number.
     """
-    x, width = PANEL + 16, WIDTH - PANEL - 40
+    x = PANEL + 16
+    width = WIDTH - PANEL - 40
     desired = max(
         service.replicas if service.mode == "replicated" else len({task.node for _, task in tasks}),
         1,
@@ -375,7 +380,8 @@ def _bar(
     yield muted_text("panel/serve", x, 102, Words("running tasks", "运行中的任务"))
     yield bold_right("panel/serve/count", x + width, 102, f"{sum(running.values())}/{desired}")
     yield Rect("panel/bar", x, 116, width, 22, r=4, fill="paper", stroke="line")
-    unit, left = width / max(desired, sum(running.values())), x
+    unit = width / max(desired, sum(running.values()))
+    left = x
     for version, count in running.items():
         yield Rect(
             f"panel/bar/{version}", left, 116, unit * count, 22, r=0, fill=_role(version), layer=1

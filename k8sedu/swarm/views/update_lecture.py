@@ -33,7 +33,8 @@ from k8sedu.workload.views.scene import label_machines
 
 ROLES = VERSION_COLORS
 MOST_SLOTS = 10
-TOP, HIGH = 100.0, 240.0
+TOP = 100.0
+HIGH = 240.0
 Slot = tuple[int, str]
 STATUS = {
     "updating": Words("**The update begins,** slot by slot.", "**更新开始，**一个槽位接一个。"),
@@ -191,7 +192,8 @@ def _task(own: str, task: Frozen, x: float, wide: float) -> Iterator[Shape]:
     """Draw a slot's newest task with its version. The box is filled if the task is running;
     otherwise, it has a dashed outline.
     """
-    is_running, has_failed = task.state == "running", task.state in {"failed", "rejected"}
+    is_running = task.state == "running"
+    has_failed = task.state in {"failed", "rejected"}
     role = "vermillion" if has_failed else _role(task)
     ink = f"on:{role}" if is_running else "ink"
     yield Rect(

@@ -44,7 +44,8 @@ class AnyWidget(traitlets.HasTraits):
     @contextmanager
     def hold_sync(self) -> Iterator[None]:
         """Send all changes of this block together, at its end."""
-        tell, held = self.tell, dict[str, Any]()
+        tell = self.tell
+        held = dict[str, Any]()
 
         def hold(kind: str, content: dict[str, Any]) -> None:
             if kind == "state":

@@ -28,7 +28,8 @@ from k8sedu.loading.library import LIBRARY, TEACHING_TOOLS
 from k8sedu.web.live.bytecode import archive, compiled, replaced, unpacked, without_comments
 from k8sedu.web.live.pyodide import FILES, pyodide
 
-NAME, KUBE = "python.js", "python-kube.js"
+NAME = "python.js"
+KUBE = "python-kube.js"
 ONLY_KUBE = re.compile(r"(numpy|yaml|k8sedu/borg|k8sedu/cli|k8sedu/kube)/")
 """Matches the files that belong in the second script, `python-kube.js`."""
 USES_KUBE = re.compile(

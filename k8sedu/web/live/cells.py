@@ -27,7 +27,8 @@ from k8sedu.loading.lazy import public_names
 from k8sedu.markup.needed import free_names, lines_for
 from k8sedu.web.live.limits import FILES, JUPYTER, MODULES, CellError, cannot
 
-CELL, LESSON = "<cell>", "<lesson>"
+CELL = "<cell>"
+LESSON = "<lesson>"
 EVERY_S = 0.1
 """Interval at which printed text is sent to the page."""
 MOST = 100_000
@@ -213,7 +214,10 @@ class Printed(io.TextIOBase):
 
     def __init__(self, show: Show) -> None:
         """Start without any text."""
-        self.show, self.waiting, self.length, self.given_s = show, "", 0, 0.0
+        self.show = show
+        self.waiting = ""
+        self.length = 0
+        self.given_s = 0.0
 
     def write(self, text: str) -> int:
         """Add printed text.

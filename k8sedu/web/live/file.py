@@ -58,7 +58,8 @@ def live_page(laboratory: Explorer, *, pyodide_folder: Path | None = None) -> st
             " `save` writes an animation"
         )
     film = film.replace(LIVE, f'{LIVE} data-step="{laboratory.step}"', 1)
-    spoken, title = laboratory.film.language or language(), laboratory.film.title
+    spoken = laboratory.film.language or language()
+    title = laboratory.film.title
     title = in_language(title, spoken)
     code = cell(example_for(json.loads(shown.recipe)[0]))
     page = whole(

@@ -54,7 +54,8 @@ def contents_of(
     for number, (cell, unready, remarks) in enumerate(drafts, start=1):
         results = []
         for one in unready:
-            html, reasons = one.html, list[str]()
+            html = one.html
+            reasons = list[str]()
             if one.kind in AUTHORS_OWN:
                 html, reasons = collected(next(finished), language)
             remarks.extend(f"cell {cell.id!r} (number {number}): {why}" for why in reasons)
@@ -76,13 +77,15 @@ def _draft(cell: Cell, folder: Path, theme: str) -> Content:
     """Return a cell whose formulas and diagrams are only marked."""
     if cell.kind == "markdown":
         prose = Prose(folder, cell.attachments)
-        results, unnamed = [Shown("prose", prose.html(cell.source))], prose.unnamed
+        results = [Shown("prose", prose.html(cell.source))]
+        unnamed = prose.unnamed
     elif cell.kind == "code":
         files = Files(folder)
         results = [_embedded(one, files) for one in _outputs(cell, theme)]
         unnamed = files.unnamed
     else:
-        results, unnamed = [Shown("missing", remark(RAW) if cell.source.strip() else "")], []
+        results = [Shown("missing", remark(RAW) if cell.source.strip() else "")]
+        unnamed = []
     remarks = [
         f"cell {cell.id!r}: the picture {url[:80]} has no alternative text" for url in unnamed
     ]

@@ -37,7 +37,8 @@ releases wrote its summary as `alt`.
 
 WIDGET = "application/vnd.jupyter.widget-view+json"
 FILM = 'class="k8sedu-film"'
-CARD, FOLD = 'class="k8sedu-card-place"', 'class="k8sedu-fold"'
+CARD = 'class="k8sedu-card-place"'
+FOLD = 'class="k8sedu-fold"'
 
 BOTH_PAPERS = re.compile(
     r'<div class="k8sedu-on-light">(?P<light><svg.*?</svg>)\s*</div>\s*<div'

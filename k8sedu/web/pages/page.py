@@ -65,7 +65,8 @@ def page_of(
     branding: Branding | None = None,
 ) -> tuple[str, list[str]]:
     """Return a notebook with outputs as HTML, and remarks for its author."""
-    around, language = around or Surroundings(), language or notebook.language
+    around = around or Surroundings()
+    language = language or notebook.language
     contents = contents_of(notebook, theme="auto", language=language, left_out=(*LEFT_OUT, "notes"))
     remarks = [remark for content in contents for remark in content.remarks]
     contents = [content for content in contents if content.cell.kind in {"markdown", "code"}]

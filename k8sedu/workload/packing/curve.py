@@ -131,7 +131,8 @@ class Experiment:
     """
 
     def __init__(self, workload: Workload, more: Mapping[str, Callable[[], Policy]] = {}) -> None:
-        self.workload, self.more = workload, more
+        self.workload = workload
+        self.more = more
         if not workload.jobs:
             raise PackingError("there are no Pods to pack")
         machines = Machines(workload.machines)
@@ -259,5 +260,6 @@ def wanted_gpus(kinds: Kinds, kind: int) -> str:
     """Return the number of GPUs that a kind requests as a string: "none", "part", "1", "2", and so
     on.
     """
-    count, per_gpu = int(kinds.gpus[kind]), int(kinds.each[kind])
+    count = int(kinds.gpus[kind])
+    per_gpu = int(kinds.each[kind])
     return "none" if not count else str(count) if per_gpu == GPU else "part"

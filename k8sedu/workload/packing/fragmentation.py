@@ -59,7 +59,9 @@ def typical_pods(kinds: Kinds, kind_of: Ints, *, threshold: float = THRESHOLD) -
         counts[key] = counts.get(key, 0) + int(count)
         first.setdefault(key, kind)
     ranked = sorted(counts, key=lambda key: (counts[key], key), reverse=True)
-    chosen, so_far, wanted = [], 0, threshold * len(kind_of)
+    chosen = []
+    so_far = 0
+    wanted = threshold * len(kind_of)
     for key in ranked:
         if so_far >= wanted:
             break
@@ -67,11 +69,11 @@ def typical_pods(kinds: Kinds, kind_of: Ints, *, threshold: float = THRESHOLD) -
         so_far += counts[key]
     places = [first[key] for key in chosen]
     return TypicalPods(
-        kinds.cpu[places],
-        kinds.gpus[places],
-        kinds.each[places],
-        np.array([counts[key] for key in chosen]),
-        kinds.may_run[places],
+        cpu=kinds.cpu[places],
+        gpus=kinds.gpus[places],
+        each=kinds.each[places],
+        pods=np.array([counts[key] for key in chosen]),
+        may_run=kinds.may_run[places],
     )
 
 
@@ -172,10 +174,8 @@ class GradientDescent(FirstBest):
         )
         gained = (before - after) / int(self.usual.pods.sum()) / GPU
         scores = (100 / (1 + np.exp(-gained))).astype(np.int64)
-        points, gpus = (
-            np.full(len(kinds.cpu), OUT, dtype=np.int64),
-            np.zeros(len(kinds.cpu), dtype=np.int64),
-        )
+        points = np.full(len(kinds.cpu), OUT, dtype=np.int64)
+        gpus = np.zeros(len(kinds.cpu), dtype=np.int64)
         order = np.lexsort(
             (-ways.gpu, scores)
         )  # the last write wins: the highest score, and among equals the first GPU
@@ -200,7 +200,8 @@ def _ways(free: Ints, kinds: Kinds, has_room: Bools) -> _Ways:
         sorted({int(amount): place for place, amount in reversed(list(enumerate(free)))}.values())
     )
     part = (kinds.each > 0) & (kinds.each < GPU)
-    whole, sharing = np.flatnonzero(has_room & ~part), np.flatnonzero(has_room & part)
+    whole = np.flatnonzero(has_room & ~part)
+    sharing = np.flatnonzero(has_room & part)
     row, column = np.nonzero(free[firsts] >= kinds.each[sharing][:, None])
     return _Ways(
         np.concatenate((whole, sharing[row])),
@@ -214,8 +215,10 @@ def _after(now: States, free: Ints, kinds: Kinds, ways: _Ways, usual: TypicalPod
     """
     per_gpu = kinds.each[ways.kind]
     part = ((per_gpu > 0) & (per_gpu < GPU))[:, None]
-    had, has = free[ways.gpu][:, None], (free[ways.gpu] - per_gpu)[:, None]
-    was_able, is_able = had >= usual.each, has >= usual.each
+    had = free[ways.gpu][:, None]
+    has = (free[ways.gpu] - per_gpu)[:, None]
+    was_able = had >= usual.each
+    is_able = has >= usual.each
     gone = np.where(part, was_able.astype(np.int64) - is_able, kinds.gpus[ways.kind][:, None])
     newly_lost = np.where(part, np.where(is_able, 0, has) - np.where(was_able, 0, had), 0)
     return States(

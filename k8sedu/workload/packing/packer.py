@@ -39,7 +39,9 @@ class Packer:
     """
 
     def __init__(self, machines: Machines, kinds: Kinds, policy: Policy) -> None:
-        self.machines, self.kinds, self.policy = machines, kinds, policy
+        self.machines = machines
+        self.kinds = kinds
+        self.policy = policy
         self.points: NDArray[np.int16] = np.full(
             (len(kinds.cpu), len(machines.names)), OUT, dtype=np.int16
         )
@@ -88,7 +90,8 @@ class Packer:
         )
 
     def _take(self, place: int, kind: int) -> None:
-        machines, kinds = self.machines, self.kinds
+        machines = self.machines
+        kinds = self.kinds
         count, per_gpu = kinds.gpu_requests[kinds.wish[kind]]
         if per_gpu == GPU:
             whole = [

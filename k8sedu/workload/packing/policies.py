@@ -127,7 +127,8 @@ class GpuPacking(FirstBest):
         """Return more than 90 points for a shared GPU, less than 50 for free GPUs of a machine in
         use, and at most 33 for an unused machine.
         """
-        free, count = machines.gpu[place], int(machines.gpus[place])
+        free = machines.gpu[place]
+        count = int(machines.gpus[place])
         if np.count_nonzero(free == GPU) == count:
             points = np.full(len(kinds.cpu), max(33 - count, count), dtype=np.int64)
         else:

@@ -86,14 +86,13 @@ def allocation_chart(
 
 def _curve(ax: Axes, mean_curve: Mean, theme: Theme) -> tuple[float, float]:
     shade = colour(shade_of(mean_curve.policy), theme)
-    xs, ys = list(mean_curve.allocation), list(mean_curve.allocation.values())
+    xs = list(mean_curve.allocation)
+    ys = list(mean_curve.allocation.values())
     ax.plot(xs, ys, color=shade)
     if mean_curve.runs > 1:
         spread = [mean_curve.deviation[x] for x in xs]
-        below, above = (
-            [y - d for y, d in zip(ys, spread, strict=True)],
-            [y + d for y, d in zip(ys, spread, strict=True)],
-        )
+        below = [y - d for y, d in zip(ys, spread, strict=True)]
+        above = [y + d for y, d in zip(ys, spread, strict=True)]
         ax.fill_between(xs, below, above, color=shade, alpha=0.18, linewidth=0)
     return xs[-1], ys[-1]
 

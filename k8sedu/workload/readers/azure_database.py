@@ -178,17 +178,16 @@ def _job(
     types: dict[int, Resources | None], once: UniqueNames, elsewhere: list[int]
 ) -> Callable[[dict[str, Any]], Job | None]:
     def make(row: dict[str, Any]) -> Job | None:
-        number, priority = whole(row, "vmTypeId"), whole(row, "priority")
+        number = whole(row, "vmTypeId")
+        priority = whole(row, "priority")
         if number not in types:
             raise BadValueError("vmTypeId", str(number), "a type listed in the table vmType")
         if priority > 1:
             raise BadValueError("priority", str(priority), "0 (high) or 1 (low)")
         arrival_ms, duration_ms = _times(row)
-        name, user, size = (
-            f"vm-{once(str(whole(row, 'vmId')))}",
-            f"tenant-{whole(row, 'tenantId')}",
-            types[number],
-        )
+        name = f"vm-{once(str(whole(row, 'vmId')))}"
+        user = f"tenant-{whole(row, 'tenantId')}"
+        size = types[number]
         if size is None:
             elsewhere.append(number)
             return None
@@ -205,7 +204,8 @@ def _job(
 
 
 def _times(row: dict[str, Any]) -> tuple[int, int | None]:
-    start, end = row["starttime"], row["endtime"]
+    start = row["starttime"]
+    end = row["endtime"]
     if not isinstance(start, int | float):
         raise BadValueError("starttime", shown(start), "a number of days")
     if end is not None and (not isinstance(end, int | float) or end < start or end < 0):

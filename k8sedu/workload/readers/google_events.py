@@ -116,7 +116,8 @@ def _joined(lines: Iterable[str]) -> Iterator[tuple[int, str]]:
     the closing brace that is indented like its opening brace.
     """
     begun: list[str] = []
-    closing, first = "", 0
+    closing = ""
+    first = 0
     for number, line in enumerate(lines, 1):
         is_end = line.rstrip().removesuffix(",") == closing
         if (
@@ -130,7 +131,9 @@ def _joined(lines: Iterable[str]) -> Iterator[tuple[int, str]]:
                 yield first, "".join(begun)
                 begun = []
         elif line.strip() == "{":
-            begun, closing, first = [line], line.rstrip()[:-1] + "}", number
+            begun = [line]
+            closing = line.rstrip()[:-1] + "}"
+            first = number
         else:
             yield number, line
     if begun:
@@ -154,23 +157,26 @@ def _object(text: str) -> Any:
 
 def _event(row: dict[str, Any], largest: Resources) -> Event:
     if "instance_index" in row:
-        of, number = "instance", whole(row, "collection_id")
+        of = "instance"
+        number = whole(row, "collection_id")
     elif "collection_id" in row:
-        of, number = "collection", whole(row, "collection_id")
+        of = "collection"
+        number = whole(row, "collection_id")
     elif "machine_id" in row:
-        of, number = "machine", whole(row, "machine_id")
+        of = "machine"
+        number = whole(row, "machine_id")
     else:
         raise BadValueError("collection_id", "nothing", "a number, or a machine_id")
     kind = _kind(row, MACHINE_EVENTS if of == "machine" else EVENTS)
     sizes = "capacity" if of == "machine" else "resource_request"
     return Event(
         of,
-        whole(row, "time"),
-        kind,
-        number,
-        whole(row, "instance_index", empty=0),
-        row,
-        _sizes(row, sizes, largest),
+        time_us=whole(row, "time"),
+        kind=kind,
+        number=number,
+        task=whole(row, "instance_index", empty=0),
+        fields=row,
+        request=_sizes(row, sizes, largest),
     )
 
 

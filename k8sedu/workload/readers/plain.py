@@ -99,7 +99,8 @@ def parse(lines: Iterable[str], *, where: str = "workload") -> Reading:
         WorkloadError: no machine is valid.
     """
     sieve = RowCollector()
-    names, once = UniqueNames("NAME"), UniqueNames("NAME")
+    names = UniqueNames("NAME")
+    once = UniqueNames("NAME")
     machines: list[Machine] = []
     jobs: list[Job] = []
     faults: list[str] = []
@@ -209,7 +210,8 @@ def _line(text: str) -> Line:
     if form == "at":
         return Line(form, (), {}, text)
     plain = 2 if form == "machines" else 1
-    words, pairs = rest[:plain], dict[str, str]()
+    words = rest[:plain]
+    pairs = dict[str, str]()
     if len(words) < plain or any("=" in word for word in words):
         raise BadValueError("NAME", "nothing", FORMS[form])
     for pair in rest[plain:]:

@@ -97,9 +97,12 @@ def used_over_time(trace: Trace, resource: str) -> list[tuple[int, float]]:
 
 
 def _sum_requests(trace: Trace, steps: Iterable[Step], resource: str) -> list[tuple[int, float]]:
-    jobs, machines = trace.parameters.jobs, trace.parameters.machines
+    jobs = trace.parameters.jobs
+    machines = trace.parameters.machines
     whole = sum(machine.capacity.get(resource, 0) for machine in machines.values()) or 1
-    used, running, points = 0, set[str](), [(0, 0.0)]
+    used = 0
+    running = set[str]()
+    points = [(0, 0.0)]
     for step in steps:
         task = step.detail.get("task", "")
         name = step.detail.get("pod", task)
@@ -168,7 +171,9 @@ def waits(trace: Trace, priority: int | None = None) -> tuple[list[float], int]:
     """Return the sorted waits until the first placement, in milliseconds, and the number of all
     tasks.
     """
-    jobs, submitted, first = trace.parameters.jobs, dict[str, int](), dict[str, float]()
+    jobs = trace.parameters.jobs
+    submitted = dict[str, int]()
+    first = dict[str, float]()
     for step in trace:
         if step.kind == "submit":
             submitted[step.detail.job] = step.detail.get("arrived_us", step.time_us)

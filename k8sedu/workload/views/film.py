@@ -90,7 +90,9 @@ def _frames(
     steps: Sequence[Step], named: Mapping[str, str], say: Callable[[Step], Words]
 ) -> Iterator[Frame]:
     """Draw a frame for each step; every block keeps its place until its task leaves."""
-    following, before, drawn = Places(), dict[str, Columns](), Drawn()
+    following = Places()
+    before = dict[str, Columns]()
+    drawn = Drawn()
     story = choose_run_steps(steps, say)
     keys = {point.place for point in story}
     tasks = {task for step in steps for task in step.expect_frame().tasks}
@@ -108,7 +110,12 @@ def _frames(
                 labels=labels,
             )
             yield Frame(
-                step.time_us, step.kind, step.actor, scene, step.index + 1, is_key=place in keys
+                step.time_us,
+                step.kind,
+                step.actor,
+                scene,
+                reached=step.index + 1,
+                is_key=place in keys,
             )
             before = dict(places)
 
@@ -117,7 +124,8 @@ def _ghost(step: Step, before: Mapping[str, Columns]) -> Ghost | None:
     """Return the task that this step removed, and the place of the task's blocks."""
     if step.kind not in GONE or step.detail.machine not in before:
         return None
-    task, columns = step.detail.task, before[step.detail.machine]
+    task = step.detail.task
+    columns = before[step.detail.machine]
     spans = {key: column[task] for key, column in columns.items() if task in column}
     return (
         Ghost(task, step.detail.machine, spans, icon=GONE[step.kind])

@@ -30,9 +30,14 @@ from k8sedu.workload.views.points import (
 from k8sedu.workload.views.scene import label_machines
 from k8sedu.workload.views.task_labels import label_replicas
 
-LEFT, RIGHT, TOP, BOTTOM = 250.0, 1250.0, 24.0, 540.0
-IN_ROW, MOST = 5, 10
-LINE, HEAD = 36.0, 44.0
+LEFT = 250.0
+RIGHT = 1250.0
+TOP = 24.0
+BOTTOM = 540.0
+IN_ROW = 5
+MOST = 10
+LINE = 36.0
+HEAD = 44.0
 JOB_ROOM = 130.0
 """The width of a job's label, which shares the narrowest block with a count."""
 
@@ -70,7 +75,8 @@ def _picture(step: Step, colours: Mapping[str, str], labels: Labels) -> Iterator
     shown = names[:MOST]
     rows = 1 if len(shown) <= IN_ROW else 2
     columns = -(-len(shown) // rows) if shown else 1
-    w, h = (RIGHT - LEFT) / columns, (BOTTOM - TOP) / rows
+    w = (RIGHT - LEFT) / columns
+    h = (BOTTOM - TOP) / rows
     for number, name in enumerate(shown):
         row, column = divmod(number, columns)
         box = (LEFT + column * w + 8, TOP + row * h + 4, w - 16, h - 20)

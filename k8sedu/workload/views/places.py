@@ -93,7 +93,8 @@ def _hole(column: Mapping[str, Span], size: int, whole: int) -> int | None:
 
 def _pushed_together(column: Mapping[str, Span]) -> dict[str, Span]:
     """Move the blocks of a column together, so that no gaps remain, and keep their order."""
-    packed, start = dict[str, Span](), 0
+    packed = dict[str, Span]()
+    start = 0
     for task, span in sorted(column.items(), key=lambda entry: entry[1].start):
         packed[task] = Span(start, span.size)
         start += span.size

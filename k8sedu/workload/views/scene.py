@@ -31,11 +31,13 @@ from k8sedu.workload.views.places import Columns, Places, Span
 from k8sedu.workload.views.reasons import short_reason
 from k8sedu.workload.views.task_labels import label_replicas
 
-WIDTH, HEIGHT = 904.0, 460.0
+WIDTH = 904.0
+HEIGHT = 460.0
 QUEUE_WIDTH = 150.0
 QUEUE_ROW = 27.0
 QUEUE_ROWS = 14
-LEFT, TOP = 176.0, 34.0
+LEFT = 176.0
+TOP = 34.0
 GAP = 12.0
 LETTERS = 14.0
 MACHINES = 24
@@ -102,7 +104,8 @@ def schedule_scene(
     names = list(frame.machines)
     boxes = machine_boxes(names[:MACHINES])
     places = Places().follow(frame) if places is None else places
-    drawn, next_task = drawn or Drawn(), frame.verdicts and frame.verdicts.task
+    drawn = drawn or Drawn()
+    next_task = frame.verdicts and frame.verdicts.task
     queue = frame.queue, next_task, [frame.tasks[task] for task in frame.queue[:QUEUE_ROWS]]
     shapes = [
         *drawn.part("", queue, _queue(frame, colours, labels)),
@@ -189,7 +192,8 @@ def _queue(frame: Frozen, colours: Mapping[str, str], labels: Labels) -> Iterato
     """
     for place, task in enumerate(frame.queue[:QUEUE_ROWS]):
         entry = frame.tasks[task]
-        role, is_next = colours[entry.job], frame.verdicts and frame.verdicts.task == task
+        role = colours[entry.job]
+        is_next = frame.verdicts and frame.verdicts.task == task
         box = Rect(
             f"task/{task}",
             8,
@@ -212,7 +216,8 @@ def _queue(frame: Frozen, colours: Mapping[str, str], labels: Labels) -> Iterato
         )
     hidden = len(frame.queue) - QUEUE_ROWS
     if hidden > 0:
-        text, y = Words(f"and {hidden} more", f"还有 {hidden} 个"), TOP + QUEUE_ROW * QUEUE_ROWS + 8
+        text = Words(f"and {hidden} more", f"还有 {hidden} 个")
+        y = TOP + QUEUE_ROW * QUEUE_ROWS + 8
         yield muted_text("queue/more", 16, y, text, size=LETTERS)
 
 
@@ -251,7 +256,8 @@ def _machine(
     *,
     labels: Labels,
 ) -> Iterator[Shape]:
-    machine, own = frame.machines[name], f"machine/{name}"
+    machine = frame.machines[name]
+    own = f"machine/{name}"
     reason, score, chosen = _verdict(name, frame)
     rect = Rect(
         own,
@@ -343,7 +349,8 @@ def _columns(
             f"machine/{name}/{key}/column", *column, r=3, fill="paper", stroke="line", layer=1
         )
         for task in machine.tasks:
-            entry, place = frame.tasks[task], _place(columns[key][task], column, machine, key)
+            entry = frame.tasks[task]
+            place = _place(columns[key][task], column, machine, key)
             id_ = f"task/{task}" if number == 0 else f"task/{task}/{key}"
             if place.h > 0:
                 yield _block(id_, task, entry, place, role=colours[entry.job], dimmed=dimmed)

@@ -185,7 +185,8 @@ def packing_chart(
 
 def _row_of_bars(ax: Axes, number: int, shares: Sequence[float], role: str, theme: Theme) -> None:
     places = range(len(shares))
-    bottom, rim = number * PITCH, colour("line", theme)
+    bottom = number * PITCH
+    rim = colour("line", theme)
     ax.bar(
         places,
         [1] * len(shares),
@@ -216,7 +217,8 @@ def half_full_us(runs: Mapping[str, Trace], resource: str = "cpu") -> int:
     instants = [end_us * number // INSTANTS for number in range(INSTANTS + 1)]
     means = [0.0] * len(instants)
     for trace in runs.values():
-        points, place = used_over_time(trace, resource), 0
+        points = used_over_time(trace, resource)
+        place = 0
         for number, instant in enumerate(instants):
             while place + 1 < len(points) and points[place + 1][0] <= instant:
                 place += 1
@@ -231,7 +233,8 @@ def machine_shares(trace: Trace, at_us: int, resource: str) -> Iterator[float]:
     """Return the requested share of each machine's resource at one moment; machines without that
     resource are left out.
     """
-    jobs, machines = trace.parameters.jobs, trace.parameters.machines
+    jobs = trace.parameters.jobs
+    machines = trace.parameters.machines
     where: dict[str, str] = {}
     for step in trace:
         if step.time_us > at_us:

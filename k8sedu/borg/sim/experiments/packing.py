@@ -83,7 +83,8 @@ def pack(
     200
     """
     cell = Cell(machines)
-    scorer, (_, switches, weights) = SCORERS[policy.scorer], policy
+    scorer = SCORERS[policy.scorer]
+    (_, switches, weights) = policy
     scheduler = Scheduler(
         cell, rng=stream(seed, "scheduler"), scorer=scorer, weights=weights, switches=switches
     )
@@ -129,9 +130,11 @@ def compact(
     """
     softened = [_soften(job, len(machines)) for job in jobs]
     order = _shuffled(machines, seed)
-    low, high = 0, len(machines)
+    low = 0
+    high = len(machines)
     while not fits(order[:high], softened, seed=seed, policy=policy, usage=usage):
-        low, high = high, 2 * high
+        low = high
+        high = 2 * high
         if high > COPIES * len(machines):
             met = (
                 f"{plural(len(jobs), 'job does', 'jobs do')} not fit into {COPIES} copies of their"
@@ -152,7 +155,8 @@ def compact(
 
 def _shuffled(machines: Sequence[Machine], seed: int) -> list[Machine]:
     """Return the machines in random order, followed by copies in different orders."""
-    rng, order = stream(seed, "order"), list[Machine]()
+    rng = stream(seed, "order")
+    order = list[Machine]()
     for copy in range(COPIES):
         block = [
             machine if not copy else machine._replace(name=f"{machine.name}-{copy}")

@@ -35,7 +35,8 @@ CHURN = 0.02
 
 def settings(enough: int = ALL_ON.enough) -> dict[str, Switches]:
     """Return the settings to compare: all off, only one on, only one off, all on."""
-    off, on = ALL_OFF._replace(enough=enough), ALL_ON._replace(enough=enough)
+    off = ALL_OFF._replace(enough=enough)
+    on = ALL_ON._replace(enough=enough)
     only = {f"only {_words(idea)}": off._replace(**{idea: True}) for idea in IDEAS}
     without = {f"without {_words(idea)}": on._replace(**{idea: False}) for idea in IDEAS}
     return {"all off": off, **only, **without, "all on": on}
@@ -69,17 +70,13 @@ def _count(
 ) -> list[tuple[int, int, int, float]]:
     chosen, passes, assumptions = job
     made = make_cell(stream(seed, "cell"), assumptions)
-    cell, queue = (
-        Cell(made.machines),
-        PendingQueue(task for job in made.jobs for task in tasks_of(job)),
-    )
+    cell = Cell(made.machines)
+    queue = PendingQueue(task for job in made.jobs for task in tasks_of(job))
     scheduler = Scheduler(cell, rng=stream(seed, "scheduler"), weights=PACKING, switches=chosen)
     scheduler.schedule(queue)
-    scratch, placed, cpu = (
-        scheduler.examiner.examinations,
-        len(cell.running()),
-        _cpu_percent(cell, made),
-    )
+    scratch = scheduler.examiner.examinations
+    placed = len(cell.running())
+    cpu = _cpu_percent(cell, made)
     churn = stream(seed, "churn")
     for _ in range(passes):
         _end_some(cell, queue, churn)

@@ -19,7 +19,8 @@ def as_text(request: Request, outcomes: list[Outcome], language: str) -> Iterato
     """Yield the client and target, every step there and back, and finally the outcome with its
     reason.
     """
-    client, target = request.asked.client, request.asked.target
+    client = request.asked.client
+    target = request.asked.target
     sender = f", as its own node {client.sender}," if client.sender else ","
     yield (
         f"{client.name} ({client.ip}{sender} on {client.node}) sends a request to"
@@ -135,7 +136,8 @@ def _counted(request: Request, outcomes: list[Outcome]) -> Iterator[str]:
 
 def as_data(request: Request, outcomes: list[Outcome]) -> dict[str, Any]:
     """Return the first request in full and the counts of all requests."""
-    asked, first = request.asked, outcomes[0]
+    asked = request.asked
+    first = outcomes[0]
     data = {
         "mode": request.wish.mode,
         "node": asked.client.node,

@@ -162,7 +162,8 @@ def request_of(files: Files, options: RouteOptions) -> Request:
         if cluster.is_inside(client.ip)
         else only_namespace(options.target, cluster)
     )
-    policies, are_enforced = NetworkPolicies(files.objects), options.policy == "enforced"
+    policies = NetworkPolicies(files.objects)
+    are_enforced = options.policy == "enforced"
     try:
         target = target_of(
             through_hosts_file(options.target, client, cluster),
@@ -272,7 +273,8 @@ def _in_dump(ruleset: Ruleset, files: Files, options: RouteOptions, asked: Asked
         raise RouteError(
             f"--mode is {options.mode}, but an iptables-save dump requires --mode iptables"
         )
-    client, cluster = asked.client, asked.cluster
+    client = asked.client
+    cluster = asked.cluster
     node_data = NodeFacts(options.addresses, _routes(options, client.ip), files.sets)
     is_described = bool(cluster.pods or cluster.nodes) and not options.addresses
     if not is_described:

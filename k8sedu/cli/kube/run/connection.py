@@ -82,11 +82,13 @@ def error_of(status: Mapping[str, Any]) -> ApiError:
     >>> error_of({"code": 401, "reason": "Unauthorized", "message": "Unauthorized"}).code
     401
     """
-    reason, message = str(status.get("reason", "")), str(status.get("message", ""))
+    reason = str(status.get("reason", ""))
+    message = str(status.get("message", ""))
     kind = KNOWN.get(reason) or next(
         (known for known in KNOWN.values() if known.code == status.get("code")), ApiError
     )
-    details, code = status.get("details"), status.get("code")
+    details = status.get("details")
+    code = status.get("code")
     error = kind(message or reason, details=details if isinstance(details, dict) else {})
     if kind is ApiError:
         error.code = code if isinstance(code, int) else 500

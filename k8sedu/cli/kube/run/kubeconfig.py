@@ -93,12 +93,12 @@ def load_context(kubeconfig: Path | None, name: str) -> Context:
         plain.rest_client.pool_manager.connection_pool_kw["ssl_context"] = _trust(settings)
     return Context(
         name,
-        context.safe_get("namespace") or "default",
-        settings.host,
-        requests.DynamicClient(plain, discoverer=lambda *_: None),
-        (http.urllib3.exceptions.HTTPError, OSError),
-        _without_login(settings.proxy or ""),
-        http.urllib3.exceptions.ProxyError,
+        namespace=context.safe_get("namespace") or "default",
+        address=settings.host,
+        client=requests.DynamicClient(plain, discoverer=lambda *_: None),
+        broken=(http.urllib3.exceptions.HTTPError, OSError),
+        proxy=_without_login(settings.proxy or ""),
+        proxy_error=http.urllib3.exceptions.ProxyError,
     )
 
 

@@ -18,7 +18,8 @@ class Requests:
     """
 
     def __init__(self, connection: Connection, wrote: Callable[[str], None]) -> None:
-        self._connection, self._wrote = connection, wrote
+        self._connection = connection
+        self._wrote = wrote
 
     def get(self, cls: type[ApiObject], name: str, namespace: str) -> ApiObject:
         """Read an object."""

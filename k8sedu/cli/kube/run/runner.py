@@ -52,7 +52,9 @@ class Runner:
     def __init__(
         self, controller: Controller, connection: Connection, *, namespace: str, say: Say
     ) -> None:
-        self.controller, self.connection, self.namespace = controller, connection, namespace
+        self.controller = controller
+        self.connection = connection
+        self.namespace = namespace
         self.say = connection.say = say
         self._kinds = Kinds(connection, controller.defined)
         self.cls = self._kinds.find(controller.kind)
@@ -246,7 +248,8 @@ class Runner:
             self._last.pop(key, None)
             self._writing.pop(key, None)
             return
-        self._key, self._writes = key, 0
+        self._key = key
+        self._writes = 0
         try:
             pause_ms = pause_of(self._reconcile(as_received(found), self._api.for_object(found)))
         except (Exception, SystemExit) as error:

@@ -530,7 +530,11 @@ def _checkpoint(m: Moment) -> Words:
 
 
 def _fault(m: Moment) -> Words:
-    fault = read_incident(Step(m.step, m.time_us, m.kind, m.actor, m.detail, None))
+    fault = read_incident(
+        Step(
+            index=m.step, time_us=m.time_us, kind=m.kind, actor=m.actor, detail=m.detail, frame=None
+        )
+    )
     en, zh = fault.text
     if m.kind == "partition" and (held := m.leases.get(m.lease)):
         en, zh = _silence(held)

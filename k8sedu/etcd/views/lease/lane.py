@@ -34,7 +34,8 @@ LINE = 16.0
 DOT = 4.5
 KEYS_GAP = 6
 """The room between a plot and its first row of keys."""
-BAR_GAP, MAX_BAR_HEIGHT = 3, 11
+BAR_GAP = 3
+MAX_BAR_HEIGHT = 11
 PAST_BAR_END = 20
 """The offset of a label from the end of a bar, which leaves room for the icon."""
 MIN_ARROW_LENGTH = 18
@@ -45,7 +46,9 @@ STEM_RISE = 20
 NO_LEASE = Words("exists without a lease", "键仍存在，没有租约")
 REQUESTS = ("request_failed", "line")
 """The kinds of moments whose dots are labeled with a request and its answer."""
-RED, PURPLE, GREEN = "text:vermillion", "text:purple", "text:green"
+RED = "text:vermillion"
+PURPLE = "text:purple"
+GREEN = "text:green"
 
 
 class Slot(NamedTuple):

@@ -124,7 +124,9 @@ def moments(
     >>> [moment.kind for moment in moments(run)][2:]
     ['lease_grant', 'tick', 'lease_expired', 'lease_revoke', 'end']
     """
-    known = known or [Moment(0, "start", "", Frozen(), cluster_frame_of(trace[0]))]
+    known = known or [
+        Moment(time_us=0, kind="start", actor="", detail=Frozen(), frame=cluster_frame_of(trace[0]))
+    ]
     reader = _Reader(trace, known[-1], tick_us)
     for step in trace[known[-1].step + 1 :]:
         reader.read(step)
@@ -216,7 +218,7 @@ class _Reader:
             kind,
             step.actor,
             step.detail,
-            cluster_frame_of(step),
+            frame=cluster_frame_of(step),
             step=step.index,
             lease=lease,
             leader=self.leader,
@@ -379,7 +381,14 @@ class _Reader:
                 if client["request"].startswith(f"grant {lease} ")
             )
             client, renewal = (self.renewers or {}).get(lease, (next(asking, ""), "unwanted"))
-            held = Held(lease, fields["ttl_s"], self._expiry_us(frame, lease), (), client, renewal)
+            held = Held(
+                lease,
+                ttl_s=fields["ttl_s"],
+                expiry_us=self._expiry_us(frame, lease),
+                keys=(),
+                client=client,
+                renewal=renewal,
+            )
         if (held.keys, held.checkpoint_s) == (fields["keys"], fields["checkpoint_s"]):
             return held
         return held._replace(keys=fields["keys"], checkpoint_s=fields["checkpoint_s"])

@@ -49,7 +49,9 @@ FLATTEST = 6
 """A lease whose TTL is this many times shorter than the longest gets a scale of its own."""
 CHIPS = 5
 """The number of members that a lab shows as buttons."""
-CHIP_HEIGHT, CHIP_PADDING, CHIP_GAP = 18, 8, 3
+CHIP_HEIGHT = 18
+CHIP_PADDING = 8
+CHIP_GAP = 3
 CHIPS_ROOM = 6
 """How far the lanes of a lab move down for the members' buttons."""
 LABEL_GAP = 6
@@ -244,11 +246,11 @@ class Window:
             zero = top + measures.head + plot
             yield Slot(
                 top,
-                zero - plot,
-                zero,
-                count,
-                measures.pitch,
-                zero + rest,
+                peak=zero - plot,
+                zero=zero,
+                rows=count,
+                pitch=measures.pitch,
+                bottom=zero + rest,
                 is_first=not any(life.is_reset for life in shown[:place]),
                 is_last=place == len(rows) - 1,
             )

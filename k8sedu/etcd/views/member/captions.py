@@ -23,11 +23,9 @@ def sentence(steps: Sequence[Step]) -> Words | None:
         return None
     applied = [step for step in captioned if "index" in step.detail and "changed" in step.detail]
     if len(applied) > 1:
-        first, last, revision = (
-            applied[0].detail["index"],
-            applied[-1].detail["index"],
-            applied[-1].detail["revision"],
-        )
+        first = applied[0].detail["index"]
+        last = applied[-1].detail["index"]
+        revision = applied[-1].detail["revision"]
         return Words(
             f"**{applied[0].actor} applies entries {first} to {last}**: revision {revision}.",
             f"**{applied[0].actor} 应用第 {first} 到 {last} 条日志**：修订版本 {revision}。",
@@ -102,7 +100,8 @@ def _promoted(actor: str, d: Frozen) -> Words:
 
 
 def _event(actor: str, d: Frozen) -> Words:
-    last, first = d["last"], d["first"]
+    last = d["last"]
+    first = d["first"]
     which = f"revision {first}" if first == last else f"revisions {first} to {last}"
     return Words(
         f"**{actor} receives {which}** from {d['member']}.",

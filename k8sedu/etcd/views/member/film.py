@@ -56,7 +56,8 @@ def member_film(
     names = tuple(cluster_frame_of(trace[0])["nodes"])
     if member not in names:
         raise MemberFilmError(f"unknown member {member!r}, expected one of {', '.join(names)}.")
-    low, high = (start_ms or 0) * 1000, float("inf") if end_ms is None else end_ms * 1000
+    low = (start_ms or 0) * 1000
+    high = float("inf") if end_ms is None else end_ms * 1000
     shown = [
         (step, way) for step, way in _follow_member(trace, member) if low <= step.time_us <= high
     ]

@@ -37,7 +37,8 @@ def _asks(actor: str, d: Frozen) -> Words:
 
 
 def _takes(actor: str, d: Frozen) -> Words:
-    client, line = d["client"], _line(d)
+    client = d["client"]
+    line = _line(d)
     if d.get("accepted") is False:
         return Words(
             f"**{actor} rejects {client}'s request** immediately: {line}.",

@@ -27,7 +27,8 @@ from k8sedu.stage.scenes.shapes import Circle, Detail, Icon, Label, Line, Path, 
 from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.trace import Frozen
 
-WIDTH, HEIGHT = 590.0, 412.0
+WIDTH = 590.0
+HEIGHT = 412.0
 CARD_HEIGHT = 226.0
 LETTERS = 13.0
 DISK_Y = 316.0
@@ -168,8 +169,10 @@ def _around(frame: ClusterFrame, name: str, client: str, hops: Hops) -> Iterator
     )
     others = [other for other in frame["nodes"] if other != name]
     for place, other in enumerate(others):
-        node, y = frame["nodes"][other], 121 + 48 * (place - (len(others) - 1) / 2)
-        is_up, leads = node["status"] == "up", node["role"] == "leader" and node["status"] == "up"
+        node = frame["nodes"][other]
+        y = 121 + 48 * (place - (len(others) - 1) / 2)
+        is_up = node["status"] == "up"
+        leads = node["role"] == "leader" and node["status"] == "up"
         fill, ink = (
             (term_role(node["term"]), f"on:{term_role(node['term'])}")
             if leads
@@ -190,7 +193,8 @@ def _around(frame: ClusterFrame, name: str, client: str, hops: Hops) -> Iterator
 
 
 def _box(part: str, node: MemberFrame, hops: Hops) -> Iterator[Shape]:
-    box, own = BOXES[part], f"part/{part}"
+    box = BOXES[part]
+    own = f"part/{part}"
     is_gone = node["status"] != "up" and not box.is_disk
     is_active = any(part in hop.split(">") for hop in hops)
     stroke, width = ("accent", 2.5) if is_active else ("muted", 1.5)
@@ -231,13 +235,12 @@ def _rows(part: str, node: MemberFrame) -> Iterator[TextRow]:
 
 def _lines(part: str, node: MemberFrame) -> tuple[str | Words, ...]:
     """Return the text in a part: at most two short lines."""
-    leases, watchers, index, applied = (
-        len(node["leases"]),
-        len(node["watchers"]),
-        node["snapshot_index"],
-        node["consistent_index"],
-    )
-    records, entries = node["wal"]["records"], node["wal"]["entries"]
+    leases = len(node["leases"])
+    watchers = len(node["watchers"])
+    index = node["snapshot_index"]
+    applied = node["consistent_index"]
+    records = node["wal"]["records"]
+    entries = node["wal"]["entries"]
     lines: dict[str, tuple[str | Words, ...]] = {
         "api": (),
         "raft": (),
@@ -320,15 +323,18 @@ def _log(node: MemberFrame) -> Iterator[Shape]:
     """
     if node["status"] != "up":
         return
-    box, y = BOXES["raft"], BOXES["raft"].y + 34
+    box = BOXES["raft"]
+    y = BOXES["raft"].y + 34
     committed = node["commit_index"]
     # Raft counts an entry as applied when it hands it over, one step before the store has it.
     applied = min(node["last_applied"], node["consistent_index"])
     entries = [Entry(*row) for row in node["log"][-CELLS:]]  # a loaded trace has plain tuples
     for place, entry in enumerate(entries):
-        x, role = box.x + 12 + place * (CELL + 2), term_role(entry.term)
+        x = box.x + 12 + place * (CELL + 2)
+        role = term_role(entry.term)
         is_committed = entry.index <= committed
-        fill, cell = f"tint:{role}" if is_committed else "paper", (x, y, CELL, 24)
+        fill = f"tint:{role}" if is_committed else "paper"
+        cell = (x, y, CELL, 24)
         yield from named_box(
             Rect(
                 f"entry/{entry.index}", *cell, r=4, fill=fill, stroke=role, dashed=not is_committed
@@ -362,7 +368,8 @@ def _hops(hops: Hops) -> Iterator[Shape]:
 
 def _beside(x1: float, y1: float, x2: float, y2: float) -> tuple[float, float]:
     """Return the position of an arrow's number: on a long arrow, beside a short one."""
-    x, y = (x1 + x2) / 2, (y1 + y2) / 2
+    x = (x1 + x2) / 2
+    y = (y1 + y2) / 2
     if abs(x2 - x1) + abs(y2 - y1) > 60:
         return x, y
     if x1 == x2:

@@ -64,7 +64,15 @@ def _follow_exchanges(history: History) -> Iterator[Beat]:
         role: Role = "detail" if client in history.automatic_clients else "line"
         if exchange.is_slow:
             caption = captions.narrate_request(exchange)
-            yield Beat(exchange.start_us, "client_request", client, caption, role, "sent", exchange)
+            yield Beat(
+                time_us=exchange.start_us,
+                kind="client_request",
+                actor=client,
+                caption=caption,
+                role=role,
+                topic="sent",
+                exchange=exchange,
+            )
         if exchange.outcome == "pending":
             continue
         topic = f"{verb} {exchange.outcome} {exchange.is_stale}"
@@ -73,14 +81,14 @@ def _follow_exchanges(history: History) -> Iterator[Beat]:
             topic = exchange.outcome
         caption = captions.narrate_reply(exchange)
         yield Beat(
-            exchange.end_us,
-            exchange.last_kind,
-            client,
-            caption,
-            role,
-            topic,
-            exchange,
-            exchange.answered_commit,
+            time_us=exchange.end_us,
+            kind=exchange.last_kind,
+            actor=client,
+            caption=caption,
+            role=role,
+            topic=topic,
+            exchange=exchange,
+            commit=exchange.answered_commit,
         )
 
 
@@ -96,14 +104,21 @@ def _follow_commits(history: History) -> Iterator[Beat]:
             continue
         caption = captions.narrate_commit(commit, exchange)
         yield Beat(
-            step.time_us, step.kind, step.actor, caption, "outcome", step.kind, exchange, commit
+            step.time_us,
+            step.kind,
+            step.actor,
+            caption,
+            role="outcome",
+            topic=step.kind,
+            exchange=exchange,
+            commit=commit,
         )
 
 
 def _follow_cluster(history: History) -> Iterator[Beat]:
     for fault in history.faults:
         caption = captions.narrate_fault(fault, history.remarks.get(fault))
-        yield Beat(fault.time_us, fault.kind, fault.actor, caption, "line", fault.verb)
+        yield Beat(fault.time_us, fault.kind, fault.actor, caption, role="line", topic=fault.verb)
     first_fault_us = min((fault.time_us for fault in history.faults), default=NEVER)
     for reign in history.leaders.reigns:
         if reign.cause == "become_leader":
@@ -112,16 +127,35 @@ def _follow_cluster(history: History) -> Iterator[Beat]:
             caption = captions.narrate_election(reign.leader, has_leases=has_leases)
             is_setup = history.exchanges and reign.start_us < history.exchanges[0].start_us
             role: Role = "detail" if is_setup and reign.start_us < first_fault_us else "leader"
-            yield Beat(reign.start_us, reign.cause, reign.leader, caption, role, "leader")
+            yield Beat(
+                time_us=reign.start_us,
+                kind=reign.cause,
+                actor=reign.leader,
+                caption=caption,
+                role=role,
+                topic="leader",
+            )
         elif reign.cause == "become_follower":
             caption = Caption(
                 say("{n} steps down", "{n} 不再担任领导者", n=reign.former),
                 Words("No write commits without a leader.", "没有领导者，写入就无法提交。"),
             )
-            yield Beat(reign.start_us, reign.cause, reign.former, caption, "detail", "gap")
+            yield Beat(
+                time_us=reign.start_us,
+                kind=reign.cause,
+                actor=reign.former,
+                caption=caption,
+                role="detail",
+                topic="gap",
+            )
     for step in history.notices:
         yield Beat(
-            step.time_us, step.kind, step.actor, captions.narrate_notice(step), "outcome", step.kind
+            step.time_us,
+            step.kind,
+            step.actor,
+            caption=captions.narrate_notice(step),
+            role="outcome",
+            topic=step.kind,
         )
 
 

@@ -27,7 +27,14 @@ def draw_faults(faults: Sequence[Incident], axis: TimeAxis) -> NoteStrip:
         if fault.time_us < axis.start_us:
             text = say("earlier: {t}", "此前：{t}", t=text)
         notes.append(
-            RequiredNote(f"{fault.id}/note", fault.time_us, text, fault.verb, fault.icon, color)
+            RequiredNote(
+                id=f"{fault.id}/note",
+                time_us=fault.time_us,
+                text=text,
+                topic=fault.verb,
+                icon=fault.icon,
+                role=color,
+            )
         )
         icons.append(
             Icon(

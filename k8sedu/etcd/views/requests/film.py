@@ -151,7 +151,13 @@ def choose_beats(history: History, *, start_ms: float | None, end_ms: float | No
     if end_ms is None and last_us > start_us:
         end_us = last_us
     beats = [_fit_names(beat, history) for beat in beats if start_us <= beat.time_us <= end_us]
-    opening = Beat(start_us, "start", "", narrate_opening(len(history.clients)), "opening")
+    opening = Beat(
+        time_us=start_us,
+        kind="start",
+        actor="",
+        caption=narrate_opening(len(history.clients)),
+        role="opening",
+    )
     return [opening, *beats, _make_ending(history, beats, (start_us, end_us))]
 
 
@@ -180,7 +186,9 @@ def _make_ending(history: History, beats: Sequence[Beat], period: Period) -> Bea
     results = [beat for beat in beats if _rate_surprise(history, beat)]
     if not results:
         summary = summarize([sent for sent in history.exchanges if sent.touches(period)], period[1])
-        return Beat(period[1], "end", "", Caption(TITLE, summary), "ending")
+        return Beat(
+            time_us=period[1], kind="end", actor="", caption=Caption(TITLE, summary), role="ending"
+        )
     result = max(reversed(results), key=partial(_rate_surprise, history))
     caption = result.caption
     if result is not beats[-1]:
@@ -188,7 +196,16 @@ def _make_ending(history: History, beats: Sequence[Beat], period: Period) -> Bea
         caption = caption._replace(
             headline=say("{h} (at {t})", "{h}（{t}时）", h=caption.headline, t=time)
         )
-    return Beat(period[1], "end", "", caption, "ending", "", result.exchange, result.commit)
+    return Beat(
+        time_us=period[1],
+        kind="end",
+        actor="",
+        caption=caption,
+        role="ending",
+        topic="",
+        exchange=result.exchange,
+        commit=result.commit,
+    )
 
 
 def _rate_surprise(history: History, beat: Beat) -> int:

@@ -507,7 +507,15 @@ def _read_other_lines(trace: Trace) -> dict[Incident, Words]:
     for number, result in enumerate(find_results(trace), start=len(trace)):
         if not result.command:
             line = result.topic
-            mark = Incident(result.time_us, number, "line", "", both(line), "flag", line.split()[0])
+            mark = Incident(
+                result.time_us,
+                step=number,
+                kind="line",
+                actor="",
+                text=both(line),
+                icon="flag",
+                verb=line.split()[0],
+            )
             remarks[mark] = result.headline
     return remarks
 

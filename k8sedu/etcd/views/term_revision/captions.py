@@ -290,7 +290,8 @@ def _retry(beat: Beat) -> Said:
     member = beat.moment.member(write.member)
     if member is not None and member.state != "up":
         absence = ABSENCES[member.state]
-        en, zh = f"{en}, which is {absence.en}", f"{zh}，但该成员{absence.zh}"
+        en = f"{en}, which is {absence.en}"
+        zh = f"{zh}，但该成员{absence.zh}"
     who = write.client
     headline = Words(f"Client {who} retries “{what}”", f"客户端 {who} 重试“{what}”")
     is_stuck = beat.moment.has_quorum is False

@@ -96,10 +96,21 @@ class Course(NamedTuple):
             if term > reign.term:
                 reigns.append(reign._replace(start_us=last.time_us, leader="", cause="silence"))
                 reigns.append(
-                    Reign(time_us, UNNAMED, term, "become_leader", "", reign.elections + 1)
+                    Reign(
+                        start_us=time_us,
+                        leader=UNNAMED,
+                        term=term,
+                        cause="become_leader",
+                        former="",
+                        elections=reign.elections + 1,
+                    )
                 )
             entry = Entry(
-                time_us, term, step + 1, revision, revision != last.entry.revision or not step
+                time_us,
+                term,
+                number=step + 1,
+                revision=revision,
+                is_change=revision != last.entry.revision or not step,
             )
             fell_us = time_us if revision < last.entry.revision else last.fell_us
             moments.append(Moment(time_us, step, "entry", entry=entry, fell_us=fell_us))
@@ -169,7 +180,9 @@ class Course(NamedTuple):
     def opening(self, kind: str, time_us: int) -> Beat:
         """Return the step that shows the state just before a time."""
         moment = self.at(time_us - 1)
-        return Beat(time_us, moment.step, kind, "", moment, self.leaders.at(time_us - 1))
+        return Beat(
+            time_us, moment.step, kind, actor="", moment=moment, reign=self.leaders.at(time_us - 1)
+        )
 
     def ending(self, start_us: int, end_us: int) -> Beat:
         """Return the step that sums up a period."""
@@ -182,12 +195,12 @@ class Course(NamedTuple):
         steps = {step for result in self.results for step in result.steps}
         scripted = tuple(each for each in moment.ended if not each.client or each.step in steps)
         return Beat(
-            end_us,
-            moment.step,
-            "end",
-            "",
-            moment,
-            last,
+            time_us=end_us,
+            step=moment.step,
+            kind="end",
+            actor="",
+            moment=moment,
+            reign=last,
             former=first,
             labels=self.labels,
             scripted=scripted,
@@ -242,7 +255,14 @@ class Course(NamedTuple):
     def _beat(self, time_us: int, step: int, kind: str, actor: str) -> Beat:
         moment = self.moments[bisect_right(self.moments, step, key=_STEP) - 1]
         return Beat(
-            time_us, step, kind, actor, moment, self._reign(step), None, self._reign(step - 1)
+            time_us,
+            step,
+            kind,
+            actor,
+            moment,
+            reign=self._reign(step),
+            incident=None,
+            former=self._reign(step - 1),
         )
 
     def _reign(self, step: int) -> Reign:

@@ -38,7 +38,9 @@ from k8sedu.stage.scenes.text_metrics import widest
 VALUE_WIDTH, PHONE_VALUE_WIDTH = 128, 120
 """The room for a current value together with its name."""
 VALUE_GAP = 6
-VALUE_SIZE, SLIDE_VALUE_SIZE, MIN_VALUE_SIZE = 20.0, 22.0, 13.0
+VALUE_SIZE = 20.0
+SLIDE_VALUE_SIZE = 22.0
+MIN_VALUE_SIZE = 13.0
 PHONE_VALUES_Y = 22.0
 """On a phone, the current values share one line above the plot."""
 WASH_BELOW_LOG = 17

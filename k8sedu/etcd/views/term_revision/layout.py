@@ -27,8 +27,11 @@ SLIDE_LANES_HEIGHT = 85
 TIGHT_PITCH = 17.0
 ROOMY_PITCH = 28
 """Lanes with a greater pitch have the wide gap between them."""
-WIDE_GAP, NARROW_GAP = 7, 2
-BAND_TO_WRITES, WRITES_TO_STAIRS, STAIRS_TO_LOG = 33, 32, 26
+WIDE_GAP = 7
+NARROW_GAP = 2
+BAND_TO_WRITES = 33
+WRITES_TO_STAIRS = 32
+STAIRS_TO_LOG = 26
 BAND_TO_STAIRS, STAIRS_TO_AXIS = 30, 44
 """The room above and below the staircase in a picture without a log."""
 

@@ -153,7 +153,13 @@ class Lane:
 
     def _state(self, time_us: int, member: Standing, reign: Reign) -> Cell:
         role = reign.role if reign.leader == self.name and member.state == "up" else ""
-        return Cell(time_us, member.state, member.revision, member.source, role)
+        return Cell(
+            start_us=time_us,
+            state=member.state,
+            revision=member.revision,
+            source=member.source,
+            role=role,
+        )
 
     def _area(self, start_us: int, end_us: int) -> Box:
         left = self.sheet.axis.x(start_us)

@@ -185,7 +185,15 @@ def _applied(now: Moment, step: Step) -> Iterator[Moment]:
     now = _with_member(now, step.actor, left_at=None) if _is_back(now, step.actor) else now
     now = now._replace(
         kind="entry",
-        entry=Entry(step.time_us, term, index, revision, detail["changed"], step.kind, detail),
+        entry=Entry(
+            step.time_us,
+            term,
+            number=index,
+            revision=revision,
+            is_change=detail["changed"],
+            kind=step.kind,
+            detail=detail,
+        ),
         waiting=tuple(each for each in now.waiting if each is not write),
         write=write,
         late=late,
@@ -286,10 +294,22 @@ def _sent(now: Moment, step: Step) -> Iterator[Moment]:
     if not is_write(detail.get("command", "")):
         return
     if "serial" not in detail:
-        write = Write(step.index, step.time_us, "", detail["command"], step.actor)
+        write = Write(
+            step=step.index,
+            sent_us=step.time_us,
+            client="",
+            command=detail["command"],
+            member=step.actor,
+        )
         yield from _taken(now._replace(waiting=(*now.waiting, write)), step, write)
     elif detail["attempt"] == 1:
-        write = Write(step.index, step.time_us, step.actor, detail["command"], detail["to"])
+        write = Write(
+            step=step.index,
+            sent_us=step.time_us,
+            client=step.actor,
+            command=detail["command"],
+            member=detail["to"],
+        )
         yield _moved(now, write, _obstructed(now, write, is_direct=True))
     elif (old := _of_client(now, step.actor)) is not None:
         retries_us = (*old.retries_us, step.time_us)

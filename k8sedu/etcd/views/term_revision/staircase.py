@@ -35,7 +35,8 @@ CROWDED_REACH = 6
 STROKE_HEIGHT = 14
 GUIDE_BEND = 22
 """How far above the log a guide bends toward its box."""
-FILLED_RADIUS, HOLLOW_RADIUS = 4.0, 5.5
+FILLED_RADIUS = 4.0
+HOLLOW_RADIUS = 5.5
 CROWDED_SCALE = 0.65
 DURATION_ROOM, ARROW_ROOM, NOTE_ROOM = 8, 24, 30
 """How wide a gap between leaders must be to get its duration, an arrow, and a full note."""

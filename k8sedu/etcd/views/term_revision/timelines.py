@@ -130,10 +130,10 @@ def received(trace: Trace) -> tuple[Received, ...]:
     return tuple(
         Received(
             step.time_us,
-            step.actor,
-            step.detail["member"],
-            step.detail["first"],
-            step.detail["last"],
+            client=step.actor,
+            member=step.detail["member"],
+            first=step.detail["first"],
+            last=step.detail["last"],
         )
         for step in trace
         if step.kind == "watch_event"

@@ -47,12 +47,14 @@ REQUEST = {"page": 270, "slide": 250, "phone": 220}
 """Name of a form → the greatest width of the request."""
 LONE_REQUEST = 480
 """The same on a page whose index is a single node, where the request has its own line."""
-REQUEST_HEIGHT, REQUEST_MARGIN = 26, 12
+REQUEST_HEIGHT = 26
+REQUEST_MARGIN = 12
 MARGIN = 8
 PORT_INSET = 8
 """The least distance from the start of a link to a corner of its box."""
 EMPTY_NODE_WIDTH = 120
-MIN_TEXT_WIDTH, CELL_PADDING = 38, 13
+MIN_TEXT_WIDTH = 38
+CELL_PADDING = 13
 NEAR_NODES, NEAR_KEYS = 4, 10
 """How many nodes of a row, and keys of a node, may be shown on each side of the path."""
 REVISIONS_LENGTH = 13
@@ -159,7 +161,7 @@ class IndexLayout:
         count = len(node["keys"])
         if not count:
             box = Box(0, top, EMPTY_NODE_WIDTH, height)
-            return Node(name, node, range(0), [0, box.w], box)
+            return Node(name, node, shown=range(0), edges=[0, box.w], box=box)
         center = min(place, count - 1)
         start = max(center - NEAR_KEYS, 0)
         stop = center + NEAR_KEYS + 1
@@ -173,7 +175,7 @@ class IndexLayout:
         shown = range(start + fitting.start, start + fitting.stop)
         edges = edges_of(MORE if shown.start else 0, widths[fitting.start : fitting.stop])
         width = edges[-1] + (MORE if shown.stop < count else 0)
-        return Node(name, node, shown, edges, Box(0, top, width, height))
+        return Node(name, node, shown, edges, box=Box(0, top, width, height))
 
     def _place(self, number: int) -> None:
         """Center each node above its children, or else its row in the picture."""

@@ -23,7 +23,9 @@ from k8sedu.stage.scenes.forms import PAGE, PHONE, SLIDE, Form
 from k8sedu.stage.scenes.text_metrics import text_width
 
 LETTERS = 14
-SLOT_GAP, PAGE_GAP, FOLD = 5.0, 18.0, 34.0
+SLOT_GAP = 5.0
+PAGE_GAP = 18.0
+FOLD = 34.0
 LEAF_PADDING = 6.5
 """The room inside a leaf page, on each side of its records."""
 GUTTER_GAP = 8

@@ -173,7 +173,11 @@ def moment_of(frame: ReplayFrame, kind: str = "", detail: Frozen = EMPTY) -> Mom
     if is_stored and not walk["command"].startswith(("get", "watch")):
         kinds[-1] = "pages_append"
     frozen = cast("Frozen", frame)
-    steps = [Step(0, 0, name, "store", detail, frozen) for name in (*kinds, kind) if name]
+    steps = [
+        Step(index=0, time_us=0, kind=name, actor="store", detail=detail, frame=frozen)
+        for name in (*kinds, kind)
+        if name
+    ]
     return list(_of_request(steps, EMPTY))[-1]
 
 

@@ -65,7 +65,8 @@ def whole(account: Account) -> Progress:
 
 def card_height(account: Account) -> float:
     """Return the height of this transaction's card."""
-    compare, rows = _compare_height(account), _branch_height(account)
+    compare = _compare_height(account)
+    rows = _branch_height(account)
     return compare + FORK + rows + FOOT
 
 
@@ -141,7 +142,8 @@ def _phone_panels(account: Account) -> Iterator[Panel]:
 
 def summary(account: Account) -> Words:
     """Describe a finished transaction in one sentence."""
-    before, after = account["revision"], account["after"]
+    before = account["revision"]
+    after = account["after"]
     if account["error"]:
         return Words(
             f"**Rejected:** {account['error']}. Nothing was written.",
@@ -174,7 +176,8 @@ def _compare_height(account: Account) -> float:
 
 
 def _comparisons(account: Account, now: Progress) -> Iterator[Shape]:
-    node, height = account["txn"], _compare_height(account)
+    node = account["txn"]
+    height = _compare_height(account)
     yield Rect("if", 8, 0, WIDTH - 16, height - 1, r=8, fill="card", stroke="line")
     yield bold_text("if/head", 24, 20, "if", size=15)
     if account["revision"] is not None and (now.compared or now.is_chosen):
@@ -221,7 +224,8 @@ def _heads() -> Iterator[Shape]:
 def _comparison(
     row: Comparison, place: int, *, is_answered: bool, is_next: bool
 ) -> Iterator[Shape]:
-    own, y = f"if/{place}", HEAD + 22 + ROW * place + ROW / 2
+    own = f"if/{place}"
+    y = HEAD + 22 + ROW * place + ROW / 2
     if is_next:
         yield Rect(f"{own}/mark", 14, y - ROW / 2 + 1, WIDTH - 28, ROW - 2, r=5, fill="tint:orange")
     ink = "ink" if is_answered else "muted"
@@ -289,7 +293,8 @@ def _branch_height(account: Account) -> float:
 
 
 def _branch(account: Account, now: Progress, name: str, x: float, top: float) -> Iterator[Shape]:
-    node, lines = account["txn"], list[TextRow]()
+    node = account["txn"]
+    lines = list[TextRow]()
     runs = node["succeeded"] == (name == "then") if now.is_chosen else None
     ink = "muted" if runs is False else "ink"
     if runs is not None:

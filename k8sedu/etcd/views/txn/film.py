@@ -173,7 +173,8 @@ def _chosen(node: Transaction) -> Words:
 
 
 def _ran(operation: Operation, *, is_first: bool) -> Words:
-    text, answer = operation["text"], operation["answer"]
+    text = operation["text"]
+    answer = operation["answer"]
     assert answer is not None, "the operation has run"
     if "kvs" in answer and is_first:
         return Words(

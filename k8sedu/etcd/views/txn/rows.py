@@ -111,7 +111,8 @@ def answer_text(operation: Operation) -> Words | str:
 
 
 def _read(answer: Result) -> Words | str:
-    kvs, count = answer["kvs"], answer["count"]
+    kvs = answer["kvs"]
+    count = answer["count"]
     if not count:
         return NO_KEY
     if len(kvs) == 1 == count:
@@ -134,7 +135,14 @@ def _branch(
     for place, operation in enumerate(node[name]):
         here = f"{path}/{place}"
         if operation["inner"] is None:
-            yield Row(here, "operation", depth, operation["text"], runs, answer_text(operation))
+            yield Row(
+                path=here,
+                what="operation",
+                depth=depth,
+                text=operation["text"],
+                runs=runs,
+                answer=answer_text(operation),
+            )
         else:
             yield from _nested(operation["inner"], depth=depth + 1, runs=runs, path=here)
 
@@ -142,12 +150,18 @@ def _branch(
 def _nested(node: Transaction, *, depth: int, runs: bool | None, path: str) -> Iterator[Row]:
     for place, row in enumerate(node["compare"]):
         yield Row(
-            f"{path}/if/{place}", "if", depth, compare_text(row), runs, met_text(row), row["holds"]
+            path=f"{path}/if/{place}",
+            what="if",
+            depth=depth,
+            text=compare_text(row),
+            runs=runs,
+            answer=met_text(row),
+            holds=row["holds"],
         )
     for name, label in LABELS.items():
         if node[name]:
             inner = False if runs is False else _runs(node, name)
-            yield Row(f"{path}/{name}", label, depth, label, inner)
+            yield Row(path=f"{path}/{name}", what=label, depth=depth, text=label, runs=inner)
             yield from _branch(node, name, depth=depth, runs=inner, path=f"{path}/{name}")
 
 

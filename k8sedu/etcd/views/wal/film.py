@@ -76,10 +76,8 @@ def wal_film(
     else:
         pieces = take_apart(source, last_index=last_index)
         steps = list(_read(source, pieces, first, len(pieces) if last is None else last + 1))
-        name, lines = (
-            title or Words("A write-ahead log, read record by record", "逐条读取预写日志"),
-            "",
-        )
+        name = title or Words("A write-ahead log, read record by record", "逐条读取预写日志")
+        lines = ""
     frames = tuple(frame for frame, _, _ in steps)
     if not frames:
         raise LogFilmError(f"there are no records from {first} to {last}.")
@@ -117,7 +115,8 @@ def _told(step: Step, after: Step | None) -> Shown:
 
 
 def _appended(d: Any) -> Words:
-    size, index = d["bytes"], d["index"]
+    size = d["bytes"]
+    index = d["index"]
     if d["replaced"]:
         en = (
             f"A new leader's entry {index} (term {d['term']}) is appended after the old one."
@@ -213,7 +212,8 @@ def _reads(piece: Piece) -> Words:
             " acknowledged, so a restart removes it.",
             f"**残缺：** {piece.promised_bytes} 字节中只有 {len(piece.raw)} 字节。它从未被确认，启动时切掉。",
         )
-    kind, text = kind_words(piece), says(piece)
+    kind = kind_words(piece)
+    text = says(piece)
     if piece.kind == "crc":
         return Words(
             f"**The checksum continues:** {text.en}. So a replaced segment would be detected.",

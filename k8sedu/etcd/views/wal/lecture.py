@@ -28,8 +28,10 @@ STEPS = frozenset({"start", "append", "entry", "tear", "torn", "repair"})
 MOST = 3
 TEXT_WIDTH = 245.0
 """A phone shows this picture with narrower boxes, and has room for three such texts."""
-LEFT, ROOM = 40.0, 1200.0
-FILE_Y, ANSWER_Y = 180.0, 450.0
+LEFT = 40.0
+ROOM = 1200.0
+FILE_Y = 180.0
+ANSWER_Y = 450.0
 YES, NO = Words("acknowledged", "已确认"), Words("never acknowledged", "从未确认")
 
 
@@ -112,9 +114,11 @@ def _picture(records: list[tuple[Piece, str]], places: int) -> Iterator[Shape]:
 
 
 def _record(piece: Piece, look: Look, x: float, wide: float) -> Group:
-    name, is_full = f"record/{piece.number}", look.role in ("blue", "orange")
+    name = f"record/{piece.number}"
+    is_full = look.role in ("blue", "orange")
     ink = f"on:{look.role}" if is_full else "ink"
-    number, data = piece.field("Index"), piece.field("Data")
+    number = piece.field("Index")
+    data = piece.field("Data")
     above = (
         Words(f"entry {number}", f"条目 {number}")
         if number

@@ -183,8 +183,10 @@ def _segment_words(name: str, number: int, width: float) -> Words:
 
 def _blocks(own: list[Piece], chosen: Piece, x: float, scale: float) -> Iterator[Shape]:
     for piece in own:
-        left, width = x + piece.offset * scale, max(piece.promised_bytes * scale - 1, 0.75)
-        is_chosen, is_torn = piece.number == chosen.number, piece.status == "torn"
+        left = x + piece.offset * scale
+        width = max(piece.promised_bytes * scale - 1, 0.75)
+        is_chosen = piece.number == chosen.number
+        is_torn = piece.status == "torn"
         fill = None if is_torn else f"tint:{role_of(piece)}" if piece.status == "counts" else "card"
         stroke, line = ("ink", 2) if is_chosen else (role_of(piece), 0.75)
         yield Rect(
@@ -277,9 +279,12 @@ def _head(before: int, behind: int) -> Iterator[Shape]:
 
 
 def _row(piece: Piece, y: float, *, is_chosen: bool, is_first: bool) -> Iterator[Shape]:
-    own, middle = f"record/{piece.number}", y + ROW / 2
-    is_torn, is_old = piece.status == "torn", piece.status == "overwritten"
-    role, ink = role_of(piece), "muted" if is_old else "ink"
+    own = f"record/{piece.number}"
+    middle = y + ROW / 2
+    is_torn = piece.status == "torn"
+    is_old = piece.status == "overwritten"
+    role = role_of(piece)
+    ink = "muted" if is_old else "ink"
     yield Rect(
         own,
         0,
@@ -384,9 +389,12 @@ def _checksum(chosen: Piece) -> Iterator[Shape]:
             f"+ {plural(len(chosen.data), 'byte')} of data", f"+ {len(chosen.data)} 字节数据"
         )
     verdict = Words("as written", "与写入一致")
-    icon, role = "check", "good"
+    icon = "check"
+    role = "good"
     if is_torn:
-        verdict, icon, role = Words("cannot match", "不可能正确"), "cross", "bad"
+        verdict = Words("cannot match", "不可能正确")
+        icon = "cross"
+        role = "bad"
     head = Words("The checksum is cumulative", "校验和逐条累计")
     yield bold_text("sum/head", 18, 24, head)
     yield from named_box(

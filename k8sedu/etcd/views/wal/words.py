@@ -28,7 +28,8 @@ def says(piece: Piece) -> Words:
     """Describe the contents of a record in one line."""
     if piece.status == "torn":
         kind = KINDS[piece.kind] if piece.kind else Words("record", "记录")
-        there, all_ = len(piece.raw), piece.promised_bytes
+        there = len(piece.raw)
+        all_ = piece.promised_bytes
         return Words(
             f"{kind.en}, half-written: {there} of {all_} bytes",
             f"{kind.zh}只写了一半：{there}/{all_} 字节",

@@ -137,14 +137,14 @@ def repaired(
     damaged = _damaged_objects(before, after, is_exact=is_exact)
     return Repair(
         silent,
-        _full(live, after),
-        next((name for name in damaged if not _is_foreign(name)), ""),
-        next(filter(_is_foreign, damaged), ""),
-        len(changed_us),
-        live.trace(),
-        tuple(changed_us),
-        damaged_us,
-        deviations,
+        full=_full(live, after),
+        replaced=next((name for name in damaged if not _is_foreign(name)), ""),
+        harmed=next(filter(_is_foreign, damaged), ""),
+        changes=len(changed_us),
+        trace=live.trace(),
+        changed_us=tuple(changed_us),
+        damaged_us=damaged_us,
+        deviations=deviations,
     )
 
 

@@ -28,7 +28,8 @@ from k8sedu.sim.faults import Fault
 if TYPE_CHECKING:
     from k8sedu.kube.sim.serving.served import ServedCluster
 
-LINES_MAX, CHARACTERS_MAX = 80, 200_000
+LINES_MAX = 80
+CHARACTERS_MAX = 200_000
 TYPING_S = 5
 
 
@@ -36,7 +37,8 @@ def begin(given: Mapping[str, Any]) -> ServedCluster:
     """Serve a student's broken shop to the real kubectl. The cluster takes a few seconds to reach
     its broken state.
     """
-    shop, served = shop_of(given), kube.serve()
+    shop = shop_of(given)
+    served = kube.serve()
     served.answer(Request("GET", "/api/v1/nodes"))  # wait until etcd has elected a leader
     served.live.files.update(shop.files)
     start_us = served.now_us

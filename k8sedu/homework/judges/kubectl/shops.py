@@ -18,7 +18,8 @@ from typing import Any, NamedTuple
 
 from k8sedu.homework.judges.workloads.scenes import APPS
 
-NEIGHBOUR, NODES = "reports", 3
+NEIGHBOUR = "reports"
+NODES = 3
 CPU = "250m"
 APP = """\
 apiVersion: v1
@@ -131,7 +132,8 @@ def shop_of(given: Mapping[str, Any]) -> Shop:
     apps = tuple(
         App(name, app["image"], app["port"], app["replicas"]) for name, app in given["apps"].items()
     )
-    troubles, room = random.sample(list(TROUBLES), len(apps)), random.choice(list(NO_ROOM))
+    troubles = random.sample(list(TROUBLES), len(apps))
+    room = random.choice(list(NO_ROOM))
     files = {
         f"{NEIGHBOUR}.yaml": APP.format(
             name=NEIGHBOUR, image=f"{NEIGHBOUR}:1", port=8080, replicas=1

@@ -39,14 +39,16 @@ from k8sedu.kube.kubelet.words import Scenario, read_scenario
 from k8sedu.kube.views.looks import LIKE, POD_LOOKS
 from k8sedu.language import Words, say
 
-SEEN_S, LONGER_S = 60, 90
+SEEN_S = 60
+LONGER_S = 90
 NEAR_S = 3
 """Maximum difference in seconds between the times of two matching lines."""
 CUT = 2
 """Maximum number of lines that may be missing at the end of a run, because a Pod that starts
 slightly later does not get as far.
 """
-CHARACTERS_MAX, LINES_MAX = 2_000, 20
+CHARACTERS_MAX = 2_000
+LINES_MAX = 20
 COMMENT = re.compile(r"^[ \t]*#.*\n?|#.*", re.MULTILINE)
 COLUMNS_SHOWN = [column for column in COLUMNS["Pod"] if not column.is_wide]
 
@@ -208,7 +210,9 @@ class Explains(Judge):
     def __init__(
         self, scene: Mapping[str, Any], place: int, *, is_changed: bool, is_strict: bool = False
     ) -> None:
-        self.scene, self.place, self.is_changed = scene, place, is_changed
+        self.scene = scene
+        self.place = place
+        self.is_changed = is_changed
         self.is_strict = is_strict
         """False in editions up to 0.4.0, which accept any output that is `CUT` lines short, but no
         comments.
@@ -260,7 +264,8 @@ class Explains(Judge):
         pods, true = troubled(seed=self.scene["seed"])
         check_names(_meaning(value), _pods_in(pods))
         name = list(self.scene["seen"])[self.place]
-        own, expected = _about(name, value), _about(name, true)
+        own = _about(name, value)
+        expected = _about(name, true)
         if _meaning(own) == _meaning(expected):
             return
         yield _run_both(name, _pods_in(pods)[name], own, expected, SEEN_S)

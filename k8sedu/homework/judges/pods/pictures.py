@@ -60,4 +60,11 @@ def memory_lane(measured: Sequence[Sequence[float]], top_mi: float) -> Lane:
     curve = {round(second * 1e6): round(memory * 1024) for second, _, memory in measured}
     name = Words("memory", "内存")
     top_ki = round(top_mi) * 1024
-    return Lane(name, "blue", [curve], top_ki, lambda ki: f"{ki // 1024} MiB", holds=False)
+    return Lane(
+        name,
+        role="blue",
+        curves=[curve],
+        top=top_ki,
+        format=lambda ki: f"{ki // 1024} MiB",
+        holds=False,
+    )

@@ -150,7 +150,7 @@ def _rollout(scene: Mapping[str, Any], seed: int) -> Plan:
         f"at 0s image {scene['before']} listens on {scene['port']}, serves after 1s",
     )
     given = Given(tuple(scene["files"].items()), lines, nodes=1)
-    return Plan(given, scene["app"], scene["image"], slowest + SPARE_S, seed)
+    return Plan(given, app=scene["app"], image=scene["image"], seconds=slowest + SPARE_S, seed=seed)
 
 
 def _waits_for_responses(pod: str, scene: Mapping[str, Any], seed: int) -> bool:
@@ -158,7 +158,8 @@ def _waits_for_responses(pod: str, scene: Mapping[str, Any], seed: int) -> bool:
     which respond until they terminate, are then replaced in time, so there is no need to simulate a
     whole cluster, which takes much longer.
     """
-    slowest, quick = scene["starts"][1], "serves after 1s"
+    slowest = scene["starts"][1]
+    quick = "serves after 1s"
     before = lived(pod, does(scene, quick), BEGIN_S, seed)
     if before.restarts or not before.is_ready(BEGIN_S - SETTLED_S):
         return False
@@ -217,7 +218,9 @@ def waits_for_a_start(scene: Mapping[str, Any], *, seed: int) -> Judge:
     """Return a judge that checks whether a program that starts slowly survives, and one that never
     starts is restarted.
     """
-    slowest, patience, day = scene["starts"][1], scene["patience"], Day.of(scene, seed)
+    slowest = scene["starts"][1]
+    patience = scene["patience"]
+    day = Day.of(scene, seed)
 
     def question(pod: str) -> str:
         restarts = day.live(pod, scene, seed).restarts
@@ -263,7 +266,8 @@ class Day(NamedTuple):
     @classmethod
     def of(cls, scene: Mapping[str, Any], seed: int) -> Day:
         """Generate a day; each seed gives a different one."""
-        random, starts = Random(seed), scene["starts"][1]
+        random = Random(seed)
+        starts = scene["starts"][1]
         busy = starts + random.randrange(15, 25)
         free = busy + scene["busy"]
         hangs = free + random.randrange(15, 25)

@@ -18,7 +18,8 @@ from typing import Any
 
 from k8sedu.homework.judges.workloads.scenes import APPS, SERVICE, WORKLOAD
 
-REPLICAS, SERVICE_FILE = 3, "service.yaml"
+REPLICAS = 3
+SERVICE_FILE = "service.yaml"
 PROBE_S = 2
 """The period of the given probes, which have the default failure threshold."""
 
@@ -36,8 +37,11 @@ def slow(*, seed: int) -> dict[str, Any]:
     seconds if it has.
     """
     random = Random(seed)
-    app, version, port = random.choice(APPS), random.randrange(2, 90), random.randrange(8000, 9000)
-    starts, busy = random.randrange(20, 111), random.randrange(6, 61)
+    app = random.choice(APPS)
+    version = random.randrange(2, 90)
+    port = random.randrange(8000, 9000)
+    starts = random.randrange(20, 111)
+    busy = random.randrange(6, 61)
     text = WORKLOAD.format(
         app=app, replicas=REPLICAS, image=f"{app}:{version}", surge="100%", unavailable=0
     )
@@ -87,13 +91,12 @@ def troubled(*, seed: int) -> tuple[str, str]:
     """
     random = Random(seed)
     apps = random.sample(APPS, 5)
-    ends_s, full_s, hangs_s, away_s = (
-        random.randrange(6, 17),
-        random.randrange(8, 17),
-        random.randrange(12, 25),
-        random.randrange(10, 21),
-    )
-    growth, back_s = random.randrange(5, 31), away_s + random.randrange(10, 21)
+    ends_s = random.randrange(6, 17)
+    full_s = random.randrange(8, 17)
+    hangs_s = random.randrange(12, 25)
+    away_s = random.randrange(10, 21)
+    growth = random.randrange(5, 31)
+    back_s = away_s + random.randrange(10, 21)
     does = (
         (f"{{}}: {random.choice(('exits 1 at', 'completes after'))} {ends_s}s", ""),
         (f"{{}}: leaks {growth}Mi/s", LIMIT.format(limit=growth * full_s)),

@@ -153,7 +153,9 @@ class Sized(Judge):
     """Tests requests and limits, then checks one property."""
 
     def __init__(self, seed: int, question: Callable[[Outcome], str], *, leaks: bool) -> None:
-        self.known, self.question, self.leaks = Program(**program(seed=seed)), question, leaks
+        self.known = Program(**program(seed=seed))
+        self.question = question
+        self.leaks = leaks
 
     def fault(self, value: Any) -> str:
         """Fill the node, run the Pods, check the property."""
@@ -206,10 +208,8 @@ def stops_a_leak(*, seed: int) -> Judge:
     """
 
     def question(outcome: Outcome) -> str:
-        english, chinese = (
-            "lets a leaking program take the memory of the whole node",
-            "让内存泄漏的程序占用整个节点的内存",
-        )
+        english = "lets a leaking program take the memory of the whole node"
+        chinese = "让内存泄漏的程序占用整个节点的内存"
         return told(english, chinese) if outcome.evicted or not outcome.killed else ""
 
     return Sized(seed, question, leaks=True)

@@ -67,10 +67,8 @@ def collector(*, seed: int) -> dict[str, Any]:
     taint, and the nodes of its cluster.
     """
     random = Random(seed)
-    key, taint = (
-        random.choice(("disk", "pool", "rack", "zone")),
-        random.choice(("fpga", "gpu", "tpu")),
-    )
+    key = random.choice(("disk", "pool", "rack", "zone"))
+    taint = random.choice(("fpga", "gpu", "tpu"))
     value, other = random.sample(("blue", "east", "fast", "green", "west"), 2)
     scene = {"label": [key, value], "taint": taint}
     kinds = [

@@ -93,7 +93,8 @@ def ran(text: str, known: Database) -> Trace | str:
     """Simulate a database through all events, or return a message if the cluster cannot run the
     database.
     """
-    live, pod = known.given.begin(seed=0, requests_per_s=0), f"{known.app}-{known.replicas - 1}"
+    live = known.given.begin(seed=0, requests_per_s=0)
+    pod = f"{known.app}-{known.replicas - 1}"
     live.files["database.yaml"] = text
     now_s = BEGIN_S
     try:

@@ -30,17 +30,17 @@ def looks(*, seed: int) -> dict[str, Any]:
     rule's maximum number of Pods can handle.
     """
     random = Random(seed)
-    requests, target, most = (
-        random.choice((200, 250, 400, 500)),
-        random.choice((50, 60, 70)),
-        random.randrange(26, 46),
-    )
+    requests = random.choice((200, 250, 400, 500))
+    target = random.choice((50, 60, 70))
+    most = random.randrange(26, 46)
     wanted = requests * target / 100
 
     def seen(pods: int, asked: float) -> list[int]:
         return [pods, round(wanted * asked / pods)]
 
-    few, many, idle = random.randrange(4, 13), random.randrange(9, 21), random.randrange(12, 21)
+    few = random.randrange(4, 13)
+    many = random.randrange(9, 21)
+    idle = random.randrange(12, 21)
     return {
         "requests": requests,
         "target": target,
@@ -64,7 +64,8 @@ COST, COST_MORE = 5.4, 28
 """Maximum cost of a day: Pod minutes for each Pod that the rush keeps busy, plus a fixed amount.
 The maximum is higher if Pods start slowly or the rush pauses for long.
 """
-RISES_S, RISES_FAST_S = 180, 100
+RISES_S = 180
+RISES_FAST_S = 100
 HIGH_S = 60
 HPA = """\
 apiVersion: autoscaling/v2
@@ -95,17 +96,16 @@ def shop(*, seed: int) -> dict[str, Any]:
     A request takes `takes` milliseconds of CPU time, and a new Pod responds after `starts` seconds.
     """
     random = Random(seed)
-    app, limit, takes = (
-        random.choice(APPS),
-        random.choice((200, 300, 400, 500)),
-        random.choice((4, 5, 8, 10)),
-    )
+    app = random.choice(APPS)
+    limit = random.choice((200, 300, 400, 500))
+    takes = random.choice((4, 5, 8, 10))
     able = limit / takes  # requests per second
     calm, rush = (
         round(able * pods / 10) * 10
         for pods in (random.uniform(1.2, 2.2), 14 * 8 ** random.random())
     )
-    starts, pause = random.randrange(10, 26, 5), random.randrange(50, 301, 10)
+    starts = random.randrange(10, 26, 5)
+    pause = random.randrange(50, 301, 10)
     minutes = COST + (starts + 35) / 6 + pause / 45
     scene = {
         "app": app,
@@ -127,8 +127,10 @@ def day(scene: Mapping[str, Any], *, seed: int, is_faster: bool) -> str:
     """Return the load over a day. The rush begins at a random hour, and optionally builds up
     faster.
     """
-    begins_s, rises_s = Random(seed).randrange(300, 901, 5), RISES_FAST_S if is_faster else RISES_S
-    calm, rush = scene["calm"], scene["rush"]
+    begins_s = Random(seed).randrange(300, 901, 5)
+    rises_s = RISES_FAST_S if is_faster else RISES_S
+    calm = scene["calm"]
+    rush = scene["rush"]
     return (
         f"{calm}/s for {begins_s}s, rising to {rush}/s in {rises_s}s, for {HIGH_S}s, {calm}/s for"
         f" {scene['pause']}s, {rush}/s for {HIGH_S}s, then {calm}/s, each takes {scene['takes']}ms"
@@ -201,7 +203,8 @@ spec:
 def database(*, seed: int) -> dict[str, Any]:
     """Return a database that loses its data in four ways, and the StorageClasses of its cluster."""
     random = Random(seed)
-    app, volume = random.choice(APPS), random.choice(("data", "files", "pages", "store", "tables"))
+    app = random.choice(APPS)
+    volume = random.choice(("data", "files", "pages", "store", "tables"))
     local, network = random.sample(("bronze", "gold", "iron", "silver", "steel"), 2)
     replicas = random.randrange(2, 4)
     lines = [

@@ -134,7 +134,8 @@ def _running(node: PlainNode) -> Iterator[Pod]:
     """Yield the Pods on a node: one that requests all used resources, others that only count toward
     the number of Pods, and those with labels.
     """
-    held, name = node["requested"], node["name"]
+    held = node["requested"]
+    name = node["name"]
     for number in range(max(held["pods"], 1 if held["cpu"] or held["memory"] else 0)):
         yield builders.pod(
             f"held-{name}-{number}", node=name, **(_amounts(held) if number == 0 else {})

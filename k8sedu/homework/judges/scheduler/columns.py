@@ -108,7 +108,9 @@ class Takes(Judge):
     """
 
     def __init__(self, asked: Asked, nodes: Columns, weight: int) -> None:
-        self.asked, self.nodes, self.weight = asked, nodes, weight
+        self.asked = asked
+        self.nodes = nodes
+        self.weight = weight
 
     def fault(self, value: Any) -> str:
         """Schedule the Pod with the student's scores, and compare the chosen node with the correct
@@ -127,10 +129,8 @@ class Takes(Judge):
                 f"gave {shown(value)}, expected numbers from 0 to 100",
                 f"给出 {shown(value)}，应为 0 到 100 的数",
             ).in_()
-        met, wanted = (
-            self._explained(value).node,
-            self._explained(scores(self.asked, self.nodes)).node,
-        )
+        met = self._explained(value).node
+        wanted = self._explained(scores(self.asked, self.nodes)).node
         if met == wanted:
             return ""
         return Words(
@@ -190,7 +190,8 @@ def _is_telling(nodes: Columns) -> bool:
     right = [(3 * (100 * gpu // 1) + 100 * cpu // 1) // 4 for gpu, cpu in shares]
     at_end = [(300 * gpu + 100 * cpu) / 4 // 1 for gpu, cpu in shares]
     alike = [gpu + cpu for gpu, cpu in shares]
-    best, (second, first) = right.index(max(right)), sorted(right)[-2:]
+    best = right.index(max(right))
+    (second, first) = sorted(right)[-2:]
     return (
         first - second > MARGIN
         and at_end != right
@@ -226,7 +227,8 @@ def _pod(asked: Asked) -> Pod:
 def _cluster(nodes: Columns) -> scheduler.Cluster:
     objects: list[Any] = []
     for place, name in enumerate(nodes["name"]):
-        gpus, used = nodes["gpus"][place], nodes["gpus_used"][place]
+        gpus = nodes["gpus"][place]
+        used = nodes["gpus_used"][place]
         objects.append(
             builders.node(
                 name,

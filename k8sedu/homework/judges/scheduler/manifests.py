@@ -158,11 +158,9 @@ def _fill_node(node: PlainNode) -> PlainNode:
 
 
 def _faults(landed: Landed, wish: Wish) -> Iterator[str]:
-    met, most, counts = (
-        len(landed.nodes),
-        max(Counter(landed.nodes).values(), default=0),
-        landed.zones,
-    )
+    met = len(landed.nodes)
+    most = max(Counter(landed.nodes).values(), default=0)
+    counts = landed.zones
     if met != wish.running:
         why = f" ({landed.message})" if landed.message else ""
         yield Words(

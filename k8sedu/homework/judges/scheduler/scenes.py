@@ -37,12 +37,11 @@ def pending(*, seed: int) -> dict[str, Any]:
     owner, other = random.sample(TEAMS, 2)
     key, wrong = random.choice(DISKS)
     gib = random.choice([2, 4, 6])
-    mine, theirs = _taint("dedicated", owner), _taint("dedicated", other)
-    fast, slow, maintenance = (
-        {key: "ssd"},
-        {key: "hdd"},
-        _taint("maintenance", "planned", "NoExecute"),
-    )
+    mine = _taint("dedicated", owner)
+    theirs = _taint("dedicated", other)
+    fast = {key: "ssd"}
+    slow = {key: "hdd"}
+    maintenance = _taint("maintenance", "planned", "NoExecute")
     kinds: list[tuple[Mapping[str, str], list[dict[str, str]], int, bool]] = [
         (fast, [mine], 2, False),
         (fast, [theirs], 0, False),
@@ -101,7 +100,8 @@ def spreading(*, seed: int) -> dict[str, Any]:
     far emptier than the others.
     """
     random = Random(seed)
-    region, app = random.choice(REGIONS), _app(random)
+    region = random.choice(REGIONS)
+    app = _app(random)
     zones = [f"{region}-{letter}" for letter in random.sample("abc", 3)]
     nodes = _zoned(random, zones, held=(0, 12_000, 12_000), each=3)
     return {"app": app, "nodes": nodes, "manifest": SPREADING.format(app=app, replicas=6)}
@@ -138,7 +138,8 @@ def following(*, seed: int) -> dict[str, Any]:
     a manifest that does not match this description.
     """
     random = Random(seed)
-    region, app = random.choice(REGIONS), _app(random)
+    region = random.choice(REGIONS)
+    app = _app(random)
     zones = [f"{region}-{letter}" for letter in random.sample("abc", 3)]
     cache = f"{app}-cache"
     nodes = _zoned(random, zones, held=(0, 0, 0), each=3)

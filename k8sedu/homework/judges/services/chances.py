@@ -46,7 +46,8 @@ class Near(Judge):
     """Accepts a list of numbers that are each close to the expected one."""
 
     def __init__(self, expected: Sequence[float], within: float) -> None:
-        self.expected, self.within = list(expected), within
+        self.expected = list(expected)
+        self.within = within
 
     def fault(self, value: Any) -> str:
         """Compare the numbers one by one."""
@@ -63,7 +64,8 @@ class Near(Judge):
         wrong = far.index(True) if any(far) else None
         if wrong is None:
             return ""
-        met, wanted = shown(value[wrong]), f"{self.expected[wrong]:.6g}"
+        met = shown(value[wrong])
+        wanted = f"{self.expected[wrong]:.6g}"
         return Words(
             f"has {met} at position {wrong}, expected {wanted}",
             f"第 {wrong} 项是 {met}，应为 {wanted}",

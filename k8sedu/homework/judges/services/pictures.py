@@ -228,6 +228,13 @@ def _draw_routing(
     listed = {pod.endpoint: pod.state for pod in unready}
     for endpoint in ruled:
         listed[endpoint] = "ready"
-    routing = Routing(service, tuple(pods), listed, Rules(inside=ruled), "node-1", "")
+    routing = Routing(
+        service,
+        pods=tuple(pods),
+        listed=listed,
+        rules=Rules(inside=ruled),
+        node="node-1",
+        node_ip="",
+    )
     routing = routing._replace(counts=counts, selected=selected, rule_notes=rule_notes or {})
     return routing_scene(routing, title="", caption="")

@@ -24,12 +24,14 @@ def shop(*, seed: int) -> dict[str, Any]:
     a node port; `local` has the policy Local. `empty` selects no Pods.
     """
     random = Random(seed)
-    apps, network = random.sample(APPS, 2), random.randrange(100, 250)
+    apps = random.sample(APPS, 2)
+    network = random.randrange(100, 250)
     nodes = {
         f"node-{letter}": [f"192.168.{network}.{10 + place}", f"10.{network}.{place}.1"]
         for place, letter in enumerate("ab", 1)
     }
-    target, ports = random.randrange(8_001, 9_000), random.sample(range(30_000, 32_767), 2)
+    target = random.randrange(8_001, 9_000)
+    ports = random.sample(range(30_000, 32_767), 2)
     ips = [f"10.96.{random.randrange(1, 250)}.{10 + place}" for place in range(4)]
     spots = [
         (f"{apps[0]}-{number}", apps[0], place, number + 2)
@@ -69,7 +71,8 @@ def shop(*, seed: int) -> dict[str, Any]:
 def cases(scene: dict[str, Any], *, seed: int) -> dict[str, list[Any]]:
     """Return six packets: letter → [node that receives it, source, destination, port]."""
     random = Random(seed)
-    services, (first, second) = scene["services"], scene["nodes"].items()
+    services = scene["services"]
+    (first, second) = scene["nodes"].items()
     client = f"{OUTSIDE}{random.randrange(2, 250)}"
     beside = scene["nodes"][first[0]][1].rpartition(".")[0] + f".{random.randrange(100, 200)}"
     single = next(ip for name, (_, ip) in reversed(scene["pods"].items()))
@@ -91,10 +94,8 @@ def silent(*, seed: int) -> dict[str, Any]:
     port name for different ports. The third Deployment shares a label with the other two.
     """
     random = Random(seed)
-    app, number = (
-        f"{random.choice(APPS)}-{random.randrange(10, 100)}",
-        random.randrange(8_001, 8_999),
-    )
+    app = f"{random.choice(APPS)}-{random.randrange(10, 100)}"
+    number = random.randrange(8_001, 8_999)
     name, wrong = random.choice(
         (("http", "web"), ("main", "http"), ("rest", "api"), ("front", "http"))
     )

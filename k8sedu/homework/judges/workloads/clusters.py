@@ -84,7 +84,8 @@ class Given(NamedTuple):
         texts = renamed([*chain(*self.files), *self.lines], names)
         if texts is None:
             return None
-        files, lines = texts[: 2 * len(self.files)], texts[2 * len(self.files) :]
+        files = texts[: 2 * len(self.files)]
+        lines = texts[2 * len(self.files) :]
         return Given(tuple(zip(files[::2], files[1::2], strict=True)), lines, self.nodes)
 
     def begin(

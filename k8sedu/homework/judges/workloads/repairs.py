@@ -40,7 +40,8 @@ from k8sedu.kube.sim import LiveCluster
 from k8sedu.language import plural
 from k8sedu.trace import Frozen, Step, Trace
 
-LINES_MAX, CHARACTERS_MAX = 10, 10_000
+LINES_MAX = 10
+CHARACTERS_MAX = 10_000
 END_S = 80
 """Time at which the cluster is checked. The slowest repair that works takes half a minute."""
 FILE = "mended.yaml"
@@ -167,7 +168,8 @@ def _usual(text: str, case: Case) -> tuple[str, Case, dict[str, str]]:
     new names would change the answer's meaning, no names are replaced.
     """
     names = case.names
-    texts, given = renamed([normal_form(text), case.image], names), case.given.renamed(names)
+    texts = renamed([normal_form(text), case.image], names)
+    given = case.given.renamed(names)
     if texts is None or given is None:
         return text, case, {}
     return texts[0], Case(given, USUAL, texts[1], 0), names
@@ -241,12 +243,12 @@ def _repaired(text: str, case: Case) -> Repair | str:
     return Repair(
         refused,
         changed,
-        _lost(frame, case.app) - noticed,
-        None if deployment is None else deployment.replicas,
-        new,
-        len(ready) - new,
-        0 if deployment is None else deployment.updated,
-        _find_gap(trace, case.app) is not None,
+        lost=_lost(frame, case.app) - noticed,
+        wanted=None if deployment is None else deployment.replicas,
+        new=new,
+        others=len(ready) - new,
+        updated=0 if deployment is None else deployment.updated,
+        has_gap=_find_gap(trace, case.app) is not None,
     )
 
 
@@ -259,7 +261,8 @@ def _run(
     """
     live = case.given.begin(seed=case.seed, is_drawn=is_drawn)
     live.go_on(planned(case.given.lines), until_us=ASKED_S * 1_000_000)
-    before, noticed = kept(live, case.app), _lost(live.cluster.recording.frame(), case.app)
+    before = kept(live, case.app)
+    noticed = _lost(live.cluster.recording.frame(), case.app)
     lines = lines_of(text)
     if not lines:
         live.files[FILE] = text
@@ -281,7 +284,8 @@ class Mended(Judge):
     draws_right_answers = False
 
     def __init__(self, case: Case, question: Callable[[Repair], str]) -> None:
-        self.case, self.question = case, question
+        self.case = case
+        self.question = question
 
     def fault(self, value: Any) -> str:
         """Read the answer, run it, check the property."""

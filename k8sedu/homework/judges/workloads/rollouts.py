@@ -30,7 +30,9 @@ def sizes(replicas: int, most: int, least: int, *, saves_pods: bool = False) -> 
     at the same time. A variant of the homework has a controller that saves Pods: it removes old
     ones before it adds new ones.
     """
-    bounds, now, ready = Bounds(most - replicas, replicas - least), Sizes(replicas, 0), 0
+    bounds = Bounds(most - replicas, replicas - least)
+    now = Sizes(replicas, 0)
+    ready = 0
     steps = [now]
     while now != (0, replicas):
         full = bounds._replace(surge=sum(now) - replicas)  # without room for new Pods

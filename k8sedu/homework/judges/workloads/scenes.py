@@ -89,13 +89,12 @@ def stuck(*, seed: int) -> dict[str, Any]:
     nodes=nodes)`. `image` is the image that should run.
     """
     random = Random(seed)
-    app, replicas, version = (
-        random.choice(APPS),
-        random.randrange(4, 7),
-        f"{random.randrange(1, 5)}.{random.randrange(1, 9)}",
-    )
+    app = random.choice(APPS)
+    replicas = random.randrange(4, 7)
+    version = f"{random.randrange(1, 5)}.{random.randrange(1, 9)}"
     reason = random.choice(REASONS)
-    old, new = f"{app}:{version}.0", f"{app}:{version}.1"
+    old = f"{app}:{version}.0"
+    new = f"{app}:{version}.1"
     return {"app": app, "image": new, "nodes": 3, **reason(app, replicas, old, new)}
 
 
@@ -191,11 +190,13 @@ def hurry(*, seed: int) -> dict[str, Any]:
     crashes some seconds after it starts to respond.
     """
     random = Random(seed)
-    app, version = random.choice(APPS), random.randrange(2, 9)
+    app = random.choice(APPS)
+    version = random.randrange(2, 9)
     replicas, surge, unavailable = random.choice(
         ((6, 1, 1), (6, 2, 1), (8, 1, 1), (8, 2, 2), (9, 1, 2), (9, 2, 1))
     )
-    serves_s, lives_s = random.randrange(2, 5), random.randrange(3, 6)
+    serves_s = random.randrange(2, 5)
+    lives_s = random.randrange(3, 6)
     images = {number: f"{app}:{version + number}" for number in range(3)}
     text = WORKLOAD.format(
         app=app, replicas=replicas, image=images[0], surge="25%", unavailable="25%"

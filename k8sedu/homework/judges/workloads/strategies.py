@@ -101,7 +101,8 @@ class Plan(NamedTuple):
         """Return the same rollout with the usual names, and without the lines about images that do
         not run. Return None if the usual names would change its meaning.
         """
-        image, given = renamed([self.image], self.names), self.given.renamed(self.names)
+        image = renamed([self.image], self.names)
+        given = self.given.renamed(self.names)
         if image is None or given is None:
             return None
         runs = f"{text} {image[0]}"
@@ -188,7 +189,8 @@ def normal_form(found: ApiObject) -> str:
     document = plain(without_defaults(found))
     if isinstance(found, Deployment) and found.spec.strategy.type != "Recreate":
         bounds = found.spec.strategy.rolling_update or RollingUpdateDeployment()
-        surge, unavailable = bounds.max_surge, bounds.max_unavailable
+        surge = bounds.max_surge
+        unavailable = bounds.max_unavailable
         if _is_valid(surge, unavailable):
             most, least = limits(found.spec.replicas, surge or 0, unavailable or 0)
             numbers = {
@@ -246,7 +248,8 @@ def rolled_out(
 
 def _is_done(frame: Frozen, plan: Plan) -> bool:
     """Return True if all Pods run the next version and are available."""
-    deployment, pods = frame.deployments[f"default/{plan.app}"], staying(frame)
+    deployment = frame.deployments[f"default/{plan.app}"]
+    pods = staying(frame)
     return deployment.available == deployment.replicas == len(pods) and all(
         pod.images == (plan.image,) for pod in pods
     )
@@ -264,10 +267,8 @@ def measured(trace: Trace, plan: Plan) -> Cost:
         for step in trace
         if step.time_us >= BEGIN_S * SECOND_US and step.frame is not None
     ]
-    wanted, service = (
-        frames[0][1].deployments[f"default/{plan.app}"].replicas,
-        f"default/{plan.app}",
-    )
+    wanted = frames[0][1].deployments[f"default/{plan.app}"].replicas
+    service = f"default/{plan.app}"
     done = next((time_us for time_us, frame in frames if _is_done(frame, plan)), None)
     last = frames[-1][1]
     return Cost(
@@ -294,7 +295,13 @@ def _asked(
     counts_requests: bool = True,
 ) -> Judge:
     """Return a judge that rolls out a version and then checks one property."""
-    plan = Plan(Given.of(scene), scene["app"], scene[image], seconds or scene["seconds"], seed)
+    plan = Plan(
+        given=Given.of(scene),
+        app=scene["app"],
+        image=scene[image],
+        seconds=seconds or scene["seconds"],
+        seed=seed,
+    )
     shared = plan._replace(seconds=seconds or max(plan.seconds, SHARED_S))
 
     def ask(found: ApiObject) -> str:
@@ -313,7 +320,9 @@ def trial(scene: Mapping[str, Any], text: str, *, seed: int = 1) -> dict[str, An
     """Return the cost of a rollout with this manifest, so that students can test the manifest
     before they hand it in.
     """
-    plan = Plan(Given.of(scene), scene["app"], scene["image"], LONGEST_S, seed)
+    plan = Plan(
+        given=Given.of(scene), app=scene["app"], image=scene["image"], seconds=LONGEST_S, seed=seed
+    )
     cost = _cost_of(text, plan)
     if isinstance(cost, str):
         return {"fault": cost}
@@ -334,10 +343,8 @@ def sets_only(scene: Mapping[str, Any]) -> Judge:
 
 def is_done_in_time(scene: Mapping[str, Any], *, seed: int) -> Judge:
     """Return a judge that checks whether all Pods run the next version in time."""
-    english, chinese = (
-        f"is not done after {scene['seconds']} s",
-        f"{scene['seconds']} 秒后还没有完成",
-    )
+    english = f"is not done after {scene['seconds']} s"
+    chinese = f"{scene['seconds']} 秒后还没有完成"
     return _asked(
         scene,
         lambda cost: told(english, chinese) if cost.seconds is None else "",

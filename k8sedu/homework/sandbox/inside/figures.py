@@ -16,7 +16,8 @@ from typing import Any
 FIGURES_MOST = 10
 BYTES_MAX = 1_200_000
 """Maximum size of all pictures of one answer."""
-DPI, PIXELS_MAX = 100, 1_600
+DPI = 100
+PIXELS_MAX = 1_600
 TRIES_MOST = 3
 
 _shown: list[Any] = []

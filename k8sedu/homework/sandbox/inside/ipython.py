@@ -32,7 +32,8 @@ class Shell:
         if starts_programs:
             shell.system = self._system
         else:
-            shell.system, shell.getoutput = _command, _output
+            shell.system = _command
+            shell.getoutput = _output
         shell.enable_gui = _nothing
         for magic in ("matplotlib", "pip", "conda"):
             shell.register_magic_function(_nothing, magic_name=magic)

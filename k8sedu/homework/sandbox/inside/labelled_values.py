@@ -154,7 +154,8 @@ def item_of(value: Any, key: str | int) -> Any:
     if kind == "dict":
         return {repr(label): item for label, item in value["$dict"]}[repr(key)]
     if kind == "series":
-        labels, values = value["$series"]["labels"], value["$series"]["values"]
+        labels = value["$series"]["labels"]
+        values = value["$series"]["values"]
         return values[key if labels is None else labels.index(key)]
     if kind == "table":
         table = value["$table"]

@@ -197,7 +197,8 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
     """Run a job: the cells with their calls, then the lines from the descriptor `more`, if any.
     Each is a list of further calls, or a request. Each is answered before the next one starts.
     """
-    word, lines = job["word"], list[str]()
+    word = job["word"]
+    lines = list[str]()
 
     def tell(**found: Any) -> None:
         lines.append(_dumps({"word": word, **found}) + "\n")
@@ -244,7 +245,9 @@ def _only_here(write: Callable[[bytes], None]) -> Callable[[bytes], None]:
     """Return a function that writes in this process. It ends a copy that a cell has forked, which
     would otherwise run the rest of the notebook a second time.
     """
-    own, current, end = os.getpid(), os.getpid, os._exit
+    own = os.getpid()
+    current = os.getpid
+    end = os._exit
     return lambda line: write(line) if current() == own else end(0)
 
 
@@ -385,7 +388,8 @@ def _cell(
     """Run one cell. Return its status and, after an error, the message with the lines in the
     cell.
     """
-    source, name = cell["source"], f"<{cell['id']}>"
+    source = cell["source"]
+    name = f"<{cell['id']}>"
     try:
         if shell is None:
             code = jupyter.compiled(source, name)
@@ -434,7 +438,8 @@ def _exec(
             rest = _rest(code.co_filename, source, error, absent)
             if rest is None:
                 raise
-            first, code = first or error, rest
+            first = first or error
+            code = rest
     if first:
         raise first
 
@@ -446,7 +451,8 @@ def _rest(file: str, source: str, error: Exception, absent: set[str]) -> types.C
     """
     body = ast.parse(source).body
     at = _failed_at(body, file, error)
-    statement, rest = body[at], body[at + 1 :]
+    statement = body[at]
+    rest = body[at + 1 :]
     if isinstance(statement, ast.Import | ast.ImportFrom):
         lost = next(
             (
@@ -488,7 +494,8 @@ def _call(
     call: dict[str, Any], names: dict[str, Any], seconds: float, value_bytes: int
 ) -> dict[str, Any]:
     """Make one call. Return its result as plain values, or the reason why there is none."""
-    name, arguments = call["name"], call["arguments"]
+    name = call["name"]
+    arguments = call["arguments"]
     if name not in names:
         return {"reason": "no name", "says": name}
     try:

@@ -13,7 +13,8 @@ from collections.abc import Iterable, Sequence
 
 from k8sedu.kube.api.objects.affinity import Taint, Toleration
 
-NOT_READY, UNREACHABLE = "node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"
+NOT_READY = "node.kubernetes.io/not-ready"
+UNREACHABLE = "node.kubernetes.io/unreachable"
 OUT_OF_SERVICE = "node.kubernetes.io/out-of-service"
 """The taint that you set when a machine is permanently lost: its Pods are deleted without waiting
 for the kubelet.

@@ -180,16 +180,18 @@ def _amount(text: str) -> str:
     """
     match = _AMOUNT.fullmatch(text)
     assert match is not None
-    number, suffix = int(match[1]), match[2]
+    number = int(match[1])
+    suffix = match[2]
     if suffix in BINARY:
-        value, scale, form, is_kept = number << BINARY[suffix], 0, "BinarySI", bool(number & 7)
+        value = number << BINARY[suffix]
+        scale = 0
+        form = "BinarySI"
+        is_kept = bool(number & 7)
     else:
-        value, scale, form, is_kept = (
-            number,
-            DECIMAL.get(suffix, 0),
-            "DecimalSI",
-            not match[1].endswith("000"),
-        )
+        value = number
+        scale = DECIMAL.get(suffix, 0)
+        form = "DecimalSI"
+        is_kept = not match[1].endswith("000")
     amount = (
         f"i:(resource.int64Amount){{value:(int64){value} scale:(resource.Scale){scale}}}"
         f" d:{DECIMALS}"

@@ -35,7 +35,10 @@ class Document:
 
     def __init__(self, value: Any, text: str, start: int, end: int, line: int) -> None:
         self.value = value
-        self._text, self._start, self._end, self._line = text, start, end, line
+        self._text = text
+        self._start = start
+        self._end = end
+        self._line = line
 
     @cached_property
     def node(self) -> Part:

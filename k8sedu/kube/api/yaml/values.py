@@ -19,7 +19,8 @@ import yaml
 
 from k8sedu.kube.api.yaml.words import MOST_NESTED, YamlError, plain_key, plain_word, scalar
 
-FEW_PARTS, MANY_PARTS = 400_000, 4_000_000
+FEW_PARTS = 400_000
+MANY_PARTS = 4_000_000
 
 
 class Anchored(NamedTuple):
@@ -50,7 +51,9 @@ class Builder:
         """Yield the value of each document, and the parser's marks of its start and end."""
         for event in iter(self.next, None):
             if type(event) is yaml.DocumentStartEvent:
-                self.anchors, self.parts, self.repeated = {}, 0, 0
+                self.anchors = {}
+                self.parts = 0
+                self.repeated = 0
                 value = self.value(self.next())
                 yield value, event.start_mark, self.next().end_mark
 
@@ -59,7 +62,8 @@ class Builder:
         build = BUILDERS[type(event)]
         if event.anchor is None or build is Builder.alias:
             return build(self, event)
-        before, self.anchors[event.anchor] = self.parts, None
+        before = self.parts
+        self.anchors[event.anchor] = None
         value = build(self, event)
         self.anchors[event.anchor] = Anchored(event, value, self.parts - before + 1)
         return value
@@ -101,9 +105,9 @@ class Builder:
         self.repeated += anchored.parts
         share = 0.99 - 0.89 * min(max(self.parts - FEW_PARTS, 0) / (MANY_PARTS - FEW_PARTS), 1)
         if self.repeated > 100 and self.parts > 1000 and self.repeated > share * self.parts:
-            line, cause = (
-                event.start_mark.line + 1,
-                f"with *{event.anchor}, over {share:.0%} of the document repeats anchored values",
+            line = event.start_mark.line + 1
+            cause = (
+                f"with *{event.anchor}, over {share:.0%} of the document repeats anchored values"
             )
             raise YamlError(line, f"{cause}, which is the limit")
         return anchored.value

@@ -49,7 +49,8 @@ class YamlError(K8sEduError, ValueError):
     """The text is not valid YAML; the error contains the line number."""
 
     def __init__(self, line: int, problem: str) -> None:
-        self.line, self.problem = line, problem
+        self.line = line
+        self.problem = problem
         super().__init__(f"line {line}: {problem}")
 
     def __reduce__(self) -> tuple[type[YamlError], tuple[int, str]]:

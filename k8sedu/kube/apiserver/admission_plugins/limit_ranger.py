@@ -124,8 +124,10 @@ def _problems(
 
 def _of_whole(pod: Pod) -> tuple[Amounts, Amounts]:
     """Return the requests and limits of a whole Pod, without the overhead of its runtime."""
-    spec, whole = pod.spec, pod.spec.resources
-    requests, limits = container_requests(spec), container_limits(spec)
+    spec = pod.spec
+    whole = pod.spec.resources
+    requests = container_requests(spec)
+    limits = container_limits(spec)
     if whole is not None:
         requests |= {name: amount for name, amount in whole.requests.items() if is_pod_level(name)}
         limits |= {name: amount for name, amount in whole.limits.items() if is_pod_level(name)}

@@ -136,7 +136,8 @@ def _required(name: str, is_right: Callable[[Any], bool], what: str) -> Detail:
 
 def _added(spec: Spec, allowed: frozenset[str]) -> str:
     """Return an error message if containers add capabilities that are not allowed, otherwise ""."""
-    names, extra = [], dict[str, None]()
+    names = []
+    extra = dict[str, None]()
     for found in _containers(spec):
         added = (_context(found).get("capabilities") or {}).get("add") or ()
         forbidden = [name for name in added if name not in allowed]

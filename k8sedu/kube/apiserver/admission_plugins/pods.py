@@ -115,7 +115,8 @@ def with_priority(known: Lookup, pod: Pod) -> Pod:
     Raises:
         ForbiddenError: the class does not exist, or the Pod specifies a different priority.
     """
-    spec, name = pod.spec, pod.spec.priority_class_name
+    spec = pod.spec
+    name = pod.spec.priority_class_name
     priority_class = known.get(PriorityClass, "", name) if name else default_class(known)
     if name and priority_class is None:
         why = f"no PriorityClass with name {name} was found"

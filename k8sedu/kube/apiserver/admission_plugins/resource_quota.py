@@ -58,7 +58,8 @@ def charged(known: Lookup, found: ApiObject) -> Iterator[ResourceQuota]:
     usage.
     """
     for quota, names in _quotas(known, found):
-        usage, used = usage_of(found), quota.status.used
+        usage = usage_of(found)
+        used = quota.status.used
         more = {name: used[name] + usage[name] for name in names if usage.get(name)}
         if more:
             yield quota.evolve(status=quota.status.evolve(used={**used, **more}))
@@ -90,7 +91,8 @@ def _check_known(quota: ResourceQuota, found: ApiObject, names: tuple[str, ...])
 def _check_room(
     quota: ResourceQuota, item: ApiObject, usage: Amounts, names: tuple[str, ...]
 ) -> None:
-    hard, used = quota.status.hard, quota.status.used
+    hard = quota.status.hard
+    used = quota.status.used
     over = [name for name in names if usage.get(name) and used[name] + usage[name] > hard[name]]
     if not over:
         return

@@ -29,7 +29,8 @@ from k8sedu.kube.api.objects.storage import PersistentVolumeClaim, StorageClass
 from k8sedu.kube.apiserver.lookup import Lookup
 
 StoredT = TypeVar("StoredT", bound=ApiObject)
-CLAIM_PROTECTION, VOLUME_PROTECTION = "kubernetes.io/pvc-protection", "kubernetes.io/pv-protection"
+CLAIM_PROTECTION = "kubernetes.io/pvc-protection"
+VOLUME_PROTECTION = "kubernetes.io/pv-protection"
 NO_RESIZE = (
     "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc"
     " must support resize"
@@ -84,10 +85,8 @@ def protected(_: Lookup, found: StoredT) -> StoredT:
     >>> protected(Objects(), PersistentVolumeClaim()).metadata.finalizers
     ('kubernetes.io/pvc-protection',)
     """
-    finalizer, known = (
-        (CLAIM_PROTECTION if found.KIND == PersistentVolumeClaim.KIND else VOLUME_PROTECTION),
-        found.metadata.finalizers,
-    )
+    finalizer = CLAIM_PROTECTION if found.KIND == PersistentVolumeClaim.KIND else VOLUME_PROTECTION
+    known = found.metadata.finalizers
     return (
         found
         if finalizer in known

@@ -64,7 +64,13 @@ def _semver(text: str, normalize: bool = False) -> Semver:  # noqa: FBT001, FBT0
         raise ValueError(text)
     parts = match[4].split(".") if match[4] else []
     prerelease = tuple((False, int(x)) if x.isdigit() else (True, x) for x in parts)
-    return Semver(int(match[1]), int(match[2]), int(match[3]), not parts, prerelease)
+    return Semver(
+        major=int(match[1]),
+        minor=int(match[2]),
+        patch=int(match[3]),
+        is_release=not parts,
+        prerelease=prerelease,
+    )
 
 
 def _url(text: str) -> SplitResult:

@@ -199,7 +199,13 @@ class _Reader:
             if any(argument.form != "name" for argument in arguments[:count]):
                 raise compile_error(self.text, place, "argument must be a simple name")
             variables = tuple(argument.value for argument in arguments[:count])
-            return Node("loop", place, name, (*target, *arguments[count:]), variables)
+            return Node(
+                form="loop",
+                place=place,
+                value=name,
+                parts=(*target, *arguments[count:]),
+                variables=variables,
+            )
         if target and target[0].form == "name" and f"{target[0].value}.{name}" in overloads():
             return Node("call", place, f"{target[0].value}.{name}", arguments)
         return Node("call", place, f".{name}" if target else name, (*target, *arguments))

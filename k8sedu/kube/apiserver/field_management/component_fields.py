@@ -102,7 +102,8 @@ def component_entries(found: ApiObject) -> tuple[Document, ...]:
 
 
 def _entries(document: Document) -> Iterator[Document]:
-    metadata, kind = document["metadata"], document["kind"]
+    metadata = document["metadata"]
+    kind = document["kind"]
     since = metadata.get("creationTimestamp") or ""
     owners = metadata.get("ownerReferences") or ()
     known = metadata.get("managedFields") or ()

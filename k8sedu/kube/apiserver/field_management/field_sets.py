@@ -103,7 +103,8 @@ def changed(
     >>> sorted(written), sorted(gone)
     ([('f:data', 'f:a'), ('f:data', 'f:c')], [('f:data', 'f:b')])
     """
-    before, after = dict(leaves(old, schema)), dict(leaves(new, schema))
+    before = dict(leaves(old, schema))
+    after = dict(leaves(new, schema))
     always = {"f:metadata"} if isinstance(layout_of(new, schema), Custom) else ALWAYS_THERE
     written = {
         path

@@ -44,7 +44,8 @@ BYTES = {"ConfigMap": "binaryData", "Secret": "data"}
 class UnsupportedMediaTypeError(ApiError):
     """The body has an unsupported media type."""
 
-    code, reason = 415, "UnsupportedMediaType"
+    code = 415
+    reason = "UnsupportedMediaType"
 
     def __init__(self, *accepted: str) -> None:
         why = (

@@ -30,7 +30,8 @@ def wrong_type(kind: str, version: str, path: str, met: Any) -> str:
     >>> wrong_type("Pod", "v1", "spec.containers[0].command[1]", 5).partition("json: ")[2]
     'cannot unmarshal number into Go struct field Container.spec.containers.command of type string'
     """
-    holder, wanted = type_of(version, kind), ""
+    holder = type_of(version, kind)
+    wanted = ""
     place = []
     for word in re.sub(r"\[\d+\]", "", path).split("."):
         if wanted.startswith("map") or wanted in MAPS:

@@ -25,7 +25,8 @@ class UnknownResourceError(NotFoundError):
 class MethodNotAllowedError(ApiError, ValueError):
     """The path does not support this method, such as a POST to an object that exists."""
 
-    code, reason = 405, "MethodNotAllowed"
+    code = 405
+    reason = "MethodNotAllowed"
     always_has_details = True
 
     def __init__(self) -> None:
@@ -74,7 +75,7 @@ class ApiRequest(NamedTuple):
                 r"metadata\.name==?([\w.:-]+)", self.options.get("fieldSelector") or ""
             )
             name = only[1] if only else ""
-        return Attributes(self.verb, resource.group, path, namespace, name)
+        return Attributes(self.verb, resource.group, resource=path, namespace=namespace, name=name)
 
     def has_flag(self, name: str) -> bool:
         """Return whether an option is switched on."""

@@ -32,7 +32,8 @@ LEAST_S = 600
 def scale(changes: Write) -> ApiObject:
     """Write the scale of an object, and return the object."""
     request = changes.request
-    old, places = changes.old(), changes.place.resource.replicas
+    old = changes.old()
+    places = changes.place.resource.replicas
     wanted = request.body
     if request.verb == "patch":
         if request.patch_type not in PATCHES:
@@ -56,7 +57,8 @@ def scale(changes: Write) -> ApiObject:
 def evict(changes: Write) -> Document:
     """Evict a Pod, if its PodDisruptionBudgets allow it."""
     options = changes.request.body.get("deleteOptions") or {}
-    server, place = changes.server, changes.place
+    server = changes.server
+    place = changes.place
     grace = options.get("gracePeriodSeconds")
     more = {} if grace is None else {"grace_period_s": grace}
     pod = server.storage.get(Pod, place.namespace, place.name)

@@ -60,7 +60,8 @@ def _scaler_in(document: Mapping[str, Any]) -> Document:
 
 def _scaler_out(document: Mapping[str, Any]) -> Document:
     """Return an autoscaler as autoscaling/v1; annotations hold the other metrics."""
-    spec, status = dict(document.get("spec") or {}), dict(document.get("status") or {})
+    spec = dict(document.get("spec") or {})
+    status = dict(document.get("status") or {})
     others = {}
     for part, name, field in ((spec, "metrics", "target"), (status, "currentMetrics", "current")):
         metrics = part.pop(name, None) or []

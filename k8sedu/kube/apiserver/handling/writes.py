@@ -141,7 +141,9 @@ class Write:
         )
         time = "" if subresource == "scale" else to_text(self.now_ms)
         version = self.place.resource.version
-        return Manager(name, operation, version, frozenset(), time, subresource)
+        return Manager(
+            name, operation, version, fields=frozenset(), time=time, subresource=subresource
+        )
 
     def recorded(self, old: Document, new: Document) -> Document:
         """Return an updated object in which this request's manager owns the changed fields."""
@@ -238,7 +240,8 @@ class Write:
 
     def _check_rules(self, found: ApiObject, document: Document, old: Document | None) -> None:
         """Check the rules of a custom resource, or the rules in a new definition."""
-        resource, is_definition = self.place.resource, _is_definition(self.place)
+        resource = self.place.resource
+        is_definition = _is_definition(self.place)
         if not is_definition and not resource.has_rules:
             return
         warn = self.warnings.append
@@ -286,7 +289,8 @@ class Write:
         """Check the namespace and the version of an object that replaces the stored one. Some kinds
         can only be replaced by a client that knows the current version.
         """
-        resource, place = self.place.resource, self.place
+        resource = self.place.resource
+        place = self.place
         if resource.namespaced and metadata.get("namespace", place.namespace) != place.namespace:
             raise BadRequestError(WRONG_NAMESPACE)
         is_strict = resource.group in STRICT_GROUPS or resource.kind in STRICT_KINDS
@@ -459,7 +463,8 @@ class Write:
 
     def _typed(self, document: Any) -> Document:
         """Check the types in an applied document, which may be only a part of an object."""
-        resource, namespace = self.place.resource, self.place.namespace
+        resource = self.place.resource
+        namespace = self.place.namespace
         if not isinstance(document, Mapping):
             return self._validated(document)
         named = {"apiVersion": resource.version, "kind": resource.kind, **document}
@@ -498,7 +503,8 @@ class Write:
             )
             raise BadRequestError(why)
         sent = self._typed(self.request.body)
-        document, schema = self._appliable(sent), self.place.resource.schema
+        document = self._appliable(sent)
+        schema = self.place.resource.schema
         by = self.manager("Apply")
         force = self.request.has_flag("force")
         try:
@@ -535,7 +541,8 @@ class Write:
 
     def options(self) -> Document:
         """Return the options of the request. Those of a delete may also be in its body."""
-        options, body = dict(self.request.options), self.request.body
+        options = dict(self.request.options)
+        body = self.request.body
         if self.request.verb.startswith("delete") and isinstance(body, Mapping):
             options |= body
         return options

@@ -21,7 +21,8 @@ from k8sedu.kube.api.objects.workloads import CronJob, Job
 from k8sedu.kube.api.times import age, to_ms
 from k8sedu.kube.apiserver.admission_plugins.storage import DEFAULT
 
-NONE, UNSET = "<none>", "<unset>"
+NONE = "<none>"
+UNSET = "<unset>"
 MOST = 3
 """Maximum number of list items that a cell shows."""
 MODES = {
@@ -158,7 +159,8 @@ def completions(job: Job, _: int) -> str:
 
 def duration(job: Job, now_ms: int) -> str:
     """Return how long a Job has run."""
-    start, end = job.status.start_time, job.status.completion_time
+    start = job.status.start_time
+    end = job.status.completion_time
     return age((to_ms(end) if end else now_ms) - to_ms(start)) if start else ""
 
 
@@ -250,9 +252,11 @@ def compared(
     >>> compared(Metric.of({"type": "Resource", "resource": {"name": "cpu", "target": target}}), [])
     ('<unknown>', '80%')
     """
-    target, now = metric.source.target, measured[0].source.current if measured else MetricValue()
+    target = metric.source.target
+    now = measured[0].source.current if measured else MetricValue()
     if target.average_value is None and metric.type in {"Resource", "ContainerResource"}:
-        share, wanted = now.average_utilization, target.average_utilization
+        share = now.average_utilization
+        wanted = target.average_utilization
         value = f" ({now.average_value})" if with_value else ""
         return "<unknown>" if share is None else f"{share}%{value}", (
             "<auto>" if wanted is None else f"{wanted}%"

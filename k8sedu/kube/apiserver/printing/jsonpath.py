@@ -76,7 +76,8 @@ def find(path: str, value: Any) -> list[Any]:
         PathError: the path cannot be parsed.
         UnfitError: the path has an index beyond the end of a list.
     """
-    values, place = [value], 1 if path.startswith(("$", "@")) else 0
+    values = [value]
+    place = 1 if path.startswith(("$", "@")) else 0
     while place < len(path):
         step = STEP.match(path, place)
         if step is None or step.end() == place:

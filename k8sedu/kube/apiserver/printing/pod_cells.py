@@ -87,7 +87,8 @@ def _runs(found: ContainerStatus) -> bool:
 def _initializing(pod: Pod) -> str:
     """Return the progress of the init containers, or "" when they are done."""
     for place, container_status in enumerate(pod.status.init_container_statuses):
-        ended, waits = container_status.state.terminated, container_status.state.waiting
+        ended = container_status.state.terminated
+        waits = container_status.state.waiting
         if (ended is not None and ended.exit_code == 0) or (
             is_sidecar(pod, container_status) and container_status.started
         ):
@@ -124,9 +125,11 @@ def _of_containers(pod: Pod, word: str) -> str:
     """Return the status that follows from the containers: the reason of the first one that is
     waiting or has terminated, or else `word`.
     """
-    runs, failed = False, ""
+    runs = False
+    failed = ""
     for container_status in reversed(pod.status.container_statuses):
-        ended, waits = container_status.state.terminated, container_status.state.waiting
+        ended = container_status.state.terminated
+        waits = container_status.state.waiting
         if waits is not None and waits.reason:
             word = waits.reason
         elif ended is not None:

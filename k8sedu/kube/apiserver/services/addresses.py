@@ -94,7 +94,8 @@ class ServiceAddresses:
             InvalidError, InternalError: as for `give`.
         """
         document = new.document()
-        had, spec = _taken(old.document().get("spec", {})), document["spec"]
+        had = _taken(old.document().get("spec", {}))
+        spec = document["spec"]
         giving = _Giving(self, document, rng, had=had)
         giving.run([_families, _cluster_ips, _node_ports] if _has_addresses(spec) else [])
         has = _taken(spec)
@@ -220,7 +221,8 @@ def _families(giving: _Giving) -> None:
     """Set the IP families of a Service. They are determined by its own fields, its addresses, or
     the cluster's default.
     """
-    spec, known = giving.spec, list(giving.addresses.ranges)
+    spec = giving.spec
+    known = list(giving.addresses.ranges)
     wished = [
         ip
         for ip in spec.get("clusterIPs") or [spec.get("clusterIP", "")]
@@ -288,7 +290,8 @@ def _node_ports(giving: _Giving) -> None:
     spec = giving.spec
     if spec.get("type") not in NODE_PORT_TYPES:
         return
-    ports, given = spec.get("ports") or [], {}
+    ports = spec.get("ports") or []
+    given = {}
     is_wanted = spec["type"] == "NodePort" or spec.get("allocateLoadBalancerNodePorts", True)
     for place, port in enumerate(ports):
         if not port.get("nodePort") and not is_wanted:

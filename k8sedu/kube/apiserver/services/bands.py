@@ -64,7 +64,8 @@ class Band:
     """
 
     def __init__(self, size: int, *, static: int) -> None:
-        self.size, self.static = size, static
+        self.size = size
+        self.static = static
         self._taken: set[int] = set()
 
     def __len__(self) -> int:
@@ -193,7 +194,8 @@ class PortRange:
     """
 
     def __init__(self, first: int = 30_000, last: int = 32_767) -> None:
-        self.first, self.last = first, last
+        self.first = first
+        self.last = last
         size = last - first + 1
         self.band = Band(size, static=static_size(size, step=32, most=128))
 

@@ -167,7 +167,8 @@ def records(
     service: Service, slices: Iterable[EndpointSlice], *, zone: str = ZONE
 ) -> Iterator[Record]:
     """Yield all records of a Service. The records of a headless Service come from its endpoints."""
-    spec, name = service.spec, f"{service.name}.{service.namespace or 'default'}.svc.{zone}"
+    spec = service.spec
+    name = f"{service.name}.{service.namespace or 'default'}.svc.{zone}"
     if spec.type == "ExternalName":
         yield Record(name, "CNAME", spec.external_name)
         return

@@ -143,7 +143,8 @@ def _held(
     """Return the current count, changed only as much as all recommendations in the window
     support.
     """
-    up, down = behavior.scale_up or ScalingRules(), behavior.scale_down or ScalingRules()
+    up = behavior.scale_up or ScalingRules()
+    down = behavior.scale_down or ScalingRules()
     up_ms = now_ms - 1_000 * (up.stabilization_window_seconds or 0)
     window_s = down.stabilization_window_seconds
     down_ms = now_ms - 1_000 * (DOWN_WINDOW_S if window_s is None else window_s)

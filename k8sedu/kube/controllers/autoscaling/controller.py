@@ -230,11 +230,11 @@ class HorizontalPodAutoscalerController:
         self, stored: HorizontalPodAutoscaler, scale: Scale, decision: Decision, now_ms: int
     ) -> Iterator[str]:
         """Change the number of replicas if necessary, and update the conditions."""
-        before, after, conditions = scale.replicas, decision.replicas, decision.conditions
-        scaled_at, wanted = (
-            stored.status.last_scale_time,
-            (stored.status.desired_replicas if after is None else after),
-        )
+        before = scale.replicas
+        after = decision.replicas
+        conditions = decision.conditions
+        scaled_at = stored.status.last_scale_time
+        wanted = stored.status.desired_replicas if after is None else after
         if after is not None and after != before:
             try:
                 self.server.patch(

@@ -29,7 +29,9 @@ from k8sedu.kube.controllers.autoscaling.metrics import MetricsRecommendation
 from k8sedu.kube.controllers.autoscaling.replicas import Tolerance
 
 Conditions = tuple[Condition, ...]
-ABLE, ACTIVE, LIMITED = "AbleToScale", "ScalingActive", "ScalingLimited"
+ABLE = "AbleToScale"
+ACTIVE = "ScalingActive"
+LIMITED = "ScalingLimited"
 NOTHING = MetricsRecommendation(None, ("", ""))
 
 

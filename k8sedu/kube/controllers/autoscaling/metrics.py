@@ -68,20 +68,18 @@ class MetricsRecommendation(NamedTuple):
 def recommended_replicas(metrics: Sequence[Metric], query: MetricsQuery) -> MetricsRecommendation:
     """Evaluate every metric; the highest count wins."""
     measurements = [measured(metric, query) for metric in metrics]
-    valid, failed = (
-        [measurement for measurement in measurements if not measurement.error],
-        [measurement for measurement in measurements if measurement.error],
-    )
+    valid = [measurement for measurement in measurements if not measurement.error]
+    failed = [measurement for measurement in measurements if measurement.error]
     best = max(valid, key=lambda found: found.replicas, default=Measured())
     recommendation = MetricsRecommendation(
         best.replicas,
-        (
+        active=(
             "ValidMetricFound",
             f"the HPA was able to successfully calculate a replica count from {best.name}",
         ),
-        best.name,
-        tuple(measurement.status for measurement in measurements),
-        tuple(measurement.event for measurement in failed),
+        name=best.name,
+        status=tuple(measurement.status for measurement in measurements),
+        events=tuple(measurement.event for measurement in failed),
     )
     if not failed:
         return recommendation
@@ -101,7 +99,8 @@ def recommended_replicas(metrics: Sequence[Metric], query: MetricsQuery) -> Metr
 
 def measured(metric: Metric, query: MetricsQuery) -> Measured:
     """Evaluate one metric."""
-    source, about = metric.source, READERS[metric.type]
+    source = metric.source
+    about = READERS[metric.type]
     try:
         proposal = about.read(source, query)
     except MetricsError as error:
@@ -153,7 +152,8 @@ def _samples(metric: MetricSource, query: MetricsQuery) -> Mapping[str, Sample]:
 
 
 def _resource(metric: MetricSource, query: MetricsQuery) -> Proposal:
-    target, samples = metric.target, _samples(metric, query)
+    target = metric.target
+    samples = _samples(metric, query)
     if target.average_value is not None:
         return by_average(
             query.workload, samples, target.average_value.milli_value, resource=metric.name
@@ -166,7 +166,8 @@ def _resource(metric: MetricSource, query: MetricsQuery) -> Proposal:
 
 def _pods(metric: MetricSource, query: MetricsQuery) -> Proposal:
     client, namespace, selector, workload = query
-    name, target = metric.metric.name, metric.target.average_value or Quantity(0)
+    name = metric.metric.name
+    target = metric.target.average_value or Quantity(0)
     try:
         samples = client.pods(name, namespace=namespace, selector=selector, now_ms=workload.now_ms)
     except MetricsError as error:
@@ -175,7 +176,9 @@ def _pods(metric: MetricSource, query: MetricsQuery) -> Proposal:
 
 
 def _object(metric: MetricSource, query: MetricsQuery) -> Proposal:
-    name, about, namespace = metric.metric.name, metric.described_object, query.namespace
+    name = metric.metric.name
+    about = metric.described_object
+    namespace = query.namespace
     try:
         value = query.client.object(
             name, namespace=namespace, about=about, now_ms=query.workload.now_ms
@@ -188,7 +191,9 @@ def _object(metric: MetricSource, query: MetricsQuery) -> Proposal:
 
 
 def _external(metric: MetricSource, query: MetricsQuery) -> Proposal:
-    name, selector, namespace = metric.metric.name, metric.metric.selector, query.namespace
+    name = metric.metric.name
+    selector = metric.metric.selector
+    namespace = query.namespace
     try:
         values = query.client.external(
             name, namespace=namespace, selector=selector, now_ms=query.workload.now_ms

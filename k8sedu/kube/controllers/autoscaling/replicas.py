@@ -107,10 +107,8 @@ class Share(NamedTuple):
         controller.
         """
         known = [pod for pod in used if pod in self.requests]
-        total, requested = (
-            sum(map(used.__getitem__, known)),
-            sum(map(self.requests.__getitem__, known)),
-        )
+        total = sum(map(used.__getitem__, known))
+        requested = sum(map(self.requests.__getitem__, known))
         if not requested:
             raise MetricsError("no metrics returned matched known pods")
         percent = total * 100 // requested
@@ -230,7 +228,8 @@ def grouped(workload: Workload, samples: Mapping[str, Sample], resource: str) ->
     missing: list[str] = []
     ignored: list[str] = []
     for pod in workload.pods:
-        meta, status = pod.metadata, pod.status
+        meta = pod.metadata
+        status = pod.status
         sample = samples.get(meta.name)
         if meta.deletion_timestamp or status.phase == "Failed":
             ignored.append(meta.name)
@@ -273,7 +272,8 @@ def _proposed(
     workload: Workload, groups: Groups, used: dict[str, int], calculator: ReplicaCalculator
 ) -> Proposal:
     """Return the recommended count. Pods without a sample can only make the change smaller."""
-    now, (ratio, measured) = workload.replicas, calculator.read(used)
+    now = workload.replicas
+    (ratio, measured) = calculator.read(used)
     with_unready = bool(groups.unready) and ratio > 1.0
     if not with_unready and not groups.missing:
         steady = workload.tolerance.covers(ratio)

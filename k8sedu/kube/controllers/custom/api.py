@@ -83,7 +83,9 @@ class Api:
     """
 
     def __init__(self, server: Server, caches: Caches, name: str) -> None:
-        self._server, self._caches, self._name = server, caches, name
+        self._server = server
+        self._caches = caches
+        self._name = name
         self._namespace = ""
         """The namespace of the object that the controller is called with."""
 
@@ -200,7 +202,8 @@ class Api:
 
     def event(self, found: Document, reason: str, message: str, type: str = "Normal") -> None:  # noqa: A002 (the name of the field)
         """Write an event about an object, which `kubectl describe` shows."""
-        meta, moment = found["metadata"], to_text(self._caches.now_us // 1_000)
+        meta = found["metadata"]
+        moment = to_text(self._caches.now_us // 1_000)
         about = {name: found.get(name, "") for name in ("apiVersion", "kind")}
         about |= {name: meta.get(name, "") for name in ("name", "namespace", "uid")}
         document = {

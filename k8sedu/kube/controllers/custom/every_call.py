@@ -116,14 +116,16 @@ def every_call(reconcile: Callable[[Any, Any], Any], objects: Iterable[Document]
     world = World({}, {})
     for found in objects:
         world.add_state(found)
-    most, known = FIRST_CALLS, (0, 0)
+    most = FIRST_CALLS
+    known = (0, 0)
     while True:
         steps: dict[str, int] = {}
         calls = {
             state: _numbered(_explored(reconcile, found, world, most), steps)
             for state, found in list(world.states.items())
         }
-        before, known = known, (len(world.states), len(world.created))
+        before = known
+        known = (len(world.states), len(world.created))
         if before == known and most == CALLS_MAX:
             return _table(calls, [json.loads(step) for step in steps])
         most = CALLS_MAX if before == known else FIRST_CALLS
@@ -194,7 +196,8 @@ class ImaginedApi:
     now_s = 0.0
 
     def __init__(self, found: Document, world: World, choices: Sequence[int]) -> None:
-        self._world, self._planned = world, choices
+        self._world = world
+        self._planned = choices
         self.choices: list[Choice] = []
         self.asked: list[tuple[Ask, str]] = []
         self._exists: dict[tuple[str, str], bool] = {}

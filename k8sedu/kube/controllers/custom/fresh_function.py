@@ -43,7 +43,8 @@ class _Copies:
     """Copies values. Copied functions use the new global variables instead of the old ones."""
 
     def __init__(self, before: dict[str, Any], names: dict[str, Any]) -> None:
-        self.before, self.names = before, names
+        self.before = before
+        self.names = names
         self.functions: dict[FunctionType, FunctionType] = {}
         self.known: dict[int, Any] = {}
 
@@ -78,7 +79,9 @@ class _Copies:
 
 def _used(function: FunctionType) -> list[str]:
     """Return the global variables that a function and its helpers use."""
-    names, found, waiting = function.__globals__, dict[str, None](), [function]
+    names = function.__globals__
+    found = dict[str, None]()
+    waiting = [function]
     while waiting:
         for name in _names(waiting.pop()):
             if name in names and name not in found:

@@ -127,7 +127,8 @@ class DaemonSetController:
 
     def _on_node(self, change: Change[Node]) -> None:
         """Queue the DaemonSets that a new or changed node affects. A deleted node queues none."""
-        new, old = change.new, change.old
+        new = change.new
+        old = change.old
         if (
             new is not None
             and old is not None
@@ -138,10 +139,8 @@ class DaemonSetController:
         if new is None:
             return
         for daemon_set in self.sets.cache:
-            here, is_there = (
-                fit(pattern_of(daemon_set), new),
-                bool(self.pods.cache.by("node", f"{new.name} {daemon_set.key}")),
-            )
+            here = fit(pattern_of(daemon_set), new)
+            is_there = bool(self.pods.cache.by("node", f"{new.name} {daemon_set.key}"))
             if (
                 (not here.stays or daemon_set.status.number_misscheduled > 0)
                 if is_there
@@ -155,7 +154,8 @@ class DaemonSetController:
             self.loop.queue.add(key)
 
     def _on_pod(self, change: Change[Pod]) -> None:
-        old, new = change.old, change.new
+        old = change.old
+        new = change.new
         for key in sorted(
             {manager_key(DaemonSet, pod) for pod in (old, new) if pod is not None} - {""}
         ):
@@ -204,10 +204,10 @@ class DaemonSetController:
         where = by_node((node, pod) for pod in pods for node in [node_of(pod)] if node)
         placement = Placement(
             daemon_set,
-            current.labels.get(POD_REVISION, ""),
-            self._fits_of(daemon_set),
-            where,
-            now_ms,
+            revision_hash=current.labels.get(POD_REVISION, ""),
+            fits=self._fits_of(daemon_set),
+            pods=where,
+            now_ms=now_ms,
         )
         if self.control.expectations.are_met(key, now_ms=now_ms):
             yield from self._act(placement)
@@ -247,7 +247,8 @@ class DaemonSetController:
         """Create and delete Pods, and continue a rolling update. Write the status even after an
         error.
         """
-        daemon_set, refusal = placement.daemon_set, None
+        daemon_set = placement.daemon_set
+        refusal = None
         try:
             yield from self._write(placement, self._plan(placement))
             if self.control.expectations.are_met(daemon_set.key, now_ms=placement.now_ms):
@@ -275,7 +276,8 @@ class DaemonSetController:
         """Decide which Pods to create and delete. If a daemon keeps failing on a node, each retry
         waits longer.
         """
-        daemon_set, now_ms = placement.daemon_set, placement.now_ms
+        daemon_set = placement.daemon_set
+        now_ms = placement.now_ms
         age = f"{daemon_set.metadata.uid}/{daemon_set.status.observed_generation}"
         failed = {
             node: [pod for pod in pods if _has_failed(pod)] for node, pods in placement.pods.items()
@@ -311,8 +313,10 @@ class DaemonSetController:
         """Create and delete Pods, and set the expectations that must be met before the next sync
         acts.
         """
-        daemon_set, now_ms = placement.daemon_set, placement.now_ms
-        create, delete = following.create[:MOST], following.delete[:MOST]
+        daemon_set = placement.daemon_set
+        now_ms = placement.now_ms
+        create = following.create[:MOST]
+        delete = following.delete[:MOST]
         self.control.expectations.expect(
             daemon_set.key,
             creations=len(create),

@@ -134,7 +134,9 @@ def plan(found: Placement, *, held: Iterable[str] = ()) -> Plan:
         found: the DaemonSet's Pods and nodes.
         held: nodes on which a daemon failed too recently to be replaced now.
     """
-    create, delete, waiting = [], list(_without_node(found)), set(held)
+    create = []
+    delete = list(_without_node(found))
+    waiting = set(held)
     may_have_two = bounds_for(found.daemon_set, 1).surge > 0
     for node, fit in found.fits.items():
         pods = found.pods.get(node, ())
@@ -234,7 +236,9 @@ def _old_first(placement: Placement, most: int) -> Plan:
     """Plan an update without a surge: delete unavailable old daemons at once, others within
     `maxUnavailable`.
     """
-    broken, good, unserved = [], [], 0
+    broken = []
+    good = []
+    unserved = 0
     for _, pair in _pairs(placement):
         if pair is None or (pair.new is None) == (pair.old is None):
             unserved += 1

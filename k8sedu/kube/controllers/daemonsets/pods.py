@@ -101,7 +101,8 @@ def fit(pattern: Pod, node: Node) -> Fit:
     """
     if pattern.spec.node_name not in {"", node.name} or not matches_node(pattern, node):
         return Fit(runs=False, stays=False)
-    taints, tolerations = node.spec.taints, pattern.spec.tolerations
+    taints = node.spec.taints
+    tolerations = pattern.spec.tolerations
     if first_untolerated(tolerations, taints) is None:
         return Fit(runs=True, stays=True)
     return Fit(

@@ -133,7 +133,8 @@ def new_replica_set(deployment: Deployment, replica_sets: ReplicaSetHistory) -> 
     """Return a ReplicaSet for the current template. Its name contains the template's hash, so it
     cannot be created twice.
     """
-    template, spec = deployment.spec.template, deployment.spec
+    template = deployment.spec.template
+    spec = deployment.spec
     digest = template_hash(template, deployment.status.collision_count)
     labels = {**template.metadata.labels, HASH_LABEL: digest}
     selector = spec.selector or LabelSelector()
@@ -235,7 +236,8 @@ class DeploymentController:
     """
 
     def __init__(self, server: ApiServer, *, events: EventRecorder | None = None) -> None:
-        self.server, self.events = server, events
+        self.server = server
+        self.events = events
         self.deployments = Informer(
             server, Deployment, indexes={"namespace": lambda found: [found.namespace]}
         )
@@ -321,10 +323,8 @@ class DeploymentController:
         if following.create is not None:
             made = self._create(deployment, following.create, now_ms)
             yield f"create {made.name} {size_of(made)}"
-            deployment, replica_sets = (
-                _with_created(deployment, made, now_ms),
-                replica_sets._replace(new=made),
-            )
+            deployment = _with_created(deployment, made, now_ms)
+            replica_sets = replica_sets._replace(new=made)
         if following.renew is not None:
             self.server.update(following.renew)
             return

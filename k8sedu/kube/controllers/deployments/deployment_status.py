@@ -24,18 +24,15 @@ from k8sedu.kube.controllers.deployments.revisions import ReplicaSetHistory, siz
 from k8sedu.kube.controllers.deployments.rolling import bounds_for, wanted_by
 
 NEVER = 2**31 - 1
-AVAILABLE, PROGRESSING = "Available", "Progressing"
-COMPLETE, TIMED_OUT, MOVED = (
-    "NewReplicaSetAvailable",
-    "ProgressDeadlineExceeded",
-    "ReplicaSetUpdated",
-)
-PAUSED, RESUMED, CREATED, FOUND = (
-    "DeploymentPaused",
-    "DeploymentResumed",
-    "NewReplicaSetCreated",
-    "FoundNewReplicaSet",
-)
+AVAILABLE = "Available"
+PROGRESSING = "Progressing"
+COMPLETE = "NewReplicaSetAvailable"
+TIMED_OUT = "ProgressDeadlineExceeded"
+MOVED = "ReplicaSetUpdated"
+PAUSED = "DeploymentPaused"
+RESUMED = "DeploymentResumed"
+CREATED = "NewReplicaSetCreated"
+FOUND = "FoundNewReplicaSet"
 
 
 def has_deadline(deployment: Deployment) -> bool:
@@ -64,7 +61,8 @@ def with_condition(
     """Return the status with a condition added or updated. If only the time would change, return
     the status unchanged, unless `renew` is set.
     """
-    before, now = condition_of(status, type), to_text(now_ms)
+    before = condition_of(status, type)
+    now = to_text(now_ms)
     if before is not None and (before.status, before.reason) == (value, reason) and not renew:
         return status
     since = before.last_transition_time if before is not None and before.status == value else now
@@ -116,7 +114,8 @@ def counted(
     deployment: Deployment, replica_sets: ReplicaSetHistory, *, now_ms: int
 ) -> DeploymentStatus:
     """Return the status with its Pod counts and the condition `Available`."""
-    statuses, before = [replica_set.status for replica_set in replica_sets.all], deployment.status
+    statuses = [replica_set.status for replica_set in replica_sets.all]
+    before = deployment.status
     available = sum(part.available_replicas for part in statuses)
     status = DeploymentStatus(
         observed_generation=deployment.metadata.generation,

@@ -123,7 +123,8 @@ class ReplicaSetController:
         kind: type[Replicated] = ReplicaSet,
         events: EventRecorder | None = None,
     ) -> None:
-        self.server, self.kind = server, kind
+        self.server = server
+        self.kind = kind
         self.control = PodControl(server, events)
         self.expectations = self.control.expectations
         self.sets: Informer[Any] = Informer(
@@ -223,10 +224,8 @@ class ReplicaSetController:
         wanted = replicated.spec.replicas
         siblings: list[Pod] = []
         if len(pods) > wanted:
-            pods, siblings = (
-                sorted(pods, key=lambda pod: str(pod.metadata.creation_timestamp)),
-                self._siblings(replicated),
-            )
+            pods = sorted(pods, key=lambda pod: str(pod.metadata.creation_timestamp))
+            siblings = self._siblings(replicated)
         missing, surplus = difference(wanted, pods, siblings=siblings, now_ms=now_ms)
         missing = self.control.within_burst(missing)
         surplus = surplus[: self.control.burst]

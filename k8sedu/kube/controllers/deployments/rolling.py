@@ -75,10 +75,8 @@ def shrunk(deployment: Deployment, replica_sets: ReplicaSetHistory) -> list[Resi
     """Return the next sizes of the old ReplicaSets. A ReplicaSet may appear twice: first without
     its unavailable Pods, then also without available ones.
     """
-    new, old = (
-        replica_sets.new,
-        [replica_set for replica_set in replica_sets.old if size_of(replica_set)],
-    )
+    new = replica_sets.new
+    old = [replica_set for replica_set in replica_sets.old if size_of(replica_set)]
     assert new is not None, "an update has a new ReplicaSet"
     least = wanted_by(deployment) - bounds_for(deployment).unavailable
     budget = (
@@ -124,7 +122,8 @@ def is_scaled(deployment: Deployment, replica_sets: ReplicaSetHistory) -> bool:
 
 def scaled(deployment: Deployment, replica_sets: ReplicaSetHistory) -> list[Resize]:
     """Scale the ReplicaSets to a new desired number, without continuing the update."""
-    wanted, active = wanted_by(deployment), replica_sets.active
+    wanted = wanted_by(deployment)
+    active = replica_sets.active
     if len(active) <= 1:
         only = active or (
             (replica_sets.new,) if replica_sets.new is not None else replica_sets.old[-1:]
@@ -155,7 +154,8 @@ def _in_proportion(deployment: Deployment, active: tuple[ReplicaSet, ...]) -> li
     allowed = wanted + bounds_for(deployment).surge if wanted else 0
     missing = allowed - sum(map(size_of, active))
     ordered = sorted(sorted(active, key=by_age, reverse=missing > 0), key=size_of, reverse=True)
-    left, sizes = missing, []
+    left = missing
+    sizes = []
     for replica_set in ordered:
         share = _share(replica_set, deployment, allowed) if left else 0
         share = min(share, left) if missing > 0 else max(share, left)

@@ -42,7 +42,8 @@ def bounds_of(
     >>> bounds_of("25%", "25%", 10), bounds_of("0%", "0%", 10)
     (Bounds(surge=3, unavailable=2), Bounds(surge=0, unavailable=1))
     """
-    surge, unavailable = rounded_up(max_surge, wanted), rounded_down(max_unavailable, wanted)
+    surge = rounded_up(max_surge, wanted)
+    unavailable = rounded_down(max_unavailable, wanted)
     return Bounds(surge, unavailable if surge or unavailable else 1)
 
 
@@ -108,5 +109,6 @@ def first_wave(spec: DeploymentSpec, now: Sizes, *, ready: int = 0) -> Sizes:
     bounds = bounds_of(rolling.max_surge, rolling.max_unavailable, wanted)
     following = next_sizes(now, wanted, bounds, ready=ready)
     while following != now:
-        now, following = following, next_sizes(following, wanted, bounds, ready=ready)
+        now = following
+        following = next_sizes(following, wanted, bounds, ready=ready)
     return now

@@ -136,7 +136,8 @@ class JobController:
     # -- event handlers ----------------------------------------------------------------------------
 
     def _on_job(self, change: Change[Job]) -> None:
-        job, old = change.object, change.old
+        job = change.object
+        old = change.old
         if (
             change.new is not None
             and old is not None
@@ -227,7 +228,8 @@ class JobController:
         self, job: Job, pods: Sequence[Pod], now_ms: int, *, is_settled: bool
     ) -> Iterator[str]:
         tracked = [pod for pod in pods if _is_held(pod) and pod.metadata.uid not in self._released]
-        count, status = count_pods(job, pods, tracked), job.status
+        count = count_pods(job, pods, tracked)
+        status = job.status
         failures = with_ended(self._failures.get(job.key, Failures()), *new_ends(job, tracked))
         if status.start_time is None and not job.spec.suspend:
             status = status.evolve(start_time=to_text(now_ms))
@@ -341,7 +343,11 @@ class JobController:
         )
         left = [pod for pod in count.active if pod.name not in gone]
         return Round(
-            lines, len(left), sum(map(is_ready, left)), count.terminating + len(gone), refusal
+            lines,
+            active=len(left),
+            ready=sum(map(is_ready, left)),
+            terminating=count.terminating + len(gone),
+            refusal=refusal,
         )
 
     def _release(self, pods: Sequence[Pod]) -> None:

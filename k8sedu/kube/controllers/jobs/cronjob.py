@@ -93,9 +93,11 @@ def due(schedule: Schedule | LocalSchedule, since_ms: int, now_ms: int) -> NextR
     missed = (now_ms - first) // (second - first) + 1
     # counting every minute of several years would take too long
     near_ms = first + (missed - 2) * (second - first)
-    last, following = first, schedule.after(max(since_ms, near_ms))
+    last = first
+    following = schedule.after(max(since_ms, near_ms))
     while following is not None and following <= now_ms:
-        last, following = following, schedule.after(following)
+        last = following
+        following = schedule.after(following)
     return NextRun(last, missed)
 
 
@@ -163,7 +165,9 @@ class CronJobController:
     def __init__(
         self, server: ApiServer, *, events: EventRecorder | None = None, clock_ms: int = 0
     ) -> None:
-        self.server, self.events, self.clock_ms = server, events, clock_ms
+        self.server = server
+        self.events = events
+        self.clock_ms = clock_ms
         self.cron_jobs = Informer(server, CronJob)
         self.jobs = Informer(
             server,

@@ -20,7 +20,8 @@ from k8sedu.kube.api.objects.pod import ContainerStatus, Pod
 from k8sedu.kube.api.objects.workloads import Job
 from k8sedu.kube.api.times import to_ms
 
-FIRST_MS, LONGEST_MS = 10_000, 600_000
+FIRST_MS = 10_000
+LONGEST_MS = 600_000
 
 
 class Failures(NamedTuple):
@@ -35,7 +36,8 @@ def with_ended(before: Failures, succeeded: Sequence[Pod], failed: Sequence[Pod]
     times = sorted(map(ended_ms, failed))
     if succeeded:
         success_ms = max(map(ended_ms, succeeded))
-        before, times = Failures(), [when for when in times if when > success_ms]
+        before = Failures()
+        times = [when for when in times if when > success_ms]
     return Failures(before.number + len(times), times[-1]) if times else before
 
 
@@ -68,7 +70,8 @@ def ended_ms(pod: Pod) -> int:
     ]
     if ends and all(ends):
         return max(to_ms(end) for end in ends if end)
-    ready, meta = condition_of(pod.status.conditions, "Ready"), pod.metadata
+    ready = condition_of(pod.status.conditions, "Ready")
+    meta = pod.metadata
     if ready is not None and ready.status == "False" and ready.last_transition_time:
         return to_ms(ready.last_transition_time)
     if meta.deletion_timestamp:

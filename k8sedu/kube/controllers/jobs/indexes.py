@@ -49,10 +49,8 @@ def failures_of(job: Job, replaced: Pod | None) -> dict[str, str]:
     if replaced is None:
         return {FAILURES: "0"}
     counts = judged(job.spec.pod_failure_policy, replaced).counts
-    failures, ignored = (
-        _noted(replaced, FAILURES) + counts,
-        _noted(replaced, IGNORED) + (not counts),
-    )
+    failures = _noted(replaced, FAILURES) + counts
+    ignored = _noted(replaced, IGNORED) + (not counts)
     return {FAILURES: str(failures)} | ({IGNORED: str(ignored)} if ignored else {})
 
 

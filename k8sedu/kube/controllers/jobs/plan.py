@@ -34,7 +34,9 @@ from k8sedu.kube.controllers.jobs.indexes import has_own_limits, is_given_up, is
 
 TRACKING = "batch.kubernetes.io/job-tracking"
 """The finalizer that keeps a Pod until it is counted in the Job's status."""
-COMPLETE, FAILED, SUSPENDED = "Complete", "Failed", "Suspended"
+COMPLETE = "Complete"
+FAILED = "Failed"
+SUSPENDED = "Suspended"
 ENOUGH, FAILING = "SuccessCriteriaMet", "FailureTarget"
 """The conditions of a Job while its last Pods terminate, before it is complete or failed."""
 
@@ -138,7 +140,8 @@ def count_pods(job: Job, pods: Sequence[Pod], tracked: Sequence[Pod]) -> Count:
         pods: all existing Pods of the Job.
         tracked: the Pods that the status does not count yet.
     """
-    known, (succeeded, failed) = uncounted(job), new_ends(job, tracked)
+    known = uncounted(job)
+    (succeeded, failed) = new_ends(job, tracked)
     failures = sum(judged(job.spec.pod_failure_policy, pod).counts for pod in failed)
     count = Count(
         active=tuple(filter(is_active, pods)),
@@ -256,7 +259,8 @@ def _ending_of_parts(job: Job, count: Count) -> JobFinishReason | None:
     """Return why an Indexed Job finishes: too many indexes have failed, all others are completed,
     or the success policy is met.
     """
-    lost, most = sum(map(len, count.given_up)), job.spec.max_failed_indexes
+    lost = sum(map(len, count.given_up))
+    most = job.spec.max_failed_indexes
     if most is not None and lost > most:
         return JobFinishReason(
             "MaxFailedIndexesExceeded",

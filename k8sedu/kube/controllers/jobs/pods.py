@@ -38,7 +38,8 @@ def new_pod(job: Job, index: int | None = None, *, replaced: Pod | None = None) 
     ('many-3-', 'many-3', 'JOB_COMPLETION_INDEX')
     """
     pod = pod_of(job)
-    meta, spec = pod["metadata"], pod["spec"]
+    meta = pod["metadata"]
+    spec = pod["spec"]
     own = job.spec.template.metadata.finalizers
     meta["finalizers"] = [*own, *([TRACKING] if TRACKING not in own else [])]
     if index is None:

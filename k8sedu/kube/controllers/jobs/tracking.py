@@ -55,9 +55,12 @@ class Noted(NamedTuple):
 def note_ends(job: Job, tracked: Sequence[Pod], end: JobFinishReason | None) -> Noted:
     """Add finished Pods to the list. When a Job fails, its remaining Pods count as failed."""
     known = uncounted(job)
-    succeeded, failed, released = list(known.succeeded), list(known.failed), list[Pod]()
+    succeeded = list(known.succeeded)
+    failed = list(known.failed)
+    released = list[Pod]()
     for pod in tracked:
-        uid, is_lost = pod.metadata.uid, has_failed(pod, job)
+        uid = pod.metadata.uid
+        is_lost = has_failed(pod, job)
         if not (
             is_lost
             or pod.status.phase == "Succeeded"
@@ -126,7 +129,8 @@ def with_told(
     """Return the status with a condition added or updated. The status does not change if it already
     has this condition, or if the condition would be false and did not exist before.
     """
-    before, now = condition_of(status.conditions, type), to_text(now_ms)
+    before = condition_of(status.conditions, type)
+    now = to_text(now_ms)
     if (before is None and value == "False") or (
         before is not None
         and (before.status, before.reason, before.message) == (value, reason, message)

@@ -49,10 +49,8 @@ def heard(before: Health | None, node: Node, lease: Lease | None, *, now_ms: int
     ... )
     (2000, 7000)
     """
-    ready, known_lease = (
-        condition_of(node.status.conditions, READY),
-        (before.lease if before is not None else None),
-    )
+    ready = condition_of(node.status.conditions, READY)
+    known_lease = before.lease if before is not None else None
     if ready is None:
         now = (before or Health(None, None, _ms(node.metadata.creation_timestamp)))._replace(
             ready=None
@@ -92,7 +90,8 @@ def silenced(node: Node, *, now_ms: int) -> Node:
     [('Ready', 'Unknown', 'NodeStatusUnknown'), ('MemoryPressure', 'Unknown',
     'NodeStatusNeverUpdated')]
     """
-    now, known = to_text(now_ms), node.status.conditions
+    now = to_text(now_ms)
+    known = node.status.conditions
     stopped = {
         "status": "Unknown",
         "reason": "NodeStatusUnknown",

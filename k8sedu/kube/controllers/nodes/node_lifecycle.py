@@ -127,7 +127,10 @@ class NodeLifecycleController:
         events: EventRecorder | None = None,
         order: Callable[[Node], Any] = attrgetter("name"),
     ) -> None:
-        self.server, self.config, self.events, self.order = server, config, events, order
+        self.server = server
+        self.config = config
+        self.events = events
+        self.order = order
         self.nodes = Informer(server, Node)
         self.leases = Informer(server, Lease, namespace=LEASES)
         self.pods = Informer(server, Pod, indexes={"node": node_of})
@@ -170,7 +173,8 @@ class NodeLifecycleController:
 
     def _on_pod(self, change: Change[Pod]) -> None:
         """Queue a new Pod on a lost node, so that it is marked as well."""
-        new, old = change.new, change.old
+        new = change.new
+        old = change.old
         if (
             new is not None
             and new.spec.node_name
@@ -300,10 +304,8 @@ class NodeLifecycleController:
             return None
 
     def _measure(self, node: Node, now_ms: int) -> Look:
-        before, lease = (
-            condition_of(node.status.conditions, READY),
-            self.leases.cache.get(f"{LEASES}/{node.name}"),
-        )
+        before = condition_of(node.status.conditions, READY)
+        lease = self.leases.cache.get(f"{LEASES}/{node.name}")
         status = before.status if before is not None else "Unknown"
         health = self.health[node.name] = heard(
             self.health.get(node.name), node, lease, now_ms=now_ms + self._late_ms
@@ -412,7 +414,8 @@ class NodeLifecycleController:
         """Replace taints, and return whether that succeeded. If the write failed, the next check
         retries it.
         """
-        add, remove = list(add), [taint for taint in remove if has_taint(node, taint)]
+        add = list(add)
+        remove = [taint for taint in remove if has_taint(node, taint)]
         try:
             swap_taints(self.server, node, add, remove, now_ms=now_ms)
         except ApiError:

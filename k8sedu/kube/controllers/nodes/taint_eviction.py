@@ -29,7 +29,8 @@ from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
 
-TRIES, AGAIN_MS = 5, 10
+TRIES = 5
+AGAIN_MS = 10
 WHY = ("DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint")
 EVICT = "evict "
 """The prefix of queue items for Pods whose time is up."""
@@ -90,7 +91,8 @@ class TaintEvictionController:
     """
 
     def __init__(self, server: ApiServer, *, events: EventRecorder | None = None) -> None:
-        self.server, self.events = server, events
+        self.server = server
+        self.events = events
         self.nodes = Informer(server, Node)
         self.pods = Informer(server, Pod, indexes={"node": node_of})
         self.due_ms: dict[str, int] = {}
@@ -118,7 +120,8 @@ class TaintEvictionController:
             self.loop.queue.add(change.object.name)
 
     def _on_pod(self, change: Change[Pod]) -> None:
-        new, old = change.new, change.old
+        new = change.new
+        old = change.old
         if (
             old is None
             or new is None

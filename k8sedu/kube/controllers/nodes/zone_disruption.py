@@ -121,7 +121,8 @@ class TaintQueue:
         """Change the rate, and restart the wait for the next node."""
         if every_ms == self.every_ms:
             return
-        is_free, self.every_ms = self._is_free(now_ms), every_ms
+        is_free = self._is_free(now_ms)
+        self.every_ms = every_ms
         self._free_ms = now_ms if is_free else now_ms + (every_ms or 0)
 
     def _is_free(self, now_ms: int) -> bool:

@@ -45,9 +45,13 @@ def claim(owner: ApiObject, selector: Selector, found: Iterable[ObjectT]) -> Cla
     ... ).adopted[0].name
     'stray'
     """
-    kept, adopted, released = [], [], []
-    uid, is_leaving = owner.metadata.uid, bool(owner.metadata.deletion_timestamp)
-    labels, matches = None, False
+    kept = []
+    adopted = []
+    released = []
+    uid = owner.metadata.uid
+    is_leaving = bool(owner.metadata.deletion_timestamp)
+    labels = None
+    matches = False
     for pod in found:
         if pod.metadata.labels != labels:  # Pods from one template share their labels
             labels = pod.metadata.labels

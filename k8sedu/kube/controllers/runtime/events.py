@@ -26,7 +26,8 @@ from k8sedu.kube.apiserver.server import ApiServer
 
 MOST_SIMILAR = 10
 SIMILAR_MS = 600_000
-BURST, REFILL_MS = 25, 300_000
+BURST = 25
+REFILL_MS = 300_000
 REMEMBERED = 1_000
 """Number of events that a component remembers; it forgets the least recently repeated first. The
 real recorder remembers 4,096.
@@ -73,7 +74,9 @@ class EventRecorder:
     """
 
     def __init__(self, server: ApiServer, component: str, host: str = "") -> None:
-        self.server, self.component, self.host = server, component, host
+        self.server = server
+        self.component = component
+        self.host = host
         self._texts: dict[Similar, AggregateRecord] = {}
         self._told: dict[tuple[Similar, str], EventSeries] = {}
         self._room: dict[tuple[str, str], tuple[int, int]] = {}

@@ -115,7 +115,8 @@ class Cache(Generic[ObjectT]):
         old = self._objects.get(key)
         self._objects[key] = found
         if self.indexes:
-            sort, before = self.sort(found), self._values.get(key) or [()] * len(self.indexes)
+            sort = self.sort(found)
+            before = self._values.get(key) or [()] * len(self.indexes)
             values = self._values[key] = [tuple(of(found)) for of in self.indexes.values()]
             for places, now, earlier in zip(self._found.values(), values, before, strict=True):
                 if now != earlier:

@@ -30,7 +30,8 @@ class Loop:
     """
 
     def __init__(self, sync: Sync, *informers: Informer[Any]) -> None:
-        self.sync, self.informers = sync, informers
+        self.sync = sync
+        self.informers = informers
         self.queue: WorkQueue[str] = WorkQueue()
         self.now_ms = 0
         """The time of the last call, for handlers that queue a key with a delay."""

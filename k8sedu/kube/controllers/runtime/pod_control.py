@@ -31,7 +31,8 @@ class PodControl:
     """
 
     def __init__(self, server: ApiServer, events: EventRecorder | None = None) -> None:
-        self.server, self.events = server, events
+        self.server = server
+        self.events = events
         self.expectations = Expectations()
         self.burst: int | None = None
         """The most Pods that one sync creates or deletes, if the controller's client is rate

@@ -22,7 +22,8 @@ from k8sedu.kube.api.objects.pod import PodTemplateSpec
 from k8sedu.kube.api.schema.go_types import printed
 from k8sedu.kube.controllers.runtime.ownership import HASH_LABEL
 
-OFFSET, PRIME = 2_166_136_261, 16_777_619
+OFFSET = 2_166_136_261
+PRIME = 16_777_619
 
 
 def template_hash(template: PodTemplateSpec, collisions: int | None = None) -> str:

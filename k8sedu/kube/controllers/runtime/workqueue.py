@@ -26,8 +26,10 @@ from typing import Generic, NamedTuple, TypeVar
 
 Item = TypeVar("Item", bound=Hashable)
 
-BASE_MS, LONGEST_MS = 5, 1_000_000
-REFILL_PER_S, BURST = 10, 100
+BASE_MS = 5
+LONGEST_MS = 1_000_000
+REFILL_PER_S = 10
+BURST = 100
 
 
 class Backoff:
@@ -42,7 +44,8 @@ class Backoff:
     """
 
     def __init__(self, *, base_ms: int = BASE_MS, longest_ms: int = LONGEST_MS) -> None:
-        self.base_ms, self.longest_ms = base_ms, longest_ms
+        self.base_ms = base_ms
+        self.longest_ms = longest_ms
         self._failures: dict[Hashable, int] = {}
 
     def failed(self, item: Hashable) -> int:
@@ -69,7 +72,8 @@ class TokenBucket:
     """
 
     def __init__(self, *, per_s: int = REFILL_PER_S, burst: int = BURST) -> None:
-        self.per_s, self.burst = per_s, burst
+        self.per_s = per_s
+        self.burst = burst
         self._tokens_milli = burst * 1000
         self._last_ms = 0
 

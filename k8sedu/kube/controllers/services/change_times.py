@@ -42,7 +42,8 @@ class TriggerTimeTracker:
             for name, time in ready
             if time is not None and time.last_transition_time
         }
-        made, before = service.metadata.creation_timestamp or "", self._seen.get(service.key)
+        made = service.metadata.creation_timestamp or ""
+        before = self._seen.get(service.key)
         self._seen[service.key] = Seen(made, times)
         if before is None:
             return made

@@ -80,7 +80,8 @@ class EndpointsController:
     """
 
     def __init__(self, server: ApiServer, *, most: int = MOST) -> None:
-        self.server, self.most = server, most
+        self.server = server
+        self.most = most
         self.selected, self.times = SelectedPods(server), TriggerTimeTracker()
         self.endpoints = Informer(server, Endpoints)
         self.loop = Loop(self.sync, self.selected.services, self.selected.pods, self.endpoints)
@@ -106,7 +107,8 @@ class EndpointsController:
 
     def sync(self, key: str, now_ms: int) -> Iterator[str]:
         """Write the current addresses of one Service into its Endpoints."""
-        service, old = self.selected.services.cache.get(key), self.endpoints.cache.get(key)
+        service = self.selected.services.cache.get(key)
+        old = self.endpoints.cache.get(key)
         if service is None:
             self.times.forget(key)
             yield from self._remove(old, now_ms)
@@ -260,7 +262,8 @@ def truncated(subsets: list[Document], *, most: int = MOST) -> tuple[list[Docume
     >>> len(kept[0]["addresses"]), "notReadyAddresses" in kept[0], is_over
     (4, False, True)
     """
-    ready, waiting = _count(subsets, "addresses"), _count(subsets, "notReadyAddresses")
+    ready = _count(subsets, "addresses")
+    waiting = _count(subsets, "notReadyAddresses")
     if ready + waiting <= most:
         return subsets, False
     kept = _shortened(subsets, "addresses", most) if ready > most else subsets
@@ -274,7 +277,9 @@ def _shortened(subsets: list[Document], name: str, most: int) -> list[Document]:
     """Return the subsets with at most `most` addresses of one kind in total, in proportion to their
     sizes.
     """
-    total, left, kept = _count(subsets, name), most, []
+    total = _count(subsets, name)
+    left = most
+    kept = []
     for subset in subsets:
         addresses = subset.get(name, [])
         share = min(left, ceil(len(addresses) * most / total)) if total else 0

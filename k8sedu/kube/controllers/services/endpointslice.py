@@ -85,7 +85,8 @@ class EndpointSliceController:
     """
 
     def __init__(self, server: ApiServer, *, most: int = MOST_PER_SLICE) -> None:
-        self.server, self.most = server, most
+        self.server = server
+        self.most = most
         self.selected, self.times = SelectedPods(server), TriggerTimeTracker()
         self.nodes, self.slices = Informer(server, Node), slices_kept_by(CONTROLLER, server)
         self.loop = Loop(
@@ -234,7 +235,8 @@ def recycled(writes: Writes, kept_for: ApiObject) -> Writes:
     """Combine a deletion and a creation into one update if the deleted slice belonged to the same
     object.
     """
-    create, delete = list(writes.create), []
+    create = list(writes.create)
+    delete = []
     update = list(writes.update)
     for old in writes.delete:
         if create and create[-1].family == old.address_type and is_owned(old, kept_for):

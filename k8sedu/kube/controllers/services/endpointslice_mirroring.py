@@ -55,7 +55,8 @@ class EndpointSliceMirroringController:
     """
 
     def __init__(self, server: ApiServer, *, most: int = MOST_PER_SLICE) -> None:
-        self.server, self.most = server, most
+        self.server = server
+        self.most = most
         self.services, self.endpoints = Informer(server, Service), Informer(server, Endpoints)
         self.slices = slices_kept_by(CONTROLLER, server)
         self.loop = Loop(self.sync, self.services, self.endpoints, self.slices)
@@ -74,7 +75,8 @@ class EndpointSliceMirroringController:
 
     def sync(self, key: str, now_ms: int) -> Iterator[str]:
         """Write the addresses of one Endpoints object into its slices."""
-        endpoints, service = self.endpoints.cache.get(key), self.services.cache.get(key)
+        endpoints = self.endpoints.cache.get(key)
+        service = self.services.cache.get(key)
         existing = self.slices.cache.by("service", key)
         if (
             endpoints is None

@@ -156,7 +156,8 @@ def _endpoint(
     zone: str,
     hostname: str,
 ) -> Endpoint:
-    is_serving, is_terminating = is_ready(pod), bool(pod.metadata.deletion_timestamp)
+    is_serving = is_ready(pod)
+    is_terminating = bool(pod.metadata.deletion_timestamp)
     ready = is_always_ready or (is_serving and not is_terminating)
     optional: dict[str, Any] = {"node_name": pod.spec.node_name, "zone": zone, "hostname": hostname}
     return Endpoint(

@@ -85,7 +85,9 @@ class _Packer:
         most: int,
         is_relabelled: Callable[[EndpointSlice], bool],
     ) -> None:
-        self.existing, self.most, self.is_relabelled = existing, most, is_relabelled
+        self.existing = existing
+        self.most = most
+        self.is_relabelled = is_relabelled
         self.left = {identity(endpoint): endpoint for endpoint in desired}
         """Desired endpoints that are not in a slice yet."""
         self.update: dict[str, list[Endpoint]] = {}

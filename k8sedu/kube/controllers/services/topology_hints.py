@@ -52,7 +52,8 @@ def zone_shares(nodes: Iterable[Node]) -> dict[str, float]:
     """
     cores: dict[str, int] = {}
     for node in nodes:
-        amount, zone = node.status.allocatable.get("cpu"), node.labels.get(ZONE, "")
+        amount = node.status.allocatable.get("cpu")
+        zone = node.labels.get(ZONE, "")
         if amount is not None and zone:
             cores[zone] = cores.get(zone, 0) + amount.milli_value
     return {zone: cores[zone] / sum(cores.values()) for zone in sorted(cores)}

@@ -236,7 +236,8 @@ class StatefulSetController:
 
     def _do(self, members: Members, step: Step, now_ms: int) -> Iterator[str]:
         """Carry out one step, and record an event."""
-        stateful_set, (act, pod) = members.found, step
+        stateful_set = members.found
+        (act, pod) = step
         if act == "claim":
             yield from self._create_claims(stateful_set, pod, now_ms)
         if act in {"claim", "own"}:
@@ -381,7 +382,9 @@ def status_of(
         replaced: how many Pods this sync deleted for the update.
         collisions: the number of hash collisions so far.
     """
-    stateful_set, current, update = members.found, members.current.name, members.update.name
+    stateful_set = members.found
+    current = members.current.name
+    update = members.update.name
     ready = [pod for pod in pods if pod.status.phase == "Running" and is_ready(pod)]
     staying = [pod.labels.get(POD_REVISION) for pod in pods if not pod.metadata.deletion_timestamp]
     status = StatefulSetStatus(

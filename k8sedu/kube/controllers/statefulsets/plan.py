@@ -110,7 +110,8 @@ def members_of(
         now_ms: the time.
         several_unavailable: whether `maxUnavailable` is used.
     """
-    there, wanted = {ordinal_of(pod): pod for pod in pods}, ordinals_of(stateful_set)
+    there = {ordinal_of(pod): pod for pod in pods}
+    wanted = ordinals_of(stateful_set)
     drafts = (
         there.get(ordinal) or draft(stateful_set, revisions, ordinal)
         for ordinal in next_ordinals(stateful_set, len(there))
@@ -177,7 +178,8 @@ def steps(members: Members) -> Iterator[Step]:
 
 def _kept(members: Members, pod: Pod) -> Generator[Step, None, bool]:
     """Yield the steps for one desired Pod. Return whether to continue with the next ordinal."""
-    is_leaving, phase = bool(pod.metadata.deletion_timestamp), pod.status.phase
+    is_leaving = bool(pod.metadata.deletion_timestamp)
+    phase = pod.status.phase
     if phase in FINISHED:
         if not is_leaving:
             yield Step("delete", pod)

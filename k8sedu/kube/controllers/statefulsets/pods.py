@@ -22,7 +22,8 @@ from k8sedu.kube.api.objects.workloads import StatefulSet
 from k8sedu.kube.controllers.deployments.replicaset import pod_of
 from k8sedu.kube.controllers.runtime.controller_revisions import POD_REVISION
 
-POD_NAME, POD_INDEX = "statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"
+POD_NAME = "statefulset.kubernetes.io/pod-name"
+POD_INDEX = "apps.kubernetes.io/pod-index"
 MOST_NEW = 200
 """Maximum number of missing Pods that one sync considers."""
 NUMBERED = re.compile(r"(.*)-([0-9]+)")
@@ -130,10 +131,8 @@ def pod_at(
     found: StatefulSet, ordinal: int, template: PodTemplateSpec, revision: str
 ) -> dict[str, Any]:
     """Return the Pod with this ordinal, created from one of the StatefulSet's templates."""
-    pod, name = (
-        pod_of(found.evolve(spec=found.spec.evolve(template=template))),
-        f"{found.name}-{ordinal}",
-    )
+    pod = pod_of(found.evolve(spec=found.spec.evolve(template=template)))
+    name = f"{found.name}-{ordinal}"
     pod["metadata"]["name"] = name
     pod["metadata"]["labels"] |= {POD_NAME: name, POD_INDEX: str(ordinal), POD_REVISION: revision}
     pod["spec"] |= {"hostname": name, "subdomain": found.spec.service_name}

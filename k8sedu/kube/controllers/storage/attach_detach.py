@@ -79,7 +79,8 @@ class AttachDetachController:
     """
 
     def __init__(self, server: ApiServer, *, events: EventRecorder | None = None) -> None:
-        self.server, self.events = server, events
+        self.server = server
+        self.events = events
         self.nodes = Informer(server, Node)
         self.claims, self.volumes = (
             Informer(server, PersistentVolumeClaim),

@@ -30,7 +30,8 @@ class Attacher:
     """
 
     def __init__(self, server: ApiServer, *, attach_ms: int = ATTACH_MS) -> None:
-        self.server, self.attach_ms = server, attach_ms
+        self.server = server
+        self.attach_ms = attach_ms
         self.attachments = Informer(server, VolumeAttachment)
         self.loop = Loop(self.sync, self.attachments)
         self.attachments.handlers.append(self._on_change)
@@ -43,7 +44,8 @@ class Attacher:
         """Queue a new or deleted VolumeAttachment for the time when the cloud will have
         finished.
         """
-        attachment, old = change.new, change.old
+        attachment = change.new
+        old = change.old
         if attachment is not None and (
             old is None
             or bool(old.metadata.deletion_timestamp) != bool(attachment.metadata.deletion_timestamp)

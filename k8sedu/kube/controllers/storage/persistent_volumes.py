@@ -94,7 +94,8 @@ class PersistentVolumeController:
     """
 
     def __init__(self, server: ApiServer, *, events: EventRecorder | None = None) -> None:
-        self.server, self.events = server, events
+        self.server = server
+        self.events = events
         self.makers: dict[str, EventRecorder] = {}
         self.claims, self.volumes = (
             Informer(
@@ -176,7 +177,8 @@ class PersistentVolumeController:
         """Complete the status of a claim whose binding was interrupted. Mark a claim as lost if its
         volume was deleted; the data cannot be restored.
         """
-        name, phase = claim.spec.volume_name, claim.status.phase
+        name = claim.spec.volume_name
+        phase = claim.status.phase
         volume = self.volumes.cache.get(name) or self._read(PersistentVolume, name, "")
         if volume is None and phase == "Bound":
             self.server.update_status(

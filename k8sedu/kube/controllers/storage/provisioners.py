@@ -28,12 +28,10 @@ from k8sedu.kube.api.objects.storage import (
 )
 from k8sedu.kube.apiserver.lookup import Lookup
 
-HOST, ZONE, REGION, ANYWHERE = (
-    "kubernetes.io/hostname",
-    "topology.kubernetes.io/zone",
-    "topology.kubernetes.io/region",
-    "",
-)
+HOST = "kubernetes.io/hostname"
+ZONE = "topology.kubernetes.io/zone"
+REGION = "topology.kubernetes.io/region"
+ANYWHERE = ""
 PROVISIONED_BY = "pv.kubernetes.io/provisioned-by"
 NO_NODE = (
     'failed to provision volume with StorageClass "{}": configuration error, no node was specified'
@@ -228,7 +226,8 @@ def spread(claim_name: str, places: Sequence[str]) -> str:
     if number.isdecimal():
         hashed = hashed.rpartition("-")[2]
     else:
-        hashed, number = claim_name, "0"
+        hashed = claim_name
+        number = "0"
     return places[(_fnv_32(hashed) + int(number)) % 2**32 % len(places)]
 
 

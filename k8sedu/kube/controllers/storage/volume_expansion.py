@@ -93,10 +93,8 @@ class VolumeExpansionController:
             or claim.status.phase != "Bound"
         ):
             return
-        wanted, volume = (
-            size_of(claim.spec.resources.requests),
-            self.volumes.cache.get(claim.spec.volume_name),
-        )
+        wanted = size_of(claim.spec.resources.requests)
+        volume = self.volumes.cache.get(claim.spec.volume_name)
         if volume is None or wanted <= size_of(claim.status.capacity):
             return
         if size_of(volume.spec.capacity) < wanted:

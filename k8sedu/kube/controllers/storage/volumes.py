@@ -243,7 +243,8 @@ class VolumeController:
     """
 
     def __init__(self, known: Objects, nodes: Sequence[Node] = ()) -> None:
-        self.known, self.nodes = known, nodes
+        self.known = known
+        self.nodes = nodes
         self._free: dict[str, dict[str, PersistentVolume]] = {}
         self._reserved: dict[str, PersistentVolume] = {}
         self._reach: dict[str, str | None] = {}

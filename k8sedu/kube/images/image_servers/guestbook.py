@@ -24,8 +24,10 @@ PORT = "6379"
 
 def answer(inside: Inside, options: dict[str, str], request: HttpRequest) -> HttpResponse:
     """Return the response to a request. `options` are the options of the server's command."""
-    asked, port = request.query, options.get("backend-port") or PORT
-    key, value = asked.get("key", ""), asked.get("value", "")
+    asked = request.query
+    port = options.get("backend-port") or PORT
+    key = asked.get("key", "")
+    value = asked.get("value", "")
     command = asked.get("cmd", "").lower() if request.path == "/guestbook" else request.path[1:]
     if command not in BACKENDS:
         return HttpResponse(f"unsupported cmd: '{command}'\n", 400)

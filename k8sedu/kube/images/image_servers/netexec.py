@@ -24,12 +24,15 @@ PATIENCE_S = 5
 def _dial(inside: Inside, request: HttpRequest) -> HttpResponse:
     """Send requests to another Pod, and return the responses and errors as JSON."""
     asked = request.query
-    host, port, what = asked.get("host", ""), asked.get("port", ""), asked.get("request", "")
+    host = asked.get("host", "")
+    port = asked.get("port", "")
+    what = asked.get("request", "")
     tries = asked.get("tries") or "1"
     if not tries.isdecimal() or not what:
         problem = "tries parameter is invalid." if what else "request parameter not specified."
         return HttpResponse(f"{problem} <nil>\n", 400)
-    responses, errors = list[str](), list[str]()
+    responses = list[str]()
+    errors = list[str]()
     for _ in range(min(int(tries), MOST_TRIES)):
         if inside.fetch is None:
             break
@@ -58,7 +61,8 @@ def _exit(_: Inside, request: HttpRequest) -> HttpResponse:
 
 
 def _redirect(_: Inside, request: HttpRequest) -> HttpResponse:
-    code, to = request.query.get("code", ""), request.query.get("location", "")
+    code = request.query.get("code", "")
+    to = request.query.get("location", "")
     return HttpResponse("", int(code) if code.isdecimal() else 302, headers=(("Location", to),))
 
 

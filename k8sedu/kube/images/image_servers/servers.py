@@ -260,7 +260,8 @@ def server_of(inside: Inside) -> tuple[Server, Words] | None:
 
 def server_in(container: Container) -> tuple[Server, Words] | None:
     """Return the server that a manifest starts, with its command, or None if it is not known."""
-    words, image = command_line(container), software(container.image)
+    words = command_line(container)
+    image = software(container.image)
     program = words[0].rpartition("/")[2] if words else IMAGES.get(image, image)
     if program in SHELLS and image in SERVERS and not container.command:
         program = image

@@ -88,7 +88,8 @@ def doubts(pod: Pod, container: Container) -> Iterator[str]:
 
 
 def _about_image(pod: Pod, container: Container) -> Iterator[str]:
-    image, name = container.image, short_name(container.image)
+    image = container.image
+    name = short_name(container.image)
     asked = security_of(pod, container)
     if asked.get("runAsNonRoot") and asked.get("runAsUser") is None:
         yield f'does not know the user of "{image}", and assumes that it passes runAsNonRoot'

@@ -33,7 +33,8 @@ def _nginx(image: str) -> tuple[str, ...]:
     version = nginx_version(image)
     if tuple(int(part) for part in version.split(".")[:2]) < FIRST_WITH_SCRIPTS:
         return ()
-    script, folder = "/docker-entrypoint.sh:", "/docker-entrypoint.d"
+    script = "/docker-entrypoint.sh:"
+    folder = "/docker-entrypoint.d"
     ipv6 = "10-listen-on-ipv6-by-default.sh"
     notices = (
         'using the "epoll" event method',

@@ -31,7 +31,9 @@ STATUS = {
     503: "Service Unavailable",
     504: "Gateway Time-out",
 }
-HTML, TEXT, JSON = "text/html", "text/plain; charset=utf-8", "application/json"
+HTML = "text/html"
+TEXT = "text/plain; charset=utf-8"
+JSON = "application/json"
 FIRST_ERROR = 400
 NO_REPLY = 0
 """The status if a server closes the connection without a response."""

@@ -77,7 +77,8 @@ def image_problem(image: str) -> str:
     .io/library/redis:lastest: not found
     """
     name, _, tag = image.partition("@")[0].removeprefix("docker.io/").partition(":")
-    short, tag = name.removeprefix("library/"), tag or "latest"
+    short = name.removeprefix("library/")
+    tag = tag or "latest"
     last = short.rpartition("/")[2]
     whole = f"docker.io/{name if '/' in name else f'library/{name}'}:{tag}"
     failed = f'failed to pull and unpack image "{whole}": failed to resolve reference "{whole}"'

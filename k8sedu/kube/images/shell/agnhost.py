@@ -33,7 +33,8 @@ LOOK_S, LOOPS_S = 2, 180
 """The interval in seconds at which `--file_content_in_loop` reads the file, and the total time for
 which it does so.
 """
-LINES, LASTS_S = 10, 1
+LINES = 10
+LASTS_S = 1
 
 
 def options_of(words: list[str]) -> dict[str, str]:
@@ -42,7 +43,8 @@ def options_of(words: list[str]) -> dict[str, str]:
     >>> options_of(["--file_mode=/a", "--retry_time", "3", "--quiet"])
     {'file_mode': '/a', 'retry_time': '3', 'quiet': ''}
     """
-    options, name = dict[str, str](), ""
+    options = dict[str, str]()
+    name = ""
     for word in words:
         if word.startswith("--"):
             name, _, options[name] = word[2:].partition("=")
@@ -107,7 +109,9 @@ CHECKS: Mapping[str, Callable[[Inside, str], str | None]] = {
 
 
 def _mounttest(script: Interpreter, inside: Inside, words: list[str]) -> Output:
-    options, text, failures = options_of(words), "", 0
+    options = options_of(words)
+    text = ""
+    failures = 0
     for name, check in CHECKS.items():
         if options.get(name):
             line = check(inside, options[name])
@@ -158,7 +162,8 @@ def _generate_logs(script: Interpreter, _: Inside, words: list[str]) -> Output:
 
 def _log(_: Interpreter, __: Inside, words: list[str]) -> Output:
     number = int(words[0]) if words and words[0].isdecimal() else 0
-    method, pod = ("GET", "PUT", "POST")[number % 3], f"{number * 7919 % 46656:04x}"
+    method = ("GET", "PUT", "POST")[number % 3]
+    pod = f"{number * 7919 % 46656:04x}"
     return Output(
         f"logs_generator.go:76] {number} {method} /api/v1/namespaces/default/pods/{pod}"
         f" {200 + number * 31 % 400}\n"
@@ -167,7 +172,8 @@ def _log(_: Interpreter, __: Inside, words: list[str]) -> Output:
 
 def _new_privileges(_: Interpreter, inside: Inside, __: list[str]) -> Output:
     """Print the ID of the user that a program with the setuid bit runs as."""
-    pod, own = inside.site.pod.spec.security_context, inside.site.container.security_context
+    pod = inside.site.pod.spec.security_context
+    own = inside.site.container.security_context
     asked = {**(pod or {}), **(own or {})}
     user = asked.get("runAsUser") or 0
     return Output(

@@ -52,7 +52,11 @@ def _arguments(words: list[str]) -> tuple[str, str, str, list[str]]:
     >>> _arguments(["xmf", "-", "-C", "/tmp"]), _arguments(["-czf", "/a.tar", "data"])
     (('xmf', '-', '/tmp', []), ('czf', '/a.tar', '', ['data']))
     """
-    letters, archive, folder, paths, left = "", "-", "", list[str](), list(words)
+    letters = ""
+    archive = "-"
+    folder = ""
+    paths = list[str]()
+    left = list(words)
     is_first = True
     while left:
         word = left.pop(0)
@@ -70,7 +74,8 @@ def _arguments(words: list[str]) -> tuple[str, str, str, list[str]]:
 
 
 def _create(inside: Inside, archive: str, paths: list[str]) -> Output:
-    blocks, errors = list[bytes](), list[str]()
+    blocks = list[bytes]()
+    errors = list[str]()
     for path in paths:
         if inside.read(path) is None and not inside.has_folder(path):
             errors.append(f"tar: {path}: {inside.why(path)}\n")

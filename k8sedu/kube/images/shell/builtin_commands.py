@@ -71,7 +71,8 @@ SIGNALS = {"0": "EXIT", "1": "HUP", "2": "INT", "3": "QUIT", "15": "TERM"}
 
 def run_builtin(script: Interpreter, inside: Inside, words: list[str]) -> Output | None:
     """Run a command if the shell handles it itself. Return None for any other."""
-    name, frame = words[0].rpartition("/")[2], script.frame
+    name = words[0].rpartition("/")[2]
+    frame = script.frame
     if name in NOT_IN_DASH and frame.dialect.name == "dash":
         return frame.dialect.failure("program", name)
     if name == "kill" and words[-1] in {"%1", frame.variables.get("!")}:
@@ -128,7 +129,8 @@ def _shell_options(words: list[str]) -> tuple[dict[str, bool], list[str]]:
     >>> _shell_options(["-eo", "pipefail", "+x", "a"])
     ({'errexit': True, 'pipefail': True, 'x': False}, ['a'])
     """
-    given, left = {}, list(words)
+    given = {}
+    left = list(words)
     while left and left[0][:1] in {"-", "+"} and (word := left.pop(0)) != "--":
         for letter in [word[1:]] if word.startswith("--") else word[1:]:
             name = left.pop(0) if letter == "o" and left else OPTIONS.get(letter, letter)
@@ -216,7 +218,8 @@ def _local(script: Interpreter, _: Inside, words: list[str]) -> Output:
 
 
 def _shift(script: Interpreter, _: Inside, words: list[str]) -> Output:
-    arguments, count = arguments_of(script.frame.variables), _number(words, "1")
+    arguments = arguments_of(script.frame.variables)
+    count = _number(words, "1")
     if count is None or count > len(arguments):
         return Output(code=1)
     script.frame.set_arguments(arguments[count:])
@@ -232,7 +235,8 @@ def _read(script: Interpreter, inside: Inside, words: list[str]) -> Output:
         for before, word in zip(["", *words], words, strict=False)
         if word.isidentifier() and not re.fullmatch(r"-\w*[dnptu]", before)
     ]
-    line, variables = script.input.line(), script.frame.variables
+    line = script.input.line()
+    variables = script.frame.variables
     text = line.removesuffix("\n")
     if not any(re.match(r"-\w*r", word) for word in words):
         text = re.sub(r"\\(.?)", r"\1", text)
@@ -279,7 +283,8 @@ def _exit(script: Interpreter, _: Inside, words: list[str]) -> Output:
 
 
 def _return(script: Interpreter, inside: Inside, words: list[str]) -> Output:
-    function, code = script.stack.function, _exit_code(script, words)
+    function = script.stack.function
+    code = _exit_code(script, words)
     if function is None:
         return _exit(script, inside, words)
     while script.frame is not function:
@@ -315,7 +320,8 @@ def _exec(script: Interpreter, inside: Inside, words: list[str]) -> Output:
 
 
 def _wait(script: Interpreter, _: Inside, words: list[str]) -> Output:
-    clock, script.signals.is_waiting = script.clock, True
+    clock = script.clock
+    script.signals.is_waiting = True
     if words and script.jobs:
         notice = 'this simulation waits for all background commands in "wait", and then succeeds'
         return Output(takes_ms=None, notices=(notice,))
@@ -402,7 +408,8 @@ def _env(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Run a command with additional environment variables. Without a command, list all
     variables.
     """
-    given, left = dict(inside.environment), list(words)
+    given = dict(inside.environment)
+    left = list(words)
     while left[:1] in (["-i"], ["-u"]):
         if left.pop(0) == "-i":
             given.clear()

@@ -46,11 +46,17 @@ def entry_of(inside: Inside, word: str, *, follows: bool = True) -> Entry | None
     path = inside.path(word)
     user, group = owner_of(inside.site, path, inside.files)
     if not follows and (target := link_target(inside, word)):
-        return Entry("l", OPEN, user, group, len(target))
+        return Entry(kind="l", mode=OPEN, user=user, group=group, size_bytes=len(target))
     mode = mode_of(inside.files, inside.site, path, is_folder=text is None)
     if text is None:
-        return Entry("d", mode, user, group, BLOCK_BYTES)
-    return Entry("-", mode, user, group, len(text.encode(errors="surrogateescape")))
+        return Entry(kind="d", mode=mode, user=user, group=group, size_bytes=BLOCK_BYTES)
+    return Entry(
+        kind="-",
+        mode=mode,
+        user=user,
+        group=group,
+        size_bytes=len(text.encode(errors="surrogateescape")),
+    )
 
 
 def written_ms(inside: Inside, word: str) -> int:

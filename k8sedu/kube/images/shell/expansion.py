@@ -91,7 +91,8 @@ def expand(word: str, scope: Scope) -> list[str]:
         return text_of(word, scope).split()
     has_braces = "{" in word and scope.dialect not in SMALL_SHELLS
     if has_braces and (numbers := SEQUENCE.fullmatch(word)) is not None:
-        first, last = int(numbers[1]), int(numbers[2])
+        first = int(numbers[1])
+        last = int(numbers[2])
         step = 1 if first <= last else -1
         return [str(number) for number in range(first, last + step, step)[:MOST_NUMBERS]]
     if has_braces and CHOICES.search(QUOTED.sub("", word)):
@@ -140,7 +141,8 @@ def pattern_of(word: str, scope: Scope) -> str:
     >>> pattern_of('"$A"*', Scope({"A": "a?"}, run=str))
     'a[?]*'
     """
-    parts, place = [], 0
+    parts = []
+    place = 0
     while place < len(word):
         name = NAME.match(word, place)
         end = name.end() if name else skip(word, place)
@@ -158,7 +160,8 @@ def _trimmed(value: str, sign: str, pattern: str) -> str:
     """
     places = range(len(value) + 1)
     for place in places if sign in {"#", "%%"} else reversed(places):
-        cut, kept = value[:place], value[place:]
+        cut = value[:place]
+        kept = value[place:]
         cut, kept = (cut, kept) if sign[0] == "#" else (kept, cut)
         if fnmatchcase(cut, pattern):
             return kept

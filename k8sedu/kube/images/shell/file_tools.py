@@ -173,7 +173,8 @@ def _check_removal(inside: Inside, word: str) -> None:
     check_mount(inside.site, path)
     if not inside.may(f"{path}/..", WRITE):
         raise DeniedError(path=path)
-    entry, folder = entry_of(inside, path), entry_of(inside, f"{path}/..")
+    entry = entry_of(inside, path)
+    folder = entry_of(inside, f"{path}/..")
     is_guarded = folder and folder.mode & STICKY and not _owns(inside, folder)
     if is_guarded and entry and not _owns(inside, entry):
         _forbid(inside, path)
@@ -319,7 +320,8 @@ def _chown(inside: Inside, words: list[str]) -> Output:
     letters, plain = options(words)
     asked, *paths = plain or [""]
     user_name, _, group_name = asked.partition(":")
-    user, group = number_of(inside, USERS, user_name), number_of(inside, GROUPS, group_name)
+    user = number_of(inside, USERS, user_name)
+    group = number_of(inside, GROUPS, group_name)
     if (user_name and user is None) or (group_name and group is None):
         notice = f'this simulation does not know "{asked}", and skips "chown"; a real one may fail'
         return Output(notices=(notice,))

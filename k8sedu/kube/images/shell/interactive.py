@@ -41,5 +41,6 @@ def prompt_of_client(words: list[str]) -> str:
     ('cache:6379> ', '')
     """
     options = dict(zip(words, [*words[1:], ""], strict=True))
-    host, port = options.get("-h", "127.0.0.1"), options.get("-p", REDIS)
+    host = options.get("-h", "127.0.0.1")
+    port = options.get("-p", REDIS)
     return CLIENTS.get(program_of(words), "").format(host=host, port=port)

@@ -174,7 +174,9 @@ def _stat(inside: Inside, words: list[str]) -> Output:
 
 def _format(words: list[str]) -> tuple[str, list[str]]:
     """Return the format of `stat`, and the other words."""
-    form, others, left = "", list[str](), iter(words)
+    form = ""
+    others = list[str]()
+    left = iter(words)
     for word in left:
         if found := re.fullmatch(r"-(L?)c(.*)", word, re.DOTALL):
             form = found[2] or next(left, "")

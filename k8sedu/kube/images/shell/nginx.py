@@ -62,7 +62,8 @@ WORKER = 101
 CLOSE = 444
 """The code with which `return` closes the connection."""
 REASONS = {302: "Moved Temporarily", 405: "Not Allowed", 503: "Service Temporarily Unavailable"}
-ROOT, PORT = "/usr/share/nginx/html", 80
+ROOT = "/usr/share/nginx/html"
+PORT = 80
 KINDS = {
     "css": "text/css",
     "htm": HTML,

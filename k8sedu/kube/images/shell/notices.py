@@ -106,7 +106,8 @@ def tell_differences(
 
 def script_guesses(container: Container) -> Iterator[str]:
     """Yield the guesses about a script's network clients that its text reveals before it runs."""
-    image, script = container.image, " ".join((*container.command, *container.args))
+    image = container.image
+    script = " ".join((*container.command, *container.args))
     if not PACKAGE_MANAGER.search(script):
         for name in dict.fromkeys(CLIENT_CALL.findall(script)):
             if is_absent(container, name):
@@ -120,7 +121,8 @@ def script_guesses(container: Container) -> Iterator[str]:
 
 
 def _about_program(words: list[str], output: Output, container: Container) -> Iterator[str]:
-    name, image = words[0].rpartition("/")[2], container.image
+    name = words[0].rpartition("/")[2]
+    image = container.image
     if name in SIMPLIFIED:
         yield f'this simulation {SIMPLIFIED[name]} "{name}"'
     if is_absent(container, name):

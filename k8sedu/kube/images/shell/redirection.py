@@ -19,7 +19,9 @@ from k8sedu.kube.images.web_clients import END_OF_PAGE, not_saved, read_call, wr
 from k8sedu.kube.kubelet.volumes import FolderError, ReadOnlyError, spot_of
 from k8sedu.limits import EXEC_INPUT, MIB
 
-OUT, ERROR, NOWHERE = "&1", "&2", ""
+OUT = "&1"
+ERROR = "&2"
+NOWHERE = ""
 DEVICES = {
     "/dev/null": NOWHERE,
     "/dev/stdout": OUT,
@@ -154,7 +156,8 @@ def fetched(words: list[str], inside: Inside) -> Output:
         if inside.fetch is not None
         else Output(error=f"{words[0]}: bad address '{words[-1]}'\n", code=1)
     )
-    output, path = output._replace(takes_ms=max(output.takes_ms or 0, CLIENT_MS)), page_file(words)
+    output = output._replace(takes_ms=max(output.takes_ms or 0, CLIENT_MS))
+    path = page_file(words)
     if path and not output.code:
         if _keeps_old_page(words, inside):
             return not_saved(words[0], output, path, "File exists")

@@ -132,7 +132,8 @@ def _delete(data: Data, words: list[str]) -> Reply:
 
 
 def _add(data: Data, words: list[str]) -> Reply:
-    value, by = str(data.get(words[0], "0")), (words[1:] or ["1"])[0]
+    value = str(data.get(words[0], "0"))
+    by = (words[1:] or ["1"])[0]
     if not value.lstrip("-").isdecimal() or not by.lstrip("-").isdecimal():
         return Problem("ERR value is not an integer or out of range")
     data[words[0]] = str(int(value) + int(by))
@@ -154,7 +155,8 @@ def _pop(data: Data, words: list[str], *, at_end: bool) -> Reply:
 
 
 def _range(data: Data, words: list[str]) -> Reply:
-    first, last = int(words[1]), int(words[2])
+    first = int(words[1])
+    last = int(words[2])
     items = _list(data, words[0])
     return items[first : len(items) if last == -1 else last + 1]
 
@@ -201,7 +203,8 @@ FEW_COMMANDS = f"this simulation knows only the Redis commands config get, {', '
 
 def answer(inside: Inside, server: tuple[str, ...], words: list[str]) -> Reply:
     """Run a command in a redis server, whose own command is `server`."""
-    name, rest = words[0].lower(), words[1:]
+    name = words[0].lower()
+    rest = words[1:]
     if name == "config" and [word.lower() for word in rest[:1]] == ["get"] and len(rest) > 1:
         settings = _configuration(inside, server)
         chosen = settings if rest[1] == "*" else {rest[1]: settings.get(rest[1])}
@@ -273,7 +276,8 @@ def decoded(text: str) -> Reply:
 
 def _reply(lines: list[str]) -> Reply:
     line = lines.pop(0) if lines else "$-1"
-    sign, rest = line[:1], line[1:]
+    sign = line[:1]
+    rest = line[1:]
     if sign == "*":
         return [str(_reply(lines)) for _ in range(int(rest))]
     if sign == "$":

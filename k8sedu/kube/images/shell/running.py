@@ -163,7 +163,8 @@ class Script:
             if not self.output.follows and not _is_due(self.clock.next_ms, inside):
                 return
         while (ends_ms := self.stack.ends_ms) is not None and ends_ms <= inside.now_ms:
-            self.output.follows, self.clock.next_ms = "", None
+            self.output.follows = ""
+            self.clock.next_ms = None
             self.frame.at_exit = ""
             self.leave(timed_out(inside))
         if self.exit_code is None:
@@ -180,7 +181,8 @@ class Script:
             self.unknown.remarks += job.unknown.remarks
             self.unknown.is_program |= job.unknown.is_program
             self.unknown.server = job.unknown.server or self.unknown.server
-            job.output.written, job.unknown.remarks = [], []
+            job.output.written = []
+            job.unknown.remarks = []
         self.jobs = [job for job in self.jobs if job.exit_code is None]
         if not self.jobs and self.signals.is_waiting and self.clock.background_ms is not None:
             self.clock.next_ms = max(inside.now_ms, self.clock.background_ms)
@@ -202,7 +204,8 @@ class Script:
             self.output.catch_up(inside)
             return
         if not self.stack.frames:
-            environment, given = inside.environment, Input(inside.given)
+            environment = inside.environment
+            given = Input(inside.given)
             code = (Do((literal(self.words),)),)
             self.stack.enter(Frame(code, dict(environment), set(environment), input=given))
         while self.clock.count_step():
@@ -212,7 +215,9 @@ class Script:
 
     def stop(self) -> None:
         """Stop the script, because its container has terminated."""
-        self.clock.next_ms, self.output.follows, self.jobs = None, "", []
+        self.clock.next_ms = None
+        self.output.follows = ""
+        self.jobs = []
 
     def signal(self, name: str, now_ms: int) -> bool:
         """Receive a signal. Return whether the script has a trap for it, which runs after the
@@ -237,7 +242,8 @@ class Script:
         if frame.at_exit:
             sets_code = f"(exit {code}) && :"  # for `$?` in the trap
             frame.code = read_script(f"{sets_code}; eval {join([frame.at_exit])}; exit {code}")
-            frame.place, frame.at_exit = 0, ""
+            frame.place = 0
+            frame.at_exit = ""
             return
         left = self.stack.pop()
         code = code or left.pipe_code
@@ -246,7 +252,8 @@ class Script:
         else:
             if self.jobs and not self.unknown.is_main:
                 self.output.write(JOBS_END, is_error=True)
-            self.exit_code, self.jobs = code, []
+            self.exit_code = code
+            self.jobs = []
 
     def _step(self, inside: Inside) -> bool:
         """Execute one instruction. Return whether the next one follows without a pause."""
@@ -321,7 +328,9 @@ class Script:
         if len(commands) == 1:
             position: Position = "behind" if wanted.is_behind else "alone"
             return self._command(commands[0], inside._replace(is_terminal=is_terminal), position)
-        frame, follows, failed = self.frame, "", 0
+        frame = self.frame
+        follows = ""
+        failed = 0
         for place, command in enumerate(commands[:-1]):
             given = len(self.input.text)
             output = self._command(command, inside._replace(is_terminal=False), "early")
@@ -353,7 +362,8 @@ class Script:
 
     def _command(self, command: Command, inside: Inside, position: Position) -> Output:
         """Expand the words of a command and run it."""
-        scope, frame = self.scope(inside), self.frame
+        scope = self.scope(inside)
+        frame = self.frame
         self._inner_code = 0
         given, raw = assignments(command.words, frame, scope)
         if raw and raw[0].startswith("(("):
@@ -440,7 +450,8 @@ class Script:
         """Run a frame to its end, and return all of its output."""
         unknown = self.unknown
         inner = Script([], works_ms=unknown.works_ms if is_main else None, is_main=is_main)
-        inner.clock, inner._may_fork = ScriptClock(inside.now_ms, self.clock), False
+        inner.clock = ScriptClock(inside.now_ms, self.clock)
+        inner._may_fork = False
         inner.stack.enter(frame)
         output = finish(inner, inside)
         unknown.remarks += inner.unknown.remarks
@@ -534,7 +545,15 @@ class Script:
         special = partial(special_value, frame, self.clock, inside)
         is_strict = "nounset" in frame.options and inside.guesses is None
         tell = inside.tell or (lambda _: None)
-        return Scope(frame.variables, at_once, names, frame.dialect.name, is_strict, special, tell)
+        return Scope(
+            frame.variables,
+            run=at_once,
+            names=names,
+            dialect=frame.dialect.name,
+            is_strict=is_strict,
+            special=special,
+            tell=tell,
+        )
 
 
 def _is_due(next_ms: int | None, inside: Inside) -> bool:
@@ -556,10 +575,10 @@ def finish(script: Script, inside: Inside) -> Output:
     takes_ms = None if script.exit_code is None else script.now_ms - begin_ms
     return Output(
         script.text,
-        script.output.errors,
-        script.exit_code or 0,
-        script.killed,
-        takes_ms,
+        error=script.output.errors,
+        code=script.exit_code or 0,
+        killed=script.killed,
+        takes_ms=takes_ms,
         pieces=tuple(script.output.written),
         began_ms=begin_ms,
     )

@@ -174,7 +174,8 @@ class _Reader:
         """Return the next word. If `wanted` is given, the word must be this one."""
         if wanted and self.token != wanted:
             raise self._unexpected(wanted)
-        token, self.token = self.token, next(self.found, "")
+        token = self.token
+        self.token = next(self.found, "")
         return token
 
     def _unexpected(self, wanted: str = "") -> ScriptError:
@@ -287,7 +288,8 @@ class _Reader:
         if self.token in COMPOUND:
             is_apart = self.token == "("
             return self._cut(self._compound())._replace(files=self._files(), is_apart=is_apart)
-        words, files = list[str](), self._files()
+        words = list[str]()
+        files = self._files()
         while self.token and not SIGN.fullmatch(self.token):
             words.append(self.take())
             files += self._files()
@@ -331,7 +333,8 @@ class _Reader:
         return Command((), code=tuple(code))
 
     def _group(self) -> None:
-        end, loops = "}" if self.take() == "{" else ")", self.loops
+        end = "}" if self.take() == "{" else ")"
+        loops = self.loops
         self.loops = loops if end == "}" else []
         self.block()
         self.take(end)
@@ -361,7 +364,8 @@ class _Reader:
 
     def _for(self) -> None:
         self.take()
-        name, words = self.take(), list[str]()
+        name = self.take()
+        words = list[str]()
         if name.startswith("((") and name.count(";") == 2:
             self._count(*name[2:-2].split(";"))
             return
@@ -451,7 +455,8 @@ class _Reader:
         self._skip_lines()
         if self.token not in COMPOUND:
             self.take("{")
-        loops, self.loops = self.loops, []
+        loops = self.loops
+        self.loops = []
         body = Do((self._command(),))
         self.loops = loops
         self.code.append(Define(name, (body,)))
@@ -470,7 +475,8 @@ def tokens(text: str, dialect: str = "") -> Iterator[str]:
     >>> list(tokens('echo "a; $(date)">>/log 2>&1  # at last'))
     ['echo', '"a; $(date)"', '>>', '/log', '2>&1']
     """
-    place, asks = 0, False
+    place = 0
+    asks = False
     while place < len(text):
         if text[place] in (" \t\r\n" if asks else " \t\r") or text.startswith("\\\n", place):
             place += 1 + (text[place] == "\\")
@@ -508,7 +514,8 @@ def _token_end(text: str, place: int, dialect: str) -> int:
 
 def _here_document(text: str, here: re.Match[str], *, may_be_open: bool) -> tuple[str, str]:
     """Return the document that begins on the next line, and the script without it."""
-    begin, end_word = _word_end(text, here.end(), "\n") + 1, re.sub(r"['\"\\]", "", here[2])
+    begin = _word_end(text, here.end(), "\n") + 1
+    end_word = re.sub(r"['\"\\]", "", here[2])
     lines = text[begin:].split("\n")
     kept = [line.lstrip("\t") for line in lines] if here[1] else lines
     if end_word not in kept and not may_be_open:

@@ -48,7 +48,9 @@ class ScriptClock:
     def begin(self, now_ms: int) -> None:
         """Continue the script at `now_ms`."""
         self.earlier_steps += self.steps
-        self.now_ms, self.next_ms, self.steps = now_ms, None, 0
+        self.now_ms = now_ms
+        self.next_ms = None
+        self.steps = 0
 
     def count_round(self) -> None:
         """Count the text of a loop's round as steps, before the next round begins."""
@@ -64,7 +66,8 @@ class ScriptClock:
         """Add the duration of a command, or None if it never ends. Return whether the next command
         follows at once.
         """
-        inner_ms, self.inner_ms = self.inner_ms, 0
+        inner_ms = self.inner_ms
+        self.inner_ms = 0
         if takes_ms is None:
             return False
         if takes_ms + inner_ms:

@@ -60,7 +60,8 @@ def steer(frame: Frame, instruction: Instruction, scope: Callable[[], Scope]) ->
             if not any(fnmatchcase(frame.chosen, pattern_of(each, scope())) for each in patterns):
                 frame.place = to
         case Define(name, code):
-            frame.functions[name], frame.variables["?"] = code, "0"
+            frame.functions[name] = code
+            frame.variables["?"] = "0"
         case Fail(message):
             raise ScriptError(message)
 

@@ -112,7 +112,8 @@ def _install(_: Inside, words: list[str]) -> Output:
 
 def _free(_: Inside, words: list[str]) -> Output:
     unit = 1024 if "m" in "".join(words) else 1
-    total, used = MEMORY_KIB // unit, MEMORY_KIB // 4 // unit
+    total = MEMORY_KIB // unit
+    used = MEMORY_KIB // 4 // unit
     return Output(
         f"{'':14}{'total':>11} {'used':>11} {'free':>11}\n"
         f"{'Mem:':14}{total:>11} {used:>11} {total - used:>11}\n"
@@ -229,7 +230,8 @@ def ping(inside: Inside, words: list[str]) -> Output:
         return _echo_line(_address_of(inside, words[-1]), place)
     if not plain:
         return Output(error="ping: expected a host\n", code=1)
-    host, count = plain[0], options.get("c", "0")
+    host = plain[0]
+    count = options.get("c", "0")
     address = _address_of(inside, host)
     if not address:
         return Output(error=f"ping: bad address '{host}'\n", code=1)

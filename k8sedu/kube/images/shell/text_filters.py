@@ -46,7 +46,9 @@ def values_of(words: list[str], letters: str) -> tuple[dict[str, str], list[str]
     >>> values_of(["-d:", "-f", "1", "/etc/passwd"], "df")
     ({'d': ':', 'f': '1'}, ['/etc/passwd'])
     """
-    options, plain, left = dict[str, str](), list[str](), list(words)
+    options = dict[str, str]()
+    plain = list[str]()
+    left = list(words)
     while left:
         word = left.pop(0)
         if not word.startswith("-") or len(word) < 2:
@@ -76,7 +78,8 @@ def _cut(inside: Inside, words: list[str]) -> Output:
         return Output(error="cut: expected a list of bytes, characters, or fields\n", code=1)
     if re.search(r"[^\d,-]|\b0", wanted) or len(options.get("d", "\t")) != 1:
         return unsupported("cut", " ".join(words))
-    ranges, sign = _ranges(wanted), options.get("d", "\t") if "f" in options else ""
+    ranges = _ranges(wanted)
+    sign = options.get("d", "\t") if "f" in options else ""
     lines = []
     for line in text.splitlines():
         parts = line.split(sign) if sign else list(line)
@@ -105,7 +108,8 @@ def _tr(inside: Inside, words: list[str]) -> Output:
     sets = [_set_of(word) for word in values_in(words, "")]
     if not sets or not sets[0] or (len(sets) == 1 and not letters):
         return Output(error="tr: missing operand\n", code=1)
-    first, second = sets[0], sets[1] if len(sets) > 1 else ""
+    first = sets[0]
+    second = sets[1] if len(sets) > 1 else ""
     text = inside.given
     if "d" in letters:
         kept = "c" in letters
@@ -131,7 +135,8 @@ def _awk(inside: Inside, words: list[str]) -> Output:
     if not (knows_pattern(match[2] or "") and knows_pattern(separator)):
         return unsupported("awk", " ".join(words), 2)
     text, errors = input_of(inside, "awk", plain)
-    lines, added = [], -len(text)
+    lines = []
+    added = -len(text)
     for number, line in enumerate(text.splitlines(), 1):
         if match[1] and not _holds(match[1], number):
             continue
@@ -191,10 +196,8 @@ def _base64(inside: Inside, words: list[str]) -> Output:
                 error=f"base64: {'invalid' if inside.is_gnu else 'truncated'} input\n", code=1
             )
         return Output(data.decode(errors="surrogateescape"))
-    coded, width = (
-        b64encode(text.encode(errors="surrogateescape")).decode(),
-        int(options.get("w") or 76),
-    )
+    coded = b64encode(text.encode(errors="surrogateescape")).decode()
+    width = int(options.get("w") or 76)
     lines = [coded[at : at + width] for at in range(0, len(coded), width)] if width else [coded]
     return Output("\n".join(lines) + "\n" * bool(width and coded))
 
@@ -217,7 +220,8 @@ def _sums(name: str, hashed: Callable[..., object]) -> Callable[[Inside, list[st
 def _hexdump(inside: Inside, words: list[str]) -> Output:
     """Print bytes as `hexdump -C` does."""
     text, errors = input_of(inside, "hexdump", values_of(words, "ns")[1])
-    data, lines = text.encode("utf-8", "surrogateescape"), list[str]()
+    data = text.encode("utf-8", "surrogateescape")
+    lines = list[str]()
     for at in range(0, len(data), 16):
         part = data[at : at + 16]
         numbers = [f"{byte:02x}" for byte in part] + ["  "] * (16 - len(part))

@@ -56,7 +56,8 @@ def read_files(inside: Inside, name: str, paths: list[str]) -> tuple[list[tuple[
     """Return the path and content of each readable file, and the errors about the others. Without
     paths, the only file is the standard input.
     """
-    files, errors = [], ""
+    files = []
+    errors = ""
     culprit = (GNU_CULPRITS if inside.is_gnu else BUSYBOX_CULPRITS).get(name, "{}")
     for path in paths or ["-"]:
         text = inside.given if path in {"-", "/dev/stdin"} else inside.read(path)

@@ -82,7 +82,8 @@ def _in_template(special: re.Match[str]) -> str:
 
 def _steps(program: str, *, is_extended: bool) -> list[_Step]:
     """Parse a program. Return no steps unless all of it is supported."""
-    steps, place = [], 0
+    steps = []
+    place = 0
     while match := COMMAND.match(program, place):
         steps.append(_Step(match, is_extended))
         place = match.end()
@@ -90,10 +91,13 @@ def _steps(program: str, *, is_extended: bool) -> list[_Step]:
 
 
 def _edited(text: str, steps: list[_Step], *, is_quiet: bool) -> str:
-    lines, output, added = text.splitlines(), list[str](), -len(text)
+    lines = text.splitlines()
+    output = list[str]()
+    added = -len(text)
     shown: list[str] = []
     for number, original in enumerate(lines, 1):
-        line, shown = original, []
+        line = original
+        shown = []
         for step in steps:
             if not step.selects(line, number, is_last=number == len(lines)):
                 continue
@@ -115,7 +119,8 @@ def sed(inside: Inside, words: list[str]) -> Output:
     """Print the edited input, or with `-i` edit each file in place."""
     suffix = next((word[2:] for word in words if word.startswith("-i")), "")
     words = ["-i" if word.startswith("-i") else word for word in words]
-    given, paths = dict(each_option(words, "e")), values_in(words, "e")
+    given = dict(each_option(words, "e"))
+    paths = values_in(words, "e")
     program = "\n".join(values_in(words, "e", "e") or [paths.pop(0) if paths else ""]).strip()
     is_extended = "E" in given or "r" in given
     if not _steps(program, is_extended=is_extended):

@@ -11,7 +11,8 @@ from k8sedu.kube.api.times import TimeError, as_date_form, as_date_prints, durat
 from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.shell.text_input import values_in
 
-FOR_EVER, DAY_MS = {"infinity", "inf"}, 86_400_000
+FOR_EVER = {"infinity", "inf"}
+DAY_MS = 86_400_000
 ISO_FORMS = {
     "date": "%F",
     "hours": "%FT%H+00:00",

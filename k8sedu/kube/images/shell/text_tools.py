@@ -92,7 +92,8 @@ def _character(escape: re.Match[str]) -> str:
 def _echo(_: Inside, words: list[str]) -> Output:
     letters = ""
     while words and re.fullmatch("-[neE]+", words[0]):
-        letters, words = letters + words[0][1:], words[1:]
+        letters = letters + words[0][1:]
+        words = words[1:]
     text = " ".join(words)
     return Output((unescaped(text) if "e" in letters else text) + "\n" * ("n" not in letters))
 
@@ -104,7 +105,9 @@ def _printf(_: Inside, words: list[str]) -> Output:
         return Output(error="printf: missing operand\n", code=1)
     if words[0] == "-v":
         return unsupported("printf", "-v")
-    form, left, output = unescaped(words[0]), words[1:], ""
+    form = unescaped(words[0])
+    left = words[1:]
+    output = ""
     while True:
         before = len(left)
         try:
@@ -185,7 +188,8 @@ def _tail(inside: Inside, words: list[str]) -> Output:
     """Print the last lines. With `-f` or `-F`, print new lines as the file grows; only `-F` waits
     for a file that does not exist yet.
     """
-    output, paths = _ends(inside, "tail", words), values_in(words, "cns")
+    output = _ends(inside, "tail", words)
+    paths = values_in(words, "cns")
     given = dict(each_option(words, "cns"))
     follows = bool({"f", "F", "--follow"} & set(given))
     if output.notices or not paths:
@@ -211,11 +215,13 @@ def stops_reading(words: Sequence[str]) -> bool:
 
 
 def _grep(inside: Inside, words: list[str]) -> Output:
-    given, paths = dict(each_option(words, "ABCem")), values_in(words, "ABCem")
+    given = dict(each_option(words, "ABCem"))
+    paths = values_in(words, "ABCem")
     if not paths and "e" not in given:
         return Output(error="grep: missing pattern\n", code=2)
     texts = values_in(words, "ABCem", "e") or [paths.pop(0)]
-    is_extended, is_text = "E" in given, "F" in given
+    is_extended = "E" in given
+    is_text = "F" in given
     if not is_text and not all(knows_pattern(text, is_extended=is_extended) for text in texts):
         return unsupported("grep", " ".join(texts), 2)
     forms = [
@@ -223,7 +229,8 @@ def _grep(inside: Inside, words: list[str]) -> Output:
         for text in texts
     ]
     files, missing = read_files(inside, "grep", paths)
-    output, is_found = "", False
+    output = ""
+    is_found = False
     for path, text in files:
         lines = _matching(text, forms, is_inverted="v" in given)
         is_found |= bool(lines)
@@ -324,11 +331,9 @@ def _seq(_: Inside, words: list[str]) -> Output:
     if not 1 <= len(words) <= 3 or any(re.fullmatch(r"-?\d{1,9}", word) is None for word in words):
         return unsupported("seq", " ".join(words))
     numbers = [int(word) for word in words]
-    first, step, last = (
-        numbers[0] if len(numbers) > 1 else 1,
-        numbers[1] if len(numbers) > 2 else 1,
-        numbers[-1],
-    )
+    first = numbers[0] if len(numbers) > 1 else 1
+    step = numbers[1] if len(numbers) > 2 else 1
+    last = numbers[-1]
     sequence = range(first, last + (1 if step > 0 else -1), step or 1)
     return Output("".join(f"{number}\n" for number in sequence[:MOST]))
 

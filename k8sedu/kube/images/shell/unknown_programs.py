@@ -28,7 +28,8 @@ class UnknownPrograms:
     """
 
     def __init__(self, *, works_ms: int | None, is_main: bool) -> None:
-        self.works_ms, self.is_main = works_ms, is_main
+        self.works_ms = works_ms
+        self.is_main = is_main
         self.remarks: list[str] = []
         """One sentence about each unsupported program or syntax."""
         self.is_unsure = False

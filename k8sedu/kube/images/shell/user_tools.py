@@ -9,7 +9,8 @@ from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.known_images.users import Account, account_of
 from k8sedu.kube.images.shell.text_tools import options
 
-USERS, GROUPS = "/etc/passwd", "/etc/group"
+USERS = "/etc/passwd"
+GROUPS = "/etc/group"
 
 
 def _rows(inside: Inside, table: str) -> list[list[str]]:

@@ -15,7 +15,9 @@ from k8sedu.kube.kubectl.describe.workloads import head
 
 def autoscaler(each: HorizontalPodAutoscaler) -> Lines:
     """Describe an autoscaler."""
-    spec, status, target = each.spec, each.status, each.spec.scale_target_ref
+    spec = each.spec
+    status = each.status
+    target = each.spec.scale_target_ref
     yield from head(each)
     yield from labels("Labels", each.labels)
     yield from notes(each.metadata.annotations)
@@ -48,7 +50,8 @@ def autoscaler(each: HorizontalPodAutoscaler) -> Lines:
 
 def _title(metric: Metric) -> str:
     """Return the text before a metric's numbers."""
-    source, is_average = metric.source, metric.source.target.average_value is not None
+    source = metric.source
+    is_average = metric.source.target.average_value is not None
     if metric.type in {"Resource", "ContainerResource"}:
         container = f' of container "{source.container}"' if source.container else ""
         return (

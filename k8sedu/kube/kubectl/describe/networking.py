@@ -44,7 +44,8 @@ def ingress(each: Ingress, behind: Behind) -> Lines:
     if spec.tls:
         yield "TLS:"
     for tls in spec.tls:
-        secret, hosts = tls.get("secretName"), ",".join(tls.get("hosts") or ())
+        secret = tls.get("secretName")
+        hosts = ",".join(tls.get("hosts") or ())
         yield f"  {secret} terminates {hosts}" if secret else f"  SNI routes {hosts}"
     yield "Rules:"
     yield from rows(("Host", "Path", "Backends"), ())
@@ -68,7 +69,8 @@ def _backend(found: Mapping[str, Any], behind: Behind) -> str:
             f"APIGroup: {target.get('apiGroup') or NONE}, Kind: {target['kind']}, Name:"
             f" {target['name']}"
         )
-    service, port = found["service"]["name"], found["service"].get("port") or {}
+    service = found["service"]["name"]
+    port = found["service"].get("port") or {}
     return f"{service}:{port.get('name') or port.get('number', '')} ({behind(service, port)})"
 
 

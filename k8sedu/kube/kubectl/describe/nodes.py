@@ -109,7 +109,8 @@ def _pods(found: Node, pods: Sequence[Pod], now_ms: int) -> Lines:
         "Memory Limits",
         "Age",
     )
-    requests, limits = [pod_requests(pod) for pod in pods], [pod_limits(pod.spec) for pod in pods]
+    requests = [pod_requests(pod) for pod in pods]
+    limits = [pod_limits(pod.spec) for pod in pods]
     table = []
     for pod, *amounts in zip(pods, requests, limits, strict=True):
         shares = [
@@ -142,5 +143,6 @@ def share(amounts: Mapping[str, Quantity], name: str, allocatable: Mapping[str, 
     >>> share({"cpu": Quantity("500m")}, "cpu", {"cpu": Quantity("4")})
     '500m (12%)'
     """
-    amount, whole = amounts.get(name, ZERO), allocatable.get(name, ZERO)
+    amount = amounts.get(name, ZERO)
+    whole = allocatable.get(name, ZERO)
     return f"{amount} ({amount.milli_value * 100 // whole.milli_value if whole else 0}%)"

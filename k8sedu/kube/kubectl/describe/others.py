@@ -186,7 +186,8 @@ def service_account(each: ServiceAccount) -> Lines:
 
 def disruption_budget(each: PodDisruptionBudget) -> Lines:
     """Describe a PodDisruptionBudget."""
-    spec, now = each.spec, each.status
+    spec = each.spec
+    now = each.status
     yield from head(each)
     if spec.min_available is not None:
         yield f"Min available:\t{spec.min_available}"

@@ -87,14 +87,10 @@ def seen(event: Event, now_ms: int) -> str:
     """Return when an event last happened; if it happened more than once, also return the number of
     times and the time since the first one.
     """
-    first, series = (
-        since(event.first_timestamp or event.event_time, now_ms),
-        event.extra.get("series") or {},
-    )
-    count, last = (
-        series.get("count", event.count),
-        series.get("lastObservedTime") or event.last_timestamp or event.event_time,
-    )
+    first = since(event.first_timestamp or event.event_time, now_ms)
+    series = event.extra.get("series") or {}
+    count = series.get("count", event.count)
+    last = series.get("lastObservedTime") or event.last_timestamp or event.event_time
     return f"{since(last, now_ms)} (x{count} over {first})" if count > 1 else first
 
 

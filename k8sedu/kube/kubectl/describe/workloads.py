@@ -42,7 +42,9 @@ def _selector(found: Any) -> str:
 
 def deployment(found: Deployment, sets: Sequence[ReplicaSet]) -> Lines:
     """Describe a Deployment with its ReplicaSets."""
-    spec, now, replica_sets = found.spec, found.status, replica_set_history(found, sets)
+    spec = found.spec
+    now = found.status
+    replica_sets = replica_set_history(found, sets)
     yield from head(found)
     yield f"CreationTimestamp:\t{when(found.metadata.creation_timestamp)}"
     yield from labels("Labels", found.labels)
@@ -164,7 +166,8 @@ def daemon_set(found: DaemonSet, pods: Sequence[Pod]) -> Lines:
 
 def job(found: Job, _: Sequence[Pod]) -> Lines:
     """Describe a Job."""
-    spec, now = found.spec, found.status
+    spec = found.spec
+    now = found.status
     yield from head(found)
     yield _selector(found)
     yield from labels("Labels", found.labels)
@@ -189,7 +192,8 @@ def job(found: Job, _: Sequence[Pod]) -> Lines:
 
 def cron_job(found: CronJob) -> Lines:
     """Describe a CronJob: its schedule, and the Jobs that it creates."""
-    spec, inner = found.spec, found.spec.job_template.spec
+    spec = found.spec
+    inner = found.spec.job_template.spec
     yield from head(found)
     yield from labels("Labels", found.labels)
     yield from notes(found.metadata.annotations)

@@ -30,7 +30,8 @@ class LeaveError(K8sEduError, ValueError):
 
     def __init__(self, text: str, *, goes_on: bool) -> None:
         super().__init__(text)
-        self.text, self.goes_on = text, goes_on
+        self.text = text
+        self.goes_on = goes_on
 
 
 def fill(template: str, value: Any) -> str:
@@ -70,7 +71,8 @@ class Filler:
     """
 
     def __init__(self, template: str, defined: Mapping[str, tuple[Block, ...]]) -> None:
-        self.template, self.defined = template, defined
+        self.template = template
+        self.defined = defined
 
     def text(self, blocks: Iterable[Block], dot: Any, variables: Variables) -> str:
         """Evaluate the blocks and return their output."""
@@ -115,7 +117,8 @@ class Filler:
             if isinstance(value, Mapping)
             else list(enumerate(_items(value)))
         )
-        text, names = "", block.pipeline.variables
+        text = ""
+        names = block.pipeline.variables
         for key, item in items:
             own = variables.new_child(dict(zip(names, (key, item)[-len(names) :], strict=False)))
             try:

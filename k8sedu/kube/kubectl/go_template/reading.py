@@ -88,7 +88,8 @@ class Reader:
         self.template = template
         self.parts = _parts(template)
         self.words: list[Token] = []
-        self.end, self.ranges = "", 0
+        self.end = ""
+        self.ranges = 0
 
     def problem(self, why: str, place: int) -> TemplateError:
         """Return an error with its line number."""
@@ -151,10 +152,11 @@ class Reader:
                 otherwise = (self._block(self.words[0].text, start),)
             else:
                 otherwise = self.blocks(within=first, is_last=True)
-        return Block(first, name, pipeline, inside, otherwise)
+        return Block(kind=first, text=name, pipeline=pipeline, inside=inside, otherwise=otherwise)
 
     def _tokens(self, text: str, start: int) -> list[Token]:
-        tokens, place = [], 0
+        tokens = []
+        place = 0
         while place < len(text):
             token = TOKEN.match(text, place)
             if token is not None:
@@ -216,7 +218,9 @@ class Reader:
             word.place : (fields[-1] if fields else word).place
             + len((fields[-1] if fields else word).text)
         ]
-        return Operand(word.kind, value, place, source, tuple(field.text[1:] for field in fields))
+        return Operand(
+            word.kind, value, place, said=source, fields=tuple(field.text[1:] for field in fields)
+        )
 
 
 def _strange(text: str, place: int) -> str:
@@ -248,7 +252,8 @@ def _parts(template: str) -> Iterator[tuple[str, int]]:
     """Split a template into literal text, and actions with their positions; a dash in the braces
     removes the adjacent spaces.
     """
-    place, trims = 0, False
+    place = 0
+    trims = False
     for action in ACTION.finditer(template):
         text = template[place : action.start()]
         yield (text.lstrip() if trims else text), -1

@@ -38,14 +38,16 @@ class ApiLink:
     """
 
     def __init__(self, state: NodeState, recording: NodeRecording) -> None:
-        self.state, self.recording = state, recording
+        self.state = state
+        self.recording = recording
         self._next_host = len(state.pods) + 2
 
     # -- from the API server -----------------------------------------------------------------------
 
     def begin(self, pod: Pod, pod_ip: str) -> None:
         """Send a Pod to the kubelet."""
-        state, name = self.state, pod.name
+        state = self.state
+        name = pod.name
         refused = state.workers.update(pod, now_ms=state.now_ms, pod_ip=pod_ip)
         worker = state.workers.workers.get(pod.metadata.uid)
         if worker is not None:
@@ -60,7 +62,8 @@ class ApiLink:
 
     def delete(self, name: str) -> None:
         """Mark a Pod for deletion, and notify the kubelet if it can be reached."""
-        state, control = self.state, self.state.control
+        state = self.state
+        control = self.state.control
         stored = control.pods[name]
         pod = marked(stored, Deletion(), now_ms=state.now_ms) or marked(
             stored, Deletion(grace_period_s=1), now_ms=state.now_ms
@@ -85,8 +88,10 @@ class ApiLink:
 
     def follow(self, happening: Happening) -> None:
         """Record what the kubelet has done, and report it to the API server."""
-        state, done = self.state, happening.done
-        name, worker = state.names[happening.uid], state.workers.workers.get(happening.uid)
+        state = self.state
+        done = happening.done
+        name = state.names[happening.uid]
+        worker = state.workers.workers.get(happening.uid)
         kind, container, detail = step_of(done)
         if worker is not None:
             if kind == "exit":
@@ -126,7 +131,8 @@ class ApiLink:
 
     def _report(self, name: str, status: PodStatus) -> bool:
         """Report a Pod's status to the API server. Return whether the API server can be reached."""
-        state, control = self.state, self.state.control
+        state = self.state
+        control = self.state.control
         if control.is_cut:
             control.unsaid[name] = status
             return False
@@ -138,7 +144,8 @@ class ApiLink:
 
     def miss(self) -> None:
         """React to a node whose heartbeats are missing."""
-        state, control = self.state, self.state.control
+        state = self.state
+        control = self.state.control
         if control.next_ms is None or control.next_ms > state.now_ms:
             return
         late = control.look(state.now_ms)
@@ -161,7 +168,8 @@ class ApiLink:
         """Synchronize both sides after an interruption: the kubelet reports its statuses and
         receives the changes.
         """
-        state, control = self.state, self.state.control
+        state = self.state
+        control = self.state.control
         for name, status in control.reconnect().items():
             if name in control.pods:
                 self._report(name, status)

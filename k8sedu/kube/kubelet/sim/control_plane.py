@@ -57,7 +57,10 @@ class ControlPlane:
         """Reconnect the node. Return the statuses that the kubelet could not report in the
         meantime.
         """
-        unsaid, self.unsaid, self.cut_ms, self.is_lost = self.unsaid, {}, None, False
+        unsaid = self.unsaid
+        self.unsaid = {}
+        self.cut_ms = None
+        self.is_lost = False
         return unsaid
 
     @property

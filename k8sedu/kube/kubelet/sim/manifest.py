@@ -50,7 +50,8 @@ def read_pods(text: str) -> tuple[dict[str, Pod], Files]:
 @lru_cache(maxsize=16)  # a judge runs the same Pods several times
 def _stored(text: str) -> tuple[Pod | ConfigMap | Secret, ...]:
     """Return the objects of a manifest as the API server stores them."""
-    server, stored = ApiServer(Random(0)), []
+    server = ApiServer(Random(0))
+    stored = []
     for item in manifests.load(text, strict=True):
         if not isinstance(item, Pod | ConfigMap | Secret):
             raise NodeRunError(

@@ -32,19 +32,23 @@ class NodeActions:
     """
 
     def __init__(self, state: NodeState, api: ApiLink, load: RequestLoad) -> None:
-        self.state, self.api, self.load = state, api, load
+        self.state = state
+        self.api = api
+        self.load = load
 
     # -- Pods --------------------------------------------------------------------------------------
 
     def create(self, name: str) -> None:
         """Bind a Pod to the node."""
-        state, pod = self.state, self.state.pod(name)
+        state = self.state
+        pod = self.state.pod(name)
         if name in state.pictures:
             raise NodeRunError(
                 f"the Pod {name} already exists, expected a Pod that is not on the node yet"
             )
         pod_ip = f"10.244.1.{list(state.pods).index(name) + 2}"
-        state.pictures[name], state.control.pods[name] = first_picture(pod, pod_ip), pod
+        state.pictures[name] = first_picture(pod, pod_ip)
+        state.control.pods[name] = pod
         if not state.control.is_cut:
             self.api.begin(pod, pod_ip)
 

@@ -21,7 +21,8 @@ class NodeRecording:
     """
 
     def __init__(self, state: NodeState, recorder: Recorder) -> None:
-        self.state, self.recorder = state, recorder
+        self.state = state
+        self.recorder = recorder
         self._deferred: list[tuple[str, str, dict[str, Any]]] = []
 
     def note(self, kind: str, actor: str, **detail: Any) -> None:
@@ -40,7 +41,8 @@ class NodeRecording:
         self._deferred.clear()
 
     def _frame(self) -> Frozen:
-        state, workers = self.state, self.state.workers
+        state = self.state
+        workers = self.state.workers
         for uid, worker in workers.workers.items():
             name = state.names[uid]
             if name in state.pictures:
@@ -70,7 +72,8 @@ class NodeRecording:
 
     def _disk(self) -> dict[str, int]:
         """Return how full the disk is, and how fast it is filling up, if its size is known."""
-        disk, runtimes = self.state.workers.disk, self.state.workers.eviction.runtimes
+        disk = self.state.workers.disk
+        runtimes = self.state.workers.eviction.runtimes
         if not disk.capacity:
             return {}
         growth = sum(

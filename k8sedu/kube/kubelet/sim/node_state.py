@@ -32,7 +32,8 @@ class NodeState:
     """
 
     def __init__(self, pods: Mapping[str, Pod], workers: PodWorkers) -> None:
-        self.pods, self.workers = dict(pods), workers
+        self.pods = dict(pods)
+        self.workers = workers
         self.now_ms = 0
         self.pictures: dict[str, Frozen] = {}
         """Pod → its state in the frames."""
@@ -89,7 +90,8 @@ class NodeState:
         if (
             not pod and container in known and not is_container
         ):  # this is the name of a Pod, so use its first container
-            pod, containers = container, self.pictures[container].containers
+            pod = container
+            containers = self.pictures[container].containers
             container = next(
                 name for name, container in containers.items() if container.kind == "main"
             )

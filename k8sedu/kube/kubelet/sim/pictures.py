@@ -64,7 +64,8 @@ def _container(container: Container, kind: str) -> Frozen:
         for kind, probe in probes.items()
         if probe is not None
     }
-    limits, requests = container.resources.limits, container.resources.requests
+    limits = container.resources.limits
+    requests = container.resources.requests
     return Frozen(
         kind=kind,
         image=container.image,
@@ -172,10 +173,8 @@ def reason_of(worker: PodWorker, name: str, now_ms: int) -> str:
 
 def _heard(probes: Frozen, asked: Asked) -> Frozen:
     """Return the latest result of a probe, and how many times in a row it has occurred."""
-    before, answer = (
-        probes[asked.kind],
-        ("yes" if asked.answer else "no answer" if asked.answer is None else "no"),
-    )
+    before = probes[asked.kind]
+    answer = "yes" if asked.answer else "no answer" if asked.answer is None else "no"
     is_same = bool(before.answer) and (before.answer == "yes") == (answer == "yes")
     return probes.evolve(
         **{asked.kind: before.evolve(answer=answer, times=before.times + 1 if is_same else 1)}
@@ -217,7 +216,8 @@ def with_readiness(picture: Frozen, status: PodStatus) -> Frozen:
 
 def as_reported(picture: Frozen, pod: Pod, now_ms: int) -> Frozen:
     """Update what `kubectl get pods` shows from the API server's object."""
-    status, cells = pod.status, pod_cells(pod, now_ms)
+    status = pod.status
+    cells = pod_cells(pod, now_ms)
     restarts = sum(
         container_status.restart_count
         for container_status in (*status.init_container_statuses, *status.container_statuses)
@@ -249,7 +249,8 @@ def with_memory(picture: Frozen, worker: PodWorker, now_ms: int) -> Frozen:
     for name, old in picture.containers.items():
         behavior = worker.runtime.behavior(name)
         if old.state in RUNS and (behavior.memory_bytes or behavior.leaks_bytes_per_s):
-            used, growth = behavior.memory_at(now_ms - old.since_ms), behavior.leaks_bytes_per_s
+            used = behavior.memory_at(now_ms - old.since_ms)
+            growth = behavior.leaks_bytes_per_s
             changed |= (
                 {name: old.evolve(memory=used, growth=growth)}
                 if (used, growth) != (old.memory, old.growth)

@@ -16,7 +16,8 @@ class RequestLoad:
     """
 
     def __init__(self, state: NodeState, recording: NodeRecording) -> None:
-        self.state, self.recording = state, recording
+        self.state = state
+        self.recording = recording
         self.requests: dict[str, Requests] = {}
         """Pod → the requests to it."""
 

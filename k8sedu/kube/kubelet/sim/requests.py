@@ -46,7 +46,8 @@ class Requests:
 
     def pass_time(self, now_ms: int) -> None:
         """Advance to `now_ms`. Nothing may have changed since the last call."""
-        ms, rate = now_ms - self.since_ms, self.rate
+        ms = now_ms - self.since_ms
+        rate = self.rate
         updated = flow(
             self.flow,
             comes_per_s=rate if self.way.is_open else 0,
@@ -122,7 +123,8 @@ def answers_per_s(worker: PodWorker, now_ms: int) -> int | None:
     """Return the number of requests that a Pod can answer per second at this time. It is lower if a
     CPU limit throttles the container.
     """
-    runtime, name = worker.runtime, server_of(worker)
+    runtime = worker.runtime
+    name = server_of(worker)
     record = runtime.seen.find(name)
     if (
         record is None

@@ -109,7 +109,8 @@ def _start(context: BeatContext) -> Words:
 
 
 def _restart(context: BeatContext) -> Words:
-    name, after = context.name, context.after
+    name = context.name
+    after = context.after
     if context.frame.pods[context.pod].sandbox:
         return Words(
             f"**The kubelet starts {name} again: restart {after.restarts}.**",
@@ -140,7 +141,8 @@ def _no_image(context: BeatContext) -> Words:
 
 
 def _crash(context: BeatContext) -> Words:
-    name, code = context.name, context.detail.exit_code
+    name = context.name
+    code = context.detail.exit_code
     return Words(f"**{name} exits** with code {code}.", f"**{name} 结束，** 退出码 {code}。")
 
 
@@ -153,7 +155,8 @@ def _completed(context: BeatContext) -> Words:
 
 
 def _out_of_memory(context: BeatContext) -> Words:
-    name, before = context.name, context.before
+    name = context.name
+    before = context.before
     if before.limit and context.detail.memory >= before.limit:
         return Words(
             f"**{name} needs more than its limit of {mebibytes(before.limit)}.** The kernel kills"
@@ -179,7 +182,8 @@ def _back_off(context: BeatContext) -> Words:
     """Describe the end of a container that has crashed again. Until the next sync, its status shows
     how it ended.
     """
-    name, after = context.name, context.after
+    name = context.name
+    after = context.after
     wait_s = round((after.until_ms - after.since_ms) / 1_000)
     return Words(
         f"**{name} has ended again, so the kubelet waits {wait_s} s or more.** kubectl shows"
@@ -267,9 +271,11 @@ ANSWERS = {
 
 
 def _ask(context: BeatContext) -> Words:
-    name, probe = context.name, context.detail.probe
+    name = context.name
+    probe = context.detail.probe
     heard = context.after.probes[probe]
-    question, answer = QUESTIONS[probe], ANSWERS[heard.answer]
+    question = QUESTIONS[probe]
+    answer = ANSWERS[heard.answer]
     more = Words(
         *(
             first + then

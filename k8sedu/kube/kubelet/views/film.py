@@ -101,7 +101,11 @@ def node_scene(trace: Trace, step: SupportsIndex | Step = -1) -> Scene:
     )
     return draw(
         View(
-            trace, layout_of(trace), beat, Span(last.time_us, last.time_us), last.frame or Frozen()
+            trace,
+            layout=layout_of(trace),
+            beat=beat,
+            span=Span(last.time_us, last.time_us),
+            frame=last.frame or Frozen(),
         )
     )
 
@@ -115,7 +119,8 @@ def _shown_beats(trace: Trace) -> tuple[tuple[Beat, ...], list[int]]:
             f"got a run of {trace.system!r} with {plural(len(trace), 'step')}, expected a run from"
             " kube.kubelet.simulate with frames"
         )
-    shown, times = beats(trace), [-1]
+    shown = beats(trace)
+    times = [-1]
     for beat in shown:
         times.append(max(beat.step.time_us, times[-1] + 1))
     return shown, [*times[1:], max(trace.duration_us, times[-1] + 1)]
@@ -127,8 +132,14 @@ def _frames(trace: Trace, shown: tuple[Beat, ...], times: list[int]) -> Iterator
         following = shown[number + 1] if number + 1 < len(shown) else None
         last = _last_shown(trace, beat, following)
         span = Span(times[number], times[number + 1])
-        scene = draw(View(trace, layout, beat, span, last.frame or Frozen()), following)
-        yield Frame(times[number], beat.kind, beat.step.actor, scene, last.index + 1)
+        scene = draw(View(trace, layout, beat, span, frame=last.frame or Frozen()), following)
+        yield Frame(
+            time_us=times[number],
+            kind=beat.kind,
+            actor=beat.step.actor,
+            scene=scene,
+            reached=last.index + 1,
+        )
 
 
 def _last_shown(trace: Trace, beat: Beat, following: Beat | None) -> Step:

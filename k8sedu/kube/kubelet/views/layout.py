@@ -12,12 +12,17 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.theme import VERSION_COLORS
 from k8sedu.trace import Frozen, Trace
 
-WIDTH, HEIGHT = 590.0, 430.0
+WIDTH = 590.0
+HEIGHT = 430.0
 LETTERS = 13.0
 ROW = 18.0
 GAP = 10.0
-MOST_HOUSES, MOST_ROOMS = 4, 4
-HOUSES_TOP, ROOF, FLOOR, BAND = 62.0, 46.0, 26.0, 24.0
+MOST_HOUSES = 4
+MOST_ROOMS = 4
+HOUSES_TOP = 62.0
+ROOF = 46.0
+FLOOR = 26.0
+BAND = 24.0
 WIDEST = 250.0
 NAME_WIDTH = 84.0
 KUBELET, MEMORY = Box(0, 6, 92, 32), Box(112, 6, 478, 32)
@@ -62,7 +67,8 @@ class Layout(NamedTuple):
         """Return the room of each container, between the roof with the shared resources and the
         pause container at the bottom.
         """
-        house, names = self.house(pod), list(picture.containers)[:MOST_ROOMS]
+        house = self.house(pod)
+        names = list(picture.containers)[:MOST_ROOMS]
         top = house.y + ROOF + BAND * self.bands(pod, picture) + 4
         height = (house.y + house.h - FLOOR - 4 - top) / max(len(names), 1)
         return {
@@ -83,7 +89,9 @@ class Layout(NamedTuple):
 def layout_of(trace: Trace) -> Layout:
     """Compute the layout of a run; O(steps × Pods)."""
     plots: dict[str, int] = {}
-    rows, there, known = 1, None, set[str]()
+    rows = 1
+    there = None
+    known = set[str]()
     for step in trace:
         pods = (step.frame or Frozen(pods=Frozen())).pods
         if there == pods.keys():
@@ -100,10 +108,10 @@ def layout_of(trace: Trace) -> Layout:
             known.add(name)
     asked = frozenset(str(step.detail.pod) for step in trace.where("send"))
     return Layout(
-        Frozen(plots),
-        max(plots.values(), default=0) + 1,
-        rows,
-        asked,
-        bool(trace.where("disconnect")),
-        label_objects(tuple(sorted(known)), NAME_WIDTH),
+        plots=Frozen(plots),
+        width=max(plots.values(), default=0) + 1,
+        rows=rows,
+        asked=asked,
+        has_cable=bool(trace.where("disconnect")),
+        labels=label_objects(tuple(sorted(known)), NAME_WIDTH),
     )

@@ -32,7 +32,10 @@ from k8sedu.stage.scenes.text_metrics import fit, text_width
 from k8sedu.trace import Frozen, Trace
 
 MIB = 1 << 20
-LEFT, RIGHT, TOP, BOTTOM = 250.0, 1250.0, 20.0, 540.0
+LEFT = 250.0
+RIGHT = 1250.0
+TOP = 20.0
+BOTTOM = 540.0
 MOST_PODS = 4
 OUTCOMES = (
     "crash",

@@ -81,7 +81,8 @@ def room(
         is_asked: the probe that is currently running.
         details: the rows of the container's card.
     """
-    own, look = f"room/{name}", CONTAINER_LOOKS[state_of(container)]
+    own = f"room/{name}"
+    look = CONTAINER_LOOKS[state_of(container)]
     edge = look.role if look.role == "vermillion" else role
     fill = "paper" if look.fill == "empty" else f"tint:{edge}"
     shapes: list[Shape] = [
@@ -160,7 +161,8 @@ def _probes(own: str, container: Frozen, is_asked: str) -> Iterator[tuple[Shape,
     for kind, heard in container.probes.items():
         if has_started == (kind == "startup"):
             continue
-        question, answer = PROBES[kind], ANSWERS[heard.answer]
+        question = PROBES[kind]
+        answer = ANSWERS[heard.answer]
         count = (
             f" {heard.times}/{heard.needed}"
             if heard.answer in {"no", "no answer"} and kind != "readiness"
@@ -183,7 +185,9 @@ def _memory(
     there is no limit.
     """
     most = container.limit or node_memory
-    left, width, y = 9.0, box.w - 18, box.h - BAR - 6
+    left = 9.0
+    width = box.w - 18
+    y = box.h - BAR - 6
     end = container.memory + container.growth * (span.end_us - span.start_us) / 1e6
     shares = (
         [min(amount / most, 1.0) * width for amount in (container.memory, end)]

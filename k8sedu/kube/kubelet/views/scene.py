@@ -78,7 +78,8 @@ def draw(view: View, following: Beat | None = None) -> Scene:
 
 
 def _focus(view: View) -> str | None:
-    pod, container = view.beat.pod, container_of(view.beat.step)
+    pod = view.beat.pod
+    container = container_of(view.beat.step)
     if pod not in view.layout.plots or pod not in view.frame.pods:
         return None
     shown = view.layout.rooms(pod, view.frame.pods[pod])
@@ -93,7 +94,8 @@ def _kubelet(view: View) -> Group:
     is_acting = any(step.kind in BY_KUBELET for step in view.beat.steps)
     is_cut = view.frame.node.is_cut
     own = "kubelet/out" if is_cut else "kubelet"
-    stroke, width = "vermillion" if is_cut else "ink" if is_acting else "muted", 1.5 + is_acting
+    stroke = "vermillion" if is_cut else "ink" if is_acting else "muted"
+    width = 1.5 + is_acting
     size = KUBELET.w, KUBELET.h
     box = Rect(f"{own}/box", 0, 0, *size, r=7, fill="paper", stroke=stroke, width=width)
     middle = KUBELET.w / 2 - 8 * is_cut
@@ -110,8 +112,10 @@ def _node(view: View) -> Iterator[Shape]:
     """Draw the usage of the node's memory and disk, with the thresholds at which the kubelet evicts
     Pods.
     """
-    node, seconds = view.frame.node, (view.span.end_us - view.span.start_us) / 1e6
-    disk, width = node.get("disk", 0), (MEMORY.w - GAP) / 2 if node.get("disk", 0) else MEMORY.w
+    node = view.frame.node
+    seconds = (view.span.end_us - view.span.start_us) / 1e6
+    disk = node.get("disk", 0)
+    width = (MEMORY.w - GAP) / 2 if node.get("disk", 0) else MEMORY.w
     if node.memory:
         growth = sum(
             container.growth
@@ -124,17 +128,24 @@ def _node(view: View) -> Iterator[Shape]:
             if disk
             else Words(f"memory of the node: {size}", f"节点内存：{size}")
         )
-        fill = Fill(words, node.memory, node.used, growth * seconds, node.least, "MemoryPressure")
+        fill = Fill(
+            words,
+            capacity=node.memory,
+            used=node.used,
+            growth=growth * seconds,
+            least=node.least,
+            pressure="MemoryPressure",
+        )
         yield from _meter("node", MEMORY._replace(w=width), fill, view)
     if disk:
         words = Words(f"disk: {disk / 1024**3:.0f}Gi", f"磁盘：{disk / 1024**3:.0f}Gi")
         fill = Fill(
             words,
-            disk,
-            node.disk_used,
-            node.disk_growth * seconds,
-            round(0.15 * disk),
-            "DiskPressure",
+            capacity=disk,
+            used=node.disk_used,
+            growth=node.disk_growth * seconds,
+            least=round(0.15 * disk),
+            pressure="DiskPressure",
         )
         yield from _meter(
             "disk", MEMORY._replace(x=MEMORY.x + MEMORY.w - width, w=width), fill, view
@@ -159,11 +170,9 @@ def _meter(own: str, box: Box, fill: Fill, view: View) -> Iterator[Shape]:
     shares = [
         min(amount / fill.capacity, 1.0) * box.w for amount in (fill.used, fill.used + fill.growth)
     ]
-    is_pressed, at, y = (
-        fill.pressure in view.frame.node.pressure,
-        box.x + box.w * (1 - fill.least / fill.capacity),
-        box.y + 20,
-    )
+    is_pressed = fill.pressure in view.frame.node.pressure
+    at = box.x + box.w * (1 - fill.least / fill.capacity)
+    y = box.y + 20
     yield body_text(f"{own}/memory", box.x, box.y + 7, fill.words, size=LETTERS)
     yield Rect(f"{own}/bar", box.x, y, box.w, 11, r=4, fill="paper", stroke="muted")
     yield Rect(
@@ -201,8 +210,11 @@ def _houses(view: View) -> Iterator[Shape]:
 
 def _house(view: View, pod: str, picture: Frozen) -> Group:
     """Draw the roof with the shared resources, and the floor."""
-    box, own, role = view.layout.house(pod), f"house/{pod}", view.layout.colour(pod)
-    is_over, is_ready = picture.phase in {"Succeeded", "Failed"}, picture.is_ready
+    box = view.layout.house(pod)
+    own = f"house/{pod}"
+    role = view.layout.colour(pod)
+    is_over = picture.phase in {"Succeeded", "Failed"}
+    is_ready = picture.is_ready
     look = POD_LOOKS[
         "Running" if picture.pause and not is_ready else "Ready" if picture.pause else "Pending"
     ]
@@ -267,7 +279,8 @@ def _volumes(own: str, picture: Frozen, box: Box) -> Iterator[Shape]:
 
 def _requests(own: str, picture: Frozen) -> Iterator[Shape]:
     """Draw the number of requests to the Pod, and how many of them are lost."""
-    requests, y = picture.requests, ROOF + BAND * (bool(picture.volumes) + 0.5) + 1
+    requests = picture.requests
+    y = ROOF + BAND * (bool(picture.volumes) + 0.5) + 1
     if requests:
         lost = (
             Words(f", {requests.lost} lost", f"，丢失 {requests.lost}")
@@ -283,7 +296,8 @@ def _requests(own: str, picture: Frozen) -> Iterator[Shape]:
 
 def _pause(own: str, picture: Frozen, box: Box, role: str) -> Iterator[Shape]:
     """Draw the floor: the pause container."""
-    y, works = box.h - FLOOR, picture.pause
+    y = box.h - FLOOR
+    works = picture.pause
     fill, stroke = (f"tint:{role}", role) if works else ("paper", "grey")
     yield Rect(f"{own}/floor", 0, y, box.w, FLOOR, fill=fill, stroke=stroke, dashed=not works)
     words = Words("pause", "pause") if works else Words("no pause container", "没有 pause 容器")
@@ -334,17 +348,16 @@ def _details(view: View, pod: str, container: str = "") -> tuple[Detail, ...]:
 
 def _coming(view: View, following: Beat) -> Iterator[Shape]:
     """Draw a probe or an action that moves from the kubelet to a house."""
-    step, pod = following.step, following.pod
+    step = following.step
+    pod = following.pod
     if step.kind not in BY_KUBELET or pod not in view.layout.plots or pod not in view.frame.pods:
         return
     house = view.layout.house(pod)
     target = view.layout.rooms(pod, view.frame.pods[pod]).get(
         container_of(step), Box(house.x, house.y, house.w, 34)
     )
-    x, y = (
-        Ramp(*view.span, KUBELET.middle, target.x + target.w - 14),
-        Ramp(*view.span, KUBELET.y + 16, target.y + 16),
-    )
+    x = Ramp(*view.span, KUBELET.middle, target.x + target.w - 14)
+    y = Ramp(*view.span, KUBELET.y + 16, target.y + 16)
     if step.kind == "probe":
         yield message("asks", x, y, "request", text="?", r=11, layer=4)
     else:

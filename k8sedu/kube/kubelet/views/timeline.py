@@ -35,7 +35,8 @@ from k8sedu.trace.view_options import takes
 
 LANE = 0.46
 """The height of a container's lane in inches."""
-PAUSE, REQUESTS = "pause", "requests"
+PAUSE = "pause"
+REQUESTS = "requests"
 MARKED: dict[str, What] = {
     **dict.fromkeys(("kill", "fill", "break", "disconnect"), "fault"),
     **dict.fromkeys(("mend", "reconnect"), "repair"),
@@ -323,7 +324,8 @@ def _ends(
         (step.time_us, f"{step.actor}/{PAUSE}", evicted)
         for step in trace.where("event", reason="Evicted")
     ]
-    free_us, letter_us = dict.fromkeys(lanes, 0), trace.duration_us / 480
+    free_us = dict.fromkeys(lanes, 0)
+    letter_us = trace.duration_us / 480
     for time_us, lane, text in sorted(labels):
         if free_us.get(lane, time_us + 1) <= time_us:
             free_us[lane] = round(time_us + text_width(f" {text}", 9) * letter_us)

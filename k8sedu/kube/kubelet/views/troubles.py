@@ -41,7 +41,9 @@ def evicted(context: BeatContext) -> Words:
     """Describe an eviction, which happens because the node runs short of resources or because the
     Pod has exceeded its own disk limit.
     """
-    node, message, pod = context.frame.node, str(context.detail.message), context.pod
+    node = context.frame.node
+    message = str(context.detail.message)
+    pod = context.pod
     shortage = values_of(NODE_IS_LOW, message)
     if shortage is None:
         words = in_words(message, EVICTIONS) or Words(
@@ -89,7 +91,8 @@ def missing(context: BeatContext) -> Words:
 
 def lost(context: BeatContext) -> Words:
     """Describe that requests are lost, and why."""
-    pod, after = context.pod, context.after
+    pod = context.pod
+    after = context.after
     if context.frame.node.is_cut:
         why = Words("The node cannot be reached.", "这个节点无法访问。")
     elif not after:  # a Pod's last requests are counted after it has left the node

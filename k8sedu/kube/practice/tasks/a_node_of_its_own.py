@@ -48,7 +48,8 @@ def _stays_away(app: str, node: str, attempt: Attempt) -> Words | None:
 def task(random: Random) -> Task:
     """Return the task: run one app on the node, and keep all others away from it."""
     guest, app = random.choice((("film", "web"), ("model", "shop"), ("maps", "mail")))
-    node, pods = random.choice(("node-2", "node-3", "node-4")), random.choice((6, 8))
+    node = random.choice(("node-2", "node-3", "node-4"))
+    pods = random.choice((6, 8))
 
     inside = partial(_runs_inside, guest, node)
     alone = partial(_stays_away, app, node)

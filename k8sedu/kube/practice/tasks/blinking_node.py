@@ -15,7 +15,8 @@ from k8sedu.language import Words
 
 def task(random: Random) -> Task:
     """Return the task: keep all Pods away from the unreliable node."""
-    app, pods = random.choice(("web", "bank", "tickets")), random.choice((4, 6))
+    app = random.choice(("web", "bank", "tickets"))
+    pods = random.choice((4, 6))
     node = random.choice(("node-1", "node-2", "node-3"))
 
     def waits(attempt: Attempt) -> Words | None:

@@ -16,7 +16,8 @@ def task(random: Random) -> Task:
     app = random.choice(("web", "shop", "tickets"))
     old, new = random.choice((("blue", "green"), ("green", "blue"), ("amber", "violet")))
     old_port, new_port = random.choice(((8080, 9000), (8000, 8800), (3000, 5000)))
-    pods, starts_s = random.choice((2, 3, 4)), random.choice((15, 20, 25))
+    pods = random.choice((2, 3, 4))
+    starts_s = random.choice((15, 20, 25))
     switch = patch(
         f"service {app}",
         {"spec": {"selector": {"colour": new}, "ports": [{"port": 80, "targetPort": new_port}]}},

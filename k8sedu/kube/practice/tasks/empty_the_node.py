@@ -33,7 +33,8 @@ spec:
 
 def task(random: Random) -> Task:
     """Return the task: drain a node without losing a request or a long-running import."""
-    app, pods = random.choice(("cart", "login", "chat")), random.choice((2, 3))
+    app = random.choice(("cart", "login", "chat"))
+    pods = random.choice((2, 3))
     node = random.choice(("node-1", "node-2", "node-3"))
     rest = " ".join(name for name in ("node-1", "node-2", "node-3") if name != node)
     job = f"import-{random.randint(1000, 9999)}"

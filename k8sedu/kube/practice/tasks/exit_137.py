@@ -38,7 +38,8 @@ def task(random: Random) -> Task:
     """Return the task: let a slow program start, and keep its liveness probe."""
     app = random.choice(("search", "catalogue", "maps"))
     period_s, threshold = random.choice(((5, 3), (5, 4), (10, 2)))
-    starts_s, most_s = random.choice((40, 50, 60)), period_s * threshold
+    starts_s = random.choice((40, 50, 60))
+    most_s = period_s * threshold
 
     def guarded(attempt: Attempt) -> Words | None:
         container = attempt.after.container(f"Deployment {app}")

@@ -14,7 +14,8 @@ from k8sedu.language import Words
 
 def task(random: Random) -> Task:
     """Return the task: uncordon the right node."""
-    app, pods = random.choice(("web", "cinema", "radio")), random.choice((6, 7))
+    app = random.choice(("web", "cinema", "radio"))
+    pods = random.choice((6, 7))
     broken, forgotten = random.sample(("node-1", "node-2", "node-3"), 2)
     what = random.choice(("fan broken", "disk errors", "loose cable"))
 

@@ -20,8 +20,10 @@ from k8sedu.language import Words
 
 def task(random: Random) -> Task:
     """Return the task: let the load test wait, not the customers."""
-    app, test = random.choice(("shop", "news")), random.choice(("loadtest", "nightly", "crashtest"))
-    name, places = random.choice(("urgent", "top", "first")), random.choice((8, 9))
+    app = random.choice(("shop", "news"))
+    test = random.choice(("loadtest", "nightly", "crashtest"))
+    name = random.choice(("urgent", "top", "first"))
+    places = random.choice((8, 9))
 
     def may_run(attempt: Attempt) -> Words | None:
         if attempt.after.ready(f"{test}-"):

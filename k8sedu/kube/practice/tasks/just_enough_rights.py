@@ -44,7 +44,10 @@ def task(random: Random) -> Task:
     rights = f"deployments -n {space}"
 
     def on_deployments(*verbs: str, name: str = "") -> list[Permission]:
-        return [Permission(verb, "deployments", "apps", space, name) for verb in verbs]
+        return [
+            Permission(verb, resource="deployments", group="apps", namespace=space, name=name)
+            for verb in verbs
+        ]
 
     def publishes(attempt: Attempt) -> Words | None:
         needed = on_deployments("get", "patch", name=app)

@@ -20,7 +20,8 @@ from k8sedu.language import Words
 
 def task(random: Random) -> Task:
     """Return the task: let Pods finish their work before they terminate."""
-    app, many = random.choice(("web", "chat", "maps")), random.choice((6, 8))
+    app = random.choice(("web", "chat", "maps"))
+    many = random.choice((6, 8))
 
     def is_left_to_script(attempt: Attempt) -> Words | None:
         ready = len(replicas(attempt.end, app))

@@ -77,8 +77,10 @@ MESSAGES = (
 def task(random: Random) -> Task:
     """Return the task: bring a database back with its disk."""
     app = random.choice(("ledger", "bookings", "accounts"))
-    number, databases = random.randint(1000, 9999), random.choice((2, 3))
-    lost, node = f"{app}-1", "node-2"
+    number = random.randint(1000, 9999)
+    databases = random.choice((2, 3))
+    lost = f"{app}-1"
+    node = "node-2"
     message = random.choice(MESSAGES)
 
     def ready(attempt: Attempt) -> Words | None:

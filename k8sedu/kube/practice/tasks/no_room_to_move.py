@@ -20,7 +20,8 @@ from k8sedu.language import Words
 def task(random: Random) -> Task:
     """Return the task: complete a rollout without an extra Pod."""
     app, other = random.choice((("web", "forum"), ("shop", "wiki"), ("mail", "chat")))
-    pods, others = random.choice((2, 3)), random.choice((1, 2))
+    pods = random.choice((2, 3))
+    others = random.choice((1, 2))
 
     def strategy(body: object) -> str:
         return patch(f"deployment {app}", {"spec": {"strategy": body}})

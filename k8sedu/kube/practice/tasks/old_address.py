@@ -43,7 +43,8 @@ endpoints:
 def task(random: Random) -> Task:
     """Return the task: make the Service find its Pods automatically."""
     app, label = random.choice((("printer", "copy"), ("scanner", "office"), ("phone", "desk")))
-    node, pods = random.choice((0, 1, 2)), random.choice((2, 3))
+    node = random.choice((0, 1, 2))
+    pods = random.choice((2, 3))
 
     def by_hand(state: State) -> str:
         ip = state.ready("server-")[0]["status"]["podIP"]

@@ -26,7 +26,8 @@ def task(random: Random) -> Task:
     own, other = random.choice(((8080, 9090), (3000, 5000), (8000, 7070)))
     pods = random.choice((2, 3, 4))
     part = Words(*PARTS[pods])
-    ours, theirs = {shared: value, "team": "shop"}, {shared: value, "team": "finance"}
+    ours = {shared: value, "team": "shop"}
+    theirs = {shared: value, "team": "finance"}
 
     return Task(
         title=Words(f"One in {part.en}", f"{part.zh}分之一"),

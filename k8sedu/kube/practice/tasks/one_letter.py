@@ -15,7 +15,8 @@ def task(random: Random) -> Task:
     app, typed = random.choice(
         (("gallery", "galery"), ("calendar", "calender"), ("address", "adress"))
     )
-    tag, pods = random.randint(4, 30), random.choice((3, 4))
+    tag = random.randint(4, 30)
+    pods = random.choice((3, 4))
     return Task(
         title=Words("One letter", "一个字母"),
         group="troubleshooting",

@@ -13,8 +13,10 @@ from k8sedu.language import Words
 def task(random: Random) -> Task:
     """Return the task: finish a rollout, but without the second change."""
     app = random.choice(("web", "menu", "map"))
-    pods, tag = random.choice((4, 6)), random.randint(3, 8)
-    wanted, waits = f"{app}:{tag}", f"{app}:{tag + 1}-test"
+    pods = random.choice((4, 6))
+    tag = random.randint(3, 8)
+    wanted = f"{app}:{tag}"
+    waits = f"{app}:{tag + 1}-test"
 
     return Task(
         title=Words("Paused on Friday", "周五按下的暂停"),

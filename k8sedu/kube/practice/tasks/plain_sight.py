@@ -17,7 +17,8 @@ HIDDEN = Words("the password is hidden once the old Pods are gone", "旧 Pod 消
 
 def task(random: Random) -> Task:
     """Return the task: hide the password from users who may read Deployments."""
-    app, pods = random.choice(("billing", "wallet", "bank")), random.choice((2, 3))
+    app = random.choice(("billing", "wallet", "bank"))
+    pods = random.choice((2, 3))
     password = f"{random.choice(('tulip', 'daisy', 'lotus'))}-{random.randint(1000, 9999)}"
 
     def hidden(attempt: Attempt) -> Words | None:

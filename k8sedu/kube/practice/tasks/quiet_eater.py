@@ -23,7 +23,8 @@ def share_ready(attempt: Attempt, image: str) -> float:
 
 def task(random: Random) -> Task:
     """Return the task: set a memory limit for the program that leaks."""
-    app, eater = random.choice(("web", "shop")), random.choice(("thumbs", "stats", "mapper"))
+    app = random.choice(("web", "shop"))
+    eater = random.choice(("thumbs", "stats", "mapper"))
     leaks = random.choice((7, 8, 9))
 
     def alive(attempt: Attempt) -> Words | None:

@@ -13,8 +13,10 @@ from k8sedu.language import Words
 
 def task(random: Random) -> Task:
     """Return the task: make sure that the next rollout loses no requests."""
-    app, pods = random.choice(("web", "shop", "tickets")), random.choice((2, 3, 4))
-    port, starts_s = random.choice((8080, 3000)), random.choice((6, 8, 10))
+    app = random.choice(("web", "shop", "tickets"))
+    pods = random.choice((2, 3, 4))
+    port = random.choice((8080, 3000))
+    starts_s = random.choice((6, 8, 10))
     probe = {"httpGet": {"path": "/", "port": port}, "periodSeconds": 2}
 
     def is_still_old(attempt: Attempt) -> Words | None:

@@ -12,7 +12,8 @@ from k8sedu.language import Words
 
 def task(random: Random) -> Task:
     """Return the task: point the Service at the new port name."""
-    app, pods = random.choice(("web", "shop", "forum")), random.choice((2, 3, 4))
+    app = random.choice(("web", "shop", "forum"))
+    pods = random.choice((2, 3, 4))
     old, new = random.choice((("http", "web"), ("main", "public"), ("api", "http")))
     port = random.choice((8080, 3000, 9000))
 

@@ -13,7 +13,8 @@ from k8sedu.language import Words
 
 def task(random: Random) -> Task:
     """Return the task: let the program use the available CPU."""
-    app, load = random.choice(("maps", "search", "feed")), random.choice((60, 80))
+    app = random.choice(("maps", "search", "feed"))
+    load = random.choice((60, 80))
 
     def few(attempt: Attempt) -> Words | None:
         # The license counts the program, whichever workload runs it.

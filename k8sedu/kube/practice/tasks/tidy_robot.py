@@ -29,7 +29,8 @@ rules:
 
 def task(random: Random) -> Task:
     """Return the task: revoke one permission, and keep the others."""
-    robot, app = random.choice(("tidy", "janitor", "broom")), random.choice(("web", "game"))
+    robot = random.choice(("tidy", "janitor", "broom"))
+    app = random.choice(("web", "game"))
     account = f"system:serviceaccount:default:{robot}"
 
     def may_delete(attempt: Attempt, resource: str, group: str = "") -> bool:

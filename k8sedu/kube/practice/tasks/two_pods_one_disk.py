@@ -15,7 +15,8 @@ from k8sedu.language import Words
 def task(random: Random) -> Task:
     """Return the task: the old Pod has to terminate before the new one starts."""
     app = random.choice(("wiki", "notes", "library"))
-    word, node = random.choice(("granite", "basalt")), random.choice(("node-1", "node-2"))
+    word = random.choice(("granite", "basalt"))
+    node = random.choice(("node-1", "node-2"))
 
     others = " ".join(name for name in ("node-1", "node-2", "node-3") if name != node)
 

@@ -20,7 +20,9 @@ def task(random: Random) -> Task:
     for _ in range(good + 2):
         tags.append(f"1.{minor}")
         minor += random.randint(1, 2)
-    late, quick, best = tags[-2], tags[-1], tags[good - 1]
+    late = tags[-2]
+    quick = tags[-1]
+    best = tags[good - 1]
     times_s = range(15, 1000, 20)
     rollouts = "\n".join(
         f"at {at_s}s set image deployment/{app} {app}={app}:{tag}"

@@ -16,7 +16,8 @@ CHANGED_S = 40
 
 def task(random: Random) -> Task:
     """Return the task: make every Pod use the new password."""
-    app, pods = random.choice(("mail", "shop", "wiki")), random.choice((3, 4))
+    app = random.choice(("mail", "shop", "wiki"))
+    pods = random.choice((3, 4))
     old, new = (f"{random.choice(('oak', 'elm', 'ash'))}-{random.randint(100, 999)}" for _ in "ab")
     number = random.randint(10, 99)
 

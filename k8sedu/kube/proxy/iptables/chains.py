@@ -163,7 +163,7 @@ class ChainWalker:
                 table,
                 chain,
                 number,
-                rule.text,
+                rule=rule.text,
                 is_match=mismatch is None,
                 verdict=PASSED_BY,
                 packet=packet,

@@ -149,7 +149,8 @@ class Director:
         made = self._templates[server, packet.source] = Template(
             real, now_ms + 1_000 * server.timeout_s
         )
-        chosen, seconds = _told(server, real), server.timeout_s
+        chosen = _told(server, real)
+        seconds = server.timeout_s
         why = Reason(
             f"{chosen}; {packet.source} stays with it for {seconds} s",
             f"{chosen.zh}；{packet.source} 在 {seconds} 秒内都由它服务",

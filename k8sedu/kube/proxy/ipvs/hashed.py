@@ -28,7 +28,8 @@ MAGLEV_PLACES = 4093
 """Default size of the kernel's table. It is a prime, so any step size reaches every entry.
 """
 MAGLEV_BITS = 6
-OFFSET_KEY, STEP_KEY = 2654435761, 2654446892
+OFFSET_KEY = 2654435761
+STEP_KEY = 2654446892
 
 
 class _Table:
@@ -136,10 +137,8 @@ def _preferred(real: RealServer) -> Iterator[int]:
     own step size.
     """
     value = real.port + folded(real.ip)
-    place, step = (
-        hsiphash(value, OFFSET_KEY) % MAGLEV_PLACES,
-        hsiphash(value, STEP_KEY) % (MAGLEV_PLACES - 1) + 1,
-    )
+    place = hsiphash(value, OFFSET_KEY) % MAGLEV_PLACES
+    step = hsiphash(value, STEP_KEY) % (MAGLEV_PLACES - 1) + 1
     while True:
         yield place
         place = (place + step) % MAGLEV_PLACES

@@ -14,7 +14,8 @@ from ipaddress import ip_address
 
 GOLDEN = 0x61C88647
 KNUTH = 2654435761
-_32, _64 = 0xFFFF_FFFF, 0xFFFF_FFFF_FFFF_FFFF
+_32 = 0xFFFF_FFFF
+_64 = 0xFFFF_FFFF_FFFF_FFFF
 
 
 def folded(address: str) -> int:
@@ -56,11 +57,14 @@ def hsiphash(value: int, key: int) -> int:
     >>> hsiphash(1, 2654435761) != hsiphash(1, 2654446892)
     True
     """
-    v0, v1 = 0x736F6D6570736575 ^ key, 0x646F72616E646F6D ^ key
-    v2, v3 = 0x6C7967656E657261 ^ key, 0x7465646279746573 ^ key
+    v0 = 0x736F6D6570736575 ^ key
+    v1 = 0x646F72616E646F6D ^ key
+    v2 = 0x6C7967656E657261 ^ key
+    v3 = 0x7465646279746573 ^ key
     last = 4 << 56 | value & _32
     v0, v1, v2, v3 = _round(v0, v1, v2, v3 ^ last)
-    v0, v2 = v0 ^ last, v2 ^ 0xFF
+    v0 = v0 ^ last
+    v2 = v2 ^ 0xFF
     for _ in range(3):
         v0, v1, v2, v3 = _round(v0, v1, v2, v3)
     return (v0 ^ v1 ^ v2 ^ v3) & _32

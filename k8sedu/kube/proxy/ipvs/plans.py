@@ -148,9 +148,11 @@ def _of_load_balancer(
 def _of_node_port(
     port: ServicePort, protocol: str, ips: tuple[str, ...]
 ) -> Iterator[tuple[str, str]]:
-    suffix, entries = protocol.upper(), [str(port.node_port)]
+    suffix = protocol.upper()
+    entries = [str(port.node_port)]
     if protocol == "sctp":
-        suffix, entries = "SCTP-HASH", [f"{ip},sctp:{port.node_port}" for ip in ips]
+        suffix = "SCTP-HASH"
+        entries = [f"{ip},sctp:{port.node_port}" for ip in ips]
     for entry in entries:
         yield f"KUBE-NODE-PORT-{suffix}", entry
         if port.is_external_local:

@@ -91,8 +91,10 @@ class WeightedRoundRobin:
     def __init__(self, server: VirtualServer) -> None:
         self._server = server
         self._generation = -1
-        self._place, self._wanted = -1, 0
-        self._most, self._step = 0, 1
+        self._place = -1
+        self._wanted = 0
+        self._most = 0
+        self._step = 1
 
     def pick(self, packet: Packet, *, now_ms: int = 0) -> RealServer | None:  # noqa: ARG002 - all schedulers are called alike
         """Return the next server with at least the required weight."""
@@ -138,8 +140,10 @@ class Least:
         is_weighted: bool = True,
         takes_idle: bool = False,
     ) -> None:
-        self._server, self._load = server, load
-        self._is_weighted, self._takes_idle = is_weighted, takes_idle
+        self._server = server
+        self._load = load
+        self._is_weighted = is_weighted
+        self._takes_idle = takes_idle
 
     def pick(self, packet: Packet, *, now_ms: int = 0) -> RealServer | None:  # noqa: ARG002 - all schedulers are called alike
         """Return the least loaded server. With nq, return the first server without any connections,

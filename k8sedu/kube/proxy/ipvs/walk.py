@@ -128,10 +128,10 @@ class IpvsPath(NetfilterPath):
 
     def go(self, packet: Packet, known: Connection | None) -> Ended:
         """Follow the packet from its source to its destination."""
-        self.sent, self._known = (
-            (self.conntrack.translated(packet, now_ms=self.now_ms) if known is not None else None),
-            known,
+        self.sent = (
+            self.conntrack.translated(packet, now_ms=self.now_ms) if known is not None else None
         )
+        self._known = known
         if self.is_local(packet.source) and not packet.in_interface:
             return self._out(packet)
         came = packet._replace(
@@ -252,7 +252,8 @@ class IpvsPath(NetfilterPath):
         return after
 
     def _note(self, hook: Hook, packet: Packet, verdict: Verdict, why: Reason) -> None:
-        rule, chain = KNOWN_CONNECTION, ""
+        rule = KNOWN_CONNECTION
+        chain = ""
         if self._scheduled is not None and self.sent is None:
             server = self._scheduled.server
             chain = str(server.key)
@@ -263,7 +264,15 @@ class IpvsPath(NetfilterPath):
             rule += f" -p {server.timeout_s}" if server.is_persistent else ""
         self.steps.append(
             Step(
-                hook, "ipvs", chain, 0, rule, is_match=True, verdict=verdict, packet=packet, why=why
+                hook,
+                table="ipvs",
+                chain=chain,
+                number=0,
+                rule=rule,
+                is_match=True,
+                verdict=verdict,
+                packet=packet,
+                why=why,
             )
         )
 
@@ -290,11 +299,11 @@ def _lost(packet: Packet, known: Connection, server: str) -> Walk:
     packet starts a new one.
     """
     step = Step(
-        "INPUT",
-        "ipvs",
-        "",
-        0,
-        KNOWN_CONNECTION,
+        hook="INPUT",
+        table="ipvs",
+        chain="",
+        number=0,
+        rule=KNOWN_CONNECTION,
         is_match=True,
         verdict=Verdict("DROP"),
         packet=packet,

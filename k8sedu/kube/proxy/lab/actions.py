@@ -69,7 +69,8 @@ def _start(state: LabState, event: Event) -> Chapter:
 def _probe(state: LabState, event: Event) -> Chapter:
     """Set the probe of the clicked Pod or, with the control, that of the last Pod."""
     if event.action:
-        name, passes = _name(state, event), event.action == "ready"
+        name = _name(state, event)
+        passes = event.action == "ready"
     elif event.value not in {"passes", "fails"}:
         raise LabError(f"got {event.value!r} for the probe, expected passes or fails")
     elif not state.living():
@@ -80,7 +81,8 @@ def _probe(state: LabState, event: Event) -> Chapter:
             ).in_()
         )
     else:
-        name, passes = state.living()[-1].name, event.value == "passes"
+        name = state.living()[-1].name
+        passes = event.value == "passes"
     state.probe(name, passes=passes)
     word = STATES["ready" if passes else "not ready"]
     return Chapter(state, Words(f"{name} {word.en}", f"{name} {word.zh}"), _probed(state, name))

@@ -72,7 +72,8 @@ def extended(
     """Return the film of a session, given the film of all chapters but the last. It plays the last
     chapter.
     """
-    place, chapter = len(chapters) - 1, chapters[-1]
+    place = len(chapters) - 1
+    chapter = chapters[-1]
     start_us = place * CHAPTER_US
     beats = _beats(chapters, start_us + END_US)
     role = "vermillion" if chapter.state.dead & set(chapter.state.known) else "blue"

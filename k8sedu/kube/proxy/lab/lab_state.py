@@ -69,8 +69,10 @@ class LabState:
     """
 
     def __init__(self, mode: ModeName, rng: Random) -> None:
-        self.mode, self.rng = mode, rng
-        self.affinity_seconds, self.policy = 0, "Cluster"
+        self.mode = mode
+        self.rng = rng
+        self.affinity_seconds = 0
+        self.policy = "Cluster"
         self.external_policy = "Cluster"
         self.pods: dict[str, Pod] = {}
         self.killed: dict[str, None] = {}
@@ -216,7 +218,9 @@ class LabState:
         """Open `count` new connections, one after another. With `outside_every`, one in that many
         comes from outside the cluster.
         """
-        walks, opened, dead = [], [], self.dead
+        walks = []
+        opened = []
+        dead = self.dead
         for number in range(count):
             is_outside = outside_every > 0 and number % outside_every == 2 % outside_every
             walk = self._route(self.packet(is_outside=is_outside), with_misses=with_misses)
@@ -322,10 +326,10 @@ class LabState:
         return Routing(
             service,
             pods,
-            {backend.text: listed_state(backend) for backend in backends},
-            rules_of(self.node, self.mode, port),
-            self.node.settings.node_name,
-            self.node.settings.node_ip,
+            listed={backend.text: listed_state(backend) for backend in backends},
+            rules=rules_of(self.node, self.mode, port),
+            node=self.node.settings.node_name,
+            node_ip=self.node.settings.node_ip,
             counts=dict(self.counts),
             resting=latest(self.opened),
         )
@@ -362,10 +366,8 @@ class LabState:
     def _place(self, name: str) -> None:
         """Add a Pod with an unused address."""
         node = self._made % NODES + 1
-        ip, ready = (
-            f"{pod_network(node)}.{10 + self._made // NODES}",
-            Condition(type="Ready", status="True"),
-        )
+        ip = f"{pod_network(node)}.{10 + self._made // NODES}"
+        ready = Condition(type="Ready", status="True")
         status = PodStatus(
             phase="Running",
             pod_ip=ip,

@@ -45,7 +45,14 @@ class Session(NamedTuple):
         chapters = (*self.chapters, chapter)
         earlier = self.films[-1] if self.films else None
         film = extended(earlier, chapters, tuple(_controls(chapter.state)), language=language)
-        step = Step(place, place * CHAPTER_US, chapter.kind, "", Frozen(), chapter.state.frame())
+        step = Step(
+            index=place,
+            time_us=place * CHAPTER_US,
+            kind=chapter.kind,
+            actor="",
+            detail=Frozen(),
+            frame=chapter.state.frame(),
+        )
         return Session(chapters, (*self.films, film), (*self.steps, step))
 
 
@@ -176,7 +183,15 @@ def _controls(state: LabState) -> Iterator[Control]:
     yield Button("one", Words("Follow one", "跟随一个连接"))
     yield Button("many", Words(f"Send {MANY}", f"发 {MANY} 个"))
     yield Button("tell", Words("Sync the node", "同步节点"))
-    yield Slider("scale", Words("Pods", "Pod 数"), 0, MOST, 1, len(living), "{}")
+    yield Slider(
+        id="scale",
+        label=Words("Pods", "Pod 数"),
+        low=0,
+        high=MOST,
+        step=1,
+        value=len(living),
+        form="{}",
+    )
     yield from _settings(state)
     yield UNDO
 

@@ -48,7 +48,14 @@ class RunLaboratory(Explorer):
     def _draw_run(self, trace: Trace) -> Document:
         pods = frame_of(trace[-1]).pods.values()
         count = sum(pod.state in ("starting", "running") for pod in pods)
-        scale = Slider("scale", Words("Pods", "Pod 数"), 0, max(8, count), 1, count)
+        scale = Slider(
+            id="scale",
+            label=Words("Pods", "Pod 数"),
+            low=0,
+            high=max(8, count),
+            step=1,
+            value=count,
+        )
         return film(
             trace,
             node=self.node,

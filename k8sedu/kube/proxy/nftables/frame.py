@@ -115,7 +115,8 @@ def empty_table(settings: ProxySettings) -> NftTable:
 
 
 def _shared_chains(settings: ProxySettings) -> Iterator[tuple[str, list[str]]]:
-    ip, mark = family(settings), settings.mark
+    ip = family(settings)
+    mark = settings.mark
     asked = f"{ip} daddr . meta l4proto . th dport vmap"
     ports = _node_match(settings) + " meta l4proto . th dport vmap"
     fib = "fib daddr type local " if _is_everywhere(settings) else ""

@@ -104,7 +104,8 @@ class PieceMaker:
 
     def piece(self, port: ServicePort, backends: tuple[Backend, ...]) -> Piece:
         """Return the part of the table that belongs to a Service port."""
-        choice, base = choose(backends, port, self.settings), base_of(port.name)
+        choice = choose(backends, port, self.settings)
+        base = base_of(port.name)
         ends = {backend: endpoint_base_of(port.name, backend) for backend in choice.reachable}
         ways = _ways(port, choice, base)
         chains = dict(self._chains(port, choice, base, ends, ways))
@@ -199,15 +200,16 @@ def _ways(port: ServicePort, choice: Choice, base: str) -> _Ways:
     external = f"external-{base}" if choice.has_any else ""
     return _Ways(
         external,
-        f"firewall-{base}",
-        inside if has_inside else "",
-        outside if has_outside else "",
-        refusal,
+        firewall=f"firewall-{base}",
+        inside=inside if has_inside else "",
+        outside=outside if has_outside else "",
+        refusal=refusal,
     )
 
 
 def _elements(port: ServicePort, ways: _Ways) -> Iterator[Element]:
-    protocol, number = port.name.protocol.lower(), str(port.port)
+    protocol = port.name.protocol.lower()
+    number = str(port.port)
     yield Element(CLUSTER_IPS, (port.cluster_ip,))
     key = (port.cluster_ip, protocol, number)
     if ways.inside:

@@ -67,7 +67,8 @@ class Nftables:
     def sync(self, tracker: ChangeTracker, update: Update, *, now_ms: int = 0) -> NftSync:
         """Update the table to match the tracker's Services and endpoints."""
         self.settings = tracker.settings
-        maker, counts = PieceMaker(self.settings), Counter[str]()
+        maker = PieceMaker(self.settings)
+        counts = Counter[str]()
         self._delete_stale(counts, now_ms=now_ms)
         for name in (
             dict.fromkeys((*self._pieces, *tracker.ports)) if update.is_full else update.ports

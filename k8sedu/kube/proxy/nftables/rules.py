@@ -88,7 +88,9 @@ def statements(rule: str) -> tuple[Statement, ...]:
     Raises:
         NftRuleError: a statement is not supported.
     """
-    text, place, parts = rule.partition(' comment "')[0], 0, []
+    text = rule.partition(' comment "')[0]
+    place = 0
+    parts = []
     while place < len(text):
         match = ANY.match(text, place)
         if match is None or match.lastgroup is None:
@@ -146,7 +148,8 @@ def _inside(address: str, network: str) -> bool:
 
 @lru_cache(maxsize=1 << 10)
 def _port(protocol: str, number: str) -> Run:
-    name, port = protocol.upper(), int(number)
+    name = protocol.upper()
+    port = int(number)
     return _question(lambda packet, _: packet.protocol == name and packet.destination_port == port)
 
 
@@ -206,7 +209,8 @@ def _looked_up(address: str | None, name: str) -> Run:
 
 
 def _drawn(count: str, text: str) -> Run:
-    parts, most = text.split(" , "), int(count)
+    parts = text.split(" , ")
+    most = int(count)
 
     def run(packet: Packet, state: State) -> Answer:
         number = state.rng.randrange(most)
@@ -239,7 +243,8 @@ def _marked(how: str, mask: str) -> Run:
 
 def _dnat(where: str) -> Run:
     text, _, number = where.rpartition(":")
-    ip, port = text.strip("[]"), int(number)
+    ip = text.strip("[]")
+    port = int(number)
 
     def run(packet: Packet, _: State) -> Answer:
         return Answer(

@@ -55,7 +55,8 @@ class NftTable:
     """
 
     def __init__(self, family: str, declaration: str) -> None:
-        self.family, self.declaration = family, declaration
+        self.family = family
+        self.declaration = declaration
         self.chains: dict[str, Chain] = {}
         self.holders: dict[str, Holder] = {}
 

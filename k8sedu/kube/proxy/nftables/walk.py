@@ -62,10 +62,10 @@ class NftablesPath(NetfilterPath):
         self._state = State(
             table,
             self.is_local,
-            lambda packet: self.masqueraded(packet, is_random=True),
-            rng,
-            affinity,
-            now_ms,
+            masquerade=lambda packet: self.masqueraded(packet, is_random=True),
+            rng=rng,
+            affinity=affinity,
+            now_ms=now_ms,
         )
         self._meant = ""
 
@@ -92,10 +92,10 @@ class NftablesPath(NetfilterPath):
             ended, goes_on = self._rule(
                 Step(
                     hook,
-                    self.table.name,
-                    name,
-                    number,
-                    rule,
+                    table=self.table.name,
+                    chain=name,
+                    number=number,
+                    rule=rule,
                     is_match=False,
                     verdict=PASSED_BY,
                     packet=packet,
@@ -109,7 +109,9 @@ class NftablesPath(NetfilterPath):
     def _rule(self, step: Step) -> tuple[Ended, bool]:
         """Run one rule. Return its result, and whether the next rule is checked."""
         self.asked += 1
-        packet, last, verdict = step.packet, Answer(step.packet), PASSED_BY
+        packet = step.packet
+        last = Answer(step.packet)
+        verdict = PASSED_BY
         reasons: list[Reason] = []
         for statement in statements(step.rule):
             last = statement.run(packet, self._state)
@@ -119,7 +121,8 @@ class NftablesPath(NetfilterPath):
                         step._replace(why=last.why or Reason(f"not {statement.text}"))
                     )
                 return Ended(packet), True
-            packet, verdict = last.packet, last.told or verdict
+            packet = last.packet
+            verdict = last.told or verdict
             reasons += [last.why] if last.why else []
         self._note(last)
         why = Reason("; ".join(reasons), "；".join(reason.zh for reason in reasons))

@@ -70,7 +70,9 @@ class Client:
         """Keep one connection open and send a packet at intervals. If the connection breaks,
         open a new one.
         """
-        port, endpoint, recording = 50_000 + 100 * line, "", self.cluster.recording
+        port = 50_000 + 100 * line
+        endpoint = ""
+        recording = self.cluster.recording
         while True:
             packet = self._packet(port)
             walk = self._walk(packet)

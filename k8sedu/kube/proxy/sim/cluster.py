@@ -55,7 +55,8 @@ class ServiceCluster(Cluster):
     ('10.244.1.10:8080', '10.244.2.10:8080')
     """
 
-    RECORDING, PROXIES = Recording, ModeProxies
+    RECORDING = Recording
+    PROXIES = ModeProxies
     KUBELETS = NamedKubelets
     PROGRAMS = (ControllerManager,)
     recording: Recording

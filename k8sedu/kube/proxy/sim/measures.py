@@ -74,9 +74,9 @@ def _window(trace: Trace, node: str, death: Step) -> StaleWindow:
     return StaleWindow(
         node,
         endpoint,
-        death.time_us / 1_000,
-        None if forgotten_us is None else forgotten_us / 1_000,
-        lost,
+        dead_ms=death.time_us / 1_000,
+        forgotten_ms=None if forgotten_us is None else forgotten_us / 1_000,
+        lost=lost,
     )
 
 

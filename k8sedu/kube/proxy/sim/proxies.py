@@ -158,7 +158,8 @@ class ModeProxies(Proxies):
                 self._watch(proxy, kind)
 
     def _watch(self, proxy: ModeProxy, kind: type[Service | EndpointSlice]) -> None:
-        server, name = cast(ApiServer, self.cluster.connect(self.name)), f"{self.name}/{proxy.name}"
+        server = cast(ApiServer, self.cluster.connect(self.name))
+        name = f"{self.name}/{proxy.name}"
         informer = Informer(server, kind)
         informer.handlers.append(proxy.hear)
 

@@ -93,7 +93,8 @@ def scaling(
         ProxyRunError: sizes, endpoints or samples are not valid.
         LimitError: the Services have too many endpoints together.
     """
-    sizes, names = tuple(services), tuple(modes)
+    sizes = tuple(services)
+    names = tuple(modes)
     check_numbers(services=sizes, endpoints=endpoints, seed=seed, samples=samples)
     _check(sizes, names, endpoints, samples)
     tasks = [(mode, size) for size in sizes for mode in names]
@@ -120,10 +121,8 @@ def crowd(tracker: ChangeTracker, count: int, endpoints: int) -> list[ServicePor
     """Fill a tracker with `count` Services directly, without API objects."""
     ports = []
     for number in range(count):
-        name, place = (
-            ServicePortName("default", f"web-{number}", "http"),
-            f"{number // 250}.{number % 250 + 1}",
-        )
+        name = ServicePortName("default", f"web-{number}", "http")
+        place = f"{number // 250}.{number % 250 + 1}"
         ports.append(ServicePort(name, f"10.96.{place}", 80))
         tracker.ports[name] = ports[-1]
         tracker.backends[name] = tuple(
@@ -156,7 +155,8 @@ class _Trial(NamedTuple):
     def cost(self, mode: ModeName, size: int, rng: Random) -> Cost:
         """Return one row of the result."""
         node = ProxyNode(proxy_settings("node-1", 1), (mode,))
-        proxier, ports = node.mode(mode), crowd(node.tracker, size, self.endpoints)
+        proxier = node.mode(mode)
+        ports = crowd(node.tracker, size, self.endpoints)
         record, full_s = self._timed(lambda: proxier.sync(node.tracker, Update(is_full=True)))
         rules, written_full = counted(node, mode, record)
         first, last = (
@@ -170,16 +170,16 @@ class _Trial(NamedTuple):
         record, change_s = self._timed(lambda: proxier.sync(node.tracker, update, now_ms=60_000))
         return Cost(
             mode,
-            size,
-            rules,
-            first,
-            last,
-            sum(many) / len(many),
-            written_full,
-            counted(node, mode, record)[1],
-            full_s,
-            change_s,
-            None if walk_s is None else walk_s / len(chosen),
+            services=size,
+            rules=rules,
+            asked_first=first,
+            asked_last=last,
+            asked_mean=sum(many) / len(many),
+            written_full=written_full,
+            written_change=counted(node, mode, record)[1],
+            full_s=full_s,
+            change_s=change_s,
+            walk_s=None if walk_s is None else walk_s / len(chosen),
         )
 
     def _timed(self, action: Callable[[], T]) -> tuple[T, float | None]:

@@ -38,7 +38,8 @@ class Balancer:
         """Set the endpoints, and end the session affinity of clients to removed endpoints."""
         self.affinity_ms = affinity_ms
         if endpoints != self.endpoints:
-            self.endpoints, self._turn = endpoints, 0
+            self.endpoints = endpoints
+            self._turn = 0
             self._clients = {
                 client: entry for client, entry in self._clients.items() if entry[0] in endpoints
             }

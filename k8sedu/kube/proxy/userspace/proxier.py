@@ -151,7 +151,9 @@ class Userspace:
     def sync(self, tracker: ChangeTracker, update: Update, *, now_ms: int = 0) -> UserspaceSync:  # noqa: ARG002 - nothing here is timed
         """Open and close listening ports, and write the rules that redirect packets to them."""
         self.settings = tracker.settings
-        opened, closed, written = [], [], 0
+        opened = []
+        closed = []
+        written = 0
         for name in (
             dict.fromkeys((*self.listeners, *tracker.ports)) if update.is_full else update.ports
         ):
@@ -169,7 +171,13 @@ class Userspace:
             )
         stale = stale_connections(update, tracker.ports, self.settings)
         self.conntrack.clean(stale)
-        return UserspaceSync(update.is_full, tuple(opened), tuple(closed), written, stale)
+        return UserspaceSync(
+            update.is_full,
+            opened=tuple(opened),
+            closed=tuple(closed),
+            rules_written=written,
+            stale=stale,
+        )
 
     def _open(self, name: ServicePortName) -> list[int]:
         if name in self.listeners:
@@ -203,16 +211,15 @@ class Userspace:
         """Return the rules for packets from Pods and from outside, and the rules for packets from
         the node's own programs.
         """
-        protocol, comment = port.name.protocol.lower(), f'-m comment --comment "{port.text}"'
+        protocol = port.name.protocol.lower()
+        comment = f'-m comment --comment "{port.text}"'
         host = (
             self.settings.node_ip
             if family_of(self.settings.node_ip) == "IPv4"
             else f"[{self.settings.node_ip}]"
         )
-        redirect, dnat = (
-            f"-j REDIRECT --to-ports {number}",
-            f"-j DNAT --to-destination {host}:{number}",
-        )
+        redirect = f"-j REDIRECT --to-ports {number}"
+        dnat = f"-j DNAT --to-destination {host}:{number}"
         length = 128 if self.settings.is_ipv6 else 32
         ips = (port.cluster_ip, *port.external_ips, *port.load_balancer_vips)
         meant = [

@@ -110,11 +110,11 @@ class UserspacePath(NetfilterPath):
                 chosen_by=str(name) if name else "",
             )
         walk = Walk(
-            "userspace",
-            packet,
-            "unserved",
-            tuple(self.steps),
-            arrived,
+            mode="userspace",
+            packet=packet,
+            outcome="unserved",
+            steps=tuple(self.steps),
+            arrived=arrived,
             service_port=str(name) if name else "",
             is_known=self._session(packet) is not None,
             rules_asked=self.asked,
@@ -139,7 +139,8 @@ class UserspacePath(NetfilterPath):
             return self._hung_up(walk, name, sent)
         self.program.sessions[walk.packet.flow] = Session(sent, self.now_ms)
         endpoint = _place(sent)
-        there, self.steps = tuple(self.steps), []
+        there = tuple(self.steps)
+        self.steps = []
         return walk._replace(
             outcome="delivered",
             arrived=sent,
@@ -174,7 +175,8 @@ class UserspacePath(NetfilterPath):
 
     def _connected(self, arrived: Packet, name: ServicePortName) -> Packet | None:
         """Connect to one endpoint after another."""
-        balancer, starts_anew = self.program.balancers[name], False
+        balancer = self.program.balancers[name]
+        starts_anew = False
         tries = DIAL_TIMEOUTS_MS if arrived.protocol == "TCP" else DIAL_TIMEOUTS_MS[:1]
         for number, timeout_ms in enumerate(tries, 1):
             endpoint = balancer.next_for(
@@ -184,7 +186,13 @@ class UserspacePath(NetfilterPath):
                 return None
             ip, port = socket_of(endpoint)
             source = node_address(self.settings, self.settings.interface_of(ip))
-            sent = Packet(source, self.rng.randrange(32_768, 61_000), ip, port, arrived.protocol)
+            sent = Packet(
+                source,
+                source_port=self.rng.randrange(32_768, 61_000),
+                destination=ip,
+                destination_port=port,
+                protocol=arrived.protocol,
+            )
             if self.program.is_up(endpoint) or arrived.protocol == "UDP":
                 self._program(
                     sent,
@@ -195,11 +203,11 @@ class UserspacePath(NetfilterPath):
                 )
                 self.steps.append(
                     Step(
-                        "OUTPUT",
-                        "routing",
-                        "",
-                        0,
-                        f"to {ip}",
+                        hook="OUTPUT",
+                        table="routing",
+                        chain="",
+                        number=0,
+                        rule=f"to {ip}",
                         is_match=True,
                         verdict=Verdict("out", self.settings.interface_of(ip), link="by"),
                         packet=sent,
@@ -221,7 +229,14 @@ class UserspacePath(NetfilterPath):
     ) -> None:
         self.steps.append(
             Step(
-                "", "kube-proxy", chain, number, rule, is_match=True, verdict=verdict, packet=packet
+                hook="",
+                table="kube-proxy",
+                chain=chain,
+                number=number,
+                rule=rule,
+                is_match=True,
+                verdict=verdict,
+                packet=packet,
             )
         )
 

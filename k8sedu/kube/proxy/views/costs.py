@@ -171,10 +171,8 @@ def _published(ax: Axes, chosen: list[Any], language: str | None, theme: Theme) 
                 markerfacecolor="none",
                 color=_shade(mode, theme),
             )
-    lowest, highest = (
-        min(measurement.seconds for measurement in chosen),
-        max(measurement.seconds for measurement in chosen),
-    )
+    lowest = min(measurement.seconds for measurement in chosen)
+    highest = max(measurement.seconds for measurement in chosen)
     right.set_ylim(lowest / 30, highest * 30)
     right.yaxis.set_major_formatter("{x:g}")
 

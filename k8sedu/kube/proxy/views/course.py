@@ -14,7 +14,9 @@ from k8sedu.kube.proxy.packet import Packet, Step, Walk
 
 COLUMN = 252.0
 """Maximum height of a column of chains."""
-TITLE, ROW, GAP = 22.0, 23.0, 12.0
+TITLE = 22.0
+ROW = 23.0
+GAP = 12.0
 MOST = 4
 """Maximum number of rows per chain. If more rules do not match, only the last ones before the match
 are drawn, and a line shows how many rules are hidden.
@@ -92,7 +94,8 @@ def moments(walk: Walk, node: Any = None) -> Iterator[Moment]:
     """Yield all moments of a walk, for the request and the reply: one for each matching step,
     together with the rules before it that did not match.
     """
-    there, back = pages(walk.steps, walk.mode, node), pages(walk.back, walk.mode, node)
+    there = pages(walk.steps, walk.mode, node)
+    back = pages(walk.back, walk.mode, node)
     yield Moment("ask", there[0] if there else (), -1, walk.packet, is_back=False)
     yield from _way(walk.steps, there, is_back=False)
     last = there[-1] if there else ()
@@ -120,7 +123,14 @@ def _way(
                 for page in found
                 if any(row.number == number for spot in page for row in spot.visit.rows)
             )
-            yield Moment("answer" if is_back else "step", page, number, step.packet, is_back, step)
+            yield Moment(
+                kind="answer" if is_back else "step",
+                page=page,
+                number=number,
+                packet=step.packet,
+                is_back=is_back,
+                step=step,
+            )
 
 
 def pages(steps: Sequence[Step], mode: str = "", node: Any = None) -> list[tuple[Spot, ...]]:
@@ -160,13 +170,16 @@ def _laid_out(visits: list[Visit]) -> Iterator[tuple[Spot, ...]]:
     one.
     """
     page: list[Spot] = []
-    column, y = 0, 0.0
+    column = 0
+    y = 0.0
     for visit in visits:
         if y and y + visit.height - GAP > COLUMN:
-            column, y = column + 1, 0.0
+            column = column + 1
+            y = 0.0
         if column > 1:
             yield tuple(page)
-            page, column = [], 0
+            page = []
+            column = 0
         page.append(Spot(visit, column, y))
         y += visit.height
     yield tuple(page)

@@ -62,12 +62,12 @@ def balancing_scene(
     for number, walk in enumerate(outside, len(inside) + 1):
         connections.append(connection_of(walk, number, "outside"))
     routing = Routing(
-        _port_facts(port, backends),
-        tuple(_pods(backends, names or {})),
-        {backend.text: listed_state(backend) for backend in backends},
-        rules_of(node, inside[0].mode, port),
-        node.settings.node_name,
-        node.settings.node_ip,
+        service=_port_facts(port, backends),
+        pods=tuple(_pods(backends, names or {})),
+        listed={backend.text: listed_state(backend) for backend in backends},
+        rules=rules_of(node, inside[0].mode, port),
+        node=node.settings.node_name,
+        node_ip=node.settings.node_ip,
         counts=counted(connections),
         resting=latest(connections),
     )
@@ -139,7 +139,15 @@ def service_scene(
     pods = tuple(_pods(backends, names) if facts.port else _addresses(cluster, name, names))
     listed = {pod.endpoint: pod.state for pod in pods}
     settings = node.settings
-    routing = Routing(facts, pods, listed, rules, settings.node_name, settings.node_ip, counts=None)
+    routing = Routing(
+        service=facts,
+        pods=pods,
+        listed=listed,
+        rules=rules,
+        node=settings.node_name,
+        node_ip=settings.node_ip,
+        counts=None,
+    )
     if not rules.inside or not facts.selector or facts.is_external_local:
         return routing_scene(routing, form)
     return routing_scene(routing, form, caption=_selection(len(rules.inside), len(listed)))
@@ -158,7 +166,8 @@ def _addresses(cluster: Any, name: ServicePortName, names: Mapping[str, str]) ->
     """Yield the endpoints of a headless Service without ports, which are only addresses."""
     for piece in _slices(cluster, name):
         for endpoint in piece.endpoints:
-            ip, conditions = endpoint.addresses[0], endpoint.conditions
+            ip = endpoint.addresses[0]
+            conditions = endpoint.conditions
             state: State = "not ready" if conditions.ready is False else "ready"
             yield PodFacts(names.get(ip, ip), ip, endpoint.node_name or "", state)
 

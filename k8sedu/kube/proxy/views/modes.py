@@ -29,9 +29,12 @@ from k8sedu.stage.scenes.shapes import Icon, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.stage.widgets.player import player_of
 
-WIDTH, HEIGHT, GAP = 904.0, 460.0, 12.0
+WIDTH = 904.0
+HEIGHT = 460.0
+GAP = 12.0
 LETTERS = 14.0
-TOP, ROW = 52.0, 21.5
+TOP = 52.0
+ROW = 21.5
 ROWS = 13
 FOOT = 338.0
 HOOKS = {
@@ -204,10 +207,8 @@ def _caption(columns: Sequence[tuple[Walk, tuple[Hop, ...]]], at: int) -> Words:
         )
         return Words(f"**Hop {at}.** {here.en}", f"**第 {at} 站。** {here.zh}")
     asked = sorted((walk.rules_asked, LONG[walk.mode]) for walk, _ in columns)
-    summary, zh = (
-        ", ".join(f"{name} {count}" for count, name in asked),
-        "，".join(f"{name} {count} 次" for count, name in asked),
-    )
+    summary = ", ".join(f"{name} {count}" for count, name in asked)
+    zh = "，".join(f"{name} {count} 次" for count, name in asked)
     masked = [LONG[walk.mode] for walk, _ in columns if walk.is_masqueraded]
     english = (
         f" The Pod sees the client IP except in {', '.join(masked)}."
@@ -221,7 +222,8 @@ def _caption(columns: Sequence[tuple[Walk, tuple[Hop, ...]]], at: int) -> Words:
 def _column(
     walk: Walk, found: tuple[Hop, ...], at: int, *, x: float, width: float, most: int
 ) -> Iterator[Shape]:
-    key, is_done = walk.mode, at >= len(found)
+    key = walk.mode
+    is_done = at >= len(found)
     count = Words(plural(min(at, len(found)), "hop"), f"{min(at, len(found))} 站")
     yield Rect(f"{key}/box", x, 0, width, HEIGHT, r=10, fill="card", stroke="line")
     yield bold_text(f"{key}/name", x + 14, 20, LONG[walk.mode], size=14)
@@ -234,7 +236,8 @@ def _column(
 def _rows(key: str, found: tuple[Hop, ...], at: int, x: float, width: float) -> Iterator[Shape]:
     first = max(0, len(found) - ROWS)
     if first:
-        more, right = Words(plural(first, "earlier hop"), f"前面还有 {first} 站"), x + width - 14
+        more = Words(plural(first, "earlier hop"), f"前面还有 {first} 站")
+        right = x + width - 14
         yield muted_right(f"{key}/more", right, 38, more, size=LETTERS)
     for place, hop in enumerate(found[first:], first):
         y = TOP + ROW * (place - first)
@@ -256,7 +259,9 @@ def _hop(own: str, hop: Hop, box: Box, place: int, at: int) -> Iterator[Shape]:
     yield Rect(f"{own}/hook", box.x + 10, box.y + 1, 4, 17, fill=hook, layer=1)
     is_strong = is_made and hop.effect.en and hop.title.en not in {"routing", "conntrack"}
     if is_strong:
-        fill, stroke, ink = "orange", "orange", "on:orange"
+        fill = "orange"
+        stroke = "orange"
+        ink = "on:orange"
     else:
         fill, stroke, ink = ("paper", "line", "ink") if is_made else ("card", "line", "muted")
     rect = Rect(

@@ -16,7 +16,8 @@ from k8sedu.stage.animation.lecture import halo_box, lecture, part, picture
 from k8sedu.stage.layout.text_styles import bold_text
 from k8sedu.stage.scenes.shapes import Label, Rect, Shape
 
-LEFT, RIGHT = 220.0, 1256.0
+LEFT = 220.0
+RIGHT = 1256.0
 ROWS = (190.0, 332.0, 470.0)
 STEP_US = 1_000_000
 LONG = {"ipvs": "IPVS"}
@@ -79,7 +80,8 @@ def _listed(modes: set[str], walks: Sequence[Walk]) -> Words:
 
 
 def _says_fewest(walks: Sequence[Walk], odd: set[str]) -> Words:
-    names, least = _listed(odd, walks), min(walk.rules_asked for walk in walks)
+    names = _listed(odd, walks)
+    least = min(walk.rules_asked for walk in walks)
     verb = inflected(len(odd), "checks", "check")
     return Words(
         f"**{names.en} {verb} only {plural(least, 'rule')}.** So is it the fastest?"
@@ -165,7 +167,8 @@ def _picture(walks: Sequence[Walk], answered: int) -> Iterator[Shape]:
         yield bold_text(f"row/{row}", 30, ROWS[row], question.text, size=30)
         odd = question.odd(walks) if answered else set()
         for column, walk in enumerate(walks):
-            x, is_odd = LEFT + (column + 0.5) * width, walk.mode in odd
+            x = LEFT + (column + 0.5) * width
+            is_odd = walk.mode in odd
             text = question.answer(walk) if answered else Words("?", "？")
             wide = min(width - 50, 210.0)
             if is_odd and row == answered - 1:

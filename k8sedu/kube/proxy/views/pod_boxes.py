@@ -17,7 +17,9 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.shapes import Label, Shape
 
 PODS = 762.0
-WIDE, HIGH, PITCH = 142.0, 54.0, 72.0
+WIDE = 142.0
+HIGH = 54.0
+PITCH = 72.0
 LETTERS = 13.5
 ROOM = 386.0
 """Height of the picture's upper part, which contains the Pods."""
@@ -96,8 +98,10 @@ def _state(backend: Backend, *, is_dead: bool) -> str:
 def _pod(
     box: PodBox, names: Mapping[str, str], labels: Labels, *, is_chosen: bool, is_dead: bool
 ) -> Shape:
-    backend, name = box.backend, names.get(box.backend.ip, "")
-    place, state = Box(PODS, box.y, WIDE, HIGH), _state(backend, is_dead=is_dead)
+    backend = box.backend
+    name = names.get(box.backend.ip, "")
+    place = Box(PODS, box.y, WIDE, HIGH)
+    state = _state(backend, is_dead=is_dead)
     return pod_box(
         f"pod/{backend.text}",
         place,
@@ -120,7 +124,8 @@ def _label(name: str) -> Words:
 
 
 def _details(backend: Backend) -> tuple[tuple[str | Words, str | Words], ...]:
-    yes, no = Words("yes", "是"), Words("no", "否")
+    yes = Words("yes", "是")
+    no = Words("no", "否")
     ip, port = socket_of(backend.text)
     return (
         (Words("address", "地址"), ip),

@@ -169,9 +169,11 @@ PORTAL = re.compile(r"\S+/\S+( |$)")
 
 def _options(words: list[str]) -> Iterator[tuple[str, str, bool]]:
     """Yield (option, its value, whether it is negated)."""
-    place, is_not = 0, False
+    place = 0
+    is_not = False
     while place < len(words):
-        word, is_option = words[place], words[place].startswith("-")
+        word = words[place]
+        is_option = words[place].startswith("-")
         if word == "!":
             is_not = True
         elif is_option:
@@ -179,7 +181,8 @@ def _options(words: list[str]) -> Iterator[tuple[str, str, bool]]:
             while until < len(words) and not words[until].startswith("-") and words[until] != "!":
                 until += 1
             yield word, " ".join(words[place + 1 : until]), is_not
-            place, is_not = until - 1, False
+            place = until - 1
+            is_not = False
         place += 1
 
 

@@ -92,7 +92,8 @@ def _rows(
         raise WalkError(f"no walk reached an endpoint ({failed} given)")
     share = 1 / len(names)
     reach = NormalDist().inv_cdf((1 + confidence) / 2) * (share * (1 - share) / total) ** 0.5
-    low, high = max(0.0, share - reach), min(1.0, share + reach)
+    low = max(0.0, share - reach)
+    high = min(1.0, share + reach)
     return [
         (
             label,
@@ -153,7 +154,8 @@ def distribution_chart(
 
 
 def _title(table: pd.DataFrame) -> Words:
-    total, out = int(table.groupby("label").requests.sum().max()), int((~table.is_within).sum())
+    total = int(table.groupby("label").requests.sum().max())
+    out = int((~table.is_within).sum())
     total_text = f"{total:,}".replace(",", "\u202f")
     if out == 0:
         return Words(
@@ -204,7 +206,9 @@ def _band(
     language: str | None,
     theme: Theme,
 ) -> None:
-    low, high, share = table.low.min(), table.high.max(), 1 / len(names)
+    low = table.low.min()
+    high = table.high.max()
+    share = 1 / len(names)
     ax.axhspan(low, high, color=colour("muted", theme), alpha=0.22, zorder=2.5, linewidth=0)
     ax.axhline(share, color=colour("ink", theme), linewidth=1.2, linestyle=(0, (4, 2)), zorder=3)
     label = Words(f"1/{len(names)}\n{confidence:.0%}", f"1/{len(names)}\n{confidence:.0%}").in_(

@@ -368,10 +368,8 @@ def _listed(default: Profile, custom: Plugins) -> Plugins:
     points = {}
     for point in POINTS:
         plugin_set: PluginSet = getattr(custom, point)
-        disabled, enabled = (
-            {ref.name for ref in plugin_set.disabled},
-            {ref.name: ref for ref in plugin_set.enabled},
-        )
+        disabled = {ref.name for ref in plugin_set.disabled}
+        enabled = {ref.name: ref for ref in plugin_set.enabled}
         kept = (
             [] if "*" in disabled else [name for name in default.at(point) if name not in disabled]
         )

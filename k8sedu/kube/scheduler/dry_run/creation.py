@@ -236,7 +236,9 @@ class Creation:
 
     def _follow(self, owner: ApiObject) -> None:
         """Create the objects that controllers create for this one. Stop when one is rejected."""
-        made, maker, is_idle = made_of(owner, self._nodes, self._dependents), owner, True
+        made = made_of(owner, self._nodes, self._dependents)
+        maker = owner
+        is_idle = True
         for item in made:
             is_idle = is_idle and not isinstance(item, Pod)
             is_there = isinstance(item, ReplicaSet) and self._dependents.has(

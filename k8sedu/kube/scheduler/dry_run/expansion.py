@@ -75,7 +75,8 @@ def expanded(objects: Iterable[ApiObject], *, nodes: Iterable[Node] = ()) -> tup
         objects: manifests.
         nodes: the nodes for the Pods of DaemonSets.
     """
-    there, given = tuple(nodes), tuple(objects)
+    there = tuple(nodes)
+    given = tuple(objects)
     check_replicas(given)
     return tuple(made for item in given for made in (item, *made_of(item, there)))
 
@@ -94,7 +95,8 @@ def with_priority(pod: Pod, classes: Mapping[str, PriorityClass]) -> Pod:
         pod: the Pod.
         classes: the PriorityClasses of the cluster, by name.
     """
-    spec, name = pod.spec, pod.spec.priority_class_name
+    spec = pod.spec
+    name = pod.spec.priority_class_name
     default = next(
         (priority_class for priority_class in classes.values() if priority_class.global_default),
         None,
@@ -319,7 +321,8 @@ def _owner(found: ApiObject) -> OwnerReference:
 
 def _daemons(found: DaemonSet, nodes: Iterable[Node]) -> Iterator[Pod]:
     """Yield a Pod for each matching node."""
-    pattern, make = pattern_of(found), _maker(found, found.spec.template)
+    pattern = pattern_of(found)
+    make = _maker(found, found.spec.template)
     for node in nodes:
         if fit(pattern, node).runs:
             pod = make(f"{found.name}-{node.name}")

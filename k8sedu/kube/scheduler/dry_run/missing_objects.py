@@ -47,7 +47,8 @@ def remark_on(missing: type[ApiObject] | None, kinds: Container[type[ApiObject]]
     """
     if missing is None or missing in kinds:
         return None
-    name, command = NAMES[missing], COMMANDS.get(missing, COMMAND)
+    name = NAMES[missing]
+    command = COMMANDS.get(missing, COMMAND)
     return Words(
         f"the dump contains no {name.en}; to get them from the cluster, run {command}",
         f"导出文件中没有任何{name.zh}；用 {command} 可导出集群中的",

@@ -47,7 +47,8 @@ def remark_on_size(table: NodeTable, info: PodInfo, reasons: Container[str]) -> 
 
 
 def _words(name: str, asked: int, most: int) -> Words:
-    amount, largest = _told(name, asked), _told(name, most)
+    amount = _told(name, asked)
+    largest = _told(name, most)
     en, zh = (
         (f"{amount} CPUs", f"{amount} 个 CPU")
         if name == "cpu"

@@ -241,7 +241,8 @@ class Plan:
 
     def _on_its_node(self, pod: Pod) -> Placement:
         """Return the result for a Pod that was created with a node or is already running."""
-        name, table = pod.spec.node_name, self.cluster.table
+        name = pod.spec.node_name
+        table = self.cluster.table
         if name not in table:
             return Placement(pod, "", "", remark=missing_node(name))
         if is_stored(pod):
@@ -274,9 +275,9 @@ class Plan:
             return Placement(
                 pod,
                 decision.node,
-                "",
-                decision.score,
-                contributors_of(decision),
+                message="",
+                score=decision.score,
+                contributors=contributors_of(decision),
                 explanation=explanation,
             )
         if decision.node:
@@ -348,16 +349,12 @@ class Plan:
 
     def _remark_on_claim(self, claim: PersistentVolumeClaim) -> Words | None:
         """Return why a claim is not bound: its event, and why the closest volume does not match."""
-        event, unfit = (
-            self._events.get(claim.key),
-            remark_on_volumes(claim, self.cluster.all("PersistentVolume")),
-        )
+        event = self._events.get(claim.key)
+        unfit = remark_on_volumes(claim, self.cluster.all("PersistentVolume"))
         if event is None or (unfit is not None and event.reason == "WaitForFirstConsumer"):
             return unfit
-        lacking, told = (
-            remark_on(event.missing_kind, self._kinds),
-            f"persistentvolumeclaim {claim.key}: {event.message}",
-        )
+        lacking = remark_on(event.missing_kind, self._kinds)
+        told = f"persistentvolumeclaim {claim.key}: {event.message}"
         return lacking or (
             Words(f"{told}; {unfit.en}", f"{told}；{unfit.zh}") if unfit else Words(told, told)
         )
@@ -370,7 +367,8 @@ def contributors_of(decision: Decision, top: int = 3) -> tuple[Contribution, ...
     scored = decision.scores
     if scored is None:
         return ()
-    scores, sums = scored.weighted[:, decision.place].tolist(), scored.weighted.sum(axis=1).tolist()
+    scores = scored.weighted[:, decision.place].tolist()
+    sums = scored.weighted.sum(axis=1).tolist()
     columns = zip(scored.normalized, scores, sums, strict=True)
     contributions = [
         Contribution(name, score, total / len(decision.rows)) for name, score, total in columns

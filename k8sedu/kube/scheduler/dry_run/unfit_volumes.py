@@ -55,7 +55,9 @@ def remark_on_volumes(
 
 
 def _lacks(claim: PersistentVolumeClaim, volume: PersistentVolume) -> Iterator[Words]:
-    spec, wanted, taken = volume.spec, claim.spec, volume.spec.claim_ref
+    spec = volume.spec
+    wanted = claim.spec
+    taken = volume.spec.claim_ref
     if taken is not None and not is_reserved_for(claim, volume):
         owner = f"{taken.namespace or 'default'}/{taken.name}"
         yield Words(f"its claimRef names the claim {owner}", f"其 claimRef 指向申领 {owner}")
@@ -66,7 +68,8 @@ def _lacks(claim: PersistentVolumeClaim, volume: PersistentVolume) -> Iterator[W
             f"其存储类为“{spec.storage_class_name}”，申领的为“{class_name(claim)}”",
         )
     if size_of(spec.capacity) < size_of(wanted.resources.requests):
-        has, asks = spec.capacity.get("storage", 0), wanted.resources.requests["storage"]
+        has = spec.capacity.get("storage", 0)
+        asks = wanted.resources.requests["storage"]
         yield Words(
             f"it has {has}, but the claim requests {asks}", f"其容量为 {has}，申领请求 {asks}"
         )

@@ -17,7 +17,9 @@ from k8sedu.kube.scheduler.explain.results import Results
 from k8sedu.kube.scheduler.statuses import Status
 
 PREFIX = "kube-scheduler-simulator.sigs.k8s.io/"
-PASSED, DONE, VICTIM = "passed", "success", "preemption victim"
+PASSED = "passed"
+DONE = "success"
+VICTIM = "preemption victim"
 
 
 def annotations_of(found: Results) -> dict[str, str]:

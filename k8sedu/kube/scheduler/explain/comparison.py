@@ -203,7 +203,8 @@ def compare(
 
 
 def _side(profile: Profile, cluster: Cluster, pods: Iterable[Pod], tie_break: TieBreak) -> Side:
-    framework, placements = Framework(profile, cluster), {}
+    framework = Framework(profile, cluster)
+    placements = {}
     with cluster.table.trial() as trial:
         queue = [homeless(pod) for pod in pods]
         for pod in queue:

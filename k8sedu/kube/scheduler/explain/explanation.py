@@ -183,7 +183,8 @@ def explain_decision(framework: Framework, decision: Decision) -> Explanation:
     """Explain a decision that has just been made, without breaking its ties again."""
     gates = framework.pre_enqueue(decision.cycle.pod)
     scores = _scores(framework, decision)
-    cycle, diagnosis = decision.cycle, decision.diagnosis
+    cycle = decision.cycle
+    diagnosis = decision.diagnosis
     node, message = (decision.node, decision.message) if gates.is_success else ("", gates.message)
     return Explanation(
         pod=cycle.pod,
@@ -224,7 +225,8 @@ def _alone(framework: Framework, decision: Decision) -> dict[str, dict[str, Stat
     """Return plugin → node → the result of this plugin alone. A plugin that rejects the Pod at
     PreFilter rejects all nodes.
     """
-    cycle, everyone = framework.cycle(decision.cycle.pod), decision.cycle.everyone
+    cycle = framework.cycle(decision.cycle.pod)
+    everyone = decision.cycle.everyone
     by_plugin: dict[str, dict[str, Status]] = {}
     for plugin in framework.at("filter"):
         before = plugin.pre_filter(cycle).status if type(plugin).has("pre_filter") else SUCCESS

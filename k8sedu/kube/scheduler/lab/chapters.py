@@ -32,7 +32,8 @@ time in every chapter.
 
 EVICTING = Words("evict the victims", "驱逐牺牲者")
 EVICT = Button("evict", EVICTING)
-OPEN, CLOSED = "node-open", "node-closed"
+OPEN = "node-open"
+CLOSED = "node-closed"
 _MORE = (
     Action("NoSchedule", Words("add taint: NoSchedule", "加污点：NoSchedule")),
     Action("PreferNoSchedule", Words("add taint: PreferNoSchedule", "加污点：PreferNoSchedule")),
@@ -57,7 +58,9 @@ class Chapter(NamedTuple):
     @classmethod
     def of(cls, state: LabState) -> Chapter:
         """Run the scheduler on a state."""
-        cluster, pod, profile = state.cluster(), state.candidate(), state.decides()
+        cluster = state.cluster()
+        pod = state.candidate()
+        profile = state.decides()
         explanation = explain(pod, cluster, profile)
         return cls(
             state,
@@ -72,7 +75,8 @@ class Chapter(NamedTuple):
 
     def recorded(self) -> tuple[str, str, Frozen, Frozen]:
         """Return this chapter as a step of a trace: its kind, actor, detail and frame."""
-        pod, node = self.explanation.pod.name, self.explanation.node
+        pod = self.explanation.pod.name
+        node = self.explanation.node
         reasons = {name: verdict.reasons for name, verdict in self.explanation.verdicts.items()}
         nodes = {
             node.name: {
@@ -162,7 +166,8 @@ def _with_next_action(caption: Words) -> Words:
 def _bands(chapters: Sequence[Chapter]) -> Iterator[Band]:
     """Yield a section of the time slider for each Pod."""
     for place, chapter in enumerate(chapters):
-        name, node = chapter.explanation.pod.name, chapter.explanation.node
+        name = chapter.explanation.pod.name
+        node = chapter.explanation.node
         text = f"{name} → {node}" if node else Words(f"{name}: no node", f"{name}：没有节点")
         yield Band(
             place * CHAPTER_US,

@@ -71,32 +71,32 @@ def picks(state: LabState) -> tuple[Pick, ...]:
     """Return the lists for this state."""
     return (
         Pick(
-            "tolerations",
-            Words("tolerates", "容忍"),
-            (),
-            ("tolerations",),
-            dict(_tolerations(state)),
+            id="tolerations",
+            label=Words("tolerates", "容忍"),
+            holder=(),
+            fields=("tolerations",),
+            options=dict(_tolerations(state)),
         ),
         Pick(
-            "node_affinity",
-            Words("node affinity", "节点亲和性"),
-            ("affinity",),
-            ("nodeAffinity",),
-            dict(_node_affinity(state)),
+            id="node_affinity",
+            label=Words("node affinity", "节点亲和性"),
+            holder=("affinity",),
+            fields=("nodeAffinity",),
+            options=dict(_node_affinity(state)),
         ),
         Pick(
-            "pod_affinity",
-            Words("other Pods", "其他 Pod"),
-            ("affinity",),
-            ("podAffinity", "podAntiAffinity"),
-            dict(_pod_affinity(state)),
+            id="pod_affinity",
+            label=Words("other Pods", "其他 Pod"),
+            holder=("affinity",),
+            fields=("podAffinity", "podAntiAffinity"),
+            options=dict(_pod_affinity(state)),
         ),
         Pick(
-            "spread",
-            Words("spread", "分布"),
-            (),
-            ("topologySpreadConstraints",),
-            dict(_spread(state)),
+            id="spread",
+            label=Words("spread", "分布"),
+            holder=(),
+            fields=("topologySpreadConstraints",),
+            options=dict(_spread(state)),
         ),
     )
 
@@ -136,10 +136,8 @@ def _labels(state: LabState) -> Iterator[tuple[str, str]]:
 def _node_affinity(state: LabState) -> Iterator[tuple[str, tuple[Words, Part]]]:
     yield "none", NOTHING
     for key, value in _labels(state):
-        shown, term = (
-            f"{key.rpartition('/')[2]}={value}",
-            {"matchExpressions": [{"key": key, "operator": "In", "values": [value]}]},
-        )
+        shown = f"{key.rpartition('/')[2]}={value}"
+        term = {"matchExpressions": [{"key": key, "operator": "In", "values": [value]}]}
         must = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}}
         rather = {
             "preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "preference": term}]
@@ -180,7 +178,8 @@ def _pod_affinity(state: LabState) -> Iterator[tuple[str, tuple[Words, Part]]]:
     yield "none", NOTHING
     own = dict(state.pod.labels)
     if own:
-        alone, apart = _term(own, HOSTNAME), _term(own, ZONE)
+        alone = _term(own, HOSTNAME)
+        apart = _term(own, ZONE)
         yield (
             "apart",
             (

@@ -132,7 +132,8 @@ class Laboratory(Explorer):
             action = ACTIONS.get(event.action or event.control or "") or _pick
             self.history.change(action(self.chapters[: place + 1], event))
         film = self.history.run
-        start, until = outcome_step(film), len(film.frames) - 1
+        start = outcome_step(film)
+        until = len(film.frames) - 1
         self.show(
             replace(film, start=start, until=until, plays=until > start, notice=dropped(later))
         )
@@ -206,10 +207,25 @@ def lab(
 def _controls(chapter: Chapter) -> Iterator[Control]:
     state = chapter.state
     info = PodInfo(state.candidate(), state.release)
-    cores, mebibytes = info.requests.get("cpu", 0), info.requests.get("memory", 0) // MEBIBYTE
-    yield Slider("cpu", Words("cpu", "cpu"), 0, max(4_000, cores), 100, cores, "{}m")
+    cores = info.requests.get("cpu", 0)
+    mebibytes = info.requests.get("memory", 0) // MEBIBYTE
     yield Slider(
-        "memory", Words("memory", "内存"), 0, max(8_192, mebibytes), 256, mebibytes, "{}Mi"
+        id="cpu",
+        label=Words("cpu", "cpu"),
+        low=0,
+        high=max(4_000, cores),
+        step=100,
+        value=cores,
+        form="{}m",
+    )
+    yield Slider(
+        id="memory",
+        label=Words("memory", "内存"),
+        low=0,
+        high=max(8_192, mebibytes),
+        step=256,
+        value=mebibytes,
+        form="{}Mi",
     )
     priorities = sorted({*PRIORITIES, str(info.priority)}, key=int)
     yield Choice(

@@ -208,4 +208,10 @@ def count_domains(
     minimum = int(counts[:size][has_nodes].min()) if has_enough_domains else 0
     # A Pod that does not match its own selector adds nothing to its domain.
     self_match = int(constraint.selector.matches(cycle.pod.labels))
-    return DomainCounts(counts, has_nodes, minimum, self_match, has_enough_domains)
+    return DomainCounts(
+        pods=counts,
+        has_nodes=has_nodes,
+        minimum=minimum,
+        self_match=self_match,
+        has_enough_domains=has_enough_domains,
+    )

@@ -55,7 +55,8 @@ class ScheduleCluster(Cluster):
     recording: Recording
 
     def __init__(self, inputs: Inputs, given: Settings, recorder: Recorder, *, seed: int) -> None:
-        self.inputs, self.given = inputs, given
+        self.inputs = inputs
+        self.given = given
         self.has_frames = recorder.frames
         settings = ClusterSettings(
             nodes=0,

@@ -81,7 +81,8 @@ def throughput(
     Raises:
         RunError: there are no Pods, or a cluster has no nodes.
     """
-    sizes, costs = list(nodes), settings or Settings()
+    sizes = list(nodes)
+    costs = settings or Settings()
     check_numbers(nodes=sizes, pods=pods)
     PODS.check("pods", pods)
     MACHINES.check("the number of nodes", max(sizes, default=0))
@@ -112,14 +113,18 @@ def _count(
     *,
     advance: Callable[[], None],
 ) -> Throughput:
-    cluster, tree = Cluster(release=profile.release), NodeTree()
+    cluster = Cluster(release=profile.release)
+    tree = NodeTree()
     for number in range(size):
         made = node(f"n{number}", zone=ZONES[number % len(ZONES)], cpu="16", memory="64Gi")
         cluster.add(made)
         tree.add(made)
-    framework, rotation = Framework(profile, cluster), Rotation()
+    framework = Framework(profile, cluster)
+    rotation = Rotation()
     order = cluster.table.rows_of(tree.order())
-    wanted, visited, scored = num_feasible_nodes_to_find(size, percentage), 0, 0
+    wanted = num_feasible_nodes_to_find(size, percentage)
+    visited = 0
+    scored = 0
     began = clock() if clock is not None else None
     for number in range(pods):
         next_pod = pod(f"p{number}", cpu="250m", memory="512Mi")
@@ -127,9 +132,18 @@ def _count(
             next_pod, start=rotation.begin(size), want=wanted, order=order, tie_break=heap_order
         )
         rotation.advance(decision.advance, nodes=size)
-        visited, scored = visited + decision.evaluated, scored + len(decision.rows)
+        visited = visited + decision.evaluated
+        scored = scored + len(decision.rows)
         if decision.node:
             cluster.table.add_pod(next_pod, decision.node)
         advance()
     seconds = clock() - began if clock is not None and began is not None else None
-    return Throughput(size, wanted, visited / pods, scored / pods, 0, 1.0, seconds)
+    return Throughput(
+        nodes=size,
+        wanted=wanted,
+        visited=visited / pods,
+        scored=scored / pods,
+        pods_per_s=0,
+        ratio=1.0,
+        seconds=seconds,
+    )

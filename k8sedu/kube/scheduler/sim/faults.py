@@ -38,7 +38,8 @@ COMMANDS = {
     "label": "label node {name} {argument} --overwrite",
     "unlabel": "label node {name} {argument}-",
 }
-LOOK_AGAIN_US, DRAIN_AGAIN_US = 1_000_000, 5_000_000
+LOOK_AGAIN_US = 1_000_000
+DRAIN_AGAIN_US = 5_000_000
 
 
 class Faults:
@@ -94,7 +95,8 @@ class Faults:
         )
 
     def _switch_node(self, name: str, kind: str) -> None:
-        kubelet, recording = self.cluster.kubelets.on[name], self.cluster.recording
+        kubelet = self.cluster.kubelets.on[name]
+        recording = self.cluster.recording
         if kubelet.has_power == (kind == "restart") and kind in {"crash", "restart"}:
             return  # nothing changes
         lost: dict[str, Any] = {"pods": kubelet.runs} if kind == "crash" else {}

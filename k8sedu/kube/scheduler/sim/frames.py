@@ -157,8 +157,10 @@ def _nodes(cluster: FrameContext, keep: Keep) -> Frozen:
 
 
 def _node(cluster: FrameContext, node: Node, keep: Keep) -> Frozen:
-    kubelet, silent = cluster.kubelets.on[node.name], node.name in cluster.recording.silent
-    works, reachable = kubelet.has_power, kubelet.is_reachable
+    kubelet = cluster.kubelets.on[node.name]
+    silent = node.name in cluster.recording.silent
+    works = kubelet.has_power
+    reachable = kubelet.is_reachable
 
     def draw() -> Frozen:
         taints = tuple(map(taint_text, node.spec.taints))

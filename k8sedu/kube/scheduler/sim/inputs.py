@@ -98,9 +98,16 @@ def of_workload(workload: Workload, settings: Settings) -> Inputs:
     nodes = [_node(machine, settings) for machine in workload.machines]
     entrances = []
     for job in workload.jobs:
-        owner, parts = _owner(job), tuple(_parts(job, settings, classes))
+        owner = _owner(job)
+        parts = tuple(_parts(job, settings, classes))
         entrances.append(Entrance(job.arrival_ms, job, parts, (owner,)))
-    return Inputs(workload, (*map(_class, classes.items()), *nodes), (), tuple(entrances), classes)
+    return Inputs(
+        workload,
+        objects=(*map(_class, classes.items()), *nodes),
+        running=(),
+        entrances=tuple(entrances),
+        classes=classes,
+    )
 
 
 def of_objects(
@@ -154,10 +161,10 @@ def of_objects(
     namespaces = _missing_namespaces([item for _, item in made])
     return Inputs(
         workload,
-        (*map(_class, classes.items()), *map(document_of, nodes), *namespaces, *others),
-        tuple(running),
-        tuple(entrances),
-        classes,
+        objects=(*map(_class, classes.items()), *map(document_of, nodes), *namespaces, *others),
+        running=tuple(running),
+        entrances=tuple(entrances),
+        classes=classes,
     )
 
 
@@ -327,7 +334,8 @@ def _tolerate(pod: Pod, toleration_s: int) -> Pod:
 
 
 def _part(pod: Pod, at_ms: int, classes: Mapping[int, str]) -> Part:
-    document, bare = document_of(pod), _bare_priority(pod)
+    document = document_of(pod)
+    bare = _bare_priority(pod)
     if bare:
         document["spec"] |= {"priorityClassName": classes[bare]}
     runs = pod.metadata.annotations.get(RUNS_MS, "")

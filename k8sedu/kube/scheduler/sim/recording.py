@@ -191,7 +191,8 @@ class Recording(ClusterRecording):
 
     def _hear_of(self, node: Node) -> None:
         """Record that a node has joined, was marked as unreachable, or is reachable again."""
-        name, is_ready = node.name, is_node_ready(node) == "True"
+        name = node.name
+        is_ready = is_node_ready(node) == "True"
         if name in self._joining:
             # A new node is not ready before its first heartbeat, but it has not failed.
             if is_ready:
@@ -248,7 +249,8 @@ class Recording(ClusterRecording):
     def consider(self, decision: Decision) -> None:
         """Add the filter result of every node to the next step."""
         if self.recorder.frames:
-            totals, rejected = decision.totals, decision.diagnosis.statuses()
+            totals = decision.totals
+            rejected = decision.diagnosis.statuses()
             verdicts: dict[str, tuple[str, float | None]] = {
                 name: ("", totals.get(name)) for name in decision.feasible
             }

@@ -68,11 +68,9 @@ def given_by(scenario: Scenario) -> Given:
             f"scenario {scenario.name!r} is for the system {scenario.system!r}, expected {SYSTEM}"
         )
     parameters = settings_of(scenario)
-    nodes, pods, seed = (
-        parameters.pop("node", {}),
-        parameters.pop("pod", {}),
-        parameters.pop("seed", 0),
-    )
+    nodes = parameters.pop("node", {})
+    pods = parameters.pop("pod", {})
+    seed = parameters.pop("seed", 0)
     sizes = {
         name: parameters.pop(name) for name in ("machines", "jobs", "users") if name in parameters
     }

@@ -17,7 +17,10 @@ from k8sedu.loading.settings_classes import settings_class
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.sim.settings import Reader, choice, instance, number, positive, whole
 
-SCHEDULER, APISERVER, CONTROLLER, USER = "scheduler", "apiserver", "controllers", "user"
+SCHEDULER = "scheduler"
+APISERVER = "apiserver"
+CONTROLLER = "controllers"
+USER = "user"
 OF_NODES = frozenset({"crash", "restart", "pause", "resume"})
 OF_SERVERS = frozenset({"crash", "restart"})
 STRATEGIES = ("LeastAllocated", "MostAllocated")

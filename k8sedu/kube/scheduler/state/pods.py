@@ -188,11 +188,11 @@ def _template_amounts(spec: PodSpec, release: str) -> Amounts:
         else _nonzero_requests(spec.without("resources"), requests)
     )
     return Amounts(
-        Frozen(requests),
-        Frozen(nonzero),
-        Frozen(scored),
-        tuple(_host_ports(spec)),
-        tuple(_images(spec, release)),
+        requests=Frozen(requests),
+        nonzero=Frozen(nonzero),
+        scored=Frozen(scored),
+        ports=tuple(_host_ports(spec)),
+        images=tuple(_images(spec, release)),
     )
 
 

@@ -87,7 +87,8 @@ def _describe_side(side: Side) -> Iterator[StateRow]:
 
 def _title(comparison: Comparison) -> Words:
     left, other = (side.imbalance["cpu"].deviation for side in comparison.sides)
-    moved, pods = len(comparison.differences), len(comparison.one.placements)
+    moved = len(comparison.differences)
+    pods = len(comparison.one.placements)
     return Words(
         f"{moved} of {plural(pods, 'Pod is', 'Pods are')} on a different node; standard deviation"
         f" of cpu: {left:.0f} % and {other:.0f} %",

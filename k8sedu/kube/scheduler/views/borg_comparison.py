@@ -69,8 +69,18 @@ class Card(NamedTuple):
     @property
     def area(self) -> Area:
         """The part that the machines fill."""
-        right, bars = self.width - 10, self.width - 76
-        return Area(10, right, self.rows_top, self.height - 30, bars, bars, bars + 14, self.most)
+        right = self.width - 10
+        bars = self.width - 76
+        return Area(
+            left=10,
+            right=right,
+            top=self.rows_top,
+            bottom=self.height - 30,
+            bars=bars,
+            narrow=bars,
+            scores=bars + 14,
+            most=self.most,
+        )
 
 
 CARDS = {

@@ -65,12 +65,14 @@ def pair_of(borg_run: Trace, kube_run: Trace, task: str | None) -> Pair:
     runs.expect_frames(kube_run, "kube.scheduler")
     if any(borg_run.parameters[part] != kube_run.parameters[part] for part in ("machines", "jobs")):
         raise ScheduleError("got runs of two different workloads, expected the same one in both")
-    in_borg, in_kube = _outcomes(borg_run, "place"), _outcomes(kube_run, "assume")
+    in_borg = _outcomes(borg_run, "place")
+    in_kube = _outcomes(kube_run, "assume")
     task = _task(borg_run, [name for name in in_borg if name in in_kube], task)
     steps = _borg_steps(borg_run, in_borg[task])
     pop = _pop(kube_run, in_kube[task])
     before = cell_frame_of(borg_run[steps[0].index - 1])
-    cells, nodes = CellBoards(borg_run.parameters), RunBoards.of(kube_run)
+    cells = CellBoards(borg_run.parameters)
+    nodes = RunBoards.of(kube_run)
     unlike = _unlike(before, frame_of(pop))
     cycle = cycle_at(kube_run, pop, nodes)
     assert cycle is not None, "the cycle has an outcome"
@@ -80,12 +82,12 @@ def pair_of(borg_run: Trace, kube_run: Trace, task: str | None) -> Pair:
     return Pair(
         task,
         cells.job(task).priority,
-        _in_borg(borg_run, steps, cells, first),
-        _in_kubernetes(kube_run, pop, cells, first),
-        tuple(before.machines),
-        first,
-        unlike,
-        borg_run.parameters.preemption,
+        borg=_in_borg(borg_run, steps, cells, first),
+        kube=_in_kubernetes(kube_run, pop, cells, first),
+        machines=tuple(before.machines),
+        first=first,
+        unlike=unlike,
+        may_preempt=borg_run.parameters.preemption,
     )
 
 

@@ -117,7 +117,8 @@ def _disputed(pair: Pair) -> list[str]:
 
 
 def _feasible(pair: Pair) -> Words:
-    borg, kube = len(pair.borg.feasible), len(pair.kube.feasible)
+    borg = len(pair.borg.feasible)
+    kube = len(pair.kube.feasible)
     return Words(
         f"Borg finds {plural(borg, 'feasible machine')}, kube-scheduler {kube or 'none'}",
         f"可行的机器：Borg 找到 {borg} 台，kube-scheduler 找到 {kube} 台",
@@ -154,7 +155,8 @@ def _chosen(pair: Pair) -> Words:
 
 
 def _why_chosen(pair: Pair) -> Words:
-    borg, kube = pair.borg, pair.kube
+    borg = pair.borg
+    kube = pair.kube
     decisive = [name for name in pair.unlike if name in {borg.chosen, kube.chosen}]
     if decisive and borg.victims and not kube.chosen:
         name = borg.chosen
@@ -210,7 +212,8 @@ def _why_borg_waits(pair: Pair) -> Words:
 
 def _outcome(pair: Pair) -> Words:
     task = pair.task
-    borg, kube = _deed(pair.borg), _deed(pair.kube)
+    borg = _deed(pair.borg)
+    kube = _deed(pair.kube)
     if borg == kube and not pair.borg.chosen:
         return Words(f"{task} stays pending in both", f"{task} 在两边都继续等待")
     if borg == kube and not pair.borg.victims:

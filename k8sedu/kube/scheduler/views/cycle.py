@@ -113,12 +113,12 @@ def cycle_moments(boards: CycleBoards) -> list[Shown]:
     """Return the moments of a cycle with their boards, one `STEP_US` apart."""
     return [
         board.Moment(
-            number * STEP_US,
-            told.moment.kind,
-            told.moment.active,
-            boards.board(told.moment)._replace(subjects=told.subjects),
-            told.title,
-            plain(told.said),
+            time_us=number * STEP_US,
+            kind=told.moment.kind,
+            actor=told.moment.active,
+            board=boards.board(told.moment)._replace(subjects=told.subjects),
+            title=told.title,
+            caption=plain(told.said),
             role=told.role,
         )
         for number, told in enumerate(_told(boards))
@@ -173,7 +173,8 @@ def _rejecting(plugin: str, refused: list[str]) -> Words:
 
 def _choosing(boards: CycleBoards, whole: int) -> Iterator[Told]:
     """Yield the moments from the end of filtering to the binding."""
-    found, scorers = boards.explanation, len(boards.scorers)
+    found = boards.explanation
+    scorers = len(boards.scorers)
     pod = boards.pod.name
     node = found.node
     if found.was_scored:

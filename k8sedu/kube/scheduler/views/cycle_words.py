@@ -42,7 +42,8 @@ def listed(names: Iterable[str], *, language: str = "en") -> str:
 
 def popped(explanation: Explanation) -> Words:
     """Return the caption for a Pod that leaves the queue."""
-    pod, number = explanation.pod, len(explanation.nodes)
+    pod = explanation.pod
+    number = len(explanation.nodes)
     requests = ", ".join(asked(pod.requests))
     nodes = "one node" if number == 1 else f"{number} nodes"
     return Words(
@@ -53,21 +54,17 @@ def popped(explanation: Explanation) -> Words:
 
 def prefiltered(explanation: Explanation) -> Words:
     """Return the caption for PreFilter."""
-    skipped, narrowed, status = (
-        list(explanation.skipped_filters),
-        explanation.node_names,
-        explanation.pre_filter,
-    )
+    skipped = list(explanation.skipped_filters)
+    narrowed = explanation.node_names
+    status = explanation.pre_filter
     if not status.is_success:
         plugin = status.plugin or "PreFilter"
         return Words(
             f"**{plugin} rejects the Pod before any node is checked:** “{status.message}”.",
             f"**还没有检查任何节点，{plugin} 就拒绝了这个 Pod：** “{status.message}”。",
         )
-    en, zh = (
-        "**PreFilter:** every filter checks the Pod once.",
-        "**PreFilter：** 每个过滤插件先检查一次这个 Pod。",
-    )
+    en = "**PreFilter:** every filter checks the Pod once."
+    zh = "**PreFilter：** 每个过滤插件先检查一次这个 Pod。"
     if skipped:
         do = inflected(len(skipped), "does", "do")
         are = inflected(len(skipped), "is", "are")
@@ -88,10 +85,8 @@ def filtered(plugin: str, refused: list[str], explanation: Explanation) -> Words
         )
     statuses = [explanation.verdicts[name] for name in refused]
     reasons = list(dict.fromkeys(reason for status in statuses for reason in status.reasons))
-    quoted_en, quoted_zh = (
-        ", ".join(f"“{reason}”" for reason in reasons[:2]),
-        "、".join(f"“{reason}”" for reason in reasons[:2]),
-    )
+    quoted_en = ", ".join(f"“{reason}”" for reason in reasons[:2])
+    quoted_zh = "、".join(f"“{reason}”" for reason in reasons[:2])
     final = all(status.code is Code.UNRESOLVABLE for status in statuses)
     return Words(
         f"**{plugin} rejects {listed(refused)}:** {quoted_en}."
@@ -144,8 +139,10 @@ def prescored(explanation: Explanation) -> Words:
 
 def scored(plugin: str, explanation: Explanation) -> Words:
     """Return the caption for the scores of a plugin."""
-    column, weight = explanation.normalized[plugin], explanation.weights.get(plugin, 1)
-    best, least = max(column.values()), min(column.values())
+    column = explanation.normalized[plugin]
+    weight = explanation.weights.get(plugin, 1)
+    best = max(column.values())
+    least = min(column.values())
     if best == least:
         return Words(
             f"**{plugin} scores all nodes equally:** {best} each. So its weight, {weight}, makes no"

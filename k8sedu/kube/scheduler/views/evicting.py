@@ -66,12 +66,12 @@ def preemption_film(
     boards = PreemptionBoards(found, cluster)
     shown = [
         Moment(
-            number * STEP_US,
-            stand.kind,
-            stand.node,
-            boards.board(stand),
-            title,
-            plain(said),
+            time_us=number * STEP_US,
+            kind=stand.kind,
+            actor=stand.node,
+            board=boards.board(stand),
+            title=title,
+            caption=plain(said),
             role=role,
         )
         for number, (stand, title, said, role) in enumerate(_stands(boards))

@@ -143,7 +143,8 @@ class PreemptionBoards:
             return row._replace(
                 verdict=Verdict("cross", (Words("no eviction helps", "驱逐也无济于事"),))
             )
-        done, ahead = search.reprieves[: stand.trials], search.reprieves[stand.trials :]
+        done = search.reprieves[: stand.trials]
+        ahead = search.reprieves[stand.trials :]
         victims = [short(each.pod) for each in done if not each.spared]
         tasks = with_state(row.tasks, (short(each.pod) for each in ahead), "lifted")
         row = row._replace(tasks=with_state(tasks, victims, "exposed"))

@@ -12,7 +12,8 @@ TITLES = {criterion.name: criterion.title for criterion in CRITERIA}
 
 def before(found: Preemption) -> Words:
     """Return the caption for a Pod that fits on no node."""
-    name, priority = found.pod.name, found.pod.spec.priority or 0
+    name = found.pod.name
+    priority = found.pod.spec.priority or 0
     return Words(
         f"**{name} has priority {priority} and fits on no node.** Would it fit without"
         " lower-priority Pods?",
@@ -40,7 +41,8 @@ def reprieve(found: Preemption, trial: int) -> Words:
     ]
     spared = [reprieve.pod.rpartition("/")[2] for _, reprieve in tried if reprieve.spared]
     victims = [reprieve.pod.rpartition("/")[2] for _, reprieve in tried if not reprieve.spared]
-    en, zh = "**Put them back, highest priority first.**", "**从优先级最高的开始放回去。**"
+    en = "**Put them back, highest priority first.**"
+    zh = "**从优先级最高的开始放回去。**"
     if spared:
         en += f" The new Pod still fits with {listed(spared)}."
         zh += f"放回 {listed(spared, language='zh')} 仍然够用。"
@@ -71,7 +73,8 @@ def candidates(left: tuple[str, ...]) -> Words:
 
 def criterion(found: Round) -> Words:
     """Return the title for the result of one criterion."""
-    title, count = TITLES[found.criterion], len(found.left)
+    title = TITLES[found.criterion]
+    count = len(found.left)
     return Words(
         f"{title.en[0].upper()}{title.en[1:]}: {count} of {plural(len(found.costs), 'node')} left",
         f"{title.zh}：{len(found.costs)} 个节点中剩下 {count} 个",
@@ -116,7 +119,8 @@ def chosen(found: Preemption) -> Words:
 def after(found: Preemption) -> Words:
     """Return the caption for the later scheduling cycle."""
     assert found.candidate is not None, "the preemption has chosen a node"
-    name, node = found.pod.name, found.candidate.node
+    name = found.pod.name
+    node = found.candidate.node
     return Words(
         f"**When the victims are gone, {name} is tried again,** starting with {node}. A"
         " higher-priority Pod may still get there first.",

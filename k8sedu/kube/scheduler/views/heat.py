@@ -64,7 +64,13 @@ def heat_map(
         theme=theme,
         size=(8.4, 1.6 + 0.3 * len(names)),
     )
-    sheet = _Sheet(ax, explanation, NARROW * len(explanation.filters) + 0.2, language, theme)
+    sheet = _Sheet(
+        ax,
+        explanation,
+        start=NARROW * len(explanation.filters) + 0.2,
+        language=language,
+        theme=theme,
+    )
     with charts.style(theme):
         for row, name in enumerate(names):
             sheet.verdicts(row, name)
@@ -96,7 +102,8 @@ def _describe_node(explanation: Explanation, name: str, values: Values) -> Itera
 
 
 def _title(explanation: Explanation, which: Words) -> Words:
-    pod, node = explanation.pod.name, explanation.node
+    pod = explanation.pod.name
+    node = explanation.node
     if not node:
         return Words(f"{pod}: no node passes", f"{pod}：没有节点通过")
     return Words(f"{pod} → {node}: {which.en}", f"{pod} → {node}：{which.zh}")
@@ -118,7 +125,8 @@ class _Sheet(NamedTuple):
         verdicts = self.explanation.verdicts
         first = verdicts[name].plugin if name in verdicts else ""
         for place, (plugin, column) in enumerate(self.explanation.filters.items()):
-            x, status = NARROW * (place + 0.5), column.get(name)
+            x = NARROW * (place + 0.5)
+            status = column.get(name)
             if status is None:
                 continue
             if status.is_success:
@@ -148,7 +156,8 @@ class _Sheet(NamedTuple):
                 va="center",
                 fontsize=9.5,
             )
-        end, weight = self.start + len(self.explanation.weighted), "bold" if is_chosen else "normal"
+        end = self.start + len(self.explanation.weighted)
+        weight = "bold" if is_chosen else "normal"
         self.ax.text(
             end + 0.5,
             row,
@@ -251,10 +260,8 @@ def score_table(explanation: Explanation, values: Values = "weighted") -> pd.Dat
 
     Weighted scores also have a column `total`.
     """
-    numbers, order = (
-        getattr(explanation, values),
-        sorted(explanation.totals, key=lambda name: -explanation.totals[name]),
-    )
+    numbers = getattr(explanation, values)
+    order = sorted(explanation.totals, key=lambda name: -explanation.totals[name])
     columns = {plugin: [column[name] for name in order] for plugin, column in numbers.items()}
     if values == "weighted":
         columns["total"] = [explanation.totals[name] for name in order]

@@ -159,7 +159,8 @@ def rejected(
 ) -> Verdict:
     """Return the verdict on a rejected node. A shortage is given in numbers if the row shows it."""
     short = {resources[place]: place for place in short_of(row, request)}
-    taken, others = {}, []
+    taken = {}
+    others = []
     for message in messages:
         name = (values_of(reasons.INSUFFICIENT, message) or {}).get("resource", "")
         place = short.get(name, short.get(IN_RUNS.get(name, "")))

@@ -200,7 +200,15 @@ def _beginning(step: Step, boards: RunBoards) -> Moment:
     frame = frame_of(step)
     title = Words("The cluster at the start", "集群的初始状态")
     board = boards.board(frame, 0)._replace(footnotes=boards.list_footnotes(step))
-    return Moment(0, "begin", "", board, title, runs.census(frame, POD), step=step.index)
+    return Moment(
+        time_us=0,
+        kind="begin",
+        actor="",
+        board=board,
+        title=title,
+        caption=runs.census(frame, POD),
+        step=step.index,
+    )
 
 
 def _last_given(trace: Trace) -> int:
@@ -297,7 +305,8 @@ def _bound(step: Step, boards: RunBoards, created: dict[str, int]) -> Moment:
 
 def _between(step: Step, boards: RunBoards) -> Moment:
     """Return a step that is not part of a cycle. The Pods that it is about stand out."""
-    frame, detail = frame_of(step), step.detail
+    frame = frame_of(step)
+    detail = step.detail
     acting = [detail.get("pod", "")]
     if step.kind == "submit":
         mine = f"{detail.job}/"
@@ -313,7 +322,7 @@ def _between(step: Step, boards: RunBoards) -> Moment:
         step.actor,
         board,
         title,
-        sentence,
+        caption=sentence,
         step=step.index,
         role=_role_on_silent_node(step),
     )

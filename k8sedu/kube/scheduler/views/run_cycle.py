@@ -236,7 +236,15 @@ class RunCycle:
 
     def _moment(self, step: Step, kind: str, title: Words, why: Words) -> Moment:
         board = self.board._replace(clock_us=step.time_us)
-        return Moment(step.time_us, kind, self.key, board, title, why, step=step.index)
+        return Moment(
+            step.time_us,
+            kind,
+            actor=self.key,
+            board=board,
+            title=title,
+            caption=why,
+            step=step.index,
+        )
 
     def _judged(self, row: Row, step: Step, evidence: Evidence, barrier: str = "") -> Row:
         if row.name not in self.verdicts and not barrier:

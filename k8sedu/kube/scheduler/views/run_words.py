@@ -85,7 +85,8 @@ def _end(detail: Frozen, _: str) -> Words:
 
 
 def _pop(detail: Frozen, _: str) -> Words:
-    pod, number = short(detail.pod), detail.attempts
+    pod = short(detail.pod)
+    number = detail.attempts
     times_en, times_zh = (
         ("for the first time", "第一次")
         if number == 1
@@ -106,7 +107,8 @@ def _ordinal(number: int) -> str:
 
 
 def _assume(detail: Frozen, _: str) -> Words:
-    pod, score = short(detail.pod), detail.score
+    pod = short(detail.pod)
+    score = detail.score
     why = (
         Words("the only feasible node", "唯一可行的节点")
         if score is None
@@ -216,7 +218,8 @@ def _removed(detail: Frozen) -> Words:
 
 
 def _preempt(detail: Frozen, _: str) -> Words:
-    task, by = _name_pod(detail), detail.by.removesuffix("/0")
+    task = _name_pod(detail)
+    by = detail.by.removesuffix("/0")
     return Words(
         f"**{task} was evicted from {detail.machine}** to make room for"
         f" {by or 'a higher-priority Pod'}.",
@@ -225,7 +228,8 @@ def _preempt(detail: Frozen, _: str) -> Words:
 
 
 def _delete(detail: Frozen, _: str) -> Words:
-    task, machine = _name_pod(detail), detail.get("machine", "")
+    task = _name_pod(detail)
+    machine = detail.get("machine", "")
     if machine:
         return Words(
             f"**{task} is gone from {machine}:** a user deleted it.",

@@ -27,7 +27,8 @@ from k8sedu.stage.scenes.theme import Theme, colour
 ZONE = "topology.kubernetes.io/zone"
 MANY = 40
 """With more nodes than this, a zone is drawn as one block, since columns would be too thin."""
-BLOCK, SPACE = 3.0, 0.7
+BLOCK = 3.0
+SPACE = 0.7
 
 
 class Spread(NamedTuple):
@@ -59,7 +60,8 @@ def spread_of(
         namespace: the namespace of the Pods.
         topology_key: the label whose values are the domains.
     """
-    wanted, table = _selector(selector), cluster.table
+    wanted = _selector(selector)
+    table = cluster.table
     domains: dict[str, dict[str, tuple[str, ...]]] = {}
     outside = []
     for name in table.names:
@@ -114,7 +116,8 @@ def spread_chart(
     keys: dict[str, Any] = {"namespace": namespace, "topology_key": topology_key}
     spread = cluster if isinstance(cluster, Spread) else spread_of(cluster, selector, **keys)
     ax = charts.axes(ax, title=_title(spread, topology_key).in_(language), theme=theme)
-    picture, x = _Picture(ax, spread, language, theme), 0.0
+    picture = _Picture(ax, spread, language, theme)
+    x = 0.0
     with charts.style(theme):
         for number, domain in enumerate(spread.domains):
             x += picture.domain(x, domain, "blue" if number % 2 == 0 else "sky") + SPACE
@@ -125,7 +128,9 @@ def spread_chart(
 
 
 def _title(spread: Spread, key: str) -> Words:
-    pods, number, name = sum(spread.counts.values()), len(spread.domains), key.rpartition("/")[2]
+    pods = sum(spread.counts.values())
+    number = len(spread.domains)
+    name = key.rpartition("/")[2]
     subject = (
         Words(plural(number, "zone"), f"{number} 个区")
         if key == ZONE

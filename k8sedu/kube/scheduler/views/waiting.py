@@ -85,7 +85,7 @@ def spans(trace: Trace) -> list[Span]:
         span_list += [open_.pop(pod)._replace(end_us=step.time_us) for pod in changed]
         for pod, (state, attempts) in now.items():
             open_[pod] = open_.get(
-                pod, Span(pod, state, step.time_us, step.time_us, attempts)
+                pod, Span(pod, state, start_us=step.time_us, end_us=step.time_us, attempts=attempts)
             )._replace(attempts=attempts)
     span_list += [span._replace(end_us=trace.duration_us) for span in open_.values()]
     place = {pod: number for number, pod in enumerate(order)}

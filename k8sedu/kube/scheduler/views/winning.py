@@ -193,9 +193,11 @@ def why_not_nominated(found: Preemption, rival: str) -> Words:
 def harm_done(found: Preemption) -> Words:
     """Return the priority of the nominated node's top victim, and its start if that has decided."""
     top = max(map(priority_of, found.victims))
-    en, zh = f"priority {top}", f"优先级 {top}"
+    en = f"priority {top}"
+    zh = f"优先级 {top}"
     if len(found.victims) > 1:
-        en, zh = f"top {en}", f"最高{zh}"
+        en = f"top {en}"
+        zh = f"最高{zh}"
     starts = next((each for each in found.rounds if each.criterion == "latest_start"), None)
     if starts is None:
         return Words(en, zh)

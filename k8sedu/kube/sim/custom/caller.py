@@ -168,7 +168,9 @@ class Caller(Worker):
             call.fail(error, self.function)
 
     def _finish(self) -> None:
-        call, queue, now_ms = cast(Call, self.call), self.loop.queue, self.cluster.now_ms
+        call = cast(Call, self.call)
+        queue = self.loop.queue
+        now_ms = self.cluster.now_ms
         self.call = self._routine = None
         call.record()
         key = call.object.key
@@ -190,12 +192,14 @@ class Caller(Worker):
             StoppedError: the process has stopped in the meantime.
             ApiError: the API server refuses the request.
         """
-        call, waiting = self.call, self._routine
+        call = self.call
+        waiting = self._routine
         if not self.works or call is None or waiting is None:
             raise StoppedError
         call.record()
         self.connection.because = call.step
-        answer, refused = None, None
+        answer = None
+        refused = None
         try:
             answer = request()
         except ApiError as error:
@@ -233,7 +237,8 @@ class Caller(Worker):
     def stop(self) -> None:
         """Stop the process, even in the middle of a call."""
         super().stop()
-        waiting, self._routine = self._routine, None
+        waiting = self._routine
+        self._routine = None
         if waiting is not None and not self._is_inside:
             waiting.stop()
 
@@ -290,7 +295,8 @@ class Caller(Worker):
     def _compared(
         self, cls: type[ApiObject], is_wanted: Callable[[ApiObject], bool]
     ) -> Iterator[tuple[str, int]]:
-        cache, storage = self._cache(cls), self.connection.storage
+        cache = self._cache(cls)
+        storage = self.connection.storage
         stored = {item.key: item for item in storage.all(cls)}
         for key, item in stored.items():
             known = cache.get(key)
@@ -306,7 +312,8 @@ class Caller(Worker):
         """Remember that a version of an object is missing in the cache, until its notification
         arrives.
         """
-        name, step = named(found), self.cluster.recording.step_of(version)
+        name = named(found)
+        step = self.cluster.recording.step_of(version)
         self._lacking.setdefault(name, (step, self.cluster.now_us))
         return name, step
 
@@ -334,7 +341,8 @@ class Requests:
     """The requests of a custom controller. Its function waits for each response."""
 
     def __init__(self, caller: Caller, connection: Connection) -> None:
-        self._caller, self._connection = caller, connection
+        self._caller = caller
+        self._connection = connection
 
     def get(self, cls: type[ApiObject], name: str, namespace: str) -> Any:
         """Read an object."""

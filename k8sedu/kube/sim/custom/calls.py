@@ -29,7 +29,9 @@ class Call:
     """
 
     def __init__(self, journal: Journal, actor: str, found: ApiObject, because: int) -> None:
-        self.journal, self.actor, self.object = journal, actor, found
+        self.journal = journal
+        self.actor = actor
+        self.object = found
         self.step = because
         """The last step of this call, which the run records as the cause of the next write."""
         self.again_ms: int | None = None
@@ -61,11 +63,14 @@ class Call:
         """
         if self._is_recorded and not self._saw:
             return
-        saw, newer = tuple(self._saw), tuple(self._newer.items())
+        saw = tuple(self._saw)
+        newer = tuple(self._newer.items())
         self._note(
             "read" if self._is_recorded else "call", object=named(self.object), saw=saw, newer=newer
         )
-        self._saw, self._newer, self._is_recorded = [], {}, True
+        self._saw = []
+        self._newer = {}
+        self._is_recorded = True
 
     def _note(self, kind: str, **detail: Any) -> None:
         before = self.journal.steps_taken

@@ -19,7 +19,9 @@ class CustomController:
     """The process of one controller."""
 
     def __init__(self, cluster: CallerContext, controller: Controller, name: str) -> None:
-        self.cluster, self.controller, self.name = cluster, controller, name
+        self.cluster = cluster
+        self.controller = controller
+        self.name = name
         self.works = False
         self.caller: Caller | None = None
         self._listener: Listener
@@ -30,7 +32,8 @@ class CustomController:
         are defined.
         """
         self.works = True
-        definitions, rng = self.cluster.kind(DEFINITION), stream(self.cluster.seed, self.name)
+        definitions = self.cluster.kind(DEFINITION)
+        rng = stream(self.cluster.seed, self.name)
         self._listener = self.cluster.listen(self.name, self._begin, (definitions,), rng)
         self._begin()
 

@@ -59,7 +59,9 @@ class Simulated:
         sleep: Callable[[float], None],
         rng: Callable[[], random.Random],
     ) -> None:
-        self._now_us, self.sleep, self._new_rng = now_us, sleep, rng
+        self._now_us = now_us
+        self.sleep = sleep
+        self._new_rng = rng
 
     @cached_property
     def _rng(self) -> random.Random:
@@ -108,7 +110,8 @@ class SimulatedModule:
     """A module in which the clock and the random numbers are simulated."""
 
     def __init__(self, module: ModuleType, simulated: Simulated) -> None:
-        self._module, self._simulated = module, simulated
+        self._module = module
+        self._simulated = simulated
 
     def __getattr__(self, name: str) -> Any:
         """Return a simulated attribute, or else that of the real module."""

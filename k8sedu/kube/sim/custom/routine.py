@@ -143,7 +143,8 @@ class NestedRoutine:
     """
 
     def __init__(self, function: Callable[[], object], run: Run) -> None:
-        self._function, self._run = _quiet(function), run
+        self._function = _quiet(function)
+        self._run = run
         self._has_begun = self._waits = self._is_stopped = self._is_late = False
 
     def resume(self) -> bool:

@@ -86,7 +86,9 @@ class SmallCluster(BriefCluster):
     """A cluster that starts its controllers when they are needed."""
 
     CUSTOM_CLASSES: ClassVar[dict[str, type[ApiObject]]] = {}
-    PROGRAMS, PROXIES, KUBELETS = (ControllerManager,), NoProxies, SmallNodes
+    PROGRAMS = (ControllerManager,)
+    PROXIES = NoProxies
+    KUBELETS = SmallNodes
     RECORDING: ClassVar[Any] = SmallRecording
 
     def __init__(self, *given: Any, **options: Any) -> None:

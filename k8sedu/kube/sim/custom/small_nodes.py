@@ -153,7 +153,8 @@ def _status(
     """Return the status of a Pod that is running or has succeeded. The runs of a search need the
     same ones again and again.
     """
-    runs, host = phase == "Running", node_ip(NUMBERS[node])
+    runs = phase == "Running"
+    host = node_ip(NUMBERS[node])
     state: dict[str, Any] = (
         {"running": {"startedAt": moment}}
         if runs

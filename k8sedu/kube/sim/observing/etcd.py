@@ -67,7 +67,14 @@ class EtcdObserver(Observer):
 
     def _step(self, kind: str, member: str, detail: Mapping[str, Any]) -> Step:
         self._steps += 1
-        return Step(self._steps, self.cluster.now_us, kind, member, Frozen(detail), None)
+        return Step(
+            index=self._steps,
+            time_us=self.cluster.now_us,
+            kind=kind,
+            actor=member,
+            detail=Frozen(detail),
+            frame=None,
+        )
 
     def _apply(self, entry: Entry) -> Frozen:
         store = self._server.store

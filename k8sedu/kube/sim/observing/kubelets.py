@@ -215,7 +215,14 @@ class _Inspection:
         elif event.reason == "FailedPostStartHook":
             basis = self._find_basis(is_known=is_imitated(self.container.image))
         culprit = self._blame(event.field)
-        return Trouble("refusal", basis, culprit, event.message, event.container, event.missing)
+        return Trouble(
+            kind="refusal",
+            basis=basis,
+            culprit=culprit,
+            message=event.message,
+            container=event.container,
+            missing=event.missing,
+        )
 
     def _inspect_runs(self, records: list[ContainerRecord]) -> Iterator[Trouble]:
         """Yield the trouble of a container that has started. Its latest run comes first."""
@@ -277,7 +284,13 @@ class _Inspection:
             basis = self._find_basis(is_known=all(map(self._is_understood, pod.spec.containers)))
         else:  # only detailed nodes read a server's configuration
             basis = self._find_basis(is_known=is_known and not container.volume_mounts)
-        return Trouble("probe", basis, self._blame(event.field), event.message, container.name)
+        return Trouble(
+            kind="probe",
+            basis=basis,
+            culprit=self._blame(event.field),
+            message=event.message,
+            container=container.name,
+        )
 
     def _explain_exit(self, ended: ContainerRecord) -> Trouble:
         container = self.container
@@ -299,11 +312,11 @@ class _Inspection:
             basis = self._find_basis(is_known=is_known and not is_unsure)
         result = f"{ended.exit_code} ({ended.reason})"
         trouble = Trouble(
-            "exit" if ended.exit_code else "completion",
-            basis,
-            self._blame(path),
-            result,
-            container.name,
+            kind="exit" if ended.exit_code else "completion",
+            basis=basis,
+            culprit=self._blame(path),
+            message=result,
+            container=container.name,
         )
         return self._add_lookup(trouble) if script and ended.exit_code else trouble
 
@@ -343,7 +356,11 @@ class _Inspection:
         source, behavior = forecast_start(pod, container, scenario, self.cluster.settings)
         if source.failures < 0:
             yield Trouble(
-                "forecast", "imitation", self._blame("image"), source.message, container.name
+                kind="forecast",
+                basis="imitation",
+                culprit=self._blame("image"),
+                message=source.message,
+                container=container.name,
             )
         elif behavior.run(0).exit_code and behavior.prints:
             mistake = find_mistake(pod, container)

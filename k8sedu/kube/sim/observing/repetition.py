@@ -110,13 +110,22 @@ class ObjectObserver(KubeletObserver):
     def on_request(self, service: str, decision: Decision) -> None:
         """Note whether the Service works."""
         node = decision.client_node
-        request = Request(service, self.cluster.now_us, node, "", decision.failure, is_counted=True)
+        request = Request(
+            service,
+            time_us=self.cluster.now_us,
+            node=node,
+            endpoint="",
+            failure=decision.failure,
+            is_counted=True,
+        )
         self.requests[service, node] = request
 
     def take_snapshot(self) -> Snapshot:
         """Return the cluster as it is now."""
         objects = map(self.histories.list_objects, ("Service", "EndpointSlice", "Pod"))
-        step = Step(0, self.cluster.now_us, "end", "", Frozen(), None)
+        step = Step(
+            index=0, time_us=self.cluster.now_us, kind="end", actor="", detail=Frozen(), frame=None
+        )
         return Snapshot(step, read_state(self.cluster, *objects), 0)
 
     def find_writer(self, kind: str, namespace: str) -> str:

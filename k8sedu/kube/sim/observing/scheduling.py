@@ -46,12 +46,12 @@ class SchedulingObserver(Observer):
         old = attempts[-1].explanation if attempts else None
         is_same = old is not None and (old.node, old.message) == (new.node, new.message)
         attempt = ObservedAttempt(
-            self.cluster.now_us,
-            new,
-            {kind: dict(self._objects[kind]) for kind in KINDS},
-            decision.cycle.state.get(PREEMPTION),
-            tuple((each.queue, each.pod, each.priority) for each in loop.queue.entries()),
-            attempts.pop().repeats + 1 if is_same else 1,
+            time_us=self.cluster.now_us,
+            explanation=new,
+            objects={kind: dict(self._objects[kind]) for kind in KINDS},
+            preemption=decision.cycle.state.get(PREEMPTION),
+            waiting=tuple((each.queue, each.pod, each.priority) for each in loop.queue.entries()),
+            repeats=attempts.pop().repeats + 1 if is_same else 1,
         )
         attempts.append(attempt)
 

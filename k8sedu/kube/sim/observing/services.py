@@ -71,7 +71,14 @@ class ServiceObserver(Observer):
             self._answered.add(service)
         is_counted = service in self._answered
         self.requests.append(
-            Request(service, now_us, decision.client_node, endpoint, decision.failure, is_counted)
+            Request(
+                service,
+                time_us=now_us,
+                node=decision.client_node,
+                endpoint=endpoint,
+                failure=decision.failure,
+                is_counted=is_counted,
+            )
         )
         is_due = now_us - self.snapshots[-1].step.time_us > max(QUIET_US, now_us // 10)
         if is_due or (service, decision.failure) not in self._seen:
@@ -86,14 +93,23 @@ class ServiceObserver(Observer):
         now_us = self.cluster.now_us
         node = decision.client_node
         self.calls.append(
-            Request(service, now_us, node, endpoint, decision.failure, is_counted=True)
+            Request(
+                service,
+                time_us=now_us,
+                node=node,
+                endpoint=endpoint,
+                failure=decision.failure,
+                is_counted=True,
+            )
         )
 
     def copy_since(self, time_us: int) -> ServiceObserver:
         """Return a copy that begins with the state at a time, and counts only later requests."""
         first = bisect_left(self.snapshots, time_us, 1, key=lambda each: each.step.time_us)
         skipped = bisect_left(self.requests, time_us, key=lambda each: each.time_us)
-        opening = Step(0, time_us, "start", "", Frozen(), None)
+        opening = Step(
+            index=0, time_us=time_us, kind="start", actor="", detail=Frozen(), frame=None
+        )
         recent = copy(self)
         # Counting begins at a Service's first answer, so keep the answers just before this time.
         lead = bisect_left(self.requests, time_us - QUIET_US, key=lambda each: each.time_us)
@@ -107,7 +123,14 @@ class ServiceObserver(Observer):
 
     def take_snapshot(self, kind: str, actor: str, detail: Mapping[str, Any]) -> Snapshot:
         """Return the cluster as it is now."""
-        step = Step(len(self.snapshots), self.cluster.now_us, kind, actor, Frozen(detail), None)
+        step = Step(
+            index=len(self.snapshots),
+            time_us=self.cluster.now_us,
+            kind=kind,
+            actor=actor,
+            detail=Frozen(detail),
+            frame=None,
+        )
         state = read_state(self.cluster, *(known.values() for known in self.objects.values()))
         return Snapshot(step, state, len(self.requests))
 
@@ -159,5 +182,10 @@ def read_state(
                 ports[uid] = known
     by_key = {service.key: service for service in services}
     return ClusterState(
-        by_key, tuple(slices), tuple(pods), nodes, ports, find_waiting_pods(cluster)
+        services=by_key,
+        slices=tuple(slices),
+        pods=tuple(pods),
+        nodes=nodes,
+        ports=ports,
+        waiting=find_waiting_pods(cluster),
     )

@@ -46,7 +46,9 @@ class Listener:
     def __init__(
         self, stream: Stream, connection: socket.socket, translate: Callable[[bytes, str], bytes]
     ) -> None:
-        self.stream, self.connection, self._translate = stream, connection, translate
+        self.stream = stream
+        self.connection = connection
+        self._translate = translate
         self.ends_s = time.monotonic() + stream.timeout_s if stream.timeout_s else float("inf")
         self.left = b""
         """Data that the client has not accepted yet."""
@@ -73,7 +75,8 @@ class Listener:
         except BlockingIOError:
             return
         except Exception:  # any error: the other streams must continue
-            self.left, self.is_gone = b"", True
+            self.left = b""
+            self.is_gone = True
 
     def look(self) -> None:
         """Check whether the client has disconnected."""
@@ -92,7 +95,8 @@ class Broadcaster:
     """
 
     def __init__(self, served: EventSource, is_over: threading.Event) -> None:
-        self.served, self.is_over = served, is_over
+        self.served = served
+        self.is_over = is_over
         self._idle: dict[Listener, None] = {}
         """Streams without unsent data."""
         self._joined = 0
@@ -141,7 +145,8 @@ class Broadcaster:
         self.served.changed.notify_all()
 
     def _run(self) -> None:
-        known, looked_s = (0, 0), time.monotonic()
+        known = (0, 0)
+        looked_s = time.monotonic()
         while not self.is_over.is_set():
             with self.served.changed:
                 rest_s = (

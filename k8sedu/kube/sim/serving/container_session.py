@@ -97,7 +97,9 @@ class Session:
     """
 
     def __init__(self, served: PodAccess, place: Place, query: Mapping[str, Sequence[str]]) -> None:
-        self.served, self.place, self.query = served, place, query
+        self.served = served
+        self.place = place
+        self.query = query
         self.container, self.words = self._first("container"), list(query.get("command", ()))
         self.is_attached = place.subresource == "attach"
         self.owns_shell = False
@@ -107,7 +109,8 @@ class Session:
         self.spec = next(known, Container())
         if self.is_attached and is_prompt(self.spec):
             own = (*self.spec.command, *self.spec.args)
-            self.words, self.owns_shell = list(own) or ["sh"], True
+            self.words = list(own) or ["sh"]
+            self.owns_shell = True
         self._connections: dict[int, PodConnection] = {}
         self._terminal: Terminal | None = None
 
@@ -259,7 +262,9 @@ class AttachedOutput:
         *,
         is_keyboard: bool,
     ) -> None:
-        self.session, self.write, self.wait = session, write, wait
+        self.session = session
+        self.write = write
+        self.wait = wait
         self.is_keyboard = is_keyboard
         self._shown = 0
         """The number of characters that the client has received."""

@@ -58,7 +58,10 @@ class PodConnection:
     """
 
     def __init__(self, curl: Curl, pod: Pod, port: int, client: str) -> None:
-        self.curl, self.pod, self.port, self.client = curl, pod, port, client
+        self.curl = curl
+        self.pod = pod
+        self.port = port
+        self.client = client
         self._received = b""
         self.is_over = False
         """Whether the server closes the connection."""
@@ -97,7 +100,8 @@ class PodConnection:
 
     def _talk(self) -> bytes:
         """Send the data to the Pod as plain text, and return the response."""
-        text, self._received = self._received.decode(errors="replace"), b""
+        text = self._received.decode(errors="replace")
+        self._received = b""
         kubelet = self.curl.cluster.kubelets.on[self.pod.spec.node_name]
         answer = kubelet.converse(self.pod.metadata.uid, self.port, text, client=self.client)
         if answer == "" and text.strip():  # otherwise, the client would wait forever

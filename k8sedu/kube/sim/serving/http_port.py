@@ -71,7 +71,8 @@ class TooLargeError(ApiError):
 class UnauthorizedError(ApiError, PermissionError):
     """Raised if a request has no valid token."""
 
-    code, reason = 401, "Unauthorized"
+    code = 401
+    reason = "Unauthorized"
 
     def __init__(self) -> None:
         super().__init__(
@@ -162,7 +163,8 @@ class ClusterHandler(Handler):
             if name.lower() not in (PREFIX, "referer")  # Referer is an address with a token, too
         }
         request = Request.of(self.command, self.path, headers, body)
-        query, token = dict(request.query), ""
+        query = dict(request.query)
+        token = ""
         if not request.header("authorization") or self._is_token(query.get("token", "")):
             token = query.pop("token", "")
         first, _, rest = request.path.removeprefix("/").partition("/")
@@ -177,7 +179,8 @@ class ClusterHandler(Handler):
         """Return the user who sent a request, or None if it has no valid credentials. As in a real
         API server, a client certificate comes before any token.
         """
-        served, owner = self.server.served, self._owner
+        served = self.server.served
+        owner = self._owner
         if owner and (user := _user_in(owner)) is not None:
             return user
         sent = self.headers.get("Authorization", "").removeprefix("Bearer ") or in_address
@@ -331,7 +334,8 @@ class ClusterHandler(Handler):
 
     def _follow(self, stream: Stream) -> None:
         """Send events until the client disconnects or the timeout is reached."""
-        served, self.close_connection = self.server.served, True
+        served = self.server.served
+        self.close_connection = True
         self.begin_stream(kind=stream.content_type, headers=stream.headers)
         listener = Listener(stream, self.connection, served.told_line)
         try:

@@ -28,8 +28,10 @@ class Inbox(Generic[Message]):
 
     def __init__(self, messages: Iterator[Message], typed: Callable[[Message], bytes]) -> None:
         self._queue: SimpleQueue[Message | None] = SimpleQueue()
-        self._is_interrupted, self.is_closed = threading.Event(), False
-        self._messages, self._typed = messages, typed
+        self._is_interrupted = threading.Event()
+        self.is_closed = False
+        self._messages = messages
+        self._typed = typed
         threading.Thread(target=self._read, name="k8sedu-kube-inbox", daemon=True).start()
 
     def _read(self) -> None:

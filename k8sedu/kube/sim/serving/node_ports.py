@@ -42,7 +42,9 @@ class NodePorts:
     """
 
     def __init__(self, served: ServedCluster, host: str, tell: Callable[[str], None]) -> None:
-        self.served, self.host, self.tell = served, host, tell
+        self.served = served
+        self.host = host
+        self.tell = tell
         self._open: dict[int, socket.socket | None] = {}
         """Port → its socket, or None if the port cannot be opened."""
         threading.Thread(target=self._run, name="k8sedu-kube-node-ports", daemon=True).start()

@@ -45,7 +45,10 @@ class PodRequests:
         inward: Callable[[Request], Request],
         outward: Callable[[bytes], bytes],
     ) -> None:
-        self.api, self.now_ms, self.inward, self.outward = api, now_ms, inward, outward
+        self.api = api
+        self.now_ms = now_ms
+        self.inward = inward
+        self.outward = outward
 
     def token_of(self, namespace: str, name: str) -> str:
         """Return the current token in a projected volume, or an empty string if its account or its
@@ -54,7 +57,8 @@ class PodRequests:
         name, _, audience = name.partition("/")
         name, pod_name, lifetime = (*name.split(":"), "", "")[:3]
         seconds = int(lifetime) if lifetime.isdecimal() else HOUR_S
-        server, credentials = self.api.server, self.api.credentials
+        server = self.api.server
+        credentials = self.api.credentials
         try:
             account = server.get(ServiceAccount, name, namespace=namespace)
             owner = server.get(Pod, pod_name, namespace=namespace) if pod_name else account

@@ -32,7 +32,8 @@ CREDENTIALS = ("authorization", PREFIX)
 class UnreachableError(ApiError, ConnectionError):
     """Raised if the API server cannot reach a Pod or Service."""
 
-    code, reason = 503, "ServiceUnavailable"
+    code = 503
+    reason = "ServiceUnavailable"
 
 
 def proxied(request: Request, curl: Curl, check: Callable[[Request], None]) -> Answer | None:

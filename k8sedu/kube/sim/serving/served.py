@@ -177,7 +177,8 @@ class ServedCluster:
 
     def _start(self, address: tuple[str, int]) -> None:
         """Open the port and start the clock."""
-        self._start_s, self._address = self._real_start_s(), address
+        self._start_s = self._real_start_s()
+        self._address = address
         self._http: ClusterHttp | None = None
         self._door = threading.Thread()
         self._open()
@@ -245,7 +246,8 @@ class ServedCluster:
         responses. Before a response, `most_s` is shorter, and the clock's thread simulates the
         rest.
         """
-        now_us, until_s = self.now_us, time.monotonic() + most_s
+        now_us = self.now_us
+        until_s = time.monotonic() + most_s
         self.live.go_on_while(lambda: time.monotonic() < until_s, until_us=now_us)
         late_us = now_us - self.live.now_us
         if most_s == MOST_S:
@@ -264,7 +266,8 @@ class ServedCluster:
 
     def _tell(self) -> None:
         """Store the changes, and notify waiting threads."""
-        revision, self._told_s = self._revision(), time.monotonic()
+        revision = self._revision()
+        self._told_s = time.monotonic()
         if self._volumes is not None:
             self._volumes.save()
         if revision != self.version:

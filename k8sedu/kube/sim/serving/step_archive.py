@@ -59,7 +59,8 @@ class DiskList(Generic[ValueT]):
         """Remove all values from the list."""
         self._file.seek(0)
         self._file.truncate()
-        self._sizes, self._length = [], 0
+        self._sizes = []
+        self._length = 0
 
     def __iter__(self) -> Iterator[ValueT]:
         for pack in self.packs():

@@ -50,7 +50,8 @@ class Supervisor:
     """
 
     def __init__(self, cluster: Cluster, report: Callable[[str], None]) -> None:
-        self.cluster, self.report = cluster, report
+        self.cluster = cluster
+        self.report = report
         self._waits: dict[str, tuple[int, int]] = {}
         """Part → its last back-off, and the time of its last crash."""
         self._is_noting = False
@@ -127,7 +128,8 @@ class Supervisor:
 
     def _write_event(self, part: str, about: ApiObject | None, message: str) -> None:
         """Write an event about an object, a node, or the namespace of the control plane."""
-        connection, node = self.cluster.connect("k8sedu"), part.partition("/")[2]
+        connection = self.cluster.connect("k8sedu")
+        node = part.partition("/")[2]
         if about is None:
             kind, name = (Node, node) if node else (Namespace, "kube-system")
             about = connection.get(kind, name)

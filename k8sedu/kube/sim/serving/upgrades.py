@@ -81,8 +81,10 @@ class WebSocket:
             from wsproto import ConnectionType, WSConnection, events
         except ImportError:
             raise UpgradeError(MISSING) from None
-        self.connection, self._events = connection, events
-        self._sending, self._is_closed = threading.Lock(), False
+        self.connection = connection
+        self._events = events
+        self._sending = threading.Lock()
+        self._is_closed = False
         self._protocol = WSConnection(ConnectionType.SERVER)
         lines = [f"{name}: {value}" for name, value in headers.items()]
         self._protocol.receive_data("\r\n".join([f"GET {path} HTTP/1.1", *lines, "", ""]).encode())
@@ -187,7 +189,8 @@ class Streams:
     """Streams of SPDY, over a connection or inside a WebSocket."""
 
     def __init__(self, send: Callable[[bytes], None], incoming: Iterator[bytes]) -> None:
-        self.spdy, self._incoming = Spdy(), incoming
+        self.spdy = Spdy()
+        self._incoming = incoming
         self._send, self._sending = send, threading.Lock()
 
     def send(self, data: bytes) -> None:
@@ -217,7 +220,9 @@ def exec_by_spdy(streams: Streams, make: MakeTerminal, wanted: int) -> None:
     """Run a command after the client has opened all its streams. `wanted` is their number."""
     opened: dict[int, int] = {}
     """Channel → stream."""
-    typed, terminal, is_over = 0, None, False
+    typed = 0
+    terminal = None
+    is_over = False
 
     def write(channel: int, data: bytes) -> None:
         if channel in opened:

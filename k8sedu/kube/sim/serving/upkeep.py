@@ -42,7 +42,8 @@ class Upkeep:
     """
 
     def __init__(self, live: LiveCluster, store: PersistentStore | None) -> None:
-        self.live, self.store = live, store
+        self.live = live
+        self.store = store
         self.archive = StepArchive()
         self.lines = self.live.earlier_lines = DiskList[Fault]()
         self._done_us = 0
@@ -86,7 +87,8 @@ class Upkeep:
 
     def _expire_events(self) -> None:
         cluster = self.live.cluster
-        connection, now_ms = cluster.connect("kube-apiserver"), cluster.now_ms
+        connection = cluster.connect("kube-apiserver")
+        now_ms = cluster.now_ms
         events = sorted(connection.list(Event).items, key=_last_time)
         for number, event in enumerate(events):
             is_extra = number < len(events) - MOST_EVENTS

@@ -241,13 +241,13 @@ def said(trace: Trace, beat: Beat) -> Words:
 
 def _scaled(trace: Trace, beat: Beat) -> Words:
     """Return a single caption for a ReplicaSet that is scaled several times in one beat."""
-    before, after = (
-        before_and_after(trace, beat.step)[0],
-        before_and_after(trace, beat.steps[-1])[1],
-    )
+    before = before_and_after(trace, beat.step)[0]
+    after = before_and_after(trace, beat.steps[-1])[1]
     if before.replicas == after.replicas:
         return sentence(trace, beat.step)
-    name, old, new = label_object(object_of(beat.step)[1]), before.replicas, after.replicas
+    name = label_object(object_of(beat.step)[1])
+    old = before.replicas
+    new = after.replicas
     return does(
         sender_of(trace, beat.step),
         f"scales the ReplicaSet {name} {'up' if new > old else 'down'} from {old} to {new}.",

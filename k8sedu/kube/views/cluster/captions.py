@@ -77,7 +77,8 @@ def _placeholder(step: Step) -> Words:
 
 
 def _create_deployment(trace: Trace, step: Step) -> Words:
-    name, after = label_object(object_of(step)[1]), before_and_after(trace, step)[1]
+    name = label_object(object_of(step)[1])
+    after = before_and_after(trace, step)[1]
     wanted = after.get("replicas", 0)
     more = (
         Words(f" It asks for {pods(wanted)}.", f"期望 {wanted} 个 Pod。")
@@ -92,10 +93,12 @@ def _create_deployment(trace: Trace, step: Step) -> Words:
 
 
 def _update_deployment(trace: Trace, step: Step) -> Words:
-    name, (before, after) = label_object(object_of(step)[1]), before_and_after(trace, step)
+    name = label_object(object_of(step)[1])
+    (before, after) = before_and_after(trace, step)
     changes = []
     if before and before.images != after.images:
-        old, new = ", ".join(before.images), ", ".join(after.images)
+        old = ", ".join(before.images)
+        new = ", ".join(after.images)
         changes.append(Words(f"its image changes from {old} to {new}", f"镜像从 {old} 改为 {new}"))
     if before and before.replicas != after.replicas:
         changes.append(
@@ -112,10 +115,8 @@ def _update_deployment(trace: Trace, step: Step) -> Words:
         )
     if not changes:
         return any_write(trace, step)
-    en, zh = (
-        " and ".join(change.en for change in changes),
-        "，".join(change.zh for change in changes),
-    )
+    en = " and ".join(change.en for change in changes)
+    zh = "，".join(change.zh for change in changes)
     return does(
         step.actor, f"updates the Deployment {name}: {en}.", f"修改 Deployment {name}：{zh}。"
     )
@@ -144,7 +145,8 @@ ROLLED_OUT = {"Deployment": _is_rolled_out, "DaemonSet": is_everywhere}
 
 
 def _count_deployment(trace: Trace, step: Step) -> Words:
-    name, (before, after) = label_object(object_of(step)[1]), before_and_after(trace, step)
+    name = label_object(object_of(step)[1])
+    (before, after) = before_and_after(trace, step)
     if not after:
         return any_write(trace, step)
     images = ", ".join(after.images)
@@ -179,7 +181,8 @@ def _all_pods(count: int) -> str:
 
 
 def _create_set(trace: Trace, step: Step) -> Words:
-    name, after = label_object(object_of(step)[1]), before_and_after(trace, step)[1]
+    name = label_object(object_of(step)[1])
+    after = before_and_after(trace, step)[1]
     images = ", ".join(after.get("images", ()))
     wanted = after.get("replicas", 0)
     more = (
@@ -195,10 +198,12 @@ def _create_set(trace: Trace, step: Step) -> Words:
 
 
 def _scale_set(trace: Trace, step: Step) -> Words:
-    name, (before, after) = label_object(object_of(step)[1]), before_and_after(trace, step)
+    name = label_object(object_of(step)[1])
+    (before, after) = before_and_after(trace, step)
     if not before or before.replicas == after.replicas:
         return any_write(trace, step)
-    old, new = before.replicas, after.replicas
+    old = before.replicas
+    new = after.replicas
     return does(
         step.actor,
         f"scales the ReplicaSet {name} {'up' if new > old else 'down'} from {old} to {new}.",
@@ -207,7 +212,8 @@ def _scale_set(trace: Trace, step: Step) -> Words:
 
 
 def _count_set(trace: Trace, step: Step) -> Words:
-    name, after = label_object(object_of(step)[1]), before_and_after(trace, step)[1]
+    name = label_object(object_of(step)[1])
+    after = before_and_after(trace, step)[1]
     if not after:
         return any_write(trace, step)
     return _counts(step.actor, name, after.ready, after.replicas, POD_LOOKS["Ready"].words)
@@ -221,8 +227,10 @@ def _endpoints(trace: Trace, step: Step) -> Words:
     service = object_of(step)[1].rpartition("-")[0]
     old = pictured(frame_before(trace, step), "Service", service).get("endpoints", ())
     new = pictured(step.frame, "Service", service).get("endpoints", ())
-    added, removed = [pod for pod in new if pod not in old], [pod for pod in old if pod not in new]
-    name, changes = label_object(service), []
+    added = [pod for pod in new if pod not in old]
+    removed = [pod for pod in old if pod not in new]
+    name = label_object(service)
+    changes = []
     if added:
         changes.append(
             Words(f"adds {_listed(added)} to the endpoints", f"加入 {_listed(added, zh=True)}")
@@ -236,10 +244,8 @@ def _endpoints(trace: Trace, step: Step) -> Words:
         )
     if not changes and step.kind == "create":
         changes.append(Words("creates the list of endpoints", "创建端点列表"))
-    en, zh = (
-        " and ".join(change.en for change in changes) or "updates the endpoints",
-        "，".join(change.zh for change in changes) or "更新端点",
-    )
+    en = " and ".join(change.en for change in changes) or "updates the endpoints"
+    zh = "，".join(change.zh for change in changes) or "更新端点"
     return does(
         step.actor,
         f"{en} of the Service {name}: {pods(len(new))} can respond.",
@@ -262,7 +268,8 @@ def _register(_: Trace, step: Step) -> Words:
 
 
 def _node(trace: Trace, step: Step) -> Words:
-    name, (before, after) = object_of(step)[1], before_and_after(trace, step)
+    name = object_of(step)[1]
+    (before, after) = before_and_after(trace, step)
     if before and before.unschedulable != after.unschedulable:
         if after.unschedulable:
             return does(
@@ -376,7 +383,8 @@ def _command(_: Trace, step: Step) -> Words:
 
 
 def _answer(_: Trace, step: Step) -> Words:
-    lines, problem = step.detail.get("lines", ()), problem_of(step)
+    lines = step.detail.get("lines", ())
+    problem = problem_of(step)
     lines = lines or tuple(step.detail.get("problem", "").splitlines())
     if problem:
         return Words(
@@ -406,7 +414,8 @@ def _refused(_: Trace, step: Step) -> Words:
 
 
 def _elected(_: Trace, step: Step) -> Words:
-    name, term = step.actor, step.detail.term
+    name = step.actor
+    term = step.detail.term
     return Words(
         f"**{name} becomes the leader of etcd,** in term {term}. Objects can be written again.",
         f"**{name} 成为 etcd 的领导者（leader），** 任期 {term}。又可以写对象了。",
@@ -414,7 +423,8 @@ def _elected(_: Trace, step: Step) -> Words:
 
 
 def _unschedulable(_: Trace, step: Step) -> Words:
-    name, message = label_object(step.detail.pod), step.detail.message
+    name = label_object(step.detail.pod)
+    message = step.detail.message
     return Words(
         f"**The scheduler finds no node for {name}:** {message}",
         f"**调度器找不到能放 {name} 的节点：** {message}",
@@ -431,7 +441,8 @@ def _synced(_: Trace, step: Step) -> Words:
 
 def _answered(trace: Trace, step: Step) -> Words:
     service = step.detail.service
-    name, node = label_object(service), step.actor.partition("/")[2]
+    name = label_object(service)
+    node = step.actor.partition("/")[2]
     earlier = trace.where("answered", service=service)[0]
     if earlier.index == step.index:
         return Words(
@@ -452,7 +463,8 @@ def _answered(trace: Trace, step: Step) -> Words:
 
 
 def _lost(_: Trace, step: Step) -> Words:
-    name, node = label_object(step.detail.service), step.actor.partition("/")[2]
+    name = label_object(step.detail.service)
+    node = step.actor.partition("/")[2]
     if not (step.frame or Frozen()).get("nodes", {}).get(node, {}).get("is_reachable", True):
         why = Words(
             f"{node} is cut off, so its client can reach only the Pods on that node.",

@@ -22,7 +22,8 @@ from k8sedu.stage.scenes.text_metrics import fit, text_width, widest
 from k8sedu.stage.scenes.theme import HEALTH
 from k8sedu.trace import Frozen
 
-LEFT, RIGHT = 18.0, 284.0
+LEFT = 18.0
+RIGHT = 284.0
 COUNT = 170.0
 """The most room for the text to the right of an owner's name."""
 BOLD = 1.06
@@ -152,7 +153,8 @@ def _services(frame: Frozen, top: float, *, is_reset: bool) -> Iterator[Shape]:
     yield Line("card/line", LEFT, top - 6, RIGHT, top - 6)
     for row, (key, service) in enumerate(services[:MOST_SERVICES]):
         y = top + 10 + ROW * row
-        answered, lost = service.answered, service.lost
+        answered = service.answered
+        lost = service.lost
         words = Words(f"{answered} answered, {lost} lost", f"{answered} 个已响应，{lost} 个丢失")
         if is_reset and not answered + lost:
             words = Words("counting starts here", "从此刻开始计数")

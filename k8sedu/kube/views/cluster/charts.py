@@ -190,7 +190,8 @@ def write_key(ax: Axes, lines: list[tuple[str, str]], *, top: float = 1) -> None
 
 def _limits(ax: Axes, found: list[Count], part: Part, theme: Theme, language: str | None) -> None:
     """Draw the maximum number of Pods and the minimum number of available ones."""
-    times, ink = [*(count.time_us for count in found), part.end_us], colour("ink", theme)
+    times = [*(count.time_us for count in found), part.end_us]
+    ink = colour("ink", theme)
     for name, words in (("most", Words("at most", "最多")), ("least", Words("at least", "最少"))):
         values = [getattr(count, name) for count in found]
         ax.step(
@@ -217,7 +218,8 @@ def _losses(
     """Draw marks below the Pods that show when requests to the Services of a Deployment were lost,
     and how many.
     """
-    lost, red = 0, colour("vermillion", theme)
+    lost = 0
+    red = colour("vermillion", theme)
     for (before_us, before), (time_us, now) in pairwise(
         (step.time_us, _lost(step.frame, key)) for step in trace
     ):
@@ -275,7 +277,8 @@ def pod_timeline(
     A cross marks the loss of the Pod's node, and a red arrow marks the first request to the Pod
     that is lost. For arguments and errors, see `rollout_timeline`.
     """
-    all_spans, part = spans(trace), drawn_part(trace, start_s, end_s)
+    all_spans = spans(trace)
+    part = drawn_part(trace, start_s, end_s)
     keys = list(
         dict.fromkeys(
             span.key

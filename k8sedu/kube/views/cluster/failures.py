@@ -72,7 +72,8 @@ def _name_of(target: str) -> Words:
 def _stop(target: str, before: Frozen, after: Frozen) -> Words:
     if target in before.get("nodes", ()):
         return _lose_node(target, before.nodes[target])
-    name, part = _name_of(target), target.partition("/")[0]
+    name = _name_of(target)
+    part = target.partition("/")[0]
     own = OWN if part in own_controllers(after) else None
     more = own or PARTS.get(part) or _store(target, before, after)
     return Words(f"**{name.en} stops.** {more.en}", f"**{name.zh} 停止。** {more.zh}")
@@ -104,7 +105,8 @@ RETURNS = {
 
 
 def _start(target: str, _: Frozen, after: Frozen) -> Words:
-    name, members = _name_of(target), after.get("etcd", Frozen()).get("members", ())
+    name = _name_of(target)
+    members = after.get("etcd", Frozen()).get("members", ())
     if target.startswith("etcd") and len(members) == 1:
         return Words(
             f"**{target} is back.** All its data is still on disk.",
@@ -141,7 +143,8 @@ def _store(target: str, before: Frozen, after: Frozen) -> Words:
     """
     members = after.get("etcd", Frozen()).get("members", Frozen())
     if target in members:
-        left, size = sum(members.values()), len(members)
+        left = sum(members.values())
+        size = len(members)
         if 2 * left > size and before.get("etcd", Frozen()).get("leader") == target:
             return LEADER_LOST
         if 2 * left > size:
@@ -186,7 +189,8 @@ def violation(trace: Trace, step: Step) -> Words:
     """
     if "zh" in step.detail:  # a search has found the mistake of a controller
         return Words(step.detail.message, step.detail.zh)
-    promise, is_last = INVARIANTS[step.detail.invariant].says, step.index == len(trace) - 1
+    promise = INVARIANTS[step.detail.invariant].says
+    is_last = step.index == len(trace) - 1
     return Words(
         f"**An invariant is violated{', and the run ends' * is_last}:** {promise.en}",
         f"**违反了不变式{'，运行到此为止' * is_last}：** {promise.zh}",

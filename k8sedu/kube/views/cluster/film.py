@@ -114,7 +114,8 @@ def film_from(board: Storyboard, layout: Layout, first: int) -> Document:
     """Return the film of a storyboard from a beat on. Its frames are drawn when they are read."""
 
     def draw_all() -> Iterator[Frame]:
-        pods, step = PodBoxes(board.trace, layout), board.told[first].last
+        pods = PodBoxes(board.trace, layout)
+        step = board.told[first].last
         pods.skip_to(step, board.pods_written(step))
         return _frames(board, pods, first, 0)
 
@@ -129,7 +130,8 @@ def beat_at(board: Storyboard, time_s: float) -> int:
 
 def _document(board: Storyboard, first: int, frames: Sequence[Frame]) -> Document:
     """Return the film that has these frames for the beats from `first` on."""
-    told, times = board.told[first:], board.times[first:]
+    told = board.told[first:]
+    times = board.times[first:]
     chapters = tuple(number for number, beat in enumerate(told) if beat.kind in CHAPTERS)
     return Document(
         title=TITLE,
@@ -151,8 +153,11 @@ def shown_beats(trace: Trace, shows: Shows) -> tuple[Beat, ...]:
 
 def _frames(board: Storyboard, pods: PodBoxes, first: int, start_us: int) -> Iterator[Frame]:
     """Yield one frame for each beat from `first` on; requests are counted from `start_us`."""
-    trace, told, times = board.trace, board.told, board.times
-    layout, again = pods.layout, _repeats(told, first)
+    trace = board.trace
+    told = board.told
+    times = board.times
+    layout = pods.layout
+    again = _repeats(told, first)
     services = (trace.at(start_us).frame or Frozen()).services
     for number, beat in enumerate(told[first:], start=first):
         pods.follow(beat.last)
@@ -171,19 +176,28 @@ def _frames(board: Storyboard, pods: PodBoxes, first: int, start_us: int) -> Ite
         )
         kind = "scale" if beat.kind.startswith("scale ") else beat.kind
         kind = "again" if number in again else kind
-        yield Frame(times[number], kind, beat.step.actor, draw(view, coming), beat.last + 1)
+        yield Frame(
+            time_us=times[number],
+            kind=kind,
+            actor=beat.step.actor,
+            scene=draw(view, coming),
+            reached=beat.last + 1,
+        )
 
 
 def _repeats(told: tuple[Beat, ...], first: int) -> frozenset[int]:
     """Return the beats at which a rollout begins to repeat itself, because a ReplicaSet is scaled
     again after the first new Pod has become ready. Those before `first` may be missing.
     """
-    repeats, scaled, is_ready = set[int](), set[str](), False
+    repeats = set[int]()
+    scaled = set[str]()
+    is_ready = False
     while first and told[first].kind not in NEW_ROLLOUT:
         first -= 1
     for number, beat in enumerate(told[first:], start=first):
         if beat.kind in NEW_ROLLOUT:
-            scaled, is_ready = set(), False
+            scaled = set()
+            is_ready = False
         is_ready |= beat.kind.startswith("Pod ready")
         if is_ready and beat.kind.startswith("scale ") and beat.kind in scaled:
             repeats.add(number)

@@ -25,10 +25,12 @@ LETTERS = 13.0
 GAP = 8.0
 MOST_NODES = 6
 WAITING_WIDTH = 86.0
-PARTS_TOP, NODE_TOP = 131.0, 142.0
+PARTS_TOP = 131.0
+NODE_TOP = 142.0
 PLANE_HEIGHT = 36.0
 """The height of the control plane while it is closed."""
-SLOT_WIDTH, SLOT_HEIGHTS = 84.0, (22.0, 44.0)
+SLOT_WIDTH = 84.0
+SLOT_HEIGHTS = (22.0, 44.0)
 FEWEST_ROWS, MOST_ROWS = 2, 9
 """The minimum and maximum number of rows of Pods on a node. Two rows of full height always fit.
 Pods that do not fit into nine rows are only counted.
@@ -102,7 +104,8 @@ class Layout(NamedTuple):
 
     def proxy(self, place: int) -> Box:
         """Return the box of a node's kube-proxy, next to its kubelet."""
-        ground, left = self.node(place), self.kubelet(place)
+        ground = self.node(place)
+        left = self.kubelet(place)
         return Box(left.x + left.w + 5, PARTS_TOP, min(ground.w - left.w - 19, 98), 22)
 
     def slot(self, place: int, number: int) -> Box:
@@ -198,7 +201,7 @@ def layout_of(trace: Trace) -> Layout:
     nodes, hidden = _shown(
         trace, list(dict.fromkeys(name for frame in frames for name in frame.nodes))
     )
-    empty = Layout(nodes, hidden, 1, 1, Frozen(), 1, 0)
+    empty = Layout(nodes, hidden, rows=1, columns=1, colours=Frozen(), owners=1, services=0)
     columns = max(1, int((empty.node(0).w - 12) // SLOT_WIDTH))
     used = max(
         (
@@ -221,9 +224,9 @@ def layout_of(trace: Trace) -> Layout:
     return Layout(
         nodes,
         hidden,
-        min(max(-(-used // columns), FEWEST_ROWS), MOST_ROWS),
-        columns,
-        Frozen(colours),
+        rows=min(max(-(-used // columns), FEWEST_ROWS), MOST_ROWS),
+        columns=columns,
+        colours=Frozen(colours),
         owners=min(max(map(len, owners), default=1) or 1, MOST_OWNERS),
         services=min(services, MOST_SERVICES),
         own=own_controllers(frames[-1]),

@@ -62,7 +62,10 @@ from k8sedu.stage.scenes.shapes import Circle, Group, Icon, Label, Line, Rect, S
 from k8sedu.stage.scenes.text_metrics import fit, text_width, widest
 from k8sedu.trace import Frozen, Trace
 
-LEFT, RIGHT, GAP, BOTTOM = 40.0, 1240.0, 20.0, 552.0
+LEFT = 40.0
+RIGHT = 1240.0
+GAP = 20.0
+BOTTOM = 552.0
 BAR = Box(LEFT, 126, RIGHT - LEFT, 60)
 CLIENTS = (210.0, 540.0, 870.0)
 NOWHERE = ""
@@ -118,7 +121,8 @@ class Hall(NamedTuple):
         """Return the box of a place on a node. All places are in one row if the boxes are wide
         enough, otherwise in two rows.
         """
-        node, gap = self.node(name), 6.0 if self.owners else 12.0
+        node = self.node(name)
+        gap = 6.0 if self.owners else 12.0
         rows = 1 if (node.w - gap) / room >= 100 and not self.owners else 2
         columns = -(-room // rows)
         w = min(180.0, (node.w - gap) / columns - gap)
@@ -197,11 +201,13 @@ def _hall(trace: Trace, names: Names, frames: Sequence[Frozen]) -> Hall:
         layout,
         names,
         (*layout.nodes, NOWHERE) if is_waiting else layout.nodes,
-        tuple(services),
-        seats,
-        room,
-        _owners(frames) if room > MOST_ON_A_NODE else (),
-        any(step.actor in parts or step.actor.startswith("etcd") for step in trace.where("fault")),
+        services=tuple(services),
+        seats=seats,
+        room=room,
+        owners=_owners(frames) if room > MOST_ON_A_NODE else (),
+        has_plane=any(
+            step.actor in parts or step.actor.startswith("etcd") for step in trace.where("fault")
+        ),
     )
 
 
@@ -265,11 +271,13 @@ def _bar(hall: Hall, service: str) -> Box:
 
 def _services(hall: Hall, frame: Frozen) -> Iterator[Shape]:
     for key in hall.services:
-        box, service = _bar(hall, key), frame.get("services", Frozen()).get(key)
+        box = _bar(hall, key)
+        service = frame.get("services", Frozen()).get(key)
         name = key.rpartition("/")[2]
         lost = service.lost if service is not None else 0
         yield Rect(f"service/{key}", *box, r=14, fill="paper", stroke="ink", width=3, layer=2)
-        label, size = f"service/{key}/name", 32
+        label = f"service/{key}/name"
+        size = 32
         if len(hall.services) == 1:
             yield Label(
                 label, box.middle, box.level, f"Service {name}", size=size, weight=700, layer=3
@@ -304,14 +312,13 @@ def _plane(frame: Frozen) -> Iterator[Shape]:
 
 def _own(names: Sequence[str], frame: Frozen, told: News | None) -> Iterator[Shape]:
     """Draw each custom controller, with what its function sees when it is called."""
-    steps, boxes = () if told is None else told.moment.steps, by_box(names)
+    steps = () if told is None else told.moment.steps
+    boxes = by_box(names)
     width = min(420, (940 - LEFT + GAP) / len(boxes) - GAP)
     for place, (part, shown) in enumerate(boxes.items()):
         call = next((step for step in steps if step.kind == "call" and step.actor in shown), None)
-        name, box = (
-            call.actor if call else shown[0],
-            Box(LEFT + (width + GAP) * place, 4, width, 84),
-        )
+        name = call.actor if call else shown[0]
+        box = Box(LEFT + (width + GAP) * place, 4, width, 84)
         works = name in frame.components and frame.components[name].works
         words = view_of(call) if works else STOPPED
         if call is not None:
@@ -332,7 +339,8 @@ def _program(
 
 
 def _node(hall: Hall, name: str, frame: Frozen, *, is_acting: bool) -> Iterator[Shape]:
-    box, node = hall.node(name), frame.get("nodes", Frozen()).get(name)
+    box = hall.node(name)
+    node = frame.get("nodes", Frozen()).get(name)
     if node is None and name:
         return
     state = node_state(node) if node is not None else "Ready"
@@ -367,7 +375,8 @@ def _node(hall: Hall, name: str, frame: Frozen, *, is_acting: bool) -> Iterator[
 
 
 def _pods(hall: Hall, frame: Frozen, subject: Sequence[str]) -> Iterator[Shape]:
-    pods, groups = frame.get("pods", Frozen()), dict[Box, list[str]]()
+    pods = frame.get("pods", Frozen())
+    groups = dict[Box, list[str]]()
     for key, pod in pods.items():
         if pod.node in hall.nodes and (not hall.owners or pod.owner in hall.owners):
             groups.setdefault(hall.seat(key, frame), []).append(key)
@@ -383,9 +392,11 @@ def _pod(hall: Hall, frame: Frozen, key: str, box: Box, *, count: int) -> Group:
     starts or stops.
     """
     pod = frame.pods[key]
-    state, own = pod_state(pod, frame.nodes.get(pod.node)), f"pod/{key}"
+    state = pod_state(pod, frame.nodes.get(pod.node))
+    own = f"pod/{key}"
     role = "grey" if state in GONE else POD_LOOKS[state].choose_color(hall.layout.colour(pod))
-    is_ready, name = state == "Ready", hall.names.pod(pod)
+    is_ready = state == "Ready"
+    name = hall.names.pod(pod)
     chosen = key.rpartition("/")[
         2
     ]  # a custom controller may choose names, and its lesson uses them
@@ -456,13 +467,15 @@ class Way(NamedTuple):
 
 def _ways(hall: Hall, frame: Frozen) -> Iterator[Way]:
     """Yield one path to each box whose Pods receive requests from a Service."""
-    pods, seen = frame.get("pods", Frozen()), set[tuple[str, Box]]()
+    pods = frame.get("pods", Frozen())
+    seen = set[tuple[str, Box]]()
     for service in hall.services:
         found = frame.get("services", Frozen()).get(service)
         for key in found.endpoints if found is not None else ():
             if key not in pods or pods[key].node not in hall.nodes:
                 continue
-            box, bar = hall.seat(key, frame), _bar(hall, service)
+            box = hall.seat(key, frame)
+            bar = _bar(hall, service)
             if (service, box) in seen:
                 continue
             seen.add((service, box))
@@ -483,7 +496,8 @@ def _requests(hall: Hall, frame: Frozen, told: News | None, number: int) -> Iter
         yield Line(f"way/{key}", x1, y1, x2, y2, stroke="muted", width=2)
         is_lost = is_dead and is_losing
         share = 0.7 if is_lost else (0.4, 0.62, 0.28)[place % 3]
-        x, y = round(x1 + (x2 - x1) * share, 1), round(y1 + (y2 - y1) * share, 1)
+        x = round(x1 + (x2 - x1) * share, 1)
+        y = round(y1 + (y2 - y1) * share, 1)
         name = f"request/{number}/{key}"
         yield _lost(name, x, y) if is_lost else _dot(name, x, y)
     for service in _unanswered(hall, frame):

@@ -206,8 +206,6 @@ def any_write(_: Trace, step: Step) -> Words:
     """Return a general caption for any write, with its actor, verb and object."""
     kind, key = object_of(step)
     is_gone = step.detail.get("gone") and step.kind != "delete"
-    verb, name = (
-        VERBS.get("remove" if is_gone else step.kind, Words(f"{step.kind}s", step.kind)),
-        label_object(key),
-    )
+    verb = VERBS.get("remove" if is_gone else step.kind, Words(f"{step.kind}s", step.kind))
+    name = label_object(key)
     return does(step.actor, f"{verb.en} the {kind} {name}.", f"{verb.zh} {kind} {name}。")

@@ -117,7 +117,8 @@ def _repeats(trace: Trace, step: Step) -> int:
     """Return how many earlier writes of the same controller led to this one, because each write
     notified the controller itself.
     """
-    count, last = 0, step
+    count = 0
+    last = step
     while count <= LOOP and (cause := last.detail.get("because", -1)) >= 0:
         last = trace[cause]
         if last.actor != step.actor:
@@ -191,7 +192,9 @@ def called(trace: Trace, step: Step) -> Words:
     cache.
     """
     kind, key = object_of(step)
-    name, saw, lacks = label_object(key), _saw(step), _lacks(trace, step)
+    name = label_object(key)
+    saw = _saw(step)
+    lacks = _lacks(trace, step)
     if step.kind == "read" and own_news(trace, trace[step.detail.because]):
         start = does(step.actor, "reads its cache again.", "再次读取缓存。")
     else:
@@ -206,7 +209,8 @@ def in_short(trace: Trace, step: Step) -> Words:
     """Describe a call in one sentence for a list of causes: what the function saw, and which
     changes were missing in its cache.
     """
-    seen, lacks = _reads(step) or Words("its object", "这个对象"), _changes(trace, step)
+    seen = _reads(step) or Words("its object", "这个对象")
+    lacks = _changes(trace, step)
     return Words(
         "; ".join((f"It saw {seen.en}", *(words.en for words in lacks))).replace(
             "arrives", "arrived"
@@ -283,13 +287,15 @@ def _changed(trace: Trace, step: Step, kind: str, steps: list[Step]) -> Words:
     notification arrived.
     """
     names = [label_object(object_of(since)[1]) for since in steps]
-    one, many = len(names) == 1, len(names) > SHOWN
+    one = len(names) == 1
+    many = len(names) > SHOWN
     en, zh = (
         (f"{len(names)} objects", f"{len(names)} 个对象")
         if many
         else (" and ".join(names), "、".join(names))
     )
-    earlier, verb = _duration(step.time_us - steps[0].time_us), CHANGES[kind]
+    earlier = _duration(step.time_us - steps[0].time_us)
+    verb = CHANGES[kind]
     verb_en = verb.en.replace("was", "was" if one else "were")
     words = Words(f"{en} {verb_en} {earlier.en} earlier", f"{zh} 在 {earlier.zh}前已{verb.zh}")
     arrival = next(iter(trace.where("notified", because=steps[0].index)), None)
@@ -304,7 +310,9 @@ def _changed(trace: Trace, step: Step, kind: str, steps: list[Step]) -> Words:
 
 def failed(_: Trace, step: Step) -> Words:
     """Describe an error of the function, with its line."""
-    error, line, code = step.detail.error, step.detail.line, step.detail.code
+    error = step.detail.error
+    line = step.detail.line
+    code = step.detail.code
     code = code if len(code) <= LONGEST_CODE else f"{code[:LONGEST_CODE]}…"
     error, code = (text.replace("**", "*\u2060*") for text in (error, code))  # this is not bold
     place = Words(f" in line {line}", f"在第 {line} 行") if line else Words("", "")
@@ -318,7 +326,8 @@ def failed(_: Trace, step: Step) -> Words:
 def notified(trace: Trace, step: Step) -> Words:
     """Describe a notification that arrived too late for an earlier call."""
     kind, key = object_of(step)
-    name, since = label_object(key), trace[max(step.detail.because, 0)]
+    name = label_object(key)
+    since = trace[max(step.detail.because, 0)]
     late = _duration(step.time_us - since.time_us)
     return does(
         step.actor,

@@ -57,8 +57,10 @@ def _plane(layout: Layout) -> Iterator[Panel]:
 
 def _node(layout: Layout, place: int, count: int) -> Iterator[Panel]:
     """Yield the panels of a node: its kubelet and kube-proxy, its name, its Pods and its box."""
-    old, width = layout.node(place), (NARROW - GAP * (count - 1)) / count
-    x, top = (width + GAP) * place, layout.slots_top
+    old = layout.node(place)
+    width = (NARROW - GAP * (count - 1)) / count
+    x = (width + GAP) * place
+    top = layout.slots_top
     columns = max(1, min(layout.columns, int((width - 12) // SLOT_WIDTH)))
     pitch = layout.slot(place, layout.columns).y - top
     ground = Box(x, old.y, width, top - old.y + -(-layout.room // columns) * pitch + 4)
@@ -68,7 +70,8 @@ def _node(layout: Layout, place: int, count: int) -> Iterator[Panel]:
         return
     if layout.is_open:
         yield from _parts(layout, place, ground)
-    name, row = f"node/{layout.nodes[place]}/", Box(old.x, top - 24, old.w, 23)
+    name = f"node/{layout.nodes[place]}/"
+    row = Box(old.x, top - 24, old.w, 23)
     if width < 130:
         yield left_out(f"{name}state")  # the icon shows the state, too
     yield Panel(row._replace(w=70), Box(x - 3, row.y, min(65, width - 12), row.h), (name,))
@@ -80,7 +83,8 @@ def _node(layout: Layout, place: int, count: int) -> Iterator[Panel]:
     )
     for number in range(layout.room):
         line, column = divmod(number, columns)
-        slot, each = layout.slot(place, number), (width - 6) / columns
+        slot = layout.slot(place, number)
+        each = (width - 6) / columns
         target = Box(x + 5 + each * column, top + pitch * line, each - 4, slot.h)
         yield Panel(slot, target, ("pod/", "asked/", name))
     yield Panel(old, ground)
@@ -88,7 +92,8 @@ def _node(layout: Layout, place: int, count: int) -> Iterator[Panel]:
 
 def _parts(layout: Layout, place: int, ground: Box) -> Iterator[Panel]:
     """Yield a node's kubelet and kube-proxy, each with its line to the API server."""
-    kubelet, proxy = layout.kubelet(place), layout.proxy(place)
+    kubelet = layout.kubelet(place)
+    proxy = layout.proxy(place)
     room = min(ground.w - 8, kubelet.w + proxy.w)
     first = min(max(room * kubelet.w / (kubelet.w + proxy.w), 50), room - 14)
     top = API.y + API.h - 13  # messages begin inside the API server

@@ -18,10 +18,8 @@ from k8sedu.trace import Frozen, Step, Trace
 
 
 def _create_pod(_: Trace, step: Step) -> Words:
-    name, node = (
-        label_object(object_of(step)[1]),
-        pictured(step.frame, *object_of(step)).get("only_for", ""),
-    )
+    name = label_object(object_of(step)[1])
+    node = pictured(step.frame, *object_of(step)).get("only_for", "")
     if node:
         return does(
             step.actor,
@@ -37,7 +35,8 @@ def _create_pod(_: Trace, step: Step) -> Words:
 
 def _update_pod(trace: Trace, step: Step) -> Words:
     """Describe how a controller adopts or releases a Pod."""
-    name, (before, after) = label_object(object_of(step)[1]), before_and_after(trace, step)
+    name = label_object(object_of(step)[1])
+    (before, after) = before_and_after(trace, step)
     if step.actor == "job-controller":
         return does(
             step.actor,
@@ -60,10 +59,8 @@ def _update_pod(trace: Trace, step: Step) -> Words:
 
 
 def _bind(_: Trace, step: Step) -> Words:
-    name, node = (
-        label_object(object_of(step)[1]),
-        pictured(step.frame, *object_of(step)).get("node", ""),
-    )
+    name = label_object(object_of(step)[1])
+    node = pictured(step.frame, *object_of(step)).get("node", "")
     return does(
         step.actor,
         f"assigns the Pod {name} to {node or 'a node'}.",
@@ -97,7 +94,8 @@ PHASES = {
 
 
 def _report_pod(trace: Trace, step: Step) -> Words:
-    name, (before, after) = label_object(object_of(step)[1]), before_and_after(trace, step)
+    name = label_object(object_of(step)[1])
+    (before, after) = before_and_after(trace, step)
     if not after:
         return any_write(trace, step)
     if not step.actor.startswith("kubelet"):
@@ -177,7 +175,8 @@ def _mark_pod(name: str, before: Frozen, after: Frozen, step: Step) -> Words:
 
 
 def _delete_pod(_: Trace, step: Step) -> Words:
-    name, is_kubelet = label_object(object_of(step)[1]), step.actor.startswith("kubelet")
+    name = label_object(object_of(step)[1])
+    is_kubelet = step.actor.startswith("kubelet")
     if step.detail.get("gone"):
         en = (
             f"has stopped the containers of {name}. The Pod is gone."
@@ -197,7 +196,8 @@ def _delete_pod(_: Trace, step: Step) -> Words:
 
 
 def _evict(trace: Trace, step: Step) -> Words:
-    name, node = label_object(object_of(step)[1]), before_and_after(trace, step)[0].get("node", "")
+    name = label_object(object_of(step)[1])
+    node = before_and_after(trace, step)[0].get("node", "")
     return does(
         step.actor,
         f"evicts the Pod {name}{f' from {node}' * bool(node)}.",

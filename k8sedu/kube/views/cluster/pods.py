@@ -50,7 +50,9 @@ class PodBoxes:
     """
 
     def __init__(self, trace: Trace, layout: Layout, *, unknown: int = 0) -> None:
-        self.trace, self.layout, self.unknown = trace, layout, unknown
+        self.trace = trace
+        self.layout = layout
+        self.unknown = unknown
         self._written: dict[str, int] = {}
         """Pod → the last step that wrote it."""
         self._next = 0
@@ -74,7 +76,8 @@ class PodBoxes:
     def draw(self, key: str, pod: Frozen, node: Frozen | None, place: Box) -> Shape:
         """Return the box of a Pod at its place."""
         card = self._cards.get(key, key, pod.images, self._written.get(key, self.unknown))
-        state, colour = pod_state(pod, node), self.layout.colour(pod)
+        state = pod_state(pod, node)
+        colour = self.layout.colour(pod)
         return self._boxes.get(key, key, self._labels[key], state, colour, place, card)
 
     def _card(self, key: str, images: tuple[str, ...], last: int) -> tuple[Detail, ...]:
@@ -139,7 +142,8 @@ def pod_details(
     """Return the card of a Pod: its full name, its images, and the reason for its state. `known` is
     as in `reasons`.
     """
-    name, image = key.rpartition("/")[2], ", ".join(images)
+    name = key.rpartition("/")[2]
+    image = ", ".join(images)
     has_room = text_width(name + image, LETTERS) < ONE_LINE
     return ((name, image) if has_room else ("", f"{name}, {image}"), *reasons(trace, last, known))
 

@@ -217,7 +217,8 @@ def _messages(view: View, following: Beat, start_us: int, end_us: int) -> Iterat
             continue
         near, far = ends_of(box)
         inside = 12 if far > near else -12
-        near, far = near - inside, far + inside
+        near = near - inside
+        far = far + inside
         if name != "kubectl":
             until = end_us if step.kind in INWARD else middle
             down = Ramp(start_us, until, far, near)
@@ -255,7 +256,8 @@ def _traffic(view: View, following: Beat, start_us: int, end_us: int) -> Iterato
 
 def _grounds(view: View) -> Iterator[Shape]:
     for place, node in enumerate(view.layout.nodes):
-        box, node_frame = view.layout.node(place), view.frame.nodes.get(node)
+        box = view.layout.node(place)
+        node_frame = view.frame.nodes.get(node)
         is_off = node_frame is None or not (node_frame.has_power and node_frame.is_reachable)
         is_hit = view.beat.kind == "fault" and view.beat.step.actor == node
         yield Rect(
@@ -277,7 +279,8 @@ def _part(view: View, name: str, box: Box, words: Words, *, works: bool = True) 
     is_off = node is not None and not node.has_power
     is_acting = works and any(part_of(step) == name for step in view.beat.steps)
     stroke, width = ("ink", 2.5) if is_acting else ("muted" if works else "grey", 1.5)
-    own, ink = f"part/{name}", "ink" if works else "muted"
+    own = f"part/{name}"
+    ink = "ink" if works else "muted"
     rect = Rect(
         own,
         *box,
@@ -323,11 +326,10 @@ def _note(view: View, name: str, words: Words, *, is_strong: bool = False) -> La
 
 
 def _control_plane(view: View) -> Iterator[Shape]:
-    frame, parts = view.frame, view.layout.parts
-    scheduler, manager = (
-        frame.components["kube-scheduler"],
-        frame.components["kube-controller-manager"],
-    )
+    frame = view.frame
+    parts = view.layout.parts
+    scheduler = frame.components["kube-scheduler"]
+    manager = frame.components["kube-controller-manager"]
     step = view.beat.step
     client = sender_of(view.trace, step) if step.actor == "kubectl" else "kubectl"
     yield from _part(view, "kubectl", parts["kubectl"], Words(client, client))
@@ -375,7 +377,8 @@ def _own(view: View, part: str, names: Sequence[str]) -> Iterator[Shape]:
     """Draw the box of a custom controller, with what its function saw in its last call if there is
     room. A box for several controllers shows the one that was called last.
     """
-    box, components = view.layout.parts[part], view.frame.components
+    box = view.layout.parts[part]
+    components = view.frame.components
     works = all(name in components and components[name].works for name in names)
     step = last_call(view.trace, view.beat.last, names)
     name, is_narrow = names[0] if step is None else step.actor, len(view.layout.own) > 1
@@ -391,7 +394,8 @@ def _members(etcd: Frozen, box: Box) -> Iterator[Shape]:
     """Draw the members of etcd and mark the leader."""
     gap = min(22.0, (box.w - 26) / max(1, len(etcd.members) - 1))
     for place, (name, works) in enumerate(etcd.members.items()):
-        x, leads = box.x + 18 + gap * place, name == etcd.leader
+        x = box.x + 18 + gap * place
+        leads = name == etcd.leader
         yield Circle(
             f"etcd/{name}",
             x,
@@ -423,7 +427,8 @@ def _servers(view: View) -> Iterator[Shape]:
         for name, component in view.frame.components.items()
         if name.startswith("kube-apiserver")
     }
-    box, is_up = view.layout.parts["api"], any(servers.values())
+    box = view.layout.parts["api"]
+    is_up = any(servers.values())
     stroke = "muted" if is_up else "grey"
     yield Rect(
         "part/api",
@@ -529,7 +534,8 @@ def _hidden(view: View) -> Iterator[Shape]:
 
 def _pods(view: View) -> Iterator[Shape]:
     """Draw each Pod in its slot. Pods without a node are next to the API server."""
-    frame, layout = view.frame, view.layout
+    frame = view.frame
+    layout = view.layout
     for place, name in enumerate(layout.nodes):
         slots = frame.nodes[name].slots if name in frame.nodes else ()
         used = [(number, key) for number, key in enumerate(slots) if key in frame.pods]
@@ -568,7 +574,8 @@ def _requests(view: View) -> Iterator[Shape]:
     step = view.beat.step
     box = pod_place(view, step.detail.endpoint) if step.kind in {"answered", "lost"} else None
     if box is not None:
-        x, y = box.x + box.w - 4, box.y + box.h - 4
+        x = box.x + box.w - 4
+        y = box.y + box.h - 4
         yield message(f"asked/{step.index}", x, y, step.kind, r=9, layer=8)
 
 

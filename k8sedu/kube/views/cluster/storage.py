@@ -29,7 +29,8 @@ def is_silent(kind: str, verb: str) -> bool:
 
 def create_stateful_set(trace: Trace, step: Step) -> Words:
     """Describe the creation of a StatefulSet."""
-    name, after = label_object(object_of(step)[1]), before_and_after(trace, step)[1]
+    name = label_object(object_of(step)[1])
+    after = before_and_after(trace, step)[1]
     wanted = after.get("replicas", 0)
     return does(
         step.actor,
@@ -40,15 +41,16 @@ def create_stateful_set(trace: Trace, step: Step) -> Words:
 
 def update_stateful_set(trace: Trace, step: Step) -> Words:
     """Describe a change of a StatefulSet's replicas or image."""
-    name, (before, after) = label_object(object_of(step)[1]), before_and_after(trace, step)
+    name = label_object(object_of(step)[1])
+    (before, after) = before_and_after(trace, step)
     if before and before.images != after.images:
-        old, new = ", ".join(before.images), ", ".join(after.images)
-        en, zh = f"its image changes from {old} to {new}", f"镜像从 {old} 改为 {new}"
+        old = ", ".join(before.images)
+        new = ", ".join(after.images)
+        en = f"its image changes from {old} to {new}"
+        zh = f"镜像从 {old} 改为 {new}"
     elif before and before.replicas != after.replicas:
-        en, zh = (
-            f"replicas change from {before.replicas} to {after.replicas}",
-            f"从 {before.replicas} 个 Pod 改为 {after.replicas} 个",
-        )
+        en = f"replicas change from {before.replicas} to {after.replicas}"
+        zh = f"从 {before.replicas} 个 Pod 改为 {after.replicas} 个"
     else:
         return does(step.actor, f"updates the StatefulSet {name}.", f"修改 StatefulSet {name}。")
     return does(
@@ -127,7 +129,8 @@ def held_up(step: Step) -> Words | None:
     for name in pod.get("mounts", ()):
         disk = frame.get("disks", Frozen()).get(name.partition("/")[2])
         if disk is not None and disk.node not in {"", pod.node}:
-            claim, plain = label_object(name.partition("/")[2]), label_object(object_of(step)[1])
+            claim = label_object(name.partition("/")[2])
+            plain = label_object(object_of(step)[1])
             return does(
                 step.actor,
                 f"cannot start {plain} yet: the disk {claim} is still attached to {disk.node}.",

@@ -79,11 +79,11 @@ def storyboard(
     return Storyboard(
         run,
         trace,
-        (*before.told[:kept], *told),
-        (*before.times[:kept], *times),
-        tuple(firsts.items()),
-        tuple(writes),
-        kept,
+        told=(*before.told[:kept], *told),
+        times=(*before.times[:kept], *times),
+        firsts=tuple(firsts.items()),
+        pod_writes=tuple(writes),
+        kept=kept,
     )
 
 

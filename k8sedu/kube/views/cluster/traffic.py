@@ -115,7 +115,8 @@ def _is_losing(trace: Trace, step: Step) -> bool:
 
 def traffic(trace: Trace, step: Step) -> Words:
     """Describe the request rate of a Service and the results of the requests."""
-    report, name = step.detail, label_object(step.detail.service)
+    report = step.detail
+    name = label_object(step.detail.service)
     if _is_losing(trace, step):
         return silent(name, report.pods, report.get("dead", 0)) or Words(
             f"**Requests to {name} are lost.** {report.per_s} arrive per second, more than"

@@ -40,7 +40,8 @@ def count_daemons(trace: Trace, step: Step) -> Words:
     >>> count_daemons(Trace("kube", 0, Frozen(), (step,)), step).en
     '**The DaemonSet controller** reports that all 4 matching nodes run the daemon log.'
     """
-    name, after = label_object(object_of(step)[1]), before_and_after(trace, step)[1]
+    name = label_object(object_of(step)[1])
+    after = before_and_after(trace, step)[1]
     if not after:
         return does(
             step.actor, f"counts the Pods of the DaemonSet {name}.", f"清点 {name} 的守护 Pod。"
@@ -64,7 +65,8 @@ def count_daemons(trace: Trace, step: Step) -> Words:
 
 def create_job(trace: Trace, step: Step) -> Words:
     """Describe the creation of a Job, by a user or by a schedule."""
-    name, after = label_object(object_of(step)[1]), before_and_after(trace, step)[1]
+    name = label_object(object_of(step)[1])
+    after = before_and_after(trace, step)[1]
     if after.get("planned_us") is not None:
         due = f"{after.planned_us / 1e6:g} s"
         return does(
@@ -83,10 +85,12 @@ def create_job(trace: Trace, step: Step) -> Words:
 
 def count_job(trace: Trace, step: Step) -> Words:
     """Describe the status of a Job."""
-    name, (before, after) = label_object(object_of(step)[1]), before_and_after(trace, step)
+    name = label_object(object_of(step)[1])
+    (before, after) = before_and_after(trace, step)
     if not after:
         return does(step.actor, f"counts the Pods of {name}.", f"清点 {name} 的 Pod。")
-    done, wanted = after.succeeded, after.completions
+    done = after.succeeded
+    wanted = after.completions
     if after.end == "Failed":
         return does(
             step.actor,

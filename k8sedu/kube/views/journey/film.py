@@ -94,7 +94,7 @@ def journey_film(facts: Facts, close_ups: Sequence[str]) -> Document:
             time_us = times_us[number]
             next_us = times_us[min(number + 1, len(passed))]
             machines = find_machines(facts, route, number)
-            moment = Moment(number, time_us, next_us, cards[number], machines)
+            moment = Moment(number, time_us, next_us, cards=cards[number], machines=machines)
             scene = replace(
                 painter.draw(moment),
                 title=fit_headline(title, facts.long_names),

@@ -55,7 +55,13 @@ def find_machines(facts: Facts, route: Route, number: int) -> Machines:
     address = ""
     if host and "client" in stations:
         address = f"{facts.service.spec.cluster_ip}:{facts.service.spec.ports[0].port}"
-    return Machines(tuple(drawn), len(names) - len(drawn), host, "kubelet" in stations, address)
+    return Machines(
+        names=tuple(drawn),
+        others=len(names) - len(drawn),
+        host=host,
+        has_started="kubelet" in stations,
+        address=address,
+    )
 
 
 def describe_machines(machines: Machines) -> StateRow:

@@ -64,7 +64,12 @@ def _diagnose_controller(facts: Facts) -> Obstacle | None:
         rests_on = ("complete",) if error.missing_kind else ()
         headline = say(*forms, x=name_object(root))
         return Obstacle(
-            station, refused, headline, both(f"{problem.message}."), evidence[:2], rests_on
+            station,
+            mark=refused,
+            headline=headline,
+            cause=both(f"{problem.message}."),
+            evidence=evidence[:2],
+            rests_on=rests_on,
         )
     return None if facts.pod else _explain_no_pod(facts, root, station)
 
@@ -95,7 +100,14 @@ def _explain_no_pod(facts: Facts, root: Any, station: str) -> Obstacle:
             services = facts.state.services.values()
             empty = (s for s in services if not any(selects(s, pod) for pod in facts.state.pods))
             is_needed = any(selects(service, facts.template) for service in empty)
-            return Obstacle(station, NO_POD, headline, cause, evidence, is_idle=not is_needed)
+            return Obstacle(
+                station,
+                mark=NO_POD,
+                headline=headline,
+                cause=cause,
+                evidence=evidence,
+                is_idle=not is_needed,
+            )
     if root.kind == "DaemonSet" and not root.status.desired_number_scheduled:
         cause = Words(
             "No node has the labels that it selects, without a taint that it does not tolerate.",
@@ -106,7 +118,14 @@ def _explain_no_pod(facts: Facts, root: Any, station: str) -> Obstacle:
             [*blame_labels(facts.template, n), *blame_taint(facts.template, n)] for n in nodes
         )
         evidence = facts.quote(Words("no node", "无节点"), *min(misses, key=len, default=[]))
-        obstacle = Obstacle(station, NO_POD, headline, cause, evidence[:2], ("nodes",))
+        obstacle = Obstacle(
+            station,
+            mark=NO_POD,
+            headline=headline,
+            cause=cause,
+            evidence=evidence[:2],
+            rests_on=("nodes",),
+        )
         return facts.ask_for(obstacle, "Node")
     evidence = facts.quote(Words("not due yet", "还没到时间"), Culprit(root, "spec.schedule"))
     obstacle = describe_unfinished(facts, station, headline)

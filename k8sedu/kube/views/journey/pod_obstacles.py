@@ -74,7 +74,14 @@ def diagnose_scheduling(facts: Facts) -> Obstacle | None:
             PENDING, Culprit(pod, "spec.schedulingGates[0]", "spec.schedulerName")
         )
         rests_on = ("complete",) * (pod.spec.scheduler_name != "default-scheduler")
-        return Obstacle("scheduler", PENDING, headline, cause, evidence, rests_on)
+        return Obstacle(
+            station="scheduler",
+            mark=PENDING,
+            headline=headline,
+            cause=cause,
+            evidence=evidence,
+            rests_on=rests_on,
+        )
     verdicts = attempt.explanation.verdicts
     causes = {name: find_cause(attempt, name) for name in verdicts if not verdicts[name].is_success}
     is_on_its_way = attempt.explanation.node or attempt.explanation.nominated_node
@@ -159,7 +166,14 @@ def diagnose_kubelet(facts: Facts) -> Obstacle | None:
         headline = facts.say("No kubelet answers for {pod}", "没有 kubelet 负责 {pod}")
         mark = Words("no node", "无节点")
         evidence = facts.quote(mark, Culprit(pod, "spec.nodeName"))
-        return Obstacle("kubelet", mark, headline, cause, evidence, () if node else ("nodes",))
+        return Obstacle(
+            station="kubelet",
+            mark=mark,
+            headline=headline,
+            cause=cause,
+            evidence=evidence,
+            rests_on=() if node else ("nodes",),
+        )
     return _diagnose_containers(facts)
 
 
@@ -170,7 +184,13 @@ def _describe_deadline(facts: Facts, message: str) -> Obstacle:
         FAILS, Culprit(facts.lineage[0].latest, field, f"spec.jobTemplate.{field}")
     )
     obstacle = Obstacle(
-        "kubelet", FAILS, headline, both(f"{message}."), evidence, ("imitation",), "likely fails"
+        station="kubelet",
+        mark=FAILS,
+        headline=headline,
+        cause=both(f"{message}."),
+        evidence=evidence,
+        rests_on=("imitation",),
+        outcome="likely fails",
     )
     trouble = facts.witness.find_trouble(facts.pod)
     if trouble:
@@ -190,7 +210,13 @@ def _diagnose_containers(facts: Facts) -> Obstacle | None:
     if pod.status.message:  # the kubelet has rejected or evicted the whole Pod
         field = "activeDeadlineSeconds" if pod.status.reason == "DeadlineExceeded" else "nodeName"
         evidence = facts.quote(FAILS, Culprit(pod, f"spec.{field}"))
-        return Obstacle("kubelet", FAILS, headline, both(pod.status.message), evidence)
+        return Obstacle(
+            station="kubelet",
+            mark=FAILS,
+            headline=headline,
+            cause=both(pod.status.message),
+            evidence=evidence,
+        )
     if trouble is None:
         return describe_unfinished(facts, "kubelet", headline)
     if trouble.kind == "forecast":
@@ -210,7 +236,13 @@ def _describe_trouble(facts: Facts, trouble: Trouble, headline: Words) -> Obstac
     evidence = facts.quote(note, trouble.culprit, missing=missing)
     cause = _write_cause(facts, trouble, image)
     obstacle = Obstacle(
-        "kubelet", FAILS, headline, cause, evidence, missing=missing, trouble=trouble
+        station="kubelet",
+        mark=FAILS,
+        headline=headline,
+        cause=cause,
+        evidence=evidence,
+        missing=missing,
+        trouble=trouble,
     )
     if trouble.basis == "guess":
         obstacle = obstacle._replace(rests_on=("simple",), is_final=trouble.kind != "wait")
@@ -265,13 +297,15 @@ def recall_dump(facts: Facts) -> Obstacle | None:
     path = next((path for path in fields if path.endswith(".reason")), "status.phase")
     mark = POD_LOOKS["Running"].words
     return Obstacle(
-        "kubelet" if pod.spec.node_name else "scheduler",
-        mark,
-        say("In your dump, a Pod of {x} is not ready", "导出文件中 {x} 有 Pod 未就绪", x=root.name),
-        say(
+        station="kubelet" if pod.spec.node_name else "scheduler",
+        mark=mark,
+        headline=say(
+            "In your dump, a Pod of {x} is not ready", "导出文件中 {x} 有 Pod 未就绪", x=root.name
+        ),
+        cause=say(
             "Its status is {x}. The simulation does not fail, so check the assumptions below.",
             "它的状态是 {x}。模拟运行没有失败，请检查下面的假设。",
             x=status,
         ),
-        (facts.manifests.quote(found, path, mark),),
+        evidence=(facts.manifests.quote(found, path, mark),),
     )

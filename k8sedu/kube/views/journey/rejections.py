@@ -81,7 +81,14 @@ def describe_rejection(facts: Facts, rejection: Rejection) -> Obstacle:
         paths = _narrow_down(document, rejection.problem)
         evidence = tuple(facts.manifests.quote(document, path, INVALID) for path in paths)
     cause = both(rejection.problem.message)
-    return Obstacle("kubectl", INVALID, headline, cause, evidence, refuser="API server")
+    return Obstacle(
+        station="kubectl",
+        mark=INVALID,
+        headline=headline,
+        cause=cause,
+        evidence=evidence,
+        refuser="API server",
+    )
 
 
 def _narrow_down(document: Found, problem: Problem) -> list[str]:

@@ -61,7 +61,14 @@ def _describe_empty(facts: Facts) -> Obstacle:
     evidence = facts.quote(
         NO_MATCH, *(Culprit(service, f"spec.selector.{key}") for key in service.spec.selector)
     )
-    obstacle = Obstacle(CONTROLLER, NO_MATCH, headline, cause, evidence[:2], ("complete",))
+    obstacle = Obstacle(
+        station=CONTROLLER,
+        mark=NO_MATCH,
+        headline=headline,
+        cause=cause,
+        evidence=evidence[:2],
+        rests_on=("complete",),
+    )
     return facts.doubt_absence(obstacle, "Pod", service.spec.selector.values())
 
 
@@ -82,7 +89,15 @@ def _describe_selector(facts: Facts, cause: Cause) -> Obstacle:
     # A selector that matches other Pods can be what its author wants.
     is_certain = not any(selects(service, each) for each in facts.state.pods)
     outcome: Outcome = "fails" if is_certain else "likely fails"
-    obstacle = Obstacle(CONTROLLER, NO_MATCH, headline, _write(facts, cause), evidence, (), outcome)
+    obstacle = Obstacle(
+        station=CONTROLLER,
+        mark=NO_MATCH,
+        headline=headline,
+        cause=_write(facts, cause),
+        evidence=evidence,
+        rests_on=(),
+        outcome=outcome,
+    )
     return facts.doubt_absence(obstacle, "Pod", unmet.values())
 
 
@@ -131,7 +146,7 @@ def _describe_port(facts: Facts, place: int, cause: Cause) -> Obstacle:
     evidence += facts.quote(wrong, Culprit(service, f"{path}.{field}", f"{path}.port"))
     # A name that no container has keeps the Pod's port out of the EndpointSlice.
     station = "client" if find_port(facts.pod, service.spec.ports[place]) else CONTROLLER
-    obstacle = Obstacle(station, mark, headline, _write(facts, cause), evidence)
+    obstacle = Obstacle(station, mark, headline, cause=_write(facts, cause), evidence=evidence)
     if station == "client":  # the port is the Service's mistake, and the client only suffers it
         obstacle = obstacle._replace(mark=Words("refused", "被拒绝"))
     if station == CONTROLLER or cause.title not in {UNDECLARED, OTHER_PROTOCOL}:
@@ -164,7 +179,14 @@ def _diagnose_policies(facts: Facts) -> Obstacle | None:
         port=port,
     )
     evidence = facts.quote(mark, *culprits)
-    return Obstacle("client", mark, headline, cause, evidence[:2], ("enforced", "complete"))
+    return Obstacle(
+        station="client",
+        mark=mark,
+        headline=headline,
+        cause=cause,
+        evidence=evidence[:2],
+        rests_on=("enforced", "complete"),
+    )
 
 
 def _diagnose_connections(facts: Facts) -> Obstacle | None:

@@ -105,7 +105,9 @@ def _list_creators(facts: Facts) -> Iterator[Station]:
         "只有 **API 服务器**写 etcd，每次写入得到一个**修订版本**（revision）：这次是 {n}。",
         n=first.revision,
     )
-    yield Station("kubectl", first.time_us, first, headline, sentence)
+    yield Station(
+        name="kubectl", time_us=first.time_us, write=first, headline=headline, sentence=sentence
+    )
     for seen, write in pairwise(writes):
         yield _describe_controller(facts, seen, write)
     last = facts.lineage[-1].latest
@@ -185,14 +187,26 @@ def _list_placers(facts: Facts) -> Iterator[Station]:
             "The scheduler watches for Pods without a node. It only writes nodeName, and calls no kubelet.",
             "调度器监视还没有节点的 Pod。它不调用 kubelet，只写入 nodeName。",
         )
-        yield Station("scheduler", binding and binding.time_us, binding, headline, sentence)
+        yield Station(
+            name="scheduler",
+            time_us=binding and binding.time_us,
+            write=binding,
+            headline=headline,
+            sentence=sentence,
+        )
     started = next((each for each in versions if _has_started(each.object)), None)
     headline = facts.say("The kubelet on {x} starts {pod}", "{x} 上的 kubelet 启动 {pod}", x=node)
     sentence = Words(
         "A kubelet watches for the Pods of its node, starts them, and reports their status.",
         "kubelet 监视本节点的 Pod，启动容器，并报告它们的状态。",
     )
-    yield Station("kubelet", started and started.time_us, started, headline, sentence)
+    yield Station(
+        name="kubelet",
+        time_us=started and started.time_us,
+        write=started,
+        headline=headline,
+        sentence=sentence,
+    )
 
 
 def _has_started(pod: Any) -> bool:
@@ -217,7 +231,13 @@ def _list_routers(facts: Facts) -> Iterator[Station]:
         "This controller watches Services and Pods. The Pod matches the **selector**, and is ready.",
         "这个控制器监视 Service 和 Pod。该 Pod 匹配**选择算符**，并且已就绪。",
     )
-    yield Station(CONTROLLER, listing and listing.time_us, listing, headline, sentence)
+    yield Station(
+        name=CONTROLLER,
+        time_us=listing and listing.time_us,
+        write=listing,
+        headline=headline,
+        sentence=sentence,
+    )
     if service.spec.cluster_ip in {"", "None"} or not service.spec.ports:
         return
     ip = facts.pod.status.pod_ip if listing else ""
@@ -232,7 +252,9 @@ def _list_routers(facts: Facts) -> Iterator[Station]:
         "On every node, kube-proxy watches the EndpointSlices. It writes to the kernel, not to etcd.",
         "每个节点上的 kube-proxy 都监视 EndpointSlice。它把规则写入内核，不写 etcd。",
     )
-    yield Station("kube-proxy", synced_us, None, headline, sentence)
+    yield Station(
+        name="kube-proxy", time_us=synced_us, write=None, headline=headline, sentence=sentence
+    )
     own = (e for e in facts.requests if e.endpoint.startswith(f"{ip}:") and not e.failure)
     # Among many Pods, or without clients, no connection may have chosen this one.
     answered_us = next((each.time_us for each in own), None)
@@ -244,7 +266,11 @@ def _list_routers(facts: Facts) -> Iterator[Station]:
         "客户端访问 Service 的地址，由规则选出 Pod。这与 API 服务器无关。",
     )
     yield Station(
-        "client", synced_us and (answered_us or synced_us), None, facts.say(*forms), sentence
+        name="client",
+        time_us=synced_us and (answered_us or synced_us),
+        write=None,
+        headline=facts.say(*forms),
+        sentence=sentence,
     )
 
 

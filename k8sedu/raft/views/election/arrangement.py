@@ -236,7 +236,7 @@ def arrange(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arrangemen
     lanes = Box(left, 270, PAGE_RIGHT - left, 148)
     if not has_logs:
         ring = Ring.around(names, PAGE_RING)
-        return Arrangement(form, ring, PAGE_VOTES, None, lanes)
+        return Arrangement(form, ring, votes=PAGE_VOTES, logs=None, lanes=lanes)
     wide = 296 if overhang else 240
     ring = Ring.around(names, PAGE_RING._replace(w=wide), largest=20)
     # The logs are next to the ring, so that the two fill the view while the votes are hidden.
@@ -281,16 +281,20 @@ def _arrange_phone(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arr
     lanes = Box(left, middle.y + middle.h + 36, PHONE_RIGHT - left, high)
     paper = form._replace(height=lanes.y + lanes.h + 26)
     if not has_logs:
-        return Arrangement(paper, Ring.around(names, PHONE_RING), middle, None, lanes)
+        return Arrangement(
+            form=paper, ring=Ring.around(names, PHONE_RING), votes=middle, logs=None, lanes=lanes
+        )
     if overhang:
-        return Arrangement(paper, Ring.around(names, PHONE_RING), None, middle, lanes)
+        return Arrangement(
+            form=paper, ring=Ring.around(names, PHONE_RING), votes=None, logs=middle, lanes=lanes
+        )
     ring = Ring.around(names, PHONE_SMALL_RING)
-    return Arrangement(paper, ring, PHONE_SMALL_VOTES, middle, lanes)
+    return Arrangement(form=paper, ring=ring, votes=PHONE_SMALL_VOTES, logs=middle, lanes=lanes)
 
 
 def _arrange_slide(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arrangement:
     if has_logs and len(names) <= MOST_LANES:
         ring = Ring.row(names, Box(6, 22, ROW_WIDTH, 92))
-        return Arrangement(form, ring, None, Box(6, 120, ROW_WIDTH, 132), None)
+        return Arrangement(form, ring, votes=None, logs=Box(6, 120, ROW_WIDTH, 132), lanes=None)
     ring = Ring.around(names, SLIDE_RING, largest=26)
-    return Arrangement(form, ring, SLIDE_VOTES, None, SLIDE_LANE)
+    return Arrangement(form, ring, votes=SLIDE_VOTES, logs=None, lanes=SLIDE_LANE)

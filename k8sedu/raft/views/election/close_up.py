@@ -25,7 +25,8 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.motion import Ramp
 from k8sedu.stage.scenes.shapes import Group, Label, Line, Path, Rect, Shape
 
-NARROWEST, WIDEST = 84.0, 250.0
+NARROWEST = 84.0
+WIDEST = 250.0
 ABOVE, BELOW, PADDING = 30.0, 23.0, 6.0
 """The room between the lanes of a close-up and its frame."""
 NAME = Words("close-up", "放大")

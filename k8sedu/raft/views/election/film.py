@@ -148,7 +148,15 @@ def setting_of(trace: Trace, *, is_live: bool, extras: Extras = NO_EXTRAS) -> Se
     last_frame = trace[-1].frame if len(trace) else None
     clients = tuple(last_frame["clients"]) if last_frame else ()
     full_us = longest_timeout_us(trace)
-    return Setting(full_us, Past.of(trace), extras, is_live, shows_all, is_given, clients)
+    return Setting(
+        full_us,
+        past=Past.of(trace),
+        extras=extras,
+        is_live=is_live,
+        shows_all=shows_all,
+        has_given_logs=is_given,
+        clients=clients,
+    )
 
 
 def cutter_of(trace: Trace, setting: Setting, end_us: int) -> Cutter:

@@ -154,7 +154,14 @@ class Course(NamedTuple):
         last = bisect_right(self.steps, until_us, key=lambda step: step.time_us)
         steps = self.steps[max(first - 1, 0) : last]
         cuts = _cuts(steps, window)
-        return Course(window, steps, _stretches(steps, window), _messages(steps, window), [], cuts)
+        return Course(
+            window,
+            steps,
+            stretches=_stretches(steps, window),
+            messages=_messages(steps, window),
+            silences=[],
+            cuts=cuts,
+        )
 
 
 def _stretches(steps: tuple[Step, ...], window: Window) -> dict[str, list[Stretch]]:

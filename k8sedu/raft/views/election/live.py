@@ -89,5 +89,5 @@ def _bookmarks(script: Script, frame: int) -> Iterator[Bookmark]:
     for window in script.windows:
         first = window.beats[0]
         step = first.event.steps[0].index
-        yield Bookmark(first.time_us, window.start_us, step, frame, window.before)
+        yield Bookmark(first.time_us, window.start_us, step, frame, account=window.before)
         frame += len(window.beats)

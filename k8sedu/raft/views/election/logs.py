@@ -27,7 +27,8 @@ from k8sedu.stage.scenes.text_metrics import fit, widest
 NARROW, WIDE, FOLD = 23.0, 55.0, 48.0
 """The widths of an index without a value, of one with a value, and of the folded entries."""
 NAMES = 42.0
-HEADER, FOOTER = 32.0, 38.0
+HEADER = 32.0
+FOOTER = 38.0
 MOST_LINES = 6
 """The boxes below a server on a slide."""
 DOWN = ("down", "down, pending")

@@ -85,15 +85,37 @@ def controls(
     options = (("free", Words("your run", "自己的运行")), *scenes.items())
     lost = Words("loss from now on", "从现在起的丢失率")
     checks = Words("CheckQuorum", "CheckQuorum 多数检查")
-    size = Slider("size", Words("servers", "服务器数"), 1, 9, 1, parameters["size"])
+    size = Slider(
+        id="size",
+        label=Words("servers", "服务器数"),
+        low=1,
+        high=9,
+        step=1,
+        value=parameters["size"],
+    )
     return (
         _timeouts(parameters),
         *BUTTONS,
         Choice("scene", Words("scenario", "场景"), tuple(options), "free"),
         *(() if "situation" in parameters else (size,)),
-        Slider("delay", Words("delay up to", "最大延迟"), 1, 60, 1, longest, "{} ms"),
-        Slider("loss", lost, 0, 60, 5, round(100 * loss), "{} %"),
-        Slider("spares", Words("spare servers", "组外服务器"), 0, 3, 1, parameters["spares"]),
+        Slider(
+            id="delay",
+            label=Words("delay up to", "最大延迟"),
+            low=1,
+            high=60,
+            step=1,
+            value=longest,
+            form="{} ms",
+        ),
+        Slider(id="loss", label=lost, low=0, high=60, step=5, value=round(100 * loss), form="{} %"),
+        Slider(
+            id="spares",
+            label=Words("spare servers", "组外服务器"),
+            low=0,
+            high=3,
+            step=1,
+            value=parameters["spares"],
+        ),
         Toggle("pre_vote", Words("PreVote", "PreVote 预投票"), config["pre_vote"]),
         Toggle("check_quorum", checks, config["check_quorum"]),
         Toggle("clients", Words("clients", "客户端"), parameters["clients"]["count"] > 0),
@@ -107,4 +129,12 @@ def _timeouts(parameters: Mapping[str, Any]) -> Range:
     low = config["election_ticks_min"] * tick_ms
     high = config["election_ticks_max"] * tick_ms
     label = Words("election timeout", "选举超时")
-    return Range("timeouts", label, min(50, low), max(600, high), 10, (low, high), "{}–{} ms")
+    return Range(
+        id="timeouts",
+        label=label,
+        low=min(50, low),
+        high=max(600, high),
+        step=10,
+        value=(low, high),
+        form="{}–{} ms",
+    )

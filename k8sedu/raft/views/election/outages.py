@@ -29,9 +29,12 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Circle, Group, Icon, Label, Line, Shape
 from k8sedu.trace import Trace
 
-WIDTH, HEIGHT = 720.0, 352.0
+WIDTH = 720.0
+HEIGHT = 352.0
 RING = (255.0, 112.0)
-SERVER, LEADER, DOT = 48.0, 58.0, 11.0
+SERVER = 48.0
+LEADER = 58.0
+DOT = 11.0
 LOST_AT = 0.55
 """The share of its path after which a message to a stopped server disappears."""
 TITLE = Words("Five servers elect a leader", "五台服务器选出领导者")

@@ -195,7 +195,12 @@ class _Finder:
                         **m.node,
                     )
             yield Point(
-                place, "leader", caption, "elected", subject, cause=self.campaigns.get(m.actor)
+                place,
+                role="leader",
+                caption=caption,
+                topic="elected",
+                subject=subject,
+                cause=self.campaigns.get(m.actor),
             )
         elif "become_follower" in event.kinds and m.old["role"] == "leader":
             # If the successor has yet to win, its win tells of the change.
@@ -227,10 +232,10 @@ class _Finder:
         else:
             yield Point(
                 place,
-                "outcome",
-                caption,
-                "defeat",
-                subject,
+                role="outcome",
+                caption=caption,
+                topic="defeat",
+                subject=subject,
                 cause=self.campaigns.get(races[-1].candidate),
             )
 
@@ -284,4 +289,10 @@ class _Finder:
                 # As in Figure 8, a dropped entry can return with a later leader.
                 self.dropped = {row: text for row, text in self.dropped.items() if row not in rows}
                 caption = lecture_captions.explain_commit(m, rows)
-                yield Point(place, "outcome", caption, "commit", f"entry {rows[-1][1]}")
+                yield Point(
+                    place,
+                    role="outcome",
+                    caption=caption,
+                    topic="commit",
+                    subject=f"entry {rows[-1][1]}",
+                )

@@ -71,12 +71,12 @@ def standing(frame: GroupFrame) -> Races:
     """Return the races of the current candidates, which is all that a single frame knows."""
     return tuple(
         Race(
-            node["term"] + (node["role"] == "pre_candidate"),
-            name,
-            node["role"] == "pre_candidate",
-            node["voters"],
-            node["outgoing"],
-            tuple(voter for voter, yes in node["votes"].items() if yes),
+            term=node["term"] + (node["role"] == "pre_candidate"),
+            candidate=name,
+            is_pre=node["role"] == "pre_candidate",
+            voters=node["voters"],
+            outgoing=node["outgoing"],
+            granted=tuple(voter for voter, yes in node["votes"].items() if yes),
         )
         for name, node in frame["nodes"].items()
         if node["role"] in CANDIDATES and node["status"] == "up"
@@ -124,7 +124,14 @@ def _entered(races: Races, step: Step, node: NodeFrame) -> Races:
     is_pre = step.kind == "become_pre_candidate"
     term = step.detail.get("term", node["term"])
     can_win = reaches_quorum(frame_of(step), step.actor)
-    race = Race(term, step.actor, is_pre, node["voters"], node["outgoing"], can_win=can_win)
+    race = Race(
+        term,
+        candidate=step.actor,
+        is_pre=is_pre,
+        voters=node["voters"],
+        outgoing=node["outgoing"],
+        can_win=can_win,
+    )
     # A PreVote is only a question, so the candidate's next attempt replaces it.
     kept = [
         old for old in races if old.candidate != step.actor or not (old.is_pre or old.term == term)

@@ -90,7 +90,15 @@ def election_scene(
     trace = Trace("raft", 0, Frozen(), (step._replace(index=0),))
     full_us = longest_timeout_us(trace)
     end_us = step.time_us + full_us
-    window = Window(step.time_us, end_us, step.time_us, known, beats, lanes_of(beats), 0)
+    window = Window(
+        start_us=step.time_us,
+        end_us=end_us,
+        until_us=step.time_us,
+        before=known,
+        beats=beats,
+        lanes=lanes_of(beats),
+        last_index=0,
+    )
     setting = Setting(full_us, Past.of(trace), is_live=is_live, clients=tuple(frame["clients"]))
     stage = Stage(PAGE, tuple(frame["nodes"]), setting)
     stage.open(Course.of(trace, window))

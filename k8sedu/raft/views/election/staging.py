@@ -70,7 +70,15 @@ def join_windows(windows: Sequence[Window], period: Period) -> Window:
     inside = tuple(beats[len(earlier) :])
     until_us = min(end_us, windows[-1].until_us)
     lanes = lanes_of(inside, before.sides)
-    return Window(start_us, end_us, until_us, before, inside, lanes, windows[-1].last_index)
+    return Window(
+        start_us,
+        end_us,
+        until_us,
+        before,
+        beats=inside,
+        lanes=lanes,
+        last_index=windows[-1].last_index,
+    )
 
 
 def arrange_parts(form: Form, names: tuple[str, ...], parts: frozenset[str]) -> Arrangement:
@@ -111,7 +119,14 @@ def _arrange_without_ring(form: Form, names: tuple[str, ...], parts: frozenset[s
     if "timeline" in parts:
         bottom += lanes.h + margins["timeline"]
     paper = form._replace(height=max(form.height, bottom))
-    return Arrangement(paper, Ring.around(names, PHONE_RING), None, logs, lanes, has_ring=False)
+    return Arrangement(
+        form=paper,
+        ring=Ring.around(names, PHONE_RING),
+        votes=None,
+        logs=logs,
+        lanes=lanes,
+        has_ring=False,
+    )
 
 
 def widen_entries(parts: Arrangement, window: Window, values: Labels) -> Arrangement:
@@ -154,7 +169,9 @@ def _fill_top(
     if height < min(len(names), MOST_LABELED) * HEIGHT_PER_SERVER:
         radius = SMALL_RADIUS
         ring = ring._replace(y=GAP, h=height - GAP)  # the top server's text is higher than its disc
-    return Arrangement(form, Ring.around(names, ring, largest=radius), votes, logs, None)
+    return Arrangement(
+        form, ring=Ring.around(names, ring, largest=radius), votes=votes, logs=logs, lanes=None
+    )
 
 
 def _stack_parts(form: Form, names: tuple[str, ...], parts: frozenset[str]) -> Arrangement:
@@ -170,7 +187,9 @@ def _stack_parts(form: Form, names: tuple[str, ...], parts: frozenset[str]) -> A
     lanes = Box(left, y + ABOVE_LANES, form.width - 1 - left, rows_height)
     paper = form._replace(height=lanes.y + lanes.h + BELOW_LANES)
     ring = Ring.around(names, PHONE_RING)
-    return Arrangement(paper, ring, panels.get("votes"), panels.get("logs"), lanes)
+    return Arrangement(
+        form=paper, ring=ring, votes=panels.get("votes"), logs=panels.get("logs"), lanes=lanes
+    )
 
 
 def _measure_logs(rows: int) -> float:

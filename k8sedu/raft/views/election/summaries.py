@@ -29,7 +29,9 @@ from k8sedu.stage.scenes.shapes import Circle, Group, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.trace import Step
 
-COUNT_Y, COUNT_SIZE, DOT = 275.0, 17.0, 17.0
+COUNT_Y = 275.0
+COUNT_SIZE = 17.0
+DOT = 17.0
 TURNS = frozenset({"become_leader", "become_follower", "violation", *FAULTS.by_step()})
 """The kinds of steps that change the group's lane, or get a mark on it."""
 VOTING = frozenset({"become_candidate", "grant_vote", "refuse_vote", "receive_request_vote_reply"})

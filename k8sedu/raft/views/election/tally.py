@@ -86,7 +86,8 @@ def _draw_terms(account: Account, box: Box, past: Past, labels: Labels) -> Itera
     room = box.h - HEADER - 5
     if len(terms) > 1 and room - 2 * HEADING < TIGHTEST * (len(rows[1]) + 1):
         # The older term is left out unless at least one of its rows fits, too.
-        terms, rows = terms[1:], rows[1:]
+        terms = terms[1:]
+        rows = rows[1:]
     room -= HEADING * len(terms)
     hidden = _drop_weakest_rows(rows, int(room // TIGHTEST))
     pitch = min(WIDEST, room / sum(map(len, rows)))
@@ -113,8 +114,14 @@ def _rows(race: Race, box: Box, labels: Labels) -> Iterator[Row]:
     name = f"votes/{race.term}{'-pre' if race.is_pre else ''}/{race.candidate}"
     who = labels[race.candidate]
     if race.outgoing:
-        yield Row(race, race.voters, name, say("{n} new", "{n} 新", n=who), labels)
-        yield Row(race, race.outgoing, f"{name}/old", say("{n} old", "{n} 旧", n=who), labels)
+        yield Row(race, race.voters, name, text=say("{n} new", "{n} 新", n=who), labels=labels)
+        yield Row(
+            race,
+            voters=race.outgoing,
+            name=f"{name}/old",
+            text=say("{n} old", "{n} 旧", n=who),
+            labels=labels,
+        )
     else:
         text = say("for {n}", "投给 {n}", n=who) if box.w > NARROW_PANEL and who else who
         yield Row(race, race.voters, name, text, labels)

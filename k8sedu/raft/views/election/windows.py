@@ -190,7 +190,15 @@ class Cutter(NamedTuple):
         lanes = lanes_of(beats, before.sides)
         kept = (beats[0], *self._visible(beats[1:], lanes))
         last = beats[-1].event.last.index
-        return Window(start_us, end_us, min(until_us, end_us), before, kept, lanes, last)
+        return Window(
+            start_us,
+            end_us,
+            until_us=min(until_us, end_us),
+            before=before,
+            beats=kept,
+            lanes=lanes,
+            last_index=last,
+        )
 
     def _visible(self, beats: Sequence[Beat], lanes: tuple[str, ...]) -> Iterator[Beat]:
         for beat in beats:

@@ -26,7 +26,8 @@ def propose_change(m: Moment) -> Words:
 
 def change_membership(m: Moment) -> Words:
     """Explain that a new configuration takes effect."""
-    voters, outgoing = m.get("voters", ()), m.get("outgoing", ())
+    voters = m.get("voters", ())
+    outgoing = m.get("outgoing", ())
     if outgoing:
         return say(
             "**{n} enters the joint configuration:** it needs majorities of both {new} and {old}.",
@@ -157,10 +158,8 @@ def explain_rejection(m: Moment) -> Words:
 
 def receive_client_request(m: Moment) -> Words:
     """Explain that a server accepts a request or a read, or redirects the client."""
-    wanted, client = (
-        command(str(m.get("command", ""))),
-        m.get("sender") or Words("the request", "这个请求"),
-    )
+    wanted = command(str(m.get("command", "")))
+    client = m.get("sender") or Words("the request", "这个请求")
     if not m.get("accepted", True):
         leader = m.node["leader"]
         advice = (
@@ -235,7 +234,8 @@ def _answers_at_once(m: Moment) -> bool:
 
 def client_reply(m: Moment) -> Words:
     """Explain that a client receives its answer."""
-    wanted, answer = command(str(m.get("command", ""))), m.get("answer", "")
+    wanted = command(str(m.get("command", "")))
+    answer = m.get("answer", "")
     if wanted.endswith("?"):
         confirms = "reads_confirm_leadership" not in m.past.off
         return say(

@@ -28,7 +28,8 @@ LONGEST = 110
 
 def receive_append_entries(m: Moment) -> Words:
     """Explain that a follower stores entries, because the entry before them matches."""
-    sent, (index, term) = sent_entries(m.message), log_position(m.message)
+    sent = sent_entries(m.message)
+    (index, term) = log_position(m.message)
     sender = m.get("sender") or (m.message["sender"] if m.message else m.node["leader"])
     if m.node["disk_busy_until_us"] is not None:
         return _writes_to_disk(m)
@@ -87,7 +88,8 @@ def _what_is_before(old: NodeFrame, index: int, term: int) -> Words:
 
 
 def _span(sent: list[tuple[int, int]]) -> Words:
-    first, last = sent[0][0], sent[-1][0]
+    first = sent[0][0]
+    last = sent[-1][0]
     return (
         say(" at index {a}", "（索引 {a}）", a=first)
         if first == last
@@ -109,7 +111,8 @@ def refuse_entries(m: Moment) -> Words:
     """Explain why a follower rejects entries, and its hint for the leader."""
     index, term = log_position(m.message)
     index = index or m.get("index", 0)
-    last, own = last_entry(m.node)[0], entry_at(m.node, index)
+    last = last_entry(m.node)[0]
+    own = entry_at(m.node, index)
     why = (
         say("its log ends at index {l}.", "自己的日志到索引 {l} 就结束了。", l=last)
         if own is None
@@ -230,8 +233,10 @@ def receive_append_reply(m: Moment) -> Words:
 
 
 def _count(leader: NodeFrame, index: int) -> Words:
-    holders, size = stored_by(leader, index), len(leader["voters"])
-    have, need = sum(name in holders for name in leader["voters"]), majority(size)
+    holders = stored_by(leader, index)
+    size = len(leader["voters"])
+    have = sum(name in holders for name in leader["voters"])
+    need = majority(size)
     if leader["outgoing"] or have < need:
         return say(
             "{h} of {s} have confirmed, {n} are needed",
@@ -273,7 +278,8 @@ def _steps_back(m: Moment, follower: str) -> Words:
 
 def commit(m: Moment) -> Words:
     """Explain why entries are committed, and what happens when they are applied."""
-    done, effect = committed(m), _effect(m)
+    done = committed(m)
+    effect = _effect(m)
     both = sentences(done, effect)
     return both if len(both.en.replace("**", "")) <= LONGEST else done
 
@@ -312,8 +318,10 @@ def committed(m: Moment) -> Words:
 
 def _majority_stores(m: Moment, index: int) -> Words:
     """Explain why an entry is committed, counted among the members before this step."""
-    holders, group = stored_by(m.node, index) | {m.actor}, m.old if m.old["voters"] else m.node
-    have, size = sum(name in holders for name in group["voters"]), len(group["voters"])
+    holders = stored_by(m.node, index) | {m.actor}
+    group = m.old if m.old["voters"] else m.node
+    have = sum(name in holders for name in group["voters"])
+    size = len(group["voters"])
     if have < majority(size) and not group["outgoing"] and m.node["match_index"]:
         return say(
             "only {h} of {s} servers have stored it, which is not a majority, so it can still be"

@@ -104,7 +104,8 @@ def keeps_conflict(m: Moment) -> Facts | None:
 )
 def cuts_too_much(m: Moment) -> Facts | None:
     """Explain that a follower deletes entries that this follower has already confirmed."""
-    now, was = last_entry(m.node)[0], last_entry(m.old)[0]
+    now = last_entry(m.node)[0]
+    was = last_entry(m.old)[0]
     if now >= was:
         return None
     return {"now": now}
@@ -289,7 +290,8 @@ def learns_old_value(m: Moment) -> Facts | None:
     if newer is None:
         return None
     key = wanted[:-1]
-    answer, current = m.get("answer", ""), newer["machine"].get(key, "")
+    answer = m.get("answer", "")
+    current = newer["machine"].get(key, "")
     if answer == current:
         return None
     return {

@@ -68,10 +68,8 @@ WITHOUT = {
 """Rule → what the servers do without it, in about five words."""
 
 Writes = tuple[tuple[str, ...], Callable[[Moment], Matters | None]]
-APPENDS, REPLIES = (
-    ("receive_append_entries",),
-    ("receive_request_vote_reply", "receive_append_entries_reply"),
-)
+APPENDS = ("receive_append_entries",)
+REPLIES = ("receive_request_vote_reply", "receive_append_entries_reply")
 MAJORITY: Writes = (("commit",), entries.commits_without_majority)
 SHOWN: dict[str, tuple[Writes, ...]] = {
     "vote_persistence": (

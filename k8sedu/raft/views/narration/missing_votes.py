@@ -99,7 +99,8 @@ def forgot_term(m: Moment) -> Facts | None:
 )
 def votes_again(m: Moment) -> Facts | None:
     """Explain that a server gives a second vote in the same term."""
-    vote, candidate = m.past.vote_of(m.actor, m.node["term"], m.step.index), m.get("to")
+    vote = m.past.vote_of(m.actor, m.node["term"], m.step.index)
+    candidate = m.get("to")
     if m.get("pre") or vote in (None, candidate):
         return None
     why = (
@@ -149,7 +150,8 @@ def loses_log(m: Moment) -> Facts | None:
 )
 def forgot_log(m: Moment) -> Facts | None:
     """Explain that a server no longer has entries that it has confirmed."""
-    now, was = last_entry(m.node)[0], last_entry(m.old)[0]
+    now = last_entry(m.node)[0]
+    was = last_entry(m.old)[0]
     if now >= was:
         return None
     return {"now": now, "was": was}
@@ -172,7 +174,8 @@ def forgot_log(m: Moment) -> Facts | None:
 )
 def votes_for_old_log(m: Moment) -> Facts | None:
     """Explain that a server votes for a candidate that lacks entries."""
-    theirs, own = log_position(m.message), last_entry(m.old)
+    theirs = log_position(m.message)
+    own = last_entry(m.old)
     if m.get("pre") or theirs[::-1] >= own[::-1]:
         return None
     return {"c": m.get("to"), "theirs": end(theirs), "own": end(own)}
@@ -198,7 +201,8 @@ def end(position: tuple[int, int]) -> Words:
 )
 def wins_without_majority(m: Moment) -> Facts | None:
     """Explain that too few votes make a server leader."""
-    got, size = m.get("votes", 0), m.get("voters", 0)
+    got = m.get("votes", 0)
+    size = m.get("voters", 0)
     if 2 * got > size:
         return None
     return {"t": m.node["term"], "got": got, "size": size}
@@ -217,7 +221,8 @@ def wins_without_majority(m: Moment) -> Facts | None:
 )
 def stays_in_office(m: Moment) -> Facts | None:
     """Explain that a leader or candidate keeps its role in a term in which it has no votes."""
-    old, node = m.old, m.node
+    old = m.old
+    node = m.node
     if old["role"] not in ("leader", "candidate") or node["role"] != old["role"]:
         return None
     if node["term"] <= old["term"] or m.message is None:

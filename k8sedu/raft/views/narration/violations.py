@@ -25,7 +25,8 @@ def in_both(message: str) -> Words:
     >>> in_both("n3 leads term 1, but n1 was leader of that term already.").zh
     'n3 成为任期 1 的领导者，但 n1 早已是这个任期的领导者。'
     """
-    english, chinese = _ENTRY.sub(_entry_en, message), _ENTRY.sub(_entry_zh, message)
+    english = _ENTRY.sub(_entry_en, message)
+    chinese = _ENTRY.sub(_entry_zh, message)
     chinese = _TERM.sub(r"（任期 \1）", chinese)
     words = in_words(chinese, MESSAGES)
     return Words(english, words.zh if words else chinese)

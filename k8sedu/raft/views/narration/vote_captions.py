@@ -80,7 +80,8 @@ def become_candidate(m: Moment) -> Words:
 
 
 def _stands(m: Moment) -> Words:
-    old, node = m.old, m.node
+    old = m.old
+    node = m.node
     if node["role"] == "pre_candidate":
         return become_pre_candidate(m)
     if old["role"] == "candidate":
@@ -121,8 +122,10 @@ def become_pre_candidate(m: Moment) -> Words:
 
 def grant_vote(m: Moment) -> Words:
     """Explain why a server grants its vote."""
-    candidate, message = m.get("to"), m.message
-    theirs, own = log_position(message), last_entry(m.node)
+    candidate = m.get("to")
+    message = m.message
+    theirs = log_position(message)
+    own = last_entry(m.node)
     term = message["term"] if message else m.node["term"]
     if m.get("pre"):
         return say(
@@ -222,7 +225,8 @@ def _refused_leader(m: Moment) -> Words:
 
 
 def _refused_behind(m: Moment) -> Words:
-    theirs, own = log_position(m.message), last_entry(m.node)
+    theirs = log_position(m.message)
+    own = last_entry(m.node)
     return say(
         "**{n} withholds its vote:** {c}’s log ({theirs}) is behind its own ({own}).",
         "**{n} 拒绝投票：**{c} 的日志（{theirs}）比自己的（{own}）旧。",
@@ -284,7 +288,8 @@ def ignore_vote(m: Moment) -> Words:
 
 def receive_vote_reply(m: Moment) -> Words:
     """Explain that a candidate counts a vote, or that the reply arrives too late."""
-    message, node = m.message, m.node
+    message = m.message
+    node = m.node
     voter = m.get("sender") or (message["sender"] if message else "?")
     refused = bool(m.get("reject") or (message and message["reject"]))
     if m.old["role"] not in ("candidate", "pre_candidate") or node["role"] != m.old["role"]:
@@ -319,7 +324,8 @@ def receive_vote_reply(m: Moment) -> Words:
 
 def become_leader(m: Moment) -> Words:
     """Explain why a candidate wins the election."""
-    node, old = m.node, m.old
+    node = m.node
+    old = m.old
     last = node["log"][-1] if node["log"] else None
     wrote = last is not None and last[2] == "no_op" and last[0] == node["term"]
     after = (
@@ -354,7 +360,8 @@ def _majority_of(node: NodeFrame, voters: frozenset[str], *, is_counted: bool) -
         return Words(
             "it has a majority in both the new and the old group.", "新旧两组成员中都得到了多数票。"
         )
-    got, size = count(voters, node["voters"]), len(node["voters"])
+    got = count(voters, node["voters"])
+    size = len(node["voters"])
     if not is_counted:
         return Words("a majority votes for it.", "多数服务器投票给它。")
     if got < majority(size):

@@ -327,7 +327,8 @@ def _sides(m: Moment) -> tuple[tuple[str, ...], ...]:
 
 def _who_decides(m: Moment, groups: tuple[tuple[str, ...], ...]) -> Words:
     voters = configuration(m.after)["voters"]
-    need, alive = m.past.quorum(len(voters)), running(m.after)
+    need = m.past.quorum(len(voters))
+    alive = running(m.after)
     able = next(
         (
             group

@@ -218,10 +218,8 @@ def _arrow(source: str, target: str) -> Iterator[Shape]:
         else _bow(PLACES[source], PLACES[target], route)
     )
     role = "muted" if "pre_candidate" in (source, target) else "ink"
-    english, chinese = (
-        "; ".join(words.en for words in events),
-        "；".join(words.zh for words in events),
-    )
+    english = "; ".join(words.en for words in events)
+    chinese = "；".join(words.zh for words in events)
     name = Words(f"{source} → {target}: {english}", f"{source} → {target}：{chinese}")
     yield Path(f"edge/{source}/{target}", d, stroke=role, label=name)
     lines = [line for words in events for line in _lines(words, route.room)]
@@ -253,12 +251,14 @@ def _bow(
     start: tuple[float, float], end: tuple[float, float], route: Route
 ) -> tuple[str, tuple[float, float]]:
     """Return the path of an arrow between two circles, and its middle."""
-    (x1, y1), (x2, y2) = start, end
+    (x1, y1) = start
+    (x2, y2) = end
     length = math.hypot(x2 - x1, y2 - y1)
     left = (y2 - y1) / length, (x1 - x2) / length
     middle = (x1 + x2) / 2 + route.bow * left[0], (y1 + y2) / 2 + route.bow * left[1]
     bend = middle[0] + route.bow * left[0], middle[1] + route.bow * left[1]
-    a, b = _towards(start, bend, _radius_at(start) + 3), _towards(end, bend, _radius_at(end) + 5)
+    a = _towards(start, bend, _radius_at(start) + 3)
+    b = _towards(end, bend, _radius_at(end) + 5)
     turn = 0.5 * a[0] + 0.5 * b[0], 0.5 * a[1] + 0.5 * b[1]
     d = f"M{_xy(a)}Q{_xy(bend)} {_xy(b)}{arrow_head(*_towards(b, bend, 12), *b)}"
     return d, (0.5 * turn[0] + 0.5 * bend[0], 0.5 * turn[1] + 0.5 * bend[1])

@@ -26,7 +26,9 @@ from k8sedu.stage.scenes.text_metrics import wrap
 Logs = Mapping[str, Sequence[int]]
 """Server → the terms of its entries, starting at index 1."""
 
-BOX, PITCH, ROW = 27.0, 29.0, 40.0
+BOX = 27.0
+PITCH = 29.0
+ROW = 40.0
 
 
 class Block(NamedTuple):
@@ -42,7 +44,8 @@ class Block(NamedTuple):
 
     def corner(self, row: int, index: int) -> tuple[float, float]:
         """Return the upper left corner of an entry."""
-        across, down = self.wide + PITCH - BOX, self.high + ROW - BOX
+        across = self.wide + PITCH - BOX
+        down = self.high + ROW - BOX
         return self.x + (index - 1) * across, self.y + row * down
 
     def box(
@@ -54,9 +57,11 @@ class Block(NamedTuple):
         role = term_role(term)
         fill, ink = (f"tint:{role}", "ink") if self.is_pale else (role, f"on:{role}")
         if is_doomed:
-            fill, ink = "paper", "ink"
+            fill = "paper"
+            ink = "ink"
         place = *self.corner(row, index), self.wide, self.high
-        own, edge = f"{self.id}/{row}/{index}", 1 if self.is_pale and not is_doomed else 1.5
+        own = f"{self.id}/{row}/{index}"
+        edge = 1 if self.is_pale and not is_doomed else 1.5
         return named_box(
             Rect(own, *place, r=4, fill=fill, stroke=role, dashed=is_doomed, width=edge),
             TextRow("term", str(term), top=BOX / 2 - bool(command) * 2, fill=ink),
@@ -95,7 +100,8 @@ def log_repair(
     Entries that differ from the leader's repaired log are dashed: they will be deleted.
     """
     columns = max(map(len, (*before.values(), *after.values())))
-    old, new = Block("before", 84, 60), Block("after", 84 + columns * PITCH + 106, 60)
+    old = Block("before", 84, 60)
+    new = Block("after", 84 + columns * PITCH + 106, 60)
     shapes = [
         old.heading(Words("when the leader is elected", "领导者当选时")),
         new.heading(Words("after the repair", "修复之后")),
@@ -174,7 +180,8 @@ def figure_8(*, language: str | None = None, theme: Paper = "auto") -> Picture:
 
 
 def _panel(name: str, x: float) -> Iterator[Shape]:
-    panel, block = FIGURE_8[name], Block(f"panel/{name}", x + 42, 62)
+    panel = FIGURE_8[name]
+    block = Block(f"panel/{name}", x + 42, 62)
     leader, leads_term = _leader(name)
     down = {server for server in FIGURE_8_SERVERS if _is_down(server, name)}
     yield bold_text(f"panel/{name}/letter", block.x, 22, f"({name})", size=15)

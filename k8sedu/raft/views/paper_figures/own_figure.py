@@ -20,7 +20,9 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Circle, Icon, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
 
-GAP, TOP, SIZE = 24.0, 52.0, 14.0
+GAP = 24.0
+TOP = 52.0
+SIZE = 14.0
 WITH_COMMAND = 42.0
 """The height of an entry that has a command below its term."""
 HEADING = Words("log index (each box shows a term)", "日志索引（方框内是条目的任期）")
@@ -60,7 +62,8 @@ def situation_figure(
     '2'
     """
     exam = situation if isinstance(situation, Situation) else Situation(situation)
-    block, longest = _block(exam.servers), max(len(server.log) for server in exam.servers)
+    block = _block(exam.servers)
+    longest = max(len(server.log) for server in exam.servers)
     right = block.corner(0, max(longest, 2) + 1)[0]
     bottom = block.corner(len(exam.servers), 1)[1]
     shapes = [
@@ -76,7 +79,8 @@ def situation_figure(
     shapes += _rules(block, len(exam.servers), right)
     if answers:
         shapes += _key(block.x, bottom + 4)
-        right, bottom = max(right, block.x + 30 + widest(KEY["safe"])), bottom + 76
+        right = max(right, block.x + 30 + widest(KEY["safe"]))
+        bottom = bottom + 76
     width = max(right + 8, block.x + widest(HEADING) + 4, min(widest(title, 17, weight=600), 600))
     scene = Scene(shapes=tuple(shapes), width=round(width), height=bottom, card_width=0)
     return Picture(scene, title, language, theme)
@@ -88,7 +92,9 @@ def _block(servers: Sequence[Given]) -> Block:
     texts = [str(text) for server in servers for text in (*server.log, *server.commands)]
     wide = max(BOX, round(max(map(widest, texts), default=0)) + 10)
     high = WITH_COMMAND if any(any(server.commands) for server in servers) else BOX
-    return Block("log", round(names + 18 + 22 * has_signs), TOP, wide, high, is_pale=True)
+    return Block(
+        id="log", x=round(names + 18 + 22 * has_signs), y=TOP, wide=wide, high=high, is_pale=True
+    )
 
 
 def _row(
@@ -171,7 +177,8 @@ def _column(column: Column, block: Block, left: float) -> Iterator[Shape]:
 
 def _key(x: float, top: float) -> Iterator[Shape]:
     for number, (status, words) in enumerate(KEY.items()):
-        y, is_safe = top + 24 * number, status == "safe"
+        y = top + 24 * number
+        is_safe = status == "safe"
         fill = "tint:grey" if is_safe else "paper"
         yield Rect(
             f"key/{status}", x, y, 18, 18, r=3, fill=fill, stroke="muted", dashed=not is_safe

@@ -69,11 +69,14 @@ class Canvas:
         """Use the given Axes, or create a figure whose plot is `height_in` high and has a left
         margin of `left_in`.
         """
-        self.is_own, self.height_in, self.left_in = ax is None, height_in, left_in
+        self.is_own = ax is None
+        self.height_in = height_in
+        self.left_in = left_in
         self.right_in = RIGHT_IN
         self.width_in = charts.inches(WIDTH_IN)
         self.ax = charts.axes(ax, size=(WIDTH_IN, height_in + 2), theme=theme)
-        self.language, self.theme = language, theme
+        self.language = language
+        self.theme = theme
         self.start_us = self.end_us = 0
         self.unit_us = 1000
         self.description: list[StateRow] = []
@@ -482,7 +485,8 @@ class Canvas:
         (left, bottom), (right, top) = self.ax.transData.transform(
             [(self.ax.get_xlim()[0], self.ax.get_ylim()[0]), (x, y)]
         )
-        width, height = self.ax.bbox.width, self.ax.bbox.height
+        width = self.ax.bbox.width
+        height = self.ax.bbox.height
         return float((right - left) / width * self._width_points()), float(
             (top - bottom) / height * self._height_points()
         )
@@ -571,10 +575,8 @@ class Canvas:
         """
         ends: list[float] = []
         for x, text in sorted(self._rules):
-            start, width = (
-                (x - self.ax.get_xlim()[0]) * self.points_per_x,
-                text_width(text, scale_pt(SMALL)) + 8,
-            )
+            start = (x - self.ax.get_xlim()[0]) * self.points_per_x
+            width = text_width(text, scale_pt(SMALL)) + 8
             is_last = (
                 start + width > self._width_points()
             )  # to the left of its moment, away from labels beside the Axes

@@ -82,10 +82,8 @@ def election_cdf(
         )
     _names(canvas, ours, colours)
     if behind:
-        ours_paint, paper_paint = (
-            {"facecolor": canvas.colour("blue"), "height": 0.14},
-            {"facecolor": canvas.colour("tint:blue"), "height": 0.5},
-        )
+        ours_paint = {"facecolor": canvas.colour("blue"), "height": 0.14}
+        paper_paint = {"facecolor": canvas.colour("tint:blue"), "height": 0.5}
         canvas.key(
             [
                 (ours_paint, Words("measured here", "本次测量")),
@@ -104,7 +102,8 @@ def _line(curve: Curve) -> tuple[list[float], list[float]]:
 def _axis(canvas: Canvas, curves: Sequence[Curve], max_ms: float | None) -> None:
     starts = [curve.points()[0][0] for curve in curves if curve.points()]
     ends = [time_ms for curve in curves for time_ms, share in curve.points() if share <= 0.99]
-    low, high = min(starts, default=1), max_ms or max(ends, default=1_000)
+    low = min(starts, default=1)
+    high = max_ms or max(ends, default=1_000)
     if high / low > 25:
         canvas.ax.set_xscale("log")
         canvas.ax.xaxis.set_major_locator(LogLocator(subs=(1, 2, 5)))

@@ -33,7 +33,8 @@ def bar_sample(paint: dict[str, Any]) -> DrawingArea:
 
 def token_sample(letter: str, role: str, theme: Theme, *, is_ring: bool) -> DrawingArea:
     """Draw a message's dot with its letter."""
-    area, edge = DrawingArea(13, 13), colour(role, theme)
+    area = DrawingArea(13, 13)
+    edge = colour(role, theme)
     fill = colour("paper", theme) if is_ring else edge
     ink = colour("ink", theme) if is_ring else readable_on(fill)
     area.add_artist(Circle((6.5, 6.5), 6, facecolor=fill, edgecolor=edge, linewidth=1.8))

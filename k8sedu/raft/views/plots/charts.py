@@ -157,7 +157,8 @@ def _band(
 
 def _paint(canvas: Canvas, role: str, term: int) -> dict[str, Any]:
     """Return the fill of a band with this role and term."""
-    strong, paper = canvas.colour(term_role(term)), canvas.colour("paper")
+    strong = canvas.colour(term_role(term))
+    paper = canvas.colour("paper")
     if role == "leader":
         return {"facecolor": strong, "edgecolor": strong}
     if role == "follower":
@@ -324,12 +325,10 @@ def _life(canvas: Canvas, trace: Trace, name: str, lane: int) -> None:
 
 
 def _flight(canvas: Canvas, flight: Flight, lanes: dict[str, int], *, count: int) -> None:
-    start, end = (
-        (canvas.x(flight.sent_us), lanes[flight.sender]),
-        (
-            canvas.x(flight.end_us),
-            lanes[flight.receiver],
-        ),
+    start = (canvas.x(flight.sent_us), lanes[flight.sender])
+    end = (
+        canvas.x(flight.end_us),
+        lanes[flight.receiver],
     )
     kind = look(flight.kind)
     reach = 1.0 if not flight.is_lost else 0.7 if flight.is_lost_on_its_way else 0.92

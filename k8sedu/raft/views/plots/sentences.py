@@ -43,7 +43,8 @@ def _describe_leaders(trace: Trace, start_us: int, last_us: int, lanes: Sequence
         return _leaderless(start_us, last_us)
     if any(reign.leader not in lanes for reign in leaders):
         return _describe_shown_leaders([reign for reign in leaders if reign.leader in lanes])
-    first, last = leaders[0], leaders[-1]
+    first = leaders[0]
+    last = leaders[-1]
     if len(leaders) == 1:
         return _only(trace, first, last_us)
     if len(leaders) <= 4:
@@ -79,7 +80,8 @@ def _leads(trace: Trace, reign: Reign, time_us: int) -> bool:
 
 
 def _leaderless(start_us: int, end_us: int) -> Words:
-    start_ms, end_ms = milliseconds(start_us), milliseconds(end_us)
+    start_ms = milliseconds(start_us)
+    end_ms = milliseconds(end_us)
     if start_us:
         return Words(
             f"No server leads from {start_ms} to {end_ms} ms",

@@ -122,17 +122,17 @@ def _flight(message: MessageFrame, loss: Step | None) -> Flight:
     on_its_way = is_lost and (loss is None or loss.detail.get("why") not in AT_THE_DOOR)
     end_us = message["due_us"] if loss is None else loss.time_us
     return Flight(
-        message["id"],
-        message["kind"],
-        message["sender"],
-        message["receiver"],
-        message["term"],
-        message["sent_us"],
-        end_us,
-        is_lost,
-        on_its_way,
-        message["reply"],
-        message["reject"],
+        number=message["id"],
+        kind=message["kind"],
+        sender=message["sender"],
+        receiver=message["receiver"],
+        term=message["term"],
+        sent_us=message["sent_us"],
+        end_us=end_us,
+        is_lost=is_lost,
+        is_lost_on_its_way=on_its_way,
+        is_reply=message["reply"],
+        is_refusal=message["reject"],
     )
 
 

@@ -144,11 +144,14 @@ def folded(board: Board, form: Form) -> tuple[list[Row], Hidden]:
     rest = [row for row in board.rows if row.name not in names]
     signs = [row.verdict.sign for row in rest if row.verdict]
     hidden = Hidden(
-        board.hidden.machines + len(rest),
-        board.hidden.feasible + signs.count("check"),
-        board.hidden.rejected + signs.count("cross") + signs.count("swap") + signs.count("flag"),
-        board.hidden.down + sum(row.is_down for row in rest),
-        board.hidden.tasks + sum(len(row.tasks) for row in rest),
+        machines=board.hidden.machines + len(rest),
+        feasible=board.hidden.feasible + signs.count("check"),
+        rejected=board.hidden.rejected
+        + signs.count("cross")
+        + signs.count("swap")
+        + signs.count("flag"),
+        down=board.hidden.down + sum(row.is_down for row in rest),
+        tasks=board.hidden.tasks + sum(len(row.tasks) for row in rest),
     )
     return [row for row in board.rows if row.name in names], hidden
 
@@ -184,7 +187,16 @@ def layout_of(
     bars = _bars(board, rows, left + sum(column.w for column in columns), right)
     has_terms = form.name == "page" and not is_beside
     layout = Layout(
-        area, bars, pitch, bar_h, size, is_beside, has_terms, board.labels, columns, board.key
+        area,
+        bars,
+        pitch,
+        bar_h,
+        size,
+        is_beside,
+        has_terms,
+        board.labels,
+        attributes=columns,
+        key=board.key,
     )
     return _grow_gauges(layout) if board.key and any(row.reserved for row in rows) else layout
 
@@ -206,8 +218,8 @@ def layout_in(area: Area, board: Board, rows: Sequence[Row], lines: int) -> Layo
         area,
         bars,
         pitch,
-        _height_above_verdict(pitch),
-        LETTER,
+        bar_h=_height_above_verdict(pitch),
+        size=LETTER,
         is_beside=False,
         has_terms=False,
         labels=board.labels,
@@ -229,7 +241,9 @@ def _place_attributes(
         labels = label_names(attribute.values, most)
         heading = fit(attribute.name.rpartition("/")[2], most)
         wide = max(labels.width, text_width(heading)) + ATTRIBUTE_GAP
-        columns.append(AttributeColumn(attribute.name, heading, x, wide, labels, place))
+        columns.append(
+            AttributeColumn(attribute.name, heading, x, w=wide, labels=labels, place=place)
+        )
         x += wide
         room -= wide
     return tuple(columns)

@@ -22,8 +22,12 @@ from k8sedu.workload.views.decision.board import Board, Section, Task, kept
 from k8sedu.workload.views.decision.key import draw_pattern
 from k8sedu.workload.views.decision.rows import ink, look
 
-WIDTH, TOP = 164.0, 34.0
-ENTRY, HEAD, MORE, BETWEEN = 26.0, 27.0, 16.0, 7.0
+WIDTH = 164.0
+TOP = 34.0
+ENTRY = 26.0
+HEAD = 27.0
+MORE = 16.0
+BETWEEN = 7.0
 EMPTY = Words("nothing is pending", "队列为空")
 
 PADDING = 8

@@ -36,7 +36,8 @@ LOOKS: dict[str, dict[str, Any]] = {
 }
 THIN = 6.0
 """Neighboring tasks that are thinner than this are drawn as one block."""
-LINE, TIGHT_LINE = 15.5, 14.0
+LINE = 15.5
+TIGHT_LINE = 14.0
 DOT = " · "
 
 LANDING_HEIGHT = 24

@@ -167,7 +167,14 @@ class _Reader:
 def _make_connection(number: int, request: Request, routing: Routing) -> Connection:
     address = f"{routing.service.cluster_ip}:{routing.service.port}"
     outcome = OUTCOMES.get(request.failure, "lost")
-    return Connection(number + 1, "client", request.node, address, request.endpoint, outcome)
+    return Connection(
+        number=number + 1,
+        origin="client",
+        source=request.node,
+        destination=address,
+        endpoint=request.endpoint,
+        outcome=outcome,
+    )
 
 
 def _add_flights(moment: Moment, requests: dict[int, Request]) -> Moment:

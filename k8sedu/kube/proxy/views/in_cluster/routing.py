@@ -81,13 +81,22 @@ def diagnose(state: ClusterState, service: Service, node: str, index: int) -> Di
     rules = {name: _read_rules(state, facts, each) for name, each in state.nodes.items()}
     listed = _read_slices(state, facts, state.nodes[node])
     others = (
-        OtherNode(name, rules[name].is_stale, None, 0, NODE_FAILURES.get(each.failure))
+        OtherNode(
+            name, rules[name].is_stale, sent=None, lost=0, problem=NODE_FAILURES.get(each.failure)
+        )
         for name, each in state.nodes.items()
         if name != node
     )
     node_ip = state.nodes[node].settings.node_ip
     routing = Routing(
-        facts, (), listed, rules[node], node, node_ip, counts=None, others=tuple(others)
+        service=facts,
+        pods=(),
+        listed=listed,
+        rules=rules[node],
+        node=node,
+        node_ip=node_ip,
+        counts=None,
+        others=tuple(others),
     )
     routing, cause = _add_pods(routing, state, service, index)
     stopped = [name for name in rules if rules[name].is_stale and not state.nodes[name].has_proxy]

@@ -128,12 +128,12 @@ def walk_lecture(
     shown = choices[first : first + MOST_ROWS]
     story = Story(
         walk,
-        shown,
-        names or {},
-        node.settings.node_name if node is not None else "",
-        len(choices) - len(shown),
-        _is_virtual(walk, node),
-        requests,
+        choices=shown,
+        names=names or {},
+        node=node.settings.node_name if node is not None else "",
+        hidden=len(choices) - len(shown),
+        is_virtual=_is_virtual(walk, node),
+        requests=requests,
     )
     frames = [
         Frame(number * STEP_US, kind, "", picture(tuple(_picture(story, kind, passed)), words))
@@ -217,7 +217,8 @@ def _steps(story: Story) -> Iterator[tuple[str, int, Words]]:
     if walk.outcome != "delivered" or walk.arrived is None:
         yield "stop", 0, ENDS.get(walk.outcome, ENDS["dropped"])
         return
-    pod, sender = story.pod(walk.endpoint), walk.arrived.source
+    pod = story.pod(walk.endpoint)
+    sender = walk.arrived.source
     who = Words("the node", "节点") if walk.is_masqueraded else Words("the client", "客户端")
     yield (
         "arrive",
@@ -316,7 +317,8 @@ def _picture(story: Story, kind: str, passed: int) -> Iterator[Shape]:
 
 def _choice(story: Story, kind: str, passed: int) -> Iterator[Shape]:
     """Draw the rules with their Pods, and the path so far."""
-    count, is_made = len(story.choices), kind in {"choose", "arrive", "answer"}
+    count = len(story.choices)
+    is_made = kind in {"choose", "arrive", "answer"}
     shown = [
         _rule(story, choice, number, passed, is_made=is_made)
         for number, choice in enumerate(story.choices)
@@ -347,7 +349,8 @@ def _choice(story: Story, kind: str, passed: int) -> Iterator[Shape]:
 def _pods(story: Story, reached: str, *, is_counted: bool = False) -> Iterator[Shape]:
     """Draw each Pod beside the rule that leads to it."""
     for number, choice in enumerate(story.choices):
-        pod, ip = story.pod(choice.endpoint), socket_of(choice.endpoint)[0]
+        pod = story.pod(choice.endpoint)
+        ip = socket_of(choice.endpoint)[0]
         lines: tuple[str | Words, ...] = (ip,) if pod != ip else ()
         if is_counted and story.requests:
             count = story.requests.get(choice.endpoint, 0)
@@ -365,11 +368,12 @@ def _rule(story: Story, choice: Choice, number: int, passed: int, *, is_made: bo
     other.
     """
     ip, port = socket_of(choice.endpoint)
-    pod, has_share = story.pod(choice.endpoint), bool(choice.share.en)
+    pod = story.pod(choice.endpoint)
+    has_share = bool(choice.share.en)
     text, short = (choice.share, pod) if has_share else (pod, "")
     state: State = "idle"
     if is_made and number == passed:
         state = "fits"
     elif has_share and number < passed:
         state = "passed"
-    return Rule(choice.endpoint, text, short, address(ip, port), state)
+    return Rule(name=choice.endpoint, text=text, short=short, target=address(ip, port), state=state)

@@ -12,7 +12,9 @@ from k8sedu.kube.proxy.views.course import Moment
 from k8sedu.language import Words
 from k8sedu.stage.scenes.shapes import Circle, Label, Line, Shape
 
-WIDTH, LINE, LETTERS = 904.0, 416.0, 14.0
+WIDTH = 904.0
+LINE = 416.0
+LETTERS = 14.0
 
 
 class Station(NamedTuple):
@@ -54,7 +56,8 @@ def whole_way(moment: Moment, places: Sequence[Station]) -> Iterator[Shape]:
     reached = [_is_reached(moment, number, is_back=is_back) for _, number, is_back in places]
     here = max((place for place, is_made in enumerate(reached) if is_made), default=0)
     for place, (label, _, is_back) in enumerate(places):
-        x, role = station_x(place, count), "green" if is_back else "orange"
+        x = station_x(place, count)
+        role = "green" if is_back else "orange"
         if place:
             yield Line(
                 f"line/{place}",
@@ -65,7 +68,8 @@ def whole_way(moment: Moment, places: Sequence[Station]) -> Iterator[Shape]:
                 stroke=role if place <= here else "line",
                 width=3,
             )
-        is_here, shade = place == here, role if place <= here else "line"
+        is_here = place == here
+        shade = role if place <= here else "line"
         ink, weight = ("ink", 600) if is_here else ("muted", 400)
         yield Label(
             f"stop/{place}/name", x, LINE + 23, label, size=LETTERS, fill=ink, weight=weight

@@ -60,7 +60,8 @@ def _pods(tops: Sequence[float], top: float) -> Iterator[Panel]:
     pitch = NARROW / PODS_IN_ROW
     for number, old in enumerate(tops):
         row, column = divmod(number, PODS_IN_ROW)
-        x, y = 1 + pitch * column, top + PITCH * row
+        x = 1 + pitch * column
+        y = top + PITCH * row
         yield pinned((PODS - 17, old + HIGH / 2), (x + WIDE - 16, y), "packet")
         yield moved(Box(PODS, old, WIDE, PITCH - 1), x, y)
     last = top + PITCH * (len(tops) // PODS_IN_ROW)
@@ -76,7 +77,8 @@ def _line(stations: int, top: float) -> Iterator[Panel]:
     for number in range(stations):
         is_back = number >= in_row
         x = pitch * (2 * in_row - 1 - number if is_back else number)
-        old, y = station_x(number, stations), top + 30 + 22 * is_back
+        old = station_x(number, stations)
+        y = top + 30 + 22 * is_back
         name = Box(x + 2, y + (10 if is_back else -28), pitch - 4, 18)
         yield Panel(Box(old - 9, LINE + 14, 18, 18), name, ("stop/",))
         yield pinned((old, LINE), (x + pitch / 2, y), "stop/", "line/")

@@ -29,10 +29,12 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Icon, Label, Line, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit
 
-WIDTH, HEIGHT = 904.0, 448.0
+WIDTH = 904.0
+HEIGHT = 448.0
 CLIENT, SERVICE = Box(0, 22, 150, 56), Box(0, 132, 150, 60)
 NODE = Box(170, 0, 564, 386)
-LEFT, TOP = (184.0, 463.0), 38.0
+LEFT = (184.0, 463.0)
+TOP = 38.0
 WIDE = 257.0
 TABLE = 312.0
 METER = Box(572, 352, 148, 10)
@@ -59,7 +61,14 @@ class Drawn(NamedTuple):
 def drawn_of(walk: Walk, node: Any, names: Mapping[str, str] | None) -> Drawn:
     """Return the data that all pictures need."""
     rules = rule_count(node, walk.mode) if node is not None else 0
-    return Drawn(walk, node, names or {}, backends_of(walk, node), tuple(stations(walk)), rules)
+    return Drawn(
+        walk,
+        node,
+        names=names or {},
+        backends=backends_of(walk, node),
+        stations=tuple(stations(walk)),
+        rules=rules,
+    )
 
 
 def walk_scene(moment: Moment, drawn: Drawn, *, caption: str | Words = "") -> Scene:
@@ -107,7 +116,8 @@ def _chosen(moment: Moment, drawn: Drawn) -> str:
 
 def _left(moment: Moment, drawn: Drawn) -> Iterator[Shape]:
     """Draw the client and the Service."""
-    packet, walk = drawn.walk.packet, drawn.walk
+    packet = drawn.walk.packet
+    walk = drawn.walk
     stroke, width = ("ink", 2) if moment.kind in {"ask", "end"} else ("line", 1.5)
     sender = fit(
         f"{drawn.names.get(packet.source, '')} {packet.source}".strip(), CLIENT.w - 10, LETTERS
@@ -168,7 +178,9 @@ def _chains(moment: Moment) -> Iterator[Shape]:
     for spot in moment.page:
         if moment.kind != "end" and spot.visit.rows[0].number > moment.number + 1:
             continue
-        visit, x, y = spot.visit, LEFT[spot.column], TOP + spot.y
+        visit = spot.visit
+        x = LEFT[spot.column]
+        y = TOP + spot.y
         key = f"{way}/{visit.hook}/{visit.table}/{visit.chain}"
         words = short_chain(visit.rows[0].step)
         prefix = f"{visit.table} · " if visit.table == "filter" else ""
@@ -222,8 +234,10 @@ def _dashed(
 
 def _row(key: str, row: Row, x: float, y: float, moment: Moment) -> Iterator[Shape]:
     """Draw a rule: not reached yet, not matching, or matching."""
-    step, is_asked = row.step, row.number <= moment.number
-    is_won, role = is_asked and step.is_match, "green" if moment.is_back else "orange"
+    step = row.step
+    is_asked = row.number <= moment.number
+    is_won = is_asked and step.is_match
+    role = "green" if moment.is_back else "orange"
     fill, stroke = (role, role) if is_won else ("paper", "line")
     is_now = row.number == moment.number and moment.kind in {"step", "answer"}
     yield Rect(
@@ -335,7 +349,8 @@ def _entry(
     """Draw the arrows from the client to the Service, and into the node."""
     if moment.is_back:
         return
-    x, top = CLIENT.x + CLIENT.w / 2, CLIENT.y + CLIENT.h
+    x = CLIENT.x + CLIENT.w / 2
+    top = CLIENT.y + CLIENT.h
     yield Line("way/service", x, top + 2, x, SERVICE.y - 4, stroke=role, width=3, arrow=True)
     if first and _spot_of(moment, made[0]) is not None:
         y = SERVICE.y + 30
@@ -352,7 +367,8 @@ def _entry(
 def _arrow(
     key: str, start: tuple[float, float, int], end: tuple[float, float, int], role: str
 ) -> Iterator[Shape]:
-    (x1, y1, x_end), (x2, y2, other) = start, end
+    (x1, y1, x_end) = start
+    (x2, y2, other) = end
     if x_end == other:
         edge = x1 + WIDE
         yield Path(
@@ -386,7 +402,8 @@ def _head(key: str, x: float, y: float, sign: int, role: str) -> Iterator[Shape]
 def _to_pod(drawn: Drawn, role: str) -> Iterator[Shape]:
     box = place_of(drawn.backends, drawn.walk.endpoint)
     if box is not None:
-        edge, y = NODE.x + NODE.w, box.y + 27
+        edge = NODE.x + NODE.w
+        y = box.y + 27
         yield Path("way/pod", f"M{edge:g} {y:g}L{PODS - 6:g} {y:g}", stroke=role, width=3)
         yield from _head("way/pod/head", PODS - 4, y, 1, role)
 

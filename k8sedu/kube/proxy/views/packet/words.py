@@ -130,7 +130,8 @@ def _sentence(text: str) -> str:
 
 def stepped(step: Step, misses: int) -> Words:
     """Return the caption of a step, such as a matching rule."""
-    chain, before = short_chain(step), _before(misses)
+    chain = short_chain(step)
+    before = _before(misses)
     verdict = step.verdict
     phrase = MARKED if verdict.target == "KUBE-MARK-MASQ" else SAID.get(verdict.action)
     if phrase is None:

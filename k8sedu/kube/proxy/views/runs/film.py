@@ -231,7 +231,8 @@ def _name(endpoint: str, pods: Mapping[str, str]) -> str:
 
 
 def _asked(detail: Frozen, pods: Mapping[str, str]) -> Words:
-    pod, tries = _name(str(detail.endpoint), pods), detail.tries
+    pod = _name(str(detail.endpoint), pods)
+    tries = detail.tries
     if detail.outcome == "answered":
         again, again_zh = (
             (f" on attempt {tries}", f"（第 {tries} 次尝试）") if tries > 1 else ("", "")

@@ -236,7 +236,7 @@ class _Reader:
         for name, pod in frame.pods.items():
             endpoint = f"{pod.ip}:{self.service.target_port}"
             self.pods[endpoint] = PodFacts(
-                name, endpoint, pod.node, pod_state(pod), pod.ip not in self.first_ips
+                name, endpoint, pod.node, state=pod_state(pod), is_new=pod.ip not in self.first_ips
             )
         listed = {f"{row[0]}:{self.service.target_port}": _listed_state(row) for row in frame.slice}
         if step.kind == "synced":
@@ -247,12 +247,12 @@ class _Reader:
         client = f"client-{self.topology.number_of(self.node)}"
         return Routing(
             self.service,
-            tuple(self.pods.values()),
-            listed,
-            rules[self.node],
-            self.node,
-            addresses_on(self.node, self.topology)[0],
-            client,
+            pods=tuple(self.pods.values()),
+            listed=listed,
+            rules=rules[self.node],
+            node=self.node,
+            node_ip=addresses_on(self.node, self.topology)[0],
+            client=client,
             others=tuple(
                 OtherNode(name, self._is_stale(own), 0, 0)
                 for name, own in rules.items()
@@ -332,7 +332,15 @@ def connection_in(step: Step, node: str, topology: Topology = EXAMPLE) -> Connec
     is_rewritten = any(verdict.startswith(NEW_SOURCE) for *_, verdict in detail.steps)
     endpoint = detail.endpoint if detail.outcome in {"answered", "lost"} else ""
     new_source = detail.node if is_rewritten else ""
-    return Connection(step.index, origin, source, destination, endpoint, detail.outcome, new_source)
+    return Connection(
+        number=step.index,
+        origin=origin,
+        source=source,
+        destination=destination,
+        endpoint=endpoint,
+        outcome=detail.outcome,
+        new_source=new_source,
+    )
 
 
 def _with_flights(found: Sequence[Moment], given: Frozen) -> Iterator[Moment]:

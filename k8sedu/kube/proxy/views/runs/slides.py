@@ -107,7 +107,8 @@ def _caption(moment: Moment) -> Words:
         return Words(f"{words.en}.", f"{words.zh}。")
     if kind != "request":
         return Words(*(text.format(step.actor) for text in EVENTS[kind]))
-    node, pod = step.detail.node, routing.pod_at(step.detail.endpoint)
+    node = step.detail.node
+    pod = routing.pod_at(step.detail.endpoint)
     if pod is not None and step.detail.outcome == "lost":
         return Words(
             f"{node} still sends to {pod.name}: a connection is lost.",

@@ -22,8 +22,11 @@ from k8sedu.stage.scenes.text_metrics import text_width
 
 REST = "more"
 """The key of the rows that stand for all folded endpoints."""
-GROUP_HEAD, GROUP_GAP, POD_GAP = 21.0, 6.0, 4.0
-LOWEST_POD, HIGHEST_POD = 36.0, 56.0
+GROUP_HEAD = 21.0
+GROUP_GAP = 6.0
+POD_GAP = 4.0
+LOWEST_POD = 36.0
+HIGHEST_POD = 56.0
 REST_HEIGHT = 22.0
 RULES_HEAD = 48.0
 STRIP = 26.0
@@ -195,7 +198,7 @@ def rows_of(routing: Routing, layout: Layout) -> Rows:
     keys = [pod.endpoint for pod in shown if pod.endpoint in ruled]
     if len(keys) < len(ruled):
         keys.append(REST)
-    return Rows(shown, folded, nodes, pods, dict(_rule_places(keys, layout)))
+    return Rows(shown, folded, nodes, pods, rules=dict(_rule_places(keys, layout)))
 
 
 def _choose_pods(routing: Routing, layout: Layout) -> tuple[PodFacts, ...]:

@@ -273,11 +273,11 @@ def connection_of(walk: Walk, number: int, origin: Origin, *, is_lost: bool = Fa
     return Connection(
         number,
         origin,
-        socket_text(packet.source, packet.source_port),
-        socket_text(packet.destination, packet.destination_port),
-        walk.endpoint if walk.arrived is not None else "",
-        "dropped" if outcome == "unserved" else outcome,
-        new_source,
+        source=socket_text(packet.source, packet.source_port),
+        destination=socket_text(packet.destination, packet.destination_port),
+        endpoint=walk.endpoint if walk.arrived is not None else "",
+        outcome="dropped" if outcome == "unserved" else outcome,
+        new_source=new_source,
     )
 
 

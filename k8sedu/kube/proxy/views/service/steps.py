@@ -21,7 +21,8 @@ from k8sedu.language import Words, plural
 STEP_US = 1_000_000
 FLIGHT = 5
 """The number of steps in which a dot travels from its client to its Pod."""
-ONE_BY_ONE, SAMPLES = 9, 7
+ONE_BY_ONE = 9
+SAMPLES = 7
 POD, SLICE, RULES = (
     Words("Pod", "Pod"),
     Words("EndpointSlice", "EndpointSlice"),

@@ -71,10 +71,10 @@ def _add_nodes(rows: Sequence[Row]) -> Row:
         return first
     return Row(
         first.name,
-        tuple(map(sum, zip(*(row.capacity for row in rows), strict=True))),
-        tuple(pod for row in rows for pod in row.tasks),
-        _add_verdicts(rows),
-        _add_scores(rows),
+        capacity=tuple(map(sum, zip(*(row.capacity for row in rows), strict=True))),
+        tasks=tuple(pod for row in rows for pod in row.tasks),
+        verdict=_add_verdicts(rows),
+        score=_add_scores(rows),
         is_down=all(row.is_down for row in rows),
         notes=tuple(_count_notes(rows)),
         zone=first.zone,

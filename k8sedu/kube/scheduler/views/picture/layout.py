@@ -247,7 +247,16 @@ def _divide_card(contents: _Contents, width: float, height: float, name_width: f
     bars = Slot(PADDING, y + contents.bars_height / contents.bars / 2, room)
     y += contents.bars_height + 1.5 * air + 3
     verdict = Slot(PADDING, y + LINE / 2, room, contents.verdict)
-    return Slots(width, height, name, notes, pods, bars, verdict, contents.has_numbers)
+    return Slots(
+        w=width,
+        h=height,
+        name=name,
+        notes=notes,
+        pods=pods,
+        bars=bars,
+        verdict=verdict,
+        has_numbers=contents.has_numbers,
+    )
 
 
 def plan_line(rows: Collection[Row], form: Form, labels: Labels, *, has_zones: bool) -> Slots:
@@ -276,4 +285,13 @@ def plan_line(rows: Collection[Row], form: Form, labels: Labels, *, has_zones: b
         verdict = Slot(width - VERDICT_WIDTH - PADDING / 2, middle, VERDICT_WIDTH)
         notes = Slot(verdict.x - notes_width - 2 * GAP, middle, notes_width)
         pods = Slot(left, middle, notes.x - left - GAP)
-    return Slots(width, verdict.y + middle, name, notes, pods, bars, verdict, is_card=False)
+    return Slots(
+        w=width,
+        h=verdict.y + middle,
+        name=name,
+        notes=notes,
+        pods=pods,
+        bars=bars,
+        verdict=verdict,
+        is_card=False,
+    )

@@ -86,7 +86,8 @@ class Baselines(NamedTuple):
         """Return the commands of the run. One that ran between two steps of the controller runs a
         second later.
         """
-        lines, steps = self.outcome.lines, self.outcome.steps
+        lines = self.outcome.lines
+        steps = self.outcome.steps
         planned = [split_time(line) for line in lines if not line.startswith("at 0s ")]
         typed = [(step.time_us, step.detail.text) for step in steps if step.kind == "command"]
         between = [command for command in typed if command not in planned]

@@ -83,7 +83,8 @@ def _lasting(outcome: Outcome) -> list[ApiObject]:
 
 def _other_numbers(outcome: Outcome, usual: Outcome) -> Iterator[tuple[str, Breach]]:
     """Yield each group that has too few or too many objects at the end."""
-    objects, usually = _lasting(outcome), _lasting(usual)
+    objects = _lasting(outcome)
+    usually = _lasting(usual)
     number, expected = (Counter(map(group_of, made)) for made in (objects, usually))
     for found in usually:
         group = group_of(found)
@@ -171,7 +172,8 @@ def _number(found: ApiObject, number: int, usual: int) -> Words:
             " run without faults.",
             f"与没有故障时相比，最后{'缺少' if not number else '多了'} {title(found)}。",
         )
-    kind, begin = found.KIND, f"{name[:-1]}…"
+    kind = found.KIND
+    begin = f"{name[:-1]}…"
     return Words(
         f"In the end there {inflected(number, 'is', 'are')} {plural(number, kind)}"
         f" {begin}, compared with {usual} without faults.",
@@ -219,7 +221,8 @@ def undoes(outcome: Outcome, baselines: Baselines) -> Breach | None:
     if has_faults(outcome.lines) or not is_undone or max(map(len, wishes.values()), default=0) < 2:
         return None
     usual = baselines.without("patch")
-    left, missing = _more_in(outcome, usual), _more_in(usual, outcome)
+    left = _more_in(outcome, usual)
+    missing = _more_in(usual, outcome)
     if left is not None:
         says = Words(
             f"A change was undone, but {title(left)} is still there.",
@@ -241,7 +244,8 @@ def _more_in(outcome: Outcome, other: Outcome) -> ApiObject | None:
     before the end.
     """
     ours, theirs = ([*filterfalse(is_history, run.made())] for run in (outcome, other))
-    number, others = Counter(map(group_of, ours)), Counter(map(group_of, theirs))
+    number = Counter(map(group_of, ours))
+    others = Counter(map(group_of, theirs))
     for found in ours:
         if number[group_of(found)] > others[group_of(found)] and not is_new(outcome, found):
             return found

@@ -196,5 +196,12 @@ def film(hunt: Hunt, finding: Finding) -> Trace:
     words = sentence(outcome, breach, hunt.variants.cause_in(outcome.lines))
     detail = Frozen(invariant=breach.promise, message=words.en, zh=words.zh, because=last)
     time_us = outcome.steps[last].time_us
-    end = Step(len(steps), time_us, "violation", "", detail, steps[-1].frame)
+    end = Step(
+        index=len(steps),
+        time_us=time_us,
+        kind="violation",
+        actor="",
+        detail=detail,
+        frame=steps[-1].frame,
+    )
     return Trace(outcome.trace.system, outcome.trace.seed, outcome.trace.parameters, (*steps, end))

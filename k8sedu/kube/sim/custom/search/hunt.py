@@ -97,7 +97,10 @@ class Hunt:
         without: Collection[str] = (),
     ) -> None:
         self.controller, self.promises, self.files = controller, tuple(promises), files
-        self.person, self.other, self.make, self.rest_us = person, other, make, rest_us
+        self.person = person
+        self.other = other
+        self.make = make
+        self.rest_us = rest_us
         self.variants = Variants(person, files)
         self._without = without
         self.runs = 0
@@ -132,7 +135,8 @@ class Hunt:
             watchdog=None if self.make is WholeRun else self.watchdog,
         )
         if self.watchdog.line:
-            file, line = self.watchdog.file, self.watchdog.line
+            file = self.watchdog.file
+            line = self.watchdog.line
             code = linecache.getline(file, line).strip()
             raise SearchError(
                 f"the function did not return or send a request within {MOST_S:g} s;"

@@ -42,7 +42,8 @@ class Story(NamedTuple):
         >>> Story(("apply web.yaml", "delete shop web")).lines()
         ('at 1s apply web.yaml', 'at 4s delete shop web')
         """
-        at_ms, lines = 1_000, []
+        at_ms = 1_000
+        lines = []
         for place, command in enumerate(self.commands):
             lines.append(
                 f"at {at_ms // 1_000}s {command}"
@@ -94,7 +95,9 @@ class Person:
         schema: Mapping[str, Any] | None = None,
         needs: Sequence[Mapping[str, Any]] = (),
     ) -> None:
-        self.kind, self.name, self.value = kind, name, value
+        self.kind = kind
+        self.name = name
+        self.value = value
         self.changes, self.more = tuple(changes), tuple(more)
         self.schema = schema or {}
         self.needs = tuple(needs)

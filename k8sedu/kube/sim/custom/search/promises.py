@@ -97,7 +97,8 @@ def _endless(outcome: Outcome, alive: Mapping[str, ApiObject]) -> Breach | None:
 
 def _failing(found: ApiObject, step: Step) -> Words:
     """Say that every call for an object fails, and where."""
-    line, error = step.detail.line, step.detail.error
+    line = step.detail.line
+    error = step.detail.error
     where = Words(f" in line {line}", f"在第 {line} 行") if line else Words("", "")
     if found.metadata.deletion_timestamp:
         return Words(
@@ -131,7 +132,8 @@ def _spares_others(outcome: Outcome, _: Baselines) -> Breach | None:
             whose, mine = map(title_of, (makers[uid], about))
             whose_zh = whose
             if makers[uid] == PERSON:
-                whose, whose_zh = "a person", "其他人"
+                whose = "a person"
+                whose_zh = "其他人"
             says = Words(
                 f"While it handled {mine}, it deleted {title(write.object)}, which belongs to"
                 f" {whose}.",
@@ -148,7 +150,8 @@ def _keeps_wishes(outcome: Outcome, _: Baselines) -> Breach | None:
     for write in outcome.writes:
         if not outcome.is_subject(write.object) or write.verb == "delete" or write.is_gone:
             continue
-        uid, fields = write.object.metadata.uid, wishes_in(write.object)
+        uid = write.object.metadata.uid
+        fields = wishes_in(write.object)
         if write.actor == PERSON:
             known = before.get(uid, {})
             changed = {

@@ -75,8 +75,18 @@ class Ledger(Recording):
         super().wrote(connection, verb, found, is_gone=is_gone)
         if not self.has_begun or isinstance(found, Event | Lease):
             return
-        step, now_us = self.steps_taken - 1, self.cluster.now_us
-        self.writes.append(Write(step, now_us, connection.name, verb, found, is_gone))
+        step = self.steps_taken - 1
+        now_us = self.cluster.now_us
+        self.writes.append(
+            Write(
+                step,
+                time_us=now_us,
+                actor=connection.name,
+                verb=verb,
+                object=found,
+                is_gone=is_gone,
+            )
+        )
         if connection.name == self.watched:
             self._left -= 1
             if not self._left:
@@ -236,7 +246,9 @@ def run(
     own = [controller] if isinstance(controller, Controller) else []
     live = make(make.SETTINGS, seed=seed, files=files, controllers=own, frames=frames)
     ledger: Any = live.cluster.recording
-    ledger.watched, ledger.watchdog, is_endless = controller.name, watchdog, False
+    ledger.watched = controller.name
+    ledger.watchdog = watchdog
+    is_endless = False
     faults = [parsed(line) for line in planned]
     end_us = end_us or end_of(planned)
     places = live.cluster.places[controller.name]
@@ -251,17 +263,17 @@ def run(
     storage = live.cluster.connect(PERSON).storage
     return Outcome(
         controller,
-        getattr(controller, "actors", (controller.name, f"{controller.name}-2")),
-        planned,
-        live.finish(),
-        tuple(ledger.writes),
-        _objects(ledger, storage),
-        end_us,
-        is_endless,
-        places.passed,
-        live.cluster.kind,
-        storage.all,
-        pause_us,
+        actors=getattr(controller, "actors", (controller.name, f"{controller.name}-2")),
+        lines=planned,
+        trace=live.finish(),
+        writes=tuple(ledger.writes),
+        objects=_objects(ledger, storage),
+        end_us=end_us,
+        is_endless=is_endless,
+        passed=places.passed,
+        kind=live.cluster.kind,
+        stored=storage.all,
+        pause_us=pause_us,
     )
 
 

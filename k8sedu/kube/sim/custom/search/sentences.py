@@ -117,9 +117,11 @@ def _fault(outcome: Outcome, breach: Breach) -> Words | None:
     faults = [step for step in outcome.steps[:last] if step.kind == "fault"]
     if not faults:
         return None
-    fault, before = fault_of(faults[-1]), outcome.steps[faults[-1].index - 1]
+    fault = fault_of(faults[-1])
+    before = outcome.steps[faults[-1].index - 1]
     if fault.kind == "restart after write":
-        done, more = _done(before), _after_restart(outcome, breach, faults)
+        done = _done(before)
+        more = _after_restart(outcome, breach, faults)
         return Words(
             f"**It restarted after it had {done.en}.**{more.en}",
             f"**它在{done.zh}之后重启。**{more.zh}",
@@ -130,7 +132,8 @@ def _fault(outcome: Outcome, breach: Breach) -> Words | None:
             f"**It got an error, although the API server had {done.en}.**",
             f"**API 服务器已经{done.zh}，它却收到了错误。**",
         )
-    late, about = duration(fault.arguments.get("delay_us", 0)), fault.arguments.get("about")
+    late = duration(fault.arguments.get("delay_us", 0))
+    about = fault.arguments.get("about")
     return {
         "delay notifications": Words(
             f"**Notifications about each {about} came {late.en} late.**",
@@ -170,7 +173,8 @@ def _done(write: Step) -> Words:
         "delete": Words("deleted", "删除"),
         "status": Words("changed the status of", "更新状态："),
     }
-    verb, name = verbs.get(write.kind, Words("changed", "修改")), title_of(write.detail.object)
+    verb = verbs.get(write.kind, Words("changed", "修改"))
+    name = title_of(write.detail.object)
     return Words(f"{verb.en} {name}", f"{verb.zh} {name} ")
 
 
@@ -195,7 +199,8 @@ def _unwatched(outcome: Outcome, breach: Breach) -> Words | None:
     controller = outcome.controller
     read -= {outcome.kind(kind).KIND for kind in (controller.kind, *controller.watches)}
     for write in outcome.writes:
-        kind, name = write.object.KIND, title(write.object)
+        kind = write.object.KIND
+        name = title(write.object)
         if write.step > calls[-1].index and write.actor not in outcome.actors and kind in read:
             return Words(
                 f"**It was not called when {name} changed,** because `watches` lacks {kind}.",
