@@ -6,14 +6,16 @@ from __future__ import annotations
 
 import math
 import pickle
+import random
+import sys
 import threading
 import time
+import uuid
 import warnings
 from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import BrokenExecutor
 from contextlib import contextmanager
-from random import Random
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError, report_mistake, warn_user
@@ -95,12 +97,20 @@ def call_all(grid: Grid, *, executor: Any, workers: int | None, progress: bool |
     outcomes: list[Outcome] = []
     work = Task(SWEEPING.in_(), grid.size, RUNS.in_(), outcomes.__len__)
     call_s = 0.0
+    random_states = _read_random_states()
     if executor is None:
         with task(work, wanted=progress):
             call_s = _call_first(grid, outcomes)
     left = range(len(outcomes), grid.size)
     is_long = executor is not None or len(left) * call_s > (FORK_S if can_fork() else SPAWN_S)
-    packed = _pack_grid(grid) if is_long and (executor is not None or workers != 1) else None
+    needs_workers = is_long and (executor is not None or workers != 1)
+    if needs_workers and outcomes and _shares_global_generator(grid, left.start - 1, random_states):
+        warn_user(
+            "This sweep uses one core, because its calls share the global generator of random or"
+            " numpy.random; create one from the seed."
+        )
+        needs_workers = False
+    packed = _pack_grid(grid) if needs_workers else None
     # The workers start between the two tasks: a fork must not copy the thread that draws progress.
     with (
         chosen(
@@ -127,6 +137,31 @@ def _call_first(grid: Grid, outcomes: list[Outcome]) -> float:
     return (time.monotonic() - begun_s) / len(outcomes)
 
 
+def _read_random_states() -> bytes:
+    """Return the states of Python's and NumPy's global generators, in a form that compares."""
+    numpy_random = sys.modules.get("numpy.random")
+    numpy_state = numpy_random.get_state(legacy=False) if numpy_random else None
+    return pickle.dumps((random.getstate(), numpy_state))
+
+
+def _shares_global_generator(grid: Grid, last_call: int, initial_states: bytes) -> bool:
+    """Return whether the calls so far drew from a global generator without seeding it.
+
+    Modules travel by name, so a worker has other generators. A call that seeds them itself does
+    not mind: if it is repeated, it leaves them in the same state again.
+    """
+    states = _read_random_states()
+    if states == initial_states:
+        return False
+    grid.call(last_call)
+    is_shared = _read_random_states() != states
+    python_state, numpy_state = pickle.loads(states)
+    random.setstate(python_state)
+    if numpy_state:
+        sys.modules["numpy.random"].set_state(numpy_state)
+    return is_shared
+
+
 def _pack_grid(grid: Grid) -> bytes | None:
     try:
         visit_parts(grid.function, _refuse_generator)
@@ -138,7 +173,7 @@ def _pack_grid(grid: Grid) -> bytes | None:
 
 def _refuse_generator(part: object) -> None:
     """Each batch would get its own copy of a random generator, and draw the same numbers."""
-    if isinstance(part, Random) or hasattr(type(part), "random_raw"):  # NumPy's have that method
+    if isinstance(part, random.Random) or hasattr(type(part), "random_raw"):  # as NumPy's have
         raise SweepError("its calls share a random generator; create one from the seed")
 
 
@@ -153,7 +188,9 @@ def _call_remotely(
 ) -> Iterator[Outcome]:
     """Yield the outcomes of these calls in order."""
     batches = (numbers[first : first + size] for first in range(0, len(numbers), size))
-    waiting = deque((batch, pool.submit(_call_batch, packed, batch)) for batch in batches)
+    # Dask reuses the result of a call with equal arguments, and other executors lack `pure=False`.
+    sweep_id = uuid.uuid4().hex
+    waiting = deque((batch, pool.submit(_call_batch, packed, batch, sweep_id)) for batch in batches)
     try:
         while waiting:
             answer = pickle.loads(waiting[0][1].result())
@@ -169,7 +206,7 @@ def _call_remotely(
             future.cancel()
 
 
-def _call_batch(packed: bytes, numbers: range) -> bytes:
+def _call_batch(packed: bytes, numbers: range, _sweep_id: str) -> bytes:
     """Make some calls in a worker. Bytes go both ways, because any executor can send those."""
     grid = pickle.loads(packed)
     try:

@@ -9,8 +9,10 @@ import threading
 import time
 import warnings
 from concurrent.futures import ThreadPoolExecutor
+from functools import cache
 from itertools import count
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import numpy as np
@@ -188,8 +190,40 @@ def test_a_shared_generator_keeps_the_calls_here(at_once: None, create: Any) -> 
 
 def test_workers_do_not_repeat_numpys_numbers(at_once: None) -> None:
     """A forked worker inherits the state of the global generator."""
-    table = sweep(lambda n: time.sleep(0.02) or np.random.random(), n=range(9))
+    table = sweep(lambda n: time.sleep(0.02) or (n and np.random.random()), n=range(9))
     assert table.result.is_unique
+
+
+@pytest.mark.parametrize("module", [random, np.random])
+def test_a_global_generator_keeps_the_calls_here(at_once: None, module: Any) -> None:
+    """After a seed, the sweep draws the numbers of a plain loop."""
+    module.seed(0)
+    with pytest.warns(UserWarning, match="share the global generator"):
+        table = sweep(lambda n: module.random(), n=range(5))
+    module.seed(0)
+    assert table.result.tolist() == [module.random() for _ in range(5)]
+
+
+@pytest.mark.parametrize("module", [random, np.random])
+def test_calls_that_seed_a_global_generator_may_travel(at_once: None, module: Any) -> None:
+    """They depend only on their arguments."""
+
+    def draw(seed: int) -> dict[str, float]:
+        module.seed(seed)
+        return {"number": module.random(), "pid": os.getpid()}
+
+    table = sweep(draw, seed=range(3))
+    assert table.number.tolist() == [draw(seed)["number"] for seed in range(3)]
+    assert table.pid.iloc[-1] != os.getpid()
+
+
+def test_an_executor_cannot_reuse_an_earlier_sweep() -> None:
+    """Dask gives calls with equal arguments one result, which is wrong for a timed function."""
+    with ThreadPoolExecutor(1) as threads:
+        executor = SimpleNamespace(submit=cache(threads.submit))
+        for _ in range(2):
+            sweep(dict, n=range(3), executor=executor)
+    assert executor.submit.cache_info()[:2] == (0, 6)
 
 
 def test_progress_is_shown(capsys: pytest.CaptureFixture[str]) -> None:

@@ -15,6 +15,7 @@ from support.source import Module, dotted, walk
 SEEDERS = {
     "k8sedu.homework.assignment.outline": "seeds the generator that an instructor's test uses",
     "k8sedu.homework.proxies.surroundings": "passes a test's seed on to the student's code",
+    "k8sedu.host.batches": "restores the generator after it has repeated a call of a sweep",
 }
 """Modules that set the global random generator for other people's code, and draw nothing for a
 result of their own.
