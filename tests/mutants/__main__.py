@@ -1,7 +1,8 @@
 """Try the mutants of some areas in a copy of the project, and print those that survive.
 
 The command fails if the tests of an area kill less than 95 % of the mutants that change behavior.
-`equivalent.txt` lists the mutants that do not, each with the reason.
+`equivalent.txt` lists the mutants that do not, each with the reason. If no test of
+`tests/fast.txt` kills a mutant, the cheapest test that does is added to that list.
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 import pytest
+from timing.tiers import FAST, add_to_list, is_listed
 
 from mutants.areas import AREAS, Area
 from mutants.mutations import Mutant, mutants_of
@@ -24,6 +26,8 @@ from mutants.trials import Trials
 
 ROOT = Path(__file__).parents[2]
 GOAL = 0.95
+FAST_LIST = Path("tests/fast.txt")
+PLAIN_TESTS = ("-m", "not needs and not nightly and not bench")
 PYTEST_FLAGS = ("-qq", "--assert=plain", "--timeout=0", "--basetemp=temporary", "--capture=sys")
 
 
@@ -36,12 +40,15 @@ def main() -> int:
     _copy_project(copy)
     paths = os.pathsep.join(map(str, (copy, copy / "tests")))
     environment = os.environ | {"PYTHONPATH": paths, "PYTHONHASHSEED": "0"}
+    environment.setdefault("HYPOTHESIS_PROFILE", "ci")  # a killer must also kill in `make test`
     flags = [f"--{name}={getattr(options, name)}" for name in ("sample", "seed", "budget")]
     flags += ["--inside", *["--survivors"] * options.survivors]
     failures = 0
     for area in options.areas or AREAS:
         command = [sys.executable, "-m", "mutants", area, *flags]
         failures += subprocess.call(command, cwd=copy, env=environment) != 0
+        lines = (copy / FAST_LIST).read_text("utf-8").splitlines()
+        add_to_list(ROOT / FAST_LIST, set(lines) - FAST)
     return int(failures > 0)
 
 
@@ -84,18 +91,25 @@ def _try_area(name: str, options: argparse.Namespace) -> int:
     is_continued = options.survivors and record.exists()
     killed = set(json.loads(record.read_text("utf-8")) if is_continued else ())
 
-    def report(mutant: Mutant, is_killed: bool) -> None:
-        if is_killed:
-            killed.add(mutant.name)
-        else:
+    def report(mutant: Mutant, killer: str | None) -> None:
+        if killer is None:
             _say(f"survived, line {mutant.lines[0]}: {mutant.name}")
+            return
+        killed.add(mutant.name)
+        if not is_listed(killer, trials.fast):
+            _say(f"killed only by the slow {killer}: {mutant.name}")
 
     waiting = [mutant for mutant in changing if mutant.name not in killed]
     trials = Trials(waiting, report, options.budget)
-    status = pytest.main([*PYTEST_FLAGS, *AREAS[name].tests], [trials]) if waiting else 0
+    arguments = [*PYTEST_FLAGS, *PLAIN_TESTS, *AREAS[name].tests]
+    status = pytest.main(arguments, [trials]) if waiting else 0
     record.write_text(json.dumps(sorted(killed)), "utf-8")
     if status:
         return status
+    if killers := trials.fast - FAST:
+        add_to_list(FAST_LIST, killers)
+        cost_s = sum(trials.function_costs_s[killer] for killer in killers)
+        _say(f"{FAST_LIST} has {len(killers)} more tests, which take {cost_s:.1f} s")
     for one in outdated:
         _say(f"equivalent.txt lists a mutant that no longer exists: {one}")
     dead = sum(mutant.name in killed for mutant in changing)

@@ -1,14 +1,15 @@
 """A pytest plugin that tries mutants instead of running each test once.
 
 A first run records which lines each test reaches. Each mutant then gets a fork of the process, in
-which the function's code is replaced. It runs only tests that reach the changed statement, the
-quickest first, and ends at the first failure.
+which the function's code is replaced. It runs only tests that reach the changed statement, and ends
+at the first failure. The tests of fast.txt come first, and then the others, the cheapest first.
 """
 
 from __future__ import annotations
 
 import gc
 import importlib
+import mmap
 import os
 import pickle
 import signal
@@ -25,6 +26,7 @@ import coverage
 import pytest
 from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
+from timing.tiers import FAST, is_listed
 
 from mutants.mutations import Mutant
 
@@ -33,13 +35,18 @@ KILLED = 3
 BROKEN = 4
 """The exit status of a fork that could not run its tests."""
 RECORD = Path("reached.pickle")
+MAX_FAST_S = 2
+"""A killer whose cases take longer than this in all is not added to fast.txt."""
 
 
 class Trials:
-    """Tries mutants, and reports for each whether a test has failed."""
+    """Tries mutants, and reports for each the test function that has failed, if any."""
 
     def __init__(
-        self, mutants: Sequence[Mutant], report: Callable[[Mutant, bool], None], budget_s: float
+        self,
+        mutants: Sequence[Mutant],
+        report: Callable[[Mutant, str | None], None],
+        budget_s: float,
     ) -> None:
         self.mutants = mutants
         self.report = report
@@ -48,6 +55,10 @@ class Trials:
         self.costs_s: list[float] = []
         self.reached: dict[str, dict[int, list[str]]] = {}
         self.is_mutated = False
+        self.function_costs_s: dict[str, float] = defaultdict(float)
+        self.slowest_in_file_s: dict[Path, float] = defaultdict(float)
+        self.fast = set(FAST)
+        """The lines of fast.txt, and the killers to add to it."""
 
     def pytest_sessionstart(self) -> None:
         """Stop Hypothesis at the first example that fails."""
@@ -72,6 +83,9 @@ class Trials:
         if session.testsfailed or _in_fork(self._record):
             pytest.exit("the tests must pass before mutants are tried", returncode=2)
         self.costs_s, self.reached, modules = pickle.loads(RECORD.read_bytes())
+        for item, cost_s in zip(self.items, self.costs_s, strict=True):
+            self.function_costs_s[_function_of(item)] += cost_s
+            self.slowest_in_file_s[item.path] = max(cost_s, self.slowest_in_file_s[item.path])
         _import_all([*modules, *(_module_of(mutant) for mutant in self.mutants)])
         _warm_hypothesis()
         functions = defaultdict(list)
@@ -82,7 +96,11 @@ class Trials:
         for mutant in self.mutants:
             found = functions[str(Path(mutant.path).resolve()), mutant.first_line]
             assert found, f"{mutant.function} was not imported from the copy"
-            self.report(mutant, self._is_killed(mutant, found))
+            killer = self._find_killer(mutant, found)
+            is_new = killer is not None and not is_listed(killer, self.fast)
+            if is_new and self.function_costs_s[killer] <= MAX_FAST_S:
+                self.fast.add(killer)
+            self.report(mutant, killer)
         return True
 
     def _record(self) -> None:
@@ -102,8 +120,8 @@ class Trials:
         RECORD.write_bytes(pickle.dumps((costs_s, reached, list(sys.modules))))
 
     def _tests_for(self, mutant: Mutant) -> list[int]:
-        """Return the tests that reach a mutant and fit into the budget. Quick tests come first,
-        and those in the module's own test file count as ten times as quick.
+        """Return the tests that reach a mutant and fit into the budget. Those in the module's own
+        test file count as ten times as quick.
         """
         lines = self.reached[mutant.path]
         numbers = {int(test) for line in mutant.lines for test in lines.get(line, ()) if test}
@@ -119,10 +137,15 @@ class Trials:
                 total_s += self.costs_s[number]
         return chosen
 
-    def _is_killed(self, mutant: Mutant, functions: Sequence[FunctionType]) -> bool:
-        numbers = self._tests_for(mutant)
+    def _rank(self, number: int) -> tuple[bool, float]:
+        function = _function_of(self.items[number])
+        return not is_listed(function, self.fast), self.function_costs_s[function]
+
+    def _find_killer(self, mutant: Mutant, functions: Sequence[FunctionType]) -> str | None:
+        numbers = sorted(self._tests_for(mutant), key=self._rank)
         items = [self.items[number] for number in numbers]
         code = mutant.compiled()
+        running = mmap.mmap(-1, 4)  # shared with the fork, which a signal may end at any time
 
         def run_tests() -> None:
             self.is_mutated = True
@@ -130,13 +153,19 @@ class Trials:
                 function.__code__ = code
             for at, number in enumerate(numbers):
                 # The signal ends an endless loop. It counts processor time, so a busy machine
-                # kills no mutant.
-                signal.setitimer(signal.ITIMER_PROF, 1 + 3 * self.costs_s[number])
+                # kills no mutant. A test may have to build what another in its file has paid for.
+                usual_s = self.costs_s[number] + self.slowest_in_file_s[items[at].path]
+                signal.setitimer(signal.ITIMER_PROF, 1 + 3 * usual_s)
+                running[:] = at.to_bytes(len(running))
                 _run(items[at], items[at + 1 :])
 
         status = _in_fork(run_tests) if numbers else 0
         assert status != BROKEN, f"the tests could not be run for {mutant.name}"
-        return status != 0
+        return _function_of(items[int.from_bytes(running[:])]) if status else None
+
+
+def _function_of(item: pytest.Item) -> str:
+    return item.nodeid.partition("[")[0]
 
 
 def _run(item: pytest.Item, following: Sequence[pytest.Item]) -> None:

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 import yaml
 from timing.durations import Duration, read_durations
-from timing.slow_list import ALWAYS_FAST, CENTER, list_slow
-from timing.tiers import NIGHTLY, SLOW
+from timing.slow_list import CENTER, list_slow
+from timing.tiers import FAST, NIGHTLY, SLOW, add_to_list
 
 ROOT = Path(__file__).parents[2]
 SUITE = """
@@ -31,7 +31,7 @@ def test_second(): pass
 """
 
 
-def taking(cpu_s: float, **more: float) -> Duration:
+def taking(cpu_s: float, **more: object) -> Duration:
     """Return the time of a function with one case that never waits."""
     return Duration(**{"wall_s": cpu_s, "cpu_s": cpu_s, "cases": 1} | more)
 
@@ -42,14 +42,51 @@ def taking(cpu_s: float, **more: float) -> Duration:
         (taking(1), []),
         (taking(9), ["a.py::three"]),
         (taking(0, wall_s=60), ["a.py::three"]),
-        (taking(9, setup_cpu_s=8), ["a.py"]),
     ],
-    ids=["fits", "computes", "sleeps", "builds for the others"],
+    ids=["fits", "computes", "sleeps"],
 )
 def test_what_exceeds_the_budget_is_slow(third: Duration, expected: list[str]) -> None:
-    """A file goes whole if its next test would otherwise pay for the same fixture."""
+    """The other tests of its file stay fast."""
     durations = {"a.py::one": taking(1), "a.py::two": taking(1), "a.py::three": third}
     assert list(list_slow(durations, budget_s=5)) == expected
+
+
+@pytest.mark.parametrize(
+    ("budget_s", "expected"), [(5, ["a.py::builds", "a.py::reuses"]), (11, [])]
+)
+def test_the_users_of_a_costly_fixture_go_together(budget_s: int, expected: list[str]) -> None:
+    """The fixture counts once. A test without it stays fast, even if most of its file is slow."""
+    durations = {
+        "a.py::builds": taking(9, fixtures_s={"a.py::run": 8}),
+        "a.py::reuses": taking(0.5, fixtures_s={"a.py::run": 0}),
+        "a.py::alone": taking(1),
+    }
+    assert list(list_slow(durations, budget_s)) == expected
+
+
+def test_a_list_stays_sorted_below_its_comments(tmp_path: Path) -> None:
+    """No test is listed twice."""
+    path = tmp_path / "fast.txt"
+    path.write_text("# why\n# how\nb.py::one\n", encoding="utf-8")
+    add_to_list(path, ["b.py::one", "a.py::two"])
+    assert path.read_text(encoding="utf-8") == "# why\n# how\na.py::two\nb.py::one\n"
+
+
+def test_the_fast_list_overrides_the_slow_list(tmp_path: Path) -> None:
+    """A listed function is fast, even if its file is slow as a whole."""
+    tests = tmp_path / "tests"
+    shutil.copytree(ROOT / "tests/timing", tests / "timing")
+    files = {
+        "test_suite.py": SUITE,
+        "slow.txt": "tests/test_suite.py",
+        "fast.txt": "tests/test_suite.py::test_second",
+        "nightly.txt": "",
+    }
+    for name, text in files.items():
+        (tests / name).write_text(text, encoding="utf-8")
+    flags = ["-p", "tests.timing.tiers", "-m", "not slow", "--collect-only", "-q"]
+    output = subprocess.check_output([sys.executable, "-m", "pytest", *flags], cwd=tmp_path)
+    assert output.splitlines()[:2] == [b"tests/test_suite.py::test_second", b""]
 
 
 def test_the_rules_and_the_center_come_first() -> None:
@@ -72,7 +109,7 @@ def test_make_test_covers_each_subject_and_use(name: str) -> None:
 
 def test_every_listed_test_exists() -> None:
     """A renamed test must not change its tier unnoticed; give its line the new name, too."""
-    for line in (*SLOW, *NIGHTLY, *ALWAYS_FAST):
+    for line in (*SLOW, *NIGHTLY, *FAST):
         file, *names = line.partition("[")[0].split("::")
         text = (ROOT / file).read_text(encoding="utf-8")
         if names and file.startswith("tests/"):
@@ -100,7 +137,8 @@ def test_a_whole_run_records_its_times(tmp_path: Path) -> None:
         )
     first, second = read_durations(tmp_path / "times.json").values()
     assert (first.cases, second.cases) == (2, 1)
-    assert first.cpu_s >= first.setup_cpu_s >= 0.1
+    assert first.cpu_s >= first.fixtures_s["test_suite.py::shared"] >= 0.1
+    assert "test_suite.py::shared" not in second.fixtures_s
 
 
 def test_a_workflow_runs_the_nightly_tests() -> None:

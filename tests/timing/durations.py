@@ -10,7 +10,7 @@ import os
 import time
 from collections import Counter
 from collections.abc import Generator
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -26,8 +26,8 @@ class Duration:
     wall_s: float = 0
     cpu_s: float = 0
     """This includes child processes that have ended, but no browser or server that still runs."""
-    setup_cpu_s: float = 0
-    """The part of `cpu_s` in fixtures. The first test pays for those that its file shares."""
+    fixtures_s: dict[str, float] = field(default_factory=dict)
+    """Each shared fixture that it uses → the part of `cpu_s` that built it. The first user pays."""
     cases: int = 0
 
 
@@ -51,10 +51,25 @@ class Stopwatch:
         self.files: Counter[str] = Counter()
         self.start_s = 0.0
         self.is_whole = False
+        self.shared_fixtures: dict[str, str] = {}  # name → id, which includes the scope
+        self.unreported_s: dict[str, float] = {}
 
     def pytest_runtest_logstart(self) -> None:
         """Start the clock."""
         self.start_s = _used_cpu_s()
+
+    @pytest.hookimpl(wrapper=True)
+    def pytest_fixture_setup(self, request: Any) -> Generator[None, Any, Any]:
+        """Time a fixture that outlives its test."""
+        name = request.fixturename
+        start_s = _used_cpu_s()
+        value = yield
+        if request.scope == "function":
+            self.shared_fixtures.pop(name, None)  # another file may share one of the same name
+        else:
+            self.shared_fixtures[name] = f"{request.node.nodeid}::{name}"
+            self.unreported_s[name] = _used_cpu_s() - start_s
+        return value
 
     @pytest.hookimpl(wrapper=True)
     def pytest_runtest_makereport(self, item: pytest.Item) -> Generator[None, Any, Any]:
@@ -62,6 +77,11 @@ class Stopwatch:
         report = yield
         report.cpu_s = _used_cpu_s() - self.start_s
         report.group = "needs" if item.get_closest_marker("needs") else "plain"
+        report.fixtures_s = {
+            self.shared_fixtures[name]: self.unreported_s.pop(name, 0)
+            for name in getattr(item, "fixturenames", ())
+            if name in self.shared_fixtures
+        }
         self.start_s += report.cpu_s
         return report
 
@@ -73,8 +93,9 @@ class Stopwatch:
         duration = self.durations[report.group].setdefault(function, Duration())
         duration.wall_s += report.duration
         duration.cpu_s += report.cpu_s
+        for fixture, cpu_s in report.fixtures_s.items():
+            duration.fixtures_s[fixture] = duration.fixtures_s.get(fixture, 0) + cpu_s
         if report.when == "setup":
-            duration.setup_cpu_s += report.cpu_s
             duration.cases += 1
         self.files[function.partition("::")[0]] += report.duration
 

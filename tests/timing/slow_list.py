@@ -3,83 +3,102 @@
 from __future__ import annotations
 
 import sys
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from timing.durations import Duration, read_durations
+from timing.tiers import FAST, is_listed
 
 ROOT = Path(__file__).parents[2]
 HEADER = """\
 # The files and functions that `make test` leaves to `make slow`; `.ci/run` runs both.
 # `make test slow slow-list` generates this list from measured times.
 """
-BUDGET_S = 170
-"""Of three minutes on two cores, mypy and the collection of the tests leave this much CPU time."""
-SHARED_SETUP_S = 0.5
+BUDGET_S = 260
+"""Of four minutes on two cores, mypy and the collection of the tests leave this much CPU time."""
 WAITING_SHARE = 0.25
 """A sleeping test blocks its worker. It counts only in part, as a busy machine makes all wait."""
-ALWAYS_FAST = (
-    "tests/compat/test_api.py",
-    "tests/compat/test_files.py::test_a_scenario_runs",
-    "tests/documentation/test_notebooks.py::test_the_notebook_matches_its_source",
-    "tests/project/test_architecture.py",
-)
-"""Almost any change can break these, so `make test` has them at any cost."""
 CENTER = {
-    "leader election": ("tests/raft/algorithm/", "tests/raft/views/election/"),
-    "term and revision": ("tests/etcd/etcdserver/", "tests/etcd/views/term_revision/"),
+    "leader election": (
+        "tests/raft/algorithm/",
+        "tests/raft/drivers/",
+        "tests/raft/faults/",
+        "tests/raft/sim/",
+        "tests/raft/views/election/",
+    ),
+    "term and revision": (
+        "tests/etcd/etcdserver/",
+        "tests/etcd/sim/",
+        "tests/etcd/views/term_revision/",
+    ),
     "etcd's two trees": ("tests/etcd/store/", "tests/etcd/views/trees/"),
     "lease expiry": ("tests/etcd/store/test_lease.py", "tests/etcd/views/lease/"),
-    "scheduling": ("tests/borg/scheduling/", "tests/borg/views/", "tests/kube/scheduler/"),
+    "scheduling": ("tests/borg/", "tests/kube/scheduler/"),
     "Service routing": ("tests/kube/proxy/",),
     "notebooks": ("tests/course/steps/", "tests/documentation/test_notebooks.py"),
-    "animations": ("tests/stage/",),
+    "animations": ("tests/stage/", "tests/trace/"),
     "slides": ("tests/slides/",),
-    "homework": ("tests/homework/marking/",),
+    "homework": ("tests/homework/assignment/", "tests/homework/marking/", "tests/homework/record/"),
 }
 """The tests of the six subjects and the four uses."""
 CENTER_WEIGHT = 3
 """These may cost this many times as much as other tests."""
 
 
-def cost_s(duration: Duration) -> float:
-    """Return how much of the budget a function takes."""
-    return max(duration.cpu_s, WAITING_SHARE * duration.wall_s)
+def own_cost_s(duration: Duration) -> float:
+    """Return how much of the budget a function takes without its shared fixtures."""
+    total_s = max(duration.cpu_s, WAITING_SHARE * duration.wall_s)
+    return total_s - sum(duration.fixtures_s.values())
+
+
+def fixture_costs_s(durations: Mapping[str, Duration]) -> dict[str, float]:
+    """Return what it takes to build each shared fixture once."""
+    costs_s: dict[str, float] = {}
+    for duration in durations.values():
+        for fixture, cpu_s in duration.fixtures_s.items():
+            costs_s[fixture] = max(cpu_s, costs_s.get(fixture, 0))
+    return costs_s
 
 
 def choose_slow(durations: Mapping[str, Duration], budget_s: float) -> set[str]:
-    """Return the functions that are left when the cheapest ones have used up the budget."""
+    """Return the functions that are left when fast.txt and the cheapest have used up the budget."""
+    unpaid_s = fixture_costs_s(durations)
+    users = Counter(fixture for duration in durations.values() for fixture in duration.fixtures_s)
 
-    def rank(function: str) -> tuple[bool, float, str]:
+    def pay_for(function: str) -> float:
         duration = durations[function]
+        fixtures_s = sum(unpaid_s.pop(fixture, 0) for fixture in duration.fixtures_s)
+        return own_cost_s(duration) + fixtures_s
+
+    def rank(function: str) -> tuple[float, str]:
+        duration = durations[function]
+        share_s = sum(unpaid_s.get(fixture, 0) / users[fixture] for fixture in duration.fixtures_s)
         # Many cases are worth more than one, but less than as many different tests.
-        price = cost_s(duration) / duration.cases**0.5
+        price = (own_cost_s(duration) + share_s) / duration.cases**0.5
         if any(map(function.startswith, CENTER.values())):
             price /= CENTER_WEIGHT
-        return not function.startswith(ALWAYS_FAST), price, function
+        return price, function
 
+    always_fast = [function for function in durations if is_listed(function, FAST)]
+    budget_s -= sum(map(pay_for, always_fast))
     slow = set()
-    for function in sorted(durations, key=rank):
-        budget_s -= cost_s(durations[function])
-        if budget_s < 0 and not function.startswith(ALWAYS_FAST):
+    for function in sorted(durations.keys() - always_fast, key=rank):
+        budget_s -= pay_for(function)
+        if budget_s < 0:
             slow.add(function)
     return slow
 
 
 def list_slow(durations: Mapping[str, Duration], budget_s: float = BUDGET_S) -> Iterator[str]:
-    """Yield the lines of the list: functions, and files that are slow as a whole."""
+    """Yield the lines of the list: functions, and files in which every function is slow."""
     slow = choose_slow(durations, budget_s)
     files = defaultdict(list)
     for function in sorted(durations):
         files[function.partition("::")[0]].append(function)
     for file, functions in files.items():
         listed = [function for function in functions if function in slow]
-        # The other tests may be fast only because a slow one has built what they share.
-        is_shared = any(durations[function].setup_cpu_s >= SHARED_SETUP_S for function in listed)
-        is_mostly_slow = 2 * len(listed) > len(functions)
-        must_stay = any(function.startswith(ALWAYS_FAST) for function in functions)
-        yield from [file] if (is_shared or is_mostly_slow) and not must_stay else listed
+        yield from [file] if listed == functions else listed
 
 
 def main() -> str | None:

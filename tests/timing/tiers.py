@@ -1,10 +1,12 @@
-"""A pytest plugin that marks the tests that slow.txt and nightly.txt list.
+"""A pytest plugin that marks the tests that slow.txt and nightly.txt list. fast.txt overrides
+slow.txt.
 
 The hooks of tests/conftest.py would not see the doctests of the package.
 """
 
 from __future__ import annotations
 
+from collections.abc import Container, Iterable
 from pathlib import Path
 
 import pytest
@@ -17,9 +19,26 @@ def _read_ids(name: str) -> list[str]:
     return [line for line in lines if line and not line.startswith("#")]
 
 
+FAST = frozenset(_read_ids("fast.txt"))
 SLOW = frozenset(_read_ids("slow.txt"))
-SLOW_FILES = frozenset(TESTS.parent / line for line in SLOW if "::" not in line)
+FILES_WITH_FAST_TESTS = frozenset(line.partition("::")[0] for line in FAST)
+SLOW_FILES = frozenset(
+    TESTS.parent / line for line in SLOW - FILES_WITH_FAST_TESTS if "::" not in line
+)
 NIGHTLY = tuple(_read_ids("nightly.txt"))
+
+
+def is_listed(function: str, lines: Container[str]) -> bool:
+    """Return whether a list names a test function or its file."""
+    return function in lines or function.partition("::")[0] in lines
+
+
+def add_to_list(path: Path, functions: Iterable[str]) -> None:
+    """Add test functions to a list, and sort it below its comments."""
+    lines = path.read_text(encoding="utf-8").splitlines()
+    comments = [line for line in lines if line.startswith("#")]
+    tests = {*lines, *functions} - {"", *comments}
+    path.write_text("\n".join([*comments, *sorted(tests), ""]), encoding="utf-8", newline="\n")
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
@@ -37,7 +56,7 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 def pytest_itemcollected(item: pytest.Item) -> None:
     """Mark a test that a list names."""
     function = item.nodeid.partition("[")[0]
-    if function in SLOW or function.partition("::")[0] in SLOW:
+    if is_listed(function, SLOW) and not is_listed(function, FAST):
         item.add_marker(pytest.mark.slow)
     if item.nodeid.startswith(NIGHTLY):
         item.add_marker(pytest.mark.nightly)
