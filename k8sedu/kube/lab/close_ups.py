@@ -21,7 +21,7 @@ from k8sedu.kube.views.recent_curves import RECENT_US, load_film, memory_film
 from k8sedu.stage.animation.document import Document, Frame, LazyFrames
 
 RECORDS = (Version, Request, Snapshot, ObservedAttempt)
-"""What observers collect and never change, so that a checkpoint need not search it."""
+"""The immutable types that observers collect. A checkpoint does not need to look inside them."""
 
 
 def draw_close_up(

@@ -37,18 +37,17 @@ def scenario_of(trace: Trace) -> Scenario:
 
 @lru_cache(maxsize=4_096)
 def _parsed(line: str) -> Fault:
-    """Return a line as a value. A lab reads all lines of its run again for each action."""
+    """Parse a line, with a cache: a lab reads all lines of its run again for each action."""
     return Fault.parse(line, SYSTEM)
 
 
 def scenario_text(trace: Trace) -> str:
     """Return the scenario as text, with the manifests as comments."""
-    files = (
-        f"# {name}, in the folder of this file:\n"
-        + "".join(f"#   {line}\n" for line in text.splitlines())
-        for name, text in _files(trace)
-    )
-    return scenario_of(trace).format() + "".join(f"\n{file}" for file in files)
+    parts = [scenario_of(trace).format()]
+    for name, text in _files(trace):
+        parts.append(f"\n# {name}, in the folder of this file:\n")
+        parts.extend(f"#   {line}\n" for line in text.splitlines())
+    return "".join(parts)
 
 
 def program(trace: Trace) -> str:
@@ -77,9 +76,8 @@ def _other_settings(trace: Trace) -> dict[str, Any]:
 
 def _quoted(text: str) -> str:
     """Return a string as Python source, with triple quotes if possible."""
-    return (
-        repr(text) if '"""' in text or "\\" in text or text.endswith('"') else f'"""\\\n{text}"""'
-    )
+    needs_escapes = '"""' in text or "\\" in text or text.endswith('"')
+    return repr(text) if needs_escapes else f'"""\\\n{text}"""'
 
 
 def _files(trace: Trace) -> list[tuple[str, str]]:

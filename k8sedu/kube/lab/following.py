@@ -74,8 +74,8 @@ def _animate(part: Part, *own_options: str) -> AnimationView:
 
 
 def find_subject(run: Trace, only: str | Iterable[str] | None, *, kind: str = "Pod") -> Subject:
-    """Return the objects that `only` stands for. This takes a repetition of its own, because the
-    choice depends on how the run ends.
+    """Return the objects that `only` refers to. This needs a separate replay of the run, because
+    the choice depends on how the run ends.
     """
     objects = ObjectObserver()
     repeat(run, [objects])
@@ -193,7 +193,8 @@ def follow_film(
 
 def find_verdict(run: Trace, only: str | None = None) -> Verdict:
     """Return the result of `Trace.verdict`."""
-    return judge_journey(_observe_journey(run, only).facts)[1]
+    _, verdict = judge_journey(_observe_journey(run, only).facts)
+    return verdict
 
 
 _latest: dict[tuple[str, str], _Journey] = {}
@@ -209,11 +210,14 @@ def _observe_journey(run: Trace, only: str | Iterable[str] | None) -> _Journey:
 
 
 def _choose_journey(facts: Facts, only: str | Iterable[str] | None) -> Facts:
+    """Add the subject to follow, and the rejected write that affects it, to the facts."""
     if isinstance(only, str) and facts.manifests.is_prepared:
         only = facts.manifests.dumped.get(only, only)  # the run gives a dump's Pods new names
     wanted = only.rpartition("/")[2] if isinstance(only, str) else ""
     rejections = [rejection for rejection in list_rejections(facts) if rejection.is_real]
-    named = choose_rejection([r for r in rejections if wanted in {"", r.key[2]}], None)
+    # A rejection's key is (kind, namespace, name).
+    matching = [rejection for rejection in rejections if wanted in {"", rejection.key[2]}]
+    named = choose_rejection(matching, None)
     if named is None:
         subject, obstacle = _choose_subject(facts, only, "Pod")
         return replace(facts, subject=subject, rejection=choose_rejection(rejections, obstacle))

@@ -2,7 +2,7 @@
 it, and watch what happens next.
 
 Each action adds a line at the current time of the film. The run continues from there, and
-everything that came later is replaced, which a notice says. Commands that only read, such as
+everything that came later is replaced, with a notice. Commands that only read, such as
 `get pods`, and invalid commands print their output and change nothing.
 
 Left out: several users at once. `kube.apiserver.tell` shows how their writes conflict.
@@ -54,16 +54,16 @@ from k8sedu.trace.view_options import takes
 
 GO_ON_US = 10 * SECOND_US
 """The simulated time for which a run continues after an action."""
-OPENING_S, CATCHING_UP_S = 10, 2
-"""How many seconds the film plays when the laboratory opens, and when it catches up with the output
-of a command that was typed while it was playing.
-"""
+OPENING_S = 10
+"""How many seconds the film plays when the laboratory opens."""
+CATCHING_UP_S = 2
+"""How many seconds the film takes to catch up with a command that was typed while it played."""
 MOST = 12
 """The maximum number of Pods on the slider."""
 SWITCH = "switch_view"
 """The id of the button that leads back. The player offers it beside every task."""
 CLOSE_UP_S = 5
-"""How many seconds another picture than the cluster plays after an action."""
+"""How many seconds a close-up plays after an action."""
 
 
 class Picture(NamedTuple):
@@ -71,6 +71,11 @@ class Picture(NamedTuple):
 
     view: str = "cluster"
     only: str | None = None
+
+
+class _CachedCloseUp(NamedTuple):
+    key: tuple[Plan, Picture]
+    film: Document
 
 
 def _choose_picture(view: object, only: object) -> Picture:
@@ -117,19 +122,19 @@ class Laboratory(Explorer):
         self.opens_with = opens_with
         self._first_picture = _choose_picture(view, only)
         self._picture = self._first_picture
-        self._close_up: tuple[Plan, Picture, Document] | None = None
+        self._close_up: _CachedCloseUp | None = None
         self.printed = Result()
         """The output of the last command."""
-        self._typed, self._reasons = "", Words("", "")
+        self._typed = ""
+        self._reasons = Words("", "")
         self._asked_us: int | None = None
         """The simulated time that the last output describes, or None if that is the end of the
         run.
         """
         self._drawing: Drawing | None = None
         self._runs = Runs(settings, seed=seed)
-        plan, self._since_us = (
-            self._opening(manifest, prepared) if run is None else self._repeat(run)
-        )
+        plan, since_us = self._opening(manifest, prepared) if run is None else self._repeat(run)
+        self._since_us = since_us
         """The film leaves out everything before this time."""
         self.history = History(plan, self._runs.run)
         opening = replace(self._film(), lasts_s=OPENING_S)
@@ -163,16 +168,14 @@ class Laboratory(Explorer):
         if not manifest:
             return Plan()
         wait = self._runs.ready if manifest == WEB else self._runs.quiet
-        plan = wait(
-            Plan((Fault.parse("at 0 apply web.yaml", SYSTEM),), Frozen({"web.yaml": manifest}))
-        )
+        apply_line = Fault.parse("at 0 apply web.yaml", SYSTEM)
+        plan = wait(Plan((apply_line,), Frozen({"web.yaml": manifest})))
         pods = (self._runs.run(plan)[-1].frame or Frozen()).pods
         if manifest != WEB or not pods:
             return plan
         name = next(iter(pods)).partition("/")[2]
-        return wait(
-            plan.then(Fault.parse(f"at {plan.end_us // 1_000} delete pod {name}", SYSTEM), run_us=0)
-        )
+        delete_line = Fault.parse(f"at {plan.end_us // 1_000} delete pod {name}", SYSTEM)
+        return wait(plan.then(delete_line, run_us=0))
 
     # -- from Python -------------------------------------------------------------------------------
 
@@ -199,11 +202,8 @@ class Laboratory(Explorer):
 
     def delete(self, name: str) -> None:
         """Delete a Pod, like the action in the Pod's menu."""
-        self.act(
-            self._last(
-                action="delete", shape=f"pod/{name}" if "/" in name else f"pod/default/{name}"
-            )
-        )
+        shape = f"pod/{name}" if "/" in name else f"pod/default/{name}"
+        self.act(self._last(action="delete", shape=shape))
 
     def show(self, document: Document | str, *, only: str | None = None) -> None:
         """Show "all" components or only "pods" and nodes, a `view` of `lab`, or a film."""
@@ -235,9 +235,12 @@ class Laboratory(Explorer):
     def _happen(self, event: Event) -> Document:
         """Handle an action of the reader and return the new film."""
         plan = self.history.done
-        self.printed, self._typed, self._reasons = Result(), "", Words("", "")
+        self.printed = Result()
+        self._typed = ""
+        self._reasons = Words("", "")
         self._asked_us = None
-        now_us = min(-(-max(0, event.time_us) // 1_000) * 1_000, plan.end_us)
+        event_ms = -(-max(0, event.time_us) // 1_000)  # rounded up
+        now_us = min(event_ms * 1_000, plan.end_us)
         if event.action in VIEWS or event.control == SWITCH:
             self._picture = self._picture_after(event)
             return self._film(plan.end_us)
@@ -257,11 +260,8 @@ class Laboratory(Explorer):
             return self._film(plan.end_us, plays=True)
         if event.control == "manifest":
             name = f"web-{len(plan.files) + 1}.yaml"
-            return self._do(
-                plan._replace(files=plan.files.evolve(**{name: str(event.value)})),
-                f"apply {name}",
-                now_us,
-            )
+            files = plan.files.evolve(**{name: str(event.value)})
+            return self._do(plan._replace(files=files), f"apply {name}", now_us)
         if event.action == WHY:
             return self._explain(pod_of(event.shape or ""))
         text = self._line(event, self.trace.at(now_us).frame or Frozen())
@@ -284,9 +284,9 @@ class Laboratory(Explorer):
         self.printed = Result((line.format(SYSTEM),))
         return self._played(plan, now_us)
 
-    def _played(self, before: Plan, now_us: int) -> Document:
-        """Return the film that plays a new line, and says if the line has replaced later ones."""
-        replaced = len(before.lines) + 1 - len(self.history.done.lines)
+    def _played(self, old_plan: Plan, now_us: int) -> Document:
+        """Return the film that plays a new line, with a notice if it has replaced later lines."""
+        replaced = len(old_plan.lines) + 1 - len(self.history.done.lines)
         film = self._film(now_us, plays=True)
         return replace(film, notice=dropped(replaced) or film.notice)
 
@@ -294,11 +294,9 @@ class Laboratory(Explorer):
         """Return the command that has the same effect as an action."""
         if event.action:
             return order(event.action, event.shape or "", frame)
-        return (
-            str(event.value)
-            if event.control == "command"
-            else f"scale {scalable(frame)} --replicas={round(float(event.value or 0))}"
-        )
+        if event.control == "command":
+            return str(event.value)
+        return f"scale {scalable(frame)} --replicas={round(float(event.value or 0))}"
 
     def _do(self, plan: Plan, text: str, now_us: int, *, is_playing: bool = False) -> Document:
         """Run a line at a point in time. If the line is not valid, the error appears next to the
@@ -310,17 +308,17 @@ class Laboratory(Explorer):
             line = _line_of(text, now_us)
             check_wait(line, since_us=plan.end_us)
             asked_us = plan.end_us if is_playing else line.at_us
-            answer = (
-                self._runs.at(plan, asked_us).ask(line.arguments.text)
-                if line.kind == "command"
-                else None
-            )
-            if answer is None:
+            answer = None
+            if line.kind == "command":
+                answer = self._runs.at(plan, asked_us).ask(line.arguments.text)
+            if answer is None:  # the line changes the cluster
                 self.history.change(plan.then(line, run_us=GO_ON_US))
         except K8sEduError as error:
-            answer, asked_us = Result(problem=str(error), exit=1), plan.end_us
+            answer = Result(problem=str(error), exit=1)
+            asked_us = plan.end_us
         if answer is not None:
-            self.printed, self._typed = answer, text if answer.exit else ""
+            self.printed = answer
+            self._typed = text if answer.exit else ""
             if is_playing:
                 return replace(self._film(now_us, plays=True), lasts_s=CATCHING_UP_S)
             self._asked_us = asked_us if asked_us < plan.end_us else None
@@ -336,10 +334,12 @@ class Laboratory(Explorer):
         """
         steps = self.trace.between(now_us, now_us + 1)
         commands = [step.index for step in steps if step.kind == "command"]
+        if not commands:
+            return None
         told = [
             step.detail
             for step in steps
-            if step.kind == "answer" and step.detail.because in commands[-1:]
+            if step.kind == "answer" and step.detail.because == commands[-1]
         ]
         return Result(told[-1].lines, told[-1].problem) if told else None
 
@@ -403,12 +403,13 @@ class Laboratory(Explorer):
         from k8sedu.kube.lab.close_ups import draw_close_up
 
         plan = self.history.done
-        if self._close_up is None or self._close_up[:2] != (plan, self._picture):
+        key = (plan, self._picture)
+        if self._close_up is None or self._close_up.key != key:
             # The picture opens with the effect of the prepared lines, but without the lines.
             since_us = self._since_us - GO_ON_US // 2
             film = draw_close_up(self._runs, plan, *self._picture, since_us)
-            self._close_up = plan, self._picture, replace(film, lecture=None, lasts_s=CLOSE_UP_S)
-        return self._close_up[2]
+            self._close_up = _CachedCloseUp(key, replace(film, lecture=None, lasts_s=CLOSE_UP_S))
+        return self._close_up.film
 
     def _controls(self) -> Iterator[Control]:
         printed = self.printed
@@ -467,9 +468,8 @@ def _line_of(text: str, now_us: int) -> Fault:
     Raises:
         ClusterError, FaultError: the time in the line has already passed, or the line is not valid.
     """
-    line = Fault.parse(
-        text if text.lower().lstrip().startswith("at ") else f"at {now_us // 1_000} {text}", SYSTEM
-    )
+    has_time = text.lower().lstrip().startswith("at ")
+    line = Fault.parse(text if has_time else f"at {now_us // 1_000} {text}", SYSTEM)
     if line.at_us < now_us:
         raise ClusterError(
             f"{text!r} is in the past; use {format_time(now_us)} or later, or leave the time out"

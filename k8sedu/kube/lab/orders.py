@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from functools import lru_cache
 from itertools import compress, product
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from k8sedu.kube.sim.faults import FAULTS
 from k8sedu.kube.views.cluster.names import label_object, pictured
@@ -102,6 +102,11 @@ Menu: TypeAlias = tuple[str, str | Words | None]
 """The name of a menu, and the label of its shape."""
 
 
+class _CachedShape(NamedTuple):
+    key: tuple[Shape, Menu | None]
+    with_menu: Shape
+
+
 class Menus:
     """Adds menus to the scenes of one film. A shape that does not change remains the same object,
     which makes the film fast to encode.
@@ -109,7 +114,7 @@ class Menus:
 
     def __init__(self) -> None:
         """Start without any shapes."""
-        self._latest: dict[str, tuple[Shape, Menu | None, Shape]] = {}
+        self._cache: dict[str, _CachedShape] = {}
 
     def add_to(self, scene: Scene, frame: Frozen, *, filled: Collection[str] = ()) -> Scene:
         """Return the scene with menus for Pods, nodes, components and owners of Pods. `filled` are
@@ -122,11 +127,15 @@ class Menus:
         return replace(scene, shapes=shapes, card=card)
 
     def _with_menu(self, shape: Shape, menu: Menu | None) -> Shape:
-        latest = self._latest.get(shape.id)
-        if latest is None or latest[:2] != (shape, menu):
-            new = shape if menu is None else replace(shape, menu=menu[0], label=menu[1])
-            latest = self._latest[shape.id] = shape, menu, new
-        return latest[2]
+        key = (shape, menu)
+        cached = self._cache.get(shape.id)
+        if cached is not None and cached.key == key:
+            return cached.with_menu
+        if menu is not None:
+            name, label = menu
+            shape = replace(shape, menu=name, label=label)
+        self._cache[shape.id] = _CachedShape(key, shape)
+        return shape
 
 
 def filled_disks(trace: Trace, step: int) -> set[str]:
@@ -157,7 +166,10 @@ def _menu(shape: Shape, frame: Frozen, filled: Collection[str]) -> Menu | None:
     if kind == "owner" and "/" in name and not name.endswith(("/colour", "/count")):
         return "owner", label_object(name.partition("/")[2])
     works = _works(shape.id, frame)
-    return None if works is None else ("part" if works else "part-stopped", shape.label or name)
+    if works is None:
+        return None
+    menu_name = "part" if works else "part-stopped"
+    return menu_name, shape.label or name
 
 
 def _node_menu(node: Frozen, *, is_filled: bool) -> str:
@@ -193,7 +205,7 @@ def order(action: str, shape: str, frame: Frozen) -> str:
         return f"delete pod {_in_namespace(pod_of(shape))}"
     if shape.startswith("owner/"):
         return _scaled(action, shape.removeprefix("owner/"), frame)
-    options = " --ignore-daemonsets --force" * (action == "drain")
+    options = " --ignore-daemonsets --force" if action == "drain" else ""
     return f"{OUTAGES.get(action, action)} {_real_name(shape, frame)}{options}"
 
 
@@ -227,8 +239,7 @@ def _scaled(action: str, owner: str, frame: Frozen) -> str:
     kind, _, key = owner.partition("/")
     while above := pictured(frame, kind, key).get("owner"):
         kind, _, key = above.partition("/")
-    namespace, _, name = key.partition("/")
-    which = f"{kind.lower()}/{name}" + f" -n {namespace}" * (namespace != "default")
+    which = f"{kind.lower()}/{_in_namespace(key)}"
     if action == "undo":
         return f"rollout undo {which}"
     wanted = pictured(frame, kind, key).get("replicas", 1) + (1 if action == "more" else -1)

@@ -88,7 +88,7 @@ def manifest_of(text: str) -> str:
 
 
 class Drawing(NamedTuple):
-    """The film of a run, with what it takes to continue the film after a fork."""
+    """The film of a run, with the state that is needed to continue it after a fork."""
 
     film: Document
     subject: str
@@ -138,7 +138,7 @@ def _layout(board: Storyboard, subject: str) -> Layout | Plan:
 
 def _looks_alike(old: Layout | Plan, new: Layout | Plan) -> bool:
     """Return whether two layouts give the same frames for the past that their runs share. Colors
-    are handed out in the order of time, so the past keeps its colors.
+    are assigned in chronological order, so the past keeps its colors.
     """
     if isinstance(old, Plan):
         return isinstance(new, Plan) and old._replace(versions=new.versions) == new
@@ -235,9 +235,8 @@ def scalable(frame: Frozen) -> str:
 def replicas_of(frame: Frozen, which: str) -> int:
     """Return the desired number of Pods of the object that the slider scales."""
     kind, _, name = which.partition("/")
-    wanted: int = pictured(
-        frame, {"deployment": "Deployment", "statefulset": "StatefulSet"}[kind], f"default/{name}"
-    ).replicas
+    api_kind = {"deployment": "Deployment", "statefulset": "StatefulSet"}[kind]
+    wanted: int = pictured(frame, api_kind, f"default/{name}").replicas
     return wanted
 
 
@@ -248,4 +247,6 @@ def known_commands(frame: Frozen) -> tuple[str, ...]:
         return tuple(line.replace("{0}", name) for line in DISKS)
     if kind:
         return tuple(line.replace("web", name) for line in WEB)
-    return DAEMONS if frame.get("daemons") else WORK if frame.get("jobs") else WEB
+    if frame.get("daemons"):
+        return DAEMONS
+    return WORK if frame.get("jobs") else WEB

@@ -22,10 +22,12 @@ from k8sedu.stage.widgets.history import fork
 from k8sedu.trace import Frozen, Trace
 
 SECOND_US = 1_000_000
-CALM_US, TROUBLED_US, MOST_US = 65 * SECOND_US, 610 * SECOND_US, 1_800 * SECOND_US
-"""A run is over if nothing has happened for `CALM_US`. If something is not ready, the limit is
-`TROUBLED_US`, because a rollout fails after ten minutes. No run is longer than `MOST_US`.
-"""
+CALM_US = 65 * SECOND_US
+"""A run is over if nothing has happened for this long."""
+TROUBLED_US = 610 * SECOND_US
+"""The same limit while something is not ready. A rollout fails only after ten minutes."""
+MOST_US = 1_800 * SECOND_US
+"""The longest wait for a cluster to settle."""
 LOOK_US = 5 * SECOND_US
 """The interval at which the run is checked for changes."""
 MOST_STEPS = 3_000
@@ -66,6 +68,7 @@ class Running(NamedTuple):
 
     cluster: LiveCluster
     given: list[str]
+    """The file names of the plan's manifests."""
 
     def give(self, files: Frozen) -> None:
         """Replace the manifests of an earlier plan."""
@@ -86,13 +89,13 @@ class Runs:
 
     def __init__(self, settings: Settings, *, seed: int, **start: Any) -> None:
         """Use these settings, this seed and these arguments of `LiveCluster` for all plans."""
-        self._start = start
+        self._cluster_options = start
         self.settings = settings
         self.seed = seed
         self.capacity = Capacity(LAB_REPLICAS.most)
         self._running: Running | None = None
         self._checkpoints = Checkpoints(ACCESSES)
-        self._known: deque[tuple[Plan, Trace]] = deque(maxlen=KEPT)
+        self._cached_runs: deque[tuple[Plan, Trace]] = deque(maxlen=KEPT)
         self._observers: list[Callable[..., Observer]] = []
 
     def observe(
@@ -111,16 +114,17 @@ class Runs:
 
     def run(self, plan: Plan) -> Trace:
         """Return the run of a plan. The latest runs are cached."""
-        trace = next((trace for known, trace in self._known if known == plan), None)
+        trace = next((trace for known, trace in self._cached_runs if known == plan), None)
         if trace is None:
             trace = self.at(plan, plan.end_us).trace()
-            self._known.append((plan, trace))
+            self._cached_runs.append((plan, trace))
         return trace
 
     def at(self, plan: Plan, now_us: int) -> LiveCluster:
         """Return the cluster that runs a plan, at a point in time."""
         lines = tuple(line for line in plan.lines if line.at_us <= now_us)
-        running, self._running = self._running, None  # it cannot be used after an invalid line
+        running = self._running
+        self._running = None  # if a line turns out to be invalid, this cluster cannot be reused
         if running is not None and not _leads_to(running.cluster, lines, now_us):
             running.cluster.finish_scheduling()
             running = None
@@ -140,16 +144,16 @@ class Runs:
         """Return the cluster at the latest checkpoint on the way to a time, or a new one."""
         running: Running | None = self._checkpoints.resume(now_us, faults=lines)[0]
         observers = tuple(kind() for kind in self._observers)
-        return running or Running(
-            LiveCluster(
-                self.settings,
-                seed=self.seed,
-                capacity=self.capacity,
-                observers=observers,
-                **self._start,
-            ),
-            [],
+        if running is not None:
+            return running
+        cluster = LiveCluster(
+            self.settings,
+            seed=self.seed,
+            capacity=self.capacity,
+            observers=observers,
+            **self._cluster_options,
         )
+        return Running(cluster, [])
 
     def _run_to_checkpoint(self, running: Running, lines: tuple[Fault, ...], time_us: int) -> None:
         """Run up to a time and save the cluster, unless a line has already run at that time."""
@@ -188,7 +192,7 @@ class Runs:
             if cluster.last_us != before_us:
                 longer = plan._replace(end_us=cluster.now_us)
                 trace = cluster.trace()
-        self._known.append((longer, trace))  # a cluster cannot go back in time
+        self._cached_runs.append((longer, trace))  # a cluster cannot go back in time
         return longer
 
     def ready(self, plan: Plan) -> Plan:
@@ -200,7 +204,8 @@ class Runs:
         frame = self.run(longer)[-1].frame or Frozen(pods=Frozen(), deployments=Frozen())
         wanted = sum(deployment.replicas for deployment in frame.deployments.values())
         ready = [pod for pod in frame.pods.values() if pod.ready and pod.phase == "Running"]
-        return longer if len(ready) == len(frame.pods) == wanted > 0 else self.quiet(longer)
+        is_complete = wanted > 0 and len(ready) == len(frame.pods) == wanted
+        return longer if is_complete else self.quiet(longer)
 
 
 def _leads_to(cluster: LiveCluster, lines: tuple[Fault, ...], now_us: int) -> bool:
@@ -225,8 +230,6 @@ def _patience_us(trace: Trace) -> int:
     """Return how long a run continues without any change before it counts as over."""
     frame = trace[-1].frame or Frozen(nodes=Frozen(), pods=Frozen())
     is_calm = all(node.ready == "True" for node in frame.nodes.values())
-    return (
-        CALM_US
-        if is_calm and all(pod.ready or pod.phase == "Completed" for pod in frame.pods.values())
-        else TROUBLED_US
-    )
+    if is_calm and all(pod.ready or pod.phase == "Completed" for pod in frame.pods.values()):
+        return CALM_US
+    return TROUBLED_US

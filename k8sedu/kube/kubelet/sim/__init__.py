@@ -38,7 +38,7 @@ from k8sedu.kube.sim.files import locate_manifests, read_manifests
 from k8sedu.limits import DURATION
 from k8sedu.loading.suggestions import expected
 from k8sedu.sim.durations import Duration, override_duration
-from k8sedu.sim.faults import OneOrMoreFaults, read_faults
+from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.scenario import Scenario as Plan
 from k8sedu.sim.scenario import read as read_plan
@@ -101,7 +101,8 @@ def simulate(
         ManifestError, ApiError: a Pod is not valid.
         BehaviorError, FaultError, NodeRunError: a line or a number is not valid.
     """
-    (pods, files), scenario = read_pods(manifest), read_scenario(behavior)
+    pods, files = read_pods(manifest)
+    scenario = read_scenario(behavior)
     check_names(scenario, pods)
     duration_s = override_duration(duration, duration_s, default=60, unit="s")
     if duration_s > MOST_S:
@@ -134,19 +135,25 @@ def simulate(
         settings=read_settings(settings),
         is_brief=not all_probes,
     )
-    first = {
-        line.arguments.pod: line.kind
-        for line in reversed(lines)
-        if line.kind in {"create", "delete"}
-    }
-    for name in pods:
-        if first.get(name) != "create":
-            run.actions.create(name)
+    _create_initial_pods(run, lines)
     run.recording.note("start", "")
     with recorder.running(round(duration_s * 1e6), lambda: run.state.now_ms * 1_000):
         run.go_on(lines, until_ms=round(duration_s * 1_000))
     run.recording.note("end", "")
     return recorder.trace()
+
+
+def _create_initial_pods(run: NodeRun, faults: tuple[Fault, ...]) -> None:
+    """Create all Pods, except those that the script creates later."""
+    # In reverse order, the earliest action on each Pod overwrites the later ones.
+    first_actions = {
+        fault.arguments.pod: fault.kind
+        for fault in reversed(faults)
+        if fault.kind in {"create", "delete"}
+    }
+    for name in run.state.pods:
+        if first_actions.get(name) != "create":
+            run.actions.create(name)
 
 
 def run_scenario(scenario: Plan | str | Path, *, frames: bool = True) -> Trace:

@@ -96,7 +96,7 @@ class ApiLink:
         if worker is not None:
             if kind == "exit":
                 detail |= self._end_of(worker, container)
-            has_probed = isinstance(done, Asked)  # which changes only what frames show
+            has_probed = isinstance(done, Asked)  # a probe changes only what the frames show
             if name in state.pictures and (self.recording.recorder.frames or not has_probed):
                 state.pictures[name] = after(state.pictures[name], done, worker, state.now_ms)
             if isinstance(done, Call) and done.name == "RunPodSandbox" and done.about:
@@ -149,7 +149,7 @@ class ApiLink:
         if control.next_ms is None or control.next_ms > state.now_ms:
             return
         late = control.look(state.now_ms)
-        if not late:
+        if not late:  # the node has just become NotReady
             for name, pod in control.pods.items():
                 control.pods[name] = unready(pod, now_ms=state.now_ms)
                 state.pictures[name] = as_reported(
@@ -221,8 +221,6 @@ def step_of(done: object) -> tuple[str, str, dict[str, Any]]:
         )
     if isinstance(done, Asked):
         return "probe", done.container, {"probe": done.kind, "answer": done.answer}
-    return (
-        ("status", "", {"status": plain(done.status)})
-        if isinstance(done, Reported)
-        else ("gone", "", {})
-    )
+    if isinstance(done, Reported):
+        return "status", "", {"status": plain(done.status)}
+    return "gone", "", {}

@@ -78,6 +78,9 @@ class ControlPlane:
         return [name for name, due_ms in self._due().items() if due_ms <= now_ms]
 
     def _due(self) -> dict[str, int]:
+        """Return when each Pod is evicted. While the node is still Ready, the only deadline is the
+        node's own, under an empty name.
+        """
         if self.cut_ms is None:
             return {}
         lost_ms = self.cut_ms + DEFAULT_CONFIG.grace_ms

@@ -102,12 +102,9 @@ def check_names(scenario: Scenario, pods: dict[str, Pod]) -> None:
     for name in (*scenario.behaviors, *scenario.images):
         if name not in known:
             meant = nearest(name, known)
-            hint = (
-                f"did you mean {meant}?"
-                if meant
-                else (
-                    "expected one of"
-                    f" {', '.join(dict.fromkeys(container.name for _, container in containers))}"
-                )
-            )
+            if meant:
+                hint = f"did you mean {meant}?"
+            else:
+                container_names = dict.fromkeys(container.name for _, container in containers)
+                hint = f"expected one of {', '.join(container_names)}"
             raise BehaviorError(f"nothing in the manifest is called {name}; {hint}")

@@ -54,6 +54,7 @@ class NodeActions:
 
     def delete(self, name: str) -> None:
         """Delete a Pod."""
+        # These lookups raise an error unless the Pod exists and is on the node.
         self.state.pod(name)
         self.state.worker(name)
         self.api.delete(name)
@@ -115,6 +116,7 @@ class NodeActions:
         running_ms = self.state.now_ms - picture.since_ms
         used = behavior.memory_at(running_ms)
         growth = max((picture.limit - used) // FILL_S, 2**20) if picture.limit else SLOWLY
+        # A leak counts from the container's start, so extrapolate back to avoid a jump in usage.
         first = used - growth * running_ms // 1_000
         self._change(
             worker, container, behavior._replace(memory_bytes=first, leaks_bytes_per_s=growth)

@@ -87,9 +87,8 @@ class NodeState:
         pod, _, container = target.rpartition("/")
         known = {name: (*picture.containers, PAUSE) for name, picture in self.pictures.items()}
         is_container = any(container in names for names in known.values())
-        if (
-            not pod and container in known and not is_container
-        ):  # this is the name of a Pod, so use its first container
+        if not pod and container in known and not is_container:
+            # The target is the name of a Pod, so use its first container.
             pod = container
             containers = self.pictures[container].containers
             container = next(

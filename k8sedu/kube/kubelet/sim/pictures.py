@@ -33,10 +33,8 @@ def first_picture(pod: Pod, pod_ip: str) -> Frozen:
         (container, "sidecar" if is_sidecar(container) else "init")
         for container in pod.spec.init_containers
     ]
-    containers = {
-        spec.name: _container(spec, kind)
-        for spec, kind in (*begun, *((container, "main") for container in pod.spec.containers))
-    }
+    main_containers = [(container, "main") for container in pod.spec.containers]
+    containers = {spec.name: _container(spec, kind) for spec, kind in (*begun, *main_containers)}
     volumes = Frozen(dict(kinds_of(pod.spec.volumes)))
     return Frozen(
         ip=pod_ip,
@@ -64,8 +62,8 @@ def _container(container: Container, kind: str) -> Frozen:
         for kind, probe in probes.items()
         if probe is not None
     }
-    limits = container.resources.limits
-    requests = container.resources.requests
+    memory_limit = container.resources.limits.get("memory", ZERO).value
+    memory_request = container.resources.requests.get("memory", ZERO).value
     return Frozen(
         kind=kind,
         image=container.image,
@@ -78,8 +76,8 @@ def _container(container: Container, kind: str) -> Frozen:
         is_ready=False,
         memory=0,
         growth=0,
-        limit=limits.get("memory", ZERO).value,
-        request=requests.get("memory", ZERO).value,
+        limit=memory_limit,
+        request=memory_request,
         mounts=tuple(mount.name for mount in container.volume_mounts),
         probes=Frozen(asked),
     )
@@ -174,11 +172,14 @@ def reason_of(worker: PodWorker, name: str, now_ms: int) -> str:
 def _heard(probes: Frozen, asked: Asked) -> Frozen:
     """Return the latest result of a probe, and how many times in a row it has occurred."""
     before = probes[asked.kind]
-    answer = "yes" if asked.answer else "no answer" if asked.answer is None else "no"
+    if asked.answer is None:
+        answer = "no answer"
+    else:
+        answer = "yes" if asked.answer else "no"
+    # A timeout and a "no" are both failures, so they continue the same streak.
     is_same = bool(before.answer) and (before.answer == "yes") == (answer == "yes")
-    return probes.evolve(
-        **{asked.kind: before.evolve(answer=answer, times=before.times + 1 if is_same else 1)}
-    )
+    streak = before.times + 1 if is_same else 1
+    return probes.evolve(**{asked.kind: before.evolve(answer=answer, times=streak)})
 
 
 def _after_event(picture: Frozen, event: ContainerEvent, worker: PodWorker) -> Frozen:
@@ -251,11 +252,8 @@ def with_memory(picture: Frozen, worker: PodWorker, now_ms: int) -> Frozen:
         if old.state in RUNS and (behavior.memory_bytes or behavior.leaks_bytes_per_s):
             used = behavior.memory_at(now_ms - old.since_ms)
             growth = behavior.leaks_bytes_per_s
-            changed |= (
-                {name: old.evolve(memory=used, growth=growth)}
-                if (used, growth) != (old.memory, old.growth)
-                else {}
-            )
+            if (used, growth) != (old.memory, old.growth):
+                changed[name] = old.evolve(memory=used, growth=growth)
     return picture.evolve(containers=picture.containers.evolve(**changed)) if changed else picture
 
 

@@ -34,7 +34,9 @@ class Requests:
     def __init__(self, now_ms: int) -> None:
         self.rate = 0
         """The number of requests per second."""
-        self.flow, self.way = Flow(), Way()
+        self.flow = Flow()
+        """The running totals, in thousandths of a request."""
+        self.way = Way()
         self.since_ms = now_ms
         self.reported = Flow()
         """The numbers of requests that were already reported."""
@@ -77,15 +79,15 @@ class Requests:
         if not self.rate and not self.flow.waiting:
             return None
         due_ms = self.since_ms - self.since_ms % SECOND_MS + SECOND_MS
-        record = worker.runtime.seen.find(server_of(worker)) if worker is not None else None
-        changes_ms = (
-            worker.runtime.next_answer_ms(record.id, "readiness", now_ms=self.since_ms)
-            if worker is not None and record
-            else None
-        )
-        return (
-            due_ms if changes_ms is None or changes_ms <= self.since_ms else min(due_ms, changes_ms)
-        )
+        if worker is None:
+            return due_ms
+        record = worker.runtime.seen.find(server_of(worker))
+        if not record:
+            return due_ms
+        changes_ms = worker.runtime.next_answer_ms(record.id, "readiness", now_ms=self.since_ms)
+        if changes_ms is None or changes_ms <= self.since_ms:
+            return due_ms
+        return min(due_ms, changes_ms)
 
     def news(self) -> dict[str, int]:
         """Return the numbers of requests that were served and lost since the last call, and how

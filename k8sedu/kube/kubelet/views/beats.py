@@ -15,6 +15,7 @@ from k8sedu.trace import Frozen, Step, Trace
 
 TOGETHER = ("start container", "stop container")
 """Steps that are shown together for several containers."""
+_SIGKILL_EXIT_CODE = 137
 
 
 class Beat(NamedTuple):
@@ -110,7 +111,8 @@ def kind_of(trace: Trace, step: Step) -> str:
 
 def _call(trace: Trace, step: Step) -> str:
     if step.detail.call == "StartContainer":
-        return "restart" if before_and_after(trace, step)[1].get("restarts") else "start container"
+        _, after = before_and_after(trace, step)
+        return "restart" if after.get("restarts") else "start container"
     names = {
         "RunPodSandbox": "pause container",
         "StopContainer": "stop container",
@@ -123,15 +125,12 @@ def _exit(trace: Trace, step: Step) -> str:
     """Return the kind of beat for the end of a container, which distinguishes a requested stop from
     a crash.
     """
-    if before_and_after(trace, step)[0].get("state") == "stopping":
-        return "killed" if step.detail.exit_code == 137 else "stopped"
-    return (
-        "out of memory"
-        if step.detail.reason == "OOMKilled"
-        else "completed"
-        if not step.detail.exit_code
-        else "crash"
-    )
+    before, _ = before_and_after(trace, step)
+    if before.get("state") == "stopping":
+        return "killed" if step.detail.exit_code == _SIGKILL_EXIT_CODE else "stopped"
+    if step.detail.reason == "OOMKilled":
+        return "out of memory"
+    return "crash" if step.detail.exit_code else "completed"
 
 
 def _probe(trace: Trace, step: Step) -> str:
@@ -146,11 +145,8 @@ def _probe(trace: Trace, step: Step) -> str:
         return ""
     if step.detail.probe == "readiness":  # the film shows a success together with its effect
         return f"readiness {after.answer}" if after.times == 1 and after.answer != "yes" else ""
-    return (
-        f"{step.detail.probe} {after.answer}"
-        if after.times <= (1 if after.answer == "yes" else after.needed)
-        else ""
-    )
+    max_repeats = 1 if after.answer == "yes" else after.needed
+    return f"{step.detail.probe} {after.answer}" if after.times <= max_repeats else ""
 
 
 def _event(trace: Trace, step: Step) -> str:
@@ -158,12 +154,9 @@ def _event(trace: Trace, step: Step) -> str:
     if step.detail.reason in {"Evicted", "SandboxChanged", "TaintManagerEviction"}:
         return str(step.detail.reason)
     if step.detail.reason == "FailedMount" or lacks_object(str(step.detail.message)):
-        return (
-            "missing"
-            if not trace.where("event", actor=step.actor, message=step.detail.message)[0].index
-            < step.index
-            else ""
-        )
+        first_event = trace.where("event", actor=step.actor, message=step.detail.message)[0]
+        is_repeat = first_event.index < step.index
+        return "" if is_repeat else "missing"
     if step.detail.reason == "Pulling" and _takes_time(trace, step):
         return "pull"
     state = after.get("state", "")
@@ -194,13 +187,9 @@ def _requests(trace: Trace, step: Step) -> str:
         None,
     )
     was_losing = before is not None and bool(before.detail.lost)
-    return (
-        "lost"
-        if step.detail.lost and not was_losing
-        else "answered"
-        if was_losing and not step.detail.lost
-        else ""
-    )
+    if step.detail.lost:
+        return "" if was_losing else "lost"
+    return "answered" if was_losing else ""
 
 
 def _status(trace: Trace, step: Step) -> str:
@@ -208,7 +197,7 @@ def _status(trace: Trace, step: Step) -> str:
     is_waiting = any(
         container.state == "backing off" for container in after.get("containers", Frozen()).values()
     )
-    if is_waiting and after.status == "CrashLoopBackOff" != before.get("status"):
+    if is_waiting and after.status == "CrashLoopBackOff" and before.get("status") != after.status:
         return "CrashLoopBackOff"
     if (
         before.get("is_ready") != after.get("is_ready")
@@ -216,12 +205,8 @@ def _status(trace: Trace, step: Step) -> str:
         and not after.is_ending
     ):
         is_asked = any("readiness" in container.probes for container in after.containers.values())
-        return (
-            "ready"
-            if after.is_ready and (is_asked or not after.restarts)
-            else "unready"
-            if is_asked
-            else ""
-        )
+        if after.is_ready and (is_asked or not after.restarts):
+            return "ready"
+        return "unready" if is_asked else ""
     is_over = after.get("phase") in {"Succeeded", "Failed"} and before.get("phase") != after.phase
     return str(after.phase) if is_over and not after.is_ending else ""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping
 from typing import SupportsIndex, TypeAlias
 
 from k8sedu.kube.kubelet.faults import FAULTS
@@ -15,6 +15,8 @@ from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.trace import Frozen, Step, Trace
 
 SECOND_MS = 1_000
+_EVENT_LOOKBACK = 4
+"""How many steps before a beat are searched for the event that explains it."""
 
 
 Say: TypeAlias = Callable[[BeatContext], Words]
@@ -41,9 +43,10 @@ def said(trace: Trace, beat: Beat) -> Words:
         output = _printed(trace, beat.step)
         return Words(*(text + output for text in FAULTS[beat.kind].explain(name, detail)))
     first = beat.steps[0]
+    recent_steps = trace[max(0, first.index - _EVENT_LOOKBACK) : first.index]
     events = (
         step
-        for step in reversed(trace[max(0, first.index - 4) : first.index])
+        for step in reversed(recent_steps)
         if step.actor == first.actor and step.kind == "event"
     )
     why = next((str(step.detail.message) for step in events), "")
@@ -276,16 +279,11 @@ def _ask(context: BeatContext) -> Words:
     heard = context.after.probes[probe]
     question = QUESTIONS[probe]
     answer = ANSWERS[heard.answer]
-    more = Words(
-        *(
-            first + then
-            for first, then in zip(_what_follows(probe, heard), _busy(context), strict=True)
-        )
-    )
-    return Words(
-        f"**{question.en}** the kubelet asks {name}. {answer.en}{more.en}",
-        f"**{question.zh}** kubelet 问 {name}。{answer.zh}{more.zh}",
-    )
+    consequence = _what_follows(probe, heard)
+    cause = _busy(context)
+    en = f"**{question.en}** the kubelet asks {name}. {answer.en}{consequence.en}{cause.en}"
+    zh = f"**{question.zh}** kubelet 问 {name}。{answer.zh}{consequence.zh}{cause.zh}"
+    return Words(en, zh)
 
 
 def _what_follows(probe: str, heard: Frozen) -> Words:
@@ -350,10 +348,6 @@ def _over(context: BeatContext) -> Words:
     )
 
 
-def _each(names: Iterable[str], say: Say) -> dict[str, Say]:
-    return dict.fromkeys(names, say)
-
-
 SAID: Mapping[str, Say] = {
     "start": _begin,
     "pause container": _sandbox,
@@ -381,7 +375,7 @@ SAID: Mapping[str, Say] = {
     "answered": answered,
     "ready": _ready,
     "unready": _unready,
-    **_each(("Succeeded", "Failed"), _over),
-    **_each((f"{probe} {answer}" for probe in QUESTIONS for answer in ANSWERS), _ask),
+    **dict.fromkeys(("Succeeded", "Failed"), _over),
+    **{f"{probe} {answer}": _ask for probe in QUESTIONS for answer in ANSWERS},
 }
 """Kind of beat → the function that writes its caption."""

@@ -23,44 +23,44 @@ COLUMNS = {
     "restarts": (284.0, 30.0),
 }
 """Column → its left edge and its width. Restarts are right-aligned."""
+_FIRST_ROW_Y = 48
 
 
 def card_height(layout: Layout) -> float:
     """Return the height of the card, which has one line per Pod."""
-    return 56 + ROW * (min(layout.rows, MOST) + layout.has_cable)
+    rows = min(layout.rows, MOST)
+    if layout.has_cable:
+        rows += 1  # for the state of the node
+    return 56 + ROW * rows
 
 
 def card(frame: Frozen, layout: Layout) -> Iterator[Shape]:
     """Draw the card with the output of kubectl."""
-    yield bold_text("card/command", COLUMNS["name"][0], 18, "kubectl get pods", size=LETTERS)
-    yield muted_right(
-        "card/restarts", COLUMNS["restarts"][0], 18, Words("restarts", "重启"), size=LETTERS
-    )
+    name_x, _ = COLUMNS["name"]
+    restarts_x, _ = COLUMNS["restarts"]
+    yield bold_text("card/command", name_x, 18, "kubectl get pods", size=LETTERS)
+    yield muted_right("card/restarts", restarts_x, 18, Words("restarts", "重启"), size=LETTERS)
     yield Line("card/line", 18, 32, 284, 32)
-    for row, (name, pod) in enumerate([*frame.pods.items()][:MOST]):
-        y = 48 + ROW * row
+    for row, (name, pod) in enumerate(list(frame.pods.items())[:MOST]):
+        y = _FIRST_ROW_Y + ROW * row
+        tooltip = layout.labels.tooltip(name)
         yield body_text(
-            f"card/{name}/name",
-            COLUMNS["name"][0],
-            y,
-            layout.labels[name],
-            size=LETTERS,
-            label=layout.labels.tooltip(name),
+            f"card/{name}/name", name_x, y, layout.labels[name], size=LETTERS, label=tooltip
         )
         for column, text in (("ready", pod.ready), ("status", pod.status)):
             x, width = COLUMNS[column]
             yield body_text(f"card/{name}/{column}", x, y, fit(text, width, LETTERS), size=LETTERS)
-        yield body_right(
-            f"card/{name}/restarts", COLUMNS["restarts"][0], y, str(pod.restarts), size=LETTERS
-        )
+        yield body_right(f"card/{name}/restarts", restarts_x, y, str(pod.restarts), size=LETTERS)
     if layout.has_cable:
-        yield _node(frame.node, 48 + ROW * min(layout.rows, MOST))
+        yield _node(frame.node, _FIRST_ROW_Y + ROW * min(layout.rows, MOST))
 
 
 def _node(node: Frozen, y: float) -> Label:
     """Draw the state of the node as the cluster sees it."""
-    look = NODE_LOOKS["NotReady" if node.is_lost else "cut off" if node.is_cut else "Ready"]
+    if node.is_lost:
+        look = NODE_LOOKS["NotReady"]
+    else:
+        look = NODE_LOOKS["cut off" if node.is_cut else "Ready"]
     words = Words(f"node: {look.words.en}", f"节点：{look.words.zh}")
-    return body_text(
-        "card/node", COLUMNS["name"][0], y, words, size=LETTERS, weight=600 if node.is_cut else 400
-    )
+    x, _ = COLUMNS["name"]
+    return body_text("card/node", x, y, words, size=LETTERS, weight=600 if node.is_cut else 400)

@@ -56,9 +56,8 @@ def cpu_timeline(
     with charts.style(theme):
         for number, lane in enumerate(lanes):
             _lane(ax, number, lane, theme)
-            took = Words(
-                f"{lane[-1].end_us / 1_000:.0f} ms", f"{lane[-1].end_us / 1_000:.0f} 毫秒"
-            ).in_(language)
+            elapsed_ms = lane[-1].end_us / 1_000
+            took = Words(f"{elapsed_ms:.0f} ms", f"{elapsed_ms:.0f} 毫秒").in_(language)
             ax.annotate(
                 took,
                 (lane[-1].end_us, number),
@@ -67,7 +66,8 @@ def cpu_timeline(
                 va="center",
                 color=colour("ink", theme),
             )
-    for period in range(1, -(-end_us // PERIOD_US)):
+    period_count = -(-end_us // PERIOD_US)  # rounded up
+    for period in range(1, period_count):
         ax.axvline(period * PERIOD_US, color=colour("muted", theme), linewidth=0.8, linestyle=":")
     none = Words("no limit", "没有限制").in_(language)
     ax.set_yticks(range(len(limits)), [none if not Quantity(limit) else limit for limit in limits])

@@ -67,8 +67,11 @@ def film(
     shown, times = _shown_beats(trace)
     begun = (n for n, beat in enumerate(shown) if 0 < beat.step.time_us / 1e6 <= start_s)
     begin = max(begun, default=0)
-    shown, times = shown[begin:], times[begin:]
+    shown = shown[begin:]
+    times = times[begin:]
     chapters = tuple(_chapters(shown))
+    marks = tuple(Mark(times[number], *_chapter(shown[number])) for number in chapters)
+    chapter_jump = Jump(Words("next chapter", "下一章"), chapters, Words("chapter", "一章"))
     document = Document(
         title=TITLE,
         frames=with_progress(_frames(trace, shown, times), len(shown)),
@@ -77,8 +80,8 @@ def film(
         end_us=times[-1],
         language=language,
         theme=theme,
-        marks=tuple(Mark(times[number], *_chapter(shown[number])) for number in chapters),
-        jumps=(Jump(Words("next chapter", "下一章"), chapters, Words("chapter", "一章")),),
+        marks=marks,
+        jumps=(chapter_jump,),
         lecture=node_lecture(trace, shown, TITLE),
     )
     return pause_at_slides(document)
@@ -120,7 +123,7 @@ def _shown_beats(trace: Trace) -> tuple[tuple[Beat, ...], list[int]]:
             " kube.kubelet.simulate with frames"
         )
     shown = beats(trace)
-    times = [-1]
+    times = [-1]  # a sentinel before the first beat
     for beat in shown:
         times.append(max(beat.step.time_us, times[-1] + 1))
     return shown, [*times[1:], max(trace.duration_us, times[-1] + 1)]
@@ -156,6 +159,7 @@ def _last_shown(trace: Trace, beat: Beat, following: Beat | None) -> Step:
 
 
 def _chapters(shown: tuple[Beat, ...]) -> Iterator[int]:
+    """Yield the index of each beat that starts a chapter."""
     seen = set[str]()
     for number, beat in enumerate(shown):
         if beat.kind in FAULTS.kinds or (beat.kind in CHAPTERS and beat.kind not in seen):

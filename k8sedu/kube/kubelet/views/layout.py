@@ -1,5 +1,7 @@
 """The layout of a node's picture. The kubelet is at the top, and each Pod keeps its place while
 other Pods start and terminate.
+
+A Pod is drawn as a house, and each of its containers as a room.
 """
 
 from __future__ import annotations
@@ -16,6 +18,7 @@ WIDTH = 590.0
 HEIGHT = 430.0
 LETTERS = 13.0
 ROW = 18.0
+"""The height of a line of text."""
 GAP = 10.0
 MOST_HOUSES = 4
 MOST_ROOMS = 4
@@ -23,9 +26,14 @@ HOUSES_TOP = 62.0
 ROOF = 46.0
 FLOOR = 26.0
 BAND = 24.0
+"""The heights of a house's roof, its floor, and a line under the roof."""
 WIDEST = 250.0
 NAME_WIDTH = 84.0
-KUBELET, MEMORY = Box(0, 6, 92, 32), Box(112, 6, 478, 32)
+KUBELET = Box(0, 6, 92, 32)
+MEMORY = Box(112, 6, 478, 32)
+_ROOM_GAP = 4
+_ROOM_MARGIN = 5
+_MAX_ROOM_HEIGHT = 124
 
 
 class Layout(NamedTuple):
@@ -61,7 +69,9 @@ class Layout(NamedTuple):
         """Return the number of lines under the roof of a Pod, which show its volumes and its
         requests.
         """
-        return bool(picture.volumes) + (pod in self.asked)
+        volume_lines = 1 if picture.volumes else 0
+        request_lines = 1 if pod in self.asked else 0
+        return volume_lines + request_lines
 
     def rooms(self, pod: str, picture: Frozen) -> dict[str, Box]:
         """Return the room of each container, between the roof with the shared resources and the
@@ -69,16 +79,14 @@ class Layout(NamedTuple):
         """
         house = self.house(pod)
         names = list(picture.containers)[:MOST_ROOMS]
-        top = house.y + ROOF + BAND * self.bands(pod, picture) + 4
-        height = (house.y + house.h - FLOOR - 4 - top) / max(len(names), 1)
+        top = house.y + ROOF + BAND * self.bands(pod, picture) + _ROOM_GAP
+        bottom = house.y + house.h - FLOOR - _ROOM_GAP
+        spacing = (bottom - top) / max(len(names), 1)
+        width = house.w - 2 * _ROOM_MARGIN
+        height = round(min(spacing, _MAX_ROOM_HEIGHT) - _ROOM_GAP, 1)
         return {
-            name: Box(
-                house.x + 5,
-                round(top + height * place, 1),
-                house.w - 10,
-                round(min(height, 124) - 4, 1),
-            )
-            for place, name in enumerate(names)
+            name: Box(house.x + _ROOM_MARGIN, round(top + spacing * index, 1), width, height)
+            for index, name in enumerate(names)
         }
 
     def colour(self, pod: str) -> str:
@@ -101,9 +109,8 @@ def layout_of(trace: Trace) -> Layout:
         for name in pods:
             taken = {plots[other] for other in pods if other in plots}
             free = next((number for number in range(MOST_HOUSES) if number not in taken), None)
-            if (
-                name not in known and free is not None
-            ):  # a Pod that does not get a place at first is only counted
+            # A Pod that finds no free place when it first appears is only counted.
+            if name not in known and free is not None:
                 plots[name] = free
             known.add(name)
     asked = frozenset(str(step.detail.pod) for step in trace.where("send"))

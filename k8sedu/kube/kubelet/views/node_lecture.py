@@ -37,6 +37,8 @@ RIGHT = 1250.0
 TOP = 20.0
 BOTTOM = 540.0
 MOST_PODS = 4
+_SIDEBAR_X = 120
+"""The center of the column with the kubelet and the node's memory."""
 OUTCOMES = (
     "crash",
     "out of memory",
@@ -74,7 +76,8 @@ SENTENCES = {
     "liveness no answer": Words("**The liveness probe times out.**", "**存活探针超时。**"),
 }
 """Kind of beat → its caption. All other kinds use the beginning of their long caption."""
-PROBE, REQUESTS = Words("probe", "探针"), Words("requests", "请求")
+PROBE = Words("probe", "探针")
+REQUESTS = Words("requests", "请求")
 SIGNS = {
     "liveness yes": ("check", "good", PROBE),
     "liveness no": ("cross", "bad", PROBE),
@@ -142,9 +145,11 @@ def _caption(trace: Trace, beat: Beat) -> Words:
         line = fit(f"exec {beat.step.detail.container}: {beat.step.detail.command}", 360)
         return Words(f"**{line}**", f"**{line}**")
     words = said(trace, beat)
-    # The bold words of "**A user kills** the process of app." are only part of a sentence.
-    if beat.kind in FAULTS.kinds and not words.en.split("**")[1].endswith((".", ":")):
-        return words
+    if beat.kind in FAULTS.kinds:
+        # The bold words of "**A user kills** the process of app." are only part of a sentence.
+        bold_part = words.en.split("**")[1]
+        if not bold_part.endswith((".", ":")):
+            return words
     return beginning(words)
 
 
@@ -155,11 +160,11 @@ def _picture(beat: Beat, earlier: Sequence[Beat], labels: Labels) -> Iterator[Sh
     frame = beat.step.frame
     assert frame is not None
     acts = "container" in beat.kind or beat.kind.startswith(("liveness", "restart"))
-    yield part("kubelet", (120, 150), "kubelet", w=190, is_lit=acts)
+    yield part("kubelet", (_SIDEBAR_X, 150), "kubelet", w=190, is_lit=acts)
     if beat.kind in SIGNS:
         icon, role, subject = SIGNS[beat.kind]
-        yield Icon("answer", 120, 256, icon, size=80, fill=role)
-        yield Label("answer/subject", 120, 318, subject, size=28)
+        yield Icon("answer", _SIDEBAR_X, 256, icon, size=80, fill=role)
+        yield Label("answer/subject", _SIDEBAR_X, 318, subject, size=28)
     yield from _memory(frame.node)
     pods = list(frame.pods.items())[:MOST_PODS]
     for number, (name, pod) in enumerate(pods):
@@ -167,10 +172,9 @@ def _picture(beat: Beat, earlier: Sequence[Beat], labels: Labels) -> Iterator[Sh
         box = (LEFT + number * width + 14, TOP, width - 28, BOTTOM - TOP)
         if name == beat.pod:
             yield halo_box(f"halo/{name}", box, "orange")
-        frames = (each.step.expect_frame() for each in earlier)
-        yield from _pod(
-            name, pod, box, [each.pods[name] for each in frames if name in each.pods], labels
-        )
+        past_pods = (past_beat.step.expect_frame().pods for past_beat in earlier)
+        history = [by_name[name] for by_name in past_pods if name in by_name]
+        yield from _pod(name, pod, box, history, labels)
 
 
 def _memory(node: Frozen) -> Iterator[Shape]:
@@ -178,10 +182,11 @@ def _memory(node: Frozen) -> Iterator[Shape]:
     if not node.used:
         return
     left = (node.memory - node.used) // MIB
-    yield Label("memory", 120, 450, Words("memory left", "剩余内存"), size=SMALLEST)
-    if node.memory - node.used < 1.2 * node.least:
-        yield Icon("memory/short", 120, 405, "alert", size=50, fill="bad")
-    yield Label("memory/left", 120, 492, f"{left} MiB", size=36, weight=700)
+    yield Label("memory", _SIDEBAR_X, 450, Words("memory left", "剩余内存"), size=SMALLEST)
+    is_near_eviction = node.memory - node.used < 1.2 * node.least
+    if is_near_eviction:
+        yield Icon("memory/short", _SIDEBAR_X, 405, "alert", size=50, fill="bad")
+    yield Label("memory/left", _SIDEBAR_X, 492, f"{left} MiB", size=36, weight=700)
 
 
 def _pod(
@@ -192,7 +197,7 @@ def _pod(
     labels: Labels,
 ) -> Iterator[Shape]:
     """Draw a Pod as a house: `pause` is its floor, with the address. Below its name is what
-    `kubectl get pods` says. `past` has the Pod in the earlier steps.
+    `kubectl get pods` shows. `history` has the Pod's states in the earlier steps.
     """
     x, y, w, h = box
     is_gone = pod.phase in ("Failed", "Succeeded")
@@ -225,9 +230,11 @@ def _pod(
         status = fit(f"{pod.status} {pod.ready}", w - 16, SMALLEST)
         yield Label(f"pod/{name}/status", x + w / 2, y + 66, status, size=SMALLEST)
     containers = list(pod.containers.items())
-    room = (h - 178) / max(len(containers), 1)
+    header_height = 90
+    footer_height = 88
+    room = (h - (header_height + footer_height)) / max(len(containers), 1)
     for number, (own, container) in enumerate(containers):
-        place = (x + 18, y + 90 + number * room, w - 36, room - 14)
+        place = (x + 18, y + header_height + number * room, w - 36, room - 14)
         used = (each.containers[own].memory for each in reversed(past) if own in each.containers)
         # The reason for an eviction is the memory that the container used before it.
         last_bytes = next(filter(None, used), 0)
@@ -239,7 +246,7 @@ def _pod(
 
 
 def _address(pod: Frozen, past: Sequence[Frozen], width: float) -> str | Words:
-    """Return the address of a Pod, with the one before if there is room for it."""
+    """Return a Pod's address, and its previous address if there is room."""
     before = [each.ip for each in past if each.ip and each.ip != pod.ip]
     if before and width > 760:
         return Words(f"pause: {pod.ip} (was {before[-1]})", f"pause：{pod.ip}（原为 {before[-1]}）")

@@ -19,8 +19,12 @@ from k8sedu.stage.scenes.text_metrics import fit, text_width
 from k8sedu.trace import Frozen
 
 BAR = 9.0
+"""The height of the memory bar."""
 LEAST = 22.0
 """The minimum height of a container's room, which is enough for the container's name."""
+_ICON_X = 14
+_TEXT_X = 26
+_TITLE_Y = 14
 
 
 class Span(NamedTuple):
@@ -92,11 +96,13 @@ def room(
     lines = [*_state(own, container, look, span), *_probes(own, container, is_asked)]
     is_full = bool(container.memory)
     has_words = is_full and box.h >= LEAST + 2 * ROW + BAR
-    space = int((box.h - LEAST - (BAR + 6 if is_full else 0) - (ROW if has_words else 0)) // ROW)
+    bar_height = BAR + 6 if is_full else 0
+    label_height = ROW if has_words else 0
+    space = int((box.h - LEAST - bar_height - label_height) // ROW)
     for number, line in enumerate(lines[: max(space, 1)], start=1):
-        shapes.append(Group(f"{line[-1].id}/line", 0, 14 + ROW * number, line))
+        shapes.append(Group(f"{line[-1].id}/line", 0, _TITLE_Y + ROW * number, line))
     if is_full:
-        shapes += _memory(own, container, box, span, node_memory, has_words=has_words)
+        shapes += _memory(own, container, box, span, node_memory, has_label=has_words)
     description = Words(f"{name}: {look.words.en}", f"{name}：{look.words.zh}")
     return Group(own, box.x, box.y, tuple(shapes), layer=4, label=description, details=details)
 
@@ -109,48 +115,40 @@ def _name(own: str, name: str, container: Frozen, box: Box, look: Look) -> Itera
         else {"main": "", "init": "init", "sidecar": "sidecar"}[container.kind]
     )
     room = box.w - 30 - (text_width(note, LETTERS) + 20 if note else 0)
-    yield Icon(f"{own}/icon", 14, 14, look.icon, size=12, fill="ink")
-    yield bold_text(f"{own}/name", 26, 14, fit(name, room, LETTERS), size=LETTERS)
+    yield Icon(f"{own}/icon", _ICON_X, _TITLE_Y, look.icon, size=12, fill="ink")
+    yield bold_text(f"{own}/name", _TEXT_X, _TITLE_Y, fit(name, room, LETTERS), size=LETTERS)
     if note:
-        yield body_right(f"{own}/note", box.w - 8, 14, note, size=LETTERS)
+        yield body_right(f"{own}/note", box.w - 8, _TITLE_Y, note, size=LETTERS)
     if container.restarts:
-        yield Icon(
-            f"{own}/restarts", box.w - 16 - text_width(note, LETTERS), 14, "restart", size=12
-        )
+        x = box.w - 16 - text_width(note, LETTERS)
+        yield Icon(f"{own}/restarts", x, _TITLE_Y, "restart", size=12)
 
 
 def _state(own: str, container: Frozen, look: Look, span: Span) -> Iterator[tuple[Shape, ...]]:
-    """Draw the state of the container, or how long it still has to wait."""
-    how = (
-        f"{container.reason} ({container.exit_code})"
-        if container.exit_code and container.state in {"ended", "backing off"}
-        else ""
-    )
-    if how:
-        yield (body_text(f"{own}/end", 26, 0, how, size=LETTERS),)
+    """Yield the shapes of each line about the container's state or its remaining wait."""
+    has_failed = container.exit_code and container.state in {"ended", "backing off"}
+    if has_failed:
+        exit_text = f"{container.reason} ({container.exit_code})"
+        yield (body_text(f"{own}/end", _TEXT_X, 0, exit_text, size=LETTERS),)
     forms = {"stopping": Words("SIGKILL in {} s", "{} 秒后 SIGKILL")}
     due_us = 1_000 * container.until_ms
     if due_us and due_us <= span.start_us:  # after a long back-off, the next sync comes later
-        yield (
-            body_text(f"{own}/state", 26, 0, Words("at the next sync", "下次同步时"), size=LETTERS),
-        )
+        overdue = Words("at the next sync", "下次同步时")
+        yield (body_text(f"{own}/state", _TEXT_X, 0, overdue, size=LETTERS),)
     elif due_us and container.state in {"backing off", "no image", "stopping"}:
         form = forms.get(container.state, Words("again in {} s", "{} 秒后再试"))
-        yield (
-            _clock(own, container, due_us, span),
-            body_text(
-                f"{own}/state", 26, 0, Countdown(due_us, form, unit_us=1_000_000), size=LETTERS
-            ),
-        )
-    elif not how:
-        yield (body_text(f"{own}/state", 26, 0, look.words, size=LETTERS),)
+        ring = _clock(own, container, due_us, span)
+        countdown = Countdown(due_us, form, unit_us=1_000_000)
+        yield ring, body_text(f"{own}/state", _TEXT_X, 0, countdown, size=LETTERS)
+    elif not has_failed:
+        yield (body_text(f"{own}/state", _TEXT_X, 0, look.words, size=LETTERS),)
 
 
 def _clock(own: str, container: Frozen, due_us: int, span: Span) -> Arc:
     """Draw a ring that shrinks during the wait."""
     whole = max(due_us - 1_000 * container.since_ms, 1)
     left = [min(max((due_us - time_us) / whole, 0.0), 1.0) for time_us in span]
-    return Arc(f"{own}/clock", 14, 0, 5.5, Ramp(*span, *left), stroke="vermillion", width=3)
+    return Arc(f"{own}/clock", _ICON_X, 0, 5.5, Ramp(*span, *left), stroke="vermillion", width=3)
 
 
 def _probes(own: str, container: Frozen, is_asked: str) -> Iterator[tuple[Shape, ...]]:
@@ -159,7 +157,9 @@ def _probes(own: str, container: Frozen, is_asked: str) -> Iterator[tuple[Shape,
         return
     has_started = container.probes.get("startup", Frozen(answer="yes")).answer == "yes"
     for kind, heard in container.probes.items():
-        if has_started == (kind == "startup"):
+        # The startup probe runs until it succeeds, and the others run only after that.
+        is_active = not has_started if kind == "startup" else has_started
+        if not is_active:
             continue
         question = PROBES[kind]
         answer = ANSWERS[heard.answer]
@@ -170,16 +170,13 @@ def _probes(own: str, container: Frozen, is_asked: str) -> Iterator[tuple[Shape,
         )
         words = Words(f"{question.en} {answer.en}{count}", f"{question.zh}{answer.zh}{count}")
         icon = {"yes": "check", "": "dot"}.get(heard.answer, "cross")
-        yield (
-            Icon(f"{own}/{kind}/icon", 14, 0, icon, size=10, fill="ink"),
-            body_text(
-                f"{own}/{kind}", 26, 0, words, size=LETTERS, weight=600 if kind == is_asked else 400
-            ),
-        )
+        weight = 600 if kind == is_asked else 400
+        symbol = Icon(f"{own}/{kind}/icon", _ICON_X, 0, icon, size=10, fill="ink")
+        yield symbol, body_text(f"{own}/{kind}", _TEXT_X, 0, words, size=LETTERS, weight=weight)
 
 
 def _memory(
-    own: str, container: Frozen, box: Box, span: Span, node_memory: int, *, has_words: bool
+    own: str, container: Frozen, box: Box, span: Span, node_memory: int, *, has_label: bool
 ) -> Iterator[Shape]:
     """Draw a bar that shows the memory usage relative to the limit, or to the node's memory if
     there is no limit.
@@ -194,14 +191,13 @@ def _memory(
         if most
         else [0.0, 0.0]
     )
-    en, zh = (
-        (f"limit {mebibytes(container.limit)}", f"限制 {mebibytes(container.limit)}")
-        if container.limit
-        else ("no limit", "没有限制")
-    )
-    words = Words(f"memory, {en}", f"内存，{zh}")
-    shown = words if text_width(words.en, LETTERS) < width else Words(en, zh)
-    if has_words:
+    if container.limit:
+        limit = Words(f"limit {mebibytes(container.limit)}", f"限制 {mebibytes(container.limit)}")
+    else:
+        limit = Words("no limit", "没有限制")
+    words = Words(f"memory, {limit.en}", f"内存，{limit.zh}")
+    shown = words if text_width(words.en, LETTERS) < width else limit
+    if has_label:
         yield body_text(f"{own}/limit", left, y - 10, shown, size=LETTERS)
     yield Rect(f"{own}/memory", left, y, width, BAR, r=3, fill="paper", stroke="muted", width=1)
     yield Rect(f"{own}/used", left, y, Ramp(*span, *shares), BAR, r=3, fill="ink")

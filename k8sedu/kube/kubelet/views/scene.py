@@ -28,7 +28,7 @@ from k8sedu.kube.kubelet.views.layout import (
     Layout,
 )
 from k8sedu.kube.kubelet.views.room import Span, room
-from k8sedu.kube.views.looks import POD_LOOKS
+from k8sedu.kube.views.looks import POD_LOOKS, Look
 from k8sedu.kube.views.message import message
 from k8sedu.language import Words, plural
 from k8sedu.stage.layout.text_styles import body_right, body_text
@@ -45,6 +45,9 @@ BY_KUBELET = {"call", "probe", "event"}
 
 USUAL = {"Pulling", "Pulled", "Created"}
 """Events that add nothing to the other steps."""
+_EVENT_LOOKBACK = 60
+"""How many steps before a beat are searched for recent events."""
+_MIN_FREE_DISK_RATIO = 0.15
 
 
 class View(NamedTuple):
@@ -78,6 +81,7 @@ def draw(view: View, following: Beat | None = None) -> Scene:
 
 
 def _focus(view: View) -> str | None:
+    """Return the ID of the shape that the beat is about, if it is drawn."""
     pod = view.beat.pod
     container = container_of(view.beat.step)
     if pod not in view.layout.plots or pod not in view.frame.pods:
@@ -94,11 +98,14 @@ def _kubelet(view: View) -> Group:
     is_acting = any(step.kind in BY_KUBELET for step in view.beat.steps)
     is_cut = view.frame.node.is_cut
     own = "kubelet/out" if is_cut else "kubelet"
-    stroke = "vermillion" if is_cut else "ink" if is_acting else "muted"
-    width = 1.5 + is_acting
+    stroke = "ink" if is_acting else "muted"
+    width = 2.5 if is_acting else 1.5
+    middle = KUBELET.w / 2
+    if is_cut:
+        stroke = "vermillion"
+        middle -= 8  # leave room for the cross
     size = KUBELET.w, KUBELET.h
     box = Rect(f"{own}/box", 0, 0, *size, r=7, fill="paper", stroke=stroke, width=width)
-    middle = KUBELET.w / 2 - 8 * is_cut
     name = Label(f"{own}/name", middle, 16, "kubelet", size=LETTERS, weight=600)
     if not is_cut:
         return Group(own, KUBELET.x, KUBELET.y, (box, name), layer=5, label="kubelet")
@@ -115,7 +122,7 @@ def _node(view: View) -> Iterator[Shape]:
     node = view.frame.node
     seconds = (view.span.end_us - view.span.start_us) / 1e6
     disk = node.get("disk", 0)
-    width = (MEMORY.w - GAP) / 2 if node.get("disk", 0) else MEMORY.w
+    width = (MEMORY.w - GAP) / 2 if disk else MEMORY.w
     if node.memory:
         growth = sum(
             container.growth
@@ -144,7 +151,7 @@ def _node(view: View) -> Iterator[Shape]:
             capacity=disk,
             used=node.disk_used,
             growth=node.disk_growth * seconds,
-            least=round(0.15 * disk),
+            least=round(_MIN_FREE_DISK_RATIO * disk),
             pressure="DiskPressure",
         )
         yield from _meter(
@@ -165,15 +172,16 @@ class Fill(NamedTuple):
     pressure: str
 
 
-def _meter(own: str, box: Box, fill: Fill, view: View) -> Iterator[Shape]:
+def _meter(own: str, box: Box, usage: Fill, view: View) -> Iterator[Shape]:
     """Draw a bar with a mark at the threshold at which the kubelet evicts Pods."""
     shares = [
-        min(amount / fill.capacity, 1.0) * box.w for amount in (fill.used, fill.used + fill.growth)
+        min(amount / usage.capacity, 1.0) * box.w
+        for amount in (usage.used, usage.used + usage.growth)
     ]
-    is_pressed = fill.pressure in view.frame.node.pressure
-    at = box.x + box.w * (1 - fill.least / fill.capacity)
+    is_pressed = usage.pressure in view.frame.node.pressure
+    at = box.x + box.w * (1 - usage.least / usage.capacity)
     y = box.y + 20
-    yield body_text(f"{own}/memory", box.x, box.y + 7, fill.words, size=LETTERS)
+    yield body_text(f"{own}/memory", box.x, box.y + 7, usage.words, size=LETTERS)
     yield Rect(f"{own}/bar", box.x, y, box.w, 11, r=4, fill="paper", stroke="muted")
     yield Rect(
         f"{own}/used",
@@ -186,7 +194,7 @@ def _meter(own: str, box: Box, fill: Fill, view: View) -> Iterator[Shape]:
     )
     yield Line(f"{own}/least", at, y - 4, at, y + 15, stroke="vermillion", width=2.5, layer=2)
     words = (
-        Words(fill.pressure, fill.pressure)
+        Words(usage.pressure, usage.pressure)
         if is_pressed
         else Words("eviction limit", "从这里开始驱逐")
     )
@@ -213,56 +221,46 @@ def _house(view: View, pod: str, picture: Frozen) -> Group:
     box = view.layout.house(pod)
     own = f"house/{pod}"
     role = view.layout.colour(pod)
-    is_over = picture.phase in {"Succeeded", "Failed"}
-    is_ready = picture.is_ready
-    look = POD_LOOKS[
-        "Running" if picture.pause and not is_ready else "Ready" if picture.pause else "Pending"
-    ]
-    if picture.pause and picture.is_ending:
-        look = POD_LOOKS["Terminating"]
+    look = _choose_pod_look(picture)
     fill, stroke, ink = look.paint(role if picture.pause else "")
     outline = f"M0 {ROOF}L16 0H{box.w - 16}L{box.w} {ROOF}Z"
-    address = (
-        picture.ip
-        if picture.pause
-        else picture.reason or ("" if is_over else Words("no network", "没有网络"))
+    walls = Rect(
+        f"{own}/walls", 0, ROOF, box.w, box.h - ROOF, fill="card", stroke=stroke, dashed=look.dashed
     )
-    shapes: tuple[Shape, ...] = (
-        Rect(
-            f"{own}/walls",
-            0,
-            ROOF,
-            box.w,
-            box.h - ROOF,
-            fill="card",
-            stroke=stroke,
-            dashed=look.dashed,
-        ),
-        Path(
-            f"{own}/roof",
-            outline,
-            fill=fill,
-            stroke=stroke,
-            dashed=look.dashed,
-        ),
-        Rect(f"{own}/sign", 17, 4, box.w - 34, ROOF - 8, fill=fill),
-        Label(
-            f"{own}/name",
-            box.w / 2,
-            14,
-            view.layout.labels[pod],
-            label=view.layout.labels.tooltip(pod),
-            size=LETTERS,
-            weight=600,
-            fill=ink,
-        ),
-        Label(f"{own}/address", box.w / 2, 33, address, size=LETTERS, fill=ink),
-        *_volumes(own, picture, box),
-        *(_requests(own, picture) if pod in view.layout.asked else ()),
-        *_pause(own, picture, box, role),
+    roof = Path(f"{own}/roof", outline, fill=fill, stroke=stroke, dashed=look.dashed)
+    sign = Rect(f"{own}/sign", 17, 4, box.w - 34, ROOF - 8, fill=fill)
+    title = view.layout.labels[pod]
+    tooltip = view.layout.labels.tooltip(pod)
+    name = Label(
+        f"{own}/name", box.w / 2, 14, title, label=tooltip, size=LETTERS, weight=600, fill=ink
     )
+    address = Label(
+        f"{own}/address", box.w / 2, 33, _describe_address(picture), size=LETTERS, fill=ink
+    )
+    shapes: list[Shape] = [walls, roof, sign, name, address, *_volumes(own, picture, box)]
+    if pod in view.layout.asked:
+        shapes += _requests(own, picture)
+    shapes += _pause(own, picture, box, role)
     description = Words(f"Pod {pod}: {picture.status}", f"Pod {pod}：{picture.status}")
-    return Group(own, box.x, box.y, shapes, layer=3, label=description, details=_details(view, pod))
+    details = _details(view, pod)
+    return Group(own, box.x, box.y, tuple(shapes), layer=3, label=description, details=details)
+
+
+def _choose_pod_look(picture: Frozen) -> Look:
+    if not picture.pause:
+        return POD_LOOKS["Pending"]
+    if picture.is_ending:
+        return POD_LOOKS["Terminating"]
+    return POD_LOOKS["Ready" if picture.is_ready else "Running"]
+
+
+def _describe_address(picture: Frozen) -> str | Words:
+    """Return a Pod's IP address, or the reason why it has none."""
+    if picture.pause:
+        return str(picture.ip)
+    if picture.reason:
+        return str(picture.reason)
+    return "" if picture.phase in {"Succeeded", "Failed"} else Words("no network", "没有网络")
 
 
 def _volumes(own: str, picture: Frozen, box: Box) -> Iterator[Shape]:
@@ -280,7 +278,8 @@ def _volumes(own: str, picture: Frozen, box: Box) -> Iterator[Shape]:
 def _requests(own: str, picture: Frozen) -> Iterator[Shape]:
     """Draw the number of requests to the Pod, and how many of them are lost."""
     requests = picture.requests
-    y = ROOF + BAND * (bool(picture.volumes) + 0.5) + 1
+    lines_above = 1 if picture.volumes else 0
+    y = ROOF + BAND * (lines_above + 0.5) + 1
     if requests:
         lost = (
             Words(f", {requests.lost} lost", f"，丢失 {requests.lost}")
@@ -313,14 +312,16 @@ def _rooms(view: View, pod: str, picture: Frozen) -> Iterator[Shape]:
         for step in view.beat.steps
         if step.kind == "probe" and pod_of(step) == pod
     }
+    role = view.layout.colour(pod)
+    node_memory = view.frame.node.memory
     for name, box in view.layout.rooms(pod, picture).items():
         yield room(
             f"{pod}/{name}",
             picture.containers[name],
             box,
             view.span,
-            role=view.layout.colour(pod),
-            node_memory=view.frame.node.memory,
+            role=role,
+            node_memory=node_memory,
             is_asked=asked.get(name, ""),
             details=_details(view, pod, name),
         )
@@ -328,7 +329,8 @@ def _rooms(view: View, pod: str, picture: Frozen) -> Iterator[Shape]:
 
 def _details(view: View, pod: str, container: str = "") -> tuple[Detail, ...]:
     """Return the latest events, as `kubectl describe pod` lists them."""
-    past = view.trace[max(0, view.beat.step.index - 60) : view.beat.step.index + 1]
+    index = view.beat.step.index
+    past = view.trace[max(0, index - _EVENT_LOOKBACK) : index + 1]
     actor = f"{pod}/{container}" if container else pod
     events = [
         step
@@ -353,9 +355,9 @@ def _coming(view: View, following: Beat) -> Iterator[Shape]:
     if step.kind not in BY_KUBELET or pod not in view.layout.plots or pod not in view.frame.pods:
         return
     house = view.layout.house(pod)
-    target = view.layout.rooms(pod, view.frame.pods[pod]).get(
-        container_of(step), Box(house.x, house.y, house.w, 34)
-    )
+    roof = Box(house.x, house.y, house.w, 34)
+    rooms = view.layout.rooms(pod, view.frame.pods[pod])
+    target = rooms.get(container_of(step), roof)
     x = Ramp(*view.span, KUBELET.middle, target.x + target.w - 14)
     y = Ramp(*view.span, KUBELET.y + 16, target.y + 16)
     if step.kind == "probe":

@@ -35,6 +35,9 @@ from k8sedu.trace.view_options import takes
 
 LANE = 0.46
 """The height of a container's lane in inches."""
+_BAR_HEIGHT = 0.46
+_PAUSE_BAR_HEIGHT = 0.2
+"""The heights of the bars, as fractions of a lane."""
 PAUSE = "pause"
 REQUESTS = "requests"
 MARKED: dict[str, What] = {
@@ -217,7 +220,8 @@ def _incidents(trace: Trace) -> Iterator[Incident]:
     for line in trace.parameters.lines:
         fault = Fault.parse(line, trace.system)
         if fault.kind in MARKED:
-            yield quote_line(fault.at_us, MARKED[fault.kind], line.split(maxsplit=2)[2])
+            _at, _time, action = line.split(maxsplit=2)
+            yield quote_line(fault.at_us, MARKED[fault.kind], action)
 
 
 def _news(
@@ -243,17 +247,23 @@ def _news(
         if each.actor in lanes and not each.detail.answer
     }
     requests = [step for step in trace.where("requests") if step.actor in pods]
+    was_evicted = any(each.detail.reason == "Evicted" for each in events)
+    has_new_sandbox = any(count > 1 for count in pauses.values())
+    was_oom_killed = any(end.detail.reason == "OOMKilled" for end in ends)
+    back_off_count = sum(span.state == "backing off" for span in found)
+    loses_while_running = not ends and any(step.detail.lost for step in requests)
+    has_state_change = any(span.start_us >= start_us for span in found)
     happened = {
-        "evicted": any(each.detail.reason == "Evicted" for each in events),
-        "new pause": any(count > 1 for count in pauses.values()),
-        "OOMKilled": any(end.detail.reason == "OOMKilled" for end in ends),
+        "evicted": was_evicted,
+        "new pause": has_new_sandbox,
+        "OOMKilled": was_oom_killed,
         "liveness": "liveness" in killed,
         "startup": "startup" in killed,
-        "backoff": sum(span.state == "backing off" for span in found) > 1,
-        "lost": not ends and any(step.detail.lost for step in requests),
+        "backoff": back_off_count > 1,
+        "lost": loses_while_running,
         "readiness": bool(failed) and not ends,
         "restart": bool(ends),
-        "start": any(span.start_us >= start_us for span in found),
+        "start": has_state_change,
     }
     return next((name for name, is_there in happened.items() if is_there), "calm")
 
@@ -263,7 +273,7 @@ def _bar(ax: Axes, span: Span, lane: int, layout: Layout, theme: Theme) -> None:
     shade = colour(layout.colour(span.lane.partition("/")[0]), theme)
     if span.state in BARS:
         bar = pod_bar(BARS[span.state], shade, theme)
-        bar["height"] = 0.2 if span.lane.endswith(f"/{PAUSE}") else 0.46
+        bar["height"] = _PAUSE_BAR_HEIGHT if span.lane.endswith(f"/{PAUSE}") else _BAR_HEIGHT
         ax.barh(lane, span.end_us - span.start_us, left=span.start_us, **bar)
     elif span.state in {"backing off", "no image", "pulling"}:
         ax.plot(
@@ -299,7 +309,8 @@ def _cuts(ax: Axes, trace: Trace, lanes: dict[str, int], theme: Theme) -> None:
     ended = [
         (step.time_us, lanes[step.actor]) for step in trace.where("exit") if step.actor in lanes
     ]
-    low, high = ([y + side for _, y in ended] for side in (-0.23, 0.23))
+    low = [y - _BAR_HEIGHT / 2 for _, y in ended]
+    high = [y + _BAR_HEIGHT / 2 for _, y in ended]
     ax.vlines([x for x, _ in ended], low, high, color=colour("paper", theme), linewidth=1.6)
 
 
@@ -325,9 +336,9 @@ def _ends(
         for step in trace.where("event", reason="Evicted")
     ]
     free_us = dict.fromkeys(lanes, 0)
-    letter_us = trace.duration_us / 480
+    letter_us = trace.duration_us / 480  # the time axis is about 480 points wide
     for time_us, lane, text in sorted(labels):
-        if free_us.get(lane, time_us + 1) <= time_us:
+        if lane in free_us and free_us[lane] <= time_us:
             free_us[lane] = round(time_us + text_width(f" {text}", 9) * letter_us)
             y = lanes[lane] - (0.4 if lane.endswith(PAUSE) else 0.6)
             ax.annotate(
@@ -347,7 +358,8 @@ def _requests(
 ) -> None:
     """Draw the served and lost requests of each second, and their totals."""
     steps = trace.where("requests", actor=pod)
-    served, lost = (sum(step.detail[name] for step in steps) for name in ("served", "lost"))
+    served = sum(step.detail.served for step in steps)
+    lost = sum(step.detail.lost for step in steps)
     most = max(step.detail.rate for step in trace.where("send", pod=pod)) or 1
     for amounts, start_us, end_us in _stretches(steps):
         bottom = lane + 0.36
@@ -379,10 +391,13 @@ def _stretches(steps: Iterable[Step]) -> Iterator[tuple[tuple[int, int], int, in
     """Group consecutive seconds with the same numbers of served and lost requests. Return the start
     and end of each group.
     """
-    counted = [((step.detail.served, step.detail.lost), step.time_us) for step in steps]
-    numbered = groupby(
-        enumerate(counted), key=lambda each: (each[1][0], each[1][1] - each[0] * SECOND_US)
-    )
-    for (amounts, _), numbered_spans in numbered:
-        times = [time_us for _, (_, time_us) in numbered_spans]
+
+    def group_key(numbered_step: tuple[int, Step]) -> tuple[tuple[int, int], int]:
+        index, step = numbered_step
+        # The offset stays the same as long as the steps are exactly one second apart.
+        offset_us = step.time_us - index * SECOND_US
+        return (step.detail.served, step.detail.lost), offset_us
+
+    for (amounts, _), group in groupby(enumerate(steps), key=group_key):
+        times = [step.time_us for _, step in group]
         yield amounts, times[0] - SECOND_US, times[-1]

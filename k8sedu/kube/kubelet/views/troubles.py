@@ -46,12 +46,12 @@ def evicted(context: BeatContext) -> Words:
     pod = context.pod
     shortage = values_of(NODE_IS_LOW, message)
     if shortage is None:
-        words = in_words(message, EVICTIONS) or Words(
-            f"is evicted.** {message}", f"被驱逐。** {message}"
-        )
+        fallback = Words(f"is evicted.** {message}", f"被驱逐。** {message}")
+        words = in_words(message, EVICTIONS) or fallback
         return Words(f"**{pod} {words.en}", f"**{pod} {words.zh}")
     is_disk = shortage["resource"] == "ephemeral-storage"
-    left = mebibytes(max(0, node.disk - node.disk_used if is_disk else node.memory - node.used))
+    free_bytes = node.disk - node.disk_used if is_disk else node.memory - node.used
+    left = mebibytes(max(0, free_bytes))
     resource_words = Words("of the disk", "磁盘") if is_disk else Words("of memory", "内存")
     return Words(
         f"**Only {left} {resource_words.en} is left, so the kubelet evicts {pod}:** it uses more than it"
