@@ -35,11 +35,11 @@ def draw_close_up(
     """
     trace = runs.run(plan)
     end_us = trace.duration_us
-    last_us = plan.lines[-1].at_us if plan.lines and not is_whole else 0
+    last_line_us = plan.lines[-1].at_us if plan.lines and not is_whole else 0
     first_us = max(since_us, end_us - RECENT_US)
-    start_us = min(max(last_us, first_us), end_us)
+    start_us = min(max(last_line_us, first_us), end_us)
     if view == "scaling":
-        return load_film(trace, _key_of(only) if only else "", start_us=start_us)
+        return load_film(trace, _to_object_key(only) if only else "", start_us=start_us)
     if view == "memory":
         (observer,) = runs.observe(plan, [MemoryObserver])
         return _draw_memory(observer, only, first_us=first_us, start_us=start_us)
@@ -49,32 +49,32 @@ def draw_close_up(
     if view == "routing":
         return part.draw(observer.copy_since(start_us), subject, start_ms=start_us / 1_000)
     film = part.draw(observer, subject)
-    phone = film.phone and _move_frames(film.phone, end_us)
+    phone_frames = film.phone and _move_frames(film.phone, end_us)
     frames = _move_frames(film.frames, end_us)
-    return replace(film, frames=frames, phone=phone, marks=(), bands=(), pace="step")
+    return replace(film, frames=frames, phone=phone_frames, marks=(), bands=(), pace="step")
 
 
-def _key_of(only: str) -> str:
+def _to_object_key(only: str) -> str:
     """Return NAMESPACE/NAME for a name with or without its kind and namespace."""
-    kind, _, rest = only.partition("/")
-    name = rest if rest and kind.lower() in SPOKEN else only
+    kind, _, after_slash = only.partition("/")
+    name = after_slash if after_slash and kind.lower() in SPOKEN else only
     return name if "/" in name else f"default/{name}"
 
 
 def _draw_memory(
     observer: MemoryObserver, only: str | None, *, first_us: int, start_us: int
 ) -> Document:
-    now = observer.take_sample()
-    first = bisect_left(observer.samples, first_us, key=attrgetter("time_us"))
-    samples = [*observer.samples[first:], now]
-    known = sorted({name for sample in samples for name in sample.workloads})
-    names = [name for name in known if not only or name == _key_of(only)]
+    latest_sample = observer.take_sample()
+    first_index = bisect_left(observer.samples, first_us, key=attrgetter("time_us"))
+    samples = [*observer.samples[first_index:], latest_sample]
+    workloads = sorted({name for sample in samples for name in sample.workloads})
+    names = [name for name in workloads if not only or name == _to_object_key(only)]
     if not names:
-        advice = choices(known, nothing="no Pod is running")
+        advice = choices(workloads, nothing="no Pod is running")
         raise SubjectError(f"there are no measurements of {only or 'memory'}{advice}")
     return memory_film(samples, names, start_us=start_us)
 
 
 def _move_frames(frames: Sequence[Frame], time_us: int) -> LazyFrames:
     """Move a Pod's past to the present. A command would otherwise fork the run in that past."""
-    return LazyFrames(len(frames), lambda: (each._replace(time_us=time_us) for each in frames))
+    return LazyFrames(len(frames), lambda: (frame._replace(time_us=time_us) for frame in frames))

@@ -50,9 +50,9 @@ class Part(NamedTuple):
     """The kind of object that the picture prefers."""
 
 
-def _animate(part: Part, *own_options: str) -> AnimationView:
+def _make_animation_view(part: Part, *extra_options: str) -> AnimationView:
     @animation
-    @takes("only", *own_options)
+    @takes("only", *extra_options)
     def film(
         run: Trace,
         *,
@@ -67,8 +67,8 @@ def _animate(part: Part, *own_options: str) -> AnimationView:
         subject = find_subject(run, only, kind=part.kind)
         observer = part.observe(subject)
         repeat(run, [observer])
-        drawn = part.draw(observer, subject, start_ms=start_ms, end_ms=end_ms, **options)
-        return replace(drawn, language=language, theme=theme)
+        document = part.draw(observer, subject, start_ms=start_ms, end_ms=end_ms, **options)
+        return replace(document, language=language, theme=theme)
 
     return film
 
@@ -110,14 +110,14 @@ def _choose_subject(facts: Facts, only: str | Iterable[str] | None, kind: str) -
         raise SubjectError(f"{error} (a command failed: {problems[0].splitlines()[0]})") from None
 
 
-def _log_of(observer: EtcdObserver) -> EtcdLog:
+def _require_log(observer: EtcdObserver) -> EtcdLog:
     if not observer.log.applied:
         raise SubjectError("this run has etcd_members=0, so it has no log; use at least one member")
     return observer.log
 
 
 def _draw_trees(observer: EtcdObserver, subject: Subject) -> Document:
-    return trees_film(_log_of(observer), subject.in_etcd)
+    return trees_film(_require_log(observer), subject.in_etcd)
 
 
 def _draw_terms(
@@ -129,14 +129,14 @@ def _draw_terms(
 ) -> Document:
     now_us = observer.cluster.now_us
     return terms_film(
-        _log_of(observer), subject.in_etcd, now_us=now_us, start_ms=start_ms, end_ms=end_ms
+        _require_log(observer), subject.in_etcd, now_us=now_us, start_ms=start_ms, end_ms=end_ms
     )
 
 
 def _draw_scheduling(observer: SchedulingObserver, subject: Subject) -> Document:
     if subject.pod is None:
-        why = replica_failure(subject.named.latest) or "name a Pod, or a workload that has one"
-        raise SubjectError(f"{subject.named.title} has no Pod to schedule; {why}")
+        reason = replica_failure(subject.named.latest) or "name a Pod, or a workload that has one"
+        raise SubjectError(f"{subject.named.title} has no Pod to schedule; {reason}")
     pod = subject.pod.latest
     kubelet = observer.cluster.kubelets.on.get(pod.spec.node_name)
     is_lost = kubelet is not None and not (
@@ -149,10 +149,10 @@ TREES = Part(EtcdObserver, with_period(_draw_trees))
 TERMS = Part(EtcdObserver, _draw_terms)
 SCHEDULING = Part(SchedulingObserver, with_period(_draw_scheduling))
 ROUTING = Part(ServiceObserver, draw_routing, kind="Service")
-tree_animation = _animate(TREES)
-term_animation = _animate(TERMS)
-scheduling_animation = _animate(SCHEDULING)
-routing_animation = _animate(ROUTING, "node", "port")
+tree_animation = _make_animation_view(TREES)
+term_animation = _make_animation_view(TERMS)
+scheduling_animation = _make_animation_view(SCHEDULING)
+routing_animation = _make_animation_view(ROUTING, "node", "port")
 PARTS: dict[str, Part] = {
     "trees": TREES,
     "terms": TERMS,
@@ -181,10 +181,12 @@ def follow_film(
     facts, observers = _observe_journey(run, only)
 
     def draw_close_ups() -> dict[str, Document]:
-        films = {name: PARTS[name].draw(each, facts.subject) for name, each in observers.items()}
+        films = {
+            name: PARTS[name].draw(observer, facts.subject) for name, observer in observers.items()
+        }
         if routing := films.get("routing"):  # most of its steps only count connections
-            keys = [number for number, frame in enumerate(routing.frames) if frame.is_key]
-            films["routing"] = with_steps(routing, keys)
+            key_frames = [number for number, frame in enumerate(routing.frames) if frame.is_key]
+            films["routing"] = with_steps(routing, key_frames)
         return films
 
     film = journey_film(facts, list(observers))
@@ -197,15 +199,15 @@ def find_verdict(run: Trace, only: str | None = None) -> Verdict:
     return verdict
 
 
-_latest: dict[tuple[str, str], _Journey] = {}
+_journey_cache: dict[tuple[str, str], _Journey] = {}
 """The last journey. Its picture and its verdict are often wanted together."""
 
 
 def _observe_journey(run: Trace, only: str | Iterable[str] | None) -> _Journey:
     key = run.digest(), repr(only)
-    journey = _latest.get(key) or _repeat_journey(run, only)
-    _latest.clear()
-    _latest[key] = journey
+    journey = _journey_cache.get(key) or _repeat_journey(run, only)
+    _journey_cache.clear()
+    _journey_cache[key] = journey
     return journey
 
 
@@ -213,19 +215,21 @@ def _choose_journey(facts: Facts, only: str | Iterable[str] | None) -> Facts:
     """Add the subject to follow, and the rejected write that affects it, to the facts."""
     if isinstance(only, str) and facts.manifests.is_prepared:
         only = facts.manifests.dumped.get(only, only)  # the run gives a dump's Pods new names
-    wanted = only.rpartition("/")[2] if isinstance(only, str) else ""
+    object_name = only.rpartition("/")[2] if isinstance(only, str) else ""
     rejections = [rejection for rejection in list_rejections(facts) if rejection.is_real]
     # A rejection's key is (kind, namespace, name).
-    matching = [rejection for rejection in rejections if wanted in {"", rejection.key[2]}]
-    named = choose_rejection(matching, None)
-    if named is None:
+    matching = [rejection for rejection in rejections if object_name in {"", rejection.key[2]}]
+    named_rejection = choose_rejection(matching, None)
+    if named_rejection is None:
         subject, obstacle = _choose_subject(facts, only, "Pod")
         return replace(facts, subject=subject, rejection=choose_rejection(rejections, obstacle))
     with suppress(SubjectError):  # the object may never have been stored
-        subject = choose_subject(facts, "/".join(named.key)).subject
-        namesake = facts.histories.by_kind["Service"].get(subject.named.latest.key)
-        facts = replace(facts, subject=subject._replace(service=subject.service or namesake))
-    return replace(facts, rejection=named)
+        subject = choose_subject(facts, "/".join(named_rejection.key)).subject
+        same_name_service = facts.histories.by_kind["Service"].get(subject.named.latest.key)
+        facts = replace(
+            facts, subject=subject._replace(service=subject.service or same_name_service)
+        )
+    return replace(facts, rejection=named_rejection)
 
 
 def _repeat_journey(run: Trace, only: str | Iterable[str] | None) -> _Journey:

@@ -133,7 +133,9 @@ class Laboratory(Explorer):
         """
         self._drawing: Drawing | None = None
         self._runs = Runs(settings, seed=seed)
-        plan, since_us = self._opening(manifest, prepared) if run is None else self._repeat(run)
+        plan, since_us = (
+            self._opening(manifest, prepared) if run is None else self._plan_replay(run)
+        )
         self._since_us = since_us
         """The film leaves out everything before this time."""
         self.history = History(plan, self._runs.run)
@@ -142,18 +144,21 @@ class Laboratory(Explorer):
 
     def _opening(self, manifest: str, prepared: Sequence[str]) -> tuple[Plan, int]:
         """Return the plan of the opening run, and the time at which the film begins."""
-        plan = self._applied(manifest)
+        plan = self._plan_first_apply(manifest)
         for line in prepared:
-            plan = plan.then(_line_of(line, plan.end_us), run_us=GO_ON_US)
+            plan = plan.then(_parse_line(line, plan.end_us), run_us=GO_ON_US)
         return plan, plan.end_us if prepared else 0
 
-    def _repeat(self, run: Trace) -> tuple[Plan, int]:
+    def _plan_replay(self, run: Trace) -> tuple[Plan, int]:
         """Return the plan of an earlier run, and 0, because the film shows all of it."""
-        stored = run.parameters
+        parameters = run.parameters
         self._runs = Runs(
-            self._runs.settings, seed=run.seed, files=stored.files, without=stored["without"]
+            self._runs.settings,
+            seed=run.seed,
+            files=parameters.files,
+            without=parameters["without"],
         )
-        plan = Plan(read_faults(stored.lines, SYSTEM), Frozen(stored.files), end_of(run))
+        plan = Plan(read_faults(parameters.lines, SYSTEM), Frozen(parameters.files), end_of(run))
         if self._runs.run(plan).fork_point(run) < len(run):
             raise ClusterError(
                 "a lab cannot repeat this run, because it has controllers= or more replicas than a"
@@ -161,7 +166,7 @@ class Laboratory(Explorer):
             )
         return plan, 0
 
-    def _applied(self, manifest: str) -> Plan:
+    def _plan_first_apply(self, manifest: str) -> Plan:
         """Return the plan of a run in which a user applies a manifest. With the default manifest,
         the user also deletes one of the three Pods.
         """
@@ -193,26 +198,28 @@ class Laboratory(Explorer):
         """Run a line at the end of the run: a kubectl command, a fault, or the behavior of an
         image. Return the output.
         """
-        self.act(self._last(control="command", value=line))
+        self.act(self._make_event_at_end(control="command", value=line))
         return self.printed
 
     def ask(self, replicas: int) -> None:
         """Set the desired number of Pods, like moving the slider."""
-        self.act(self._last(control="replicas", value=replicas))
+        self.act(self._make_event_at_end(control="replicas", value=replicas))
 
     def delete(self, name: str) -> None:
         """Delete a Pod, like the action in the Pod's menu."""
         shape = f"pod/{name}" if "/" in name else f"pod/default/{name}"
-        self.act(self._last(action="delete", shape=shape))
+        self.act(self._make_event_at_end(action="delete", shape=shape))
 
     def show(self, document: Document | str, *, only: str | None = None) -> None:
         """Show "all" components or only "pods" and nodes, a `view` of `lab`, or a film."""
         if isinstance(document, Document):
             super().show(document)
         elif document in {"all", "pods"}:
-            self.act(self._last(control="shows", value=document))
+            self.act(self._make_event_at_end(control="shows", value=document))
         else:
-            self.act(self._last(action=_choose_picture(document, only).view, shape=only))
+            self.act(
+                self._make_event_at_end(action=_choose_picture(document, only).view, shape=only)
+            )
 
     def draw_slides(self, start_us: int, end_us: int) -> Document:
         """Return the run from a time to its end, with its version for slides."""
@@ -227,8 +234,8 @@ class Laboratory(Explorer):
         slides = self.film.lecture or cluster_lecture(self.trace, TITLE, start_s=start_us / 1e6)
         return cut_film(slides, start_ms=start_us / 1000, end_ms=max(end_us, slides.last_us) / 1000)
 
-    def _last(self, **done: str | int | None) -> Event:
-        return Event(time_us=self.history.done.end_us, step=len(self.film.frames) - 1, **done)  # type: ignore[arg-type]  # names of its fields
+    def _make_event_at_end(self, **fields: str | int | None) -> Event:
+        return Event(time_us=self.history.done.end_us, step=len(self.film.frames) - 1, **fields)  # type: ignore[arg-type]  # names of its fields
 
     # -- actions of the reader ---------------------------------------------------------------------
 
@@ -263,8 +270,8 @@ class Laboratory(Explorer):
             files = plan.files.evolve(**{name: str(event.value)})
             return self._do(plan._replace(files=files), f"apply {name}", now_us)
         if event.action == WHY:
-            return self._explain(pod_of(event.shape or ""))
-        text = self._line(event, self.trace.at(now_us).frame or Frozen())
+            return self._explain_pod(pod_of(event.shape or ""))
+        text = self._event_to_command(event, self.trace.at(now_us).frame or Frozen())
         if event.action in OUTAGES:
             return self._outage(plan, text, now_us)
         return self._do(plan, text, now_us, is_playing=event.is_playing)
@@ -278,19 +285,19 @@ class Laboratory(Explorer):
         """Make a node fail, and run until the control plane has noticed it, which takes much longer
         than the consequences of other actions.
         """
-        line = _line_of(text, now_us)
-        changed = plan.then(line, run_us=GO_ON_US)
-        self.history.change(self._runs.noticed(changed, line.arguments.target))
+        line = _parse_line(text, now_us)
+        new_plan = plan.then(line, run_us=GO_ON_US)
+        self.history.change(self._runs.noticed(new_plan, line.arguments.target))
         self.printed = Result((line.format(SYSTEM),))
-        return self._played(plan, now_us)
+        return self._play_new_line(plan, now_us)
 
-    def _played(self, old_plan: Plan, now_us: int) -> Document:
+    def _play_new_line(self, old_plan: Plan, now_us: int) -> Document:
         """Return the film that plays a new line, with a notice if it has replaced later lines."""
-        replaced = len(old_plan.lines) + 1 - len(self.history.done.lines)
+        replaced_count = len(old_plan.lines) + 1 - len(self.history.done.lines)
         film = self._film(now_us, plays=True)
-        return replace(film, notice=dropped(replaced) or film.notice)
+        return replace(film, notice=dropped(replaced_count) or film.notice)
 
-    def _line(self, event: Event, frame: Frozen) -> str:
+    def _event_to_command(self, event: Event, frame: Frozen) -> str:
         """Return the command that has the same effect as an action."""
         if event.action:
             return order(event.action, event.shape or "", frame)
@@ -305,30 +312,30 @@ class Laboratory(Explorer):
         if not text.strip():
             return self._film()
         try:
-            line = _line_of(text, now_us)
+            line = _parse_line(text, now_us)
             check_wait(line, since_us=plan.end_us)
-            asked_us = plan.end_us if is_playing else line.at_us
+            query_us = plan.end_us if is_playing else line.at_us
             answer = None
             if line.kind == "command":
-                answer = self._runs.at(plan, asked_us).ask(line.arguments.text)
+                answer = self._runs.at(plan, query_us).ask(line.arguments.text)
             if answer is None:  # the line changes the cluster
                 self.history.change(plan.then(line, run_us=GO_ON_US))
         except K8sEduError as error:
             answer = Result(problem=str(error), exit=1)
-            asked_us = plan.end_us
+            query_us = plan.end_us
         if answer is not None:
             self.printed = answer
             self._typed = text if answer.exit else ""
             if is_playing:
                 return replace(self._film(now_us, plays=True), lasts_s=CATCHING_UP_S)
-            self._asked_us = asked_us if asked_us < plan.end_us else None
+            self._asked_us = query_us if query_us < plan.end_us else None
             return self._film()
         if self.opens_with and text.removeprefix("kubectl ").startswith(self.opens_with):
             self.shows = "all"
-        self.printed = self._answer(line.at_us) or Result((line.format(SYSTEM),))
-        return self._played(plan, now_us)
+        self.printed = self._find_output(line.at_us) or Result((line.format(SYSTEM),))
+        return self._play_new_line(plan, now_us)
 
-    def _answer(self, now_us: int) -> Result | None:
+    def _find_output(self, now_us: int) -> Result | None:
         """Return the output of the last command that was run at this time. Earlier commands that
         are still printing, such as `rollout status`, do not count.
         """
@@ -336,20 +343,20 @@ class Laboratory(Explorer):
         commands = [step.index for step in steps if step.kind == "command"]
         if not commands:
             return None
-        told = [
+        answers = [
             step.detail
             for step in steps
             if step.kind == "answer" and step.detail.because == commands[-1]
         ]
-        return Result(told[-1].lines, told[-1].problem) if told else None
+        return Result(answers[-1].lines, answers[-1].problem) if answers else None
 
-    def _explain(self, key: str) -> Document:
+    def _explain_pod(self, key: str) -> Document:
         """Return why a Pod exists: the steps from the user's command to its creation."""
-        created = self.trace.where("create", object=f"Pod/{key}")
+        creations = self.trace.where("create", object=f"Pod/{key}")
         texts = []
-        for code in LANGUAGES if created else ():
-            with speaking(code):
-                texts.append(explain(self.trace, created[-1]))
+        for language in LANGUAGES if creations else ():
+            with speaking(language):
+                texts.append(explain(self.trace, creations[-1]))
         self._reasons = Words(*texts) if texts else Words("", "")
         return self._film()
 
@@ -361,7 +368,7 @@ class Laboratory(Explorer):
         """
         if self.is_resuming:
             return self.film
-        film, times = self._draw()
+        film, times = self._draw_picture()
         start = None
         if self._picture != Picture() and from_us is not None and times[0] == times[-1]:
             # No time passes in the picture of a Pod, so show the result at once.
@@ -382,7 +389,7 @@ class Laboratory(Explorer):
             until=len(times) - 1 if plays else None,
         )
 
-    def _draw(self) -> tuple[Document, Sequence[int]]:
+    def _draw_picture(self) -> tuple[Document, Sequence[int]]:
         """Return the chosen picture with the times of its frames, or the cluster while that picture
         has nothing to show.
         """
@@ -414,41 +421,43 @@ class Laboratory(Explorer):
     def _controls(self) -> Iterator[Control]:
         printed = self.printed
         frame = self.trace[-1].frame or Frozen()
-        earlier = dict.fromkeys(
+        past_commands = dict.fromkeys(
             line.arguments.text
             for line in reversed(self.history.done.lines)
             if line.kind == "command" and line.at_us >= self._since_us
         )
         text = "\n".join(filter(None, (*printed.lines, printed.problem)))
-        said: str | Words = text
+        output: str | Words = text
         if self._asked_us is not None:
             when = format_time(self._asked_us)
-            said = Words(f"# at {when}, as in the picture\n{text}", f"# {when}，与画面一致\n{text}")
-        known = tuple(dict.fromkeys((*known_commands(frame), *earlier)))
+            output = Words(
+                f"# at {when}, as in the picture\n{text}", f"# {when}，与画面一致\n{text}"
+            )
+        suggestions = tuple(dict.fromkeys((*known_commands(frame), *past_commands)))
         yield Prompt(
             id="command",
             label="kubectl",
             value=self._typed,
-            known=known,
-            printed=said or self._reasons,
+            known=suggestions,
+            printed=output or self._reasons,
             failed=bool(printed.exit),
         )
-        other = self._picture_after(Event(0, 0, control=SWITCH))
-        if other != self._picture:
-            yield Button(SWITCH, VIEWS[other.view])
+        other_picture = self._picture_after(Event(0, 0, control=SWITCH))
+        if other_picture != self._picture:
+            yield Button(SWITCH, VIEWS[other_picture.view])
         yield Button("on", Words("run 10 s", "运行 10 秒"))
         yield Button("quiet", Words("until it settles", "直到没有变化"))
         yield UNDO
-        which = scalable(frame)
-        if which:
-            wanted = replicas_of(frame, which)
+        workload = scalable(frame)
+        if workload:
+            replicas = replicas_of(frame, workload)
             yield Slider(
                 id="replicas",
                 label=Words("desired Pods", "期望的 Pod 数"),
                 low=0,
-                high=max(MOST, wanted),
+                high=max(MOST, replicas),
                 step=1,
-                value=wanted,
+                value=replicas,
             )
         manifest = next(reversed(self.history.done.files.values()), WEB)
         yield TextBox(
@@ -461,7 +470,7 @@ class Laboratory(Explorer):
 TITLE = Words("Your cluster", "你的集群")
 
 
-def _line_of(text: str, now_us: int) -> Fault:
+def _parse_line(text: str, now_us: int) -> Fault:
     """Parse a typed line as a line of a scenario. It runs at `now_us`, unless the line contains a
     time.
 
@@ -481,19 +490,21 @@ def _line_of(text: str, now_us: int) -> Fault:
 @doing(STARTING)
 def continue_run(run: Trace, **options: Any) -> Laboratory:
     """Open a laboratory at the end of a run; this is `Trace.lab`."""
-    stored = run.parameters
-    if "lines" not in stored or "files" not in stored:
+    parameters = run.parameters
+    if "lines" not in parameters or "files" not in parameters:
         raise ClusterError("this run has no cluster, expected a run of kube.simulate or kube.lab")
-    settings = Settings(**{name: stored[name] for name in Settings._fields if name in stored})
+    settings = Settings(
+        **{name: parameters[name] for name in Settings._fields if name in parameters}
+    )
     return Laboratory(settings=settings, run=run, **options)
 
 
-def _plain(argument: object) -> object:
+def _encode_argument(argument: object) -> object:
     """Return a tuple as a list, for a page or a URL."""
     return list(argument) if isinstance(argument, tuple) else argument
 
 
-@opens("kube.lab", _plain)
+@opens("kube.lab", _encode_argument)
 @doing(STARTING)
 def lab(
     manifest: str = WEB,
@@ -531,8 +542,8 @@ def lab(
     """
     unknown = next((name for name in settings if name not in Settings._fields), None)
     if unknown is not None:
-        end = expected(unknown, Settings._fields, also=keywords(lab))
-        raise ClusterError(f"got the setting {unknown!r}{end}")
+        hint = expected(unknown, Settings._fields, also=keywords(lab))
+        raise ClusterError(f"got the setting {unknown!r}{hint}")
     return Laboratory(
         manifest_of(manifest),
         settings=Settings(nodes=nodes, **settings).checked(),

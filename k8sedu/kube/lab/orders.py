@@ -40,11 +40,11 @@ _UNCORDON = Action("uncordon", Words("uncordon it", "恢复可调度（uncordon�
 _DRAIN = Action("drain", Words("drain it", "腾空（drain）"))
 
 
-def _faults(*menus: str) -> tuple[Action, ...]:
+def _list_fault_actions(*menus: str) -> tuple[Action, ...]:
     """Return the faults that these menus offer. While a fault is active, a menu offers only the
     recovery from it.
 
-    >>> [action.name for action in _faults("node-off")]
+    >>> [action.name for action in _list_fault_actions("node-off")]
     ['start']
     """
     kinds = [(kind, menu) for menu in menus for kind in FAULTS if menu in kind.menus]
@@ -56,16 +56,22 @@ def _faults(*menus: str) -> tuple[Action, ...]:
     )
 
 
-def _node_menus() -> Iterator[tuple[str, tuple[Action, ...]]]:
+def _build_node_menus() -> Iterator[tuple[str, tuple[Action, ...]]]:
     """Yield the menu of a running node for each combination of its states. The reverse of every
     action that is in effect comes first.
     """
     outage_of = {verb: action for action, verb in OUTAGES.items()}
-    for chosen in product((False, True), repeat=len(NODE_STATES)):
-        states = tuple(compress(NODE_STATES, chosen))
-        faults = _faults(*(f"node-{state}" for state in states), "node")
-        named = [each._replace(name=outage_of.get(each.name, each.name)) for each in faults]
-        actions = (_UNCORDON, *named, _DRAIN) if "cordoned" in states else (*named, _CORDON, _DRAIN)
+    for flags in product((False, True), repeat=len(NODE_STATES)):
+        states = tuple(compress(NODE_STATES, flags))
+        faults = _list_fault_actions(*(f"node-{state}" for state in states), "node")
+        fault_actions = [
+            fault._replace(name=outage_of.get(fault.name, fault.name)) for fault in faults
+        ]
+        actions = (
+            (_UNCORDON, *fault_actions, _DRAIN)
+            if "cordoned" in states
+            else (*fault_actions, _CORDON, _DRAIN)
+        )
         yield "-".join(("node", *states)), actions
 
 
@@ -76,8 +82,8 @@ MENUS: Mapping[str, tuple[Action, ...]] = {
         Action("scheduling", Words("show its scheduling", "查看它的调度")),
     ),
     "service": (Action("routing", ""),),
-    **dict(_node_menus()),
-    **{menu: _faults(menu) for menu in ("node-off", "part", "part-stopped")},
+    **dict(_build_node_menus()),
+    **{menu: _list_fault_actions(menu) for menu in ("node-off", "part", "part-stopped")},
     "owner": (
         Action("more", Words("one more Pod", "多一个 Pod")),
         Action("less", Words("one fewer Pod", "少一个 Pod")),
@@ -121,12 +127,12 @@ class Menus:
         the nodes whose disk was filled, which a frame shows only after the kubelet's next check.
         """
         shapes, card = (
-            tuple(self._with_menu(shape, _menu(shape, frame, filled)) for shape in part)
+            tuple(self._attach_menu(shape, _choose_menu(shape, frame, filled)) for shape in part)
             for part in (scene.shapes, scene.card)
         )
         return replace(scene, shapes=shapes, card=card)
 
-    def _with_menu(self, shape: Shape, menu: Menu | None) -> Shape:
+    def _attach_menu(self, shape: Shape, menu: Menu | None) -> Shape:
         key = (shape, menu)
         cached = self._cache.get(shape.id)
         if cached is not None and cached.key == key:
@@ -140,12 +146,12 @@ class Menus:
 
 def filled_disks(trace: Trace, step: int) -> set[str]:
     """Return the nodes whose disk was filled and not freed again, up to a step."""
-    kinds = {
-        each.actor: kind
-        for each in trace.where("fault")
-        if each.index <= step and (kind := _fault_kind(each.detail.text)) in DISK_FAULTS
+    last_faults = {
+        fault_step.actor: kind
+        for fault_step in trace.where("fault")
+        if fault_step.index <= step and (kind := _fault_kind(fault_step.detail.text)) in DISK_FAULTS
     }
-    return {node for node, kind in kinds.items() if kind == "fill disk"}
+    return {node for node, kind in last_faults.items() if kind == "fill disk"}
 
 
 @lru_cache(maxsize=256)
@@ -153,7 +159,7 @@ def _fault_kind(line: str) -> str:
     return FAULTS.name_in(line)
 
 
-def _menu(shape: Shape, frame: Frozen, filled: Collection[str]) -> Menu | None:
+def _choose_menu(shape: Shape, frame: Frozen, filled: Collection[str]) -> Menu | None:
     kind, _, name = shape.id.partition("/")
     if shape.id == "plane" and shape.label:
         return "plane", shape.label
@@ -162,34 +168,34 @@ def _menu(shape: Shape, frame: Frozen, filled: Collection[str]) -> Menu | None:
     if kind == "service" and name in frame.services:
         return "service", f"Service {label_object(name)}"
     if kind == "node" and name in frame.nodes:
-        return _node_menu(frame.nodes[name], is_filled=name in filled), name
+        return _choose_node_menu(frame.nodes[name], is_filled=name in filled), name
     if kind == "owner" and "/" in name and not name.endswith(("/colour", "/count")):
         return "owner", label_object(name.partition("/")[2])
-    works = _works(shape.id, frame)
-    if works is None:
+    is_running = _is_component_running(shape.id, frame)
+    if is_running is None:
         return None
-    menu_name = "part" if works else "part-stopped"
+    menu_name = "part" if is_running else "part-stopped"
     return menu_name, shape.label or name
 
 
-def _node_menu(node: Frozen, *, is_filled: bool) -> str:
+def _choose_node_menu(node: Frozen, *, is_filled: bool) -> str:
     if not node.has_power:
         return "node-off"
     states = (not node.is_reachable, is_filled, node.unschedulable)
     return "-".join(("node", *compress(NODE_STATES, states)))
 
 
-def _works(shape: str, frame: Frozen) -> bool | None:
+def _is_component_running(shape: str, frame: Frozen) -> bool | None:
     """Return whether the component that a shape shows is running, or None if the shape does not
     show a component that can be stopped.
     """
-    type_, _, name = shape.partition("/")
-    if type_ == "etcd":
+    prefix, _, name = shape.partition("/")
+    if prefix == "etcd":
         return bool(frame.etcd.members[name]) if name in frame.etcd.members else None
     kind, _, node = name.partition("/")
-    if type_ == "part" and kind in {"kubelet", "proxy"} and node in frame.nodes:
+    if prefix == "part" and kind in {"kubelet", "proxy"} and node in frame.nodes:
         return bool(frame.nodes[node][kind]) if frame.nodes[node].has_power else None
-    component = frame.components.get(_real_name(shape, frame))
+    component = frame.components.get(_find_component_name(shape, frame))
     return None if component is None else bool(component.works)
 
 
@@ -202,19 +208,19 @@ def order(action: str, shape: str, frame: Frozen) -> str:
     'delete pod web-x -n shop'
     """
     if shape.startswith("pod/"):
-        return f"delete pod {_in_namespace(pod_of(shape))}"
+        return f"delete pod {_format_name_arguments(pod_of(shape))}"
     if shape.startswith("owner/"):
-        return _scaled(action, shape.removeprefix("owner/"), frame)
+        return _write_owner_command(action, shape.removeprefix("owner/"), frame)
     options = " --ignore-daemonsets --force" if action == "drain" else ""
-    return f"{OUTAGES.get(action, action)} {_real_name(shape, frame)}{options}"
+    return f"{OUTAGES.get(action, action)} {_find_component_name(shape, frame)}{options}"
 
 
-def _real_name(shape: str, frame: Frozen) -> str:
+def _find_component_name(shape: str, frame: Frozen) -> str:
     """Return the real name of the component or node that a shape shows; "" for any other shape."""
     if names := by_box(own_controllers(frame)).get(shape.removeprefix("part/")):
         return names[0]
-    start = next((start for start in PARTS if shape.startswith(start)), None)
-    return "" if start is None else PARTS[start] + shape.removeprefix(start)
+    prefix = next((prefix for prefix in PARTS if shape.startswith(prefix)), None)
+    return "" if prefix is None else PARTS[prefix] + shape.removeprefix(prefix)
 
 
 def pod_of(shape: str) -> str:
@@ -227,20 +233,20 @@ def pod_of(shape: str) -> str:
     return shape.removeprefix("pod/").partition("#")[0]
 
 
-def _in_namespace(key: str) -> str:
+def _format_name_arguments(key: str) -> str:
     namespace, _, name = key.partition("/")
     return name if namespace == "default" else f"{name} -n {namespace}"
 
 
-def _scaled(action: str, owner: str, frame: Frozen) -> str:
+def _write_owner_command(action: str, owner: str, frame: Frozen) -> str:
     """Return the line that scales an owner or undoes its rollout. For a ReplicaSet, the line names
     the Deployment that owns it, because the Deployment would revert a change to the ReplicaSet.
     """
     kind, _, key = owner.partition("/")
-    while above := pictured(frame, kind, key).get("owner"):
-        kind, _, key = above.partition("/")
-    which = f"{kind.lower()}/{_in_namespace(key)}"
+    while parent := pictured(frame, kind, key).get("owner"):
+        kind, _, key = parent.partition("/")
+    target = f"{kind.lower()}/{_format_name_arguments(key)}"
     if action == "undo":
-        return f"rollout undo {which}"
-    wanted = pictured(frame, kind, key).get("replicas", 1) + (1 if action == "more" else -1)
-    return f"scale {which} --replicas={max(0, wanted)}"
+        return f"rollout undo {target}"
+    replicas = pictured(frame, kind, key).get("replicas", 1) + (1 if action == "more" else -1)
+    return f"scale {target} --replicas={max(0, replicas)}"

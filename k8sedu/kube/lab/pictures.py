@@ -79,10 +79,10 @@ def manifest_of(text: str) -> str:
     """
     if not text.isidentifier():
         return text
-    known = sorted(path.stem for path in SCENARIOS.glob("*.yaml"))
-    if text not in known:
+    bundled_names = sorted(path.stem for path in SCENARIOS.glob("*.yaml"))
+    if text not in bundled_names:
         raise ClusterError(
-            f"got {text!r}, expected the text of a manifest, or one of {', '.join(known)}"
+            f"got {text!r}, expected the text of a manifest, or one of {', '.join(bundled_names)}"
         )
     return read_text(SCENARIOS / f"{text}.yaml")
 
@@ -115,10 +115,10 @@ def drawing_of(
         return before
     board = storyboard(trace, SELECTIONS[subject], before.board if before else None)
     first = beat_at(board, since_us / 1e6)
-    layout = _layout(board, subject)
+    layout = _compute_layout(board, subject)
     if before is None or before.first != first or not _looks_alike(before.layout, layout):
         return Drawing(
-            film=_whole(board, layout, first),
+            film=_draw_whole_film(board, layout, first),
             subject=subject,
             board=board,
             layout=layout,
@@ -126,11 +126,11 @@ def drawing_of(
         )
     # the last kept beat is drawn again, because its frame shows the messages of the next one
     start = max(board.kept - 1, first)
-    film = continued(before.film, _rest(board, layout, start), kept=start - first)
+    film = continued(before.film, _draw_film_from(board, layout, start), kept=start - first)
     return Drawing(film, subject, board, layout, first)
 
 
-def _layout(board: Storyboard, subject: str) -> Layout | Plan:
+def _compute_layout(board: Storyboard, subject: str) -> Layout | Plan:
     if subject == "disks":
         return plan_of(board.highlights)
     return layout_of(board.highlights)._replace(is_open=subject == "all")
@@ -147,8 +147,8 @@ def _looks_alike(old: Layout | Plan, new: Layout | Plan) -> bool:
     )
 
 
-def _whole(board: Storyboard, layout: Layout | Plan, first: int) -> Document:
-    film = _rest(board, layout, first)
+def _draw_whole_film(board: Storyboard, layout: Layout | Plan, first: int) -> Document:
+    film = _draw_film_from(board, layout, first)
     if isinstance(layout, Layout):
         return film
     start_s = board.trace[board.told[first].last].time_us / 1e6 if first else 0
@@ -156,22 +156,22 @@ def _whole(board: Storyboard, layout: Layout | Plan, first: int) -> Document:
     return replace(film, lecture=lecture)
 
 
-def _rest(board: Storyboard, layout: Layout | Plan, start: int) -> Document:
+def _draw_film_from(board: Storyboard, layout: Layout | Plan, start: int) -> Document:
     """Return the film from a beat on, with menus, and with a question in its last frame."""
     trace = board.trace
-    told = board.told[start:]
+    beats = board.told[start:]
     if isinstance(layout, Layout):
         film = film_from(board, layout, start)
     else:
-        film = film_of_beats(trace, layout, told, board.times[start:])
+        film = film_of_beats(trace, layout, beats, board.times[start:])
     menus = Menus()
 
-    def live(number: int, scene: Scene) -> Scene:
-        step = told[number].last
+    def make_interactive(number: int, scene: Scene) -> Scene:
+        step = beats[number].last
         scene = menus.add_to(scene, trace[step].expect_frame(), filled=filled_disks(trace, step))
-        return replace(scene, caption=what_now(trace)) if number == len(told) - 1 else scene
+        return replace(scene, caption=what_now(trace)) if number == len(beats) - 1 else scene
 
-    return film.with_scenes(live)
+    return film.with_scenes(make_interactive)
 
 
 def document_of(
@@ -179,8 +179,8 @@ def document_of(
 ) -> tuple[Document, list[Frozen]]:
     """Return the film of a run, and the frame of the cluster for each picture in the film."""
     drawing = drawing_of(trace, shows=shows, since_us=since_us)
-    seen = [trace[beat.last].expect_frame() for beat in drawing.board.told[drawing.first :]]
-    return replace(drawing.film, language=language), seen
+    frames = [trace[beat.last].expect_frame() for beat in drawing.board.told[drawing.first :]]
+    return replace(drawing.film, language=language), frames
 
 
 def what_now(trace: Trace) -> Words:
@@ -188,14 +188,14 @@ def what_now(trace: Trace) -> Words:
     do.
     """
     frame = trace[-1].frame or Frozen()
-    ready, wanted = pods_ready(frame)
-    if ready <= wanted:
-        en = f"{ready} of {plural(wanted, 'Pod is', 'Pods are')} ready. "
-        zh = f"{wanted} 个 Pod 中有 {ready} 个就绪。"
+    ready, desired = pods_ready(frame)
+    if ready <= desired:
+        en = f"{ready} of {plural(desired, 'Pod is', 'Pods are')} ready. "
+        zh = f"{desired} 个 Pod 中有 {ready} 个就绪。"
     else:
-        en = f"{plural(ready, 'Pod is', 'Pods are')} ready; desired: {wanted}. "
-        zh = f"{ready} 个 Pod 就绪，期望 {wanted} 个。"
-    if not wanted and not ready:  # for example, if there is only a finished Job
+        en = f"{plural(ready, 'Pod is', 'Pods are')} ready; desired: {desired}. "
+        zh = f"{ready} 个 Pod 就绪，期望 {desired} 个。"
+    if not desired and not ready:  # for example, if there is only a finished Job
         en = ""
         zh = ""
     return Words(
@@ -211,11 +211,19 @@ def pods_ready(frame: Frozen) -> tuple[int, int]:
     some do not exist yet. Every other Pod adds one to the desired number.
     """
     pods = [pod for pod in frame.get("pods", {}).values() if pod.phase != "Completed"]
-    sets = [each for each in frame.get("sets", {}).values() if not each.get("owner")]
-    scaled = (*frame.get("deployments", {}).values(), *frame.get("stateful", {}).values(), *sets)
-    others = [pod for pod in pods if not pod.owner.startswith(("ReplicaSet/", "StatefulSet/"))]
+    standalone_sets = [
+        replica_set
+        for replica_set in frame.get("sets", {}).values()
+        if not replica_set.get("owner")
+    ]
+    workloads = (
+        *frame.get("deployments", {}).values(),
+        *frame.get("stateful", {}).values(),
+        *standalone_sets,
+    )
+    other_pods = [pod for pod in pods if not pod.owner.startswith(("ReplicaSet/", "StatefulSet/"))]
     ready = sum(pod.ready and pod.phase == "Running" for pod in pods)
-    return ready, sum(each.replicas for each in scaled) + len(others)
+    return ready, sum(workload.replicas for workload in workloads) + len(other_pods)
 
 
 def _is_about_disks(trace: Trace) -> bool:
@@ -236,8 +244,8 @@ def replicas_of(frame: Frozen, which: str) -> int:
     """Return the desired number of Pods of the object that the slider scales."""
     kind, _, name = which.partition("/")
     api_kind = {"deployment": "Deployment", "statefulset": "StatefulSet"}[kind]
-    wanted: int = pictured(frame, api_kind, f"default/{name}").replicas
-    return wanted
+    replicas: int = pictured(frame, api_kind, f"default/{name}").replicas
+    return replicas
 
 
 def known_commands(frame: Frozen) -> tuple[str, ...]:

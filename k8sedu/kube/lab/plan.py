@@ -104,8 +104,8 @@ class Runs:
         """Return observers that have seen the whole run of a plan. A new kind of observer repeats
         the run once, and then stays. `values` are the immutable types that they collect.
         """
-        if new := [kind for kind in kinds if kind not in self._observers]:
-            self._observers += new
+        if new_kinds := [kind for kind in kinds if kind not in self._observers]:
+            self._observers += new_kinds
             ACCESSES.update(dict.fromkeys(values, ()))
             self._running = None
             self._checkpoints = Checkpoints(ACCESSES)
@@ -114,7 +114,9 @@ class Runs:
 
     def run(self, plan: Plan) -> Trace:
         """Return the run of a plan. The latest runs are cached."""
-        trace = next((trace for known, trace in self._cached_runs if known == plan), None)
+        trace = next(
+            (trace for cached_plan, trace in self._cached_runs if cached_plan == plan), None
+        )
         if trace is None:
             trace = self.at(plan, plan.end_us).trace()
             self._cached_runs.append((plan, trace))
@@ -125,10 +127,10 @@ class Runs:
         lines = tuple(line for line in plan.lines if line.at_us <= now_us)
         running = self._running
         self._running = None  # if a line turns out to be invalid, this cluster cannot be reused
-        if running is not None and not _leads_to(running.cluster, lines, now_us):
+        if running is not None and not _can_continue(running.cluster, lines, now_us):
             running.cluster.finish_scheduling()
             running = None
-        running = running or self._resumed(lines, now_us)
+        running = running or self._resume_cluster(lines, now_us)
         running.give(plan.files)
         cluster = running.cluster
         if len(lines) > len(cluster.lines):
@@ -140,7 +142,7 @@ class Runs:
         self._running = running
         return cluster
 
-    def _resumed(self, lines: tuple[Fault, ...], now_us: int) -> Running:
+    def _resume_cluster(self, lines: tuple[Fault, ...], now_us: int) -> Running:
         """Return the cluster at the latest checkpoint on the way to a time, or a new one."""
         running: Running | None = self._checkpoints.resume(now_us, faults=lines)[0]
         observers = tuple(kind() for kind in self._observers)
@@ -169,67 +171,74 @@ class Runs:
         """Return the plan, extended until the status of a node shows the fault in its last line, or
         until it is clear that the control plane does not notice.
         """
-        before = _status(self.at(plan, plan.lines[-1].at_us), node)
+        old_status = _read_node_status(self.at(plan, plan.lines[-1].at_us), node)
         cluster = self.at(plan, plan.end_us)
-        last_us = plan.end_us + CALM_US
-        while not cluster.is_over and cluster.now_us < last_us and _status(cluster, node) == before:
+        deadline_us = plan.end_us + CALM_US
+        while (
+            not cluster.is_over
+            and cluster.now_us < deadline_us
+            and _read_node_status(cluster, node) == old_status
+        ):
             cluster.go_on(until_us=cluster.now_us + LOOK_US)
         return plan._replace(end_us=max(plan.end_us, cluster.now_us + SECOND_US))
 
     def quiet(self, plan: Plan) -> Plan:
         """Return the plan, extended until nothing changes in the cluster any more."""
         cluster = self.at(plan, plan.end_us)
-        longer = plan
+        extended_plan = plan
         trace = self.run(plan)
-        most_steps = len(trace) + MOST_STEPS
+        max_steps = len(trace) + MOST_STEPS
         while (
             not cluster.is_over
-            and len(trace) < most_steps
-            and cluster.now_us < min(longer.end_us + _patience_us(trace), plan.end_us + MOST_US)
+            and len(trace) < max_steps
+            and cluster.now_us
+            < min(extended_plan.end_us + _choose_idle_timeout_us(trace), plan.end_us + MOST_US)
         ):
             before_us = cluster.last_us
             cluster.go_on(until_us=cluster.now_us + LOOK_US)
             if cluster.last_us != before_us:
-                longer = plan._replace(end_us=cluster.now_us)
+                extended_plan = plan._replace(end_us=cluster.now_us)
                 trace = cluster.trace()
-        self._cached_runs.append((longer, trace))  # a cluster cannot go back in time
-        return longer
+        self._cached_runs.append((extended_plan, trace))  # a cluster cannot go back in time
+        return extended_plan
 
     def ready(self, plan: Plan) -> Plan:
         """Return the plan, extended until all Pods are ready. For Deployments whose Pods never
         fail, this is faster than `quiet`: the cluster does not run another minute, so the next line
         does not need a new cluster.
         """
-        longer = plan._replace(end_us=plan.end_us + LOOK_US)
-        frame = self.run(longer)[-1].frame or Frozen(pods=Frozen(), deployments=Frozen())
-        wanted = sum(deployment.replicas for deployment in frame.deployments.values())
+        extended_plan = plan._replace(end_us=plan.end_us + LOOK_US)
+        frame = self.run(extended_plan)[-1].frame or Frozen(pods=Frozen(), deployments=Frozen())
+        desired = sum(deployment.replicas for deployment in frame.deployments.values())
         ready = [pod for pod in frame.pods.values() if pod.ready and pod.phase == "Running"]
-        is_complete = wanted > 0 and len(ready) == len(frame.pods) == wanted
-        return longer if is_complete else self.quiet(longer)
+        is_complete = desired > 0 and len(ready) == len(frame.pods) == desired
+        return extended_plan if is_complete else self.quiet(extended_plan)
 
 
-def _leads_to(cluster: LiveCluster, lines: tuple[Fault, ...], now_us: int) -> bool:
+def _can_continue(cluster: LiveCluster, lines: tuple[Fault, ...], now_us: int) -> bool:
     """Return whether this cluster can continue to `now_us`: it has run the first of these lines,
     and the others are still in the future.
     """
-    done = len(cluster.lines)
+    done_count = len(cluster.lines)
     return (
-        cluster.lines == lines[:done]
-        and all(line.at_us >= cluster.now_us for line in lines[done:])
+        cluster.lines == lines[:done_count]
+        and all(line.at_us >= cluster.now_us for line in lines[done_count:])
         and cluster.now_us <= now_us
     )
 
 
-def _status(cluster: LiveCluster, name: str) -> object:
+def _read_node_status(cluster: LiveCluster, name: str) -> object:
     """Return the conditions of a node, or None if there is no such node."""
     node = cluster.cluster.recording.frame().nodes.get(name)
     return node and (node.ready, node.pressure)
 
 
-def _patience_us(trace: Trace) -> int:
+def _choose_idle_timeout_us(trace: Trace) -> int:
     """Return how long a run continues without any change before it counts as over."""
     frame = trace[-1].frame or Frozen(nodes=Frozen(), pods=Frozen())
-    is_calm = all(node.ready == "True" for node in frame.nodes.values())
-    if is_calm and all(pod.ready or pod.phase == "Completed" for pod in frame.pods.values()):
+    are_nodes_ready = all(node.ready == "True" for node in frame.nodes.values())
+    if are_nodes_ready and all(
+        pod.ready or pod.phase == "Completed" for pod in frame.pods.values()
+    ):
         return CALM_US
     return TROUBLED_US

@@ -107,21 +107,23 @@ def simulate(
     duration_s = override_duration(duration, duration_s, default=60, unit="s")
     if duration_s > MOST_S:
         raise NodeRunError(f"the run lasts {duration_s:g} s, expected at most a day")
-    planned = read_faults(script, SYSTEM) + read_faults(faults, SYSTEM)
-    lines = tuple(sorted(planned, key=attrgetter("at_us")))
-    late = next((line for line in lines if line.at_us > round(duration_s * 1e6)), None)
-    if late is not None:
+    all_faults = read_faults(script, SYSTEM) + read_faults(faults, SYSTEM)
+    sorted_faults = tuple(sorted(all_faults, key=attrgetter("at_us")))
+    late_fault = next(
+        (fault for fault in sorted_faults if fault.at_us > round(duration_s * 1e6)), None
+    )
+    if late_fault is not None:
         raise NodeRunError(
-            f"{late.format(SYSTEM)!r} is after the end of the run, expected a time up to"
+            f"{late_fault.format(SYSTEM)!r} is after the end of the run, expected a time up to"
             f" {duration_s:g} s"
         )
-    texts = tuple(line.format(SYSTEM) for line in lines)
+    script_lines = tuple(fault.format(SYSTEM) for fault in sorted_faults)
     parameters = {
         "manifest": manifest,
         "behavior": behavior,
         "duration_s": float(duration_s),
         "memory": memory,
-        "lines": texts,
+        "lines": script_lines,
     }
     parameters |= {name: text for name, text in (("disk", disk), ("settings", settings)) if text}
     recorder = Recorder(SYSTEM, seed=seed, parameters=parameters, frames=frames)
@@ -135,10 +137,10 @@ def simulate(
         settings=read_settings(settings),
         is_brief=not all_probes,
     )
-    _create_initial_pods(run, lines)
+    _create_initial_pods(run, sorted_faults)
     run.recording.note("start", "")
     with recorder.running(round(duration_s * 1e6), lambda: run.state.now_ms * 1_000):
-        run.go_on(lines, until_ms=round(duration_s * 1_000))
+        run.go_on(sorted_faults, until_ms=round(duration_s * 1_000))
     run.recording.note("end", "")
     return recorder.trace()
 
@@ -169,15 +171,24 @@ def run_scenario(scenario: Plan | str | Path, *, frames: bool = True) -> Trace:
         "duration" if name == "duration_ms" else name: value
         for name, value in plan.parameters.items()
     }
-    known = ("manifest", "behavior", "duration", "duration_s", "memory", "disk", "settings", "seed")
-    unknown = next((name for name in settings if name not in known), None)
+    valid_names = (
+        "manifest",
+        "behavior",
+        "duration",
+        "duration_s",
+        "memory",
+        "disk",
+        "settings",
+        "seed",
+    )
+    unknown = next((name for name in settings if name not in valid_names), None)
     if plan.system != SYSTEM:
         raise NodeRunError(
             f"scenario {plan.name!r} is for the system {plan.system!r}, expected {SYSTEM}"
         )
     if unknown is not None:
         raise NodeRunError(
-            f"scenario {plan.name!r} has the parameter {unknown!r}{expected(unknown, known)}"
+            f"scenario {plan.name!r} has the parameter {unknown!r}{expected(unknown, valid_names)}"
         )
     if "manifest" not in settings:
         raise NodeRunError(

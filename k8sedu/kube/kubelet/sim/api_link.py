@@ -48,14 +48,14 @@ class ApiLink:
         """Send a Pod to the kubelet."""
         state = self.state
         name = pod.name
-        refused = state.workers.update(pod, now_ms=state.now_ms, pod_ip=pod_ip)
+        rejections = state.workers.update(pod, now_ms=state.now_ms, pod_ip=pod_ip)
         worker = state.workers.workers.get(pod.metadata.uid)
         if worker is not None:
             worker.runtime.behaviors = {
                 container: usual_behavior(state.workers.scenario, pod, container)
                 for container in state.pictures[name].containers
             }
-        for happening in refused:
+        for happening in rejections:
             if isinstance(happening.done, Reported):
                 state.pictures[name] = refused_picture(state.pictures[name], happening.done.status)
             self.follow(happening)
@@ -69,7 +69,7 @@ class ApiLink:
             stored, Deletion(grace_period_s=1), now_ms=state.now_ms
         )
         if pod is None:  # the Pod has finished, so there is no need to wait
-            self._forget(name)
+            self._remove_pod(name)
             self.recording.defer("gone", name)
             return
         control.pods[name] = pod
@@ -78,7 +78,7 @@ class ApiLink:
         if not control.is_cut:
             state.workers.update(pod, now_ms=state.now_ms)
 
-    def _forget(self, name: str) -> None:
+    def _remove_pod(self, name: str) -> None:
         """Remove a Pod from the API server."""
         state = self.state
         state.workers.forget(state.pods[name].metadata.uid, now_ms=state.now_ms)
@@ -89,39 +89,39 @@ class ApiLink:
     def follow(self, happening: Happening) -> None:
         """Record what the kubelet has done, and report it to the API server."""
         state = self.state
-        done = happening.done
+        action = happening.done
         name = state.names[happening.uid]
         worker = state.workers.workers.get(happening.uid)
-        kind, container, detail = step_of(done)
+        kind, container, detail = step_of(action)
         if worker is not None:
             if kind == "exit":
-                detail |= self._end_of(worker, container)
-            has_probed = isinstance(done, Asked)  # a probe changes only what the frames show
-            if name in state.pictures and (self.recording.recorder.frames or not has_probed):
-                state.pictures[name] = after(state.pictures[name], done, worker, state.now_ms)
-            if isinstance(done, Call) and done.name == "RunPodSandbox" and done.about:
-                self._move(worker)
-        if isinstance(done, Reported) and not self._report(name, done.status):
+                detail |= self._describe_exit(worker, container)
+            is_probe = isinstance(action, Asked)  # a probe changes only what the frames show
+            if name in state.pictures and (self.recording.recorder.frames or not is_probe):
+                state.pictures[name] = after(state.pictures[name], action, worker, state.now_ms)
+            if isinstance(action, Call) and action.name == "RunPodSandbox" and action.about:
+                self._assign_new_ip(worker)
+        if isinstance(action, Reported) and not self._report_status(name, action.status):
             return
-        if isinstance(done, Released):
+        if isinstance(action, Released):
             if state.control.is_cut:
                 state.control.ended.append(name)
                 return
-            self._forget(name)
+            self._remove_pod(name)
         if kind == "exit" and worker is not None:  # the next run uses the original behavior
             worker.runtime.behaviors[container] = usual_behavior(
                 state.workers.scenario, worker.pod, container
             )
         self.recording.note(kind, f"{name}/{container}" if container else name, **detail)
 
-    def _end_of(self, worker: PodWorker, container: str) -> dict[str, Any]:
+    def _describe_exit(self, worker: PodWorker, container: str) -> dict[str, Any]:
         """Return why a container has terminated, and how much memory it used."""
         now_ms = self.state.now_ms
         picture = with_memory(self.state.pictures[worker.pod.name], worker, now_ms)
         memory = picture.containers[container].memory
         return {"reason": reason_of(worker, container, now_ms), "memory": memory}
 
-    def _move(self, worker: PodWorker) -> None:
+    def _assign_new_ip(self, worker: PodWorker) -> None:
         """Assign the next free address to a Pod with a new pause container, because its network is
         new.
         """
@@ -129,7 +129,7 @@ class ApiLink:
         self._next_host += 1
         self.state.show(worker.pod.name, ip=worker.pod_ip)
 
-    def _report(self, name: str, status: PodStatus) -> bool:
+    def _report_status(self, name: str, status: PodStatus) -> bool:
         """Report a Pod's status to the API server. Return whether the API server can be reached."""
         state = self.state
         control = self.state.control
@@ -148,8 +148,8 @@ class ApiLink:
         control = self.state.control
         if control.next_ms is None or control.next_ms > state.now_ms:
             return
-        late = control.look(state.now_ms)
-        if not late:  # the node has just become NotReady
+        pods_to_evict = control.look(state.now_ms)
+        if not pods_to_evict:  # the node has just become NotReady
             for name, pod in control.pods.items():
                 control.pods[name] = unready(pod, now_ms=state.now_ms)
                 state.pictures[name] = as_reported(
@@ -157,7 +157,7 @@ class ApiLink:
                 )
             message = "Kubelet stopped posting node status."
             self.recording.note("not ready", "", reason="NodeStatusUnknown", message=message)
-        for name in late:
+        for name in pods_to_evict:
             self.delete(name)
             message = f"Marking for deletion Pod {control.pods[name].key}"
             self.recording.note(
@@ -172,11 +172,11 @@ class ApiLink:
         control = self.state.control
         for name, status in control.reconnect().items():
             if name in control.pods:
-                self._report(name, status)
+                self._report_status(name, status)
                 self.recording.note("status", name, status=plain(status))
         while control.ended:
             name = control.ended.pop()
-            self._forget(name)
+            self._remove_pod(name)
             self.recording.note("gone", name)
         for name, pod in control.pods.items():
             if state.find(name) is None:

@@ -57,16 +57,16 @@ class ControlPlane:
         """Reconnect the node. Return the statuses that the kubelet could not report in the
         meantime.
         """
-        unsaid = self.unsaid
+        unreported = self.unsaid
         self.unsaid = {}
         self.cut_ms = None
         self.is_lost = False
-        return unsaid
+        return unreported
 
     @property
     def next_ms(self) -> int | None:
         """The time when the control plane next reacts to the missing heartbeats."""
-        return min(self._due().values(), default=None)
+        return min(self._compute_deadlines().values(), default=None)
 
     def look(self, now_ms: int) -> list[str]:
         """Return the Pods to delete because the node has been unreachable for too long. The first
@@ -75,9 +75,9 @@ class ControlPlane:
         if not self.is_lost:
             self.is_lost = self.next_ms is not None and self.next_ms <= now_ms
             return []
-        return [name for name, due_ms in self._due().items() if due_ms <= now_ms]
+        return [name for name, due_ms in self._compute_deadlines().items() if due_ms <= now_ms]
 
-    def _due(self) -> dict[str, int]:
+    def _compute_deadlines(self) -> dict[str, int]:
         """Return when each Pod is evicted. While the node is still Ready, the only deadline is the
         node's own, under an empty name.
         """
@@ -86,10 +86,13 @@ class ControlPlane:
         lost_ms = self.cut_ms + DEFAULT_CONFIG.grace_ms
         if not self.is_lost:
             return {"": lost_ms}
-        there = {
+        live_pods = {
             name: pod for name, pod in self.pods.items() if not pod.metadata.deletion_timestamp
         }
-        stay = {
-            name: stays_ms(pod.spec.tolerations, [FOR["Unknown"]]) for name, pod in there.items()
+        tolerated_ms = {
+            name: stays_ms(pod.spec.tolerations, [FOR["Unknown"]])
+            for name, pod in live_pods.items()
         }
-        return {name: lost_ms + time_ms for name, time_ms in stay.items() if time_ms is not None}
+        return {
+            name: lost_ms + time_ms for name, time_ms in tolerated_ms.items() if time_ms is not None
+        }

@@ -30,25 +30,32 @@ def read_pods(text: str) -> tuple[dict[str, Pod], Files]:
         ManifestError, ApiError, NodeRunError: a Pod is not valid, or the manifest has other kinds
             of objects.
     """
-    workloads: dict[str, Pod] = {}
+    pods: dict[str, Pod] = {}
     files = Files()
-    for made in _stored(text):
-        if isinstance(made, Pod):
-            if made.name in workloads:
-                raise NodeRunError(f"two Pods have the name {made.name}, expected different names")
-            workloads[made.name] = made
+    for api_object in _store_objects(text):
+        if isinstance(api_object, Pod):
+            if api_object.name in pods:
+                raise NodeRunError(
+                    f"two Pods have the name {api_object.name}, expected different names"
+                )
+            pods[api_object.name] = api_object
         else:
             kind: Literal["ConfigMap", "Secret"] = (
-                "ConfigMap" if isinstance(made, ConfigMap) else "Secret"
+                "ConfigMap" if isinstance(api_object, ConfigMap) else "Secret"
             )
-            files.fill(kind, made.name, texts(kind, made.document()), namespace=made.namespace)
-    if not workloads:
+            files.fill(
+                kind,
+                api_object.name,
+                texts(kind, api_object.document()),
+                namespace=api_object.namespace,
+            )
+    if not pods:
         raise NodeRunError("the manifest has no Pod, expected at least one")
-    return workloads, files
+    return pods, files
 
 
 @lru_cache(maxsize=16)  # a judge runs the same Pods several times
-def _stored(text: str) -> tuple[Pod | ConfigMap | Secret, ...]:
+def _store_objects(text: str) -> tuple[Pod | ConfigMap | Secret, ...]:
     """Return the objects of a manifest as the API server stores them."""
     server = ApiServer(Random(0))
     stored = []
@@ -94,16 +101,16 @@ def check_names(scenario: Scenario, pods: dict[str, Pod]) -> None:
         for name, pod in pods.items()
         for container in (*pod.spec.init_containers, *pod.spec.containers)
     ]
-    known = dict.fromkeys(
+    valid_names = dict.fromkeys(
         text
         for name, container in containers
         for text in (container.name, container.image, f"{name}/{container.name}")
     )
     for name in (*scenario.behaviors, *scenario.images):
-        if name not in known:
-            meant = nearest(name, known)
-            if meant:
-                hint = f"did you mean {meant}?"
+        if name not in valid_names:
+            suggestion = nearest(name, valid_names)
+            if suggestion:
+                hint = f"did you mean {suggestion}?"
             else:
                 container_names = dict.fromkeys(container.name for _, container in containers)
                 hint = f"expected one of {', '.join(container_names)}"

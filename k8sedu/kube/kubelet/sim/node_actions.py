@@ -114,12 +114,14 @@ class NodeActions:
         picture = self.state.picture(worker, container, must_run=True)
         behavior = worker.runtime.behavior(container)
         running_ms = self.state.now_ms - picture.since_ms
-        used = behavior.memory_at(running_ms)
-        growth = max((picture.limit - used) // FILL_S, 2**20) if picture.limit else SLOWLY
+        used_bytes = behavior.memory_at(running_ms)
+        growth = max((picture.limit - used_bytes) // FILL_S, 2**20) if picture.limit else SLOWLY
         # A leak counts from the container's start, so extrapolate back to avoid a jump in usage.
-        first = used - growth * running_ms // 1_000
-        self._change(
-            worker, container, behavior._replace(memory_bytes=first, leaks_bytes_per_s=growth)
+        initial_bytes = used_bytes - growth * running_ms // 1_000
+        self._set_behavior(
+            worker,
+            container,
+            behavior._replace(memory_bytes=initial_bytes, leaks_bytes_per_s=growth),
         )
 
     def fail(self, target: str, probe: str) -> None:
@@ -133,16 +135,16 @@ class NodeActions:
             )
         behavior = worker.runtime.behavior(container)
         answers = Frozen(behavior.answers).evolve(**{probe: ((0, False),)})
-        self._change(worker, container, behavior._replace(answers=answers))
+        self._set_behavior(worker, container, behavior._replace(answers=answers))
 
     def mend(self, target: str) -> None:
         """Restore the original behavior of a container."""
         worker, container = self.state.container(target)
         self.state.picture(worker, container)
         scenario = self.state.workers.scenario
-        self._change(worker, container, usual_behavior(scenario, worker.pod, container))
+        self._set_behavior(worker, container, usual_behavior(scenario, worker.pod, container))
 
-    def _change(self, worker: PodWorker, container: str, behavior: Behavior) -> None:
+    def _set_behavior(self, worker: PodWorker, container: str, behavior: Behavior) -> None:
         self.state.workers.change_container(
             worker.pod.metadata.uid, container, behavior, now_ms=self.state.now_ms
         )

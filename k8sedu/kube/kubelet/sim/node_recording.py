@@ -27,7 +27,7 @@ class NodeRecording:
 
     def note(self, kind: str, actor: str, **detail: Any) -> None:
         """Record a step, with the state of the node after it."""
-        frame = self._frame() if self.recorder.frames else None
+        frame = self._build_frame() if self.recorder.frames else None
         self.recorder.record(1_000 * self.state.now_ms, kind, actor, freeze(detail), frame)
 
     def defer(self, kind: str, actor: str, **detail: Any) -> None:
@@ -40,7 +40,7 @@ class NodeRecording:
             self.note(kind, actor, **detail)
         self._deferred.clear()
 
-    def _frame(self) -> Frozen:
+    def _build_frame(self) -> Frozen:
         state = self.state
         workers = self.state.workers
         for uid, worker in workers.workers.items():
@@ -50,15 +50,15 @@ class NodeRecording:
         node = Frozen(
             memory=workers.memory.capacity.value,
             used=used_by(state.pictures.values()),
-            least=self._least_memory(),
+            least=self._find_memory_threshold(),
             pressure=workers.conditions,
             is_cut=state.control.is_cut,
             is_lost=state.control.is_lost,
-            **self._disk(),
+            **self._measure_disk(),
         )
         return Frozen(node=node, pods=Frozen(state.pictures))
 
-    def _least_memory(self) -> int:
+    def _find_memory_threshold(self) -> int:
         """Return the amount of memory that has to be available. With less, the kubelet evicts
         Pods.
         """
@@ -70,17 +70,17 @@ class NodeRecording:
         ]
         return max(limits, default=0)
 
-    def _disk(self) -> dict[str, int]:
+    def _measure_disk(self) -> dict[str, int]:
         """Return how full the disk is, and how fast it is filling up, if its size is known."""
         disk = self.state.workers.disk
         runtimes = self.state.workers.eviction.runtimes
         if not disk.capacity:
             return {}
         growth = sum(
-            written.per_s
+            write.per_s
             for _, runtime in runtimes
             for record in runtime.seen.running
-            for written in runtime.behavior(record.name).writes
+            for write in runtime.behavior(record.name).writes
         )
         used = disk.capacity - disk.left(runtimes, self.state.now_ms)
         return {"disk": disk.capacity, "disk_used": used, "disk_growth": growth}

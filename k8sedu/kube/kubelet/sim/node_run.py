@@ -68,17 +68,17 @@ class NodeRun:
 
     def go_on(self, lines: tuple[Fault, ...], *, until_ms: int) -> None:
         """Run until `until_ms`, and apply the faults that are due."""
-        for line in lines:
-            self._pass(line.at_us // 1_000)
-            FAULTS.do(self.actions, line)
-            self.recording.note(line.kind, "", **line.arguments)
+        for fault in lines:
+            self._advance_to(fault.at_us // 1_000)
+            FAULTS.do(self.actions, fault)
+            self.recording.note(fault.kind, "", **fault.arguments)
             self.recording.note_deferred()
-            self._step(self.state.now_ms)
-        self._pass(until_ms)
+            self._run_due_work(self.state.now_ms)
+        self._advance_to(until_ms)
 
-    def _pass(self, until_ms: int) -> None:
+    def _advance_to(self, until_ms: int) -> None:
         while (due_ms := self._next_ms()) is not None and due_ms < until_ms:
-            self._step(due_ms)
+            self._run_due_work(due_ms)
         self.load.pass_time(until_ms)
         self.state.now_ms = until_ms
 
@@ -86,7 +86,7 @@ class NodeRun:
         due = (self.state.workers.next_ms, self.state.control.next_ms, self.load.next_ms)
         return min((time_ms for time_ms in due if time_ms is not None), default=None)
 
-    def _step(self, now_ms: int) -> None:
+    def _run_due_work(self, now_ms: int) -> None:
         """Do everything that is due."""
         self.state.now_ms = now_ms
         self.load.serve()

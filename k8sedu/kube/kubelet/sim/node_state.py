@@ -85,19 +85,27 @@ class NodeState:
             NodeRunError: no container has this name, or more than one.
         """
         pod, _, container = target.rpartition("/")
-        known = {name: (*picture.containers, PAUSE) for name, picture in self.pictures.items()}
-        is_container = any(container in names for names in known.values())
-        if not pod and container in known and not is_container:
+        containers_by_pod = {
+            name: (*picture.containers, PAUSE) for name, picture in self.pictures.items()
+        }
+        is_container = any(container in names for names in containers_by_pod.values())
+        if not pod and container in containers_by_pod and not is_container:
             # The target is the name of a Pod, so use its first container.
             pod = container
             containers = self.pictures[container].containers
             container = next(
                 name for name, container in containers.items() if container.kind == "main"
             )
-        pods = [name for name, names in known.items() if container in names and pod in {"", name}]
+        pods = [
+            name
+            for name, names in containers_by_pod.items()
+            if container in names and pod in {"", name}
+        ]
         if len(pods) != 1:
             expected = ", ".join(
-                f"{name}/{other_name}" for name, names in known.items() for other_name in names
+                f"{name}/{container_name}"
+                for name, names in containers_by_pod.items()
+                for container_name in names
             )
             raise NodeRunError(f"got the container {target!r}, expected one of {expected}")
         return self.worker(pods[0]), container

@@ -29,12 +29,15 @@ RUNS = ("running", "stopping")
 
 def first_picture(pod: Pod, pod_ip: str) -> Frozen:
     """Return the picture of a Pod without running containers."""
-    begun = [
+    init_containers = [
         (container, "sidecar" if is_sidecar(container) else "init")
         for container in pod.spec.init_containers
     ]
     main_containers = [(container, "main") for container in pod.spec.containers]
-    containers = {spec.name: _container(spec, kind) for spec, kind in (*begun, *main_containers)}
+    containers = {
+        spec.name: _new_container_picture(spec, kind)
+        for spec, kind in (*init_containers, *main_containers)
+    }
     volumes = Frozen(dict(kinds_of(pod.spec.volumes)))
     return Frozen(
         ip=pod_ip,
@@ -55,9 +58,9 @@ def first_picture(pod: Pod, pod_ip: str) -> Frozen:
     )
 
 
-def _container(container: Container, kind: str) -> Frozen:
+def _new_container_picture(container: Container, kind: str) -> Frozen:
     probes = {kind: probe_of(container, kind) for kind in KINDS}
-    asked: dict[str, Frozen] = {
+    probe_pictures: dict[str, Frozen] = {
         kind: Frozen(answer="", times=0, needed=probe.failure_threshold)
         for kind, probe in probes.items()
         if probe is not None
@@ -79,24 +82,26 @@ def _container(container: Container, kind: str) -> Frozen:
         limit=memory_limit,
         request=memory_request,
         mounts=tuple(mount.name for mount in container.volume_mounts),
-        probes=Frozen(asked),
+        probes=Frozen(probe_pictures),
     )
 
 
 def after(picture: Frozen, done: Done, worker: PodWorker, now_ms: int) -> Frozen:
     """Return the picture of a Pod after one more action."""
     if isinstance(done, Call):
-        return _after_call(picture, done, worker, now_ms)
+        return _apply_call(picture, done, worker, now_ms)
     if isinstance(done, Asked):
-        return _with(
-            picture, done.container, probes=_heard(picture.containers[done.container].probes, done)
+        return _update_container(
+            picture,
+            done.container,
+            probes=_record_probe_result(picture.containers[done.container].probes, done),
         )
     if isinstance(done, ContainerEvent):
-        return _after_event(picture, done, worker)
+        return _apply_event(picture, done, worker)
     return with_readiness(picture, done.status) if isinstance(done, Reported) else picture
 
 
-def _with(picture: Frozen, name: str, **changes: Any) -> Frozen:
+def _update_container(picture: Frozen, name: str, **changes: Any) -> Frozen:
     return picture.evolve(
         containers=picture.containers.evolve(**{name: picture.containers[name].evolve(**changes)})
     )
@@ -105,7 +110,7 @@ def _with(picture: Frozen, name: str, **changes: Any) -> Frozen:
 # -- calls to the runtime --------------------------------------------------------------------------
 
 
-def _after_call(picture: Frozen, call: Call, worker: PodWorker, now_ms: int) -> Frozen:
+def _apply_call(picture: Frozen, call: Call, worker: PodWorker, now_ms: int) -> Frozen:
     name = str(call.about)
     match call.name:
         case "RunPodSandbox":
@@ -113,7 +118,7 @@ def _after_call(picture: Frozen, call: Call, worker: PodWorker, now_ms: int) -> 
         case "StopPodSandbox":
             return picture.evolve(pause=False)
         case "CreateContainer":
-            return _with(picture, name, restarts=call.detail)
+            return _update_container(picture, name, restarts=call.detail)
         case "StartContainer":
             probes = Frozen(
                 {
@@ -121,7 +126,7 @@ def _after_call(picture: Frozen, call: Call, worker: PodWorker, now_ms: int) -> 
                     for kind, probe in picture.containers[name].probes.items()
                 }
             )
-            return _with(
+            return _update_container(
                 picture,
                 name,
                 state="running",
@@ -131,7 +136,7 @@ def _after_call(picture: Frozen, call: Call, worker: PodWorker, now_ms: int) -> 
                 probes=probes,
             )
         case "StopContainer":
-            return _with(
+            return _update_container(
                 picture, name, state="stopping", until_ms=now_ms + 1_000 * int(call.detail or 0)
             )
         case "exit":
@@ -140,7 +145,7 @@ def _after_call(picture: Frozen, call: Call, worker: PodWorker, now_ms: int) -> 
                 "exit_code": call.detail,
                 "reason": reason_of(worker, name, now_ms),
             }
-            return _with(
+            return _update_container(
                 picture,
                 name,
                 **ended,
@@ -169,24 +174,24 @@ def reason_of(worker: PodWorker, name: str, now_ms: int) -> str:
 # -- probe results, events, statuses ---------------------------------------------------------------
 
 
-def _heard(probes: Frozen, asked: Asked) -> Frozen:
+def _record_probe_result(probes: Frozen, result: Asked) -> Frozen:
     """Return the latest result of a probe, and how many times in a row it has occurred."""
-    before = probes[asked.kind]
-    if asked.answer is None:
+    before = probes[result.kind]
+    if result.answer is None:
         answer = "no answer"
     else:
-        answer = "yes" if asked.answer else "no"
+        answer = "yes" if result.answer else "no"
     # A timeout and a "no" are both failures, so they continue the same streak.
     is_same = bool(before.answer) and (before.answer == "yes") == (answer == "yes")
     streak = before.times + 1 if is_same else 1
-    return probes.evolve(**{asked.kind: before.evolve(answer=answer, times=streak)})
+    return probes.evolve(**{result.kind: before.evolve(answer=answer, times=streak)})
 
 
-def _after_event(picture: Frozen, event: ContainerEvent, worker: PodWorker) -> Frozen:
+def _apply_event(picture: Frozen, event: ContainerEvent, worker: PodWorker) -> Frozen:
     if event.reason == "Evicted":
         return picture.evolve(is_ending=True, reason=event.reason, message=event.message)
     if event.reason == "Pulling":
-        return _with(picture, event.container, state="pulling")
+        return _update_container(picture, event.container, state="pulling")
     if event.reason == "BackOff" or (
         event.reason == "Failed" and picture.containers[event.container].state == "pulling"
     ):
@@ -197,7 +202,7 @@ def _after_event(picture: Frozen, event: ContainerEvent, worker: PodWorker) -> F
         state = "backing off" if has_run else "no image"
         containers = worker.syncer.containers
         until_ms = containers.waits_until(worker.pod, event.container, worker.now_ms)
-        return _with(picture, event.container, state=state, until_ms=until_ms or 0)
+        return _update_container(picture, event.container, state=state, until_ms=until_ms or 0)
     return picture
 
 

@@ -56,6 +56,6 @@ class RequestLoad:
             requests.pass_time(now_ms)
             self.find_way(name)
             if now_ms % 1_000 == 0 and requests.reported != requests.flow:
-                news = requests.news()
+                counts = requests.news()
                 self.state.show(name, requests=requests.picture())
-                self.recording.note("requests", name, **news)
+                self.recording.note("requests", name, **counts)

@@ -48,15 +48,17 @@ class Requests:
 
     def pass_time(self, now_ms: int) -> None:
         """Advance to `now_ms`. Nothing may have changed since the last call."""
-        ms = now_ms - self.since_ms
+        elapsed_ms = now_ms - self.since_ms
         rate = self.rate
         updated = flow(
             self.flow,
             comes_per_s=rate if self.way.is_open else 0,
             answers_per_s=self.way.answers_per_s,
-            ms=ms,
+            ms=elapsed_ms,
         )
-        self.flow = updated if self.way.is_open else updated._replace(lost=updated.lost + rate * ms)
+        self.flow = (
+            updated if self.way.is_open else updated._replace(lost=updated.lost + rate * elapsed_ms)
+        )
         self.since_ms = now_ms
 
     def find_way(self, worker: PodWorker | None, picture: Frozen | None, *, is_cut: bool) -> None:
@@ -134,5 +136,5 @@ def answers_per_s(worker: PodWorker, now_ms: int) -> int | None:
         or not runtime.ask(record.id, "readiness", now_ms=now_ms)
     ):
         return 0
-    most = runtime.behavior(name).answers_per_s
-    return most if most is None else int(most * runtime.pace(name))
+    max_rate = runtime.behavior(name).answers_per_s
+    return max_rate if max_rate is None else int(max_rate * runtime.pace(name))

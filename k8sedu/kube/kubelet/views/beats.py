@@ -62,27 +62,28 @@ def before_and_after(trace: Trace, step: Step) -> tuple[Frozen, Frozen]:
 
 def beats(trace: Trace) -> tuple[Beat, ...]:
     """Return the beats of a run, in order; O(steps)."""
-    return tuple(_beats(trace))
+    return tuple(_group_steps(trace))
 
 
-def _beats(trace: Trace) -> Iterator[Beat]:
-    held: Beat | None = None
+def _group_steps(trace: Trace) -> Iterator[Beat]:
+    pending: Beat | None = None
     for step in trace:
         kind = kind_of(trace, step)
         if not kind:
             continue
         if (
-            held is not None
+            pending is not None
             and kind in TOGETHER
-            and (held.kind, held.pod, held.step.time_us) == (kind, pod_of(step), step.time_us)
+            and (pending.kind, pending.pod, pending.step.time_us)
+            == (kind, pod_of(step), step.time_us)
         ):
-            held = Beat(kind, (*held.steps, step))
+            pending = Beat(kind, (*pending.steps, step))
             continue
-        if held is not None:
-            yield held
-        held = Beat(kind, (step,))
-    if held is not None:
-        yield held
+        if pending is not None:
+            yield pending
+        pending = Beat(kind, (step,))
+    if pending is not None:
+        yield pending
 
 
 def kind_of(trace: Trace, step: Step) -> str:
@@ -98,30 +99,30 @@ def kind_of(trace: Trace, step: Step) -> str:
     if step.kind in FAULTS.kinds or step.kind in {"start", "gone", "not ready"}:
         return step.kind
     if step.kind == "call":
-        return _call(trace, step)
-    tell = {
-        "exit": _exit,
-        "probe": _probe,
-        "event": _event,
-        "status": _status,
-        "requests": _requests,
+        return _classify_call(trace, step)
+    classify = {
+        "exit": _classify_exit,
+        "probe": _classify_probe,
+        "event": _classify_event,
+        "status": _classify_status,
+        "requests": _classify_requests,
     }.get(step.kind)
-    return tell(trace, step) if tell is not None else ""
+    return classify(trace, step) if classify is not None else ""
 
 
-def _call(trace: Trace, step: Step) -> str:
+def _classify_call(trace: Trace, step: Step) -> str:
     if step.detail.call == "StartContainer":
         _, after = before_and_after(trace, step)
         return "restart" if after.get("restarts") else "start container"
-    names = {
+    beat_kinds = {
         "RunPodSandbox": "pause container",
         "StopContainer": "stop container",
         "hook": str(step.detail.get("value")),
     }
-    return names.get(step.detail.call, "")
+    return beat_kinds.get(step.detail.call, "")
 
 
-def _exit(trace: Trace, step: Step) -> str:
+def _classify_exit(trace: Trace, step: Step) -> str:
     """Return the kind of beat for the end of a container, which distinguishes a requested stop from
     a crash.
     """
@@ -133,7 +134,7 @@ def _exit(trace: Trace, step: Step) -> str:
     return "crash" if step.detail.exit_code else "completed"
 
 
-def _probe(trace: Trace, step: Step) -> str:
+def _classify_probe(trace: Trace, step: Step) -> str:
     """Return the kind of beat for a probe result. The film shows only the first of several
     successes, and each failure until the threshold is reached.
     """
@@ -149,7 +150,7 @@ def _probe(trace: Trace, step: Step) -> str:
     return f"{step.detail.probe} {after.answer}" if after.times <= max_repeats else ""
 
 
-def _event(trace: Trace, step: Step) -> str:
+def _classify_event(trace: Trace, step: Step) -> str:
     before, after = before_and_after(trace, step)
     if step.detail.reason in {"Evicted", "SandboxChanged", "TaintManagerEviction"}:
         return str(step.detail.reason)
@@ -157,24 +158,24 @@ def _event(trace: Trace, step: Step) -> str:
         first_event = trace.where("event", actor=step.actor, message=step.detail.message)[0]
         is_repeat = first_event.index < step.index
         return "" if is_repeat else "missing"
-    if step.detail.reason == "Pulling" and _takes_time(trace, step):
+    if step.detail.reason == "Pulling" and _is_slow_pull(trace, step):
         return "pull"
     state = after.get("state", "")
     return state if state in {"backing off", "no image"} and before.get("state") != state else ""
 
 
-def _takes_time(trace: Trace, step: Step) -> bool:
+def _is_slow_pull(trace: Trace, step: Step) -> bool:
     """Return whether an image pull takes any time."""
-    after = (
+    later_events = (
         later_step
         for later_step in trace[step.index + 1 :]
         if later_step.actor == step.actor and later_step.kind == "event"
     )
-    end = next(after, None)
+    end = next(later_events, None)
     return end is None or end.time_us > step.time_us
 
 
-def _requests(trace: Trace, step: Step) -> str:
+def _classify_requests(trace: Trace, step: Step) -> str:
     """Return the kind of beat for the first second in which requests are lost, and for the first
     second after that in which none are.
     """
@@ -192,7 +193,7 @@ def _requests(trace: Trace, step: Step) -> str:
     return "answered" if was_losing else ""
 
 
-def _status(trace: Trace, step: Step) -> str:
+def _classify_status(trace: Trace, step: Step) -> str:
     before, after = before_and_after(trace, step)
     is_waiting = any(
         container.state == "backing off" for container in after.get("containers", Frozen()).values()
@@ -204,9 +205,13 @@ def _status(trace: Trace, step: Step) -> str:
         and after.get("phase") == "Running"
         and not after.is_ending
     ):
-        is_asked = any("readiness" in container.probes for container in after.containers.values())
-        if after.is_ready and (is_asked or not after.restarts):
+        has_readiness_probe = any(
+            "readiness" in container.probes for container in after.containers.values()
+        )
+        if after.is_ready and (has_readiness_probe or not after.restarts):
             return "ready"
-        return "unready" if is_asked else ""
-    is_over = after.get("phase") in {"Succeeded", "Failed"} and before.get("phase") != after.phase
-    return str(after.phase) if is_over and not after.is_ending else ""
+        return "unready" if has_readiness_probe else ""
+    has_just_ended = (
+        after.get("phase") in {"Succeeded", "Failed"} and before.get("phase") != after.phase
+    )
+    return str(after.phase) if has_just_ended and not after.is_ending else ""

@@ -40,7 +40,7 @@ def said(trace: Trace, beat: Beat) -> Words:
     if beat.kind in FAULTS.kinds:
         detail = beat.step.detail
         name = detail.get("container") or detail.get("pod", "")
-        output = _printed(trace, beat.step)
+        output = _format_exec_output(trace, beat.step)
         return Words(*(text + output for text in FAULTS[beat.kind].explain(name, detail)))
     first = beat.steps[0]
     recent_steps = trace[max(0, first.index - _EVENT_LOOKBACK) : first.index]
@@ -49,11 +49,11 @@ def said(trace: Trace, beat: Beat) -> Words:
         for step in reversed(recent_steps)
         if step.actor == first.actor and step.kind == "event"
     )
-    why = next((str(step.detail.message) for step in events), "")
-    return SAID[beat.kind](BeatContext(beat, *before_and_after(trace, beat.step), why))
+    event_message = next((str(step.detail.message) for step in events), "")
+    return SAID[beat.kind](BeatContext(beat, *before_and_after(trace, beat.step), event_message))
 
 
-def _printed(trace: Trace, step: Step) -> str:
+def _format_exec_output(trace: Trace, step: Step) -> str:
     """Return the output of a command in a container."""
     output = (
         trace[step.index + 1].detail
@@ -67,7 +67,7 @@ def _printed(trace: Trace, step: Step) -> str:
 # -- starting --------------------------------------------------------------------------------------
 
 
-def _begin(context: BeatContext) -> Words:
+def _describe_opening(context: BeatContext) -> Words:
     pods = list(context.frame.pods)
     if not pods:
         return Words(
@@ -78,7 +78,7 @@ def _begin(context: BeatContext) -> Words:
     return Words(en, f"**kubelet 管理本节点的 Pod：** {'、'.join(pods)}。还没有东西在运行。")
 
 
-def _sandbox(context: BeatContext) -> Words:
+def _describe_sandbox(context: BeatContext) -> Words:
     if context.detail.get("about"):
         return Words(
             f"**{context.pod} gets a new pause container,** and with it a new address:"
@@ -92,7 +92,7 @@ def _sandbox(context: BeatContext) -> Words:
     )
 
 
-def _start(context: BeatContext) -> Words:
+def _describe_start(context: BeatContext) -> Words:
     en, zh = context.names
     after = context.after
     if after.get("kind") == "init":
@@ -111,7 +111,7 @@ def _start(context: BeatContext) -> Words:
     )
 
 
-def _restart(context: BeatContext) -> Words:
+def _describe_restart(context: BeatContext) -> Words:
     name = context.name
     after = context.after
     if context.frame.pods[context.pod].sandbox:
@@ -126,12 +126,12 @@ def _restart(context: BeatContext) -> Words:
     )
 
 
-def _pull(context: BeatContext) -> Words:
+def _describe_pull(context: BeatContext) -> Words:
     image = context.after.get("image", "")
     return Words(f"**The node pulls the image** {image}.", f"**节点拉取镜像** {image}。")
 
 
-def _no_image(context: BeatContext) -> Words:
+def _describe_failed_pull(context: BeatContext) -> Words:
     after = context.after
     return Words(
         f"**The image {after.image} cannot be pulled.** The kubelet retries later, and waits longer"
@@ -143,13 +143,13 @@ def _no_image(context: BeatContext) -> Words:
 # -- ending ----------------------------------------------------------------------------------------
 
 
-def _crash(context: BeatContext) -> Words:
+def _describe_crash(context: BeatContext) -> Words:
     name = context.name
     code = context.detail.exit_code
     return Words(f"**{name} exits** with code {code}.", f"**{name} 结束，** 退出码 {code}。")
 
 
-def _completed(context: BeatContext) -> Words:
+def _describe_completion(context: BeatContext) -> Words:
     name = context.name
     return Words(
         f"**{name} has completed its work** and exits with code 0.",
@@ -157,7 +157,7 @@ def _completed(context: BeatContext) -> Words:
     )
 
 
-def _out_of_memory(context: BeatContext) -> Words:
+def _describe_oom_kill(context: BeatContext) -> Words:
     name = context.name
     before = context.before
     if before.limit and context.detail.memory >= before.limit:
@@ -181,7 +181,7 @@ def _out_of_memory(context: BeatContext) -> Words:
     )
 
 
-def _back_off(context: BeatContext) -> Words:
+def _describe_back_off(context: BeatContext) -> Words:
     """Describe the end of a container that has crashed again. Until the next sync, its status shows
     how it ended.
     """
@@ -196,7 +196,7 @@ def _back_off(context: BeatContext) -> Words:
     )
 
 
-def _crash_loop(context: BeatContext) -> Words:
+def _describe_crash_loop(context: BeatContext) -> Words:
     return Words(
         f"**The kubelet has synced {context.pod} again, and it still waits:** now kubectl shows"
         " CrashLoopBackOff.",
@@ -204,7 +204,7 @@ def _crash_loop(context: BeatContext) -> Words:
     )
 
 
-def _stop(context: BeatContext) -> Words:
+def _describe_sigterm(context: BeatContext) -> Words:
     en, zh = context.names
     grace_s = context.detail.get("value")
     if probe := failed_probe(context.why):
@@ -219,12 +219,12 @@ def _stop(context: BeatContext) -> Words:
     )
 
 
-def _stopped(context: BeatContext) -> Words:
+def _describe_graceful_exit(context: BeatContext) -> Words:
     name = context.name
     return Words(f"**{name} exits within its grace period.**", f"**{name} 在宽限期内结束。**")
 
 
-def _killed(context: BeatContext) -> Words:
+def _describe_sigkill(context: BeatContext) -> Words:
     name = context.name
     return Words(
         f"**The time is up:** {name} gets SIGKILL, exit code 137.",
@@ -232,18 +232,18 @@ def _killed(context: BeatContext) -> Words:
     )
 
 
-def _hook(en: str, zh: str) -> Say:
-    def say(context: BeatContext) -> Words:
+def _make_hook_writer(en: str, zh: str) -> Say:
+    def describe_hook(context: BeatContext) -> Words:
         name = context.name
         return Words(
             f"**The kubelet runs the {en} hook** of {name}.",
             f"**kubelet 运行** {name} 的 {zh} 钩子。",
         )
 
-    return say
+    return describe_hook
 
 
-def _gone(context: BeatContext) -> Words:
+def _describe_removal(context: BeatContext) -> Words:
     return Words(
         f"**{context.pod} is gone,** with its pause container, its address and the contents of its"
         " emptyDir volumes.",
@@ -251,7 +251,7 @@ def _gone(context: BeatContext) -> Words:
     )
 
 
-def _sandbox_changed(context: BeatContext) -> Words:
+def _describe_lost_sandbox(context: BeatContext) -> Words:
     return Words(
         f"**The pause container of {context.pod} has ended, and its network is gone.** The kubelet"
         " restarts all containers.",
@@ -273,33 +273,33 @@ ANSWERS = {
 }
 
 
-def _ask(context: BeatContext) -> Words:
+def _describe_probe(context: BeatContext) -> Words:
     name = context.name
     probe = context.detail.probe
-    heard = context.after.probes[probe]
+    result = context.after.probes[probe]
     question = QUESTIONS[probe]
-    answer = ANSWERS[heard.answer]
-    consequence = _what_follows(probe, heard)
-    cause = _busy(context)
+    answer = ANSWERS[result.answer]
+    consequence = _describe_probe_effect(probe, result)
+    cause = _explain_overload(context)
     en = f"**{question.en}** the kubelet asks {name}. {answer.en}{consequence.en}{cause.en}"
     zh = f"**{question.zh}** kubelet 问 {name}。{answer.zh}{consequence.zh}{cause.zh}"
     return Words(en, zh)
 
 
-def _what_follows(probe: str, heard: Frozen) -> Words:
-    if heard.answer == "yes":
+def _describe_probe_effect(probe: str, result: Frozen) -> Words:
+    if result.answer == "yes":
         return Words("", "")
     if probe == "readiness":
         return Words(
             " The container keeps running, but gets no requests.", "容器继续运行，只是收不到请求。"
         )
     return Words(
-        f" This is failure {heard.times} of {heard.needed}.",
-        f"这是 {heard.needed} 次中的第 {heard.times} 次失败。",
+        f" This is failure {result.times} of {result.needed}.",
+        f"这是 {result.needed} 次中的第 {result.times} 次失败。",
     )
 
 
-def _busy(context: BeatContext) -> Words:
+def _explain_overload(context: BeatContext) -> Words:
     """Explain why a healthy container does not respond in time."""
     requests = context.frame.pods[context.pod].requests
     if (
@@ -315,7 +315,7 @@ def _busy(context: BeatContext) -> Words:
     )
 
 
-def _ready(context: BeatContext) -> Words:
+def _describe_ready(context: BeatContext) -> Words:
     containers = context.after.get("containers", Frozen())
     if any("readiness" in container.probes for container in containers.values()):
         return Words(
@@ -328,54 +328,54 @@ def _ready(context: BeatContext) -> Words:
     )
 
 
-def _unready(context: BeatContext) -> Words:
+def _describe_unready(context: BeatContext) -> Words:
     return Words(
         f"**{context.pod} is not ready:** Services send it no requests.",
         f"**{context.pod} 没有就绪：** Service 不把请求发给它。",
     )
 
 
-def _over(context: BeatContext) -> Words:
-    words = {
+def _describe_final_phase(context: BeatContext) -> Words:
+    outcome = {
         "Succeeded": Words("has succeeded", "成功结束"),
         "Failed": Words("has failed", "失败"),
     }[context.beat.kind]
     reason = context.after.reason
-    why = f" ({reason})" if reason else ""
+    reason_suffix = f" ({reason})" if reason else ""
     return Words(
-        f"**{context.pod} {words.en}**{why}. Its containers are not restarted.",
-        f"**{context.pod} {words.zh}**{why}。它的容器不会重启。",
+        f"**{context.pod} {outcome.en}**{reason_suffix}. Its containers are not restarted.",
+        f"**{context.pod} {outcome.zh}**{reason_suffix}。它的容器不会重启。",
     )
 
 
 SAID: Mapping[str, Say] = {
-    "start": _begin,
-    "pause container": _sandbox,
-    "start container": _start,
-    "restart": _restart,
-    "pull": _pull,
-    "no image": _no_image,
-    "crash": _crash,
-    "completed": _completed,
-    "out of memory": _out_of_memory,
-    "backing off": _back_off,
-    "stop container": _stop,
-    "stopped": _stopped,
-    "killed": _killed,
-    "poststart": _hook("postStart", "postStart"),
-    "prestop": _hook("preStop", "preStop"),
-    "gone": _gone,
+    "start": _describe_opening,
+    "pause container": _describe_sandbox,
+    "start container": _describe_start,
+    "restart": _describe_restart,
+    "pull": _describe_pull,
+    "no image": _describe_failed_pull,
+    "crash": _describe_crash,
+    "completed": _describe_completion,
+    "out of memory": _describe_oom_kill,
+    "backing off": _describe_back_off,
+    "stop container": _describe_sigterm,
+    "stopped": _describe_graceful_exit,
+    "killed": _describe_sigkill,
+    "poststart": _make_hook_writer("postStart", "postStart"),
+    "prestop": _make_hook_writer("preStop", "preStop"),
+    "gone": _describe_removal,
     "Evicted": evicted,
-    "SandboxChanged": _sandbox_changed,
-    "CrashLoopBackOff": _crash_loop,
+    "SandboxChanged": _describe_lost_sandbox,
+    "CrashLoopBackOff": _describe_crash_loop,
     "missing": missing,
     "not ready": silent,
     "TaintManagerEviction": given_up,
     "lost": lost,
     "answered": answered,
-    "ready": _ready,
-    "unready": _unready,
-    **dict.fromkeys(("Succeeded", "Failed"), _over),
-    **{f"{probe} {answer}": _ask for probe in QUESTIONS for answer in ANSWERS},
+    "ready": _describe_ready,
+    "unready": _describe_unready,
+    **dict.fromkeys(("Succeeded", "Failed"), _describe_final_phase),
+    **{f"{probe} {answer}": _describe_probe for probe in QUESTIONS for answer in ANSWERS},
 }
 """Kind of beat → the function that writes its caption."""

@@ -52,15 +52,15 @@ def card(frame: Frozen, layout: Layout) -> Iterator[Shape]:
             yield body_text(f"card/{name}/{column}", x, y, fit(text, width, LETTERS), size=LETTERS)
         yield body_right(f"card/{name}/restarts", restarts_x, y, str(pod.restarts), size=LETTERS)
     if layout.has_cable:
-        yield _node(frame.node, _FIRST_ROW_Y + ROW * min(layout.rows, MOST))
+        yield _draw_node_status(frame.node, _FIRST_ROW_Y + ROW * min(layout.rows, MOST))
 
 
-def _node(node: Frozen, y: float) -> Label:
+def _draw_node_status(node: Frozen, y: float) -> Label:
     """Draw the state of the node as the cluster sees it."""
     if node.is_lost:
         look = NODE_LOOKS["NotReady"]
     else:
         look = NODE_LOOKS["cut off" if node.is_cut else "Ready"]
-    words = Words(f"node: {look.words.en}", f"节点：{look.words.zh}")
+    text = Words(f"node: {look.words.en}", f"节点：{look.words.zh}")
     x, _ = COLUMNS["name"]
-    return body_text("card/node", x, y, words, size=LETTERS, weight=600 if node.is_cut else 400)
+    return body_text("card/node", x, y, text, size=LETTERS, weight=600 if node.is_cut else 400)

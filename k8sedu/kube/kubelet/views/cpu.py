@@ -55,11 +55,11 @@ def cpu_timeline(
     end_us = max(lane[-1].end_us for lane in lanes)
     with charts.style(theme):
         for number, lane in enumerate(lanes):
-            _lane(ax, number, lane, theme)
+            _draw_lane(ax, number, lane, theme)
             elapsed_ms = lane[-1].end_us / 1_000
-            took = Words(f"{elapsed_ms:.0f} ms", f"{elapsed_ms:.0f} 毫秒").in_(language)
+            duration_label = Words(f"{elapsed_ms:.0f} ms", f"{elapsed_ms:.0f} 毫秒").in_(language)
             ax.annotate(
-                took,
+                duration_label,
                 (lane[-1].end_us, number),
                 xytext=(6, 0),
                 textcoords="offset points",
@@ -69,15 +69,17 @@ def cpu_timeline(
     period_count = -(-end_us // PERIOD_US)  # rounded up
     for period in range(1, period_count):
         ax.axvline(period * PERIOD_US, color=colour("muted", theme), linewidth=0.8, linestyle=":")
-    none = Words("no limit", "没有限制").in_(language)
-    ax.set_yticks(range(len(limits)), [none if not Quantity(limit) else limit for limit in limits])
+    no_limit_label = Words("no limit", "没有限制").in_(language)
+    ax.set_yticks(
+        range(len(limits)), [no_limit_label if not Quantity(limit) else limit for limit in limits]
+    )
     ax.set_ylabel(Words("CPU limit", "CPU 限制").in_(language))
     ax.set_ylim(len(limits) - 0.4, -0.6)
     charts.time_axis(ax, start_us=0, end_us=end_us * 1.12, language=language)
     return ax
 
 
-def _lane(ax: Axes, number: int, lane: list[Stretch], theme: Theme) -> None:
+def _draw_lane(ax: Axes, number: int, lane: list[Stretch], theme: Theme) -> None:
     """Draw the work and its pauses."""
     for stretch in lane:
         ax.barh(

@@ -64,17 +64,19 @@ def film(
     Raises:
         FilmError: the trace is from another system, or has no frames.
     """
-    shown, times = _shown_beats(trace)
-    begun = (n for n, beat in enumerate(shown) if 0 < beat.step.time_us / 1e6 <= start_s)
-    begin = max(begun, default=0)
-    shown = shown[begin:]
-    times = times[begin:]
-    chapters = tuple(_chapters(shown))
-    marks = tuple(Mark(times[number], *_chapter(shown[number])) for number in chapters)
+    film_beats, times = _schedule_beats(trace)
+    earlier_indexes = (
+        index for index, beat in enumerate(film_beats) if 0 < beat.step.time_us / 1e6 <= start_s
+    )
+    first_index = max(earlier_indexes, default=0)
+    film_beats = film_beats[first_index:]
+    times = times[first_index:]
+    chapters = tuple(_find_chapter_starts(film_beats))
+    marks = tuple(Mark(times[number], *_label_chapter(film_beats[number])) for number in chapters)
     chapter_jump = Jump(Words("next chapter", "下一章"), chapters, Words("chapter", "一章"))
     document = Document(
         title=TITLE,
-        frames=with_progress(_frames(trace, shown, times), len(shown)),
+        frames=with_progress(_draw_frames(trace, film_beats, times), len(film_beats)),
         legend=LEGEND,
         spotlight=False,
         end_us=times[-1],
@@ -82,7 +84,7 @@ def film(
         theme=theme,
         marks=marks,
         jumps=(chapter_jump,),
-        lecture=node_lecture(trace, shown, TITLE),
+        lecture=node_lecture(trace, film_beats, TITLE),
     )
     return pause_at_slides(document)
 
@@ -97,10 +99,11 @@ def node_scene(trace: Trace, step: SupportsIndex | Step = -1) -> Scene:
     Raises:
         FilmError: see `film`.
     """
-    shown, _ = _shown_beats(trace)
+    film_beats, _ = _schedule_beats(trace)
     last = trace.step(step)
     beat = next(
-        (earlier for earlier in reversed(shown) if earlier.step.index <= last.index), shown[0]
+        (earlier for earlier in reversed(film_beats) if earlier.step.index <= last.index),
+        film_beats[0],
     )
     return draw(
         View(
@@ -113,7 +116,7 @@ def node_scene(trace: Trace, step: SupportsIndex | Step = -1) -> Scene:
     )
 
 
-def _shown_beats(trace: Trace) -> tuple[tuple[Beat, ...], list[int]]:
+def _schedule_beats(trace: Trace) -> tuple[tuple[Beat, ...], list[int]]:
     """Return the beats, the times at which they are shown, and the end of the run. If two beats
     happen at the same time, the second one is shown a microsecond later.
     """
@@ -122,18 +125,18 @@ def _shown_beats(trace: Trace) -> tuple[tuple[Beat, ...], list[int]]:
             f"got a run of {trace.system!r} with {plural(len(trace), 'step')}, expected a run from"
             " kube.kubelet.simulate with frames"
         )
-    shown = beats(trace)
+    film_beats = beats(trace)
     times = [-1]  # a sentinel before the first beat
-    for beat in shown:
+    for beat in film_beats:
         times.append(max(beat.step.time_us, times[-1] + 1))
-    return shown, [*times[1:], max(trace.duration_us, times[-1] + 1)]
+    return film_beats, [*times[1:], max(trace.duration_us, times[-1] + 1)]
 
 
-def _frames(trace: Trace, shown: tuple[Beat, ...], times: list[int]) -> Iterator[Frame]:
+def _draw_frames(trace: Trace, film_beats: tuple[Beat, ...], times: list[int]) -> Iterator[Frame]:
     layout = layout_of(trace)
-    for number, beat in enumerate(shown):
-        following = shown[number + 1] if number + 1 < len(shown) else None
-        last = _last_shown(trace, beat, following)
+    for number, beat in enumerate(film_beats):
+        following = film_beats[number + 1] if number + 1 < len(film_beats) else None
+        last = _find_last_step(trace, beat, following)
         span = Span(times[number], times[number + 1])
         scene = draw(View(trace, layout, beat, span, frame=last.frame or Frozen()), following)
         yield Frame(
@@ -145,35 +148,35 @@ def _frames(trace: Trace, shown: tuple[Beat, ...], times: list[int]) -> Iterator
         )
 
 
-def _last_shown(trace: Trace, beat: Beat, following: Beat | None) -> Step:
+def _find_last_step(trace: Trace, beat: Beat, following: Beat | None) -> Step:
     """Return the last step of a beat, counting the steps at the same time that have no beat of
     their own. So the output of kubectl shows a crash without delay.
     """
-    until = following.steps[0].index if following is not None else len(trace)
-    silent = (
+    end_index = following.steps[0].index if following is not None else len(trace)
+    simultaneous = (
         step
-        for step in reversed(trace[beat.step.index : until])
+        for step in reversed(trace[beat.step.index : end_index])
         if step.time_us == beat.step.time_us
     )
-    return next(silent)
+    return next(simultaneous)
 
 
-def _chapters(shown: tuple[Beat, ...]) -> Iterator[int]:
+def _find_chapter_starts(film_beats: tuple[Beat, ...]) -> Iterator[int]:
     """Yield the index of each beat that starts a chapter."""
-    seen = set[str]()
-    for number, beat in enumerate(shown):
-        if beat.kind in FAULTS.kinds or (beat.kind in CHAPTERS and beat.kind not in seen):
+    seen_kinds = set[str]()
+    for number, beat in enumerate(film_beats):
+        if beat.kind in FAULTS.kinds or (beat.kind in CHAPTERS and beat.kind not in seen_kinds):
             yield number
-        seen.add(beat.kind)
+        seen_kinds.add(beat.kind)
 
 
-def _chapter(beat: Beat) -> tuple[str, Words]:
+def _label_chapter(beat: Beat) -> tuple[str, Words]:
     """Return the icon and the name of a chapter."""
     if beat.kind in FAULTS.kinds:
         text = " ".join((beat.kind, *map(str, beat.step.detail.values())))
         return FAULTS[beat.kind].icon, Words(text, text)
-    icon, words = CHAPTERS[beat.kind]
-    return icon, Words(*(text.format(container_of(beat.step) or beat.pod) for text in words))
+    icon, templates = CHAPTERS[beat.kind]
+    return icon, Words(*(text.format(container_of(beat.step) or beat.pod) for text in templates))
 
 
 LEGEND = (

@@ -98,27 +98,27 @@ def layout_of(trace: Trace) -> Layout:
     """Compute the layout of a run; O(steps × Pods)."""
     plots: dict[str, int] = {}
     rows = 1
-    there = None
-    known = set[str]()
+    previous_names = None
+    seen_pods = set[str]()
     for step in trace:
         pods = (step.frame or Frozen(pods=Frozen())).pods
-        if there == pods.keys():
+        if previous_names == pods.keys():
             continue
-        there = pods.keys()
+        previous_names = pods.keys()
         rows = max(rows, len(pods))
         for name in pods:
             taken = {plots[other] for other in pods if other in plots}
             free = next((number for number in range(MOST_HOUSES) if number not in taken), None)
             # A Pod that finds no free place when it first appears is only counted.
-            if name not in known and free is not None:
+            if name not in seen_pods and free is not None:
                 plots[name] = free
-            known.add(name)
-    asked = frozenset(str(step.detail.pod) for step in trace.where("send"))
+            seen_pods.add(name)
+    pods_with_requests = frozenset(str(step.detail.pod) for step in trace.where("send"))
     return Layout(
         plots=Frozen(plots),
         width=max(plots.values(), default=0) + 1,
         rows=rows,
-        asked=asked,
+        asked=pods_with_requests,
         has_cable=bool(trace.where("disconnect")),
-        labels=label_objects(tuple(sorted(known)), NAME_WIDTH),
+        labels=label_objects(tuple(sorted(seen_pods)), NAME_WIDTH),
     )

@@ -99,21 +99,21 @@ def node_lecture(trace: Trace, shown: Sequence[Beat], title: str | Words) -> Doc
     for point in choose_steps([*_find_points(trace, shown), ending]):
         beat = moments[point.place]
         time = clock((30, 44), beat.step.time_us)
-        shapes = (time, *_picture(beat, shown[: point.place], labels))
+        shapes = (time, *_draw_node(beat, shown[: point.place], labels))
         scene = picture(shapes, labels.rewrite(point.full_caption))
         frames.append(Frame(beat.step.time_us, beat.kind, beat.step.actor, scene, is_key=True))
     return lecture(title, frames)
 
 
-def _find_points(trace: Trace, shown: Sequence[Beat]) -> Iterator[Point]:
-    yield Point(0, "opening", _caption(trace, shown[0]))
-    for place, beat in enumerate(shown[1:], start=1):
+def _find_points(trace: Trace, beats: Sequence[Beat]) -> Iterator[Point]:
+    yield Point(0, "opening", _write_caption(trace, beats[0]))
+    for index, beat in enumerate(beats[1:], start=1):
         if beat.kind in FAULTS.kinds:
-            yield Point(place, "line", _caption(trace, beat), beat.kind)
+            yield Point(index, "line", _write_caption(trace, beat), beat.kind)
         elif beat.kind in OUTCOMES:
-            yield Point(place, "outcome", _caption(trace, beat), beat.kind)
+            yield Point(index, "outcome", _write_caption(trace, beat), beat.kind)
         elif beat.kind in DETAILS:
-            yield Point(place, "detail", _caption(trace, beat), beat.kind)
+            yield Point(index, "detail", _write_caption(trace, beat), beat.kind)
 
 
 def _describe_end(trace: Trace) -> Words:
@@ -138,34 +138,34 @@ def _describe_end(trace: Trace) -> Words:
     )
 
 
-def _caption(trace: Trace, beat: Beat) -> Words:
+def _write_caption(trace: Trace, beat: Beat) -> Words:
     if beat.kind in SENTENCES:
         return SENTENCES[beat.kind]
     if beat.kind == "exec":  # a slide has no room for the output
         line = fit(f"exec {beat.step.detail.container}: {beat.step.detail.command}", 360)
         return Words(f"**{line}**", f"**{line}**")
-    words = said(trace, beat)
+    caption = said(trace, beat)
     if beat.kind in FAULTS.kinds:
         # The bold words of "**A user kills** the process of app." are only part of a sentence.
-        bold_part = words.en.split("**")[1]
+        bold_part = caption.en.split("**")[1]
         if not bold_part.endswith((".", ":")):
-            return words
-    return beginning(words)
+            return caption
+    return beginning(caption)
 
 
 # -- the picture -----------------------------------------------------------------------------------
 
 
-def _picture(beat: Beat, earlier: Sequence[Beat], labels: Labels) -> Iterator[Shape]:
+def _draw_node(beat: Beat, earlier: Sequence[Beat], labels: Labels) -> Iterator[Shape]:
     frame = beat.step.frame
     assert frame is not None
-    acts = "container" in beat.kind or beat.kind.startswith(("liveness", "restart"))
-    yield part("kubelet", (_SIDEBAR_X, 150), "kubelet", w=190, is_lit=acts)
+    is_kubelet_acting = "container" in beat.kind or beat.kind.startswith(("liveness", "restart"))
+    yield part("kubelet", (_SIDEBAR_X, 150), "kubelet", w=190, is_lit=is_kubelet_acting)
     if beat.kind in SIGNS:
         icon, role, subject = SIGNS[beat.kind]
         yield Icon("answer", _SIDEBAR_X, 256, icon, size=80, fill=role)
         yield Label("answer/subject", _SIDEBAR_X, 318, subject, size=28)
-    yield from _memory(frame.node)
+    yield from _draw_free_memory(frame.node)
     pods = list(frame.pods.items())[:MOST_PODS]
     for number, (name, pod) in enumerate(pods):
         width = (RIGHT - LEFT) / len(pods)
@@ -174,33 +174,33 @@ def _picture(beat: Beat, earlier: Sequence[Beat], labels: Labels) -> Iterator[Sh
             yield halo_box(f"halo/{name}", box, "orange")
         past_pods = (past_beat.step.expect_frame().pods for past_beat in earlier)
         history = [by_name[name] for by_name in past_pods if name in by_name]
-        yield from _pod(name, pod, box, history, labels)
+        yield from _draw_pod(name, pod, box, history, labels)
 
 
-def _memory(node: Frozen) -> Iterator[Shape]:
+def _draw_free_memory(node: Frozen) -> Iterator[Shape]:
     """Show how much memory the node has left, if containers use any."""
     if not node.used:
         return
-    left = (node.memory - node.used) // MIB
+    free_mib = (node.memory - node.used) // MIB
     yield Label("memory", _SIDEBAR_X, 450, Words("memory left", "剩余内存"), size=SMALLEST)
     is_near_eviction = node.memory - node.used < 1.2 * node.least
     if is_near_eviction:
         yield Icon("memory/short", _SIDEBAR_X, 405, "alert", size=50, fill="bad")
-    yield Label("memory/left", _SIDEBAR_X, 492, f"{left} MiB", size=36, weight=700)
+    yield Label("memory/left", _SIDEBAR_X, 492, f"{free_mib} MiB", size=36, weight=700)
 
 
-def _pod(
+def _draw_pod(
     name: str,
     pod: Frozen,
     box: tuple[float, float, float, float],
-    past: Sequence[Frozen],
+    history: Sequence[Frozen],
     labels: Labels,
 ) -> Iterator[Shape]:
     """Draw a Pod as a house: `pause` is its floor, with the address. Below its name is what
     `kubectl get pods` shows. `history` has the Pod's states in the earlier steps.
     """
     x, y, w, h = box
-    is_gone = pod.phase in ("Failed", "Succeeded")
+    has_ended = pod.phase in ("Failed", "Succeeded")
     yield Rect(
         f"pod/{name}",
         x,
@@ -209,9 +209,9 @@ def _pod(
         h,
         r=16,
         fill="card",
-        stroke="grey" if is_gone else "ink",
+        stroke="grey" if has_ended else "ink",
         width=3,
-        dashed=is_gone,
+        dashed=has_ended,
     )
     title = f"Pod {labels[name]}"
     if text_width(title, 32) > w - 24:
@@ -226,35 +226,49 @@ def _pod(
         label=labels.tooltip(name),
     )
     # The kubelet reports a stopped container a moment later, which would look like a contradiction.
-    if not pod.is_ready or all(each.state == "running" for each in pod.containers.values()):
+    if not pod.is_ready or all(
+        container.state == "running" for container in pod.containers.values()
+    ):
         status = fit(f"{pod.status} {pod.ready}", w - 16, SMALLEST)
         yield Label(f"pod/{name}/status", x + w / 2, y + 66, status, size=SMALLEST)
     containers = list(pod.containers.items())
     header_height = 90
     footer_height = 88
-    room = (h - (header_height + footer_height)) / max(len(containers), 1)
-    for number, (own, container) in enumerate(containers):
-        place = (x + 18, y + header_height + number * room, w - 36, room - 14)
-        used = (each.containers[own].memory for each in reversed(past) if own in each.containers)
+    spacing = (h - (header_height + footer_height)) / max(len(containers), 1)
+    for number, (container_name, container) in enumerate(containers):
+        container_box = (x + 18, y + header_height + number * spacing, w - 36, spacing - 14)
+        past_usage = (
+            past_pod.containers[container_name].memory
+            for past_pod in reversed(history)
+            if container_name in past_pod.containers
+        )
         # The reason for an eviction is the memory that the container used before it.
-        last_bytes = next(filter(None, used), 0)
+        last_bytes = next(filter(None, past_usage), 0)
         state = container.evolve(reason="") if pod.reason == "Evicted" else container
-        yield _container(f"pod/{name}/{own}", own, state, place, last_bytes)
+        yield _draw_container(
+            f"pod/{name}/{container_name}", container_name, state, container_box, last_bytes
+        )
     if pod.pause:
         floor = (x + 18, y + h - 78, w - 36, 60.0)
-        yield block(f"pod/{name}/pause", floor, _address(pod, past, w), "grey", size=28)
+        yield block(f"pod/{name}/pause", floor, _describe_address(pod, history, w), "grey", size=28)
 
 
-def _address(pod: Frozen, past: Sequence[Frozen], width: float) -> str | Words:
+def _describe_address(pod: Frozen, history: Sequence[Frozen], width: float) -> str | Words:
     """Return a Pod's address, and its previous address if there is room."""
-    before = [each.ip for each in past if each.ip and each.ip != pod.ip]
-    if before and width > 760:
-        return Words(f"pause: {pod.ip} (was {before[-1]})", f"pause：{pod.ip}（原为 {before[-1]}）")
+    old_ips = [past_pod.ip for past_pod in history if past_pod.ip and past_pod.ip != pod.ip]
+    if old_ips and width > 760:
+        return Words(
+            f"pause: {pod.ip} (was {old_ips[-1]})", f"pause：{pod.ip}（原为 {old_ips[-1]}）"
+        )
     return f"pause  {pod.ip}" if width > 380 else str(pod.ip)
 
 
-def _container(
-    name: str, own: str, container: Frozen, box: tuple[float, float, float, float], last_bytes: int
+def _draw_container(
+    shape_id: str,
+    container_name: str,
+    container: Frozen,
+    box: tuple[float, float, float, float],
+    last_bytes: int,
 ) -> Group:
     """Draw a container, which is filled while it is running and dashed otherwise."""
     if container.state == "running":
@@ -263,12 +277,12 @@ def _container(
             below = f"{container.memory // MIB} / {container.request // MIB} MiB"
         elif container.restarts:
             below = Words(f"restarted ×{container.restarts}", f"重启 ×{container.restarts}")
-        return block(name, box, own, "blue", below=below, size=28)
-    why = container.reason or (WAITS if container.state == "waiting" else STOPPED)
+        return block(shape_id, box, container_name, "blue", below=below, size=28)
+    status = container.reason or (WAITS if container.state == "waiting" else STOPPED)
     if container.restarts and not last_bytes:
-        why = Words(
+        status = Words(
             f"stopped, restarted ×{container.restarts}", f"已停止，重启 ×{container.restarts}"
         )
     elif last_bytes and not container.reason:
-        why = f"{last_bytes // MIB} / {container.request // MIB} MiB"
-    return block(name, box, own, None, below=why, size=28)
+        status = f"{last_bytes // MIB} / {container.request // MIB} MiB"
+    return block(shape_id, box, container_name, None, below=status, size=28)

@@ -85,119 +85,140 @@ def room(
         is_asked: the probe that is currently running.
         details: the rows of the container's card.
     """
-    own = f"room/{name}"
+    shape_id = f"room/{name}"
     look = CONTAINER_LOOKS[state_of(container)]
     edge = look.role if look.role == "vermillion" else role
     fill = "paper" if look.fill == "empty" else f"tint:{edge}"
     shapes: list[Shape] = [
-        Rect(f"{own}/box", 0, 0, box.w, box.h, r=6, fill=fill, stroke=edge, dashed=look.dashed)
+        Rect(f"{shape_id}/box", 0, 0, box.w, box.h, r=6, fill=fill, stroke=edge, dashed=look.dashed)
     ]
-    shapes += _name(own, name.partition("/")[2], container, box, look)
-    lines = [*_state(own, container, look, span), *_probes(own, container, is_asked)]
-    is_full = bool(container.memory)
-    has_words = is_full and box.h >= LEAST + 2 * ROW + BAR
-    bar_height = BAR + 6 if is_full else 0
-    label_height = ROW if has_words else 0
-    space = int((box.h - LEAST - bar_height - label_height) // ROW)
-    for number, line in enumerate(lines[: max(space, 1)], start=1):
+    shapes += _draw_title(shape_id, name.partition("/")[2], container, box, look)
+    lines = [
+        *_draw_state(shape_id, container, look, span),
+        *_draw_probes(shape_id, container, is_asked),
+    ]
+    uses_memory = bool(container.memory)
+    has_label = uses_memory and box.h >= LEAST + 2 * ROW + BAR
+    bar_height = BAR + 6 if uses_memory else 0
+    label_height = ROW if has_label else 0
+    max_lines = int((box.h - LEAST - bar_height - label_height) // ROW)
+    for number, line in enumerate(lines[: max(max_lines, 1)], start=1):
         shapes.append(Group(f"{line[-1].id}/line", 0, _TITLE_Y + ROW * number, line))
-    if is_full:
-        shapes += _memory(own, container, box, span, node_memory, has_label=has_words)
+    if uses_memory:
+        shapes += _draw_memory_bar(shape_id, container, box, span, node_memory, has_label=has_label)
     description = Words(f"{name}: {look.words.en}", f"{name}：{look.words.zh}")
-    return Group(own, box.x, box.y, tuple(shapes), layer=4, label=description, details=details)
+    return Group(shape_id, box.x, box.y, tuple(shapes), layer=4, label=description, details=details)
 
 
-def _name(own: str, name: str, container: Frozen, box: Box, look: Look) -> Iterator[Shape]:
+def _draw_title(
+    shape_id: str, name: str, container: Frozen, box: Box, look: Look
+) -> Iterator[Shape]:
     """Draw the name, and the number of restarts."""
     note = (
         f"{container.restarts}"
         if container.restarts
         else {"main": "", "init": "init", "sidecar": "sidecar"}[container.kind]
     )
-    room = box.w - 30 - (text_width(note, LETTERS) + 20 if note else 0)
-    yield Icon(f"{own}/icon", _ICON_X, _TITLE_Y, look.icon, size=12, fill="ink")
-    yield bold_text(f"{own}/name", _TEXT_X, _TITLE_Y, fit(name, room, LETTERS), size=LETTERS)
+    max_width = box.w - 30 - (text_width(note, LETTERS) + 20 if note else 0)
+    yield Icon(f"{shape_id}/icon", _ICON_X, _TITLE_Y, look.icon, size=12, fill="ink")
+    yield bold_text(
+        f"{shape_id}/name", _TEXT_X, _TITLE_Y, fit(name, max_width, LETTERS), size=LETTERS
+    )
     if note:
-        yield body_right(f"{own}/note", box.w - 8, _TITLE_Y, note, size=LETTERS)
+        yield body_right(f"{shape_id}/note", box.w - 8, _TITLE_Y, note, size=LETTERS)
     if container.restarts:
         x = box.w - 16 - text_width(note, LETTERS)
-        yield Icon(f"{own}/restarts", x, _TITLE_Y, "restart", size=12)
+        yield Icon(f"{shape_id}/restarts", x, _TITLE_Y, "restart", size=12)
 
 
-def _state(own: str, container: Frozen, look: Look, span: Span) -> Iterator[tuple[Shape, ...]]:
+def _draw_state(
+    shape_id: str, container: Frozen, look: Look, span: Span
+) -> Iterator[tuple[Shape, ...]]:
     """Yield the shapes of each line about the container's state or its remaining wait."""
     has_failed = container.exit_code and container.state in {"ended", "backing off"}
     if has_failed:
         exit_text = f"{container.reason} ({container.exit_code})"
-        yield (body_text(f"{own}/end", _TEXT_X, 0, exit_text, size=LETTERS),)
-    forms = {"stopping": Words("SIGKILL in {} s", "{} 秒后 SIGKILL")}
+        yield (body_text(f"{shape_id}/end", _TEXT_X, 0, exit_text, size=LETTERS),)
+    templates = {"stopping": Words("SIGKILL in {} s", "{} 秒后 SIGKILL")}
     due_us = 1_000 * container.until_ms
     if due_us and due_us <= span.start_us:  # after a long back-off, the next sync comes later
         overdue = Words("at the next sync", "下次同步时")
-        yield (body_text(f"{own}/state", _TEXT_X, 0, overdue, size=LETTERS),)
+        yield (body_text(f"{shape_id}/state", _TEXT_X, 0, overdue, size=LETTERS),)
     elif due_us and container.state in {"backing off", "no image", "stopping"}:
-        form = forms.get(container.state, Words("again in {} s", "{} 秒后再试"))
-        ring = _clock(own, container, due_us, span)
-        countdown = Countdown(due_us, form, unit_us=1_000_000)
-        yield ring, body_text(f"{own}/state", _TEXT_X, 0, countdown, size=LETTERS)
+        template = templates.get(container.state, Words("again in {} s", "{} 秒后再试"))
+        ring = _draw_countdown_ring(shape_id, container, due_us, span)
+        countdown = Countdown(due_us, template, unit_us=1_000_000)
+        yield ring, body_text(f"{shape_id}/state", _TEXT_X, 0, countdown, size=LETTERS)
     elif not has_failed:
-        yield (body_text(f"{own}/state", _TEXT_X, 0, look.words, size=LETTERS),)
+        yield (body_text(f"{shape_id}/state", _TEXT_X, 0, look.words, size=LETTERS),)
 
 
-def _clock(own: str, container: Frozen, due_us: int, span: Span) -> Arc:
+def _draw_countdown_ring(shape_id: str, container: Frozen, due_us: int, span: Span) -> Arc:
     """Draw a ring that shrinks during the wait."""
-    whole = max(due_us - 1_000 * container.since_ms, 1)
-    left = [min(max((due_us - time_us) / whole, 0.0), 1.0) for time_us in span]
-    return Arc(f"{own}/clock", _ICON_X, 0, 5.5, Ramp(*span, *left), stroke="vermillion", width=3)
+    total_us = max(due_us - 1_000 * container.since_ms, 1)
+    fractions_left = [min(max((due_us - time_us) / total_us, 0.0), 1.0) for time_us in span]
+    return Arc(
+        f"{shape_id}/clock",
+        _ICON_X,
+        0,
+        5.5,
+        Ramp(*span, *fractions_left),
+        stroke="vermillion",
+        width=3,
+    )
 
 
-def _probes(own: str, container: Frozen, is_asked: str) -> Iterator[tuple[Shape, ...]]:
+def _draw_probes(
+    shape_id: str, container: Frozen, active_probe: str
+) -> Iterator[tuple[Shape, ...]]:
     """Draw a line with the latest result of each active probe."""
     if container.state not in {"running", "stopping"}:
         return
     has_started = container.probes.get("startup", Frozen(answer="yes")).answer == "yes"
-    for kind, heard in container.probes.items():
+    for kind, result in container.probes.items():
         # The startup probe runs until it succeeds, and the others run only after that.
         is_active = not has_started if kind == "startup" else has_started
         if not is_active:
             continue
         question = PROBES[kind]
-        answer = ANSWERS[heard.answer]
+        answer = ANSWERS[result.answer]
         count = (
-            f" {heard.times}/{heard.needed}"
-            if heard.answer in {"no", "no answer"} and kind != "readiness"
+            f" {result.times}/{result.needed}"
+            if result.answer in {"no", "no answer"} and kind != "readiness"
             else ""
         )
-        words = Words(f"{question.en} {answer.en}{count}", f"{question.zh}{answer.zh}{count}")
-        icon = {"yes": "check", "": "dot"}.get(heard.answer, "cross")
-        weight = 600 if kind == is_asked else 400
-        symbol = Icon(f"{own}/{kind}/icon", _ICON_X, 0, icon, size=10, fill="ink")
-        yield symbol, body_text(f"{own}/{kind}", _TEXT_X, 0, words, size=LETTERS, weight=weight)
+        text = Words(f"{question.en} {answer.en}{count}", f"{question.zh}{answer.zh}{count}")
+        icon = {"yes": "check", "": "dot"}.get(result.answer, "cross")
+        weight = 600 if kind == active_probe else 400
+        symbol = Icon(f"{shape_id}/{kind}/icon", _ICON_X, 0, icon, size=10, fill="ink")
+        yield symbol, body_text(f"{shape_id}/{kind}", _TEXT_X, 0, text, size=LETTERS, weight=weight)
 
 
-def _memory(
-    own: str, container: Frozen, box: Box, span: Span, node_memory: int, *, has_label: bool
+def _draw_memory_bar(
+    shape_id: str, container: Frozen, box: Box, span: Span, node_memory: int, *, has_label: bool
 ) -> Iterator[Shape]:
     """Draw a bar that shows the memory usage relative to the limit, or to the node's memory if
     there is no limit.
     """
-    most = container.limit or node_memory
+    max_bytes = container.limit or node_memory
     left = 9.0
     width = box.w - 18
     y = box.h - BAR - 6
-    end = container.memory + container.growth * (span.end_us - span.start_us) / 1e6
-    shares = (
-        [min(amount / most, 1.0) * width for amount in (container.memory, end)]
-        if most
+    final_bytes = container.memory + container.growth * (span.end_us - span.start_us) / 1e6
+    bar_widths = (
+        [min(amount / max_bytes, 1.0) * width for amount in (container.memory, final_bytes)]
+        if max_bytes
         else [0.0, 0.0]
     )
     if container.limit:
         limit = Words(f"limit {mebibytes(container.limit)}", f"限制 {mebibytes(container.limit)}")
     else:
         limit = Words("no limit", "没有限制")
-    words = Words(f"memory, {limit.en}", f"内存，{limit.zh}")
-    shown = words if text_width(words.en, LETTERS) < width else limit
+    long_label = Words(f"memory, {limit.en}", f"内存，{limit.zh}")
+    label = long_label if text_width(long_label.en, LETTERS) < width else limit
     if has_label:
-        yield body_text(f"{own}/limit", left, y - 10, shown, size=LETTERS)
-    yield Rect(f"{own}/memory", left, y, width, BAR, r=3, fill="paper", stroke="muted", width=1)
-    yield Rect(f"{own}/used", left, y, Ramp(*span, *shares), BAR, r=3, fill="ink")
+        yield body_text(f"{shape_id}/limit", left, y - 10, label, size=LETTERS)
+    yield Rect(
+        f"{shape_id}/memory", left, y, width, BAR, r=3, fill="paper", stroke="muted", width=1
+    )
+    yield Rect(f"{shape_id}/used", left, y, Ramp(*span, *bar_widths), BAR, r=3, fill="ink")

@@ -64,10 +64,10 @@ class View(NamedTuple):
 def draw(view: View, following: Beat | None = None) -> Scene:
     """Draw the picture of a beat, with symbols that move until the next one."""
     shapes = (
-        _kubelet(view),
-        *_node(view),
-        *_houses(view),
-        *(_coming(view, following) if following is not None else ()),
+        _draw_kubelet(view),
+        *_draw_node_meters(view),
+        *_draw_houses(view),
+        *(_draw_next_action(view, following) if following is not None else ()),
     )
     return Scene(
         shapes=shapes,
@@ -76,28 +76,28 @@ def draw(view: View, following: Beat | None = None) -> Scene:
         caption=said(view.trace, view.beat),
         width=WIDTH,
         height=HEIGHT,
-        focus=_focus(view),
+        focus=_find_focus(view),
     )
 
 
-def _focus(view: View) -> str | None:
+def _find_focus(view: View) -> str | None:
     """Return the ID of the shape that the beat is about, if it is drawn."""
     pod = view.beat.pod
     container = container_of(view.beat.step)
     if pod not in view.layout.plots or pod not in view.frame.pods:
         return None
-    shown = view.layout.rooms(pod, view.frame.pods[pod])
-    return f"room/{pod}/{container}" if container in shown else f"house/{pod}"
+    rooms = view.layout.rooms(pod, view.frame.pods[pod])
+    return f"room/{pod}/{container}" if container in rooms else f"house/{pod}"
 
 
 # -- the node --------------------------------------------------------------------------------------
 
 
-def _kubelet(view: View) -> Group:
+def _draw_kubelet(view: View) -> Group:
     """Draw the kubelet, and whether it is connected to the cluster."""
     is_acting = any(step.kind in BY_KUBELET for step in view.beat.steps)
     is_cut = view.frame.node.is_cut
-    own = "kubelet/out" if is_cut else "kubelet"
+    shape_id = "kubelet/out" if is_cut else "kubelet"
     stroke = "ink" if is_acting else "muted"
     width = 2.5 if is_acting else 1.5
     middle = KUBELET.w / 2
@@ -105,17 +105,17 @@ def _kubelet(view: View) -> Group:
         stroke = "vermillion"
         middle -= 8  # leave room for the cross
     size = KUBELET.w, KUBELET.h
-    box = Rect(f"{own}/box", 0, 0, *size, r=7, fill="paper", stroke=stroke, width=width)
-    name = Label(f"{own}/name", middle, 16, "kubelet", size=LETTERS, weight=600)
+    box = Rect(f"{shape_id}/box", 0, 0, *size, r=7, fill="paper", stroke=stroke, width=width)
+    name = Label(f"{shape_id}/name", middle, 16, "kubelet", size=LETTERS, weight=600)
     if not is_cut:
-        return Group(own, KUBELET.x, KUBELET.y, (box, name), layer=5, label="kubelet")
-    cross = Icon(f"{own}/cross", KUBELET.w - 14, 16, "cross", size=11, fill="vermillion")
-    words = Words("kubelet, disconnected", "kubelet，网线已拔掉")
+        return Group(shape_id, KUBELET.x, KUBELET.y, (box, name), layer=5, label="kubelet")
+    cross = Icon(f"{shape_id}/cross", KUBELET.w - 14, 16, "cross", size=11, fill="vermillion")
+    label = Words("kubelet, disconnected", "kubelet，网线已拔掉")
     shapes = replace(box, dashed=True), name, cross
-    return Group(own, KUBELET.x, KUBELET.y, shapes, layer=5, label=words)
+    return Group(shape_id, KUBELET.x, KUBELET.y, shapes, layer=5, label=label)
 
 
-def _node(view: View) -> Iterator[Shape]:
+def _draw_node_meters(view: View) -> Iterator[Shape]:
     """Draw the usage of the node's memory and disk, with the thresholds at which the kubelet evicts
     Pods.
     """
@@ -130,32 +130,32 @@ def _node(view: View) -> Iterator[Shape]:
             for container in pod.containers.values()
         )
         size = mebibytes(node.memory)
-        words = (
+        label = (
             Words(f"memory: {size}", f"内存：{size}")
             if disk
             else Words(f"memory of the node: {size}", f"节点内存：{size}")
         )
-        fill = Fill(
-            words,
+        usage = Fill(
+            label,
             capacity=node.memory,
             used=node.used,
             growth=growth * seconds,
             least=node.least,
             pressure="MemoryPressure",
         )
-        yield from _meter("node", MEMORY._replace(w=width), fill, view)
+        yield from _draw_meter("node", MEMORY._replace(w=width), usage, view)
     if disk:
-        words = Words(f"disk: {disk / 1024**3:.0f}Gi", f"磁盘：{disk / 1024**3:.0f}Gi")
-        fill = Fill(
-            words,
+        label = Words(f"disk: {disk / 1024**3:.0f}Gi", f"磁盘：{disk / 1024**3:.0f}Gi")
+        usage = Fill(
+            label,
             capacity=disk,
             used=node.disk_used,
             growth=node.disk_growth * seconds,
             least=round(_MIN_FREE_DISK_RATIO * disk),
             pressure="DiskPressure",
         )
-        yield from _meter(
-            "disk", MEMORY._replace(x=MEMORY.x + MEMORY.w - width, w=width), fill, view
+        yield from _draw_meter(
+            "disk", MEMORY._replace(x=MEMORY.x + MEMORY.w - width, w=width), usage, view
         )
 
 
@@ -172,78 +172,94 @@ class Fill(NamedTuple):
     pressure: str
 
 
-def _meter(own: str, box: Box, usage: Fill, view: View) -> Iterator[Shape]:
+def _draw_meter(shape_id: str, box: Box, usage: Fill, view: View) -> Iterator[Shape]:
     """Draw a bar with a mark at the threshold at which the kubelet evicts Pods."""
-    shares = [
+    bar_widths = [
         min(amount / usage.capacity, 1.0) * box.w
         for amount in (usage.used, usage.used + usage.growth)
     ]
-    is_pressed = usage.pressure in view.frame.node.pressure
-    at = box.x + box.w * (1 - usage.least / usage.capacity)
+    has_pressure = usage.pressure in view.frame.node.pressure
+    threshold_x = box.x + box.w * (1 - usage.least / usage.capacity)
     y = box.y + 20
-    yield body_text(f"{own}/memory", box.x, box.y + 7, usage.words, size=LETTERS)
-    yield Rect(f"{own}/bar", box.x, y, box.w, 11, r=4, fill="paper", stroke="muted")
+    yield body_text(f"{shape_id}/memory", box.x, box.y + 7, usage.words, size=LETTERS)
+    yield Rect(f"{shape_id}/bar", box.x, y, box.w, 11, r=4, fill="paper", stroke="muted")
     yield Rect(
-        f"{own}/used",
+        f"{shape_id}/used",
         box.x,
         y,
-        Ramp(*view.span, *shares),
+        Ramp(*view.span, *bar_widths),
         11,
         r=4,
-        fill="vermillion" if is_pressed else "ink",
+        fill="vermillion" if has_pressure else "ink",
     )
-    yield Line(f"{own}/least", at, y - 4, at, y + 15, stroke="vermillion", width=2.5, layer=2)
-    words = (
+    yield Line(
+        f"{shape_id}/least",
+        threshold_x,
+        y - 4,
+        threshold_x,
+        y + 15,
+        stroke="vermillion",
+        width=2.5,
+        layer=2,
+    )
+    label = (
         Words(usage.pressure, usage.pressure)
-        if is_pressed
+        if has_pressure
         else Words("eviction limit", "从这里开始驱逐")
     )
-    if is_pressed or box.w == MEMORY.w:
-        yield body_right(f"{own}/evicts", box.x + box.w, box.y + 7, words, size=LETTERS)
+    if has_pressure or box.w == MEMORY.w:
+        yield body_right(f"{shape_id}/evicts", box.x + box.w, box.y + 7, label, size=LETTERS)
 
 
 # -- Pods ------------------------------------------------------------------------------------------
 
 
-def _houses(view: View) -> Iterator[Shape]:
+def _draw_houses(view: View) -> Iterator[Shape]:
     for pod, picture in view.frame.pods.items():
         if pod in view.layout.plots:
-            yield _house(view, pod, picture)
-            yield from _rooms(view, pod, picture)
-    more = sum(pod not in view.layout.plots for pod in view.frame.pods)
-    if more:
-        words = Words(f"+ {plural(more, 'more Pod')}", f"还有 {more} 个 Pod")
-        yield body_right("houses/more", WIDTH, MEMORY.y + 45, words, size=LETTERS)
+            yield _draw_house(view, pod, picture)
+            yield from _draw_rooms(view, pod, picture)
+    hidden_count = sum(pod not in view.layout.plots for pod in view.frame.pods)
+    if hidden_count:
+        label = Words(f"+ {plural(hidden_count, 'more Pod')}", f"还有 {hidden_count} 个 Pod")
+        yield body_right("houses/more", WIDTH, MEMORY.y + 45, label, size=LETTERS)
 
 
-def _house(view: View, pod: str, picture: Frozen) -> Group:
+def _draw_house(view: View, pod: str, picture: Frozen) -> Group:
     """Draw the roof with the shared resources, and the floor."""
     box = view.layout.house(pod)
-    own = f"house/{pod}"
+    shape_id = f"house/{pod}"
     role = view.layout.colour(pod)
     look = _choose_pod_look(picture)
     fill, stroke, ink = look.paint(role if picture.pause else "")
     outline = f"M0 {ROOF}L16 0H{box.w - 16}L{box.w} {ROOF}Z"
     walls = Rect(
-        f"{own}/walls", 0, ROOF, box.w, box.h - ROOF, fill="card", stroke=stroke, dashed=look.dashed
+        f"{shape_id}/walls",
+        0,
+        ROOF,
+        box.w,
+        box.h - ROOF,
+        fill="card",
+        stroke=stroke,
+        dashed=look.dashed,
     )
-    roof = Path(f"{own}/roof", outline, fill=fill, stroke=stroke, dashed=look.dashed)
-    sign = Rect(f"{own}/sign", 17, 4, box.w - 34, ROOF - 8, fill=fill)
+    roof = Path(f"{shape_id}/roof", outline, fill=fill, stroke=stroke, dashed=look.dashed)
+    sign = Rect(f"{shape_id}/sign", 17, 4, box.w - 34, ROOF - 8, fill=fill)
     title = view.layout.labels[pod]
     tooltip = view.layout.labels.tooltip(pod)
     name = Label(
-        f"{own}/name", box.w / 2, 14, title, label=tooltip, size=LETTERS, weight=600, fill=ink
+        f"{shape_id}/name", box.w / 2, 14, title, label=tooltip, size=LETTERS, weight=600, fill=ink
     )
     address = Label(
-        f"{own}/address", box.w / 2, 33, _describe_address(picture), size=LETTERS, fill=ink
+        f"{shape_id}/address", box.w / 2, 33, _describe_address(picture), size=LETTERS, fill=ink
     )
-    shapes: list[Shape] = [walls, roof, sign, name, address, *_volumes(own, picture, box)]
+    shapes: list[Shape] = [walls, roof, sign, name, address, *_draw_volumes(shape_id, picture, box)]
     if pod in view.layout.asked:
-        shapes += _requests(own, picture)
-    shapes += _pause(own, picture, box, role)
+        shapes += _draw_requests(shape_id, picture)
+    shapes += _draw_pause_container(shape_id, picture, box, role)
     description = Words(f"Pod {pod}: {picture.status}", f"Pod {pod}：{picture.status}")
-    details = _details(view, pod)
-    return Group(own, box.x, box.y, tuple(shapes), layer=3, label=description, details=details)
+    details = _list_recent_events(view, pod)
+    return Group(shape_id, box.x, box.y, tuple(shapes), layer=3, label=description, details=details)
 
 
 def _choose_pod_look(picture: Frozen) -> Look:
@@ -263,7 +279,7 @@ def _describe_address(picture: Frozen) -> str | Words:
     return "" if picture.phase in {"Succeeded", "Failed"} else Words("no network", "没有网络")
 
 
-def _volumes(own: str, picture: Frozen, box: Box) -> Iterator[Shape]:
+def _draw_volumes(shape_id: str, picture: Frozen, box: Box) -> Iterator[Shape]:
     """Draw the volumes under the roof, where all containers can reach them."""
     if picture.volumes:
         names = fit(
@@ -271,11 +287,11 @@ def _volumes(own: str, picture: Frozen, box: Box) -> Iterator[Shape]:
             box.w - 34,
             LETTERS,
         )
-        yield Icon(f"{own}/disk", 14, ROOF + BAND / 2 + 1, "disk", size=12, fill="ink")
-        yield body_text(f"{own}/volumes", 26, ROOF + BAND / 2 + 1, names, size=LETTERS)
+        yield Icon(f"{shape_id}/disk", 14, ROOF + BAND / 2 + 1, "disk", size=12, fill="ink")
+        yield body_text(f"{shape_id}/volumes", 26, ROOF + BAND / 2 + 1, names, size=LETTERS)
 
 
-def _requests(own: str, picture: Frozen) -> Iterator[Shape]:
+def _draw_requests(shape_id: str, picture: Frozen) -> Iterator[Shape]:
     """Draw the number of requests to the Pod, and how many of them are lost."""
     requests = picture.requests
     lines_above = 1 if picture.volumes else 0
@@ -286,28 +302,32 @@ def _requests(own: str, picture: Frozen) -> Iterator[Shape]:
             if requests.lost
             else Words("", "")
         )
-        words = Words(
+        label = Words(
             f"{requests.rate} requests/s{lost.en}", f"每秒 {requests.rate} 个请求{lost.zh}"
         )
-        yield Icon(f"{own}/person", 14, y, "person", size=12, fill="ink")
-        yield body_text(f"{own}/requests", 26, y, words, size=LETTERS)
+        yield Icon(f"{shape_id}/person", 14, y, "person", size=12, fill="ink")
+        yield body_text(f"{shape_id}/requests", 26, y, label, size=LETTERS)
 
 
-def _pause(own: str, picture: Frozen, box: Box, role: str) -> Iterator[Shape]:
+def _draw_pause_container(shape_id: str, picture: Frozen, box: Box, role: str) -> Iterator[Shape]:
     """Draw the floor: the pause container."""
     y = box.h - FLOOR
-    works = picture.pause
-    fill, stroke = (f"tint:{role}", role) if works else ("paper", "grey")
-    yield Rect(f"{own}/floor", 0, y, box.w, FLOOR, fill=fill, stroke=stroke, dashed=not works)
-    words = Words("pause", "pause") if works else Words("no pause container", "没有 pause 容器")
+    is_running = picture.pause
+    fill, stroke = (f"tint:{role}", role) if is_running else ("paper", "grey")
+    yield Rect(
+        f"{shape_id}/floor", 0, y, box.w, FLOOR, fill=fill, stroke=stroke, dashed=not is_running
+    )
+    label = (
+        Words("pause", "pause") if is_running else Words("no pause container", "没有 pause 容器")
+    )
     x = box.w / 2 - text_width("pause", LETTERS) / 2 - 10
-    if works:
-        yield Icon(f"{own}/pause/icon", x, y + FLOOR / 2, "pause", size=11, fill="ink")
-    yield Label(f"{own}/pause", box.w / 2, y + FLOOR / 2, words, size=LETTERS)
+    if is_running:
+        yield Icon(f"{shape_id}/pause/icon", x, y + FLOOR / 2, "pause", size=11, fill="ink")
+    yield Label(f"{shape_id}/pause", box.w / 2, y + FLOOR / 2, label, size=LETTERS)
 
 
-def _rooms(view: View, pod: str, picture: Frozen) -> Iterator[Shape]:
-    asked = {
+def _draw_rooms(view: View, pod: str, picture: Frozen) -> Iterator[Shape]:
+    active_probes = {
         container_of(step): step.detail.probe
         for step in view.beat.steps
         if step.kind == "probe" and pod_of(step) == pod
@@ -322,19 +342,19 @@ def _rooms(view: View, pod: str, picture: Frozen) -> Iterator[Shape]:
             view.span,
             role=role,
             node_memory=node_memory,
-            is_asked=asked.get(name, ""),
-            details=_details(view, pod, name),
+            is_asked=active_probes.get(name, ""),
+            details=_list_recent_events(view, pod, name),
         )
 
 
-def _details(view: View, pod: str, container: str = "") -> tuple[Detail, ...]:
+def _list_recent_events(view: View, pod: str, container: str = "") -> tuple[Detail, ...]:
     """Return the latest events, as `kubectl describe pod` lists them."""
     index = view.beat.step.index
-    past = view.trace[max(0, index - _EVENT_LOOKBACK) : index + 1]
+    recent_steps = view.trace[max(0, index - _EVENT_LOOKBACK) : index + 1]
     actor = f"{pod}/{container}" if container else pod
     events = [
         step
-        for step in past
+        for step in recent_steps
         if step.kind == "event" and step.actor.startswith(actor) and step.detail.reason not in USUAL
     ]
     if not events:
@@ -348,7 +368,7 @@ def _details(view: View, pod: str, container: str = "") -> tuple[Detail, ...]:
 # -- what the kubelet does next --------------------------------------------------------------------
 
 
-def _coming(view: View, following: Beat) -> Iterator[Shape]:
+def _draw_next_action(view: View, following: Beat) -> Iterator[Shape]:
     """Draw a probe or an action that moves from the kubelet to a house."""
     step = following.step
     pod = following.pod

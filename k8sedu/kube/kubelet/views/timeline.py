@@ -121,24 +121,24 @@ def spans(trace: Trace) -> list[Span]:
             f"got a run of {trace.system!r} with {plural(len(trace), 'step')}, expected a run from"
             " kube.kubelet.simulate with frames"
         )
-    begun: dict[str, Span] = {}
+    open_spans: dict[str, Span] = {}
     lanes: dict[str, list[Span]] = {}
     for step in trace:
-        now = dict(_states(step.frame or Frozen(pods=Frozen())))
-        for lane, span in [*begun.items()]:
-            if now.get(lane) != span.state:
-                lanes[lane].append(begun.pop(lane)._replace(end_us=step.time_us))
-        for lane, state in now.items():
+        states = dict(_read_lane_states(step.frame or Frozen(pods=Frozen())))
+        for lane, span in [*open_spans.items()]:
+            if states.get(lane) != span.state:
+                lanes[lane].append(open_spans.pop(lane)._replace(end_us=step.time_us))
+        for lane, state in states.items():
             lanes.setdefault(lane, [])
-            begun.setdefault(lane, Span(lane, state, step.time_us, step.time_us))
-    for lane, span in begun.items():
+            open_spans.setdefault(lane, Span(lane, state, step.time_us, step.time_us))
+    for lane, span in open_spans.items():
         lanes[lane].append(span._replace(end_us=trace.duration_us))
     return [
         span for lane_spans in lanes.values() for span in lane_spans if span.end_us > span.start_us
     ]
 
 
-def _states(frame: Frozen) -> Iterator[tuple[str, str]]:
+def _read_lane_states(frame: Frozen) -> Iterator[tuple[str, str]]:
     for pod, picture in frame.pods.items():
         yield f"{pod}/{PAUSE}", "running" if picture.pause else "waiting"
         for name, container in picture.containers.items():
@@ -181,9 +181,14 @@ def container_timeline(
         TimelineError: the run has no frames, or the Pod does not exist.
     """
     chosen_spans = [span for span in spans(trace) if pod in {"", span.lane.partition("/")[0]}]
-    asked = dict.fromkeys(step.actor for step in trace.where("requests") if pod in {"", step.actor})
+    pods_with_requests = dict.fromkeys(
+        step.actor for step in trace.where("requests") if pod in {"", step.actor}
+    )
     names = dict.fromkeys(
-        [*(span.lane for span in chosen_spans), *(f"{name}/{REQUESTS}" for name in asked)]
+        [
+            *(span.lane for span in chosen_spans),
+            *(f"{name}/{REQUESTS}" for name in pods_with_requests),
+        ]
     )
     lanes = {lane: number for number, lane in enumerate(names)}
     if not lanes:
@@ -191,7 +196,9 @@ def container_timeline(
             f"got the Pod {pod!r}, expected one of {', '.join(layout_of(trace).plots)}"
         )
     end_us = trace.duration_us if end_s is None else round(end_s * 1e6)
-    title = title or TITLES[_news(trace, chosen_spans, lanes, round(start_s * 1e6), end_us)]
+    title = (
+        title or TITLES[_find_main_event(trace, chosen_spans, lanes, round(start_s * 1e6), end_us)]
+    )
     ax = charts.axes(
         ax,
         title=in_language(title, language),
@@ -201,21 +208,23 @@ def container_timeline(
     layout = layout_of(trace)
     with charts.style(theme):
         for span in chosen_spans:
-            _bar(ax, span, lanes[span.lane], layout, theme)
-        _cuts(ax, trace, lanes, theme)
-        _answers(ax, trace, lanes, theme)
-        _ends(ax, trace, lanes, theme, language)
-        for name in asked:
-            _requests(ax, trace, name, lanes[f"{name}/{REQUESTS}"], theme=theme, language=language)
+            _draw_span(ax, span, lanes[span.lane], layout, theme)
+        _draw_restart_gaps(ax, trace, lanes, theme)
+        _draw_probe_results(ax, trace, lanes, theme)
+        _label_exits(ax, trace, lanes, theme, language)
+        for name in pods_with_requests:
+            _draw_requests(
+                ax, trace, name, lanes[f"{name}/{REQUESTS}"], theme=theme, language=language
+            )
     labels = label_names(lanes, 160)
     ax.set_yticks(range(len(lanes)), [labels[lane] for lane in lanes])
     ax.set_ylim(len(lanes) - 0.4, -0.85)
     charts.time_axis(ax, start_us=round(start_s * 1e6), end_us=end_us, unit="s", language=language)
-    mark(ax, _incidents(trace), theme=theme, language=language)
+    mark(ax, _list_incidents(trace), theme=theme, language=language)
     return ax
 
 
-def _incidents(trace: Trace) -> Iterator[Incident]:
+def _list_incidents(trace: Trace) -> Iterator[Incident]:
     """Yield the lines of the run that break or repair something, in the user's own words."""
     for line in trace.parameters.lines:
         fault = Fault.parse(line, trace.system)
@@ -224,51 +233,55 @@ def _incidents(trace: Trace) -> Iterator[Incident]:
             yield quote_line(fault.at_us, MARKED[fault.kind], action)
 
 
-def _news(
-    whole: Trace, all_spans: list[Span], lanes: dict[str, int], start_us: int, end_us: int
+def _find_main_event(
+    full_trace: Trace, all_spans: list[Span], lanes: dict[str, int], start_us: int, end_us: int
 ) -> str:
     """Return the most important event in these lanes and this time range, which is one of the keys
     of `TITLES`.
     """
-    trace = replace(whole, steps=whole.between(start_us, end_us + 1))
-    found = [span for span in all_spans if span.end_us >= start_us and span.start_us <= end_us]
-    ends = [step for step in trace.where("exit") if step.actor in lanes]
+    trace = replace(full_trace, steps=full_trace.between(start_us, end_us + 1))
+    visible_spans = [
+        span for span in all_spans if span.end_us >= start_us and span.start_us <= end_us
+    ]
+    exits = [step for step in trace.where("exit") if step.actor in lanes]
     pods = {lane.partition("/")[0] for lane in lanes}
     events = [step for step in trace.where("event") if step.actor.partition("/")[0] in pods]
-    pauses = Counter(
-        span.lane for span in found if span.lane.endswith(f"/{PAUSE}") and span.state == "running"
+    sandbox_counts = Counter(
+        span.lane
+        for span in visible_spans
+        if span.lane.endswith(f"/{PAUSE}") and span.state == "running"
     )
-    killed = {
-        failed_probe(each.detail.message) for each in events if each.detail.reason == "Killing"
+    fatal_probes = {
+        failed_probe(step.detail.message) for step in events if step.detail.reason == "Killing"
     }
-    failed = {
-        each.actor
-        for each in trace.where("probe")
-        if each.actor in lanes and not each.detail.answer
+    failing_containers = {
+        step.actor
+        for step in trace.where("probe")
+        if step.actor in lanes and not step.detail.answer
     }
     requests = [step for step in trace.where("requests") if step.actor in pods]
-    was_evicted = any(each.detail.reason == "Evicted" for each in events)
-    has_new_sandbox = any(count > 1 for count in pauses.values())
-    was_oom_killed = any(end.detail.reason == "OOMKilled" for end in ends)
-    back_off_count = sum(span.state == "backing off" for span in found)
-    loses_while_running = not ends and any(step.detail.lost for step in requests)
-    has_state_change = any(span.start_us >= start_us for span in found)
+    was_evicted = any(step.detail.reason == "Evicted" for step in events)
+    has_new_sandbox = any(count > 1 for count in sandbox_counts.values())
+    was_oom_killed = any(step.detail.reason == "OOMKilled" for step in exits)
+    back_off_count = sum(span.state == "backing off" for span in visible_spans)
+    loses_while_running = not exits and any(step.detail.lost for step in requests)
+    has_state_change = any(span.start_us >= start_us for span in visible_spans)
     happened = {
         "evicted": was_evicted,
         "new pause": has_new_sandbox,
         "OOMKilled": was_oom_killed,
-        "liveness": "liveness" in killed,
-        "startup": "startup" in killed,
+        "liveness": "liveness" in fatal_probes,
+        "startup": "startup" in fatal_probes,
         "backoff": back_off_count > 1,
         "lost": loses_while_running,
-        "readiness": bool(failed) and not ends,
-        "restart": bool(ends),
+        "readiness": bool(failing_containers) and not exits,
+        "restart": bool(exits),
         "start": has_state_change,
     }
-    return next((name for name, is_there in happened.items() if is_there), "calm")
+    return next((name for name, has_happened in happened.items() if has_happened), "calm")
 
 
-def _bar(ax: Axes, span: Span, lane: int, layout: Layout, theme: Theme) -> None:
+def _draw_span(ax: Axes, span: Span, lane: int, layout: Layout, theme: Theme) -> None:
     """Draw one period in a lane."""
     shade = colour(layout.colour(span.lane.partition("/")[0]), theme)
     if span.state in BARS:
@@ -285,15 +298,15 @@ def _bar(ax: Axes, span: Span, lane: int, layout: Layout, theme: Theme) -> None:
         )
 
 
-def _answers(ax: Axes, trace: Trace, lanes: dict[str, int], theme: Theme) -> None:
+def _draw_probe_results(ax: Axes, trace: Trace, lanes: dict[str, int], theme: Theme) -> None:
     """Draw the results of the probes above each lane."""
-    asked = [
+    results = [
         (step.time_us, lanes[step.actor] - 0.36, step.detail.answer)
         for step in trace.where("probe")
         if step.actor in lanes
     ]
-    for is_yes, marker, role, size in ((True, "|", "muted", 5), (False, "x", "vermillion", 5)):
-        points = [(time_us, y) for time_us, y, answer in asked if bool(answer) is is_yes]
+    for is_success, marker, role, size in ((True, "|", "muted", 5), (False, "x", "vermillion", 5)):
+        points = [(time_us, y) for time_us, y, answer in results if bool(answer) is is_success]
         ax.plot(
             [x for x, _ in points],
             [y for _, y in points],
@@ -304,17 +317,17 @@ def _answers(ax: Axes, trace: Trace, lanes: dict[str, int], theme: Theme) -> Non
         )
 
 
-def _cuts(ax: Axes, trace: Trace, lanes: dict[str, int], theme: Theme) -> None:
+def _draw_restart_gaps(ax: Axes, trace: Trace, lanes: dict[str, int], theme: Theme) -> None:
     """Draw a gap where a run of a container ends and the next one begins immediately."""
-    ended = [
+    exits = [
         (step.time_us, lanes[step.actor]) for step in trace.where("exit") if step.actor in lanes
     ]
-    low = [y - _BAR_HEIGHT / 2 for _, y in ended]
-    high = [y + _BAR_HEIGHT / 2 for _, y in ended]
-    ax.vlines([x for x, _ in ended], low, high, color=colour("paper", theme), linewidth=1.6)
+    low = [y - _BAR_HEIGHT / 2 for _, y in exits]
+    high = [y + _BAR_HEIGHT / 2 for _, y in exits]
+    ax.vlines([x for x, _ in exits], low, high, color=colour("paper", theme), linewidth=1.6)
 
 
-def _ends(
+def _label_exits(
     ax: Axes, trace: Trace, lanes: dict[str, int], theme: Theme, language: str | None
 ) -> None:
     """Label the end of each run with its reason, such as a failed probe or the eviction of the Pod.
@@ -335,11 +348,11 @@ def _ends(
         (step.time_us, f"{step.actor}/{PAUSE}", evicted)
         for step in trace.where("event", reason="Evicted")
     ]
-    free_us = dict.fromkeys(lanes, 0)
-    letter_us = trace.duration_us / 480  # the time axis is about 480 points wide
+    free_from_us = dict.fromkeys(lanes, 0)
+    us_per_point = trace.duration_us / 480  # the time axis is about 480 points wide
     for time_us, lane, text in sorted(labels):
-        if lane in free_us and free_us[lane] <= time_us:
-            free_us[lane] = round(time_us + text_width(f" {text}", 9) * letter_us)
+        if lane in free_from_us and free_from_us[lane] <= time_us:
+            free_from_us[lane] = round(time_us + text_width(f" {text}", 9) * us_per_point)
             y = lanes[lane] - (0.4 if lane.endswith(PAUSE) else 0.6)
             ax.annotate(
                 text,
@@ -353,18 +366,20 @@ def _ends(
             )
 
 
-def _requests(
+def _draw_requests(
     ax: Axes, trace: Trace, pod: str, lane: int, *, theme: Theme, language: str | None
 ) -> None:
     """Draw the served and lost requests of each second, and their totals."""
     steps = trace.where("requests", actor=pod)
     served = sum(step.detail.served for step in steps)
     lost = sum(step.detail.lost for step in steps)
-    most = max(step.detail.rate for step in trace.where("send", pod=pod)) or 1
-    for amounts, start_us, end_us in _stretches(steps):
+    max_rate = max(step.detail.rate for step in trace.where("send", pod=pod)) or 1
+    for amounts, start_us, end_us in _merge_equal_seconds(steps):
         bottom = lane + 0.36
         for amount, role in zip(amounts, ("muted", "vermillion"), strict=True):
-            height = -0.6 * min(amount / most, 1.2)  # a whole queue of requests may be lost at once
+            height = -0.6 * min(
+                amount / max_rate, 1.2
+            )  # a whole queue of requests may be lost at once
             ax.bar(
                 start_us,
                 height,
@@ -375,19 +390,19 @@ def _requests(
                 linewidth=0,
             )
             bottom += height
-    words = Words(f"{served} served\n{lost} lost", f"{served} 已回答\n{lost} 丢失")
+    totals = Words(f"{served} served\n{lost} lost", f"{served} 已回答\n{lost} 丢失")
     shade = colour("vermillion" if lost else "muted", theme)
     ax.text(
         1.015,
         lane,
-        words.in_(language),
+        totals.in_(language),
         transform=ax.get_yaxis_transform(),
         va="center",
         color=shade,
     )
 
 
-def _stretches(steps: Iterable[Step]) -> Iterator[tuple[tuple[int, int], int, int]]:
+def _merge_equal_seconds(steps: Iterable[Step]) -> Iterator[tuple[tuple[int, int], int, int]]:
     """Group consecutive seconds with the same numbers of served and lost requests. Return the start
     and end of each group.
     """

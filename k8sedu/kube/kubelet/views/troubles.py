@@ -47,16 +47,16 @@ def evicted(context: BeatContext) -> Words:
     shortage = values_of(NODE_IS_LOW, message)
     if shortage is None:
         fallback = Words(f"is evicted.** {message}", f"被驱逐。** {message}")
-        words = in_words(message, EVICTIONS) or fallback
-        return Words(f"**{pod} {words.en}", f"**{pod} {words.zh}")
+        explanation = in_words(message, EVICTIONS) or fallback
+        return Words(f"**{pod} {explanation.en}", f"**{pod} {explanation.zh}")
     is_disk = shortage["resource"] == "ephemeral-storage"
     free_bytes = node.disk - node.disk_used if is_disk else node.memory - node.used
-    left = mebibytes(max(0, free_bytes))
+    free_amount = mebibytes(max(0, free_bytes))
     resource_words = Words("of the disk", "磁盘") if is_disk else Words("of memory", "内存")
     return Words(
-        f"**Only {left} {resource_words.en} is left, so the kubelet evicts {pod}:** it uses more than it"
+        f"**Only {free_amount} {resource_words.en} is left, so the kubelet evicts {pod}:** it uses more than it"
         " requested.",
-        f"**{resource_words.zh}只剩 {left}，kubelet 驱逐 {pod}：** 它用的比请求的多。",
+        f"**{resource_words.zh}只剩 {free_amount}，kubelet 驱逐 {pod}：** 它用的比请求的多。",
     )
 
 
@@ -81,11 +81,11 @@ def given_up(context: BeatContext) -> Words:
 
 def missing(context: BeatContext) -> Words:
     """Describe a container that cannot start. Only the events give the reason."""
-    why = cause_of(str(context.detail.message))
+    cause = cause_of(str(context.detail.message))
     name = context.name or context.pod
     return Words(
-        f"**{name} cannot start: {why}.** The kubelet keeps retrying.",
-        f"**{name} 不能启动：{why}。** kubelet 会一再重试。",
+        f"**{name} cannot start: {cause}.** The kubelet keeps retrying.",
+        f"**{name} 不能启动：{cause}。** kubelet 会一再重试。",
     )
 
 
@@ -94,26 +94,28 @@ def lost(context: BeatContext) -> Words:
     pod = context.pod
     after = context.after
     if context.frame.node.is_cut:
-        why = Words("The node cannot be reached.", "这个节点无法访问。")
+        cause = Words("The node cannot be reached.", "这个节点无法访问。")
     elif not after:  # a Pod's last requests are counted after it has left the node
-        why = Words("The Pod has been deleted.", "Pod 已经被删除。")
+        cause = Words("The Pod has been deleted.", "Pod 已经被删除。")
     elif not after.is_ready:
-        why = Words(
+        cause = Words(
             "The Pod is not ready, so Services send it no requests.",
             "Pod 没有就绪，Service 不把请求发给它。",
         )
     elif after.requests.answers:
-        why = Words("Clients give up after waiting for ten seconds.", "等待超过十秒，客户端放弃。")
+        cause = Words(
+            "Clients give up after waiting for ten seconds.", "等待超过十秒，客户端放弃。"
+        )
     else:
         server = next(
             (name for name, container in after.containers.items() if container.kind == "main"), ""
         )
-        why = Words(
+        cause = Words(
             f"{server} does not answer, and Services have not noticed yet.",
             f"{server} 不回答，Service 还不知道。",
         )
     return Words(
-        f"**Requests to {pod} are lost.** {why.en}", f"**发给 {pod} 的请求丢了。** {why.zh}"
+        f"**Requests to {pod} are lost.** {cause.en}", f"**发给 {pod} 的请求丢了。** {cause.zh}"
     )
 
 
