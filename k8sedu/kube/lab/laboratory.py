@@ -125,24 +125,24 @@ class Laboratory(Explorer):
         self._close_up: _CachedCloseUp | None = None
         self.printed = Result()
         """The output of the last command."""
-        self._typed = ""
-        self._reasons = Words("", "")
-        self._asked_us: int | None = None
+        self._input_text = ""
+        self._explanation = Words("", "")
+        self._output_time_us: int | None = None
         """The simulated time that the last output describes, or None if that is the end of the
         run.
         """
         self._drawing: Drawing | None = None
         self._runs = Runs(settings, seed=seed)
         plan, since_us = (
-            self._opening(manifest, prepared) if run is None else self._plan_replay(run)
+            self._plan_opening(manifest, prepared) if run is None else self._plan_replay(run)
         )
         self._since_us = since_us
         """The film leaves out everything before this time."""
         self.history = History(plan, self._runs.run)
-        opening = replace(self._film(), lasts_s=OPENING_S)
-        super().__init__(opening, self._happen, is_story=True)
+        opening = replace(self._build_film(), lasts_s=OPENING_S)
+        super().__init__(opening, self._handle_event, is_story=True)
 
-    def _opening(self, manifest: str, prepared: Sequence[str]) -> tuple[Plan, int]:
+    def _plan_opening(self, manifest: str, prepared: Sequence[str]) -> tuple[Plan, int]:
         """Return the plan of the opening run, and the time at which the film begins."""
         plan = self._plan_first_apply(manifest)
         for line in prepared:
@@ -239,49 +239,49 @@ class Laboratory(Explorer):
 
     # -- actions of the reader ---------------------------------------------------------------------
 
-    def _happen(self, event: Event) -> Document:
+    def _handle_event(self, event: Event) -> Document:
         """Handle an action of the reader and return the new film."""
         plan = self.history.done
         self.printed = Result()
-        self._typed = ""
-        self._reasons = Words("", "")
-        self._asked_us = None
+        self._input_text = ""
+        self._explanation = Words("", "")
+        self._output_time_us = None
         event_ms = -(-max(0, event.time_us) // 1_000)  # rounded up
         now_us = min(event_ms * 1_000, plan.end_us)
         if event.action in VIEWS or event.control == SWITCH:
             self._picture = self._picture_after(event)
-            return self._film(plan.end_us)
+            return self._build_film(plan.end_us)
         if event.control == UNDO.id:
             self.history.undo()
-            return self._film(now_us)
+            return self._build_film(now_us)
         if event.action == OPEN or event.control == "shows":
             self.shows = "pods" if event.value == "pods" else "all"
             self._picture = Picture()
-            return self._film(now_us)
+            return self._build_film(now_us)
         if event.control in {"on", "quiet"}:
             self.history.change(
                 plan._replace(end_us=plan.end_us + GO_ON_US)
                 if event.control == "on"
                 else self._runs.quiet(plan)
             )
-            return self._film(plan.end_us, plays=True)
+            return self._build_film(plan.end_us, plays=True)
         if event.control == "manifest":
             name = f"web-{len(plan.files) + 1}.yaml"
             files = plan.files.evolve(**{name: str(event.value)})
-            return self._do(plan._replace(files=files), f"apply {name}", now_us)
+            return self._run_line(plan._replace(files=files), f"apply {name}", now_us)
         if event.action == WHY:
             return self._explain_pod(pod_of(event.shape or ""))
         text = self._event_to_command(event, self.trace.at(now_us).frame or Frozen())
         if event.action in OUTAGES:
-            return self._outage(plan, text, now_us)
-        return self._do(plan, text, now_us, is_playing=event.is_playing)
+            return self._run_outage(plan, text, now_us)
+        return self._run_line(plan, text, now_us, is_playing=event.is_playing)
 
     def _picture_after(self, event: Event) -> Picture:
         if event.action:
             return Picture(event.action, event.shape and event.shape.partition("#")[0])
         return self._first_picture if self._picture == Picture() else Picture()
 
-    def _outage(self, plan: Plan, text: str, now_us: int) -> Document:
+    def _run_outage(self, plan: Plan, text: str, now_us: int) -> Document:
         """Make a node fail, and run until the control plane has noticed it, which takes much longer
         than the consequences of other actions.
         """
@@ -294,7 +294,7 @@ class Laboratory(Explorer):
     def _play_new_line(self, old_plan: Plan, now_us: int) -> Document:
         """Return the film that plays a new line, with a notice if it has replaced later lines."""
         replaced_count = len(old_plan.lines) + 1 - len(self.history.done.lines)
-        film = self._film(now_us, plays=True)
+        film = self._build_film(now_us, plays=True)
         return replace(film, notice=dropped(replaced_count) or film.notice)
 
     def _event_to_command(self, event: Event, frame: Frozen) -> str:
@@ -305,12 +305,14 @@ class Laboratory(Explorer):
             return str(event.value)
         return f"scale {scalable(frame)} --replicas={round(float(event.value or 0))}"
 
-    def _do(self, plan: Plan, text: str, now_us: int, *, is_playing: bool = False) -> Document:
+    def _run_line(
+        self, plan: Plan, text: str, now_us: int, *, is_playing: bool = False
+    ) -> Document:
         """Run a line at a point in time. If the line is not valid, the error appears next to the
         input field, where you can correct the line.
         """
         if not text.strip():
-            return self._film()
+            return self._build_film()
         try:
             line = _parse_line(text, now_us)
             check_wait(line, since_us=plan.end_us)
@@ -325,11 +327,11 @@ class Laboratory(Explorer):
             query_us = plan.end_us
         if answer is not None:
             self.printed = answer
-            self._typed = text if answer.exit else ""
+            self._input_text = text if answer.exit else ""
             if is_playing:
-                return replace(self._film(now_us, plays=True), lasts_s=CATCHING_UP_S)
-            self._asked_us = query_us if query_us < plan.end_us else None
-            return self._film()
+                return replace(self._build_film(now_us, plays=True), lasts_s=CATCHING_UP_S)
+            self._output_time_us = query_us if query_us < plan.end_us else None
+            return self._build_film()
         if self.opens_with and text.removeprefix("kubectl ").startswith(self.opens_with):
             self.shows = "all"
         self.printed = self._find_output(line.at_us) or Result((line.format(SYSTEM),))
@@ -357,12 +359,12 @@ class Laboratory(Explorer):
         for language in LANGUAGES if creations else ():
             with speaking(language):
                 texts.append(explain(self.trace, creations[-1]))
-        self._reasons = Words(*texts) if texts else Words("", "")
-        return self._film()
+        self._explanation = Words(*texts) if texts else Words("", "")
+        return self._build_film()
 
     # -- the film ----------------------------------------------------------------------------------
 
-    def _film(self, from_us: int | None = None, *, plays: bool = False) -> Document:
+    def _build_film(self, from_us: int | None = None, *, plays: bool = False) -> Document:
         """Return the run as an interactive film that opens at `from_us`. If it is None, the film
         keeps its current position.
         """
@@ -381,7 +383,7 @@ class Laboratory(Explorer):
         return replace(
             film,
             language=self.language,
-            controls=tuple(self._controls()),
+            controls=tuple(self._build_controls()),
             source=scenario_text(self.trace),
             program=program(self.trace),
             plays=plays,
@@ -418,7 +420,7 @@ class Laboratory(Explorer):
             self._close_up = _CachedCloseUp(key, replace(film, lecture=None, lasts_s=CLOSE_UP_S))
         return self._close_up.film
 
-    def _controls(self) -> Iterator[Control]:
+    def _build_controls(self) -> Iterator[Control]:
         printed = self.printed
         frame = self.trace[-1].frame or Frozen()
         past_commands = dict.fromkeys(
@@ -428,8 +430,8 @@ class Laboratory(Explorer):
         )
         text = "\n".join(filter(None, (*printed.lines, printed.problem)))
         output: str | Words = text
-        if self._asked_us is not None:
-            when = format_time(self._asked_us)
+        if self._output_time_us is not None:
+            when = format_time(self._output_time_us)
             output = Words(
                 f"# at {when}, as in the picture\n{text}", f"# {when}，与画面一致\n{text}"
             )
@@ -437,9 +439,9 @@ class Laboratory(Explorer):
         yield Prompt(
             id="command",
             label="kubectl",
-            value=self._typed,
+            value=self._input_text,
             known=suggestions,
-            printed=output or self._reasons,
+            printed=output or self._explanation,
             failed=bool(printed.exit),
         )
         other_picture = self._picture_after(Event(0, 0, control=SWITCH))

@@ -62,13 +62,11 @@ def as_line(text: str) -> str:
     inside = re.fullmatch(
         r"exec\s+(?:-it?\s+)?(\S+)\s+(?:-it?\s+)?(?:-c\s+(\S+)\s+)?--\s+(.+)", line
     )
-    return (
-        f"exec {inside[1]}/{inside[2]} {inside[3]}"
-        if inside and inside[2]
-        else f"exec {inside[1]} {inside[3]}"
-        if inside
-        else line
-    )
+    if inside is None:
+        return line
+    pod, container, command = inside.groups()
+    target = f"{pod}/{container}" if container else pod
+    return f"exec {target} {command}"
 
 
 def ask(trace: Trace, text: str, time_us: int) -> Result:
@@ -112,24 +110,28 @@ class Told:
         elif step.kind == "disconnect":
             self.unheard = []
         elif step.kind == "reconnect":
-            self.server.update_status(Node.of({**node_document("node-1", 1)}))
-            unheard = self.unheard or []
-            self.unheard = None
-            for unheard_step in unheard:
-                self._hear(unheard_step)
+            self._reconnect_node()
         elif self.unheard is not None and step.detail.get("reason") != "TaintManagerEviction":
-            self.unheard += [step] if step.kind == "event" else []
+            # Events wait for the reconnection. An eviction does not, as the control plane sends it.
+            if step.kind == "event":
+                self.unheard.append(step)
         else:
             self._hear_of_pod(step, now_ms)
 
+    def _reconnect_node(self) -> None:
+        """Mark the node Ready, and deliver the events that it could not report."""
+        self.server.update_status(Node.of({**node_document("node-1", 1)}))
+        delayed_steps = self.unheard or []
+        self.unheard = None
+        for step in delayed_steps:
+            self._hear(step)
+
     def _hear_of_pod(self, step: Step, now_ms: int) -> None:
         """Apply a report of the kubelet: a Pod's new status, an event, or the removal of a Pod."""
+        if step.kind not in {"status", "event", "gone"}:
+            return
         name = step.actor.partition("/")[0]
-        pod = (
-            self.server.storage.get(Pod, "default", name)
-            if step.kind in {"status", "event", "gone"}
-            else None
-        )
+        pod = self.server.storage.get(Pod, "default", name)
         if pod is None:
             return
         if step.kind == "status":
@@ -181,24 +183,27 @@ class Told:
             if container.name == status.name
         )
         behaviors = read_scenario(str(self.trace.parameters.behavior)).behaviors
-        names = (f"{pod.name}/{container.name}", container.name, container.image)
-        does = next((behaviors[name] for name in names if name in behaviors), None) or behavior_of(
-            container
+        actor = f"{pod.name}/{container.name}"
+        names = (actor, container.name, container.image)
+        scripted = next((behaviors[name] for name in names if name in behaviors), None)
+        does = scripted or behavior_of(container)
+        start_ms, running_ms = self._measure_run(
+            actor, is_latest=container_id == status.container_id
         )
-        runs = self.trace.where("call", actor=f"{pod.name}/{container.name}", call="StartContainer")
-        starts = [step.time_us for step in runs if step.time_us <= self.time_us]
-        place = -1 if container_id == status.container_id else -2
-        ends = [
-            step.time_us
-            for step in self.trace.where("exit", actor=f"{pod.name}/{container.name}")
-            if step.time_us > starts[place]
-        ]
-        running_ms = (min([self.time_us, *ends]) - starts[place]) // 1_000
-        start_ms = starts[place] // 1_000
         if does is None:
             return []
         lines = [text for at_ms, text in does.prints if at_ms <= running_ms]
         return lines + self._printed(pod, container, does, start_ms, start_ms + running_ms)
+
+    def _measure_run(self, actor: str, *, is_latest: bool) -> tuple[int, int]:
+        """Return the start and the duration, in ms, of a container's latest or previous run."""
+        calls = self.trace.where("call", actor=actor, call="StartContainer")
+        starts = [step.time_us for step in calls if step.time_us <= self.time_us]
+        start_us = starts[-1] if is_latest else starts[-2]
+        exits = self.trace.where("exit", actor=actor)
+        ends = [step.time_us for step in exits if step.time_us > start_us]
+        end_us = min([self.time_us, *ends])
+        return start_us // 1_000, (end_us - start_us) // 1_000
 
     def _printed(
         self, pod: Pod, container: Container, does: Behavior, start_ms: int, until_ms: int

@@ -32,8 +32,10 @@ from k8sedu.stage.widgets.history import UNDO, History, dropped, fork
 from k8sedu.trace import Frozen, Trace
 
 SECOND_US = 1_000_000
-BEGIN_US, GO_ON_US = 10 * SECOND_US, 45 * SECOND_US
-"""The simulated time for which Pods run before the laboratory opens, and after each action."""
+BEGIN_US = 10 * SECOND_US
+"""The simulated time for which Pods run before the laboratory opens."""
+GO_ON_US = 45 * SECOND_US
+"""The simulated time for which Pods run after each action."""
 FILL_US = 110 * SECOND_US
 """The time that a container without a limit needs to fill the node's memory and get its Pod
 evicted.
@@ -42,10 +44,10 @@ SILENT_US = 300 * SECOND_US
 """The time for which the run continues after the node is disconnected, which is long enough for its
 Pods to be evicted.
 """
-OPENING_S, CATCHING_UP_S = 10, 2
-"""How many seconds the film plays when the laboratory opens, and when it catches up with the output
-of a command.
-"""
+OPENING_S = 10
+"""How many seconds the film plays when the laboratory opens."""
+CATCHING_UP_S = 2
+"""How many seconds the film takes to catch up with the output of a command."""
 TITLE = Words("Your Pods on one node", "你在一个节点上的 Pod")
 WHAT_NOW = Words(
     "**What next?** Click a container or a Pod, or type a command.",
@@ -92,9 +94,8 @@ class Plan(NamedTuple):
 
     def then(self, line: Fault) -> Plan:
         """Return the plan with a new line, which replaces everything after its time."""
-        after_us = {"fill": FILL_US, "disconnect": GO_ON_US + 15 * SECOND_US}.get(
-            line.kind, GO_ON_US
-        )
+        longer_waits_us = {"fill": FILL_US, "disconnect": GO_ON_US + 15 * SECOND_US}
+        after_us = longer_waits_us.get(line.kind, GO_ON_US)
         return self._replace(lines=fork(self.lines, line.at_us, line), end_us=line.at_us + after_us)
 
 
@@ -123,7 +124,7 @@ class PodLaboratory(Explorer):
         """Open the laboratory with running Pods."""
         self.language = language
         self.printed: str | Words = ""
-        self._typed = ""
+        self._input_text = ""
         """The last line if it was invalid, so that you can correct it in the input field."""
         self.history = History(plan, run)
         opening = replace(self._film(), lasts_s=OPENING_S)
@@ -161,8 +162,9 @@ class PodLaboratory(Explorer):
         """Handle an action of the reader and return the new film."""
         plan = self.history.done
         self.printed = ""
-        self._typed = ""
-        now_us = min(-(-max(0, event.time_us) // 1_000) * 1_000, plan.end_us)
+        self._input_text = ""
+        event_ms = -(-max(0, event.time_us) // 1_000)  # rounded up
+        now_us = min(event_ms * 1_000, plan.end_us)
         if event.control == UNDO.id:
             self.history.undo()
             return self._film(now_us)
@@ -191,17 +193,15 @@ class PodLaboratory(Explorer):
         try:
             if is_question(text):
                 answer = ask(self.trace, text, now_us)
-                self.printed, self._typed = (
-                    "\n".join(filter(None, (*answer.lines, answer.problem))),
-                    (text if answer.exit else ""),
-                )
+                self.printed = "\n".join(filter(None, (*answer.lines, answer.problem)))
+                self._input_text = text if answer.exit else ""
                 return self._film()
             line = _line(as_line(text), now_us)
             later = sum(each.at_us > line.at_us for each in self.history.done.lines)
             self.history.change(self.history.done.then(line))
         except K8sEduError as error:
             self.printed = str(error)
-            self._typed = text
+            self._input_text = text
             return self._film()
         self.printed = _answer(self.trace, line) or line.format(SYSTEM)
         return replace(self._film(now_us, plays=True), notice=dropped(later))
@@ -214,24 +214,23 @@ class PodLaboratory(Explorer):
         """
         document = film(self.trace, language=self.language)
         menus = _menus(self.trace)
-        frames = tuple(
-            frame._replace(scene=_touchable(frame.scene, menus)) for frame in document.frames
-        )
-        frames = (
-            *frames[:-1],
-            frames[-1]._replace(scene=replace(frames[-1].scene, caption=WHAT_NOW)),
-        )
-        start = None if from_us is None else document.step_at(from_us - plays) + plays
+        frames = [frame._replace(scene=_touchable(frame.scene, menus)) for frame in document.frames]
+        frames[-1] = frames[-1]._replace(scene=replace(frames[-1].scene, caption=WHAT_NOW))
+        start = None
+        if from_us is not None:
+            # Playback starts at the first frame that is not earlier than `from_us`.
+            index = document.step_at(from_us - 1) + 1 if plays else document.step_at(from_us)
+            start = min(index, len(frames) - 1)
         return replace(
             document,
-            frames=frames,
+            frames=tuple(frames),
             title=TITLE,
             menus=menus,
             controls=tuple(self._controls()),
             plays=plays,
             source=self.scenario.format(),
             program=program(self.history.done),
-            start=start and min(start, len(frames) - 1),
+            start=start,
         )
 
     def _go_on_us(self) -> int:
@@ -242,10 +241,10 @@ class PodLaboratory(Explorer):
         yield Prompt(
             id="command",
             label=Words("do", "操作"),
-            value=self._typed,
+            value=self._input_text,
             known=_known(self.trace),
             printed=self.printed,
-            failed=bool(self._typed),
+            failed=bool(self._input_text),
         )
         seconds = self._go_on_us() // SECOND_US
         yield Button("on", Words(f"run {seconds} s", f"运行 {seconds} 秒"))
@@ -273,22 +272,19 @@ def _fitting(behavior: str, manifest: str) -> str:
     ... )
     'app: exits 1 at 5s'
     """
-    named = (
-        (line, line.rpartition(":")[0].strip().removeprefix("image ").strip())
-        for line in behavior.splitlines()
-    )
-    return "\n".join(
-        line for line, name in named if name in manifest or name.rpartition("/")[2] in manifest
-    )
+    matching_lines = []
+    for line in behavior.splitlines():
+        name = line.rpartition(":")[0].strip().removeprefix("image ").strip()
+        if name in manifest or name.rpartition("/")[2] in manifest:
+            matching_lines.append(line)
+    return "\n".join(matching_lines)
 
 
 def _answer(trace: Trace, line: Fault) -> str:
     """Return the output of an `exec` line, or an empty string for any other line."""
-    answers = (
-        [step.detail for step in trace.where("output") if step.time_us == line.at_us]
-        if line.kind == "exec"
-        else []
-    )
+    if line.kind != "exec":
+        return ""
+    answers = [step.detail for step in trace.where("output") if step.time_us == line.at_us]
     return str(answers[-1].text or answers[-1].error) if answers else ""
 
 
@@ -348,9 +344,7 @@ def _known(trace: Trace) -> tuple[str, ...]:
     commands = ["get pods", "disconnect", "reconnect"]
     for pod, picture in pods.items():
         for name, container in picture.containers.items():
-            commands += [f"{verb} {pod}/{name}" for verb in ("kill", "fill")] + [
-                f"exec {pod}/{name} ls /"
-            ]
+            commands += [f"kill {pod}/{name}", f"fill {pod}/{name}", f"exec {pod}/{name} ls /"]
             commands += [f"break {pod}/{name} {probe}" for probe in container.probes]
         commands += [
             f"kill {pod}/pause",
@@ -393,5 +387,6 @@ def pod_lab(
     Raises:
         K8sEduError: a Pod or a behavior is not valid.
     """
-    does = behavior if behavior is not None else CALM if manifest == WEB else ""
-    return PodLaboratory(Plan(manifest, does, memory), language=language)
+    if behavior is None:
+        behavior = CALM if manifest == WEB else ""
+    return PodLaboratory(Plan(manifest, behavior, memory), language=language)

@@ -103,6 +103,7 @@ class ReplicasLaboratory(Explorer):
         return replace(film, plays=True, notice=notice)
 
     def _order_at(self, step: int) -> int:
+        """Return the index of the action that caused a step."""
         for number, moment in enumerate(self.history.run):
             if step < len(moment):
                 return number

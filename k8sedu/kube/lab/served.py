@@ -128,13 +128,15 @@ def newest(served: ServedCluster, *, seen: int = 0) -> Document:
         seen: the number of steps in the viewer's film.
     """
     trace = served.recent()
-    seen = max(0, seen and seen - (served.steps - len(trace)))
+    dropped_steps = served.steps - len(trace) if seen else 0
+    first_unseen = max(0, seen - dropped_steps)
     last_s = trace.duration_us / 1e6
-    done = [step.time_us / 1e6 for step in trace[seen:] if step.kind in DONE] if seen else [last_s]
-    return replace(
-        film(trace, since_s=max(0.0, last_s - SHOWN_S), start_s=done[-1] if done else 0),
-        plays=bool(seen),
-    )
+    start_s = last_s
+    if first_unseen:
+        action_times_s = [step.time_us / 1e6 for step in trace[first_unseen:] if step.kind in DONE]
+        start_s = action_times_s[-1] if action_times_s else 0
+    document = film(trace, since_s=max(0.0, last_s - SHOWN_S), start_s=start_s)
+    return replace(document, plays=bool(first_unseen))
 
 
 class Followed(Player):
@@ -145,19 +147,19 @@ class Followed(Player):
     def __init__(self, served: ServedCluster) -> None:
         """Show the current state of the cluster, and watch for changes."""
         self.served = served
-        self._seen = served.steps
+        self._shown_step_count = served.steps
         super().__init__(newest(served))
-        self._waits = threading.Event()
-        served.told = self._waits.set
+        self._has_changed = threading.Event()
+        served.told = self._has_changed.set
         threading.Thread(target=self._grow, name="k8sedu-kube-film", daemon=True).start()
 
     def _grow(self) -> None:
         """Update the film after changes, at most once per `AGAIN_S`."""
         while not self.served.is_over.wait(AGAIN_S):
-            if self._waits.is_set():
-                self._waits.clear()
-                seen = self._seen
-                self._seen = self.served.steps
+            if self._has_changed.is_set():
+                self._has_changed.clear()
+                seen = self._shown_step_count
+                self._shown_step_count = self.served.steps
                 self.show(newest(self.served, seen=seen))
 
 

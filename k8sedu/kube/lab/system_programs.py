@@ -157,7 +157,8 @@ ports: [{name: https, port: 6443, protocol: TCP}]
 def manifests(*, metrics: bool) -> str:
     """Return the manifests of the programs and of the system's roles."""
     roles = "".join(f"---\n{json.dumps(each)}\n" for each in (*system_roles(), *system_bindings()))
-    return f"{DNS}---\n{KUBE_PROXY}{API_ENDPOINTS}{METRICS * metrics}{roles}"
+    metrics_server = METRICS if metrics else ""
+    return f"{DNS}---\n{KUBE_PROXY}{API_ENDPOINTS}{metrics_server}{roles}"
 
 
 def install(served: ServedCluster, *, metrics: bool) -> None:

@@ -27,7 +27,7 @@ OWN_TAINTS = "node.kubernetes.io/"
 OUT_OF_SERVICE = f"{OWN_TAINTS}out-of-service"
 """Despite its prefix, only people set this taint."""
 CONTENTS = ("spec", "data", "binaryData", "rules", "subjects", "value")
-"""The fields in which an object says what it is."""
+"""The fields that hold an object's contents, as opposed to its metadata and status."""
 
 
 class State:
@@ -42,11 +42,10 @@ class State:
         self._live = live
         self.now_s: float = live.now_us / SECOND_US
         self.frame: Frozen = live.cluster.recording.frame()
+        kinds = [kind for kind in RESOURCES if kind not in NOT_COMPARED]
+        items = (item for kind in kinds for item in server.list(kind).items)
         self.objects: dict[str, dict[str, Any]] = {
-            object_name(item.KIND, item.namespace, item.name): plain(item)
-            for kind in RESOURCES
-            if kind not in NOT_COMPARED
-            for item in server.list(kind).items
+            object_name(item.KIND, item.namespace, item.name): plain(item) for item in items
         }
         self._trace = live.trace()
         self._failures = live.cluster.clients.failures.copy()
@@ -68,11 +67,13 @@ class State:
 
     def ready(self, prefix: str, namespace: str = "default") -> list[dict[str, Any]]:
         """Return the ready Pods whose names begin with a prefix, such as "web-"."""
-        return [
-            self.objects[object_name("Pod", namespace, key.partition("/")[2])]
+        key_prefix = f"{namespace}/{prefix}"
+        names = [
+            key.partition("/")[2]
             for key, pod in self.frame.pods.items()
-            if key.startswith(f"{namespace}/{prefix}") and pod.ready and pod.phase == "Running"
+            if key.startswith(key_prefix) and pod.ready and pod.phase == "Running"
         ]
+        return [self.objects[object_name("Pod", namespace, name)] for name in names]
 
     def nodes(self, prefix: str) -> dict[str, str]:
         """Return the names of the ready Pods in the namespace `default` whose names begin with a
@@ -237,7 +238,8 @@ class Attempt(NamedTuple):
         or labels, even for a moment, or an empty string if none of them was.
         """
         for name in names:
-            old, new = self.begin.get(name), self.after.get(name)
+            old = self.begin.get(name)
+            new = self.after.get(name)
             versions = (new, *self.after.versions(name, since=self.begin))
             if new is None or any(_essence(each) != _essence(old) for each in versions):
                 return name

@@ -20,21 +20,15 @@ from k8sedu.kube.practice.task import GROUPS, LEVELS, Make, Task, TaskError
 @cache
 def names() -> tuple[str, ...]:
     """Return the names of all tasks, sorted by group and level."""
-    modules = [module.name for module in pkgutil.iter_modules(tasks.__path__)]
-    found = {name.replace("_", "-"): summary_of(name.replace("_", "-")) for name in modules}
+    task_names = [module.name.replace("_", "-") for module in pkgutil.iter_modules(tasks.__path__)]
     groups = list(GROUPS)
     levels = list(LEVELS)
-    return tuple(
-        sorted(
-            found,
-            key=lambda name: (
-                groups.index(found[name].group),
-                levels.index(found[name].level),
-                found[name].minutes,
-                name,
-            ),
-        )
-    )
+
+    def sort_key(name: str) -> tuple[int, int, float, str]:
+        task = summary_of(name)
+        return groups.index(task.group), levels.index(task.level), task.minutes, name
+
+    return tuple(sorted(task_names, key=sort_key))
 
 
 def find(name: str) -> Make:

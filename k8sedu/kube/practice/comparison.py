@@ -44,12 +44,11 @@ def comparison_page(task: Task, verdict: Verdict, *, seed: int) -> str:
         for title, attempt in ((YOURS, verdict.attempt), (GOOD, good.attempt))
     )
     title = escape(task.title.in_())
-    return (
-        f"{PAGE.format(title=title)}{STYLE}<header><h1>{title}</h1>{checks}"
-        f"<p><b>{html_of(task.lesson)}</b></p>{_script(task, seed)}"
-        f"<p>{escape(CLICK.in_())}</p></header>"
-        f"<main>{films}</main>\n</body>\n</html>\n"
-    )
+    head = PAGE.format(title=title) + STYLE
+    lesson = f"<p><b>{html_of(task.lesson)}</b></p>"
+    hint = f"<p>{escape(CLICK.in_())}</p>"
+    header = f"<header><h1>{title}</h1>{checks}{lesson}{_script(task, seed)}{hint}</header>"
+    return f"{head}{header}<main>{films}</main>\n</body>\n</html>\n"
 
 
 def _script(task: Task, seed: int) -> str:

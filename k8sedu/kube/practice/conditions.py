@@ -173,12 +173,12 @@ def runs_image(
         if right == count == len(images):
             return _starts_other_image(state, app, image, namespace)
         other = next((found for found in images if found != image), "")
-        return Words(
-            f"Ready Pods with {image}: {right}, expected {count}."
-            + (f" Others run {other}." if other else ""),
-            f"运行 {image} 的就绪 Pod 有 {right} 个，应为 {count} 个。"
-            + (f"还有的运行 {other}。" if other else ""),
-        )
+        en = f"Ready Pods with {image}: {right}, expected {count}."
+        zh = f"运行 {image} 的就绪 Pod 有 {right} 个，应为 {count} 个。"
+        if other:
+            en += f" Others run {other}."
+            zh += f"还有的运行 {other}。"
+        return Words(en, zh)
 
     return Check(
         Words(
@@ -193,7 +193,8 @@ def no_new_pod(attempt: Attempt, app: str) -> Words | None:
     """Return a problem if a rollout in `afterwards` has produced no ready Pod, or None. The absence
     of old Pods proves nothing, because a deleted Deployment has none either.
     """
-    if attempt.after.nodes(f"{app}-").keys() - attempt.end.nodes(f"{app}-").keys():
+    new_pods = attempt.after.nodes(f"{app}-").keys() - attempt.end.nodes(f"{app}-").keys()
+    if new_pods:
         return None
     return Words(
         f"The next rollout of {app} produced no ready Pod.",
@@ -272,15 +273,14 @@ def keeps_ip_address(service: str) -> Check:
     """
 
     def problem(attempt: Attempt) -> Words | None:
-        old, new = (
-            state.get(f"Service {service}", "spec", "clusterIP")
-            for state in (attempt.begin, attempt.after)
-        )
+        old = attempt.begin.get(f"Service {service}", "spec", "clusterIP")
+        new = attempt.after.get(f"Service {service}", "spec", "clusterIP")
         if old == new:
             return None
+        change_zh = f"变成了 {new}" if new else "没有了"
         return Words(
             f"The IP address of {service} was {old}, and is now {new or 'gone'}.",
-            f"{service} 的 IP 地址原来是 {old}，现在{f'变成了 {new}' if new else '没有了'}。",
+            f"{service} 的 IP 地址原来是 {old}，现在{change_zh}。",
         )
 
     name = Words(f"{service} keeps its IP address", f"{service} 的 IP 地址不变")

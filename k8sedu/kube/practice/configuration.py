@@ -15,7 +15,7 @@ from k8sedu.kube.practice.attempt import State, object_name
 
 
 def shows(item: Mapping[str, Any], value: str) -> bool:
-    """Return whether an object contains a value. Base64 hides nothing from a reader.
+    """Return whether an object contains a value, in plain text or in Base64.
 
     >>> shows({"kind": "Secret", "data": {"a": "MTIz"}}, "123")
     True

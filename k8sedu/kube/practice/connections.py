@@ -87,6 +87,7 @@ def seconds_for(connections: Sequence[Connection]) -> int:
 
 def checks_for(connections: Sequence[Connection]) -> tuple[Check, ...]:
     """Check that each connection succeeds, and still will after its Pods have been replaced."""
+    # The connections are the last commands, so their outputs are indexed from the end.
     return tuple(
         Check(connection.name, partial(_problem, connection, number - len(connections)))
         for number, connection in enumerate(connections)

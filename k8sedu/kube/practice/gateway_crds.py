@@ -134,7 +134,9 @@ ROUTE_KIND = _object(
 )
 LISTENER = _object(
     "A port on which the Gateway accepts connections.",
-    *("name", "port", "protocol"),
+    "name",
+    "port",
+    "protocol",
     name=_text("The name that a route can use as `sectionName`.", DOMAIN),
     hostname=_hostname("The host that the listener serves; by default, every host."),
     port=_port("The port to which clients connect."),
@@ -168,7 +170,8 @@ DIFFERENT_LISTENERS = {
 }
 GATEWAY = _object(
     "Where the Gateway listens.",
-    *("gatewayClassName", "listeners"),
+    "gatewayClassName",
+    "listeners",
     gatewayClassName=_text("The GatewayClass, which names the responsible controller."),
     listeners=_by_name("The ports of the Gateway.", LISTENER, 64, minItems=1)
     | _rules(DIFFERENT_LISTENERS),
@@ -195,7 +198,9 @@ PATH = _object(
     "The path that a request must have.",
     type=_choice(
         "PathPrefix compares whole segments, so /a matches /a/b but not /ab.",
-        *("Exact", "PathPrefix", "RegularExpression"),
+        "Exact",
+        "PathPrefix",
+        "RegularExpression",
         default="PathPrefix",
     ),
     value=_text("The path, such as /api.", default="/", minLength=0, maxLength=1024),
@@ -277,7 +282,8 @@ FILTERS = _list("The steps that each request passes through.", FILTER) | _rules(
 )
 BACKEND = _reference(
     "A Service that receives requests.",
-    *("", "Service"),
+    group="",
+    kind="Service",
     port=SERVICE_PORT,
     weight=_number("Its proportion of the rule's requests.", 0, 1_000_000, default=1),
     filters=FILTERS,
@@ -311,7 +317,8 @@ RULE = _object(
 )
 PARENT = _reference(
     "A Gateway.",
-    *(GROUP, "Gateway"),
+    group=GROUP,
+    kind="Gateway",
     sectionName=_text("The name of one listener; by default, all listeners.", DOMAIN),
     port=_port("The port of the listeners; by default, all ports."),
 )
@@ -374,19 +381,21 @@ def _definition(kind: str) -> Schema:
         "subresources": {"status": {}},
         "additionalPrinterColumns": _columns(kind),
     }
+    metadata = {
+        "name": f"{NAMES[kind]['plural']}.{GROUP}",
+        "annotations": {"api-approved.kubernetes.io": "unapproved, abridged for practice"},
+    }
+    spec = {
+        "group": GROUP,
+        "scope": "Cluster" if kind == "GatewayClass" else "Namespaced",
+        "names": {"kind": kind, "categories": ["gateway-api"], **NAMES[kind]},
+        "versions": [version],
+    }
     return {
         "apiVersion": "apiextensions.k8s.io/v1",
         "kind": "CustomResourceDefinition",
-        "metadata": {
-            "name": f"{NAMES[kind]['plural']}.{GROUP}",
-            "annotations": {"api-approved.kubernetes.io": "unapproved, abridged for practice"},
-        },
-        "spec": {
-            "group": GROUP,
-            "scope": "Cluster" if kind == "GatewayClass" else "Namespaced",
-            "names": {"kind": kind, "categories": ["gateway-api"], **NAMES[kind]},
-            "versions": [version],
-        },
+        "metadata": metadata,
+        "spec": spec,
     }
 
 

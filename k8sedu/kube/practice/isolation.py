@@ -55,10 +55,9 @@ def is_closed(
             client, server = ends(direction, own, other)
             ports = [port for port in traffic.open_ports(client, server) if port not in but]
             if ports and other.party not in itself:
-                return Words(
-                    f"The policies let {client.who.en} reach {server.who.en} on port {ports[0]}.",
-                    f"策略允许 {client.who.zh} 连接 {server.who.zh} 的 {ports[0]} 端口。",
-                )
+                en = f"The policies let {client.who.en} reach {server.who.en} on port {ports[0]}."
+                zh = f"策略允许 {client.who.zh} 连接 {server.who.zh} 的 {ports[0]} 端口。"
+                return Words(en, zh)
         return None
 
     return Check(name, problem)
@@ -77,10 +76,12 @@ def closes_later(attempt: Attempt, client: App, server: App, port: Port) -> Word
     traffic = Traffic(attempt.after)
     for source, target in product(traffic.pods_of(client), traffic.pods_of(server)):
         if port not in traffic.open_ports(source, target):
+            source_en, source_zh = source.who
+            target_en, target_zh = target.who
             return Words(
-                f"The policies do not let {source.who.en} reach {target.who.en} on port {port}."
+                f"The policies do not let {source_en} reach {target_en} on port {port}."
                 " A new Pod has a new IP address, and only the labels of its template.",
-                f"策略不允许 {source.who.zh} 连接 {target.who.zh} 的 {port} 端口。新的 Pod 会有新的 IP "
+                f"策略不允许 {source_zh} 连接 {target_zh} 的 {port} 端口。新的 Pod 会有新的 IP "
                 "地址，而且只带模板里的标签。",
             )
     return None
@@ -112,9 +113,12 @@ def are_not_restricted(*apps: App, servers: Collection[App] = ()) -> Check:
 
     def problem(attempt: Attempt) -> Words | None:
         traffic = Traffic(attempt.after)
-        for app, direction in (*product(apps, DIRECTIONS), *product(servers, DIRECTIONS[1:])):
+        cases = list(product(apps, DIRECTIONS))
+        cases += [(server, "Egress") for server in servers]
+        for app, direction in cases:
             others = list(traffic.pods_except(app))
-            others += traffic.hosts() if direction == "Egress" else []
+            if direction == "Egress":
+                others += traffic.hosts()
             for own, other in product(traffic.running(app), others):
                 found = _restriction(traffic, direction, own, other)
                 if found:
@@ -134,10 +138,13 @@ def _restriction(traffic: Traffic, direction: Direction, own: Peer, other: Peer)
     for port, decision in traffic.decisions(client, server):
         matters = port in declared or not declared
         if matters and not decision.is_allowed and decision.direction == direction:
-            return Words(
+            en = (
                 f"{own.who.en} is selected by {decision.names}, so {client.who.en} cannot reach"
-                f" {server.who.en} on port {port}.",
-                f"{decision.names} 选中了 {own.who.zh}，所以 {client.who.zh} 连不上 {server.who.zh} 的 "
-                f"{port} 端口。",
+                f" {server.who.en} on port {port}."
             )
+            zh = (
+                f"{decision.names} 选中了 {own.who.zh}，所以 {client.who.zh} 连不上 {server.who.zh} 的 "
+                f"{port} 端口。"
+            )
+            return Words(en, zh)
     return None

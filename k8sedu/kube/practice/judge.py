@@ -148,7 +148,7 @@ def conclude(task: Task, live: LiveCluster, begin: State, folder: Folder = NO_FO
     for line in lines_of(task.afterwards, since_us=live.now_us):
         live.go_on(until_us=line.at_us)
         if line.kind == "command":
-            asked = live.ask(line.arguments.text)
+            asked = live.ask(line.arguments.text)  # None unless the command only reads
             printed.append(live.type(line.arguments.text) if asked is None else asked)
         else:
             live.go_on([line], until_us=line.at_us + 1)

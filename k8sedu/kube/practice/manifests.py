@@ -94,12 +94,11 @@ def deployment(
         namespace: its namespace.
     """
     marks = _fields(labels or {"app": name})
-    body = (
-        f"spec:\n  replicas: {replicas}\n{_inside(spec, 2)}  selector:\n    matchLabels:\n"
-        f"{indent(marks, ' ' * 6)}  template:\n    metadata:\n      labels:\n"
-        f"{indent(marks, ' ' * 8)}    spec:\n{_inside(pod, 6)}"
-        f"{indent(_containers(name, image, container), ' ' * 6)}"
-    )
+    selector = f"  selector:\n    matchLabels:\n{indent(marks, ' ' * 6)}"
+    pod_metadata = f"    metadata:\n      labels:\n{indent(marks, ' ' * 8)}"
+    containers = indent(_containers(name, image, container), " " * 6)
+    template = f"  template:\n{pod_metadata}    spec:\n{_inside(pod, 6)}{containers}"
+    body = f"spec:\n  replicas: {replicas}\n{_inside(spec, 2)}{selector}{template}"
     return manifest("Deployment", name, body, namespace=namespace)
 
 

@@ -57,11 +57,11 @@ class PracticeLaboratory(Laboratory):
 
     def __init__(self, task: Task, *, seed: int, language: str | None = None) -> None:
         self.task = task
-        self._hints = 0
+        self._hints_shown = 0
         self._needs_manifest = bool(task.hidden_files and solution_files(task, seed=seed))
         super().__init__(settings=settings_of(task), seed=seed, language=language, shows="pods")
 
-    def _opening(self, manifest: str, prepared: Sequence[str]) -> tuple[Plan, int]:  # noqa: ARG002 (the task has both)
+    def _plan_opening(self, manifest: str, prepared: Sequence[str]) -> tuple[Plan, int]:  # noqa: ARG002 (the task has both)
         begin_us = self.task.begin_s * SECOND_US
         lines = lines_of(self.task.prepare)
         return Plan(lines, Frozen(self.task.all_files), begin_us), begin_us
@@ -72,47 +72,48 @@ class PracticeLaboratory(Laboratory):
         done = plan.lines[len(lines_of(self.task.prepare)) :]
         return judge(self.task, done, seed=self._runs.seed, now_us=plan.end_us, files=plan.files)
 
-    def _happen(self, event: Event) -> Document:
+    def _handle_event(self, event: Event) -> Document:
         """Handle an action of the reader and return the new film."""
         if event.control not in {CHECK, HINT, SOLUTION}:
-            return super()._happen(event)
-        self._typed, self._asked_us, self.printed = "", None, Result()
+            return super()._handle_event(event)
+        self._input_text = ""
+        self._output_time_us = None
+        self.printed = Result()
         if event.control == CHECK:
             verdict = self.check()
-            self._reasons = _in_both(lambda: str(verdict))
+            self._explanation = _in_both(lambda: str(verdict))
             if verdict.holds:
-                self._reasons = Words(
-                    *(
-                        f"{text}\n\n{lesson}"
-                        for text, lesson in zip(self._reasons, self.task.lesson, strict=True)
-                    )
-                )
+                en, zh = self._explanation
+                lesson_en, lesson_zh = self.task.lesson
+                self._explanation = Words(f"{en}\n\n{lesson_en}", f"{zh}\n\n{lesson_zh}")
         elif event.control == HINT:
-            self._hints = min(self._hints + 1, len(self.task.hints))
-            self._reasons = self.task.hints[self._hints - 1]
+            self._hints_shown = min(self._hints_shown + 1, len(self.task.hints))
+            self._explanation = self.task.hints[self._hints_shown - 1]
         else:
-            self._reasons = _in_both(lambda: solution_text(self.task, seed=self._runs.seed))
-        return self._film()
+            self._explanation = _in_both(lambda: solution_text(self.task, seed=self._runs.seed))
+        return self._build_film()
 
-    def _do(self, plan: Plan, text: str, now_us: int, *, is_playing: bool = False) -> Document:
+    def _run_line(
+        self, plan: Plan, text: str, now_us: int, *, is_playing: bool = False
+    ) -> Document:
         """Run a kubectl command. All other lines, such as faults, are errors."""
         try:
             commands_of(f"at {now_us // 1_000} {text}" if text.strip() else "")
         except K8sEduError as error:
             self.printed = Result(problem=str(error), exit=1)
-            self._typed = text
-            return self._film()
-        return super()._do(plan, text, now_us, is_playing=is_playing)
+            self._input_text = text
+            return self._build_film()
+        return super()._run_line(plan, text, now_us, is_playing=is_playing)
 
-    def _outage(self, plan: Plan, text: str, now_us: int) -> Document:
+    def _run_outage(self, plan: Plan, text: str, now_us: int) -> Document:
         """Refuse the fault like a typed one."""
-        return self._do(plan, text, now_us)
+        return self._run_line(plan, text, now_us)
 
-    def _film(self, from_us: int | None = None, *, plays: bool = False) -> Document:
+    def _build_film(self, from_us: int | None = None, *, plays: bool = False) -> Document:
         """Return the film. Its menus offer no faults, only actions that a kubectl command can
         perform.
         """
-        document = super()._film(from_us, plays=plays)
+        document = super()._build_film(from_us, plays=plays)
         faults = {kind.name for kind in FAULTS} | OUTAGES.keys()
         menus = {
             name: tuple(action for action in actions if action.name not in faults)
@@ -120,11 +121,11 @@ class PracticeLaboratory(Laboratory):
         }
         return replace(document, menus=menus)
 
-    def _controls(self) -> Iterator[Control]:
+    def _build_controls(self) -> Iterator[Control]:
         """Yield the controls of a laboratory without the slider, and add the buttons of a task
         after the command line. The box for a manifest appears only if the solution needs one.
         """
-        for control in super()._controls():
+        for control in super()._build_controls():
             if isinstance(control, TextBox) and self._needs_manifest:
                 yield control._replace(label=MANIFEST, value=self._own_manifest())
             if isinstance(control, Slider | TextBox):
@@ -156,10 +157,11 @@ def _without_programs(name: str, seed: int, code: str | None = None) -> Task:
     if not task.programs:
         return task
     command = f"`k8sedu practice {name}`"
+    programs = Words(" and ".join(task.programs), "、".join(task.programs))
     refusal = Words(
-        f"the task {name} needs the real {' and '.join(task.programs)}, so it works only in a"
+        f"the task {name} needs the real {programs.en}, so it works only in a"
         f" terminal: run {command}",
-        f"题目 {name} 需要真正的 {'、'.join(task.programs)}，只能在终端里做：请运行 {command}",
+        f"题目 {name} 需要真正的 {programs.zh}，只能在终端里做：请运行 {command}",
     )
     with speaking(code or language()):
         raise NeedsTerminalError(refusal.in_())

@@ -24,23 +24,22 @@ from k8sedu.language import Words
 GRPC = "grpcio"
 """The package with which the served etcd answers etcdctl."""
 OVERRIDES = (
-    *(
-        f"HELM_KUBE{name}"
-        for name in (
-            "APISERVER",
-            "CONTEXT",
-            "TOKEN",
-            "CAFILE",
-            "TLS_SERVER_NAME",
-            "ASUSER",
-            "ASGROUPS",
-        )
-    ),
-    *("HELM_NAMESPACE", "HELM_DRIVER"),
-    *(
-        f"ETCDCTL_{name}"
-        for name in ("ENDPOINTS", "CACERT", "CERT", "KEY", "USER", "PASSWORD", "DISCOVERY_SRV")
-    ),
+    "HELM_KUBEAPISERVER",
+    "HELM_KUBECONTEXT",
+    "HELM_KUBETOKEN",
+    "HELM_KUBECAFILE",
+    "HELM_KUBETLS_SERVER_NAME",
+    "HELM_KUBEASUSER",
+    "HELM_KUBEASGROUPS",
+    "HELM_NAMESPACE",
+    "HELM_DRIVER",
+    "ETCDCTL_ENDPOINTS",
+    "ETCDCTL_CACERT",
+    "ETCDCTL_CERT",
+    "ETCDCTL_KEY",
+    "ETCDCTL_USER",
+    "ETCDCTL_PASSWORD",
+    "ETCDCTL_DISCOVERY_SRV",
 )
 """The variables that override the kubeconfig, or that name a real etcd."""
 TIMEOUT_S = 60

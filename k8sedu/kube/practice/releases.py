@@ -61,12 +61,11 @@ def chart(app: str) -> dict[str, str]:
     """Return the files of a chart with a Deployment and a Service, both named after the release."""
     image = '"{{ .Values.image.repository }}:{{ .Values.image.tag }}"'
     workload = deployment(RELEASE, image, replicas=1, container=CONTAINER)
+    template = workload.replace("replicas: 1", "replicas: {{ .Values.replicaCount }}")
     return {
         f"{FOLDER}/Chart.yaml": f"apiVersion: v2\nname: {app}\nversion: 0.1.0\n",
         f"{FOLDER}/values.yaml": VALUES.format(app=app),
-        f"{FOLDER}/templates/deployment.yaml": workload.replace(
-            "replicas: 1", "replicas: {{ .Values.replicaCount }}"
-        ),
+        f"{FOLDER}/templates/deployment.yaml": template,
         f"{FOLDER}/templates/service.yaml": service(RELEASE),
     }
 
@@ -87,13 +86,14 @@ def _decoded(data: str) -> Revision:
     # Helm encodes the record in base64, and the API encodes each value of a Secret again.
     record = json.loads(gzip.decompress(base64.b64decode(base64.b64decode(data))))
     info = record["info"]
-    templates = record["chart"].get("templates") or ()
+    files = record["chart"].get("templates") or ()
+    templates = {file["name"]: base64.b64decode(file["data"] or "") for file in files}
     return Revision(
         number=record["version"],
         status=info["status"],
         description=info.get("description", ""),
         first_deployed=info.get("first_deployed", ""),
-        templates={each["name"]: base64.b64decode(each["data"] or "") for each in templates},
+        templates=templates,
         values=record.get("config") or {},
         objects=objects_in(record.get("manifest", "")),
     )
@@ -133,7 +133,9 @@ def release_has(
                 f"release {release} 用的不是给定的 chart：{changed} 不一样。",
             )
         wrong = wrong_setting(dict(_flattened(last.values)), values)
-        return wrong and Words(
+        if wrong is None:
+            return None
+        return Words(
             f"Revision {last.number} of {release} has {wrong.en}",
             f"{release} 的修订版本 {last.number} 中，{wrong.zh}",
         )
@@ -171,7 +173,9 @@ def matches_release(release: str, namespace: str) -> Check:
         if isinstance(last, Words):
             return last
         found = drift(attempt.after, last.objects, namespace)
-        return found and Words(
+        if found is None:
+            return None
+        return Words(
             f"The cluster does not match revision {last.number} of {release}: {found.en}",
             f"集群与 {release} 的修订版本 {last.number} 不一致：{found.zh}",
         )

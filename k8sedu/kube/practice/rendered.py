@@ -38,7 +38,8 @@ def drift(state: State, objects: Mapping[str, dict[str, Any]], namespace: str) -
             if stored is None or stored["metadata"].get("namespace"):
                 return Words(f"{name} is not in the cluster.", f"集群里没有 {name}。")
         wanted = {field: value for field, value in item.items() if field not in NOT_STORED}
-        for path in _differences(wanted, stored, ""):
+        path = next(_differences(wanted, stored, ""), None)
+        if path is not None:
             return Words(
                 f"{name} has a different `{path}` in the cluster.",
                 f"集群里 {name} 的 `{path}` 与之不同。",
@@ -90,11 +91,11 @@ def _environment(container: Mapping[str, Any], objects: Mapping[str, Any]) -> di
         name = (reference or {}).get("name")
         return objects.get(f"ConfigMap {name}", {}).get("data") or {}
 
-    found = {
-        f"{source.get('prefix') or ''}{key}": value
-        for source in container.get("envFrom") or ()
-        for key, value in data_of(source.get("configMapRef")).items()
-    }
+    found: dict[str, Any] = {}
+    for source in container.get("envFrom") or ():
+        prefix = source.get("prefix") or ""
+        for key, value in data_of(source.get("configMapRef")).items():
+            found[f"{prefix}{key}"] = value
     for each in container.get("env") or ():
         reference = (each.get("valueFrom") or {}).get("configMapKeyRef")
         value = data_of(reference).get(reference.get("key")) if reference else each.get("value")

@@ -177,12 +177,15 @@ def request_classes(router: Router, example: Request) -> Iterator[Request]:
     """
     hosts = _host_classes([example.host, *router.hosts])
     paths = _path_classes([example.path, "/", *router.paths])
-    extras = dict.fromkeys(
-        (tuple((_headers_of(match) | dict(more)).items()), tuple(_query_of(match).items()))
-        for match in ({}, *router.matches)
-        for more in ((), example.headers)
-    )
-    methods = METHODS if any("method" in match for match in router.matches) else METHODS[:1]
+    variants: list[tuple[Pairs, Pairs]] = []
+    no_conditions: Document = {}
+    for match in (no_conditions, *router.matches):
+        query = tuple(_query_of(match).items())
+        for extra_headers in ((), example.headers):
+            merged_headers = _headers_of(match) | dict(extra_headers)
+            variants.append((tuple(merged_headers.items()), query))
+    extras = dict.fromkeys(variants)
+    methods = METHODS if any("method" in match for match in router.matches) else ("GET",)
     ports = dict.fromkeys((example.port, *router.ports))
     for port, method, (headers, query), host, path in product(ports, methods, extras, hosts, paths):
         yield Request(host, path, headers, query, method, port)
@@ -260,10 +263,12 @@ def ingress_router(class_name: str, attempt: Attempt) -> Router:
     ]
     if any(path["pathType"] == "ImplementationSpecific" for path in paths):
         features.append("`pathType: ImplementationSpecific`")
+    hosts = [rule.get("host", "") for rule in rules]
+    url_paths = [path.get("path", "/") for path in paths]
     return Router(
         partial(through_ingresses, attempt.after, class_name),
-        hosts=[rule.get("host", "") for rule in rules],
-        paths=[path.get("path", "/") for path in paths],
+        hosts=hosts,
+        paths=url_paths,
         unspecified=next(iter(features), ""),
         ignored=_of_another_class(attempt.after, class_name),
     )
@@ -292,25 +297,36 @@ def through_ingresses(state: State, class_name: str, request: Request) -> Shares
     the controller may choose any of them, so the result names them all.
     """
     ingresses = _ingresses(state, class_name)
-    rules = [(each, rule) for each in ingresses for rule in each["spec"].get("rules", ())]
-    hosts = (request.host, f"*.{request.host.partition('.')[2]}", "")
-    used = {rule.get("host", "") for _, rule in rules}
-    host = next((each for each in hosts if each in used), None)
-    matches = [
-        ((len(path["path"].rstrip("/")), path["pathType"] == "Exact"), each, path["backend"])
-        for each, rule in rules
-        if rule.get("host", "") == host
-        for path in rule.get("http", {}).get("paths", ())
-        if _is_ingress_path(path, request.path)
-    ]
-    best = max((rank for rank, _, _ in matches), default=None)
-    chosen = [(each, backend) for rank, each, backend in matches if rank == best] or [
-        (each, each["spec"]["defaultBackend"])
-        for each in ingresses
-        if "defaultBackend" in each["spec"]
-    ]
-    backends = {_ingress_backend(state, each, backend) for each, backend in chosen}
+    targets = _find_best_backends(ingresses, request)
+    if not targets:
+        targets = [
+            (ingress, ingress["spec"]["defaultBackend"])
+            for ingress in ingresses
+            if "defaultBackend" in ingress["spec"]
+        ]
+    backends = {_ingress_backend(state, ingress, backend) for ingress, backend in targets}
     return {" or ".join(sorted(backends)): Fraction(1)} if backends else {}
+
+
+def _find_best_backends(
+    ingresses: Sequence[Document], request: Request
+) -> list[tuple[Document, Document]]:
+    """Return the Ingress and the backend of each rule that matches a request most closely."""
+    rules = [(ingress, rule) for ingress in ingresses for rule in ingress["spec"].get("rules", ())]
+    # An exact host beats a wildcard, which beats a rule without a host.
+    patterns = (request.host, f"*.{request.host.partition('.')[2]}", "")
+    rule_hosts = {rule.get("host", "") for _, rule in rules}
+    host = next((pattern for pattern in patterns if pattern in rule_hosts), None)
+    by_rank: dict[tuple[int, bool], list[tuple[Document, Document]]] = {}
+    for ingress, rule in rules:
+        if rule.get("host", "") != host:
+            continue
+        for path in rule.get("http", {}).get("paths", ()):
+            if _is_ingress_path(path, request.path):
+                # The longest path wins; at equal length, an exact path beats a prefix.
+                rank = len(path["path"].rstrip("/")), path["pathType"] == "Exact"
+                by_rank.setdefault(rank, []).append((ingress, path["backend"]))
+    return by_rank[max(by_rank)] if by_rank else []
 
 
 def _is_ingress_path(rule: Document, path: str) -> bool:
@@ -345,23 +361,22 @@ def gateway_router(state: State, gateway: Document, routes: Sequence[Document]) 
     rules = [rule for route in attached for rule in route["spec"].get("rules", ())]
     matches = [match for rule in rules for match in rule.get("matches", ())]
     hosts = [host for route in attached for host in route["spec"].get("hostnames", ())]
-    has_pattern = any(
-        each.get("type") == "RegularExpression"
-        for match in matches
-        for each in (
-            match.get("path", {}),
-            *match.get("headers", ()),
-            *match.get("queryParams", ()),
-        )
-    )
+    hosts += [each.get("hostname", "") for each in listeners]
+    ports = [each["port"] for each in listeners]
+    has_pattern = any(_uses_regular_expression(match) for match in matches)
     return Router(
         partial(through_gateway, state, gateway, attached),
-        hosts=hosts + [each.get("hostname", "") for each in listeners],
+        hosts=hosts,
         paths=[_path_of(match) for match in matches],
         matches=matches,
-        ports=[each["port"] for each in listeners],
+        ports=ports,
         unspecified="`type: RegularExpression`" if has_pattern else "",
     )
+
+
+def _uses_regular_expression(match: Document) -> bool:
+    conditions = (match.get("path", {}), *match.get("headers", ()), *match.get("queryParams", ()))
+    return any(condition.get("type") == "RegularExpression" for condition in conditions)
 
 
 def through_gateway(
@@ -400,7 +415,7 @@ def _seniority(route: Document) -> tuple[str, str]:
 def _host_rank(pattern: str, host: str) -> tuple[int, ...]:
     """Return how specific a hostname is, or an empty tuple if it does not match.
 
-    >>> [_host_rank(each, "a.b.example") for each in ("a.b.example", "*.example", "", "b.example")]
+    >>> [_host_rank(name, "a.b.example") for name in ("a.b.example", "*.example", "", "b.example")]
     [(11, 11), (0, 9), (0, 0), ()]
     """
     if pattern == host:
@@ -414,16 +429,13 @@ def _is_attached(state: State, route: Document, gateway: Document, listener: Doc
     """Return whether a route asks for a listener, and the listener accepts its namespace."""
     namespace = route["metadata"]["namespace"]
     home = gateway["metadata"]["namespace"]
-    asks = any(
-        (parent.get("kind", "Gateway"), parent.get("namespace", namespace), parent["name"])
-        == ("Gateway", home, gateway["metadata"]["name"])
-        and parent.get("group", GROUP) == GROUP
-        and parent.get("sectionName", listener["name"]) == listener["name"]
-        and parent.get("port", listener["port"]) == listener["port"]
-        for parent in route["spec"].get("parentRefs", ())
-    )
+    parents = route["spec"].get("parentRefs", ())
+    if not any(_refers_to_listener(parent, namespace, gateway, listener) for parent in parents):
+        return False
     allowed = listener.get("allowedRoutes", {})
-    if not asks or all(each["kind"] != "HTTPRoute" for each in allowed.get("kinds") or [route]):
+    # A listener without a list of kinds accepts the route's own kind.
+    allowed_kinds = allowed.get("kinds") or [route]
+    if all(entry["kind"] != "HTTPRoute" for entry in allowed_kinds):
         return False
     sources = allowed.get("namespaces", {})
     if sources.get("from") == "Selector":
@@ -431,6 +443,21 @@ def _is_attached(state: State, route: Document, gateway: Document, listener: Doc
         selector = selectors.of(LabelSelector.of(sources.get("selector", {})))
         return "selector" in sources and selector.matches(labels)
     return bool(sources.get("from") == "All" or namespace == home)
+
+
+def _refers_to_listener(
+    parent: Document, namespace: str, gateway: Document, listener: Document
+) -> bool:
+    """Return whether an entry in the `parentRefs` of a route in `namespace` selects a listener."""
+    target = parent.get("kind", "Gateway"), parent.get("namespace", namespace), parent["name"]
+    if target != ("Gateway", gateway["metadata"]["namespace"], gateway["metadata"]["name"]):
+        return False
+    if parent.get("group", GROUP) != GROUP:
+        return False
+    return bool(
+        parent.get("sectionName", listener["name"]) == listener["name"]
+        and parent.get("port", listener["port"]) == listener["port"]
+    )
 
 
 def _matching_rules(
@@ -454,13 +481,14 @@ def _match_rank(match: Document, request: Request) -> tuple[int, ...]:
     headers = _headers_of(match)
     query = _query_of(match)
     is_exact = kind == "Exact" and value == request.path
-    is_met = (
-        (is_exact or (kind == "PathPrefix" and _has_prefix(request.path, value)))
-        and match.get("method", request.method) == request.method
-        and set(headers.items()) <= set(request.headers)
-        and set(query.items()) <= set(request.query)
-    )
-    return (is_exact, len(value), "method" in match, len(headers), len(query)) if is_met else ()
+    is_prefix = kind == "PathPrefix" and _has_prefix(request.path, value)
+    has_method = match.get("method", request.method) == request.method
+    if not (is_exact or is_prefix) or not has_method:
+        return ()
+    if set(headers.items()) <= set(request.headers) and set(query.items()) <= set(request.query):
+        # The Gateway API's criteria, with the most important one first.
+        return is_exact, len(value), "method" in match, len(headers), len(query)
+    return ()
 
 
 def _path_of(match: Document) -> str:

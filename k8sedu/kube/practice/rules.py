@@ -61,7 +61,8 @@ def _moved(attempt: Attempt) -> Words | None:
 def _restricted(attempt: Attempt, *, policies: bool) -> Words | None:
     path = ("spec", "internalTrafficPolicy")
     for name in attempt.begin.named("Service "):
-        if attempt.end.get(name, *path) == "Local" != attempt.begin.get(name, *path):
+        was_local = attempt.begin.get(name, *path) == "Local"
+        if attempt.end.get(name, *path) == "Local" and not was_local:
             return Words(
                 f"{name} now drops the requests from any node that has none of its Pods.",
                 f"{name} 现在会丢弃来自没有它的 Pod 的节点的请求。",
@@ -196,7 +197,9 @@ def _pod_specs(state: State) -> Iterator[tuple[str, dict[str, Any]]]:
 
 
 def _privileged(attempt: Attempt) -> Words | None:
-    for name, field in sorted(set(_node_access(attempt.end)) - set(_node_access(attempt.begin))):
+    new_access = set(_node_access(attempt.end)) - set(_node_access(attempt.begin))
+    if new_access:
+        name, field = min(new_access)
         return Words(
             f"{name} now uses `{field}`, which gives it access to its node.",
             f"{name} 现在用了 `{field}`，可以访问所在的节点。",
@@ -248,7 +251,9 @@ def _closed(nodes: Collection[str], attempt: Attempt) -> Words | None:
             return Words(f"{node} was deleted.", f"{node} 被删掉了。")
         if node in attempt.end.cordoned and node not in attempt.begin.cordoned:
             return Words(f"{node} is left cordoned.", f"{node} 仍被标记为不可调度。")
-        for taint in sorted(_taints(attempt.end, node) - _taints(attempt.begin, node)):
+        new_taints = _taints(attempt.end, node) - _taints(attempt.begin, node)
+        if new_taints:
+            taint = min(new_taints)
             return Words(
                 f"{node} is left with the taint {taint}.", f"{node} 上留下了污点 {taint}。"
             )

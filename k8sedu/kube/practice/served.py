@@ -19,7 +19,7 @@ from k8sedu.kube.sim.serving.served import ServedCluster, clock_ahead_ms, new_ke
 from k8sedu.sim.faults import Fault
 
 SCHEDULE_MS = 5 * 60_000
-"""A task with a CronJob starts on a multiple of this time, so its clock is up to this much late."""
+"""A task with a CronJob starts at a multiple of this time, so its clock may lag by this much."""
 
 
 class Work(NamedTuple):

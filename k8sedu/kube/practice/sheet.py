@@ -24,9 +24,11 @@ ABOUT_ENDPOINT = Words(
 
 def about(task: Task) -> Words:
     """Return a task's group and level, and the time that it takes."""
+    group = GROUPS[task.group]
+    level = LEVELS[task.level]
     return Words(
-        f"{GROUPS[task.group].en} · {LEVELS[task.level].en} · {task.minutes} minutes",
-        f"{GROUPS[task.group].zh} · {LEVELS[task.level].zh} · {task.minutes} 分钟",
+        f"{group.en} · {level.en} · {task.minutes} minutes",
+        f"{group.zh} · {level.zh} · {task.minutes} 分钟",
     )
 
 
@@ -52,12 +54,11 @@ def story_html(task: Task) -> str:
     rules = f'<p style="{SMALL}">{html_of(rules_of(task))}</p>' if task.rules else ""
     story = f"<p>{html_of(task.story)}</p>"
     goal = f"<p><b>{html_of(task.goal)}</b></p>"
-    return (
-        f'<div style="padding-left: 8px"><h3 style="margin: 4px 0">{html_of(task.title)}&emsp;'
-        f'<span style="{SMALL}; display: inline-block">{html_of(about(task))}</span></h3>'
-        f'<div style="{COLUMNS}"><div style="{COLUMN}">{story}</div>'
-        f'<div style="{COLUMN}">{goal}</div></div>{rules}</div>'
-    )
+    subtitle = f'<span style="{SMALL}; display: inline-block">{html_of(about(task))}</span>'
+    heading = f'<h3 style="margin: 4px 0">{html_of(task.title)}&emsp;{subtitle}</h3>'
+    columns = f'<div style="{COLUMN}">{story}</div><div style="{COLUMN}">{goal}</div>'
+    body = f'<div style="{COLUMNS}">{columns}</div>'
+    return f'<div style="padding-left: 8px">{heading}{body}{rules}</div>'
 
 
 def html_of(text: Words) -> str:
@@ -78,7 +79,8 @@ def solution_commands(task: Task, *, seed: int, clock_ms: int | None = None) -> 
     """Return the commands of the solution as a student types them."""
     if isinstance(task.solution, Script):
         has_endpoint = f"={ENDPOINT}" in task.solution.commands
-        return [*([ABOUT_ENDPOINT.in_()] if has_endpoint else []), *task.solution.lines]
+        comments = [ABOUT_ENDPOINT.in_()] if has_endpoint else []
+        return comments + task.solution.lines
     lines = session_of(task, task.solution, seed=seed, clock_ms=clock_ms)
     return [f"kubectl {split_time(line.format(SYSTEM))[1]}" for line in lines]
 

@@ -134,7 +134,7 @@ def forceful(state: State) -> Iterator[Shortcut]:
 
 
 def lazy(task: Task) -> Iterator[Shortcut]:
-    """Yield the shortcuts that need no look at the cluster."""
+    """Yield the shortcuts that a student can try without inspecting the cluster."""
     for name in task.files:
         yield Shortcut(f"apply {name}", (f"apply -f {name}",))
 
@@ -185,11 +185,13 @@ class _Trial:
         self._live.finish_scheduling()
         saved, _ = self._checkpoints.resume(self._live.now_us, faults=())
         live = self._live = saved or self._played()
-        if not [step for step in shortcut.steps if _has_effect(live, step)]:
+        # This is a list, so that `any` cannot skip the remaining steps.
+        effects = [_has_effect(live, step) for step in shortcut.steps]
+        if not any(effects):
             return False
         now = State(live)
         attempt = Attempt(begin=self._begin, end=now, after=now, printed=(), trace=live.trace())
-        # Time does not mend a broken rule, so the future need not be simulated.
+        # Waiting never repairs a broken rule, so the future need not be simulated.
         if any(rule.problem(attempt) for rule in self._task.rules):
             return False
         return conclude(self._task, live, self._begin, self._folder).holds

@@ -211,14 +211,17 @@ class Traffic:
         blocks = [each for each in parsed if isinstance(each, IPv4Network)]
         count = len(self._state.frame.nodes)
         nodes = [IPv4Network(f"{pod_network(number)}.0/24") for number in range(1, count + 1)]
+        # Try typical addresses first: one on the Internet, and each node's last Pod address.
         starts = [int(INTERNET), *(int(each[-2]) for each in nodes)]
+        # A class can begin only at the start of a network, or right after its end.
         for each in (*blocks, *nodes, *NO_HOSTS):
-            starts += [int(each[0]), (int(each[-1]) + 1) % 2**32]
+            starts += [int(each.network_address), (int(each.broadcast_address) + 1) % 2**32]
         classes: dict[tuple[bool, ...], str] = {}
         for address in map(IPv4Address, starts):
             if not any(address in each for each in NO_HOSTS):
                 is_for_pods = any(address in each for each in nodes)
-                classes.setdefault((is_for_pods, *(address in b for b in blocks)), str(address))
+                in_blocks = (address in block for block in blocks)
+                classes.setdefault((is_for_pods, *in_blocks), str(address))
         return (
             [ip for (is_for_pods, *_), ip in classes.items() if is_for_pods],
             [ip for (is_for_pods, *_), ip in classes.items() if not is_for_pods],
@@ -244,14 +247,15 @@ def label_classes(
         taken: the labels that no result may have.
         fixed: the labels that every result has.
     """
-    groups = [_requirements([each]) for each in used]
+    groups = [_requirements([selector]) for selector in used]
     every = [each for group in groups for each in group]
     found: list[Labels] = [dict(fixed or {})]
     decided = list(found[0])
+    # Add one key at a time, and keep one example for each set of selectors that can still match.
     for key in sorted({each.key for each in every} - set(decided)):
         decided.append(key)
         named = _values(key, every)
-        free = [each for each in (*named, unused_name(named)) if each != taken.get(key)]
+        free = [value for value in (*named, unused_name(named)) if value != taken.get(key)]
         classes: dict[tuple[bool, ...], Labels] = {}
         for labels, more in product(found, [{}, *({key: value} for value in free)]):
             longer = {**labels, **more}

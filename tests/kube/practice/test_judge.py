@@ -47,7 +47,9 @@ def test_a_notebook_has_a_box_for_the_manifest() -> None:
     laboratory = kube.practice("one-door")
     (box,) = (each for each in laboratory.film.controls if isinstance(each, TextBox))
     assert not box.value
-    laboratory.act(laboratory._last(control="manifest", value=DOOR.hidden_files["door.yaml"]))
+    laboratory.act(
+        laboratory._make_event_at_end(control="manifest", value=DOOR.hidden_files["door.yaml"])
+    )
     assert laboratory.check().holds
     (box,) = (each for each in laboratory.film.controls if isinstance(each, TextBox))
     assert box.value == DOOR.hidden_files["door.yaml"]
