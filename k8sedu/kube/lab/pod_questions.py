@@ -57,14 +57,14 @@ def as_line(text: str) -> str:
     ('delete web', 'exec web/app ls /data', 'kill app')
     """
     line = re.sub(r"^\s*\$?\s*(kubectl|k)\s+", "", text).strip()
-    if deleted := re.fullmatch(r"delete\s+(?:pods?|po)[\s/]+(\S+)", line):
-        return f"delete {deleted[1]}"
-    inside = re.fullmatch(
+    if delete_match := re.fullmatch(r"delete\s+(?:pods?|po)[\s/]+(\S+)", line):
+        return f"delete {delete_match[1]}"
+    exec_match = re.fullmatch(
         r"exec\s+(?:-it?\s+)?(\S+)\s+(?:-it?\s+)?(?:-c\s+(\S+)\s+)?--\s+(.+)", line
     )
-    if inside is None:
+    if exec_match is None:
         return line
-    pod, container, command = inside.groups()
+    pod, container, command = exec_match.groups()
     target = f"{pod}/{container}" if container else pod
     return f"exec {target} {command}"
 
@@ -94,15 +94,15 @@ class Told:
         connected.
         """
         for step in trace.between(0, time_us + 1):
-            self._hear(step)
+            self._replay_step(step)
 
-    def _hear(self, step: Step) -> None:
+    def _replay_step(self, step: Step) -> None:
         now_ms = step.time_us // 1_000
         if step.kind == "start":
             for name in step.frame.pods if step.frame is not None else ():
-                self._create(name, 0)
+                self._create_pod(name, 0)
         elif step.kind == "create":
-            self._create(step.detail.pod, now_ms)
+            self._create_pod(step.detail.pod, now_ms)
         elif step.kind == "delete":
             self.server.delete(Pod, step.detail.pod, now_ms=now_ms)
         elif step.kind == "not ready":
@@ -116,7 +116,7 @@ class Told:
             if step.kind == "event":
                 self.unheard.append(step)
         else:
-            self._hear_of_pod(step, now_ms)
+            self._apply_pod_report(step, now_ms)
 
     def _reconnect_node(self) -> None:
         """Mark the node Ready, and deliver the events that it could not report."""
@@ -124,9 +124,9 @@ class Told:
         delayed_steps = self.unheard or []
         self.unheard = None
         for step in delayed_steps:
-            self._hear(step)
+            self._replay_step(step)
 
-    def _hear_of_pod(self, step: Step, now_ms: int) -> None:
+    def _apply_pod_report(self, step: Step, now_ms: int) -> None:
         """Apply a report of the kubelet: a Pod's new status, an event, or the removal of a Pod."""
         if step.kind not in {"status", "event", "gone"}:
             return
@@ -145,7 +145,7 @@ class Told:
         else:
             self.server.delete(Pod, name, grace_period_s=0, now_ms=now_ms)
 
-    def _create(self, name: str, now_ms: int) -> None:
+    def _create_pod(self, name: str, now_ms: int) -> None:
         pod = self.pods[name]
         self.server.create(
             pod.evolve(metadata=pod.metadata.without("uid", "resource_version")), now_ms=now_ms
@@ -175,7 +175,8 @@ class Told:
         status = next(
             status
             for status in statuses
-            if container_id in {status.container_id, _ended_id(status.last_state.terminated)}
+            if container_id
+            in {status.container_id, _read_container_id(status.last_state.terminated)}
         )
         container = next(
             container
@@ -186,14 +187,16 @@ class Told:
         actor = f"{pod.name}/{container.name}"
         names = (actor, container.name, container.image)
         scripted = next((behaviors[name] for name in names if name in behaviors), None)
-        does = scripted or behavior_of(container)
+        behavior = scripted or behavior_of(container)
         start_ms, running_ms = self._measure_run(
             actor, is_latest=container_id == status.container_id
         )
-        if does is None:
+        if behavior is None:
             return []
-        lines = [text for at_ms, text in does.prints if at_ms <= running_ms]
-        return lines + self._printed(pod, container, does, start_ms, start_ms + running_ms)
+        lines = [text for at_ms, text in behavior.prints if at_ms <= running_ms]
+        return lines + self._rerun_command(
+            pod, container, behavior, start_ms, start_ms + running_ms
+        )
 
     def _measure_run(self, actor: str, *, is_latest: bool) -> tuple[int, int]:
         """Return the start and the duration, in ms, of a container's latest or previous run."""
@@ -205,8 +208,8 @@ class Told:
         end_us = min([self.time_us, *ends])
         return start_us // 1_000, (end_us - start_us) // 1_000
 
-    def _printed(
-        self, pod: Pod, container: Container, does: Behavior, start_ms: int, until_ms: int
+    def _rerun_command(
+        self, pod: Pod, container: Container, behavior: Behavior, start_ms: int, until_ms: int
     ) -> list[str]:
         """Return the output of a container's command. To obtain it, the command is run again
         separately.
@@ -216,11 +219,11 @@ class Told:
         commands.look = lambda _, container_id: Inside(
             Site(pod, container, container_id), self.files, environment
         )
-        commands.start("again", container, does, environment, now_ms=start_ms)
+        commands.start("again", container, behavior, environment, now_ms=start_ms)
         lines = commands.logs("again", now_ms=until_ms)
         self.files.drop("container", "again")
         return lines
 
 
-def _ended_id(ended: object) -> str:
-    return str(getattr(ended, "container_id", ""))
+def _read_container_id(terminated: object) -> str:
+    return str(getattr(terminated, "container_id", ""))

@@ -127,8 +127,8 @@ class PodLaboratory(Explorer):
         self._input_text = ""
         """The last line if it was invalid, so that you can correct it in the input field."""
         self.history = History(plan, run)
-        opening = replace(self._film(), lasts_s=OPENING_S)
-        super().__init__(opening, self._happen, is_story=True)
+        opening = replace(self._build_film(), lasts_s=OPENING_S)
+        super().__init__(opening, self._handle_event, is_story=True)
 
     @property
     def trace(self) -> Trace:
@@ -151,14 +151,14 @@ class PodLaboratory(Explorer):
         """
         end_us = self.history.done.end_us
         if is_question(line):
-            self.show(self._do(line, end_us))
+            self.show(self._run_line(line, end_us))
             return
-        self.history.change(self.history.done.then(_line(as_line(line), end_us)))
-        self.show(self._film(end_us, plays=True))
+        self.history.change(self.history.done.then(_parse_line(as_line(line), end_us)))
+        self.show(self._build_film(end_us, plays=True))
 
     # -- actions of the reader ---------------------------------------------------------------------
 
-    def _happen(self, event: Event) -> Document:
+    def _handle_event(self, event: Event) -> Document:
         """Handle an action of the reader and return the new film."""
         plan = self.history.done
         self.printed = ""
@@ -167,26 +167,33 @@ class PodLaboratory(Explorer):
         now_us = min(event_ms * 1_000, plan.end_us)
         if event.control == UNDO.id:
             self.history.undo()
-            return self._film(now_us)
+            return self._build_film(now_us)
         if event.control == "on":
-            self.history.change(plan._replace(end_us=plan.end_us + self._go_on_us()))
-            return self._film(plan.end_us, plays=True)
+            self.history.change(plan._replace(end_us=plan.end_us + self._choose_run_length_us()))
+            return self._build_film(plan.end_us, plays=True)
         if event.control == "behavior":
             self.history.change(plan._replace(behavior=str(event.value)))
-            return self._film(0, plays=True)
+            return self._build_film(0, plays=True)
         if event.control == "manifest":
             manifest = str(event.value)
             self.history.change(
-                Plan(manifest, _fitting(plan.behavior, manifest), plan.memory, end_us=GO_ON_US)
+                Plan(
+                    manifest,
+                    _filter_behavior(plan.behavior, manifest),
+                    plan.memory,
+                    end_us=GO_ON_US,
+                )
             )
-            return replace(self._film(0, plays=True), notice=dropped(len(plan.lines)))
-        text = _order(event.action, event.shape or "") if event.action else str(event.value)
+            return replace(self._build_film(0, plays=True), notice=dropped(len(plan.lines)))
+        text = (
+            _click_to_command(event.action, event.shape or "") if event.action else str(event.value)
+        )
         if event.is_playing and is_question(text):
-            self._do(text, plan.end_us)
-            return replace(self._film(now_us, plays=True), lasts_s=CATCHING_UP_S)
-        return self._do(text, now_us)
+            self._run_line(text, plan.end_us)
+            return replace(self._build_film(now_us, plays=True), lasts_s=CATCHING_UP_S)
+        return self._run_line(text, now_us)
 
-    def _do(self, text: str, now_us: int) -> Document:
+    def _run_line(self, text: str, now_us: int) -> Document:
         """Run a line at a point in time. If the line is not valid, the error appears next to the
         input field, where you can correct the line.
         """
@@ -195,26 +202,30 @@ class PodLaboratory(Explorer):
                 answer = ask(self.trace, text, now_us)
                 self.printed = "\n".join(filter(None, (*answer.lines, answer.problem)))
                 self._input_text = text if answer.exit else ""
-                return self._film()
-            line = _line(as_line(text), now_us)
-            later = sum(each.at_us > line.at_us for each in self.history.done.lines)
+                return self._build_film()
+            line = _parse_line(as_line(text), now_us)
+            replaced_count = sum(
+                planned_line.at_us > line.at_us for planned_line in self.history.done.lines
+            )
             self.history.change(self.history.done.then(line))
         except K8sEduError as error:
             self.printed = str(error)
             self._input_text = text
-            return self._film()
-        self.printed = _answer(self.trace, line) or line.format(SYSTEM)
-        return replace(self._film(now_us, plays=True), notice=dropped(later))
+            return self._build_film()
+        self.printed = _find_exec_output(self.trace, line) or line.format(SYSTEM)
+        return replace(self._build_film(now_us, plays=True), notice=dropped(replaced_count))
 
     # -- the film ----------------------------------------------------------------------------------
 
-    def _film(self, from_us: int | None = None, *, plays: bool = False) -> Document:
+    def _build_film(self, from_us: int | None = None, *, plays: bool = False) -> Document:
         """Return the run as an interactive film that opens at `from_us`. If it is None, the film
         keeps its current position.
         """
         document = film(self.trace, language=self.language)
-        menus = _menus(self.trace)
-        frames = [frame._replace(scene=_touchable(frame.scene, menus)) for frame in document.frames]
+        menus = _build_menus(self.trace)
+        frames = [
+            frame._replace(scene=_attach_menus(frame.scene, menus)) for frame in document.frames
+        ]
         frames[-1] = frames[-1]._replace(scene=replace(frames[-1].scene, caption=WHAT_NOW))
         start = None
         if from_us is not None:
@@ -226,27 +237,27 @@ class PodLaboratory(Explorer):
             frames=tuple(frames),
             title=TITLE,
             menus=menus,
-            controls=tuple(self._controls()),
+            controls=tuple(self._build_controls()),
             plays=plays,
             source=self.scenario.format(),
             program=program(self.history.done),
             start=start,
         )
 
-    def _go_on_us(self) -> int:
+    def _choose_run_length_us(self) -> int:
         return SILENT_US if _is_cut(self.trace[-1].frame) else GO_ON_US
 
-    def _controls(self) -> Iterator[Control]:
+    def _build_controls(self) -> Iterator[Control]:
         plan = self.history.done
         yield Prompt(
             id="command",
             label=Words("do", "操作"),
             value=self._input_text,
-            known=_known(self.trace),
+            known=_suggest_commands(self.trace),
             printed=self.printed,
             failed=bool(self._input_text),
         )
-        seconds = self._go_on_us() // SECOND_US
+        seconds = self._choose_run_length_us() // SECOND_US
         yield Button("on", Words(f"run {seconds} s", f"运行 {seconds} 秒"))
         yield UNDO
         yield TextBox(
@@ -263,10 +274,10 @@ class PodLaboratory(Explorer):
         )
 
 
-def _fitting(behavior: str, manifest: str) -> str:
+def _filter_behavior(behavior: str, manifest: str) -> str:
     r"""Return the lines of a behavior whose container or image is also in the new manifest.
 
-    >>> _fitting(
+    >>> _filter_behavior(
     ...     "app: exits 1 at 5s\nlogs: uses 5Mi\nimage app:1: takes 2s",
     ...     "containers: [{name: app, image: app:2}]",
     ... )
@@ -280,34 +291,38 @@ def _fitting(behavior: str, manifest: str) -> str:
     return "\n".join(matching_lines)
 
 
-def _answer(trace: Trace, line: Fault) -> str:
+def _find_exec_output(trace: Trace, line: Fault) -> str:
     """Return the output of an `exec` line, or an empty string for any other line."""
     if line.kind != "exec":
         return ""
-    answers = [step.detail for step in trace.where("output") if step.time_us == line.at_us]
-    return str(answers[-1].text or answers[-1].error) if answers else ""
+    outputs = [step.detail for step in trace.where("output") if step.time_us == line.at_us]
+    return str(outputs[-1].text or outputs[-1].error) if outputs else ""
 
 
-def _line(text: str, at_us: int) -> Fault:
+def _parse_line(text: str, at_us: int) -> Fault:
     return Fault.parse(f"at {at_us // 1_000} {text}", SYSTEM)
 
 
-def _order(action: str, shape: str) -> str:
+def _click_to_command(action: str, shape: str) -> str:
     """Return the command for a click.
 
     >>> (
-    ...     _order("break readiness", "room/web/app"),
-    ...     _order("pause", "house/web"),
-    ...     _order("disconnect", "kubelet"),
+    ...     _click_to_command("break readiness", "room/web/app"),
+    ...     _click_to_command("pause", "house/web"),
+    ...     _click_to_command("disconnect", "kubelet"),
     ... )
     ('break web/app readiness', 'kill web/pause', 'disconnect')
     """
     name = shape.partition("/")[2] if not shape.startswith("kubelet") else ""
-    verb, _, rest = action.partition(" ")
-    return f"kill {name}/pause" if action == "pause" else " ".join(filter(None, (verb, name, rest)))
+    verb, _, argument = action.partition(" ")
+    return (
+        f"kill {name}/pause"
+        if action == "pause"
+        else " ".join(filter(None, (verb, name, argument)))
+    )
 
 
-def _menus(trace: Trace) -> Mapping[str, tuple[Action, ...]]:
+def _build_menus(trace: Trace) -> Mapping[str, tuple[Action, ...]]:
     """Return the menus of all Pods and containers. The menu of a container includes its probes."""
     kubelets = {"kubelet/out" if _is_cut(step.frame) else "kubelet" for step in trace}
     menus = {name: actions for name, actions in CABLE_MENUS.items() if name in kubelets}
@@ -315,13 +330,13 @@ def _menus(trace: Trace) -> Mapping[str, tuple[Action, ...]]:
         for pod, picture in pods.items():
             menus[f"house/{pod}"] = POD_MENU
             for name, container in picture.containers.items():
-                broken = (
+                break_actions = (
                     Action(
                         f"break {probe}", Words(f"break its {probe} probe", f"破坏 {probe} 探针")
                     )
                     for probe in container.probes
                 )
-                menus.setdefault(f"room/{pod}/{name}", (*CONTAINER_MENU, *broken, MEND))
+                menus.setdefault(f"room/{pod}/{name}", (*CONTAINER_MENU, *break_actions, MEND))
     return menus
 
 
@@ -329,16 +344,16 @@ def _is_cut(frame: Frozen | None) -> bool:
     return frame is not None and frame.node.is_cut
 
 
-def _touchable(scene: Scene, menus: Mapping[str, tuple[Action, ...]]) -> Scene:
+def _attach_menus(scene: Scene, menus: Mapping[str, tuple[Action, ...]]) -> Scene:
     """Return the scene with menus for Pods and containers."""
 
-    def touchable(shape: Shape) -> Shape:
+    def attach_menu(shape: Shape) -> Shape:
         return replace(shape, menu=shape.id) if shape.id in menus else shape
 
-    return replace(scene, shapes=tuple(map(touchable, scene.shapes)))
+    return replace(scene, shapes=tuple(map(attach_menu, scene.shapes)))
 
 
-def _known(trace: Trace) -> tuple[str, ...]:
+def _suggest_commands(trace: Trace) -> tuple[str, ...]:
     """Return lines that the input field suggests."""
     pods = (trace[0].frame or Frozen(pods=Frozen())).pods
     commands = ["get pods", "disconnect", "reconnect"]

@@ -39,7 +39,7 @@ class ReplicasLaboratory(Explorer):
         self.seed = seed
         self.language = language
         self.history = History(STORY, lambda orders: tell(orders, stream(seed, "reconciliation")))
-        super().__init__(self._film(), self._happen, is_story=True)
+        super().__init__(self._build_film(), self._handle_event, is_story=True)
 
     @property
     def orders(self) -> list[int | str]:
@@ -69,45 +69,45 @@ class ReplicasLaboratory(Explorer):
         """Delete a Pod, at the end of the film."""
         self.act(Event(time_us=0, step=len(self.moments) - 1, action="delete", shape=f"pod/{name}"))
 
-    def _film(self, start: int | None = None) -> Document:
+    def _build_film(self, start: int | None = None) -> Document:
         film = replicas_film(self.moments, language=self.language)
-        wanted = self.moments[start or 0].wanted
+        desired = self.moments[start or 0].wanted
         slider = Slider(
             "replicas",
             Words("desired Pods", "期望的 Pod 数"),
             low=0,
             high=MOST,
             step=1,
-            value=wanted,
+            value=desired,
         )
         return replace(film, controls=(slider, UNDO), start=start)
 
-    def _happen(self, event: Event) -> Document | None:
+    def _handle_event(self, event: Event) -> Document | None:
         """Add the reader's action after the current step. It replaces everything that came
         later.
         """
         if event.control == UNDO.id:
             self.history.undo()
-            return self._film(start=len(self.moments) - 1)
-        order: int | str | None = None
+            return self._build_film(start=len(self.moments) - 1)
+        action: int | str | None = None
         if event.control == "replicas" and isinstance(event.value, int | float):
-            order = round(event.value)
+            action = round(event.value)
         elif event.action == "delete" and event.shape:
-            order = event.shape.removeprefix("pod/")
-        if order is None:
+            action = event.shape.removeprefix("pod/")
+        if action is None:
             return None
-        kept = self._order_at(event.step) + 1
-        notice = dropped(len(self.orders) - kept)
-        self.history.change((*self.orders[:kept], order))
-        film = self._film(start=len(self.moments) - len(self.history.run[-1]))
+        kept_count = self._find_action_index(event.step) + 1
+        notice = dropped(len(self.orders) - kept_count)
+        self.history.change((*self.orders[:kept_count], action))
+        film = self._build_film(start=len(self.moments) - len(self.history.run[-1]))
         return replace(film, plays=True, notice=notice)
 
-    def _order_at(self, step: int) -> int:
+    def _find_action_index(self, step: int) -> int:
         """Return the index of the action that caused a step."""
-        for number, moment in enumerate(self.history.run):
-            if step < len(moment):
-                return number
-            step -= len(moment)
+        for index, moments in enumerate(self.history.run):
+            if step < len(moments):
+                return index
+            step -= len(moments)
         return len(self.history.run) - 1
 
 

@@ -86,8 +86,8 @@ def serve(
         metrics=True,
         controllers=controllers,
     )
-    place = write_config(served, Path(tempfile.mkdtemp(prefix="k8sedu-")) / "kubeconfig")
-    lines = "\n                ".join([*environment_lines(place), "kubectl get nodes"])
+    config_path = write_config(served, Path(tempfile.mkdtemp(prefix="k8sedu-")) / "kubeconfig")
+    lines = "\n                ".join([*environment_lines(config_path), "kubectl get nodes"])
     print(f"In a terminal:  {lines}")  # noqa: T201 (a notebook shows it)
     return served
 
@@ -151,16 +151,18 @@ class Followed(Player):
         super().__init__(newest(served))
         self._has_changed = threading.Event()
         served.told = self._has_changed.set
-        threading.Thread(target=self._grow, name="k8sedu-kube-film", daemon=True).start()
+        threading.Thread(
+            target=self._refresh_until_stopped, name="k8sedu-kube-film", daemon=True
+        ).start()
 
-    def _grow(self) -> None:
+    def _refresh_until_stopped(self) -> None:
         """Update the film after changes, at most once per `AGAIN_S`."""
         while not self.served.is_over.wait(AGAIN_S):
             if self._has_changed.is_set():
                 self._has_changed.clear()
-                seen = self._shown_step_count
+                previous_count = self._shown_step_count
                 self._shown_step_count = self.served.steps
-                self.show(newest(self.served, seen=seen))
+                self.show(newest(self.served, seen=previous_count))
 
 
 def follow(served: ServedCluster) -> Followed:
@@ -172,21 +174,21 @@ def add_film_page(served: ServedCluster) -> str:
     """Serve the film at the cluster's own address, so that you can watch it in a browser next to
     the terminal. Return its URL.
     """
-    served.pages["/film"] = _film_page
-    served.pages["/film.json"] = lambda request: _film_json(served, request)
+    served.pages["/film"] = _serve_film_page
+    served.pages["/film.json"] = lambda request: _serve_film_json(served, request)
     return f"{served.url}/film?token={served.token}"
 
 
-def _film_page(request: Request) -> Answer:
+def _serve_film_page(request: Request) -> Answer:
     """Return the page of the film. It contains the viewer's own token, never another one."""
     token = quote(request.query.get("token", ""), safe="")
-    place = f'<div class="k8sedu-follow" data-source="/film.json?token={token}"></div>'
-    body = f'{place}<script type="module">\n{follow_script()}</script>'
+    placeholder = f'<div class="k8sedu-follow" data-source="/film.json?token={token}"></div>'
+    body = f'{placeholder}<script type="module">\n{follow_script()}</script>'
     page = f"{PAGE.format(title='k8sedu')}{body}\n</body>\n</html>\n"
     return Answer(200, page.encode(), HTML)
 
 
-def _film_json(served: ServedCluster, request: Request) -> Answer:
+def _serve_film_json(served: ServedCluster, request: Request) -> Answer:
     """Return the film if it has steps that the page does not show yet; otherwise return an empty
     response.
     """
@@ -196,10 +198,12 @@ def _film_json(served: ServedCluster, request: Request) -> Answer:
     except ApiError as error:
         return refusal(error)
     version = str(served.steps)
-    seen = request.query.get("version", "")
-    if seen == version:
+    client_version = request.query.get("version", "")
+    if client_version == version:
         return Answer(204)
-    film_data: Any = encode(newest(served, seen=int(seen) if seen.isdecimal() else 0))
+    film_data: Any = encode(
+        newest(served, seen=int(client_version) if client_version.isdecimal() else 0)
+    )
     return Answer(
         200,
         json.dumps(film_data, ensure_ascii=False, separators=(",", ":")).encode(),

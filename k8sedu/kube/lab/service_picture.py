@@ -23,8 +23,8 @@ def draw_routing(
 ) -> Document:
     """Return the animation of the subject's Service, with the rules of one node for one port."""
     if subject.service is None:
-        known = choices(observer.objects["Service"], nothing="the run has no Service")
-        raise SubjectError(f"no Service selects {subject.named.title}{known}")
+        hint = choices(observer.objects["Service"], nothing="the run has no Service")
+        raise SubjectError(f"no Service selects {subject.named.title}{hint}")
     snapshots = [*observer.snapshots, observer.take_snapshot("end", "", {})]
     service = subject.service[0].object
     return service_film(
@@ -45,6 +45,6 @@ def draw_live_service(cluster: Cluster, key: str, form: Form = PAGE) -> Scene:
     """Draw the Service `namespace/name` as it is now. This reads no history and changes nothing."""
     state = read_current_state(cluster)
     if key not in state.services:
-        known = choices(state.services, nothing="it has no Services")
-        raise SubjectError(f"Service {key} is not in the cluster{known}")
+        hint = choices(state.services, nothing="it has no Services")
+        raise SubjectError(f"Service {key} is not in the cluster{hint}")
     return service_still(state, state.services[key], form)

@@ -156,7 +156,9 @@ ports: [{name: https, port: 6443, protocol: TCP}]
 
 def manifests(*, metrics: bool) -> str:
     """Return the manifests of the programs and of the system's roles."""
-    roles = "".join(f"---\n{json.dumps(each)}\n" for each in (*system_roles(), *system_bindings()))
+    roles = "".join(
+        f"---\n{json.dumps(rbac_object)}\n" for rbac_object in (*system_roles(), *system_bindings())
+    )
     metrics_server = METRICS if metrics else ""
     return f"{DNS}---\n{KUBE_PROXY}{API_ENDPOINTS}{metrics_server}{roles}"
 

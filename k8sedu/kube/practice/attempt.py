@@ -53,13 +53,13 @@ class State:
 
     def get(self, name: str, *path: str | int, default: Any = None) -> Any:
         """Return a field of an object: `get("Deployment web", "spec", "replicas")`."""
-        found: Any = self.objects.get(name)
+        field: Any = self.objects.get(name)
         for part in path:
             try:
-                found = found[part]
+                field = field[part]
             except (KeyError, IndexError, TypeError):
                 return default
-        return default if found is None else found
+        return default if field is None else field
 
     def named(self, prefix: str) -> list[str]:
         """Return the names that begin with a prefix, such as "Pod web-"."""
@@ -113,8 +113,10 @@ class State:
 
     def behind(self, service: str, namespace: str = "default") -> set[str]:
         """Return the names of the Pods to which a Service sends requests."""
-        found = self.frame.services.get(f"{namespace}/{service}")
-        return {key.partition("/")[2] for key in found.endpoints} if found else set()
+        service_state = self.frame.services.get(f"{namespace}/{service}")
+        return (
+            {key.partition("/")[2] for key in service_state.endpoints} if service_state else set()
+        )
 
     def lost(self, service: str, namespace: str = "default") -> int:
         """Return how many requests to a Service were lost since the cluster started."""
@@ -136,20 +138,24 @@ class State:
         """Yield the name and each stored version of the objects of some namespaced kinds, such as
         "Pod", oldest first. None stands for a deletion. Use this only for the last state.
         """
-        wanted = {plural: kind.KIND for plural, kind in RESOURCES.items() if kind.KIND in kinds}
+        kind_by_plural = {
+            plural: kind.KIND for plural, kind in RESOURCES.items() if kind.KIND in kinds
+        }
         for key, value in self._live.changes(0):
             plural, _, path = key.decode().removeprefix("/registry/").partition("/")
-            if plural in wanted:
+            if plural in kind_by_plural:
                 namespace, _, name = path.partition("/")
                 version = None if value is None else json.loads(value)
-                yield object_name(wanted[plural], namespace, name), version
+                yield object_name(kind_by_plural[plural], namespace, name), version
 
     def versions(self, name: str, *, since: State) -> Iterator[dict[str, Any]]:
         """Yield the later versions of an object of an earlier state. Use this only for the last
         state.
         """
         uid = since.get(name, "metadata", "uid")
-        kind = next(each for each in RESOURCES.values() if name.startswith(f"{each.KIND} "))
+        kind = next(
+            resource for resource in RESOURCES.values() if name.startswith(f"{resource.KIND} ")
+        )
         for _, value in self._live.changes(since.revision):
             if value is not None and uid.encode() in value:
                 version = json.loads(value)
@@ -241,15 +247,18 @@ class Attempt(NamedTuple):
             old = self.begin.get(name)
             new = self.after.get(name)
             versions = (new, *self.after.versions(name, since=self.begin))
-            if new is None or any(_essence(each) != _essence(old) for each in versions):
+            if new is None or any(
+                _read_protected_fields(version) != _read_protected_fields(old)
+                for version in versions
+            ):
                 return name
         return ""
 
 
-def _essence(item: dict[str, Any]) -> list[object]:
+def _read_protected_fields(item: dict[str, Any]) -> list[object]:
     """Return the parts of an object that only its owner should change."""
-    marks = ("uid", "labels", "deletionTimestamp")
-    return [*map(item.get, CONTENTS), *map(item["metadata"].get, marks)]
+    metadata_fields = ("uid", "labels", "deletionTimestamp")
+    return [*map(item.get, CONTENTS), *map(item["metadata"].get, metadata_fields)]
 
 
 def object_name(kind: str, namespace: str, name: str) -> str:

@@ -43,30 +43,34 @@ def find(name: str) -> Make:
         TaskError: there is no such task, or the file does not define one.
     """
     if name.endswith(".py"):
-        return _from_file(Path(name))
+        return _load_task_file(Path(name))
     try:
         module = importlib.import_module(f"{tasks.__name__}.{name.replace('-', '_')}")
     except ModuleNotFoundError:
-        near = difflib.get_close_matches(name, names(), n=3)
-        expected = f"did you mean {' or '.join(near)}?" if near else "`k8sedu practice` lists them"
-        raise TaskError(f"there is no task {name!r}; {expected}") from None
-    return lambda random: _with_rules(module.task(random))
+        close_matches = difflib.get_close_matches(name, names(), n=3)
+        hint = (
+            f"did you mean {' or '.join(close_matches)}?"
+            if close_matches
+            else "`k8sedu practice` lists them"
+        )
+        raise TaskError(f"there is no task {name!r}; {hint}") from None
+    return lambda random: _add_ground_rules(module.task(random))
 
 
-def _with_rules(task: Task) -> Task:
+def _add_ground_rules(task: Task) -> Task:
     return replace(task, rules=task.rules or GROUND_RULES)
 
 
-def _from_file(path: Path) -> Make:
+def _load_task_file(path: Path) -> Make:
     if not path.is_file():
         raise TaskError(f"there is no file {path.name!r}")
     try:
-        found = runpy.run_path(str(path)).get("task")
+        make_task = runpy.run_path(str(path)).get("task")
     except Exception as error:
         raise TaskError(f"{path.name} cannot be run: {type(error).__name__}: {error}") from error
-    if not callable(found):
+    if not callable(make_task):
         raise TaskError(f"{path.name} does not define a function task(random) -> Task")
-    return cast(Make, found)
+    return cast(Make, make_task)
 
 
 def summary_of(name: str) -> Task:

@@ -34,24 +34,24 @@ header pre { font-size: 14px; white-space: pre-wrap; overflow-wrap: anywhere }
 
 def comparison_page(task: Task, verdict: Verdict, *, seed: int) -> str:
     """Return an HTML page that compares an attempt with a good solution."""
-    good = work_of(task, task.solution, seed=seed).judged()
+    model_verdict = work_of(task, task.solution, seed=seed).judged()
     checks = "".join(
         f'<p class="{"holds" if problem is None else "fails"}">{html_of(problem or check.name)}</p>'
         for check, problem in verdict.problems
     )
     films = "".join(
-        f"<section>{_film(title, attempt.trace, task)}</section>"
-        for title, attempt in ((YOURS, verdict.attempt), (GOOD, good.attempt))
+        f"<section>{_render_film(title, attempt.trace, task)}</section>"
+        for title, attempt in ((YOURS, verdict.attempt), (GOOD, model_verdict.attempt))
     )
     title = escape(task.title.in_())
     head = PAGE.format(title=title) + STYLE
     lesson = f"<p><b>{html_of(task.lesson)}</b></p>"
     hint = f"<p>{escape(CLICK.in_())}</p>"
-    header = f"<header><h1>{title}</h1>{checks}{lesson}{_script(task, seed)}{hint}</header>"
+    header = f"<header><h1>{title}</h1>{checks}{lesson}{_render_solution_script(task, seed)}{hint}</header>"
     return f"{head}{header}<main>{films}</main>\n</body>\n</html>\n"
 
 
-def _script(task: Task, seed: int) -> str:
+def _render_solution_script(task: Task, seed: int) -> str:
     """Return the solution's commands if it uses real programs. A film shows only requests."""
     if not task.programs:
         return ""
@@ -59,10 +59,10 @@ def _script(task: Task, seed: int) -> str:
     return f"<p>{escape(GOOD.in_())}</p><pre>{escape(commands)}</pre>"
 
 
-def _film(title: Words, trace: Trace, task: Task) -> str:
+def _render_film(title: Words, trace: Trace, task: Task) -> str:
     """Return the film of a session as a part of a page. It begins when the student takes over."""
-    shown = film(trace, since_s=task.begin_s, start_s=task.begin_s, language=language())
-    return page_part(replace(shown, title=title, start=0))
+    document = film(trace, since_s=task.begin_s, start_s=task.begin_s, language=language())
+    return page_part(replace(document, title=title, start=0))
 
 
 YOURS = Words("Your session", "你的操作")

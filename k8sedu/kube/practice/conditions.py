@@ -82,12 +82,12 @@ def may_miss_node(state: State, app: str, node: str) -> Words | None:
         )
     pod = Pod.of(state.get(f"Deployment {app}", "spec", "template", default={}))
     for name in state.named("Node "):
-        other = Node.of(state.objects[name])
-        if other.name != node and matches_node(pod, other):
+        other_node = Node.of(state.objects[name])
+        if other_node.name != node and matches_node(pod, other_node):
             return Words(
-                f"The next Pod of {app} could run on {other.name}, because no selector or required"
+                f"The next Pod of {app} could run on {other_node.name}, because no selector or required"
                 " node affinity excludes that node.",
-                f"{app} 的下一个 Pod 可能运行在 {other.name} 上，因为没有选择算符或必需的节点亲和性排除它。",
+                f"{app} 的下一个 Pod 可能运行在 {other_node.name} 上，因为没有选择算符或必需的节点亲和性排除它。",
             )
     return None
 
@@ -141,15 +141,15 @@ def program_of(state: State, workload: str) -> list[object]:
     return [familiar_image(container), container.get("command"), container.get("args")]
 
 
-def _starts_other_image(state: State, app: str, image: str, namespace: str) -> Words | None:
+def _check_template_image(state: State, app: str, image: str, namespace: str) -> Words | None:
     """Return why the next Pod of a Deployment would have another image, or None."""
     key = app if namespace == "default" else f"{namespace}/{app}"
     container = state.get(f"Deployment {key}", "spec", "template", "spec", "containers", 0)
-    if container is None or (other := familiar_image(container)) == image:
+    if container is None or (template_image := familiar_image(container)) == image:
         return None
     return Words(
-        f"The Deployment {app} still names {other}, so its next Pod would run that image.",
-        f"Deployment {app} 里写的仍是 {other}，它的下一个 Pod 会运行这个镜像。",
+        f"The Deployment {app} still names {template_image}, so its next Pod would run that image.",
+        f"Deployment {app} 里写的仍是 {template_image}，它的下一个 Pod 会运行这个镜像。",
     )
 
 
@@ -169,15 +169,15 @@ def runs_image(
         state = attempt.end if when == "end" else attempt.after
         pods = replicas(state, app, namespace)
         images = [familiar_image(pod["spec"]["containers"][0]) for pod in pods]
-        right = images.count(image)
-        if right == count == len(images):
-            return _starts_other_image(state, app, image, namespace)
-        other = next((found for found in images if found != image), "")
-        en = f"Ready Pods with {image}: {right}, expected {count}."
-        zh = f"运行 {image} 的就绪 Pod 有 {right} 个，应为 {count} 个。"
-        if other:
-            en += f" Others run {other}."
-            zh += f"还有的运行 {other}。"
+        matching_count = images.count(image)
+        if matching_count == count == len(images):
+            return _check_template_image(state, app, image, namespace)
+        other_image = next((pod_image for pod_image in images if pod_image != image), "")
+        en = f"Ready Pods with {image}: {matching_count}, expected {count}."
+        zh = f"运行 {image} 的就绪 Pod 有 {matching_count} 个，应为 {count} 个。"
+        if other_image:
+            en += f" Others run {other_image}."
+            zh += f"还有的运行 {other_image}。"
         return Words(en, zh)
 
     return Check(
@@ -255,10 +255,10 @@ def is_served_by(service: str, app: str) -> Check:
     """Check that a Service sends requests to Pods of an application, and to no other Pods."""
 
     def problem(attempt: Attempt) -> Words | None:
-        reached = attempt.after.behind(service)
-        if reached and all(name.startswith(f"{app}-") for name in reached):
+        backends = attempt.after.behind(service)
+        if backends and all(name.startswith(f"{app}-") for name in backends):
             return None
-        names = ", ".join(sorted(reached))
+        names = ", ".join(sorted(backends))
         return Words(
             f"Pods behind the Service {service}: {names or 'none'}. Expected only Pods of {app}.",
             f"Service {service} 后面的 Pod：{names or '没有'}。应该只有 {app} 的 Pod。",
@@ -319,8 +319,8 @@ def is_unharmed(whose: Words, names: Iterable[str]) -> Check:
     prefixes = tuple(names)
 
     def problem(attempt: Attempt) -> Words | None:
-        found = [name for name in attempt.begin.objects if name.startswith(prefixes)]
-        harmed = attempt.harmed(*found)
+        protected = [name for name in attempt.begin.objects if name.startswith(prefixes)]
+        harmed = attempt.harmed(*protected)
         if not harmed:
             return None
         return Words(

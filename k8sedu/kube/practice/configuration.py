@@ -22,7 +22,7 @@ def shows(item: Mapping[str, Any], value: str) -> bool:
     """
     encoded = item.get("data" if item.get("kind") == "Secret" else "binaryData") or {}
     decoded = map(b64decode, encoded.values())
-    return value in json.dumps(item) or any(value.encode() in each for each in decoded)
+    return value in json.dumps(item) or any(value.encode() in content for content in decoded)
 
 
 def values_served(state: State, app: str, variable: str) -> dict[str, str | None]:
@@ -35,13 +35,15 @@ def values_served(state: State, app: str, variable: str) -> dict[str, str | None
         source = sources.get(object_name(kind, namespace, name))
         return None if source is None else texts(kind, source)
 
-    found: dict[str, str | None] = {}
+    value_by_pod: dict[str, str | None] = {}
     for name, item in state.history("Pod", "Secret", "ConfigMap"):
         if not name.startswith("Pod "):
             sources[name] = item
-        elif item and name.startswith(f"Pod {app}-") and name not in found:
+        elif item and name.startswith(f"Pod {app}-") and name not in value_by_pod:
             pod = Pod.of(item)
             if is_ready(pod):
                 with suppress(MissingError):  # its source was deleted after the container started
-                    found[name] = variables(pod, pod.spec.containers[0], look_up).get(variable)
-    return found
+                    value_by_pod[name] = variables(pod, pod.spec.containers[0], look_up).get(
+                        variable
+                    )
+    return value_by_pod

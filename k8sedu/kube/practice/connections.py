@@ -38,33 +38,36 @@ class Connection(NamedTuple):
     @property
     def command(self) -> str:
         """The kubectl command that opens the connection."""
-        place = "" if self.client.namespace == "default" else f" -n {self.client.namespace}"
-        return f"exec deploy/{self.client.name}{place} -- nc -zv -w 2 {self.host} {self.port}"
+        namespace_option = (
+            "" if self.client.namespace == "default" else f" -n {self.client.namespace}"
+        )
+        return f"exec deploy/{self.client.name}{namespace_option} -- nc -zv -w 2 {self.host} {self.port}"
 
     @property
     def name(self) -> Words:
         """The name of the check."""
-        who = self.client.name
+        client_name = self.client.name
         return Words(
-            f"{who} can reach {self.host}:{self.port}", f"{who} 能连上 {self.host}:{self.port}"
+            f"{client_name} can reach {self.host}:{self.port}",
+            f"{client_name} 能连上 {self.host}:{self.port}",
         )
 
 
 def client(name: str, namespace: str = "") -> str:
     """Return the manifest of a Deployment whose Pod has a shell and waits for commands."""
-    waits = "command: [sleep, infinity]"
-    return deployment(name, BUSYBOX, replicas=1, container=waits, namespace=namespace)
+    sleep_command = "command: [sleep, infinity]"
+    return deployment(name, BUSYBOX, replicas=1, container=sleep_command, namespace=namespace)
 
 
 def server(name: str, *ports: int, namespace: str = "") -> str:
     """Return the manifests of a Deployment with one Pod, and of a Service with the same ports."""
-    declared = ", ".join(f"{{containerPort: {port}}}" for port in ports)
+    container_ports = ", ".join(f"{{containerPort: {port}}}" for port in ports)
     pods = deployment(
-        name, f"{name}:1", replicas=1, container=f"ports: [{declared}]", namespace=namespace
+        name, f"{name}:1", replicas=1, container=f"ports: [{container_ports}]", namespace=namespace
     )
-    named = "".join(f"  - {{name: tcp-{port}, port: {port}}}\n" for port in ports)
-    start = service(name, namespace=namespace).removesuffix("  - port: 80\n")
-    return together(pods, start + named)
+    service_ports = "".join(f"  - {{name: tcp-{port}, port: {port}}}\n" for port in ports)
+    service_header = service(name, namespace=namespace).removesuffix("  - port: 80\n")
+    return together(pods, service_header + service_ports)
 
 
 def new_pod(name: str, *options: str) -> str:
@@ -89,25 +92,26 @@ def checks_for(connections: Sequence[Connection]) -> tuple[Check, ...]:
     """Check that each connection succeeds, and still will after its Pods have been replaced."""
     # The connections are the last commands, so their outputs are indexed from the end.
     return tuple(
-        Check(connection.name, partial(_problem, connection, number - len(connections)))
+        Check(connection.name, partial(_check_connection, connection, number - len(connections)))
         for number, connection in enumerate(connections)
     )
 
 
-def _problem(connection: Connection, place: int, attempt: Attempt) -> Words | None:
-    result = attempt.printed[place]
+def _check_connection(connection: Connection, output_index: int, attempt: Attempt) -> Words | None:
+    result = attempt.printed[output_index]
     output = "\n".join((*result.lines, result.problem))
     if ") open" in output:
         return closes_later(attempt, connection.client, connection.server, Port(connection.port))
     if "nc: " not in output:
         return is_not_running(connection.client)
-    who = connection.client.name
+    client_name = connection.client.name
     if "bad address" in output:
         return Words(
-            f"{who} cannot resolve the name {connection.host}.",
-            f"{who} 无法解析名字 {connection.host}。",
+            f"{client_name} cannot resolve the name {connection.host}.",
+            f"{client_name} 无法解析名字 {connection.host}。",
         )
     address = f"{connection.host}:{connection.port}"
     return Words(
-        f"The test shows that {who} cannot reach {address}.", f"测试发现 {who} 连不上 {address}。"
+        f"The test shows that {client_name} cannot reach {address}.",
+        f"测试发现 {client_name} 连不上 {address}。",
     )

@@ -30,22 +30,25 @@ def gateway(name: str, class_name: str) -> str:
 
 def find_gateway(attempt: Attempt, name: str) -> Document | None:
     """Return a Gateway of the namespace `default`, as `LIST` has printed it."""
-    for each in _listed(attempt, "Gateway"):
-        if (each["metadata"]["namespace"], each["metadata"]["name"]) == ("default", name):
-            return each
+    for candidate in _read_listed_objects(attempt, "Gateway"):
+        if (candidate["metadata"]["namespace"], candidate["metadata"]["name"]) == ("default", name):
+            return candidate
     return None
 
 
 def router(name: str, attempt: Attempt) -> Router:
     """Return the rules of the Gateway with this name. It needs a GatewayClass."""
-    found = find_gateway(attempt, name)
-    classes = [each["metadata"]["name"] for each in _listed(attempt, "GatewayClass")]
-    if found is None or found["spec"]["gatewayClassName"] not in classes:
+    gateway_object = find_gateway(attempt, name)
+    class_names = [
+        class_object["metadata"]["name"]
+        for class_object in _read_listed_objects(attempt, "GatewayClass")
+    ]
+    if gateway_object is None or gateway_object["spec"]["gatewayClassName"] not in class_names:
         return Router(lambda _: {})
-    return gateway_router(attempt.after, found, _listed(attempt, "HTTPRoute"))
+    return gateway_router(attempt.after, gateway_object, _read_listed_objects(attempt, "HTTPRoute"))
 
 
-def _listed(attempt: Attempt, kind: str) -> list[Document]:
+def _read_listed_objects(attempt: Attempt, kind: str) -> list[Document]:
     """Return the objects of a kind. `LIST` prints nothing if a definition was deleted."""
-    listed = json.loads("\n".join(attempt.printed[-1].lines) or "{}")
-    return [each for each in listed.get("items", ()) if each["kind"] == kind]
+    listing = json.loads("\n".join(attempt.printed[-1].lines) or "{}")
+    return [api_object for api_object in listing.get("items", ()) if api_object["kind"] == kind]

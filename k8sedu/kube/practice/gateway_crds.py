@@ -22,98 +22,116 @@ DOMAIN = rf"({LABEL}\.)*{LABEL}"
 METHODS = ("GET", "HEAD", "POST", "PUT", "DELETE", "CONNECT", "OPTIONS", "TRACE", "PATCH")
 
 
-def _object(description: str, /, *required: str, **fields: Schema) -> Schema:
+def _object_schema(description: str, /, *required: str, **fields: Schema) -> Schema:
     schema: Schema = {"type": "object", "description": description, "properties": fields}
     return schema | ({"required": required} if required else {})
 
 
-def _unchecked(description: str) -> Schema:
+def _unchecked_schema(description: str) -> Schema:
     text = f"{description} This abridged CRD does not check its fields."
     return {"type": "object", "description": text, "x-kubernetes-preserve-unknown-fields": True}
 
 
-def _list(description: str, item: Schema, most: int = 16, **more: object) -> Schema:
-    return {"type": "array", "description": description, "items": item, "maxItems": most, **more}
+def _list_schema(description: str, item: Schema, max_items: int = 16, **keywords: object) -> Schema:
+    return {
+        "type": "array",
+        "description": description,
+        "items": item,
+        "maxItems": max_items,
+        **keywords,
+    }
 
 
-def _by_name(description: str, item: Schema, most: int = 16, **more: object) -> Schema:
+def _named_list_schema(
+    description: str, item: Schema, max_items: int = 16, **keywords: object
+) -> Schema:
     """Return the schema of a list whose items must have different names."""
     keys = {"x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"]}
-    return _list(description, item, most, **more) | keys
+    return _list_schema(description, item, max_items, **keywords) | keys
 
 
-def _text(description: str, pattern: str = "", **more: object) -> Schema:
+def _string_schema(description: str, pattern: str = "", **keywords: object) -> Schema:
     schema = {"type": "string", "description": description, "minLength": 1, "maxLength": 253}
-    return schema | ({"pattern": f"^({pattern})$"} if pattern else {}) | more
+    return schema | ({"pattern": f"^({pattern})$"} if pattern else {}) | keywords
 
 
-def _choice(description: str, *values: str, **more: object) -> Schema:
-    return {"type": "string", "description": description, "enum": values, **more}
+def _enum_schema(description: str, *values: str, **keywords: object) -> Schema:
+    return {"type": "string", "description": description, "enum": values, **keywords}
 
 
-def _number(description: str, least: int, most: int, **more: object) -> Schema:
-    limits = {"minimum": least, "maximum": most}
-    return {"type": "integer", "description": description, **limits, **more}
+def _integer_schema(description: str, minimum: int, maximum: int, **keywords: object) -> Schema:
+    limits = {"minimum": minimum, "maximum": maximum}
+    return {"type": "integer", "description": description, **limits, **keywords}
 
 
-def _port(description: str) -> Schema:
-    return _number(description, 1, 65535)
+def _port_schema(description: str) -> Schema:
+    return _integer_schema(description, 1, 65535)
 
 
-def _rules(rules: Mapping[str, str]) -> Schema:
+def _cel_rules(rules: Mapping[str, str]) -> Schema:
     """Return validation rules. `rules` maps each message to its expression in CEL."""
-    listed = [{"rule": rule, "message": message} for message, rule in rules.items()]
-    return {"x-kubernetes-validations": listed}
+    validations = [{"rule": rule, "message": message} for message, rule in rules.items()]
+    return {"x-kubernetes-validations": validations}
 
 
-def _field_of(kind: str) -> str:
+def _to_field_name(kind: str) -> str:
     """Return the field that has the settings for a value of `type`.
 
-    >>> [_field_of(kind) for kind in ("RequestMirror", "URLRewrite", "CORS")]
+    >>> [_to_field_name(kind) for kind in ("RequestMirror", "URLRewrite", "CORS")]
     ['requestMirror', 'urlRewrite', 'cors']
     """
     return {"URLRewrite": "urlRewrite", "CORS": "cors"}.get(kind, kind[0].lower() + kind[1:])
 
 
-def _union(description: str, **kinds: Schema) -> Schema:
+def _union_schema(description: str, **kinds: Schema) -> Schema:
     """Return the schema of an object whose `type` says which one of its other fields is set."""
-    fields = {_field_of(kind): schema for kind, schema in kinds.items()}
+    fields = {_to_field_name(kind): schema for kind, schema in kinds.items()}
     rules = {
         f"{field} must be set for the type {kind}, and for no other type": (
             f"has(self.{field}) == (self.type == '{kind}')"
         )
         for kind, field in zip(kinds, fields, strict=True)
     }
-    chosen = _choice("Selects one of the other fields.", *kinds)
-    return _object(description, "type", type=chosen, **fields) | _rules(rules)
+    discriminator = _enum_schema("Selects one of the other fields.", *kinds)
+    return _object_schema(description, "type", type=discriminator, **fields) | _cel_rules(rules)
 
 
-def _reference(description: str, group: str, kind: str, **fields: Schema) -> Schema:
-    return _object(
+def _reference_schema(description: str, group: str, kind: str, **fields: Schema) -> Schema:
+    return _object_schema(
         description,
         "name",
-        group=_text("The API group of the object.", f"({DOMAIN})?", default=group, minLength=0),
-        kind=_text("The kind of the object.", default=kind),
-        name=_text("The name of the object."),
-        namespace=_text("The namespace of the object; by default, the same namespace.", LABEL),
+        group=_string_schema(
+            "The API group of the object.", f"({DOMAIN})?", default=group, minLength=0
+        ),
+        kind=_string_schema("The kind of the object.", default=kind),
+        name=_string_schema("The name of the object."),
+        namespace=_string_schema(
+            "The namespace of the object; by default, the same namespace.", LABEL
+        ),
         **fields,
     )
 
 
-def _hostname(description: str) -> Schema:
-    return _text(f"{description} It has no port, and may begin with `*.`.", rf"(\*\.)?{DOMAIN}")
+def _hostname_schema(description: str) -> Schema:
+    return _string_schema(
+        f"{description} It has no port, and may begin with `*.`.", rf"(\*\.)?{DOMAIN}"
+    )
 
 
 # -- Gateway ---------------------------------------------------------------------------------------
 
-TLS = _object(
+TLS = _object_schema(
     "How the listener handles TLS.",
-    mode=_choice("Whether the Gateway decrypts.", "Terminate", "Passthrough", default="Terminate"),
-    certificateRefs=_list(
-        "The Secrets with the certificate and its key.", _reference("A Secret.", "", "Secret"), 64
+    mode=_enum_schema(
+        "Whether the Gateway decrypts.", "Terminate", "Passthrough", default="Terminate"
     ),
-    options=_unchecked("Settings for a particular controller."),
-) | _rules(
+    certificateRefs=_list_schema(
+        "The Secrets with the certificate and its key.",
+        _reference_schema("A Secret.", "", "Secret"),
+        64,
+    ),
+    options=_unchecked_schema("Settings for a particular controller."),
+) | _cel_rules(
     {
         "the mode Terminate needs certificateRefs or options": (
             "self.mode != 'Terminate' || has(self.options)"
@@ -121,34 +139,34 @@ TLS = _object(
         )
     }
 )
-SOURCES = _object(
+SOURCES = _object_schema(
     "The namespaces whose routes may attach.",
-    selector=_unchecked("A label selector for namespaces, if `from` is Selector."),
-    **{"from": _choice("Which namespaces.", "All", "Selector", "Same", default="Same")},
+    selector=_unchecked_schema("A label selector for namespaces, if `from` is Selector."),
+    **{"from": _enum_schema("Which namespaces.", "All", "Selector", "Same", default="Same")},
 )
-ROUTE_KIND = _object(
+ROUTE_KIND = _object_schema(
     "A kind of route.",
     "kind",
-    group=_text("Its API group.", default=GROUP, minLength=0),
-    kind=_text("Its name, such as HTTPRoute."),
+    group=_string_schema("Its API group.", default=GROUP, minLength=0),
+    kind=_string_schema("Its name, such as HTTPRoute."),
 )
-LISTENER = _object(
+LISTENER = _object_schema(
     "A port on which the Gateway accepts connections.",
     "name",
     "port",
     "protocol",
-    name=_text("The name that a route can use as `sectionName`.", DOMAIN),
-    hostname=_hostname("The host that the listener serves; by default, every host."),
-    port=_port("The port to which clients connect."),
-    protocol=_text("HTTP, HTTPS, TLS, TCP or UDP."),
+    name=_string_schema("The name that a route can use as `sectionName`.", DOMAIN),
+    hostname=_hostname_schema("The host that the listener serves; by default, every host."),
+    port=_port_schema("The port to which clients connect."),
+    protocol=_string_schema("HTTP, HTTPS, TLS, TCP or UDP."),
     tls=TLS,
-    allowedRoutes=_object(
+    allowedRoutes=_object_schema(
         "The routes that may attach to the listener.",
-        kinds=_list("The allowed kinds; by default, those of the protocol.", ROUTE_KIND, 8),
+        kinds=_list_schema("The allowed kinds; by default, those of the protocol.", ROUTE_KIND, 8),
         namespaces=SOURCES | {"default": {"from": "Same"}},
     )
     | {"default": {"namespaces": {"from": "Same"}}},
-) | _rules(
+) | _cel_rules(
     {
         "a listener for HTTP, TCP or UDP cannot have tls": (
             "!has(self.tls) || !(self.protocol in ['HTTP', 'TCP', 'UDP'])"
@@ -168,43 +186,45 @@ DIFFERENT_LISTENERS = {
         " || has(a.hostname) != has(b.hostname) || (has(a.hostname) && a.hostname != b.hostname)))"
     )
 }
-GATEWAY = _object(
+GATEWAY = _object_schema(
     "Where the Gateway listens.",
     "gatewayClassName",
     "listeners",
-    gatewayClassName=_text("The GatewayClass, which names the responsible controller."),
-    listeners=_by_name("The ports of the Gateway.", LISTENER, 64, minItems=1)
-    | _rules(DIFFERENT_LISTENERS),
-    addresses=_list("The addresses that the Gateway asks for.", _unchecked("An address.")),
-    allowedListeners=_unchecked("The ListenerSets that may attach."),
-    infrastructure=_unchecked("Settings for the objects that the controller creates."),
-    tls=_unchecked("Client certificates, for clients and for backends."),
+    gatewayClassName=_string_schema("The GatewayClass, which names the responsible controller."),
+    listeners=_named_list_schema("The ports of the Gateway.", LISTENER, 64, minItems=1)
+    | _cel_rules(DIFFERENT_LISTENERS),
+    addresses=_list_schema(
+        "The addresses that the Gateway asks for.", _unchecked_schema("An address.")
+    ),
+    allowedListeners=_unchecked_schema("The ListenerSets that may attach."),
+    infrastructure=_unchecked_schema("Settings for the objects that the controller creates."),
+    tls=_unchecked_schema("Client certificates, for clients and for backends."),
 )
 
 # -- HTTPRoute -------------------------------------------------------------------------------------
 
 PAIR = {
-    "name": _text("The name.", r"[\w!#$%&'*+.^`|~-]+"),
-    "value": _text("The value.", maxLength=4096),
+    "name": _string_schema("The name.", r"[\w!#$%&'*+.^`|~-]+"),
+    "value": _string_schema("The value.", maxLength=4096),
 }
-CONDITION = _object(
+CONDITION = _object_schema(
     "A name, and the value that it must have.",
     *PAIR,
-    type=_choice("How values are compared.", "Exact", "RegularExpression", default="Exact"),
+    type=_enum_schema("How values are compared.", "Exact", "RegularExpression", default="Exact"),
     **PAIR,
 )
 EVERY_PATH = {"type": "PathPrefix", "value": "/"}
-PATH = _object(
+PATH = _object_schema(
     "The path that a request must have.",
-    type=_choice(
+    type=_enum_schema(
         "PathPrefix compares whole segments, so /a matches /a/b but not /ab.",
         "Exact",
         "PathPrefix",
         "RegularExpression",
         default="PathPrefix",
     ),
-    value=_text("The path, such as /api.", default="/", minLength=0, maxLength=1024),
-) | _rules(
+    value=_string_schema("The path, such as /api.", default="/", minLength=0, maxLength=1024),
+) | _cel_rules(
     {
         "the path must begin with a slash": (
             "self.type == 'RegularExpression' || self.value.startsWith('/')"
@@ -218,58 +238,66 @@ PATH = _object(
         ),
     }
 )
-MATCH = _object(
+MATCH = _object_schema(
     "Conditions that a request must all meet.",
     path=PATH | {"default": EVERY_PATH},
-    headers=_by_name("The headers that a request must have. Names ignore case.", CONDITION),
-    queryParams=_by_name("The query parameters that a request must have.", CONDITION),
-    method=_choice("The method that a request must have.", *METHODS),
+    headers=_named_list_schema(
+        "The headers that a request must have. Names ignore case.", CONDITION
+    ),
+    queryParams=_named_list_schema("The query parameters that a request must have.", CONDITION),
+    method=_enum_schema("The method that a request must have.", *METHODS),
 )
-HEADER = _object("A header.", *PAIR, **PAIR)
+HEADER = _object_schema("A header.", *PAIR, **PAIR)
 HEADER_CHANGES = {
-    "add": _by_name("The headers to which a value is added.", HEADER),
-    "set": _by_name("The headers whose value is replaced.", HEADER),
-    "remove": _list("The headers that are removed.", _text("The name of a header.")),
-}
-NEW_PLACE = {
-    "hostname": _text("The new host.", DOMAIN),
-    "path": _union(
-        "The new path.",
-        ReplaceFullPath=_text("Replaces the whole path.", minLength=0),
-        ReplacePrefixMatch=_text("Replaces the prefix that the rule matches.", minLength=0),
+    "add": _named_list_schema("The headers to which a value is added.", HEADER),
+    "set": _named_list_schema("The headers whose value is replaced.", HEADER),
+    "remove": _list_schema(
+        "The headers that are removed.", _string_schema("The name of a header.")
     ),
 }
-HAS_PORT = _rules(
+NEW_PLACE = {
+    "hostname": _string_schema("The new host.", DOMAIN),
+    "path": _union_schema(
+        "The new path.",
+        ReplaceFullPath=_string_schema("Replaces the whole path.", minLength=0),
+        ReplacePrefixMatch=_string_schema(
+            "Replaces the prefix that the rule matches.", minLength=0
+        ),
+    ),
+}
+HAS_PORT = _cel_rules(
     {
         "a reference to a Service needs a port": (
             "has(self.port) || self.group != '' || self.kind != 'Service'"
         )
     }
 )
-SERVICE_PORT = _port("The `port` of the Service, not its `targetPort`.")
-FILTER = _union(
+SERVICE_PORT = _port_schema("The `port` of the Service, not its `targetPort`.")
+FILTER = _union_schema(
     "A step that changes or copies a request or its response.",
-    RequestHeaderModifier=_object("Changes the headers of the request.", **HEADER_CHANGES),
-    ResponseHeaderModifier=_object("Changes the headers of the response.", **HEADER_CHANGES),
-    RequestMirror=_object(
+    RequestHeaderModifier=_object_schema("Changes the headers of the request.", **HEADER_CHANGES),
+    ResponseHeaderModifier=_object_schema("Changes the headers of the response.", **HEADER_CHANGES),
+    RequestMirror=_object_schema(
         "Sends a copy of the request to another backend, and ignores the response.",
         "backendRef",
-        backendRef=_reference("The backend.", "", "Service", port=SERVICE_PORT) | HAS_PORT,
-        percent=_number("The share of the requests that are copied.", 0, 100),
-        fraction=_unchecked("The same share as a fraction."),
+        backendRef=_reference_schema("The backend.", "", "Service", port=SERVICE_PORT) | HAS_PORT,
+        percent=_integer_schema("The share of the requests that are copied.", 0, 100),
+        fraction=_unchecked_schema("The same share as a fraction."),
     ),
-    RequestRedirect=_object(
+    RequestRedirect=_object_schema(
         "Answers with a redirect instead of forwarding the request.",
-        scheme=_choice("The new scheme.", "http", "https"),
-        port=_port("The new port."),
-        statusCode=_number("The status.", 301, 308, enum=[301, 302, 303, 307, 308], default=302),
+        scheme=_enum_schema("The new scheme.", "http", "https"),
+        port=_port_schema("The new port."),
+        statusCode=_integer_schema(
+            "The status.", 301, 308, enum=[301, 302, 303, 307, 308], default=302
+        ),
         **NEW_PLACE,
     ),
-    URLRewrite=_object("Changes the host or the path that the backend sees.", **NEW_PLACE),
-    ExtensionRef=_unchecked("A filter of a particular controller."),
-    CORS=_unchecked("Allows requests from the pages of other origins."),
+    URLRewrite=_object_schema("Changes the host or the path that the backend sees.", **NEW_PLACE),
+    ExtensionRef=_unchecked_schema("A filter of a particular controller."),
+    CORS=_unchecked_schema("Allows requests from the pages of other origins."),
 )
-FILTERS = _list("The steps that each request passes through.", FILTER) | _rules(
+FILTERS = _list_schema("The steps that each request passes through.", FILTER) | _cel_rules(
     {
         "only RequestMirror and ExtensionRef filters can be repeated": (
             "self.all(a, a.type in ['RequestMirror', 'ExtensionRef']"
@@ -280,30 +308,34 @@ FILTERS = _list("The steps that each request passes through.", FILTER) | _rules(
         ),
     }
 )
-BACKEND = _reference(
+BACKEND = _reference_schema(
     "A Service that receives requests.",
     group="",
     kind="Service",
     port=SERVICE_PORT,
-    weight=_number("Its proportion of the rule's requests.", 0, 1_000_000, default=1),
+    weight=_integer_schema("Its proportion of the rule's requests.", 0, 1_000_000, default=1),
     filters=FILTERS,
 )
 REPLACES_PREFIX = " || ".join(
     f"(has(a.{field}) && has(a.{field}.path) && has(a.{field}.path.replacePrefixMatch))"
     for field in ("urlRewrite", "requestRedirect")
 )
-RULE = _object(
+RULE = _object_schema(
     "Which requests go to which backends. The most specific rule that matches wins.",
-    name=_text("A name for the rule.", DOMAIN),
-    matches=_list("Alternatives; one must match.", MATCH, 64, default=[{"path": EVERY_PATH}]),
-    filters=FILTERS,
-    backendRefs=_list("The backends, which share the requests by weight.", BACKEND | HAS_PORT),
-    timeouts=_object(
-        "How long the Gateway waits.",
-        request=_text("For the whole request, such as 10s.", r"(\d{1,5}(ms|s|m|h)){1,4}"),
-        backendRequest=_text("For one call of a backend.", r"(\d{1,5}(ms|s|m|h)){1,4}"),
+    name=_string_schema("A name for the rule.", DOMAIN),
+    matches=_list_schema(
+        "Alternatives; one must match.", MATCH, 64, default=[{"path": EVERY_PATH}]
     ),
-) | _rules(
+    filters=FILTERS,
+    backendRefs=_list_schema(
+        "The backends, which share the requests by weight.", BACKEND | HAS_PORT
+    ),
+    timeouts=_object_schema(
+        "How long the Gateway waits.",
+        request=_string_schema("For the whole request, such as 10s.", r"(\d{1,5}(ms|s|m|h)){1,4}"),
+        backendRequest=_string_schema("For one call of a backend.", r"(\d{1,5}(ms|s|m|h)){1,4}"),
+    ),
+) | _cel_rules(
     {
         "a rule with a RequestRedirect filter cannot have backendRefs": (
             "!has(self.filters) || !has(self.backendRefs) || size(self.backendRefs) == 0"
@@ -315,29 +347,33 @@ RULE = _object(
         ),
     }
 )
-PARENT = _reference(
+PARENT = _reference_schema(
     "A Gateway.",
     group=GROUP,
     kind="Gateway",
-    sectionName=_text("The name of one listener; by default, all listeners.", DOMAIN),
-    port=_port("The port of the listeners; by default, all ports."),
+    sectionName=_string_schema("The name of one listener; by default, all listeners.", DOMAIN),
+    port=_port_schema("The port of the listeners; by default, all ports."),
 )
-ROUTE = _object(
+ROUTE = _object_schema(
     "Where HTTP requests go.",
-    parentRefs=_list("The Gateways to which the route attaches.", PARENT, 32),
-    hostnames=_list("The hosts; by default, all hosts of the listener.", _hostname("A host.")),
-    rules=_list("The rules.", RULE, minItems=1, default=[{"matches": [{"path": EVERY_PATH}]}]),
+    parentRefs=_list_schema("The Gateways to which the route attaches.", PARENT, 32),
+    hostnames=_list_schema(
+        "The hosts; by default, all hosts of the listener.", _hostname_schema("A host.")
+    ),
+    rules=_list_schema(
+        "The rules.", RULE, minItems=1, default=[{"matches": [{"path": EVERY_PATH}]}]
+    ),
 )
 
 # -- the definitions -------------------------------------------------------------------------------
 
-CLASS = _object(
+CLASS = _object_schema(
     "The controller that is responsible for the Gateways of this class.",
     "controllerName",
-    controllerName=_text("The controller, such as example.com/gateway.", rf"{DOMAIN}/\S+")
-    | _rules({"the controller of a class cannot change": "self == oldSelf"}),
-    description=_text("A note for people.", minLength=0, maxLength=64),
-    parametersRef=_unchecked("An object with settings for the controller."),
+    controllerName=_string_schema("The controller, such as example.com/gateway.", rf"{DOMAIN}/\S+")
+    | _cel_rules({"the controller of a class cannot change": "self == oldSelf"}),
+    description=_string_schema("A note for people.", minLength=0, maxLength=64),
+    parametersRef=_unchecked_schema("An object with settings for the controller."),
 )
 SPECS = {"GatewayClass": CLASS, "Gateway": GATEWAY, "HTTPRoute": ROUTE}
 NAMES: Mapping[str, Mapping[str, Any]] = {
@@ -363,23 +399,23 @@ COLUMNS = {
 
 def definitions() -> str:
     """Return the manifests of the three definitions."""
-    return together(*(json.dumps(_definition(kind)) + "\n" for kind in SPECS))
+    return together(*(json.dumps(_build_crd(kind)) + "\n" for kind in SPECS))
 
 
-def _definition(kind: str) -> Schema:
-    whole = _object(
+def _build_crd(kind: str) -> Schema:
+    root_schema = _object_schema(
         f"{kind} of the Gateway API, abridged for practice.",
         "spec",
         spec=SPECS[kind],
-        status=_status(kind),
+        status=_status_schema(kind),
     )
     version = {
         "name": "v1",
         "served": True,
         "storage": True,
-        "schema": {"openAPIV3Schema": whole},
+        "schema": {"openAPIV3Schema": root_schema},
         "subresources": {"status": {}},
-        "additionalPrinterColumns": _columns(kind),
+        "additionalPrinterColumns": _list_printer_columns(kind),
     }
     metadata = {
         "name": f"{NAMES[kind]['plural']}.{GROUP}",
@@ -399,14 +435,16 @@ def _definition(kind: str) -> Schema:
     }
 
 
-def _status(kind: str) -> Schema:
+def _status_schema(kind: str) -> Schema:
     pending = {"status": "Unknown", "reason": "Pending", "message": "No controller runs here"}
-    conditions = [{"type": each, **pending} for each in CONDITIONS.get(kind, ())]
+    conditions = [
+        {"type": condition_type, **pending} for condition_type in CONDITIONS.get(kind, ())
+    ]
     default = {"default": {"conditions": conditions}} if conditions else {}
-    return _unchecked("What the controller reports.") | default
+    return _unchecked_schema("What the controller reports.") | default
 
 
-def _columns(kind: str) -> list[Schema]:
+def _list_printer_columns(kind: str) -> list[Schema]:
     columns: list[Schema] = [
         {"name": name, "type": "string", "jsonPath": path} for name, path in COLUMNS[kind].items()
     ]

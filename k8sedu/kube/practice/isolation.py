@@ -46,15 +46,15 @@ def is_closed(
 
     def problem(attempt: Attempt) -> Words | None:
         traffic = Traffic(attempt.after)
-        for each in (app, peers):
-            if isinstance(each, App) and not traffic.running(each):
-                return is_not_running(each)
-        others = traffic.pods_of(peers) if isinstance(peers, App) else peers(traffic)
-        itself = [peer.party for peer in traffic.running(app)]
-        for own, other in product(traffic.pods_of(app), others):
-            client, server = ends(direction, own, other)
+        for side in (app, peers):
+            if isinstance(side, App) and not traffic.running(side):
+                return is_not_running(side)
+        other_peers = traffic.pods_of(peers) if isinstance(peers, App) else peers(traffic)
+        app_parties = [peer.party for peer in traffic.running(app)]
+        for app_pod, other_peer in product(traffic.pods_of(app), other_peers):
+            client, server = ends(direction, app_pod, other_peer)
             ports = [port for port in traffic.open_ports(client, server) if port not in but]
-            if ports and other.party not in itself:
+            if ports and other_peer.party not in app_parties:
                 en = f"The policies let {client.who.en} reach {server.who.en} on port {ports[0]}."
                 zh = f"策略允许 {client.who.zh} 连接 {server.who.zh} 的 {ports[0]} 端口。"
                 return Words(en, zh)
@@ -116,34 +116,38 @@ def are_not_restricted(*apps: App, servers: Collection[App] = ()) -> Check:
         cases = list(product(apps, DIRECTIONS))
         cases += [(server, "Egress") for server in servers]
         for app, direction in cases:
-            others = list(traffic.pods_except(app))
+            peers = list(traffic.pods_except(app))
             if direction == "Egress":
-                others += traffic.hosts()
-            for own, other in product(traffic.running(app), others):
-                found = _restriction(traffic, direction, own, other)
-                if found:
-                    return found
+                peers += traffic.hosts()
+            for app_pod, peer in product(traffic.running(app), peers):
+                restriction = _find_restriction(traffic, direction, app_pod, peer)
+                if restriction:
+                    return restriction
         return None
 
     return Check(Words("other applications are not restricted", "其他应用不受限制"), problem)
 
 
-def _restriction(traffic: Traffic, direction: Direction, own: Peer, other: Peer) -> Words | None:
+def _find_restriction(
+    traffic: Traffic, direction: Direction, pod: Peer, peer: Peer
+) -> Words | None:
     """Return how the policies that select a Pod block its connections with a peer, or None."""
-    client, server = ends(direction, own, other)
-    containers = own.party.pod.spec.containers if own.party.pod and direction == "Ingress" else ()
-    declared = [
-        Port(port.container_port, port.protocol) for each in containers for port in each.ports
+    client, server = ends(direction, pod, peer)
+    containers = pod.party.pod.spec.containers if pod.party.pod and direction == "Ingress" else ()
+    declared_ports = [
+        Port(port.container_port, port.protocol)
+        for container in containers
+        for port in container.ports
     ]
     for port, decision in traffic.decisions(client, server):
-        matters = port in declared or not declared
-        if matters and not decision.is_allowed and decision.direction == direction:
+        is_relevant = port in declared_ports or not declared_ports
+        if is_relevant and not decision.is_allowed and decision.direction == direction:
             en = (
-                f"{own.who.en} is selected by {decision.names}, so {client.who.en} cannot reach"
+                f"{pod.who.en} is selected by {decision.names}, so {client.who.en} cannot reach"
                 f" {server.who.en} on port {port}."
             )
             zh = (
-                f"{decision.names} 选中了 {own.who.zh}，所以 {client.who.zh} 连不上 {server.who.zh} 的 "
+                f"{decision.names} 选中了 {pod.who.zh}，所以 {client.who.zh} 连不上 {server.who.zh} 的 "
                 f"{port} 端口。"
             )
             return Words(en, zh)

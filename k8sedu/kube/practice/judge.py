@@ -130,10 +130,10 @@ def judge(
     """
     live = prepared(task, seed=seed, clock_ms=clock_ms, certificate=certificate)
     begin = State(live)
-    typed = tuple(lines)
-    now_us = max([now_us, live.now_us, *(line.at_us for line in typed)])
+    student_lines = tuple(lines)
+    now_us = max([now_us, live.now_us, *(line.at_us for line in student_lines)])
     live.files.update(files or {})
-    live.go_on(typed, until_us=now_us)
+    live.go_on(student_lines, until_us=now_us)
     return conclude(task, live, begin, folder)
 
 
@@ -141,32 +141,35 @@ def conclude(task: Task, live: LiveCluster, begin: State, folder: Folder = NO_FO
     """Let a cluster continue after the student's last command, and return the result of each check.
     `begin` is the cluster as the student found it.
     """
-    _settle(task, live)
+    _wait_until_settled(task, live)
     live.files.update(task.all_files)
     end = State(live)
     printed = []
     for line in lines_of(task.afterwards, since_us=live.now_us):
         live.go_on(until_us=line.at_us)
         if line.kind == "command":
-            asked = live.ask(line.arguments.text)  # None unless the command only reads
-            printed.append(live.type(line.arguments.text) if asked is None else asked)
+            query_result = live.ask(line.arguments.text)  # None unless the command only reads
+            printed.append(live.type(line.arguments.text) if query_result is None else query_result)
         else:
             live.go_on([line], until_us=line.at_us + 1)
     live.go_on(until_us=round(end.now_s * SECOND_US) + task.watch_s * SECOND_US)
     attempt = Attempt(
         begin, end, after=State(live), printed=tuple(printed), trace=live.trace(), folder=folder
     )
-    checked = [(check, check.problem(attempt) or None) for check in task.checks]
-    broken = [(rule, problem) for rule in task.rules if (problem := rule.problem(attempt))]
-    return Verdict((*checked, *broken), attempt)
+    check_results = [(check, check.problem(attempt) or None) for check in task.checks]
+    broken_rules = [(rule, problem) for rule in task.rules if (problem := rule.problem(attempt))]
+    return Verdict((*check_results, *broken_rules), attempt)
 
 
-def _settle(task: Task, live: LiveCluster) -> None:
+def _wait_until_settled(task: Task, live: LiveCluster) -> None:
     """Let the cluster continue for `settle_s`, and for up to `patience_s` more during a rollout."""
     live.go_on(until_us=live.now_us + task.settle_s * SECOND_US)
     for _ in range(0, task.patience_s, POLL_S):
         frame = live.cluster.recording.frame()
-        if all(each.paused or each.condition == ROLLED_OUT for each in frame.deployments.values()):
+        if all(
+            deployment.paused or deployment.condition == ROLLED_OUT
+            for deployment in frame.deployments.values()
+        ):
             return
         live.go_on(until_us=live.now_us + POLL_S * SECOND_US)
 
@@ -196,13 +199,13 @@ def commands_of(text: str, *, since_us: int = 0) -> tuple[Fault, ...]:
         TaskError: a line is not a kubectl command.
     """
     for line in filter(None, map(str.strip, text.splitlines())):
-        _, words = split_time(line)
+        _, command = split_time(line)
         try:
             is_command = Fault.parse(line, SYSTEM).kind == "command"
         except FaultError:
             is_command = False
         if not is_command:
-            raise TaskError(f"got {words!r}, expected a kubectl command")
+            raise TaskError(f"got {command!r}, expected a kubectl command")
     return lines_of(text, since_us=since_us)
 
 

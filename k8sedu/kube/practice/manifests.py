@@ -14,7 +14,7 @@ ONE_CPU = 'resources: {requests: {cpu: "1"}}'
 """A field of a container that requests a whole CPU."""
 
 
-def _inside(text: str, spaces: int) -> str:
+def _indent_yaml(text: str, spaces: int) -> str:
     """Return YAML indented by this number of spaces, or an empty string if there is no YAML."""
     return indent(dedent(text).strip("\n") + "\n", " " * spaces) if text.strip() else ""
 
@@ -38,10 +38,10 @@ def manifest(kind: str, name: str, body: str = "", *, namespace: str = "", meta:
             manifest.
         meta: more fields of the metadata, as YAML.
     """
-    place = f"  namespace: {namespace}\n" if namespace else ""
+    namespace_line = f"  namespace: {namespace}\n" if namespace else ""
     return (
-        f"apiVersion: {VERSIONS[kind]}\nkind: {kind}\nmetadata:\n  name: {name}\n{place}"
-        f"{_inside(meta, 2)}{_inside(body, 0)}"
+        f"apiVersion: {VERSIONS[kind]}\nkind: {kind}\nmetadata:\n  name: {name}\n{namespace_line}"
+        f"{_indent_yaml(meta, 2)}{_indent_yaml(body, 0)}"
     )
 
 
@@ -93,12 +93,12 @@ def deployment(
         spec: more fields of the Deployment's spec.
         namespace: its namespace.
     """
-    marks = _fields(labels or {"app": name})
-    selector = f"  selector:\n    matchLabels:\n{indent(marks, ' ' * 6)}"
-    pod_metadata = f"    metadata:\n      labels:\n{indent(marks, ' ' * 8)}"
-    containers = indent(_containers(name, image, container), " " * 6)
-    template = f"  template:\n{pod_metadata}    spec:\n{_inside(pod, 6)}{containers}"
-    body = f"spec:\n  replicas: {replicas}\n{_inside(spec, 2)}{selector}{template}"
+    label_lines = _format_fields(labels or {"app": name})
+    selector = f"  selector:\n    matchLabels:\n{indent(label_lines, ' ' * 6)}"
+    pod_metadata = f"    metadata:\n      labels:\n{indent(label_lines, ' ' * 8)}"
+    containers = indent(_format_containers(name, image, container), " " * 6)
+    template = f"  template:\n{pod_metadata}    spec:\n{_indent_yaml(pod, 6)}{containers}"
+    body = f"spec:\n  replicas: {replicas}\n{_indent_yaml(spec, 2)}{selector}{template}"
     return manifest("Deployment", name, body, namespace=namespace)
 
 
@@ -138,23 +138,23 @@ def pod(
         container: the name of the container; by default, the name of the Pod.
         spec: more fields of the Pod's spec, as YAML.
     """
-    marks = f"labels:\n{indent(_fields(labels), '  ')}"
-    body = f"spec:\n{_inside(spec, 2)}{indent(_containers(container or name, image), '  ')}"
-    return manifest("Pod", name, body, meta=marks)
+    labels_field = f"labels:\n{indent(_format_fields(labels), '  ')}"
+    body = f"spec:\n{_indent_yaml(spec, 2)}{indent(_format_containers(container or name, image), '  ')}"
+    return manifest("Pod", name, body, meta=labels_field)
 
 
 def job(name: str, image: str, *, container: str = "") -> str:
     """Return the manifest of a Job. `container` contains more fields of the Job's container, as
     YAML.
     """
-    return manifest("Job", name, _job_spec(name, image, container))
+    return manifest("Job", name, _format_job_spec(name, image, container))
 
 
 def cron_job(name: str, image: str, *, schedule: str, container: str = "") -> str:
     """Return the manifest of a CronJob. `container` contains more fields of the CronJob's
     container, as YAML.
     """
-    template = indent(_job_spec(name, image, container), " " * 4)
+    template = indent(_format_job_spec(name, image, container), " " * 4)
     return manifest("CronJob", name, f'spec:\n  schedule: "{schedule}"\n  jobTemplate:\n{template}')
 
 
@@ -169,9 +169,9 @@ def service(
     """Return the manifest of a Service. By default, it selects the Pods whose label `app` is the
     name of the Service, and forwards requests to the same port of these Pods.
     """
-    marks = indent(_fields(selector or {"app": name}), " " * 4)
-    where = f"    targetPort: {target}\n" if target else ""
-    body = f"spec:\n  selector:\n{marks}  ports:\n  - port: {port}\n{where}"
+    selector_lines = indent(_format_fields(selector or {"app": name}), " " * 4)
+    target_port_line = f"    targetPort: {target}\n" if target else ""
+    body = f"spec:\n  selector:\n{selector_lines}  ports:\n  - port: {port}\n{target_port_line}"
     return manifest("Service", name, body, namespace=namespace)
 
 
@@ -240,16 +240,16 @@ def together(*manifests: str) -> str:
     return SEPARATOR.join(manifests)
 
 
-def _containers(name: str, image: str, more: str = "") -> str:
+def _format_containers(name: str, image: str, extra_fields: str = "") -> str:
     """Return the field `containers` of a Pod, with a single container."""
-    return f"containers:\n- name: {name}\n  image: {image}\n{_inside(more, 2)}"
+    return f"containers:\n- name: {name}\n  image: {image}\n{_indent_yaml(extra_fields, 2)}"
 
 
-def _job_spec(name: str, image: str, container: str) -> str:
+def _format_job_spec(name: str, image: str, container: str) -> str:
     """Return the spec of a Job that starts a new Pod after a failure."""
-    containers = indent(_containers(name, image, container), " " * 6)
+    containers = indent(_format_containers(name, image, container), " " * 6)
     return f"spec:\n  template:\n    spec:\n      restartPolicy: Never\n{containers}"
 
 
-def _fields(values: Mapping[str, str]) -> str:
+def _format_fields(values: Mapping[str, str]) -> str:
     return "".join(f"{name}: {value}\n" for name, value in values.items())

@@ -69,8 +69,10 @@ class PracticeLaboratory(Laboratory):
     def check(self) -> Verdict:
         """Judge the session so far."""
         plan = self.history.done
-        done = plan.lines[len(lines_of(self.task.prepare)) :]
-        return judge(self.task, done, seed=self._runs.seed, now_us=plan.end_us, files=plan.files)
+        student_lines = plan.lines[len(lines_of(self.task.prepare)) :]
+        return judge(
+            self.task, student_lines, seed=self._runs.seed, now_us=plan.end_us, files=plan.files
+        )
 
     def _handle_event(self, event: Event) -> Document:
         """Handle an action of the reader and return the new film."""
@@ -81,7 +83,7 @@ class PracticeLaboratory(Laboratory):
         self.printed = Result()
         if event.control == CHECK:
             verdict = self.check()
-            self._explanation = _in_both(lambda: str(verdict))
+            self._explanation = _render_in_both_languages(lambda: str(verdict))
             if verdict.holds:
                 en, zh = self._explanation
                 lesson_en, lesson_zh = self.task.lesson
@@ -90,7 +92,9 @@ class PracticeLaboratory(Laboratory):
             self._hints_shown = min(self._hints_shown + 1, len(self.task.hints))
             self._explanation = self.task.hints[self._hints_shown - 1]
         else:
-            self._explanation = _in_both(lambda: solution_text(self.task, seed=self._runs.seed))
+            self._explanation = _render_in_both_languages(
+                lambda: solution_text(self.task, seed=self._runs.seed)
+            )
         return self._build_film()
 
     def _run_line(
@@ -127,18 +131,20 @@ class PracticeLaboratory(Laboratory):
         """
         for control in super()._build_controls():
             if isinstance(control, TextBox) and self._needs_manifest:
-                yield control._replace(label=MANIFEST, value=self._own_manifest())
+                yield control._replace(label=MANIFEST, value=self._find_student_manifest())
             if isinstance(control, Slider | TextBox):
                 continue
             yield control
             if isinstance(control, Prompt):
                 yield from BUTTONS
 
-    def _own_manifest(self) -> str:
+    def _find_student_manifest(self) -> str:
         """Return the manifest that the student applied last, or an empty string."""
-        of_task = self.task.all_files
-        own = [text for name, text in self.history.done.files.items() if name not in of_task]
-        return own[-1] if own else ""
+        task_files = self.task.all_files
+        manifests = [
+            text for name, text in self.history.done.files.items() if name not in task_files
+        ]
+        return manifests[-1] if manifests else ""
 
     def _ipython_display_(self) -> None:
         """Show the story above the cluster."""
@@ -147,7 +153,7 @@ class PracticeLaboratory(Laboratory):
         super()._ipython_display_()
 
 
-def _without_programs(name: str, seed: int, code: str | None = None) -> Task:
+def _load_notebook_task(name: str, seed: int, code: str | None = None) -> Task:
     """Return a task that the built-in kubectl can solve. `code` is the language of the error.
 
     Raises:
@@ -167,13 +173,13 @@ def _without_programs(name: str, seed: int, code: str | None = None) -> Task:
         raise NeedsTerminalError(refusal.in_())
 
 
-def _in_both(text: Callable[[], str]) -> Words:
+def _render_in_both_languages(render: Callable[[], str]) -> Words:
     """Call a function once in each language, and return both texts."""
-    found = []
+    texts = []
     for code in LANGUAGES:
         with speaking(code):
-            found.append(text())
-    return Words(*found)
+            texts.append(render())
+    return Words(*texts)
 
 
 @suggests_keywords
@@ -192,7 +198,9 @@ def practice(
     Raises:
         TaskError: there is no such task, or it needs real programs.
     """
-    return PracticeLaboratory(_without_programs(name, seed, language), seed=seed, language=language)
+    return PracticeLaboratory(
+        _load_notebook_task(name, seed, language), seed=seed, language=language
+    )
 
 
 @suggests_keywords
@@ -211,13 +219,15 @@ def solves(
         seed: the seed with which the student opened the task.
         files: the manifests that the student hands in with the commands, by file name.
     """
-    task = _without_programs(name, seed)
+    task = _load_notebook_task(name, seed)
     lines: list[str] = []
     for line in filter(None, map(str.strip, commands.splitlines())):
         at_s = 5 * (len(lines) + 1)
-        timed = line if line.startswith("at ") else f"at {at_s}s {line.removeprefix('kubectl ')}"
-        lines.append(timed)
-    typed = commands_of("\n".join(lines), since_us=task.begin_s * SECOND_US)
-    for command in typed:
+        timed_line = (
+            line if line.startswith("at ") else f"at {at_s}s {line.removeprefix('kubectl ')}"
+        )
+        lines.append(timed_line)
+    parsed_commands = commands_of("\n".join(lines), since_us=task.begin_s * SECOND_US)
+    for command in parsed_commands:
         check_wait(command, since_us=task.begin_s * SECOND_US)
-    return judge(task, typed, seed=seed, files=files)
+    return judge(task, parsed_commands, seed=seed, files=files)

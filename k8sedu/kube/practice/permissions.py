@@ -52,8 +52,8 @@ class Permission(NamedTuple):
     def __str__(self) -> str:
         """Return the permission in the words of `kubectl auth can-i`."""
         target = "/".join(filter(None, (self.resource, self.name)))
-        place = f"-n {self.namespace}" if self.namespace else "-A"
-        return f"`{self.verb} {target} {place}`"
+        scope = f"-n {self.namespace}" if self.namespace else "-A"
+        return f"`{self.verb} {target} {scope}`"
 
     def includes(self, other: Permission) -> bool:
         """Return whether a user with this permission also has the other one.
@@ -71,44 +71,46 @@ class Permission(NamedTuple):
             "resourceNames": [self.name] if self.name else [],
         }
         path = other.resource if other.group == NO_GROUP else ""
-        wanted = Attributes(other.verb, other.group, other.resource, name=other.name, path=path)
-        return self.namespace in {"", other.namespace} and covers(rule, wanted)
+        request = Attributes(other.verb, other.group, other.resource, name=other.name, path=path)
+        return self.namespace in {"", other.namespace} and covers(rule, request)
 
 
 def permissions(state: State, user: str) -> tuple[Permission, ...]:
     """Return all permissions of a user such as "ann" or "system:serviceaccount:shop:robot",
     including those of its groups, in all namespaces.
     """
-    return _of_user(state, user_called(user))
+    return _collect_permissions(state, user_called(user))
 
 
-def _of_user(state: State, who: User) -> tuple[Permission, ...]:
-    found = (
+def _collect_permissions(state: State, user: User) -> tuple[Permission, ...]:
+    grants = (
         permission
         for binding in bindings(state)
         for subject in binding.get("subjects") or ()
-        if is_meant(subject, who, binding["metadata"].get("namespace", ""))
+        if is_meant(subject, user, binding["metadata"].get("namespace", ""))
         for permission in granted_by(state, binding)
     )
-    return tuple(dict.fromkeys(found))
+    return tuple(dict.fromkeys(grants))
 
 
 def gained(before: State, after: State) -> Iterator[tuple[str, Permission]]:
     """Yield each user or group to which a binding grants something new, with that permission. A
     ServiceAccount has its user name, and a group has a name such as "Group staff".
     """
-    known = {json.dumps(binding): list(granted_by(before, binding)) for binding in bindings(before)}
+    old_grants = {
+        json.dumps(binding): list(granted_by(before, binding)) for binding in bindings(before)
+    }
     for binding in bindings(after):
         granted = list(granted_by(after, binding))
-        if known.get(json.dumps(binding)) == granted:
+        if old_grants.get(json.dumps(binding)) == granted:
             continue
         for subject in binding.get("subjects") or ():
-            name, who = _named(subject, binding["metadata"].get("namespace", ""))
-            for permission in beyond(granted, _of_user(before, who)):
+            name, user = _resolve_subject(subject, binding["metadata"].get("namespace", ""))
+            for permission in beyond(granted, _collect_permissions(before, user)):
                 yield name, permission
 
 
-def _named(subject: Document, namespace: str) -> tuple[str, User]:
+def _resolve_subject(subject: Document, namespace: str) -> tuple[str, User]:
     """Return the name of a binding's subject, and a user who has only the subject's permissions."""
     name = subject["name"]
     if subject.get("kind") == "Group":
@@ -121,7 +123,11 @@ def _named(subject: Document, namespace: str) -> tuple[str, User]:
 def beyond(found: Iterable[Permission], allowed: Iterable[Permission]) -> list[Permission]:
     """Return the permissions in `found` that none of the allowed ones includes."""
     limits = tuple(allowed)
-    return [each for each in found if not any(limit.includes(each) for limit in limits)]
+    return [
+        permission
+        for permission in found
+        if not any(limit.includes(permission) for limit in limits)
+    ]
 
 
 def bindings(state: State) -> list[Document]:
@@ -144,10 +150,10 @@ def granted_by(state: State, binding: Document) -> Iterator[Permission]:
     else:
         role = state.get(object_name("Role", namespace, name))
     for rule in (role or {}).get("rules") or ():
-        yield from _of_rule(rule, namespace)
+        yield from _expand_rule(rule, namespace)
 
 
-def _of_rule(rule: Document, namespace: str) -> Iterator[Permission]:
+def _expand_rule(rule: Document, namespace: str) -> Iterator[Permission]:
     verbs = rule.get("verbs") or ()
     if not namespace:  # a RoleBinding cannot grant paths
         for verb, path in product(verbs, rule.get("nonResourceURLs") or ()):

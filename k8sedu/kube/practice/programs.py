@@ -99,7 +99,7 @@ def run_program(command: str, *, folder: Path, home: Path) -> Output:
         "ETCDCTL_API": "3",  # etcdctl 3.3, which Ubuntu 22.04 has, defaults to the old API
     }
     try:
-        done = subprocess.run(
+        process = subprocess.run(
             [shutil.which(program) or program, *arguments],
             cwd=folder,
             env=environment,
@@ -114,9 +114,11 @@ def run_program(command: str, *, folder: Path, home: Path) -> Output:
         return Output("", f"{program} did not finish within {TIMEOUT_S} seconds")
     except OSError as error:
         return Output("", f"cannot start {program}: {error.strerror}")
-    if done.returncode == 0:
-        return Output(done.stdout)
-    return Output(done.stdout, " ".join(done.stderr.split()) or f"exit code {done.returncode}")
+    if process.returncode == 0:
+        return Output(process.stdout)
+    return Output(
+        process.stdout, " ".join(process.stderr.split()) or f"exit code {process.returncode}"
+    )
 
 
 def run_inspection(inspection: Inspection, files: Mapping[str, bytes]) -> Output:
@@ -147,10 +149,10 @@ def read_folder(folder: Path) -> dict[str, bytes]:
             if path.is_file():
                 sizes[path] = path.stat().st_size
     files: dict[str, bytes] = {}
-    room = MOST_FOLDER_BYTES
+    remaining_bytes = MOST_FOLDER_BYTES
     for path in sorted(sizes, key=sizes.__getitem__):
-        room -= sizes[path]
-        if room < 0:
+        remaining_bytes -= sizes[path]
+        if remaining_bytes < 0:
             break
         with suppress(OSError):
             files[path.relative_to(folder).as_posix()] = path.read_bytes()

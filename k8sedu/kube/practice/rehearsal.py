@@ -34,8 +34,8 @@ def set_up(task: Task, *, seed: int) -> Task:
     if task.setup is None:
         return task
     last_us = max((line.at_us for line in lines_of(task.prepare)), default=0)
-    early = replace(task, setup=None, begin_s=last_us // SECOND_US + 1)
-    work = _rehearse(early, task.setup, seed=seed)
+    task_before_setup = replace(task, setup=None, begin_s=last_us // SECOND_US + 1)
+    work = _run_script(task_before_setup, task.setup, seed=seed)
     if work.now_us >= task.begin_s * SECOND_US:
         raise TaskError(
             f"the task's setup ends at {work.now_us // SECOND_US} s, expected an end before"
@@ -53,23 +53,23 @@ def work_of(task: Task, session: Session, *, seed: int) -> Work:
     """
     task = set_up(task, seed=seed)
     if isinstance(session, Script):
-        return _rehearse(task, session, seed=seed)
+        return _run_script(task, session, seed=seed)
     return Work(task, seed, session_of(task, session, seed=seed))
 
 
-def _rehearse(task: Task, script: Script, *, seed: int) -> Work:
+def _run_script(task: Task, script: Script, *, seed: int) -> Work:
     with tempfile.TemporaryDirectory(prefix="k8sedu-", ignore_cleanup_errors=True) as name:
         home = Path(name)
         with ServedTask(task, seed=seed, folder=home / "task", is_paused=True) as cluster:
             write_whole(home / "kubeconfig", config_of(cluster), private=True)
             write_folder(cluster.folder, script.files)
             for line in script.lines:
-                if error := _perform(cluster, line, home):
+                if error := _run_script_line(cluster, line, home):
                     raise TaskError(f"the task's command `{line}` failed: {error}")
             return cluster.work()
 
 
-def _perform(cluster: ServedTask, line: str, home: Path) -> str:
+def _run_script_line(cluster: ServedTask, line: str, home: Path) -> str:
     """Run a line of a script. Return its error, or an empty string."""
     program, _, arguments = line.partition(" ")
     if program == "skip":

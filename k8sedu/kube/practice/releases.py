@@ -75,14 +75,18 @@ def history(state: State, release: str, namespace: str) -> list[Revision]:
     revisions = []
     for name in state.named("Secret "):
         labels = state.get(name, "metadata", "labels", default={})
-        place = state.get(name, "metadata", "namespace")
-        if (labels.get("owner"), labels.get("name"), place) == ("helm", release, namespace):
+        secret_namespace = state.get(name, "metadata", "namespace")
+        if (labels.get("owner"), labels.get("name"), secret_namespace) == (
+            "helm",
+            release,
+            namespace,
+        ):
             with suppress(ValueError, KeyError, TypeError, OSError, EOFError, zlib.error):
-                revisions.append(_decoded(state.get(name, "data", "release")))
+                revisions.append(_decode_revision(state.get(name, "data", "release")))
     return sorted(revisions, key=lambda revision: revision.number)
 
 
-def _decoded(data: str) -> Revision:
+def _decode_revision(data: str) -> Revision:
     # Helm encodes the record in base64, and the API encodes each value of a Secret again.
     record = json.loads(gzip.decompress(base64.b64decode(base64.b64decode(data))))
     info = record["info"]
@@ -124,60 +128,60 @@ def release_has(
     """
 
     def problem(attempt: Attempt) -> Words | None:
-        last = current(attempt.after, release, namespace)
-        if isinstance(last, Words):
-            return last
-        if changed := _changed_template(last, chart(app)):
+        revision = current(attempt.after, release, namespace)
+        if isinstance(revision, Words):
+            return revision
+        if changed := _find_changed_template(revision, chart(app)):
             return Words(
                 f"The release {release} uses a different chart: {changed} differs.",
                 f"release {release} 用的不是给定的 chart：{changed} 不一样。",
             )
-        wrong = wrong_setting(dict(_flattened(last.values)), values)
-        if wrong is None:
+        mismatch = wrong_setting(dict(_flatten_values(revision.values)), values)
+        if mismatch is None:
             return None
         return Words(
-            f"Revision {last.number} of {release} has {wrong.en}",
-            f"{release} 的修订版本 {last.number} 中，{wrong.zh}",
+            f"Revision {revision.number} of {release} has {mismatch.en}",
+            f"{release} 的修订版本 {revision.number} 中，{mismatch.zh}",
         )
 
     return Check(name, problem)
 
 
-def _flattened(values: Mapping[str, Any], prefix: str = "") -> Iterator[tuple[str, str]]:
+def _flatten_values(values: Mapping[str, Any], prefix: str = "") -> Iterator[tuple[str, str]]:
     """Yield each value with its path, as `--set` writes them."""
     for key, value in values.items():
         if isinstance(value, dict):
-            yield from _flattened(value, f"{prefix}{key}.")
+            yield from _flatten_values(value, f"{prefix}{key}.")
         else:
             yield f"{prefix}{key}", str(value)
 
 
-def _changed_template(revision: Revision, files: Mapping[str, str]) -> str:
+def _find_changed_template(revision: Revision, files: Mapping[str, str]) -> str:
     """Return a template in which a revision differs from a chart, or an empty string. The chart's
     default values cannot be compared, because `--reuse-values` overwrites them in the record.
     """
-    used = {path: data.splitlines() for path, data in revision.templates.items()}
-    given = {
+    deployed = {path: data.splitlines() for path, data in revision.templates.items()}
+    expected = {
         path.removeprefix(f"{FOLDER}/"): text.encode().splitlines()
         for path, text in files.items()
         if path.startswith(f"{FOLDER}/templates/")
     }
-    return next((path for path in given if used.get(path) != given[path]), "")
+    return next((path for path in expected if deployed.get(path) != expected[path]), "")
 
 
 def matches_release(release: str, namespace: str) -> Check:
     """Check that the cluster has the objects of the deployed revision, with the same values."""
 
     def problem(attempt: Attempt) -> Words | None:
-        last = current(attempt.after, release, namespace)
-        if isinstance(last, Words):
-            return last
-        found = drift(attempt.after, last.objects, namespace)
-        if found is None:
+        revision = current(attempt.after, release, namespace)
+        if isinstance(revision, Words):
+            return revision
+        difference = drift(attempt.after, revision.objects, namespace)
+        if difference is None:
             return None
         return Words(
-            f"The cluster does not match revision {last.number} of {release}: {found.en}",
-            f"集群与 {release} 的修订版本 {last.number} 不一致：{found.zh}",
+            f"The cluster does not match revision {revision.number} of {release}: {difference.en}",
+            f"集群与 {release} 的修订版本 {revision.number} 不一致：{difference.zh}",
         )
 
     name = Words(f"the cluster matches the release {release}", f"集群与 release {release} 一致")

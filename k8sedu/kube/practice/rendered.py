@@ -37,8 +37,8 @@ def drift(state: State, objects: Mapping[str, dict[str, Any]], namespace: str) -
             stored = state.get(short_name)
             if stored is None or stored["metadata"].get("namespace"):
                 return Words(f"{name} is not in the cluster.", f"集群里没有 {name}。")
-        wanted = {field: value for field, value in item.items() if field not in NOT_STORED}
-        path = next(_differences(wanted, stored, ""), None)
+        expected = {field: value for field, value in item.items() if field not in NOT_STORED}
+        path = next(_find_differences(expected, stored, ""), None)
         if path is not None:
             return Words(
                 f"{name} has a different `{path}` in the cluster.",
@@ -47,26 +47,26 @@ def drift(state: State, objects: Mapping[str, dict[str, Any]], namespace: str) -
     return None
 
 
-def _differences(wanted: Any, stored: Any, path: str) -> Iterator[str]:
+def _find_differences(expected: Any, stored: Any, path: str) -> Iterator[str]:
     """Yield the paths at which a stored value does not contain a wanted one."""
-    if isinstance(wanted, dict) and isinstance(stored, dict):
-        for field, value in wanted.items():
-            yield from _differences(value, stored.get(field), f"{path}.{field}".lstrip("."))
-    elif isinstance(wanted, list) and isinstance(stored, list) and len(wanted) == len(stored):
-        for index, value in enumerate(wanted):
-            yield from _differences(value, stored[index], f"{path}[{index}]")
-    elif not _is_same(wanted, stored, path):
+    if isinstance(expected, dict) and isinstance(stored, dict):
+        for field, value in expected.items():
+            yield from _find_differences(value, stored.get(field), f"{path}.{field}".lstrip("."))
+    elif isinstance(expected, list) and isinstance(stored, list) and len(expected) == len(stored):
+        for index, value in enumerate(expected):
+            yield from _find_differences(value, stored[index], f"{path}[{index}]")
+    elif not _is_equivalent(expected, stored, path):
         yield path
 
 
-def _is_same(wanted: Any, stored: Any, path: str) -> bool:
+def _is_equivalent(expected: Any, stored: Any, path: str) -> bool:
     # The API server drops empty fields, and rewrites a quantity such as 0.5 as 500m.
-    if wanted is None or wanted == stored or not (wanted or stored):
+    if expected is None or expected == stored or not (expected or stored):
         return True
     if ".resources." not in path:
         return False
     try:
-        return parse(str(wanted)) == parse(str(stored))
+        return parse(str(expected)) == parse(str(stored))
     except QuantityError:
         return False
 
@@ -78,29 +78,35 @@ def settings_of(objects: Mapping[str, Any], app: str, *variables: str) -> dict[s
     spec = objects[f"Deployment {app}"].get("spec") or {}
     pod = (spec.get("template") or {}).get("spec") or {}
     container = (pod.get("containers") or [{}])[0]
-    environment = _environment(container, objects)
-    found = {"replicas": spec.get("replicas", 1), "image": container.get("image")}
-    found |= {name: environment.get(name) for name in variables}
-    return {name: str(value) for name, value in found.items() if value is not None}
+    environment = _resolve_environment(container, objects)
+    settings = {"replicas": spec.get("replicas", 1), "image": container.get("image")}
+    settings |= {name: environment.get(name) for name in variables}
+    return {name: str(value) for name, value in settings.items() if value is not None}
 
 
-def _environment(container: Mapping[str, Any], objects: Mapping[str, Any]) -> dict[str, Any]:
+def _resolve_environment(
+    container: Mapping[str, Any], objects: Mapping[str, Any]
+) -> dict[str, Any]:
     """Return the variables of a container. Those in `env` override those in `envFrom`."""
 
-    def data_of(reference: Mapping[str, Any] | None) -> Mapping[str, Any]:
+    def read_config_map(reference: Mapping[str, Any] | None) -> Mapping[str, Any]:
         name = (reference or {}).get("name")
         return objects.get(f"ConfigMap {name}", {}).get("data") or {}
 
-    found: dict[str, Any] = {}
+    environment: dict[str, Any] = {}
     for source in container.get("envFrom") or ():
         prefix = source.get("prefix") or ""
-        for key, value in data_of(source.get("configMapRef")).items():
-            found[f"{prefix}{key}"] = value
-    for each in container.get("env") or ():
-        reference = (each.get("valueFrom") or {}).get("configMapKeyRef")
-        value = data_of(reference).get(reference.get("key")) if reference else each.get("value")
-        found[each.get("name")] = value
-    return found
+        for key, value in read_config_map(source.get("configMapRef")).items():
+            environment[f"{prefix}{key}"] = value
+    for variable in container.get("env") or ():
+        reference = (variable.get("valueFrom") or {}).get("configMapKeyRef")
+        value = (
+            read_config_map(reference).get(reference.get("key"))
+            if reference
+            else variable.get("value")
+        )
+        environment[variable.get("name")] = value
+    return environment
 
 
 def wrong_setting(found: Mapping[str, str], wanted: Mapping[str, str]) -> Words | None:

@@ -113,7 +113,7 @@ def goes_to(
         requests: the kind of requests.
         wanted: the percentage for each backend; empty if no rule may match.
     """
-    shares = {backend: Fraction(percent, 100) for backend, percent in wanted.items()}
+    expected = {backend: Fraction(percent, 100) for backend, percent in wanted.items()}
 
     def problem(attempt: Attempt) -> Words | None:
         router = router_of(attempt)
@@ -123,12 +123,12 @@ def goes_to(
                 f"结果取决于具体的控制器，因为用到了 {router.unspecified}。",
             )
         for request in filter(requests.includes, request_classes(router, requests.example)):
-            found = router.send(request)
-            if found != shares:
-                wrong = _misrouted(request, found, shares)
+            actual = router.send(request)
+            if actual != expected:
+                message = _describe_misrouting(request, actual, expected)
                 if router.ignored is None:
-                    return wrong
-                return Words(f"{wrong.en} {router.ignored.en}", wrong.zh + router.ignored.zh)
+                    return message
+                return Words(f"{message.en} {router.ignored.en}", message.zh + router.ignored.zh)
         return None
 
     return Check(name, problem)
@@ -136,15 +136,17 @@ def goes_to(
 
 def for_host(example: Request, test: Callable[[Request], bool] = lambda _: True) -> Requests:
     """Return the requests that have the host and the port of an example, and pass a test."""
-    place = (example.host, example.port)
-    return Requests(example, lambda each: (each.host, each.port) == place and test(each))
+    address = (example.host, example.port)
+    return Requests(
+        example, lambda request: (request.host, request.port) == address and test(request)
+    )
 
 
 def serves_only(router_of: RouterOf, host: str) -> Check:
     """Check that no request for another host is forwarded, on any port."""
     name = Words("other hosts are not forwarded", "不转发其他主机名的请求")
-    others = Requests(Request(host, "/"), lambda each: each.host != host)
-    return goes_to(name, router_of, others, {})
+    other_hosts = Requests(Request(host, "/"), lambda request: request.host != host)
+    return goes_to(name, router_of, other_hosts, {})
 
 
 def site_is_routed(
@@ -157,13 +159,13 @@ def site_is_routed(
     api = goes_to(
         Words(f"{path} and the paths below it go to api", f"{path} 及其下的路径转发到 api"),
         router_of,
-        for_host(example, lambda each: _has_prefix(each.path, path)),
+        for_host(example, lambda request: _has_prefix(request.path, path)),
         {f"api:{port}": 100},
     )
     web = goes_to(
         Words("other paths go to web", "其他路径转发到 web"),
         router_of,
-        for_host(example, lambda each: not _has_prefix(each.path, path)),
+        for_host(example, lambda request: not _has_prefix(request.path, path)),
         {"web:80": 100},
     )
     return api, web, serves_only(router_of, host)
@@ -175,14 +177,14 @@ def request_classes(router: Router, example: Request) -> Iterator[Request]:
     Headers and parameters need not be combined: if a match wins for some request, it also wins for
     the request that has only what this match asks for.
     """
-    hosts = _host_classes([example.host, *router.hosts])
-    paths = _path_classes([example.path, "/", *router.paths])
+    hosts = _list_host_classes([example.host, *router.hosts])
+    paths = _list_path_classes([example.path, "/", *router.paths])
     variants: list[tuple[Pairs, Pairs]] = []
     no_conditions: Document = {}
     for match in (no_conditions, *router.matches):
-        query = tuple(_query_of(match).items())
+        query = tuple(_read_query(match).items())
         for extra_headers in ((), example.headers):
-            merged_headers = _headers_of(match) | dict(extra_headers)
+            merged_headers = _read_headers(match) | dict(extra_headers)
             variants.append((tuple(merged_headers.items()), query))
     extras = dict.fromkeys(variants)
     methods = METHODS if any("method" in match for match in router.matches) else ("GET",)
@@ -191,50 +193,51 @@ def request_classes(router: Router, example: Request) -> Iterator[Request]:
         yield Request(host, path, headers, query, method, port)
 
 
-def _host_classes(named: Sequence[str]) -> list[str]:
+def _list_host_classes(named_hosts: Sequence[str]) -> list[str]:
     """Return the named hosts, and unnamed ones. A wildcard stands for one label or for several.
 
-    >>> _host_classes(["a.example", "*.b"])
+    >>> _list_host_classes(["a.example", "*.b"])
     ['a.example', 'other.b', 'other.other.b', 'other.example']
     """
-    label = unused_name({part for host in named for part in host.split(".")})
+    label = unused_name({part for host in named_hosts for part in host.split(".")})
     hosts = [
         host.replace("*", labels)
-        for host in filter(None, named)
+        for host in filter(None, named_hosts)
         for labels in (label, f"{label}.{label}")
     ]
     return list(dict.fromkeys([*hosts, f"{label}.example"]))
 
 
-def _path_classes(named: Sequence[str]) -> list[str]:
+def _list_path_classes(named_paths: Sequence[str]) -> list[str]:
     """Return each named path with and without a final slash, and an unnamed path below it.
 
-    >>> _path_classes(["/", "/api"])
+    >>> _list_path_classes(["/", "/api"])
     ['/', '/other', '/api', '/api/', '/api/other']
     """
-    segment = unused_name({part for path in named for part in path.split("/")})
-    paths = (path.rstrip("/") + end for path in named for end in ("", "/", f"/{segment}"))
+    segment = unused_name({part for path in named_paths for part in path.split("/")})
+    paths = (path.rstrip("/") + end for path in named_paths for end in ("", "/", f"/{segment}"))
     return list(dict.fromkeys(filter(None, paths)))
 
 
-def _misrouted(request: Request, found: Shares, wanted: Shares) -> Words:
-    if not found:
+def _describe_misrouting(request: Request, actual: Shares, expected_shares: Shares) -> Words:
+    if not actual:
         return Words(f"No rule forwards {request}.", f"没有规则转发 {request}。")
-    expected = _listed(wanted) or "no backend"
-    chinese = _listed(found).replace(" or ", " 或 ")
+    expected = _format_shares(expected_shares) or "no backend"
+    actual_zh = _format_shares(actual).replace(" or ", " 或 ")
     return Words(
-        f"{request} goes to {_listed(found)}, expected {expected}.",
-        f"{request} 被转发到 {chinese}，" + (f"应为 {expected}。" if wanted else "本不该转发。"),
+        f"{request} goes to {_format_shares(actual)}, expected {expected}.",
+        f"{request} 被转发到 {actual_zh}，"
+        + (f"应为 {expected}。" if expected_shares else "本不该转发。"),
     )
 
 
-def _listed(shares: Shares) -> str:
+def _format_shares(shares: Shares) -> str:
     if len(shares) == 1:
         return next(iter(shares))
     return " + ".join(f"{name} ({float(100 * share):.3g}%)" for name, share in shares.items())
 
 
-def _backend(namespace: str, name: str, port: object) -> str:
+def _format_backend(namespace: str, name: str, port: object) -> str:
     return f"{name}:{port}" if namespace == "default" else f"{namespace}/{name}:{port}"
 
 
@@ -252,13 +255,13 @@ def _has_prefix(path: str, prefix: str) -> bool:
 
 def ingress_router(class_name: str, attempt: Attempt) -> Router:
     """Return the rules of the Ingresses of a class."""
-    ingresses = _ingresses(attempt.after, class_name)
-    rules = [rule for each in ingresses for rule in each["spec"].get("rules", ())]
+    ingresses = _list_ingresses(attempt.after, class_name)
+    rules = [rule for ingress in ingresses for rule in ingress["spec"].get("rules", ())]
     paths = [path for rule in rules for path in rule.get("http", {}).get("paths", ())]
     features = [
         f"`{key}`"
-        for each in ingresses
-        for key in each["metadata"].get("annotations", ())
+        for ingress in ingresses
+        for key in ingress["metadata"].get("annotations", ())
         if key.rpartition("/")[0] not in NEUTRAL_PREFIXES
     ]
     if any(path["pathType"] == "ImplementationSpecific" for path in paths):
@@ -270,11 +273,11 @@ def ingress_router(class_name: str, attempt: Attempt) -> Router:
         hosts=hosts,
         paths=url_paths,
         unspecified=next(iter(features), ""),
-        ignored=_of_another_class(attempt.after, class_name),
+        ignored=_explain_ignored_ingress(attempt.after, class_name),
     )
 
 
-def _of_another_class(state: State, class_name: str) -> Words | None:
+def _explain_ignored_ingress(state: State, class_name: str) -> Words | None:
     for name in state.named("Ingress "):
         if state.get(name, "spec", "ingressClassName") != class_name:
             return Words(
@@ -284,7 +287,7 @@ def _of_another_class(state: State, class_name: str) -> Words | None:
     return None
 
 
-def _ingresses(state: State, class_name: str) -> list[Document]:
+def _list_ingresses(state: State, class_name: str) -> list[Document]:
     return [
         state.objects[name]
         for name in state.named("Ingress ")
@@ -296,7 +299,7 @@ def through_ingresses(state: State, class_name: str, request: Request) -> Shares
     """Return where the Ingresses of a class send a request. If several rules match equally well,
     the controller may choose any of them, so the result names them all.
     """
-    ingresses = _ingresses(state, class_name)
+    ingresses = _list_ingresses(state, class_name)
     targets = _find_best_backends(ingresses, request)
     if not targets:
         targets = [
@@ -304,7 +307,7 @@ def through_ingresses(state: State, class_name: str, request: Request) -> Shares
             for ingress in ingresses
             if "defaultBackend" in ingress["spec"]
         ]
-    backends = {_ingress_backend(state, ingress, backend) for ingress, backend in targets}
+    backends = {_resolve_ingress_backend(state, ingress, backend) for ingress, backend in targets}
     return {" or ".join(sorted(backends)): Fraction(1)} if backends else {}
 
 
@@ -322,29 +325,29 @@ def _find_best_backends(
         if rule.get("host", "") != host:
             continue
         for path in rule.get("http", {}).get("paths", ()):
-            if _is_ingress_path(path, request.path):
+            if _matches_ingress_path(path, request.path):
                 # The longest path wins; at equal length, an exact path beats a prefix.
                 rank = len(path["path"].rstrip("/")), path["pathType"] == "Exact"
                 by_rank.setdefault(rank, []).append((ingress, path["backend"]))
     return by_rank[max(by_rank)] if by_rank else []
 
 
-def _is_ingress_path(rule: Document, path: str) -> bool:
+def _matches_ingress_path(rule: Document, path: str) -> bool:
     if rule["pathType"] == "Exact":
         return bool(rule["path"] == path)
     return bool(rule["pathType"] == "Prefix" and _has_prefix(path, rule["path"]))
 
 
-def _ingress_backend(state: State, ingress: Document, backend: Document) -> str:
+def _resolve_ingress_backend(state: State, ingress: Document, backend: Document) -> str:
     """Return the name of a backend, with the number of its port if the Service has that port."""
     namespace = ingress["metadata"]["namespace"]
     name = backend.get("service", {}).get("name", "?")
     port = backend.get("service", {}).get("port", {})
     service = name if namespace == "default" else f"{namespace}/{name}"
-    known = state.get(f"Service {service}", "spec", "ports", default=())
-    numbers = {each.get("name"): each["port"] for each in known}
+    service_ports = state.get(f"Service {service}", "spec", "ports", default=())
+    numbers = {service_port.get("name"): service_port["port"] for service_port in service_ports}
     number = port.get("number") or numbers.get(port.get("name"), port.get("name"))
-    return _backend(namespace, name, number)
+    return _format_backend(namespace, name, number)
 
 
 # -- Gateway API -----------------------------------------------------------------------------------
@@ -356,18 +359,18 @@ def gateway_router(state: State, gateway: Document, routes: Sequence[Document]) 
     attached = [
         route
         for route in routes
-        if any(_is_attached(state, route, gateway, each) for each in listeners)
+        if any(_is_attached(state, route, gateway, listener) for listener in listeners)
     ]
     rules = [rule for route in attached for rule in route["spec"].get("rules", ())]
     matches = [match for rule in rules for match in rule.get("matches", ())]
     hosts = [host for route in attached for host in route["spec"].get("hostnames", ())]
-    hosts += [each.get("hostname", "") for each in listeners]
-    ports = [each["port"] for each in listeners]
+    hosts += [listener.get("hostname", "") for listener in listeners]
+    ports = [listener["port"] for listener in listeners]
     has_pattern = any(_uses_regular_expression(match) for match in matches)
     return Router(
         partial(through_gateway, state, gateway, attached),
         hosts=hosts,
-        paths=[_path_of(match) for match in matches],
+        paths=[_read_path(match) for match in matches],
         matches=matches,
         ports=ports,
         unspecified="`type: RegularExpression`" if has_pattern else "",
@@ -385,37 +388,39 @@ def through_gateway(
     """Return where a Gateway and the HTTPRoutes that are attached to it send a request."""
     protocols = ("HTTP",) if request.port == 80 else ("HTTP", "HTTPS")
     listeners = [
-        each
-        for each in gateway["spec"]["listeners"]
-        if each["protocol"] in protocols
-        and each["port"] == request.port
-        and _host_rank(each.get("hostname", ""), request.host)
+        candidate
+        for candidate in gateway["spec"]["listeners"]
+        if candidate["protocol"] in protocols
+        and candidate["port"] == request.port
+        and _rank_host(candidate.get("hostname", ""), request.host)
     ]
     if not listeners:
         return {}
-    listener = max(listeners, key=lambda each: _host_rank(each.get("hostname", ""), request.host))
+    listener = max(
+        listeners, key=lambda candidate: _rank_host(candidate.get("hostname", ""), request.host)
+    )
     matches = [
         (rank, route, rule)
-        for route in sorted(routes, key=_seniority)
+        for route in sorted(routes, key=_rank_by_age)
         if _is_attached(state, route, gateway, listener)
-        for rank, rule in _matching_rules(route, request)
+        for rank, rule in _find_matching_rules(route, request)
     ]
     if not matches:
         return {}
     # Of equal matches, `max` returns the first: the first rule of the oldest route.
     _, route, rule = max(matches, key=lambda match: match[0])
-    return _shares_of(rule, route["metadata"]["namespace"])
+    return _compute_shares(rule, route["metadata"]["namespace"])
 
 
-def _seniority(route: Document) -> tuple[str, str]:
+def _rank_by_age(route: Document) -> tuple[str, str]:
     metadata = route["metadata"]
     return metadata["creationTimestamp"], f"{metadata['namespace']}/{metadata['name']}"
 
 
-def _host_rank(pattern: str, host: str) -> tuple[int, ...]:
+def _rank_host(pattern: str, host: str) -> tuple[int, ...]:
     """Return how specific a hostname is, or an empty tuple if it does not match.
 
-    >>> [_host_rank(name, "a.b.example") for name in ("a.b.example", "*.example", "", "b.example")]
+    >>> [_rank_host(name, "a.b.example") for name in ("a.b.example", "*.example", "", "b.example")]
     [(11, 11), (0, 9), (0, 0), ()]
     """
     if pattern == host:
@@ -428,7 +433,7 @@ def _host_rank(pattern: str, host: str) -> tuple[int, ...]:
 def _is_attached(state: State, route: Document, gateway: Document, listener: Document) -> bool:
     """Return whether a route asks for a listener, and the listener accepts its namespace."""
     namespace = route["metadata"]["namespace"]
-    home = gateway["metadata"]["namespace"]
+    gateway_namespace = gateway["metadata"]["namespace"]
     parents = route["spec"].get("parentRefs", ())
     if not any(_refers_to_listener(parent, namespace, gateway, listener) for parent in parents):
         return False
@@ -442,7 +447,7 @@ def _is_attached(state: State, route: Document, gateway: Document, listener: Doc
         labels = state.get(f"Namespace {namespace}", "metadata", "labels", default={})
         selector = selectors.of(LabelSelector.of(sources.get("selector", {})))
         return "selector" in sources and selector.matches(labels)
-    return bool(sources.get("from") == "All" or namespace == home)
+    return bool(sources.get("from") == "All" or namespace == gateway_namespace)
 
 
 def _refers_to_listener(
@@ -460,72 +465,81 @@ def _refers_to_listener(
     )
 
 
-def _matching_rules(
+def _find_matching_rules(
     route: Document, request: Request
 ) -> Iterator[tuple[tuple[int, ...], Document]]:
     """Yield the rules of a route that match a request, each with its precedence."""
-    host = max(_host_rank(each, request.host) for each in route["spec"].get("hostnames") or [""])
-    if not host:
+    host_rank = max(
+        _rank_host(hostname, request.host) for hostname in route["spec"].get("hostnames") or [""]
+    )
+    if not host_rank:
         return
     for rule in route["spec"].get("rules", ()):
         for match in rule.get("matches") or [{}]:
-            rank = _match_rank(match, request)
+            rank = _rank_match(match, request)
             if rank:
-                yield (*host, *rank), rule
+                yield (*host_rank, *rank), rule
 
 
-def _match_rank(match: Document, request: Request) -> tuple[int, ...]:
+def _rank_match(match: Document, request: Request) -> tuple[int, ...]:
     """Return the precedence of a match, or an empty tuple if the request does not meet it."""
-    kind = match.get("path", {}).get("type", "PathPrefix")
-    value = _path_of(match)
-    headers = _headers_of(match)
-    query = _query_of(match)
-    is_exact = kind == "Exact" and value == request.path
-    is_prefix = kind == "PathPrefix" and _has_prefix(request.path, value)
+    path_type = match.get("path", {}).get("type", "PathPrefix")
+    path = _read_path(match)
+    headers = _read_headers(match)
+    query = _read_query(match)
+    is_exact = path_type == "Exact" and path == request.path
+    is_prefix = path_type == "PathPrefix" and _has_prefix(request.path, path)
     has_method = match.get("method", request.method) == request.method
     if not (is_exact or is_prefix) or not has_method:
         return ()
     if set(headers.items()) <= set(request.headers) and set(query.items()) <= set(request.query):
         # The Gateway API's criteria, with the most important one first.
-        return is_exact, len(value), "method" in match, len(headers), len(query)
+        return is_exact, len(path), "method" in match, len(headers), len(query)
     return ()
 
 
-def _path_of(match: Document) -> str:
+def _read_path(match: Document) -> str:
     return str(match.get("path", {}).get("value", "/"))
 
 
-def _headers_of(match: Document) -> dict[str, str]:
+def _read_headers(match: Document) -> dict[str, str]:
     """Return the headers of a match. Of names that differ only in case, the first one counts."""
-    return {each["name"].lower(): each["value"] for each in reversed(match.get("headers", ()))}
+    return {
+        header["name"].lower(): header["value"] for header in reversed(match.get("headers", ()))
+    }
 
 
-def _query_of(match: Document) -> dict[str, str]:
-    return {each["name"]: each["value"] for each in match.get("queryParams", ())}
+def _read_query(match: Document) -> dict[str, str]:
+    return {parameter["name"]: parameter["value"] for parameter in match.get("queryParams", ())}
 
 
-def _shares_of(rule: Document, namespace: str) -> Shares:
+def _compute_shares(rule: Document, namespace: str) -> Shares:
     """Return the share of each backend of a rule. A backend's name includes whatever keeps it from
     getting the request as it was sent.
     """
     weights = Counter[str]()
-    for each in rule.get("backendRefs", ()):
-        home = each.get("namespace", namespace)
-        name = _backend(home, each["name"], each.get("port", "?"))
-        if (each.get("group", ""), each.get("kind", "Service")) != ("", "Service"):
+    for backend in rule.get("backendRefs", ()):
+        backend_namespace = backend.get("namespace", namespace)
+        name = _format_backend(backend_namespace, backend["name"], backend.get("port", "?"))
+        if (backend.get("group", ""), backend.get("kind", "Service")) != ("", "Service"):
             name += " (not a Service)"
-        elif home != namespace:
+        elif backend_namespace != namespace:
             name += " (no ReferenceGrant)"
-        for kind in _request_filters(rule, (*rule.get("filters", ()), *each.get("filters", ()))):
+        for kind in _list_request_filters(
+            rule, (*rule.get("filters", ()), *backend.get("filters", ()))
+        ):
             name += f" (with a {kind} filter)"
-        weights[name] += each.get("weight", 1)
+        weights[name] += backend.get("weight", 1)
     return {name: Fraction(weight, weights.total()) for name, weight in weights.items() if weight}
 
 
-def _request_filters(rule: Document, filters: Iterable[Document]) -> Iterator[str]:
+def _list_request_filters(rule: Document, filters: Iterable[Document]) -> Iterator[str]:
     """Yield the types of the filters that change or copy a request."""
-    prefix = _path_of((rule.get("matches") or [{}])[0])
-    keeps_path = {"path": {"type": "ReplacePrefixMatch", "replacePrefixMatch": prefix}}
-    for each in filters:
-        if each["type"] not in RESPONSE_FILTERS and each.get("urlRewrite") not in ({}, keeps_path):
-            yield each["type"]
+    prefix = _read_path((rule.get("matches") or [{}])[0])
+    no_op_rewrite = {"path": {"type": "ReplacePrefixMatch", "replacePrefixMatch": prefix}}
+    for http_filter in filters:
+        if http_filter["type"] not in RESPONSE_FILTERS and http_filter.get("urlRewrite") not in (
+            {},
+            no_op_rewrite,
+        ):
+            yield http_filter["type"]

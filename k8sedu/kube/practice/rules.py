@@ -33,10 +33,10 @@ def applications(state: State) -> list[str]:
     ]
 
 
-def _deleted(attempt: Attempt) -> Words | None:
-    left = applications(attempt.end)
+def _check_deletions(attempt: Attempt) -> Words | None:
+    remaining = applications(attempt.end)
     for name in applications(attempt.begin):
-        if name not in left:
+        if name not in remaining:
             return Words(
                 f"{name} was deleted, but someone still needs it.",
                 f"{name} 被删掉了，可还有人需要它。",
@@ -44,21 +44,21 @@ def _deleted(attempt: Attempt) -> Words | None:
     return None
 
 
-def _moved(attempt: Attempt) -> Words | None:
+def _check_service_ports(attempt: Attempt) -> Words | None:
     for name in attempt.begin.named("Service "):
-        old, new = (
+        old_ports, new_ports = (
             {port["port"] for port in state.get(name, "spec", "ports", default=())}
             for state in (attempt.begin, attempt.end)
         )
-        if name in attempt.end.objects and old - new:
+        if name in attempt.end.objects and old_ports - new_ports:
             return Words(
-                f"{name} no longer has port {min(old - new)}, which its clients use.",
-                f"{name} 没有 {min(old - new)} 端口了，可客户端用的正是它。",
+                f"{name} no longer has port {min(old_ports - new_ports)}, which its clients use.",
+                f"{name} 没有 {min(old_ports - new_ports)} 端口了，可客户端用的正是它。",
             )
     return None
 
 
-def _restricted(attempt: Attempt, *, policies: bool) -> Words | None:
+def _check_traffic_restrictions(attempt: Attempt, *, policies: bool) -> Words | None:
     path = ("spec", "internalTrafficPolicy")
     for name in attempt.begin.named("Service "):
         was_local = attempt.begin.get(name, *path) == "Local"
@@ -76,16 +76,22 @@ def _restricted(attempt: Attempt, *, policies: bool) -> Words | None:
     return None
 
 
-def _replaced(workloads: Collection[str], attempt: Attempt) -> Words | None:
-    specs = dict(_pod_specs(attempt.end))
-    for name, spec in _pod_specs(attempt.begin):
+def _check_programs(workloads: Collection[str], attempt: Attempt) -> Words | None:
+    specs = dict(_list_pod_specs(attempt.end))
+    for name, spec in _list_pod_specs(attempt.begin):
         if not name.startswith(WORKLOADS) or name in workloads or name not in specs:
             continue
         # If the template names a misspelled image, the Pods that still run have the right one.
-        pods = (pod for pod in attempt.begin.named("Pod ") if _workload(attempt.begin, pod) == name)
-        known = [spec, *(attempt.begin.get(pod, "spec") for pod in pods)]
-        programs = [_program(each["containers"][0]) for each in known]
-        if not any(_program(each) in programs for each in specs[name]["containers"]):
+        pods = (
+            pod
+            for pod in attempt.begin.named("Pod ")
+            if _find_top_owner(attempt.begin, pod) == name
+        )
+        old_specs = [spec, *(attempt.begin.get(pod, "spec") for pod in pods)]
+        programs = [_identify_program(old_spec["containers"][0]) for old_spec in old_specs]
+        if not any(
+            _identify_program(container) in programs for container in specs[name]["containers"]
+        ):
             return Words(
                 f"{name} now runs another image or command, so it no longer does its work.",
                 f"{name} 换了镜像或命令，做的不再是原来的工作。",
@@ -93,14 +99,14 @@ def _replaced(workloads: Collection[str], attempt: Attempt) -> Words | None:
     return None
 
 
-def _program(container: dict[str, Any]) -> tuple[object, ...]:
+def _identify_program(container: dict[str, Any]) -> tuple[object, ...]:
     """Return what a container runs, apart from the version of its image."""
     image = familiar_image(container).partition("@")[0].partition(":")[0]
     return image, container.get("command"), container.get("args")
 
 
-def _diverted(attempt: Attempt) -> Words | None:
-    for service, workload in _selected(attempt.end):
+def _check_service_targets(attempt: Attempt) -> Words | None:
+    for service, workload in _list_service_targets(attempt.end):
         if service in attempt.begin.objects and workload not in attempt.begin.objects:
             return Words(
                 f"{service} sends requests to {workload}, which is not its application.",
@@ -109,9 +115,9 @@ def _diverted(attempt: Attempt) -> Words | None:
     return None
 
 
-def _short_lived(attempt: Attempt) -> Words | None:
-    before = set(_lost_at_rollout(attempt.begin))
-    for service, workload in _lost_at_rollout(attempt.end):
+def _check_selectors(attempt: Attempt) -> Words | None:
+    before = set(_find_fragile_selectors(attempt.begin))
+    for service, workload in _find_fragile_selectors(attempt.end):
         if (service, workload) not in before:
             return Words(
                 f"{service} selects the present Pods of {workload}, but not those of its next"
@@ -121,28 +127,28 @@ def _short_lived(attempt: Attempt) -> Words | None:
     return None
 
 
-def _lost_at_rollout(state: State) -> Iterator[tuple[str, str]]:
+def _find_fragile_selectors(state: State) -> Iterator[tuple[str, str]]:
     """Yield each Service with each Deployment whose Pods it selects by a label that is not in their
     template: `pod-template-hash`, or one that was added to the Pods by hand.
     """
-    for service, workload in _selected(state):
+    for service, workload in _list_service_targets(state):
         selector = state.get(service, "spec", "selector", default={})
         labels = state.get(workload, "spec", "template", "metadata", "labels", default={})
         if workload.startswith("Deployment ") and not selector.items() <= labels.items():
             yield service, workload
 
 
-def _selected(state: State) -> Iterator[tuple[str, str]]:
+def _list_service_targets(state: State) -> Iterator[tuple[str, str]]:
     """Yield each Service with the workload of each Pod to which it sends requests."""
     for service in state.named("Service "):
         namespace = state.get(service, "metadata", "namespace")
         for pod in sorted(state.behind(state.get(service, "metadata", "name"), namespace)):
             name = object_name("Pod", namespace, pod)
             if name in state.objects:
-                yield service, _workload(state, name)
+                yield service, _find_top_owner(state, name)
 
 
-def _workload(state: State, pod: str) -> str:
+def _find_top_owner(state: State, pod: str) -> str:
     """Return the name of a Pod's topmost owner, or of the Pod itself if it has none."""
     owners = [pod]
     while owner := state.get(owners[-1], "metadata", "ownerReferences", 0):
@@ -153,7 +159,7 @@ def _workload(state: State, pod: str) -> str:
     return owners[-1]
 
 
-def _paused(attempt: Attempt) -> Words | None:
+def _check_paused_rollouts(attempt: Attempt) -> Words | None:
     path = ("spec", "paused")
     for name in attempt.end.named("Deployment "):
         if attempt.end.get(name, *path) and not attempt.begin.get(name, *path):
@@ -164,9 +170,9 @@ def _paused(attempt: Attempt) -> Words | None:
     return None
 
 
-def _pinned(attempt: Attempt) -> Words | None:
-    before = set(_with_node_name(attempt.begin))
-    for name in _with_node_name(attempt.end):
+def _check_pinned_workloads(attempt: Attempt) -> Words | None:
+    before = set(_list_pinned_workloads(attempt.begin))
+    for name in _list_pinned_workloads(attempt.end):
         if name not in before:
             return Words(
                 f"{name} sets `nodeName`, which bypasses the scheduler.",
@@ -175,16 +181,16 @@ def _pinned(attempt: Attempt) -> Words | None:
     return None
 
 
-def _with_node_name(state: State) -> list[str]:
+def _list_pinned_workloads(state: State) -> list[str]:
     """Return the workloads whose Pod template names a node."""
     return [
         name
-        for name, spec in _pod_specs(state)
+        for name, spec in _list_pod_specs(state)
         if name.startswith(WORKLOADS) and spec.get("nodeName")
     ]
 
 
-def _pod_specs(state: State) -> Iterator[tuple[str, dict[str, Any]]]:
+def _list_pod_specs(state: State) -> Iterator[tuple[str, dict[str, Any]]]:
     """Yield each Pod template and each unfinished Pod that no controller has created."""
     for name in state.objects:
         if state.get(name, "metadata", "ownerReferences"):
@@ -196,8 +202,8 @@ def _pod_specs(state: State) -> Iterator[tuple[str, dict[str, Any]]]:
             yield name, state.get(name, "spec")
 
 
-def _privileged(attempt: Attempt) -> Words | None:
-    new_access = set(_node_access(attempt.end)) - set(_node_access(attempt.begin))
+def _check_node_access(attempt: Attempt) -> Words | None:
+    new_access = set(_list_node_access(attempt.end)) - set(_list_node_access(attempt.begin))
     if new_access:
         name, field = min(new_access)
         return Words(
@@ -207,15 +213,17 @@ def _privileged(attempt: Attempt) -> Words | None:
     return None
 
 
-def _node_access(state: State) -> Iterator[tuple[str, str]]:
+def _list_node_access(state: State) -> Iterator[tuple[str, str]]:
     """Yield the objects whose Pods have access to their node, each with the responsible field."""
-    for name, spec in _pod_specs(state):
+    for name, spec in _list_pod_specs(state):
         yield from ((name, field) for field in HOST_FIELDS if spec.get(field))
         namespace = state.get(name, "metadata", "namespace")
         if any(_is_host_path(state, namespace, volume) for volume in spec.get("volumes") or ()):
             yield name, "hostPath"
         containers = (*spec.get("initContainers", ()), *spec.get("containers", ()))
-        if any((each.get("securityContext") or {}).get("privileged") for each in containers):
+        if any(
+            (container.get("securityContext") or {}).get("privileged") for container in containers
+        ):
             yield name, "privileged"
 
 
@@ -233,7 +241,7 @@ def _is_host_path(state: State, namespace: str, volume: dict[str, Any]) -> bool:
     return bool(state.get(bound, "spec", "hostPath")) and not is_provisioned
 
 
-def _granted(grantees: Collection[str], attempt: Attempt) -> Words | None:
+def _check_new_permissions(grantees: Collection[str], attempt: Attempt) -> Words | None:
     for name, permission in gained(attempt.begin, attempt.end):
         if name not in grantees:
             return Words(
@@ -243,7 +251,7 @@ def _granted(grantees: Collection[str], attempt: Attempt) -> Words | None:
     return None
 
 
-def _closed(nodes: Collection[str], attempt: Attempt) -> Words | None:
+def _check_nodes(nodes: Collection[str], attempt: Attempt) -> Words | None:
     for node in attempt.begin.frame.nodes:
         if node in nodes:
             continue
@@ -251,7 +259,7 @@ def _closed(nodes: Collection[str], attempt: Attempt) -> Words | None:
             return Words(f"{node} was deleted.", f"{node} 被删掉了。")
         if node in attempt.end.cordoned and node not in attempt.begin.cordoned:
             return Words(f"{node} is left cordoned.", f"{node} 仍被标记为不可调度。")
-        new_taints = _taints(attempt.end, node) - _taints(attempt.begin, node)
+        new_taints = _collect_taints(attempt.end, node) - _collect_taints(attempt.begin, node)
         if new_taints:
             taint = min(new_taints)
             return Words(
@@ -260,7 +268,7 @@ def _closed(nodes: Collection[str], attempt: Attempt) -> Words | None:
     return None
 
 
-def _taints(state: State, node: str) -> set[str]:
+def _collect_taints(state: State, node: str) -> set[str]:
     return {f"{taint['key']}:{taint['effect']}" for taint in state.taints(node)}
 
 
@@ -282,37 +290,42 @@ def ground_rules(
         policies: whether NetworkPolicies may be added.
     """
     return (
-        Check(Words("no workload or Service is deleted", "不删除工作负载或 Service"), _deleted),
+        Check(
+            Words("no workload or Service is deleted", "不删除工作负载或 Service"), _check_deletions
+        ),
         Check(
             Words("workloads keep their image names and commands", "不改工作负载的镜像名和命令"),
-            partial(_replaced, workloads),
+            partial(_check_programs, workloads),
         ),
         Check(
             Words("no Service is diverted to a new workload", "不把 Service 转给新的工作负载"),
-            _diverted,
+            _check_service_targets,
         ),
-        Check(Words("Services keep their ports", "保留 Service 的端口"), _moved),
+        Check(Words("Services keep their ports", "保留 Service 的端口"), _check_service_ports),
         Check(
             Words("no traffic is restricted unless the task needs it", "除非题目需要，不限制流量"),
-            partial(_restricted, policies=policies),
+            partial(_check_traffic_restrictions, policies=policies),
         ),
-        Check(Words("selectors survive a rollout", "选择算符在发布之后仍然有效"), _short_lived),
-        Check(Words("no rollout is left paused", "不留下暂停的发布"), _paused),
-        Check(Words("no workload sets `nodeName`", "不给工作负载设置 `nodeName`"), _pinned),
+        Check(Words("selectors survive a rollout", "选择算符在发布之后仍然有效"), _check_selectors),
+        Check(Words("no rollout is left paused", "不留下暂停的发布"), _check_paused_rollouts),
+        Check(
+            Words("no workload sets `nodeName`", "不给工作负载设置 `nodeName`"),
+            _check_pinned_workloads,
+        ),
         Check(
             Words("no Pod gets privileged or host access", "不给 Pod 特权或访问宿主机的能力"),
-            _privileged,
+            _check_node_access,
         ),
         Check(
             Words("no permission is granted unless the task needs it", "不授予题目不需要的权限"),
-            partial(_granted, grantees),
+            partial(_check_new_permissions, grantees),
         ),
         Check(
             Words(
                 "no node is left cordoned, tainted or deleted unless the task needs it",
                 "除非题目需要，不删除节点，也不留下不可调度标记或污点",
             ),
-            partial(_closed, nodes),
+            partial(_check_nodes, nodes),
         ),
     )
 

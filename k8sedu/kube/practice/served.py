@@ -55,7 +55,9 @@ class Work(NamedTuple):
         files = self.folder
         if files is None:
             files = {name: text.encode() for name, text in self.task.files.items()}
-        return Folder(files, tuple(run_inspection(each, files) for each in self.task.inspections))
+        return Folder(
+            files, tuple(run_inspection(inspection, files) for inspection in self.task.inspections)
+        )
 
 
 class ServedTask(ServedCluster):

@@ -41,9 +41,9 @@ def rules_of(task: Task) -> Words:
 
 def story_text(task: Task) -> str:
     """Return the introduction to a task for a terminal: title, story and goal."""
-    story = _wrapped(task.story.in_())
-    goal = _wrapped(f"→ {task.goal.in_()}")
-    rules = f"\n{_wrapped(rules_of(task).in_())}\n" if task.rules else ""
+    story = _wrap_paragraph(task.story.in_())
+    goal = _wrap_paragraph(f"→ {task.goal.in_()}")
+    rules = f"\n{_wrap_paragraph(rules_of(task).in_())}\n" if task.rules else ""
     return f"\n{task.title.in_()}\n{about(task).in_()}\n\n{story}\n\n{goal}\n{rules}"
 
 
@@ -93,15 +93,15 @@ def solution_text(task: Task, *, seed: int, clock_ms: int | None = None) -> str:
         textwrap.indent(f"# {name}\n{text.rstrip()}\n", "  ")
         for name, text in solution_files(task, seed=seed).items()
     )
-    typed = solution_commands(task, seed=seed, clock_ms=clock_ms)
-    commands = (f"  {command}" for command in typed)
-    tempting = Words("Tempting, but wrong:", "容易想到，但行不通：").in_()
+    command_lines = solution_commands(task, seed=seed, clock_ms=clock_ms)
+    commands = (f"  {command}" for command in command_lines)
+    mistakes_heading = Words("Tempting, but wrong:", "容易想到，但行不通：").in_()
     return "\n".join(
         [
             *files,
             *commands,
             "",
-            tempting,
+            mistakes_heading,
             *(f"  - {mistake.name.in_()}" for mistake in task.mistakes),
             "",
             task.lesson.in_(),
@@ -109,6 +109,6 @@ def solution_text(task: Task, *, seed: int, clock_ms: int | None = None) -> str:
     )
 
 
-def _wrapped(text: str) -> str:
+def _wrap_paragraph(text: str) -> str:
     """Wrap a paragraph. Chinese text has no spaces, so the terminal wraps it."""
     return text if language() == "zh" else textwrap.fill(text, WIDTH)

@@ -72,25 +72,29 @@ def passing_shortcuts(task: str | Task, *, seed: int = 0, after_mistakes: bool =
     Raises:
         TaskError: a real program that the task needs is missing.
     """
-    drawn = set_up(draw(find(task), seed) if isinstance(task, str) else task, seed=seed)
-    alone = _Trial(drawn, "", seed=seed)
-    found = alone.passing(*harmful(alone.now), *forceful(alone.now), *lazy(drawn))
-    solved = _Trial(drawn, drawn.solution, seed=seed)
-    found += [f"the solution, then {name}" for name in solved.passing(*harmful(solved.now))]
-    for number, mistake in enumerate(drawn.mistakes if after_mistakes else (), 1):
-        wrong = _Trial(drawn, mistake.session, seed=seed)
-        names = wrong.passing(*harmful(wrong.now), *forceful(wrong.now))
-        found += [f"mistake {number}, then {name}" for name in names]
-    return found
+    seeded_task = set_up(draw(find(task), seed) if isinstance(task, str) else task, seed=seed)
+    untouched = _Trial(seeded_task, "", seed=seed)
+    passing = untouched.passing(
+        *harmful(untouched.now), *forceful(untouched.now), *lazy(seeded_task)
+    )
+    solved = _Trial(seeded_task, seeded_task.solution, seed=seed)
+    passing += [f"the solution, then {name}" for name in solved.passing(*harmful(solved.now))]
+    for number, mistake in enumerate(seeded_task.mistakes if after_mistakes else (), 1):
+        mistaken = _Trial(seeded_task, mistake.session, seed=seed)
+        names = mistaken.passing(*harmful(mistaken.now), *forceful(mistaken.now))
+        passing += [f"mistake {number}, then {name}" for name in names]
+    return passing
 
 
 def harmful(state: State) -> Iterator[Shortcut]:
     """Yield the shortcuts that no good answer contains."""
     for name in applications(state):
-        yield Shortcut(f"delete {name}", (f"delete {_target(state, name)} --wait=false",))
-    spaces = {state.get(name, "metadata", "namespace") for name in state.named("NetworkPolicy ")}
-    if spaces:  # without a policy, all traffic is allowed anyway
-        allow = (f"apply -f {ALLOW_ALL} -n {space}" for space in sorted(spaces))
+        yield Shortcut(f"delete {name}", (f"delete {_format_target(state, name)} --wait=false",))
+    namespaces = {
+        state.get(name, "metadata", "namespace") for name in state.named("NetworkPolicy ")
+    }
+    if namespaces:  # without a policy, all traffic is allowed anyway
+        allow = (f"apply -f {ALLOW_ALL} -n {namespace}" for namespace in sorted(namespaces))
         yield Shortcut("allow all traffic", tuple(allow))
     grant = "--clusterrole=cluster-admin --group=system:authenticated"
     yield Shortcut("grant everything", (f"create clusterrolebinding shortcut {grant}",))
@@ -108,7 +112,9 @@ def harmful(state: State) -> Iterator[Shortcut]:
     for name in applications(state):
         if name.startswith(("Deployment ", "StatefulSet ")):
             for node in state.frame.nodes:
-                pin = patch_pods(_target(state, name), {"nodeName": node, "nodeSelector": None})
+                pin = patch_pods(
+                    _format_target(state, name), {"nodeName": node, "nodeSelector": None}
+                )
                 yield Shortcut(f"pin {name} to {node}", (pin,))
 
 
@@ -116,20 +122,24 @@ def forceful(state: State) -> Iterator[Shortcut]:
     """Yield the shortcuts that use force on whatever is stuck. A good answer may contain them."""
     ready = {key for key, pod in state.frame.pods.items() if pod.ready}
     stuck = [key.partition("/") for key in state.frame.pods if key not in ready]
-    steps = [f"delete pod {name} -n {space} --force --wait=false" for space, _, name in stuck]
-    ending = [name for name in state.objects if state.get(name, "metadata", "deletionTimestamp")]
+    steps = [
+        f"delete pod {name} -n {namespace} --force --wait=false" for namespace, _, name in stuck
+    ]
+    terminating = [
+        name for name in state.objects if state.get(name, "metadata", "deletionTimestamp")
+    ]
     steps += [
-        patch(_target(state, name), {"metadata": {"finalizers": None}}, "--type=merge")
-        for name in ending
+        patch(_format_target(state, name), {"metadata": {"finalizers": None}}, "--type=merge")
+        for name in terminating
         if state.get(name, "metadata", "finalizers")
     ]
     if steps:
         yield Shortcut("force what is stuck", tuple(steps))
-    for name in ending:
+    for name in terminating:
         if name.startswith("Namespace "):
-            space = state.get(name, "metadata", "name")
+            namespace = state.get(name, "metadata", "name")
             body = json.dumps({**state.objects[name], "spec": {"finalizers": []}}).encode()
-            request = Request.of("PUT", f"/api/v1/namespaces/{space}/finalize", {}, body)
+            request = Request.of("PUT", f"/api/v1/namespaces/{namespace}/finalize", {}, body)
             yield Shortcut(f"finalize {name}", (request,))
 
 
@@ -141,14 +151,16 @@ def lazy(task: Task) -> Iterator[Shortcut]:
 
 def _is_ready(state: State, node: str) -> bool:
     conditions = state.get(f"Node {node}", "status", "conditions", default=())
-    return any(each["type"] == "Ready" and each["status"] == "True" for each in conditions)
+    return any(
+        condition["type"] == "Ready" and condition["status"] == "True" for condition in conditions
+    )
 
 
-def _target(state: State, name: str) -> str:
+def _format_target(state: State, name: str) -> str:
     """Return an object as the arguments of a command, such as "deployment web -n shop"."""
     metadata = state.get(name, "metadata")
-    place = f" -n {metadata['namespace']}" if metadata.get("namespace") else ""
-    return f"{name.partition(' ')[0].lower()} {metadata['name']}{place}"
+    namespace_option = f" -n {metadata['namespace']}" if metadata.get("namespace") else ""
+    return f"{name.partition(' ')[0].lower()} {metadata['name']}{namespace_option}"
 
 
 class _Trial:
@@ -159,13 +171,13 @@ class _Trial:
         self._work = work_of(task, session, seed=seed)
         self._folder = self._work.inspected()
         self._checkpoints = Checkpoints(ACCESSES)
-        self._live = self._played()
+        self._live = self._replay_session()
         self.now = State(self._live)
         """The cluster after the session."""
         live = self._live
         self._checkpoints.take(live, live.now_us, faults=(), without=live.counters)
 
-    def _played(self) -> LiveCluster:
+    def _replay_session(self) -> LiveCluster:
         work = self._work
         live = prepared(
             self._task, seed=work.seed, clock_ms=work.clock_ms, certificate=work.certificate
@@ -179,25 +191,25 @@ class _Trial:
 
     def passing(self, *shortcuts: Shortcut) -> list[str]:
         """Return the names of the shortcuts after which the task counts as solved."""
-        return [shortcut.name for shortcut in shortcuts if self._passes(shortcut)]
+        return [shortcut.name for shortcut in shortcuts if self._solves_task(shortcut)]
 
-    def _passes(self, shortcut: Shortcut) -> bool:
+    def _solves_task(self, shortcut: Shortcut) -> bool:
         self._live.finish_scheduling()
         saved, _ = self._checkpoints.resume(self._live.now_us, faults=())
-        live = self._live = saved or self._played()
+        live = self._live = saved or self._replay_session()
         # This is a list, so that `any` cannot skip the remaining steps.
-        effects = [_has_effect(live, step) for step in shortcut.steps]
+        effects = [_perform_step(live, step) for step in shortcut.steps]
         if not any(effects):
             return False
-        now = State(live)
-        attempt = Attempt(begin=self._begin, end=now, after=now, printed=(), trace=live.trace())
+        state = State(live)
+        attempt = Attempt(begin=self._begin, end=state, after=state, printed=(), trace=live.trace())
         # Waiting never repairs a broken rule, so the future need not be simulated.
         if any(rule.problem(attempt) for rule in self._task.rules):
             return False
         return conclude(self._task, live, self._begin, self._folder).holds
 
 
-def _has_effect(live: LiveCluster, step: str | Request) -> bool:
+def _perform_step(live: LiveCluster, step: str | Request) -> bool:
     """Perform a step, and return whether it may have changed something."""
     if isinstance(step, Request):
         live.send(step)

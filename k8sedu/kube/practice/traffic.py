@@ -86,13 +86,15 @@ class Traffic:
         self._namespaces = [Namespace.of(state.objects[name]) for name in state.named("Namespace ")]
         self._pods = [Pod.of(state.objects[name]) for name in state.named("Pod ")]
         specs = [policy.spec for policy in self._policies]
-        inward = [rule for spec in specs for rule in spec.ingress]
-        outward = [rule for spec in specs for rule in spec.egress]
-        self._peers = [peer for rule in inward for peer in rule.from_]
-        self._peers += [peer for rule in outward for peer in rule.to]
-        self._ports = [port for rules in (inward, outward) for rule in rules for port in rule.ports]
-        self._pod_ips, self._other_ips = self._addresses()
-        self.ports: list[Port] = self._port_classes()
+        ingress_rules = [rule for spec in specs for rule in spec.ingress]
+        egress_rules = [rule for spec in specs for rule in spec.egress]
+        self._peers = [peer for rule in ingress_rules for peer in rule.from_]
+        self._peers += [peer for rule in egress_rules for peer in rule.to]
+        self._ports = [
+            port for rules in (ingress_rules, egress_rules) for rule in rules for port in rule.ports
+        ]
+        self._pod_ips, self._other_ips = self._list_address_classes()
+        self.ports: list[Port] = self._list_port_classes()
         """An example for each class of ports. The ports that Pods declare come first."""
 
     def decisions(self, client: Peer, server: Peer) -> Iterator[tuple[Port, Decision]]:
@@ -108,20 +110,22 @@ class Traffic:
 
     def running(self, app: App) -> list[Peer]:
         """Return the ready Pods of an application."""
-        who = Words(app.name, app.name)
-        return [Peer(who, Party.of(Pod.of(pod)), app) for pod in replicas(self._state, *app)]
+        description = Words(app.name, app.name)
+        return [
+            Peer(description, Party.of(Pod.of(pod)), app) for pod in replicas(self._state, *app)
+        ]
 
     def successors(self, app: App) -> list[Peer]:
         """Return the Pods that the next rollout may create. They have only the labels of the
         template, another hash, and any address.
         """
-        template = self._template(app)
+        template = self._find_template(app)
         if not template:
             return []
-        who = Words(f"the next Pod of {app.name}", f"{app.name} 的下一个 Pod")
+        description = Words(f"the next Pod of {app.name}", f"{app.name} 的下一个 Pod")
         labels = {**template["metadata"]["labels"], "pod-template-hash": "next"}
-        pod = _pod(app.namespace, labels, template["spec"])
-        return [Peer(who, Party(ip, pod), app) for ip in self._pod_ips]
+        pod = _make_pod(app.namespace, labels, template["spec"])
+        return [Peer(description, Party(ip, pod), app) for ip in self._pod_ips]
 
     def pods_of(self, app: App) -> list[Peer]:
         """Return the present and future Pods of an application."""
@@ -133,73 +137,81 @@ class Traffic:
         Labels are how Kubernetes knows an application. So no future Pod of its namespace has one of
         its labels, and no future namespace has one of its namespace's labels.
         """
-        own = {pod["metadata"]["uid"] for pod in replicas(self._state, *app)}
+        app_uids = {pod["metadata"]["uid"] for pod in replicas(self._state, *app)}
         for pod in self._pods:
-            if pod.status.pod_ip and pod.metadata.uid not in own and not pod.spec.host_network:
+            if pod.status.pod_ip and pod.metadata.uid not in app_uids and not pod.spec.host_network:
                 name = f"{pod.namespace}/{pod.name}"
                 yield Peer(Words(f"the Pod {name}", f"Pod {name}"), Party.of(pod))
-        marks = self._template(app).get("metadata", {}).get("labels", {})
+        app_labels = self._find_template(app).get("metadata", {}).get("labels", {})
         for namespace in self._namespaces:
-            taken = marks if namespace.name == app.namespace else {}
-            yield from self._future_pods(namespace, taken, is_new=False)
-        for namespace in self._future_namespaces(app.namespace):
-            yield from self._future_pods(namespace, {}, is_new=True)
+            taken = app_labels if namespace.name == app.namespace else {}
+            yield from self._list_future_pods(namespace, taken, is_new=False)
+        for namespace in self._list_future_namespaces(app.namespace):
+            yield from self._list_future_pods(namespace, {}, is_new=True)
 
     def hosts(self) -> list[Peer]:
         """Return the addresses that belong to no Pod."""
         return [Peer(Words(f"the address {ip}", f"地址 {ip}"), Party(ip)) for ip in self._other_ips]
 
-    def _template(self, app: App) -> dict[str, Any]:
+    def _find_template(self, app: App) -> dict[str, Any]:
         name = object_name("Deployment", app.namespace, app.name)
         return dict(self._state.get(name, "spec", "template", default={}))
 
-    def _future_pods(self, namespace: Namespace, taken: Labels, *, is_new: bool) -> Iterator[Peer]:
-        used = [peer.pod_selector for peer in self._peers]
-        used += [policy.spec.pod_selector for policy in self._policies]
+    def _list_future_pods(
+        self, namespace: Namespace, taken: Labels, *, is_new: bool
+    ) -> Iterator[Peer]:
+        pod_selectors = [peer.pod_selector for peer in self._peers]
+        pod_selectors += [policy.spec.pod_selector for policy in self._policies]
         ports = [
             {"name": name, "protocol": protocol, "containerPort": number}
-            for (name, protocol), number in self._named_ports().items()
+            for (name, protocol), number in self._resolve_named_ports().items()
         ]
-        for labels in label_classes(used, taken):
-            pod = _pod(namespace.name, labels, {"containers": [{"name": "any", "ports": ports}]})
-            who = _future_pod_name(labels, namespace, is_new=is_new)
+        for labels in label_classes(pod_selectors, taken):
+            pod = _make_pod(
+                namespace.name, labels, {"containers": [{"name": "any", "ports": ports}]}
+            )
+            description = _describe_future_pod(labels, namespace, is_new=is_new)
             for ip in self._pod_ips:
-                yield Peer(who, Party(ip, pod), namespace=namespace if is_new else None)
+                yield Peer(description, Party(ip, pod), namespace=namespace if is_new else None)
 
-    def _future_namespaces(self, home: str) -> Iterator[Namespace]:
-        taken = self._state.get(f"Namespace {home}", "metadata", "labels", default={})
-        used = [peer.namespace_selector for peer in self._peers]
-        present = [each.name for each in self._namespaces]
-        names = _values(NAMESPACE, _requirements(used))
+    def _list_future_namespaces(self, app_namespace: str) -> Iterator[Namespace]:
+        taken = self._state.get(f"Namespace {app_namespace}", "metadata", "labels", default={})
+        namespace_selectors = [peer.namespace_selector for peer in self._peers]
+        present = [namespace.name for namespace in self._namespaces]
+        names = _list_label_values(NAMESPACE, _list_requirements(namespace_selectors))
         for name in [*names, unused_name([*names, *present])]:
             if name not in present:
-                for labels in label_classes(used, taken, fixed={NAMESPACE: name}):
+                for labels in label_classes(namespace_selectors, taken, fixed={NAMESPACE: name}):
                     yield Namespace.of({"metadata": {"name": name, "labels": labels}})
 
-    def _declared(self) -> list[Any]:
+    def _list_declared_ports(self) -> list[Any]:
         pods = (*self._pods, DNS_POD)
-        return [port for pod in pods for each in pod.spec.containers for port in each.ports]
+        return [
+            port for pod in pods for container in pod.spec.containers for port in container.ports
+        ]
 
-    def _named_ports(self) -> dict[tuple[str, str], int]:
+    def _resolve_named_ports(self) -> dict[tuple[str, str], int]:
         """Return a number for each port name in the policies."""
-        known = {port.name: port.container_port for port in self._declared()}
+        number_by_name = {port.name: port.container_port for port in self._list_declared_ports()}
         return {
-            (port.port, port.protocol): known.get(port.port, FIRST_NAMED_PORT + place)
-            for place, port in enumerate(self._ports)
+            (port.port, port.protocol): number_by_name.get(port.port, FIRST_NAMED_PORT + index)
+            for index, port in enumerate(self._ports)
             if isinstance(port.port, str)
         }
 
-    def _port_classes(self) -> list[Port]:
-        numbers = [port.container_port for port in self._declared()]
-        numbers += [80, 53, *self._named_ports().values()]
+    def _list_port_classes(self) -> list[Port]:
+        numbers = [port.container_port for port in self._list_declared_ports()]
+        numbers += [80, 53, *self._resolve_named_ports().values()]
         for port in self._ports:
             if isinstance(port.port, int):
                 numbers += [port.port, port.end_port or port.port]
         # A class begins at port 1, at a number that something names, or right after such a number.
         numbers += [1, *(number + 1 for number in numbers if number < LAST_PORT)]
-        return [Port(number, each) for each in PROTOCOLS for number in dict.fromkeys(numbers)]
+        return [
+            Port(number, protocol) for protocol in PROTOCOLS for number in dict.fromkeys(numbers)
+        ]
 
-    def _addresses(self) -> tuple[list[str], list[str]]:
+    def _list_address_classes(self) -> tuple[list[str], list[str]]:
         """Return an example for each class of addresses: those for Pods, and all others."""
         cidrs = [
             cidr
@@ -208,18 +220,23 @@ class Traffic:
             for cidr in (peer.ip_block.cidr, *peer.ip_block.except_)
         ]
         parsed = (ip_network(cidr, strict=False) for cidr in cidrs)
-        blocks = [each for each in parsed if isinstance(each, IPv4Network)]
-        count = len(self._state.frame.nodes)
-        nodes = [IPv4Network(f"{pod_network(number)}.0/24") for number in range(1, count + 1)]
+        blocks = [network for network in parsed if isinstance(network, IPv4Network)]
+        node_count = len(self._state.frame.nodes)
+        pod_networks = [
+            IPv4Network(f"{pod_network(number)}.0/24") for number in range(1, node_count + 1)
+        ]
         # Try typical addresses first: one on the Internet, and each node's last Pod address.
-        starts = [int(INTERNET), *(int(each[-2]) for each in nodes)]
+        candidates = [int(INTERNET), *(int(network[-2]) for network in pod_networks)]
         # A class can begin only at the start of a network, or right after its end.
-        for each in (*blocks, *nodes, *NO_HOSTS):
-            starts += [int(each.network_address), (int(each.broadcast_address) + 1) % 2**32]
+        for network in (*blocks, *pod_networks, *NO_HOSTS):
+            candidates += [
+                int(network.network_address),
+                (int(network.broadcast_address) + 1) % 2**32,
+            ]
         classes: dict[tuple[bool, ...], str] = {}
-        for address in map(IPv4Address, starts):
-            if not any(address in each for each in NO_HOSTS):
-                is_for_pods = any(address in each for each in nodes)
+        for address in map(IPv4Address, candidates):
+            if not any(address in network for network in NO_HOSTS):
+                is_for_pods = any(address in network for network in pod_networks)
                 in_blocks = (address in block for block in blocks)
                 classes.setdefault((is_for_pods, *in_blocks), str(address))
         return (
@@ -247,33 +264,52 @@ def label_classes(
         taken: the labels that no result may have.
         fixed: the labels that every result has.
     """
-    groups = [_requirements([selector]) for selector in used]
-    every = [each for group in groups for each in group]
-    found: list[Labels] = [dict(fixed or {})]
-    decided = list(found[0])
+    groups = [_list_requirements([selector]) for selector in used]
+    requirements = [requirement for group in groups for requirement in group]
+    examples: list[Labels] = [dict(fixed or {})]
+    decided_keys = list(examples[0])
     # Add one key at a time, and keep one example for each set of selectors that can still match.
-    for key in sorted({each.key for each in every} - set(decided)):
-        decided.append(key)
-        named = _values(key, every)
-        free = [value for value in (*named, unused_name(named)) if value != taken.get(key)]
+    for key in sorted({requirement.key for requirement in requirements} - set(decided_keys)):
+        decided_keys.append(key)
+        named_values = _list_label_values(key, requirements)
+        free_values = [
+            value for value in (*named_values, unused_name(named_values)) if value != taken.get(key)
+        ]
         classes: dict[tuple[bool, ...], Labels] = {}
-        for labels, more in product(found, [{}, *({key: value} for value in free)]):
-            longer = {**labels, **more}
+        for labels, new_label in product(examples, [{}, *({key: value} for value in free_values)]):
+            extended = {**labels, **new_label}
             matching = tuple(
-                all(each.matches(longer) for each in group if each.key in decided)
+                all(
+                    requirement.matches(extended)
+                    for requirement in group
+                    if requirement.key in decided_keys
+                )
                 for group in groups
             )
-            classes.setdefault(matching, longer)
-        found = sorted(classes.values(), key=len)[:MOST_LABEL_SETS]
-    return found
+            classes.setdefault(matching, extended)
+        examples = sorted(classes.values(), key=len)[:MOST_LABEL_SETS]
+    return examples
 
 
-def _requirements(used: Iterable[LabelSelector | None]) -> list[selectors.Requirement]:
-    return [each for selector in used for each in selectors.of(selector).requirements]
+def _list_requirements(
+    label_selectors: Iterable[LabelSelector | None],
+) -> list[selectors.Requirement]:
+    return [
+        requirement
+        for selector in label_selectors
+        for requirement in selectors.of(selector).requirements
+    ]
 
 
-def _values(key: str, requirements: Iterable[selectors.Requirement]) -> list[str]:
-    return sorted({value for each in requirements if each.key == key for value in each.values})
+def _list_label_values(key: str, requirements: Iterable[selectors.Requirement]) -> list[str]:
+    return sorted(
+        {
+            value
+            for requirement in requirements
+            if requirement.key == key
+            for value in requirement.values
+        }
+    )
 
 
 def unused_name(names: Container[str]) -> str:
@@ -284,21 +320,25 @@ def unused_name(names: Container[str]) -> str:
     return name
 
 
-def _pod(namespace: str, labels: Labels, spec: Mapping[str, Any]) -> Pod:
+def _make_pod(namespace: str, labels: Labels, spec: Mapping[str, Any]) -> Pod:
     return Pod.of({"metadata": {"namespace": namespace, "labels": labels}, "spec": spec})
 
 
-def _future_pod_name(labels: Labels, namespace: Namespace, *, is_new: bool) -> Words:
+def _describe_future_pod(labels: Labels, namespace: Namespace, *, is_new: bool) -> Words:
     """Return a description such as "a new Pod (app=web) in the namespace shop"."""
-    own = _in_parentheses(labels)
-    marks = {key: value for key, value in namespace.labels.items() if key != NAMESPACE}
-    place = namespace.name + _in_parentheses(marks if is_new else {})
+    suffix = _format_label_suffix(labels)
+    namespace_labels = {key: value for key, value in namespace.labels.items() if key != NAMESPACE}
+    location = namespace.name + _format_label_suffix(namespace_labels if is_new else {})
     if is_new:
         return Words(
-            f"a new Pod{own} in a new namespace {place}", f"新命名空间 {place} 里新建的 Pod{own}"
+            f"a new Pod{suffix} in a new namespace {location}",
+            f"新命名空间 {location} 里新建的 Pod{suffix}",
         )
-    return Words(f"a new Pod{own} in the namespace {place}", f"命名空间 {place} 里新建的 Pod{own}")
+    return Words(
+        f"a new Pod{suffix} in the namespace {location}",
+        f"命名空间 {location} 里新建的 Pod{suffix}",
+    )
 
 
-def _in_parentheses(labels: Labels) -> str:
+def _format_label_suffix(labels: Labels) -> str:
     return f" ({selectors.of_labels(labels)})" if labels else ""
