@@ -140,7 +140,7 @@ class Laboratory(Explorer):
         """The film leaves out everything before this time."""
         self.history = History(plan, self._runs.run)
         opening = replace(self._build_film(), lasts_s=OPENING_S)
-        super().__init__(opening, self._handle_event, is_story=True)
+        super().__init__(opening, self._handle_lab_event, is_story=True)
 
     def _plan_opening(self, manifest: str, prepared: Sequence[str]) -> tuple[Plan, int]:
         """Return the plan of the opening run, and the time at which the film begins."""
@@ -239,7 +239,7 @@ class Laboratory(Explorer):
 
     # -- actions of the reader ---------------------------------------------------------------------
 
-    def _handle_event(self, event: Event) -> Document:
+    def _handle_lab_event(self, event: Event) -> Document:
         """Handle an action of the reader and return the new film."""
         plan = self.history.done
         self.printed = Result()

@@ -128,7 +128,7 @@ class PodLaboratory(Explorer):
         """The last line if it was invalid, so that you can correct it in the input field."""
         self.history = History(plan, run)
         opening = replace(self._build_film(), lasts_s=OPENING_S)
-        super().__init__(opening, self._handle_event, is_story=True)
+        super().__init__(opening, self._handle_lab_event, is_story=True)
 
     @property
     def trace(self) -> Trace:
@@ -158,7 +158,7 @@ class PodLaboratory(Explorer):
 
     # -- actions of the reader ---------------------------------------------------------------------
 
-    def _handle_event(self, event: Event) -> Document:
+    def _handle_lab_event(self, event: Event) -> Document:
         """Handle an action of the reader and return the new film."""
         plan = self.history.done
         self.printed = ""

@@ -39,7 +39,7 @@ class ReplicasLaboratory(Explorer):
         self.seed = seed
         self.language = language
         self.history = History(STORY, lambda orders: tell(orders, stream(seed, "reconciliation")))
-        super().__init__(self._build_film(), self._handle_event, is_story=True)
+        super().__init__(self._build_film(), self._handle_lab_event, is_story=True)
 
     @property
     def orders(self) -> list[int | str]:
@@ -82,7 +82,7 @@ class ReplicasLaboratory(Explorer):
         )
         return replace(film, controls=(slider, UNDO), start=start)
 
-    def _handle_event(self, event: Event) -> Document | None:
+    def _handle_lab_event(self, event: Event) -> Document | None:
         """Add the reader's action after the current step. It replaces everything that came
         later.
         """

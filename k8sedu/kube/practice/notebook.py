@@ -74,10 +74,10 @@ class PracticeLaboratory(Laboratory):
             self.task, student_lines, seed=self._runs.seed, now_us=plan.end_us, files=plan.files
         )
 
-    def _handle_event(self, event: Event) -> Document:
+    def _handle_lab_event(self, event: Event) -> Document:
         """Handle an action of the reader and return the new film."""
         if event.control not in {CHECK, HINT, SOLUTION}:
-            return super()._handle_event(event)
+            return super()._handle_lab_event(event)
         self._input_text = ""
         self._output_time_us = None
         self.printed = Result()
