@@ -90,11 +90,11 @@ class Caller(Worker):
         """Key → the last step of its latest call. If no object has changed, this step is the cause
         of the next call.
         """
-        self._lacking: dict[str, tuple[int, int]] = {}
+        self._missing_versions: dict[str, tuple[int, int]] = {}
         """Object whose current version was missing in the cache during a call → the step that wrote
         this version, and the time of the call.
         """
-        self._is_inside = False
+        self._is_function_running = False
         """Whether the function is running at this moment, rather than waiting."""
         super().__init__(cluster, Loop(_no_sync, *self.informers.values()), connection)
 
@@ -152,9 +152,9 @@ class Caller(Worker):
         """Let the function run until its next request, or to its end."""
         if not self.works or self._routine is None:
             return
-        self._is_inside = True
+        self._is_function_running = True
         has_ended = self._routine.resume()
-        self._is_inside = False
+        self._is_function_running = False
         if has_ended and self.works:
             self._finish()
 
@@ -162,12 +162,14 @@ class Caller(Worker):
         """Call the function once."""
         call = cast(Call, self.call)
         try:
-            found, api = as_received(call.object), self.api.for_object(call.object)
+            found = as_received(call.object)
+            api = self.api.for_object(call.object)
             call.end(self._limit.call(lambda: self.function(found, api)))
         except (Exception, SystemExit, EndlessLoopError) as error:
             call.fail(error, self.function)
 
     def _finish(self) -> None:
+        """Record the end of the current call, and requeue its object if necessary."""
         call = cast(Call, self.call)
         queue = self.loop.queue
         now_ms = self.cluster.now_ms
@@ -239,7 +241,7 @@ class Caller(Worker):
         super().stop()
         waiting = self._routine
         self._routine = None
-        if waiting is not None and not self._is_inside:
+        if waiting is not None and not self._is_function_running:
             waiting.stop()
 
     # -- what the function knows -------------------------------------------------------------------
@@ -295,6 +297,7 @@ class Caller(Worker):
     def _compared(
         self, cls: type[ApiObject], is_wanted: Callable[[ApiObject], bool]
     ) -> Iterator[tuple[str, int]]:
+        """Yield the wanted objects in which the cache differs from the API server's storage."""
         cache = self._cache(cls)
         storage = self.connection.storage
         stored = {item.key: item for item in storage.all(cls)}
@@ -314,14 +317,16 @@ class Caller(Worker):
         """
         name = named(found)
         step = self.cluster.recording.step_of(version)
-        self._lacking.setdefault(name, (step, self.cluster.now_us))
+        self._missing_versions.setdefault(name, (step, self.cluster.now_us))
         return name, step
 
     def _on_news(self, change: Change[Any]) -> None:
         """Record a notification that was missing during an earlier call, if it arrives very
         late.
         """
-        step, since_us = self._lacking.pop(named(change.object), (NOTHING, self.cluster.now_us))
+        step, since_us = self._missing_versions.pop(
+            named(change.object), (NOTHING, self.cluster.now_us)
+        )
         if self.cluster.now_us - since_us > LATE_US:
             self.cluster.recording.note(
                 "notified", self.connection.name, object=named(change.object), because=step

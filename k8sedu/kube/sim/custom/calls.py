@@ -37,8 +37,8 @@ class Call:
         self.again_ms: int | None = None
         """The delay before the next call, if the function has returned a delay."""
         self.error: BaseException | None = None
-        self._saw: list[tuple[str, str, int]] = []
-        self._newer: dict[str, int] = {}
+        self._reads: list[tuple[str, str, int]] = []
+        self._missing_versions: dict[str, int] = {}
         self._is_recorded = False
 
     def read(self, kind: str, name: str, number: int) -> None:
@@ -49,27 +49,27 @@ class Call:
             name: the name of the object, or "" for a list.
             number: how many objects were found.
         """
-        self._saw.append((kind, name, number))
+        self._reads.append((kind, name, number))
 
     def lack(self, newer: Iterable[tuple[str, int]]) -> None:
         """Take note of objects whose current version is missing in the cache, each with the step
         that wrote this version.
         """
-        self._newer.update(newer)
+        self._missing_versions.update(newer)
 
     def record(self) -> None:
         """Record what the function has read since this method was last called. The first time,
         record the step of the call itself.
         """
-        if self._is_recorded and not self._saw:
+        if self._is_recorded and not self._reads:
             return
-        saw = tuple(self._saw)
-        newer = tuple(self._newer.items())
+        saw = tuple(self._reads)
+        newer = tuple(self._missing_versions.items())
         self._note(
             "read" if self._is_recorded else "call", object=named(self.object), saw=saw, newer=newer
         )
-        self._saw = []
-        self._newer = {}
+        self._reads = []
+        self._missing_versions = {}
         self._is_recorded = True
 
     def _note(self, kind: str, **detail: Any) -> None:

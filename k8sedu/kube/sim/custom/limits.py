@@ -31,7 +31,11 @@ class LimitedApi(Api):
         super().__init__(server, caches, name)
         self.limit = limit
 
-    get, read = _uncounted(Api.get), _uncounted(Api.read)
-    list, create = _uncounted(Api.list), _uncounted(Api.create)
-    update, status = _uncounted(Api.update), _uncounted(Api.status)
-    delete, event = _uncounted(Api.delete), _uncounted(Api.event)
+    get = _uncounted(Api.get)
+    read = _uncounted(Api.read)
+    list = _uncounted(Api.list)
+    create = _uncounted(Api.create)
+    update = _uncounted(Api.update)
+    status = _uncounted(Api.status)
+    delete = _uncounted(Api.delete)
+    event = _uncounted(Api.event)

@@ -102,7 +102,9 @@ class ThreadRoutine:
 
     def __init__(self, function: Callable[[], object]) -> None:
         self._function = _quiet(function)
-        self._turn, self._answer = threading.Semaphore(0), threading.Semaphore(0)
+        # The two threads take turns: each releases the other's semaphore and waits for its own.
+        self._function_turn = threading.Semaphore(0)
+        self._caller_turn = threading.Semaphore(0)
         self._thread: threading.Thread | None = None
         self._has_ended = self._is_stopped = False
 
@@ -112,14 +114,14 @@ class ThreadRoutine:
             self._thread = threading.Thread(target=self._run, daemon=True)
             self._thread.start()
         else:
-            self._turn.release()
-        self._answer.acquire()
+            self._function_turn.release()
+        self._caller_turn.acquire()
         return self._has_ended
 
     def pause(self) -> None:
         """Pause the function until it is resumed."""
-        self._answer.release()
-        self._turn.acquire()
+        self._caller_turn.release()
+        self._function_turn.acquire()
         if self._is_stopped:
             raise StoppedError
 
@@ -134,7 +136,7 @@ class ThreadRoutine:
             self._function()
         finally:
             self._has_ended = True
-            self._answer.release()
+            self._caller_turn.release()
 
 
 class NestedRoutine:
@@ -145,24 +147,25 @@ class NestedRoutine:
     def __init__(self, function: Callable[[], object], run: Run) -> None:
         self._function = _quiet(function)
         self._run = run
-        self._has_begun = self._waits = self._is_stopped = self._is_late = False
+        self._has_begun = self._is_paused = self._is_stopped = self._should_end_run = False
 
     def resume(self) -> bool:
         """Run the function to its end, or end its pause. Return whether it has ended."""
         if self._has_begun:
-            self._waits = False
+            self._is_paused = False
             return False
         self._has_begun = True
         self._function()
-        if self._is_late:
+        if self._should_end_run:
             self._run.end()
         return True
 
     def pause(self) -> None:
         """Process the events of the run until one of them resumes the function."""
-        self._waits = True
-        while self._waits and not self._is_stopped:
-            self._is_late = not self._run.step() or self._is_late
+        self._is_paused = True
+        while self._is_paused and not self._is_stopped:
+            if not self._run.step():
+                self._should_end_run = True
         if self._is_stopped:
             raise StoppedError
 

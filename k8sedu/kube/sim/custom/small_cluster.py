@@ -64,8 +64,9 @@ class SmallRecording(Recording):
 
     def begin(self) -> None:
         """Record the first step, whose frame has the nodes."""
-        for node in NODES if self.recorder.frames else ():
-            self.pictures.put(node, 0)
+        if self.recorder.frames:
+            for node in NODES:
+                self.pictures.put(node, 0)
         super().begin()
 
     def wrote(self, connection: Connection, verb: Verb, found: ApiObject, *, is_gone: bool) -> None:
@@ -92,7 +93,7 @@ class SmallCluster(BriefCluster):
     RECORDING: ClassVar[Any] = SmallRecording
 
     def __init__(self, *given: Any, **options: Any) -> None:
-        self._written: dict[type[ApiObject], None] = {}
+        self._written_kinds: dict[type[ApiObject], None] = {}
         """The kinds of which an object has been written."""
         self._collector: GarbageCollector | None = None
         self._makers: dict[str, Make] = {COLLECTOR: self._new_collector}
@@ -127,20 +128,21 @@ class SmallCluster(BriefCluster):
 
     def connect(self, name: str, *, node: str = "") -> Connection:
         """Return a new connection to the API server for a component."""
-        return (WithoutEvents if name in CONTROLLERS else Connection)(self, name, node=node)
+        connection_class = WithoutEvents if name in CONTROLLERS else Connection
+        return connection_class(self, name, node=node)
 
     def controllers(self) -> Mapping[str, Make]:
         """Return the controllers that have been needed so far."""
         return self._makers
 
     def _new_collector(self, server: ApiServer, _: EventRecorder) -> GarbageCollector:
-        self._collector = GarbageCollector(server, kinds=self._written)
+        self._collector = GarbageCollector(server, kinds=self._written_kinds)
         return self._collector
 
     def announce(self, kind: type[ApiObject]) -> None:
         """Notify the listeners of this kind after a write."""
-        if kind not in self._written and kind.IS_STORED:
-            self._written[kind] = None
+        if kind not in self._written_kinds and kind.IS_STORED:
+            self._written_kinds[kind] = None
             self._serve(kind)
         super().announce(kind)
 

@@ -60,14 +60,14 @@ class SmallNodes(Kubelets):
 
     def start(self) -> None:
         """Start with no Pods."""
-        self._runs: dict[str, tuple[str, str]] = {}
+        self._running_pods: dict[str, tuple[str, str]] = {}
         """UID of a Pod → its node and its key."""
-        self._started = self.cluster.seed
+        self._address_counter = self.cluster.seed
 
     def see(self, pod: Pod, *, is_new: bool, is_gone: bool) -> None:
         """Plan the next step of a Pod that a client has written."""
         if is_gone:
-            self._runs.pop(pod.metadata.uid, None)
+            self._running_pods.pop(pod.metadata.uid, None)
         elif is_new:
             self._plan(self._start, pod)
         elif pod.metadata.deletion_grace_period_seconds:
@@ -96,9 +96,9 @@ class SmallNodes(Kubelets):
         if pod.metadata.deletion_timestamp:
             return
         node = self._node_for(pod)
-        self._started += 1
-        self._runs[pod.metadata.uid] = node, pod.key
-        ip = f"{pod_network(NUMBERS[node])}.{2 + self._started % 250}"
+        self._address_counter += 1
+        self._running_pods[pod.metadata.uid] = node, pod.key
+        ip = f"{pod_network(NUMBERS[node])}.{2 + self._address_counter % 250}"
         self._report(pod, node, ip, "Running")
         if pod.spec.restart_policy != "Always":
             self._plan(self._succeed, pod)
@@ -108,11 +108,13 @@ class SmallNodes(Kubelets):
         asked = f"{pod.spec.node_name} {pod.spec.node_selector} {pod.spec.affinity}"
         names = [name for name in NUMBERS if name in asked] or list(NUMBERS)
         first = self.cluster.seed % len(names)
-        pods = Counter(node for node, _ in self._runs.values())
-        return min(names[first:] + names[:first], key=pods.__getitem__)
+        pods = Counter(node for node, _ in self._running_pods.values())
+        # `min` breaks a tie by position, so rotating the list lets the seed decide.
+        rotated = names[first:] + names[:first]
+        return min(rotated, key=pods.__getitem__)
 
     def _succeed(self, pod: Pod) -> None:
-        node, _ = self._runs.pop(pod.metadata.uid)
+        node, _ = self._running_pods.pop(pod.metadata.uid)
         self._report(pod, node, pod.status.pod_ip, "Succeeded")
 
     def _report(self, pod: Pod, node: str, ip: str, phase: str) -> None:
@@ -137,7 +139,7 @@ class SmallNodes(Kubelets):
     def frame(self) -> Frozen:
         """Return the Pods that run on each node."""
         fine = Frozen(has_power=True, is_reachable=True, works=True)
-        runs = self._runs.values()
+        runs = self._running_pods.values()
         return Frozen(
             {
                 name: Frozen(fine, runs=tuple(key for node, key in runs if node == name))
@@ -161,18 +163,18 @@ def _status(
         else {"terminated": {"exitCode": 0, "reason": "Completed", "finishedAt": moment}}
     )
     container = {"state": state, "lastState": {}, "ready": runs, "started": runs, "restartCount": 0}
+    conditions = [
+        {"type": kind, "status": str(runs or kind in KEPT), "lastTransitionTime": moment}
+        for kind in CONDITIONS
+    ]
+    container_statuses = [{"name": name, "image": image, **container} for name, image in containers]
     document = {
         "phase": phase,
-        "conditions": [
-            {"type": kind, "status": str(runs or kind in KEPT), "lastTransitionTime": moment}
-            for kind in CONDITIONS
-        ],
+        "conditions": conditions,
         "hostIP": host,
         "hostIPs": [{"ip": host}],
         "podIP": ip,
         "podIPs": [{"ip": ip}],
-        "containerStatuses": [
-            {"name": name, "image": image, **container} for name, image in containers
-        ],
+        "containerStatuses": container_statuses,
     }
     return PodStatus.of(document)

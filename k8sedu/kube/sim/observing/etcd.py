@@ -38,7 +38,7 @@ class EtcdObserver(Observer):
         self._frame = store_frame(self._server.store)
         self._results: dict[int, Frozen] = {}
         """Log index → the detail of the steps that apply this entry."""
-        self._steps = 0
+        self._step_count = 0
 
     def attach(self, cluster: Cluster) -> None:
         """Keep the cluster, which provides the current time."""
@@ -66,9 +66,9 @@ class EtcdObserver(Observer):
             self.log.events.append(self._step(kind, member, {})._replace(frame=freeze(frame)))
 
     def _step(self, kind: str, member: str, detail: Mapping[str, Any]) -> Step:
-        self._steps += 1
+        self._step_count += 1
         return Step(
-            index=self._steps,
+            index=self._step_count,
             time_us=self.cluster.now_us,
             kind=kind,
             actor=member,
@@ -79,7 +79,8 @@ class EtcdObserver(Observer):
     def _apply(self, entry: Entry) -> Frozen:
         store = self._server.store
         before = store.revision
-        self._server.apply(entry.index, entry.term, _abridge(request_of(entry)[1]), now_ms=0)
+        request = _abridge(request_of(entry)[1])
+        self._server.apply(entry.index, entry.term, request, now_ms=0)
         record = store.news[0][1] if store.revision > before else None
         key = readable(record.key) if record else ""
         if record and store.revision <= self._last_revision:
@@ -88,7 +89,8 @@ class EtcdObserver(Observer):
                 self.log.stores[store.revision] = self._frame
                 self.log.writes.setdefault(key, {})[store.revision] = self.cluster.now_us
         for events in (store.index.events, store.backend.events):
-            (events or []).clear()
+            if events:
+                events.clear()
         self._results[entry.index] = Frozen(
             term=entry.term,
             index=entry.index,

@@ -131,7 +131,8 @@ class KubeletObserver(Observer):
                 continue
             record = worker.runtime.seen.find(container.name)
             commands = worker.runtime.commands
-            if script := commands.scripts.get(record.id) if record else None:
+            script = commands.scripts.get(record.id) if record else None
+            if script:
                 is_assumed = script.unknown.is_unsure
             else:
                 # This loads the shell, which most runs do not need.
@@ -150,8 +151,12 @@ class KubeletObserver(Observer):
 
 
 def _list_unknown_hosts(cluster: Cluster, pod: Pod, notes: _Notes) -> Iterator[str]:
-    for host in (host for host, is_resolved in notes.lookups.items() if not is_resolved):
-        services = {service.key for service in cluster.proxies.informers[0].cache}
+    """Yield the host names whose last lookup failed, and that match no Service."""
+    for host, is_resolved in notes.lookups.items():
+        if is_resolved:
+            continue
+        service_informer, _ = cluster.proxies.informers
+        services = {service.key for service in service_informer.cache}
         services |= {"default/kubernetes", "kube-system/kube-dns"}
         labels = [*host.rstrip(".").split("."), pod.namespace]
         keys = {f"{namespace}/{name}" for name, namespace in pairwise(labels)}
@@ -202,6 +207,7 @@ class _Inspection:
             yield from self._forecast()
 
     def _blame(self, path: str) -> Culprit:
+        """Point to a field of the container, with a fallback in case the manifest omits it."""
         parent, dot, _ = path.partition(".")
         otherwise = f"{self.path}.{parent if dot else 'image'}"
         if parent == "securityContext":  # a container inherits the Pod's
@@ -321,7 +327,9 @@ class _Inspection:
         return self._add_lookup(trouble) if script and ended.exit_code else trouble
 
     def _find_basis(self, *, is_known: bool) -> Basis:
-        """Even a known program may fail only for lack of another one's files or answers."""
+        """Return whether a failure is imitated or only guessed. Even a known program may fail just
+        because the simulation lacks another program's files or responses.
+        """
         described = self.cluster.scenario.behaviors
         if self.container.name in described or self.container.image in described:
             return "imitation"
@@ -350,6 +358,7 @@ class _Inspection:
         return trouble
 
     def _forecast(self) -> Iterator[Trouble]:
+        """Yield the failures that a simulation with detailed nodes would show."""
         pod = self.worker.pod
         container = self.container
         scenario = self.cluster.scenario

@@ -131,10 +131,8 @@ class ObjectObserver(KubeletObserver):
     def find_writer(self, kind: str, namespace: str) -> str:
         """Return the image of a program that we do not run, and that may write this core kind."""
         server = next(iter(self.cluster.api_servers.running.values()), None)
-        if (
-            server is None
-            or not {"RoleBinding", "ClusterRoleBinding"} & self.histories.by_kind.keys()
-        ):
+        has_bindings = {"RoleBinding", "ClusterRoleBinding"} & self.histories.by_kind.keys()
+        if server is None or not has_bindings:
             return ""
         access = Access(server, Catalog())
         writes = [Attributes(verb, "", f"{kind.lower()}s") for verb in ("create", "patch")]
@@ -159,7 +157,8 @@ class _Comparison(Observer):
 
     def on_step(self, kind: str, actor: str, detail: Mapping[str, Any]) -> None:
         step = next(self.steps, None)
-        if step is None or step[1:5] != (self.cluster.now_us, kind, actor, detail):
+        repeated = (self.cluster.now_us, kind, actor, detail)
+        if step is None or (step.time_us, step.kind, step.actor, step.detail) != repeated:
             raise _differs(self.cluster.now_us)
 
 
@@ -177,17 +176,19 @@ def repeat(run: Trace, observers: Sequence[Observer]) -> None:
         )
     comparison = _Comparison(run)
     is_limited = any(RUNS_AT_MOST in step.detail.message for step in run.where("refused"))
+    settings = Settings(**{name: given[name] for name in Settings._fields if name in given})
+    capacity = Capacity(LAB_REPLICAS.most) if is_limited else None
     live = LiveCluster(
-        Settings(**{name: given[name] for name in Settings._fields if name in given}),
+        settings,
         seed=run.seed,
         files=given["files"],
         without=given["without"],
         frames=run[-1].kind == "violation",  # invariants are checked on frames
-        capacity=Capacity(LAB_REPLICAS.most) if is_limited else None,
+        capacity=capacity,
         observers=(comparison, *observers),
     )
     # Only `end` comes before the other events of its instant.
-    end_us = run.duration_us + (run[-1].kind != "end")
+    end_us = run.duration_us if run[-1].kind == "end" else run.duration_us + 1
     lines = [line for line in read_faults(given["lines"], SYSTEM) if line.at_us <= end_us]
     with live.cluster.recording.recorder.running(end_us, lambda: live.now_us):
         live.go_on(lines, until_us=end_us)

@@ -45,13 +45,15 @@ class SchedulingObserver(Observer):
         new = explain_decision(loop.framework, decision)
         old = attempts[-1].explanation if attempts else None
         is_same = old is not None and (old.node, old.message) == (new.node, new.message)
+        waiting = tuple((entry.queue, entry.pod, entry.priority) for entry in loop.queue.entries())
+        repeats = attempts.pop().repeats + 1 if is_same else 1
         attempt = ObservedAttempt(
             time_us=self.cluster.now_us,
             explanation=new,
             objects={kind: dict(self._objects[kind]) for kind in KINDS},
             preemption=decision.cycle.state.get(PREEMPTION),
-            waiting=tuple((each.queue, each.pod, each.priority) for each in loop.queue.entries()),
-            repeats=attempts.pop().repeats + 1 if is_same else 1,
+            waiting=waiting,
+            repeats=repeats,
         )
         attempts.append(attempt)
 

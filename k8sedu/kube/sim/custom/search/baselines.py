@@ -56,7 +56,8 @@ class Baselines(NamedTuple):
         another seed, the run also has other times, addresses and random numbers.
         """
         assert self.create is not None, "only a run with `specs` asks for this"
-        line = f"at {1 + LATE_S * bool(seed)}s {self.create(spec)}"
+        start_s = 1 + LATE_S if seed else 1
+        line = f"at {start_s}s {self.create(spec)}"
         return self.run((line,), self.outcome.end_us, seed)
 
     def usual(self) -> Outcome:
@@ -88,6 +89,7 @@ class Baselines(NamedTuple):
         """
         lines = self.outcome.lines
         steps = self.outcome.steps
+        # Only faults are planned for the time 0s.
         planned = [split_time(line) for line in lines if not line.startswith("at 0s ")]
         typed = [(step.time_us, step.detail.text) for step in steps if step.kind == "command"]
         between = [command for command in typed if command not in planned]

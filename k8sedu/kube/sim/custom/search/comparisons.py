@@ -85,7 +85,8 @@ def _other_numbers(outcome: Outcome, usual: Outcome) -> Iterator[tuple[str, Brea
     """Yield each group that has too few or too many objects at the end."""
     objects = _lasting(outcome)
     usually = _lasting(usual)
-    number, expected = (Counter(map(group_of, made)) for made in (objects, usually))
+    number = Counter(map(group_of, objects))
+    expected = Counter(map(group_of, usually))
     for found in usually:
         group = group_of(found)
         is_less = number[group] < expected[group]
@@ -110,19 +111,20 @@ def _other_content(outcome: Outcome, baselines: Baselines) -> Breach | None:
     for group, found in by_name(outcome).items():
         if group not in usual:
             continue
-        for path, values in differences(found, usual[group]).items():
-            if path[0] == "status" and not any(
-                reports(*pair) for pair in ((outcome, found), (baselines.usual(), usual[group]))
-            ):
-                continue
-            if is_version(outcome, values[0], baselines.usual(), values[1]):
+        for path, (value, baseline_value) in differences(found, usual[group]).items():
+            if path[0] == "status":
+                baseline = baselines.usual()
+                if not reports(outcome, found) and not reports(baseline, usual[group]):
+                    continue
+            if is_version(outcome, value, baselines.usual(), baseline_value):
                 continue
             new = filter(None, (by_name(other).get(group) for other in _created(baselines)))
             if any(path not in differences(found, other) for other in new):
                 continue
             later = by_name(baselines.later(seed=1)).get(group)
             if later is not None and path not in differences(later, usual[group]):
-                return Breach("ends alike", _field(found, ".".join(path), *values), -1)
+                message = _field(found, ".".join(path), value, baseline_value)
+                return Breach("ends alike", message, -1)
     return None
 
 
@@ -155,10 +157,11 @@ def by_name(outcome: Outcome) -> dict[str, ApiObject]:
 
 def _field(found: ApiObject, field: str, value: object, usual: object) -> Words:
     """Say that a field has two values. The search cannot know which of them is right."""
+    name = title(found)
     return Words(
-        f"In the end, `{field}` of {title(found)} is {value!r}, but without faults it is"
+        f"In the end, `{field}` of {name} is {value!r}, but without faults it is"
         f" {usual!r}. Both runs should end alike.",
-        f"最后 {title(found)} 的 `{field}` 是 {value!r}，而没有故障时是 {usual!r}。"
+        f"最后 {name} 的 `{field}` 是 {value!r}，而没有故障时是 {usual!r}。"
         "两次运行的结果应当相同。",
     )
 
@@ -174,9 +177,10 @@ def _number(found: ApiObject, number: int, usual: int) -> Words:
         )
     kind = found.KIND
     begin = f"{name[:-1]}…"
+    verb = inflected(number, "is", "are")
+    amount = plural(number, kind)
     return Words(
-        f"In the end there {inflected(number, 'is', 'are')} {plural(number, kind)}"
-        f" {begin}, compared with {usual} without faults.",
+        f"In the end there {verb} {amount} {begin}, compared with {usual} without faults.",
         f"最后有 {number} 个 {kind} {begin}，而没有故障时有 {usual} 个。",
     )
 
@@ -218,7 +222,8 @@ def undoes(outcome: Outcome, baselines: Baselines) -> Breach | None:
         if write.actor == PERSON and outcome.is_subject(write.object) and write.verb != "delete":
             wishes.setdefault(write.object.metadata.uid, []).append(wishes_in(write.object))
     is_undone = all(versions[0] == versions[-1] for versions in wishes.values())
-    if has_faults(outcome.lines) or not is_undone or max(map(len, wishes.values()), default=0) < 2:
+    was_changed = any(len(versions) > 1 for versions in wishes.values())
+    if has_faults(outcome.lines) or not is_undone or not was_changed:
         return None
     usual = baselines.without("patch")
     left = _more_in(outcome, usual)
@@ -243,7 +248,8 @@ def _more_in(outcome: Outcome, other: Outcome) -> ApiObject | None:
     other one, or None. History does not count, nor do objects that were created shortly
     before the end.
     """
-    ours, theirs = ([*filterfalse(is_history, run.made())] for run in (outcome, other))
+    ours = list(filterfalse(is_history, outcome.made()))
+    theirs = list(filterfalse(is_history, other.made()))
     number = Counter(map(group_of, ours))
     others = Counter(map(group_of, theirs))
     for found in ours:
@@ -275,12 +281,14 @@ def _surplus(outcome: Outcome, usual: Outcome, verb: str) -> dict[str, Write]:
     """Return the groups that have more writes with this verb than in a run without faults, each
     with the first write that this run does not contain, or contains only much later.
     """
-    writes, expected = (_by_group(ended, verb) for ended in (outcome, usual))
+    writes = _by_group(outcome, verb)
+    expected = _by_group(usual, verb)
     deleted = _deleted(outcome)
     surplus = {}
     for group, own in writes.items():
         times = [write.time_us for write in expected.get(group, ())]
-        if len(own) > len(times) + (deleted[group] if verb == "create" else 0):
+        allowed_recreations = deleted[group] if verb == "create" else 0
+        if len(own) > len(times) + allowed_recreations:
             early = (
                 write
                 for write, time_us in zip(own, times, strict=False)

@@ -133,7 +133,9 @@ def people(controller: Controller, manifest: str) -> tuple[dict[str, str], Perso
         manifest: the objects to begin with; "" for an example that the schema allows.
     """
     cluster = SmallRun(SMALL, seed=0, controllers=[controller], frames=False).cluster
-    cls, *_ = (cluster.kind(kind) for kind in (controller.kind, *controller.watches))
+    cls = cluster.kind(controller.kind)
+    for kind in controller.watches:
+        cluster.kind(kind)  # raises if the kind is unknown
     resource = cluster.catalog.of_kind(cls.API_VERSION, cls.KIND)
     assert resource is not None, "the cluster has the controller's kind"
     schema = (resource.schema.get("properties") or {}).get("spec") or {}
@@ -153,17 +155,21 @@ def people(controller: Controller, manifest: str) -> tuple[dict[str, str], Perso
         name = NAMES[0] if first["metadata"]["name"] == NAMES[1] else NAMES[1]
         values.append({**first, "metadata": {**first["metadata"], "name": name}})
     before = [value for value in given if value.get("kind") != cls.KIND]
-    person, other = (
-        Person(
+
+    def make_person(value: Any) -> Person:
+        object_name = value["metadata"]["name"]
+        spec_changes = tuple(changes(value.get("spec") or {}, schema))
+        return Person(
             resource.singular,
-            value["metadata"]["name"],
+            object_name,
             value,
-            tuple(changes(value.get("spec") or {}, schema)),
+            spec_changes,
             schema=resource.schema,
             needs=before,
         )
-        for value in values[:2]
-    )
+
+    person = make_person(values[0])
+    other = make_person(values[1])
     files = {
         f"{person.name}.yaml": "---\n".join(map(to_text, (*before, person.value))),
         f"{other.name}.yaml": to_text(other.value),

@@ -121,7 +121,8 @@ def edges(spec: Any, schema: Mapping[str, Any]) -> Iterator[Change]:
     {'spec': {'note': None}}
     """
     for edge in _edges(spec, schema, ("spec",), is_strict=_requires(schema)):
-        if not list(problems(merge({"spec": spec}, edge.patch())["spec"], schema)):
+        patched_spec = merge({"spec": spec}, edge.patch())["spec"]
+        if not list(problems(patched_spec, schema)):
             yield edge
 
 

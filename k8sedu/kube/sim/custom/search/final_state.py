@@ -53,13 +53,14 @@ def follows(outcome: Outcome, baselines: Baselines) -> Breach | None:
     if not earlier or any(dict(leaves(spec)).get(path) for spec in earlier for path in zeros):
         return None  # after scaling to 0, what once waited for a Pod may stay
     new = baselines.created(specs[-1])
-    for says in (
+    mismatches = (
         *_other_objects(outcome, new, baselines, earlier),
         *_other_fields(outcome, new, baselines, specs),
-    ):
-        cause = _change(earlier[-1], specs[-1])
-        return Breach("follows", sentences(cause, says), -1, has_cause=True)
-    return None
+    )
+    if not mismatches:
+        return None
+    cause = _change(earlier[-1], specs[-1])
+    return Breach("follows", sentences(cause, mismatches[0]), -1, has_cause=True)
 
 
 def _change(old: Document, new: Document) -> Words:
@@ -103,12 +104,15 @@ def _other_objects(
             name = title(found)
             if group.endswith("*"):
                 name = f"{group.partition('/')[2][:-1]}…"
-                yield Words(
+                english = (
                     f"The {kind} has {plural(ours[group], found.KIND)} {name}, but a new one"
-                    f" with the same spec gets {theirs[group]}.",
-                    f"现在有 {ours[group]} 个 {found.KIND} {name}，而 spec 相同的新 {kind} 会得到"
-                    f" {theirs[group]} 个。",
+                    f" with the same spec gets {theirs[group]}."
                 )
+                chinese = (
+                    f"现在有 {ours[group]} 个 {found.KIND} {name}，而 spec 相同的新 {kind} 会得到"
+                    f" {theirs[group]} 个。"
+                )
+                yield Words(english, chinese)
             elif run is outcome:
                 yield Words(
                     f"{name} is still there, but a new {kind} with the same spec does not get it.",
@@ -142,15 +146,19 @@ def _other_fields(
             if _values(group, path, new, [baselines.created(specs[-1], seed=1)]):
                 continue  # the value is random
             field = ".".join(path)
-            still = value in old and value is not None
+            is_stale = value in old and value is not None
+            still = Words("still ", "仍然") if is_stale else Words("", "")
             has = _shown(value)
             gets = _shown(wanted)
-            yield Words(
-                f"`{field}` of {title(found)} is {'still ' * still}{has.en}, but for a new {kind}"
-                f" with the same spec it is {gets.en}.",
-                f"{title(found)} 的 `{field}` {'仍然' * still}{has.zh}，而对 spec 相同的新 {kind}"
-                f" 来说，它{gets.zh}。",
+            english = (
+                f"`{field}` of {title(found)} is {still.en}{has.en}, but for a new {kind}"
+                f" with the same spec it is {gets.en}."
             )
+            chinese = (
+                f"{title(found)} 的 `{field}` {still.zh}{has.zh}，而对 spec 相同的新 {kind}"
+                f" 来说，它{gets.zh}。"
+            )
+            yield Words(english, chinese)
 
 
 def _values(group: str, path: tuple[str, ...], new: Outcome, runs: Sequence[Outcome]) -> list[Any]:
@@ -172,15 +180,16 @@ def _shown(value: Any) -> Words:
 def _ignored_zero(
     outcome: Outcome, baselines: Baselines, spec: Document, path: tuple[str, ...]
 ) -> Words | None:
-    """Describe what is 1 for a 1 in the spec and 3 for a 3, but is not 0 for a 0. A new object is
-    no help here, because `size or 1` is wrong for that one, too.
+    """Describe a count or a field that mirrors a number in the spec, except when that number is 0.
+    Comparing with a new object would not show this, because `size or 1` is wrong for it, too.
     """
     if any(name.endswith("]") for name in path):
         return None  # a merge patch cannot change an item of a list
     runs = [baselines.created(merge(spec, Change(path, number).patch())) for number in PROBES]
     probes = [_amounts(run) for run in runs]
     field = ".".join(("spec", *path))
-    for key, value in sorted(_amounts(outcome).items(), key=lambda item: "status" in item[0]):
+    status_last = sorted(_amounts(outcome).items(), key=lambda item: "status" in item[0])
+    for key, value in status_last:
         is_copy = [str(probe.get(key)) for probe in probes] == [*map(str, PROBES)]
         if not is_copy or str(value) == "0":
             continue
@@ -208,7 +217,9 @@ def _amounts(outcome: Outcome) -> Fields:
     kinds = Counter(found.KIND for found in filterfalse(is_history, outcome.made()))
     amounts: Fields = {(kind,): number for kind, number in kinds.items()}
     for group, found in by_name(outcome).items():
-        for path, value in () if is_history(found) else leaves(found.document()):
+        if is_history(found):
+            continue
+        for path, value in leaves(found.document()):
             if path[0] != "metadata" and (path[0] != "status" or reports(outcome, found)):
                 amounts[(group, *path)] = value
     return amounts
@@ -232,10 +243,11 @@ def kept_edit(outcome: Outcome, baselines: Baselines) -> Words | None:
     for path, (value, wanted) in changed.items():
         if path[0] not in {"status", "metadata"} and _is_edit(outcome, typed[0].step, path, value):
             field = ".".join(path)
+            name = title(found)
             return Words(
-                f"A person changed `{field}` of {title(found)} to {value!r}, and it was never set"
+                f"A person changed `{field}` of {name} to {value!r}, and it was never set"
                 f" back to {wanted!r}.",
-                f"有人把 {title(found)} 的 `{field}` 改成了 {value!r}，它却再也没有被改回 {wanted!r}。",
+                f"有人把 {name} 的 `{field}` 改成了 {value!r}，它却再也没有被改回 {wanted!r}。",
             )
     return None
 

@@ -49,8 +49,10 @@ DISTURBING = Words("Editing children and waiting", "正在修改子对象并等�
 INJECTING = Words("Injecting faults", "正在注入故障")
 SHORTENING = Words("Shortening the failing run", "正在缩短出错的运行")
 RUNS = Words("runs", "次运行")
-MORE_CALLS, LONGEST_PAUSE_US = 10, 300_000_000
-"""For how many more calls the search waits, and the longest time between two of them."""
+MORE_CALLS = 10
+"""For how many more calls the search waits."""
+LONGEST_PAUSE_US = 300_000_000
+"""The longest time between two such calls."""
 RUNS_PER_COLLECTION = 250
 """How often a search frees the clusters of earlier runs. Python does not do that by itself, because
 each run pauses its garbage collector.
@@ -96,17 +98,19 @@ class Hunt:
         rest_us: int = REST_US,
         without: Collection[str] = (),
     ) -> None:
-        self.controller, self.promises, self.files = controller, tuple(promises), files
+        self.controller = controller
+        self.promises = tuple(promises)
+        self.files = files
         self.person = person
         self.other = other
         self.make = make
         self.rest_us = rest_us
         self.variants = Variants(person, files)
-        self._without = without
+        self._excluded_stories = without
         self.runs = 0
         """The number of runs so far."""
         self.watchdog = Watchdog(file_of(controller))
-        self._usual = lru_cache(maxsize=KEPT_RUNS)(
+        self._cached_run = lru_cache(maxsize=KEPT_RUNS)(
             lambda lines, end_us, seed: self.run(lines, end_us=end_us, seed=seed)
         )
 
@@ -148,7 +152,7 @@ class Hunt:
         """Return the run of lines without faults, with which other runs are compared. The latest
         results are cached.
         """
-        return self._usual(lines, end_us or end_of(lines, self.rest_us), seed)
+        return self._cached_run(lines, end_us or end_of(lines, self.rest_us), seed)
 
     def judge(self, outcome: Outcome) -> Breach | None:
         """Return the first broken promise.
@@ -232,16 +236,18 @@ class Hunt:
         person = self.person
         is_own = isinstance(self.controller, Controller)
         first = self.usual(Story((person.create,)).lines())
-        users = Users(person, self.variants, self.usual, self._without)
+        users = Users(person, self.variants, self.usual, self._excluded_stories)
         plots = stories(person, self.other)
         neighbours = Story((person.create, self.other.create, person.delete))
         unusual = users.with_specs() if is_own else ()
         calm = (*plots, neighbours, *visits(person, first), *unusual)
         plans = sorted(dict.fromkeys(map(Story.lines, calm)), key=len)
         yield CHANGING, len(plans), plans
+
         plans = list(users.with_children()) if is_own else []
         yield DISTURBING, len(plans), plans
-        plots[1:1] = deletions(person, first)
+
+        plots[1:1] = deletions(person, first)  # insert them after the story that only creates
         plans = list(self._with_faults(plots, first))
         single = (
             lines[0] for lines in plans if has_faults(lines) and person.delete not in lines[0]
@@ -267,8 +273,9 @@ class Hunt:
             before = first.passed if len(lines) > 1 else Counter()
             passed = self.usual(lines).passed
             interruption = self.person.interruption
-            for count in range(1, passed["write"] + 1) if len(lines) == 1 else ():
-                yield (f"at 0s before write {count} of {name}: {self.person.delete}", *lines)
+            if len(lines) == 1:
+                for count in range(1, passed["write"] + 1):
+                    yield (f"at 0s before write {count} of {name}: {self.person.delete}", *lines)
             for fault in one_fault(name, kinds, interruption, before, passed, is_own=is_own):
                 yield (fault, *lines)
                 if "restart" in fault:  # also try an outdated cache after the restart

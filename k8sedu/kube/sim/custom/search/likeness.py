@@ -22,7 +22,8 @@ TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d")
 RANDOM_END = re.compile(r"-(?=[a-z]*[0-9])[a-z0-9]{4,}$")
 A_TIME = "a time"
 UID = re.compile(r"\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b")
-NODE = re.compile(rf"\b({'|'.join(map(re.escape, (*NUMBERS, *map(node_ip, NUMBERS.values()))))})\b")
+_NODE_NAMES_AND_IPS = (*NUMBERS, *map(node_ip, NUMBERS.values()))
+NODE = re.compile(rf"\b({'|'.join(map(re.escape, _NODE_NAMES_AND_IPS))})\b")
 """Matches the name or the address of a node."""
 PASSING = (
     "uid",
@@ -123,14 +124,17 @@ def differences(ours: ApiObject, theirs: ApiObject) -> dict[tuple[str, ...], tup
     first, second = (dict(leaves(document)) for document in documents)
     if first == second:
         return {}
-    one, other = (dict(leaves(_sorted(document))) for document in documents)
-    return {
-        path: (first.get(path), second.get(path))
-        for path in {**second, **first}
-        if first.get(path) != second.get(path)
-        and one.get(path) != other.get(path)
-        and A_TIME not in (first.get(path), second.get(path))
-    }
+    first_sorted, second_sorted = (dict(leaves(_sorted(document))) for document in documents)
+    differing = {}
+    for path in {**second, **first}:
+        our_value = first.get(path)
+        their_value = second.get(path)
+        is_different = our_value != their_value and first_sorted.get(path) != second_sorted.get(
+            path
+        )
+        if is_different and A_TIME not in (our_value, their_value):
+            differing[path] = (our_value, their_value)
+    return differing
 
 
 def _content(found: ApiObject) -> Any:

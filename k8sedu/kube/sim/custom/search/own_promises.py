@@ -35,7 +35,8 @@ def promised(predicate: Predicate) -> Promise:
     if not callable(predicate):
         raise ControllerError(f"got the promise {predicate!r}, expected a function(object, api)")
     name = getattr(predicate, "__name__", "the promise")
-    said = (predicate.__doc__ or "").strip().partition("\n")[0].rstrip(".。") or name
+    first_line = (predicate.__doc__ or "").strip().partition("\n")[0]
+    said = first_line.rstrip(".。") or name
 
     def judge(outcome: Outcome, _: Baselines) -> Breach | None:
         end = End(outcome)
@@ -55,7 +56,7 @@ def promised(predicate: Predicate) -> Promise:
 
 
 def _refusal(predicate: Predicate, found: ApiObject, api: Api) -> str | None:
-    """Return why a promise is broken, or None if it holds."""
+    """Return the end of the sentence that reports a broken promise, or None if it holds."""
     try:
         answer = predicate(as_received(found), api)
     except NotFoundError as error:
@@ -67,6 +68,7 @@ def _refusal(predicate: Predicate, found: ApiObject, api: Api) -> str | None:
             f"the promise {getattr(predicate, '__name__', predicate)!r} stopped with"
             f" {type(error).__name__}: {error}"
         ) from error
+    # A predicate that uses `assert` returns None when it holds.
     return None if answer or answer is None else "."
 
 

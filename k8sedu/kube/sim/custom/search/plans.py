@@ -45,11 +45,8 @@ class Story(NamedTuple):
         at_ms = 1_000
         lines = []
         for place, command in enumerate(self.commands):
-            lines.append(
-                f"at {at_ms // 1_000}s {command}"
-                if not at_ms % 1_000
-                else f"at {at_ms}ms {command}"
-            )
+            time = f"{at_ms}ms" if at_ms % 1_000 else f"{at_ms // 1_000}s"
+            lines.append(f"at {time} {command}")
             at_ms += gaps_ms[place] if gaps_ms else GAP_S * 1_000
         return tuple(lines)
 
@@ -98,7 +95,8 @@ class Person:
         self.kind = kind
         self.name = name
         self.value = value
-        self.changes, self.more = tuple(changes), tuple(more)
+        self.changes = tuple(changes)
+        self.more = tuple(more)
         self.schema = schema or {}
         self.needs = tuple(needs)
         self.delete = f"delete {kind} {name}"
@@ -135,15 +133,16 @@ class Person:
 
 def stories(person: Person, other: Person) -> list[Story]:
     """Return the stories in which people use only their own objects."""
-    return [
-        Story((person.create,)),
-        Story((person.create, *person.back_and_forth)),
-        Story((person.create, other.create)),
-        Story((person.create, person.delete)),
-        Story((person.create, person.delete, person.create)),
-        *(Story((person.create, person.patch(change))) for change in person.changes),
-        *(Story((person.create, *commands)) for commands in person.more),
+    after_creation: list[tuple[str, ...]] = [
+        (),
+        person.back_and_forth,
+        (other.create,),
+        (person.delete,),
+        (person.delete, person.create),
+        *((person.patch(change),) for change in person.changes),
+        *person.more,
     ]
+    return [Story((person.create, *commands)) for commands in after_creation]
 
 
 def one_fault(

@@ -26,7 +26,8 @@ def recreation(outcome: Outcome) -> Breach | None:
         return None
     end_us = outcome.writes[-1].time_us if outcome.is_endless else outcome.end_us
     for rounds in _rounds(outcome).values():
-        if len(rounds) >= 2 and rounds[-1][1].time_us > end_us // 2:
+        _, last_creation = rounds[-1]
+        if len(rounds) >= 2 and last_creation.time_us > end_us // 2:
             (_, first), (deletion, again) = rounds[:2]
             says = _words(outcome, deletion, first, again)
             return Breach("settles", says, again.step, has_cause=True)

@@ -29,8 +29,10 @@ from k8sedu.kube.sim.settings import Settings
 from k8sedu.sim.faults import Fault
 from k8sedu.trace import Step, Trace
 
-MOST_WRITES, MOST_REQUESTS = 150, 1_000
-"""The number of writes, and of all requests, after which a controller counts as an endless loop."""
+MOST_WRITES = 150
+"""The number of writes after which a controller counts as an endless loop."""
+MOST_REQUESTS = 1_000
+"""The same limit for all of its requests."""
 REST_US = 30_000_000
 """How long a run continues after its last line. This gives the controller enough time to retry.
 """
@@ -261,9 +263,11 @@ def run(
     caller = getattr(live.cluster.components.get(controller.name), "caller", None)
     pause_us = caller.pause_us if caller is not None else 0
     storage = live.cluster.connect(PERSON).storage
+    # The fault "run two copies" starts a second process, named NAME-2.
+    actors = getattr(controller, "actors", (controller.name, f"{controller.name}-2"))
     return Outcome(
         controller,
-        actors=getattr(controller, "actors", (controller.name, f"{controller.name}-2")),
+        actors=actors,
         lines=planned,
         trace=live.finish(),
         writes=tuple(ledger.writes),

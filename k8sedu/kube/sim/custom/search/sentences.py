@@ -19,6 +19,19 @@ from k8sedu.kube.sim.people import NAME as PERSON
 from k8sedu.language import Words, duration, sentences
 from k8sedu.trace import Step
 
+_FAULT_DESCRIPTIONS = {
+    "repeat notifications": Words(
+        "**It was called again, although nothing had changed.**",
+        "**虽然什么都没有变，它又被调用了一次。**",
+    ),
+    "run two copies": Words(
+        "**Two copies of it ran at the same time.**", "**它有两个副本同时运行。**"
+    ),
+    "fail request": Words(
+        "**One of its requests failed (503).**", "**它的一次请求失败了（503）。**"
+    ),
+}
+
 
 def sentence(outcome: Outcome, breach: Breach, unusual: Words | None = None) -> Words:
     """Return the reason and the consequence.
@@ -32,7 +45,8 @@ def sentence(outcome: Outcome, breach: Breach, unusual: Words | None = None) -> 
         return breach.says
     if unusual is not None:
         return sentences(unusual, abbreviated(breach.says))
-    for reason in (_old_cache, _overtaken, _swallowed, _fault, _own_notification, _unwatched):
+    explainers = (_old_cache, _overtaken, _swallowed, _fault, _own_notification, _unwatched)
+    for reason in explainers:
         words = reason(outcome, breach)
         if words is not None:
             return sentences(words, breach.says)
@@ -64,11 +78,11 @@ def _old_cache(outcome: Outcome, breach: Breach) -> Words | None:
         return None
     name, step = min(newer, key=lambda item: item[1])
     age = duration(outcome.steps[breach.step].time_us - outcome.steps[step].time_us)
-    what = (
-        Words(f"{title_of(name)} was not in it yet.", f"其中还没有 {title_of(name)}。")
-        if outcome.steps[step].kind == "create"
-        else Words(f"{title_of(name)} had changed since.", f"{title_of(name)} 在此之后已经变了。")
-    )
+    subject = title_of(name)
+    if outcome.steps[step].kind == "create":
+        what = Words(f"{subject} was not in it yet.", f"其中还没有 {subject}。")
+    else:
+        what = Words(f"{subject} had changed since.", f"{subject} 在此之后已经变了。")
     return Words(
         f"**It acted on a cache that was {age.en} old:** {what.en}",
         f"**它依据的是 {age.zh}前的缓存：**{what.zh}",
@@ -134,25 +148,16 @@ def _fault(outcome: Outcome, breach: Breach) -> Words | None:
         )
     late = duration(fault.arguments.get("delay_us", 0))
     about = fault.arguments.get("about")
-    return {
-        "delay notifications": Words(
+    if fault.kind == "delay notifications":
+        return Words(
             f"**Notifications about each {about} came {late.en} late.**",
             f"**关于 {about} 的通知晚到了 {late.zh}。**",
-        ),
-        "delay lists": Words(
+        )
+    if fault.kind == "delay lists":
+        return Words(
             f"**Its API server was {late.en} behind.**", f"**它所连的 API 服务器落后 {late.zh}。**"
-        ),
-        "repeat notifications": Words(
-            "**It was called again, although nothing had changed.**",
-            "**虽然什么都没有变，它又被调用了一次。**",
-        ),
-        "run two copies": Words(
-            "**Two copies of it ran at the same time.**", "**它有两个副本同时运行。**"
-        ),
-        "fail request": Words(
-            "**One of its requests failed (503).**", "**它的一次请求失败了（503）。**"
-        ),
-    }.get(fault.kind)
+        )
+    return _FAULT_DESCRIPTIONS.get(fault.kind)
 
 
 def _after_restart(outcome: Outcome, breach: Breach, faults: Sequence[Step]) -> Words:

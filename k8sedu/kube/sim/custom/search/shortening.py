@@ -45,9 +45,12 @@ def _earlier(lines: Lines) -> Iterator[Lines]:
     if faults_in(lines) == lines:
         return
     for place, line in enumerate(lines):
-        count = COUNT.search(line)
-        for fewer in range(1, int(count[2]) if count else 1):
-            yield (*lines[:place], COUNT.sub(rf"\g<1>{fewer}", line, count=1), *lines[place + 1 :])
+        match = COUNT.search(line)
+        if match is None:
+            continue
+        for number in range(1, int(match[2])):
+            earlier_fault = COUNT.sub(rf"\g<1>{number}", line, count=1)
+            yield (*lines[:place], earlier_fault, *lines[place + 1 :])
 
 
 def _without_pauses(lines: Lines) -> Lines:

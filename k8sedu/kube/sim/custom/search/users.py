@@ -64,10 +64,10 @@ class Users:
     ) -> None:
         self._person = person
         self._variants = variants
-        self._usual = usual
-        self._without = without
+        self._run_baseline = usual
+        self._excluded_stories = without
         self._spec = person.value.get("spec") or {}
-        self._fields = person.schema.get("properties") or {}
+        self._field_schemas = person.schema.get("properties") or {}
 
     # -- with their own object ---------------------------------------------------------------------
 
@@ -78,7 +78,7 @@ class Users:
         for change in person.changes:
             yield Story((self._create(change),))
             yield Story((self._create(change), person.undo(change)))
-        for edge in edges(self._spec, self._fields.get("spec") or {}):
+        for edge in edges(self._spec, self._field_schemas.get("spec") or {}):
             create = self._create(edge)
             patch = person.patch(edge)
             if (cause := _cause(edge)) is not None:
@@ -86,7 +86,7 @@ class Users:
             yield Story((create,))
             yield Story((person.create, patch))
             yield Story((create, person.undo(edge)))
-        if LONG_NAMES not in self._without:
+        if LONG_NAMES not in self._excluded_stories:
             yield from self._long_names()
 
     def _create(self, change: Change) -> str:
@@ -100,8 +100,9 @@ class Users:
 
     def _long_names(self) -> Iterator[Story]:
         """Yield stories with a long name, and one with two that differ only at the end."""
-        limits = ((self._fields.get("metadata") or {}).get("properties") or {}).get("name") or {}
-        length = min(int(limits.get("maxLength", LONG_NAME)), 253)
+        metadata_fields = (self._field_schemas.get("metadata") or {}).get("properties") or {}
+        name_schema = metadata_fields.get("name") or {}
+        length = min(int(name_schema.get("maxLength", LONG_NAME)), 253)
         stem = f"{self._person.name}-with-a-l".ljust(length - 4, "o") + "ng-"
         names = [f"{stem[: length - 1]}{last}" for last in "ab"]
         commands = [self._variants.create(self._spec, "long-name", name=name) for name in names]
@@ -124,20 +125,21 @@ class Users:
         """Yield the runs that depend on the objects that the controller creates."""
         person = self._person
         creates = (person.create, *map(self._create, person.changes))
-        states = [self._usual(Story((create,)).lines(), 0, 0) for create in creates]
-        for edit in islice(dict.fromkeys(self._edits(states[0], states[1:])), MOST_CHILDREN):
+        states = [self._run_baseline(Story((create,)).lines(), 0, 0) for create in creates]
+        distinct_edits = dict.fromkeys(self._edits(states[0], states[1:]))
+        for edit in islice(distinct_edits, MOST_CHILDREN):
             yield Story((person.create, edit)).lines()
         waits = {_wait_s(state): state for state in reversed(states)}
         for wait_s, state in sorted(waits.items()):
             yield (*state.lines, f"at {wait_s}s get {person.kind} {person.name}")
-        if NAMESAKES not in self._without:
+        if NAMESAKES not in self._excluded_stories:
             yield from map(Story.lines, self._namesakes(states))
 
     def _edits(self, first: Outcome, others: Sequence[Outcome]) -> Iterator[str]:
         """Yield commands that give a child's field the value that it has with another spec. Such a
         value is valid, and the field clearly belongs to the controller.
         """
-        again = by_name(self._usual(first.lines, 0, 1))
+        again = by_name(self._run_baseline(first.lines, 0, 1))
         for group, found in by_name(first).items():
             if first.is_subject(found) or is_history(found) or group not in again:
                 continue
@@ -153,14 +155,14 @@ class Users:
         because the controller can tell those from a person's objects.
         """
         person = self._person
+        writes = (write for state in states for write in state.own_writes())
+        created = (write.object for write in writes if write.verb == "create")
         children = {
-            (write.object.KIND, write.object.key): write.object
-            for state in states
-            for write in state.own_writes()
-            if write.verb == "create"
-            and write.object.controller is not None
-            and not write.object.metadata.generate_name
+            (child.KIND, child.key): child
+            for child in created
+            if child.controller is not None and not child.metadata.generate_name
         }
+        # One child of each kind comes first, so that the limit does not cut off a whole kind.
         by_kind = {kind: found for (kind, _), found in children.items()}
         chosen = {(each.KIND, each.key): each for each in (*by_kind.values(), *children.values())}
         for found in islice(chosen.values(), MOST_CHILDREN):
@@ -211,9 +213,8 @@ def _as_own(found: ApiObject) -> dict[str, Any]:
     """Return the manifest of a child without anything that marks it as the controller's."""
     value = _relabeled(found.document())
     value.pop("status", None)
-    metadata = {
-        key: value["metadata"][key] for key in ("name", "namespace")[: 1 + found.NAMESPACED]
-    }
+    identity_keys = ("name", "namespace") if found.NAMESPACED else ("name",)
+    metadata = {key: value["metadata"][key] for key in identity_keys}
     if isinstance(found, Job):  # the API server has derived both from the UID
         value["spec"].pop("selector", None)
         value["spec"]["template"].pop("metadata", None)
