@@ -79,7 +79,7 @@ class Caller(Worker):
         self.objects.handlers.append(self._on_change)
         owned = [Informer(self.server, cluster.kind(kind)) for kind in controller.watches]
         for informer in owned:
-            informer.handlers.append(self._on_owned)
+            informer.handlers.append(self._on_owned_change)
         self.informers = {informer.cls: informer for informer in (self.objects, *owned)}
         self._limit = LineLimit()
         self.api = LimitedApi(Requests(self, connection), self, connection.name, self._limit)
@@ -100,7 +100,7 @@ class Caller(Worker):
 
     def watch(self, informer: Informer[Any]) -> None:
         """Fill the cache of an informer, and keep it up to date."""
-        informer.handlers.append(self._on_news)
+        informer.handlers.append(self._record_late_notification)
         super().watch(informer)
 
     @property
@@ -115,10 +115,10 @@ class Caller(Worker):
         if change.new is not None:
             self.loop.queue.add(change.new.key)
 
-    def _on_owned(self, change: Change[Any]) -> None:
+    def _on_owned_change(self, change: Change[Any]) -> None:
         """Put the owners of a changed object into the queue."""
-        for found in filter(None, (change.old, change.new)):
-            if key := key_of_owner(found, self.cls):
+        for child in filter(None, (change.old, change.new)):
+            if key := key_of_owner(child, self.cls):
                 self.loop.queue.add(key)
 
     # -- calls -------------------------------------------------------------------------------------
@@ -133,22 +133,22 @@ class Caller(Worker):
         self._planned_us = None
         queue = self.loop.queue
         key = queue.get(now_ms=self.cluster.now_ms)
-        found = None if key is None else self.objects.cache.get(key)
-        if key is not None and found is None:  # it is deleted
+        api_object = None if key is None else self.objects.cache.get(key)
+        if key is not None and api_object is None:  # it is deleted
             queue.forget(key)
             queue.done(key)
-        if key is None or found is None:
+        if key is None or api_object is None:
             self._plan()
             return
         cause = self._causes.pop(key, self._last_steps.get(key, NOTHING))
-        self.call = Call(self.cluster.recording, self.connection.name, found, cause)
-        self.call.lack(self._newer(self.cls, lambda item: item.key == key))
+        self.call = Call(self.cluster.recording, self.connection.name, api_object, cause)
+        self.call.lack(self._find_stale_objects(self.cls, lambda item: item.key == key))
         self._routine = routine(
-            self._work, self.context, changes_threads=self.context.changes_threads
+            self._call_function, self.context, changes_threads=self.context.changes_threads
         )
-        self._resume()
+        self._resume_function()
 
-    def _resume(self) -> None:
+    def _resume_function(self) -> None:
         """Let the function run until its next request, or to its end."""
         if not self.works or self._routine is None:
             return
@@ -156,19 +156,19 @@ class Caller(Worker):
         has_ended = self._routine.resume()
         self._is_function_running = False
         if has_ended and self.works:
-            self._finish()
+            self._finish_call()
 
-    def _work(self) -> None:
+    def _call_function(self) -> None:
         """Call the function once."""
         call = cast(Call, self.call)
         try:
-            found = as_received(call.object)
+            document = as_received(call.object)
             api = self.api.for_object(call.object)
-            call.end(self._limit.call(lambda: self.function(found, api)))
+            call.end(self._limit.call(lambda: self.function(document, api)))
         except (Exception, SystemExit, EndlessLoopError) as error:
             call.fail(error, self.function)
 
-    def _finish(self) -> None:
+    def _finish_call(self) -> None:
         """Record the end of the current call, and requeue its object if necessary."""
         call = cast(Call, self.call)
         queue = self.loop.queue
@@ -195,54 +195,54 @@ class Caller(Worker):
             ApiError: the API server refuses the request.
         """
         call = self.call
-        waiting = self._routine
-        if not self.works or call is None or waiting is None:
+        active_routine = self._routine
+        if not self.works or call is None or active_routine is None:
             raise StoppedError
         call.record()
         self.connection.because = call.step
-        answer = None
-        refused = None
+        response = None
+        api_error = None
         try:
-            answer = request()
+            response = request()
         except ApiError as error:
-            refused = error
-        self._wait(waiting, self.context.request_us)
-        if refused is not None:
-            raise refused
-        return answer
+            api_error = error
+        self._pause_function(active_routine, self.context.request_us)
+        if api_error is not None:
+            raise api_error
+        return response
 
     def sleep(self, seconds: float) -> None:
         """Let the function wait. Meanwhile, the controller handles no other object."""
         if not self.works or self._routine is None:
             raise StoppedError
         self._limit.pause()
-        self._wait(self._routine, max(0, round(seconds * 1_000_000)))
+        self._pause_function(self._routine, max(0, round(seconds * 1_000_000)))
         self._limit.resume()
 
-    def _wait(self, waiting: Routine, delay_us: int) -> None:
+    def _pause_function(self, active_routine: Routine, delay_us: int) -> None:
         """Pause the function for some time, unless the process has already stopped.
 
         Raises:
             StoppedError: the process has stopped before or during the pause.
         """
         if self.works:
-            self.cluster.later(delay_us, partial(self._go_on, waiting))
-            waiting.pause()
+            self.cluster.later(delay_us, partial(self._resume_if_current, active_routine))
+            active_routine.pause()
         if not self.works:
             raise StoppedError
         self._limit.begin()
 
-    def _go_on(self, waiting: Routine) -> None:
-        if self._routine is waiting:
-            self._resume()
+    def _resume_if_current(self, active_routine: Routine) -> None:
+        if self._routine is active_routine:
+            self._resume_function()
 
     def stop(self) -> None:
         """Stop the process, even in the middle of a call."""
         super().stop()
-        waiting = self._routine
+        active_routine = self._routine
         self._routine = None
-        if waiting is not None and not self._is_function_running:
-            waiting.stop()
+        if active_routine is not None and not self._is_function_running:
+            active_routine.stop()
 
     # -- what the function knows -------------------------------------------------------------------
 
@@ -257,30 +257,30 @@ class Caller(Worker):
 
     def find(self, cls: type[ApiObject], key: str) -> ApiObject | None:
         """Return the object with this key from the cache of its kind."""
-        found: ApiObject | None = self._cache(cls).get(key)
+        api_object: ApiObject | None = self._ensure_cache(cls).get(key)
         call = cast(Call, self.call)
-        call.read(cls.KIND, key, int(found is not None))
-        call.lack(self._newer(cls, lambda item: item.key == key))
-        return found
+        call.read(cls.KIND, key, int(api_object is not None))
+        call.lack(self._find_stale_objects(cls, lambda item: item.key == key))
+        return api_object
 
     def select(
         self, cls: type[ApiObject], is_wanted: Callable[[ApiObject], bool]
     ) -> list[ApiObject]:
         """Return the cached objects of a kind for which `is_wanted` returns true."""
-        found = [item for item in self._cache(cls) if is_wanted(item)]
+        matches = [item for item in self._ensure_cache(cls) if is_wanted(item)]
         call = cast(Call, self.call)
-        call.read(cls.KIND, "", len(found))
-        call.lack(self._newer(cls, is_wanted))
-        return found
+        call.read(cls.KIND, "", len(matches))
+        call.lack(self._find_stale_objects(cls, is_wanted))
+        return matches
 
-    def _cache(self, cls: type[ApiObject]) -> Cache[Any]:
+    def _ensure_cache(self, cls: type[ApiObject]) -> Cache[Any]:
         """Return the cache of a kind. The first read of a kind lists its objects."""
         if cls not in self.informers:
             self.informers[cls] = Informer(self.server, cls)
             self.add(self.informers[cls])
         return self.informers[cls].cache
 
-    def _newer(
+    def _find_stale_objects(
         self, cls: type[ApiObject], is_wanted: Callable[[ApiObject], bool]
     ) -> list[tuple[str, int]]:
         """Return the names of the wanted objects whose current version is missing in the cache,
@@ -290,37 +290,41 @@ class Caller(Worker):
         if not any(listener.is_told for listener in self._listeners):
             return []  # no notification is on its way
         try:
-            return list(self._compared(cls, is_wanted))
+            return list(self._compare_cache_with_storage(cls, is_wanted))
         except ApiError:  # no API server responds, but the function can still read its cache
             return []
 
-    def _compared(
+    def _compare_cache_with_storage(
         self, cls: type[ApiObject], is_wanted: Callable[[ApiObject], bool]
     ) -> Iterator[tuple[str, int]]:
         """Yield the wanted objects in which the cache differs from the API server's storage."""
-        cache = self._cache(cls)
+        cache = self._ensure_cache(cls)
         storage = self.connection.storage
         stored = {item.key: item for item in storage.all(cls)}
         for key, item in stored.items():
-            known = cache.get(key)
-            if not is_wanted(item) or (known is not None and _same_version(known, item)):
+            cached = cache.get(key)
+            if not is_wanted(item) or (cached is not None and _has_same_version(cached, item)):
                 continue
-            lacking = with_version(item, storage.first_version(item)) if known is None else item
-            yield self._lack(item, lacking)
-        for known in cache:
-            if known.key not in stored and is_wanted(known):
-                yield self._lack(known, with_version(known, storage.deletion(known)))
+            missing_version = (
+                with_version(item, storage.first_version(item)) if cached is None else item
+            )
+            yield self._note_missing_version(item, missing_version)
+        for cached in cache:
+            if cached.key not in stored and is_wanted(cached):
+                yield self._note_missing_version(
+                    cached, with_version(cached, storage.deletion(cached))
+                )
 
-    def _lack(self, found: ApiObject, version: ApiObject) -> tuple[str, int]:
+    def _note_missing_version(self, api_object: ApiObject, version: ApiObject) -> tuple[str, int]:
         """Remember that a version of an object is missing in the cache, until its notification
         arrives.
         """
-        name = named(found)
+        name = named(api_object)
         step = self.cluster.recording.step_of(version)
         self._missing_versions.setdefault(name, (step, self.cluster.now_us))
         return name, step
 
-    def _on_news(self, change: Change[Any]) -> None:
+    def _record_late_notification(self, change: Change[Any]) -> None:
         """Record a notification that was missing during an earlier call, if it arrives very
         late.
         """
@@ -333,7 +337,7 @@ class Caller(Worker):
             )
 
 
-def _same_version(ours: ApiObject, theirs: ApiObject) -> bool:
+def _has_same_version(ours: ApiObject, theirs: ApiObject) -> bool:
     return ours.metadata.resource_version == theirs.metadata.resource_version
 
 
@@ -351,23 +355,23 @@ class Requests:
 
     def get(self, cls: type[ApiObject], name: str, namespace: str) -> Any:
         """Read an object."""
-        return self._send(lambda: self._connection.get(cls, name, namespace=namespace))
+        return self._send_and_wait(lambda: self._connection.get(cls, name, namespace=namespace))
 
     def create(self, found: ApiObject) -> Any:
         """Create an object."""
-        return self._send(lambda: self._connection.create(found, now_ms=self._now_ms))
+        return self._send_and_wait(lambda: self._connection.create(found, now_ms=self._now_ms))
 
     def update(self, found: ApiObject) -> Any:
         """Replace an object, except for its status."""
-        return self._send(lambda: self._connection.update(found))
+        return self._send_and_wait(lambda: self._connection.update(found))
 
     def update_status(self, found: ApiObject) -> Any:
         """Replace the status of an object."""
-        return self._send(lambda: self._connection.update_status(found))
+        return self._send_and_wait(lambda: self._connection.update_status(found))
 
     def delete(self, cls: type[ApiObject], name: str, namespace: str, uid: str) -> None:
         """Delete an object."""
-        self._send(
+        self._send_and_wait(
             lambda: self._connection.delete(
                 cls, name, namespace=namespace, uid=uid, now_ms=self._now_ms
             )
@@ -377,5 +381,5 @@ class Requests:
     def _now_ms(self) -> int:
         return self._caller.cluster.now_ms
 
-    def _send(self, request: Callable[[], Any]) -> Any:
+    def _send_and_wait(self, request: Callable[[], Any]) -> Any:
         return self._caller.send(request)

@@ -63,19 +63,22 @@ class Call:
         """
         if self._is_recorded and not self._reads:
             return
-        saw = tuple(self._reads)
-        newer = tuple(self._missing_versions.items())
-        self._note(
-            "read" if self._is_recorded else "call", object=named(self.object), saw=saw, newer=newer
+        reads = tuple(self._reads)
+        missing_versions = tuple(self._missing_versions.items())
+        self._record_step(
+            "read" if self._is_recorded else "call",
+            object=named(self.object),
+            saw=reads,
+            newer=missing_versions,
         )
         self._reads = []
         self._missing_versions = {}
         self._is_recorded = True
 
-    def _note(self, kind: str, **detail: Any) -> None:
-        before = self.journal.steps_taken
+    def _record_step(self, kind: str, **detail: Any) -> None:
+        steps_before = self.journal.steps_taken
         self.journal.note(kind, self.actor, because=self.step, **detail)
-        if self.journal.steps_taken > before:
+        if self.journal.steps_taken > steps_before:
             self.step = self.journal.steps_taken - 1
 
     def end(self, returned: Any) -> None:
@@ -87,7 +90,7 @@ class Call:
         self.record()
         self.error = error
         message, _, line, code = failure_of(function, error)
-        self._note("failed", object=named(self.object), error=message, line=line, code=code)
+        self._record_step("failed", object=named(self.object), error=message, line=line, code=code)
 
 
 def pause_of(returned: Any) -> int | None:

@@ -10,7 +10,7 @@ from k8sedu.host.endless_loops import LineLimit
 from k8sedu.kube.controllers.custom.api import Api, Caches, Server
 
 
-def _uncounted(method: Callable[..., Any]) -> Callable[..., Any]:
+def _exempt_from_limit(method: Callable[..., Any]) -> Callable[..., Any]:
     """Return a method during which the limit does not count lines."""
 
     @wraps(method)
@@ -31,11 +31,11 @@ class LimitedApi(Api):
         super().__init__(server, caches, name)
         self.limit = limit
 
-    get = _uncounted(Api.get)
-    read = _uncounted(Api.read)
-    list = _uncounted(Api.list)
-    create = _uncounted(Api.create)
-    update = _uncounted(Api.update)
-    status = _uncounted(Api.status)
-    delete = _uncounted(Api.delete)
-    event = _uncounted(Api.event)
+    get = _exempt_from_limit(Api.get)
+    read = _exempt_from_limit(Api.read)
+    list = _exempt_from_limit(Api.list)
+    create = _exempt_from_limit(Api.create)
+    update = _exempt_from_limit(Api.update)
+    status = _exempt_from_limit(Api.status)
+    delete = _exempt_from_limit(Api.delete)
+    event = _exempt_from_limit(Api.event)

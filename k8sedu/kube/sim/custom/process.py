@@ -34,10 +34,12 @@ class CustomController:
         self.works = True
         definitions = self.cluster.kind(DEFINITION)
         rng = stream(self.cluster.seed, self.name)
-        self._listener = self.cluster.listen(self.name, self._begin, (definitions,), rng)
-        self._begin()
+        self._listener = self.cluster.listen(
+            self.name, self._start_caller_if_kinds_exist, (definitions,), rng
+        )
+        self._start_caller_if_kinds_exist()
 
-    def _begin(self) -> None:
+    def _start_caller_if_kinds_exist(self) -> None:
         try:
             for kind in (self.controller.kind, *self.controller.watches):
                 self.cluster.kind(kind)

@@ -115,8 +115,8 @@ class SimulatedModule:
 
     def __getattr__(self, name: str) -> Any:
         """Return a simulated attribute, or else that of the real module."""
-        own = REPLACED[self._module].get(name)
-        return getattr(self._simulated, own) if own else getattr(self._module, name)
+        replacement = REPLACED[self._module].get(name)
+        return getattr(self._simulated, replacement) if replacement else getattr(self._module, name)
 
 
 def make_repeatable(names: dict[str, Any], simulated: Simulated) -> None:

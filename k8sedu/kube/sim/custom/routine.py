@@ -78,7 +78,7 @@ class GreenletRoutine:
     """A function on a stack of its own, in the same thread."""
 
     def __init__(self, function: Callable[[], object]) -> None:
-        self._greenlet: Any = greenlet.greenlet(_quiet(function))
+        self._greenlet: Any = greenlet.greenlet(_suppress_stopped_error(function))
 
     def resume(self) -> bool:
         """Run the function until its next pause, or to its end. Return whether it has ended."""
@@ -101,7 +101,7 @@ class ThreadRoutine:
     """A function in a thread that only runs while its caller waits."""
 
     def __init__(self, function: Callable[[], object]) -> None:
-        self._function = _quiet(function)
+        self._function = _suppress_stopped_error(function)
         # The two threads take turns: each releases the other's semaphore and waits for its own.
         self._function_turn = threading.Semaphore(0)
         self._caller_turn = threading.Semaphore(0)
@@ -145,7 +145,7 @@ class NestedRoutine:
     """
 
     def __init__(self, function: Callable[[], object], run: Run) -> None:
-        self._function = _quiet(function)
+        self._function = _suppress_stopped_error(function)
         self._run = run
         self._has_begun = self._is_paused = self._is_stopped = self._should_end_run = False
 
@@ -174,7 +174,7 @@ class NestedRoutine:
         self._is_stopped = True
 
 
-def _quiet(function: Callable[[], object]) -> Callable[[], None]:
+def _suppress_stopped_error(function: Callable[[], object]) -> Callable[[], None]:
     """Return a function that ends without an error when it is stopped."""
 
     def run() -> None:

@@ -92,12 +92,12 @@ class SmallCluster(BriefCluster):
     KUBELETS = SmallNodes
     RECORDING: ClassVar[Any] = SmallRecording
 
-    def __init__(self, *given: Any, **options: Any) -> None:
+    def __init__(self, *arguments: Any, **options: Any) -> None:
         self._written_kinds: dict[type[ApiObject], None] = {}
         """The kinds of which an object has been written."""
         self._collector: GarbageCollector | None = None
         self._makers: dict[str, Make] = {COLLECTOR: self._new_collector}
-        super().__init__(*given, **options)
+        super().__init__(*arguments, **options)
 
     def storage_on(self, store: Store) -> Storage:
         """Return the storage of the API server, with the initial objects. Resource versions are
@@ -105,8 +105,8 @@ class SmallCluster(BriefCluster):
         """
         storage = super().storage_on(store)
         if storage.get(Namespace, "", DEFAULT.name) is None:
-            for found in INITIAL:
-                storage.create(found)
+            for api_object in INITIAL:
+                storage.create(api_object)
             storage.restore({b"/seed/%d" % number: b"" for number in range(self.seed % 10)})
         return storage
 
@@ -120,9 +120,9 @@ class SmallCluster(BriefCluster):
         storage = self.connect(COLLECTOR).storage
         for document in documents:
             if document.get("kind") == DEFINITION:
-                found = _established(freeze(document))
-                storage.create(found)
-                self.catalog.define(storage.all(type(found)))
+                definition = _establish_definition(freeze(document))
+                storage.create(definition)
+                self.catalog.define(storage.all(type(definition)))
             else:
                 super().define_kinds([document])
 
@@ -143,10 +143,10 @@ class SmallCluster(BriefCluster):
         """Notify the listeners of this kind after a write."""
         if kind not in self._written_kinds and kind.IS_STORED:
             self._written_kinds[kind] = None
-            self._serve(kind)
+            self._start_controllers_for(kind)
         super().announce(kind)
 
-    def _serve(self, kind: type[ApiObject]) -> None:
+    def _start_controllers_for(self, kind: type[ApiObject]) -> None:
         """Let the controllers of Kubernetes handle a kind from now on."""
         manager = cast(ControllerManager, self.components[ControllerManager.name])
         if manager.works and self._collector is not None:
@@ -158,7 +158,7 @@ class SmallCluster(BriefCluster):
 
 
 @lru_cache(maxsize=64)
-def _established(definition: Frozen) -> ApiObject:
+def _establish_definition(definition: Frozen) -> ApiObject:
     """Return a CustomResourceDefinition as an API server stores it."""
     stored: ApiObject = ApiServer(Random(repr(definition)), kinds=Catalog()).create(
         definition, now_ms=0

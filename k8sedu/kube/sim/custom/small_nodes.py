@@ -69,68 +69,70 @@ class SmallNodes(Kubelets):
         if is_gone:
             self._running_pods.pop(pod.metadata.uid, None)
         elif is_new:
-            self._plan(self._start, pod)
+            self._schedule_step(self._start_pod, pod)
         elif pod.metadata.deletion_grace_period_seconds:
-            self._plan(self._remove, pod)
+            self._schedule_step(self._remove_pod, pod)
 
     @cached_property
     def _connections(self) -> dict[str, NodeConnection]:
         cluster: Any = self.cluster
         return {name: NodeConnection(cluster, f"kubelet/{name}") for name in NUMBERS}
 
-    def _plan(self, step: Callable[[Pod], None], pod: Pod) -> None:
+    def _schedule_step(self, step: Callable[[Pod], None], pod: Pod) -> None:
         """Take a step with the current version of a Pod after a second, unless it is gone."""
 
-        def take() -> None:
+        def take_step() -> None:
             try:
-                found = self._connection("", pod).storage.get(Pod, pod.namespace, pod.name)
+                current = self._prepare_connection("", pod).storage.get(
+                    Pod, pod.namespace, pod.name
+                )
             except ApiError:
-                self._plan(step, pod)
+                self._schedule_step(step, pod)
                 return
-            if found is not None and found.metadata.uid == pod.metadata.uid:
-                step(found)
+            if current is not None and current.metadata.uid == pod.metadata.uid:
+                step(current)
 
-        self.cluster.later(STEP_US, take)
+        self.cluster.later(STEP_US, take_step)
 
-    def _start(self, pod: Pod) -> None:
+    def _start_pod(self, pod: Pod) -> None:
         if pod.metadata.deletion_timestamp:
             return
-        node = self._node_for(pod)
+        node = self._choose_node(pod)
         self._address_counter += 1
         self._running_pods[pod.metadata.uid] = node, pod.key
         ip = f"{pod_network(NUMBERS[node])}.{2 + self._address_counter % 250}"
-        self._report(pod, node, ip, "Running")
+        self._report_status(pod, node, ip, "Running")
         if pod.spec.restart_policy != "Always":
-            self._plan(self._succeed, pod)
+            self._schedule_step(self._complete_pod, pod)
 
-    def _node_for(self, pod: Pod) -> str:
+    def _choose_node(self, pod: Pod) -> str:
         """Return the node that a Pod asks for by name, or else a node with the fewest Pods."""
-        asked = f"{pod.spec.node_name} {pod.spec.node_selector} {pod.spec.affinity}"
-        names = [name for name in NUMBERS if name in asked] or list(NUMBERS)
-        first = self.cluster.seed % len(names)
-        pods = Counter(node for node, _ in self._running_pods.values())
+        placement_text = f"{pod.spec.node_name} {pod.spec.node_selector} {pod.spec.affinity}"
+        names = [name for name in NUMBERS if name in placement_text] or list(NUMBERS)
+        offset = self.cluster.seed % len(names)
+        pod_counts = Counter(node for node, _ in self._running_pods.values())
         # `min` breaks a tie by position, so rotating the list lets the seed decide.
-        rotated = names[first:] + names[:first]
-        return min(rotated, key=pods.__getitem__)
+        rotated = names[offset:] + names[:offset]
+        return min(rotated, key=pod_counts.__getitem__)
 
-    def _succeed(self, pod: Pod) -> None:
+    def _complete_pod(self, pod: Pod) -> None:
         node, _ = self._running_pods.pop(pod.metadata.uid)
-        self._report(pod, node, pod.status.pod_ip, "Succeeded")
+        self._report_status(pod, node, pod.status.pod_ip, "Succeeded")
 
-    def _report(self, pod: Pod, node: str, ip: str, phase: str) -> None:
+    def _report_status(self, pod: Pod, node: str, ip: str, phase: str) -> None:
         """Report that a Pod runs on a node, or has succeeded there."""
-        moment = to_text(self.cluster.now_ms // 1_000 * 1_000)
-        containers = tuple((each.name, each.image) for each in pod.spec.containers)
-        status = _status(phase, node, ip, containers, moment).evolve(
-            qos_class=pod.status.qos_class, start_time=pod.status.start_time or moment
+        timestamp = to_text(self.cluster.now_ms // 1_000 * 1_000)
+        containers = tuple((container.name, container.image) for container in pod.spec.containers)
+        status = _build_status(phase, node, ip, containers, timestamp).evolve(
+            qos_class=pod.status.qos_class, start_time=pod.status.start_time or timestamp
         )
         new = pod.evolve(spec=pod.spec.evolve(node_name=node), status=status)
-        self._connection(node, pod).replace(pod, new)
+        self._prepare_connection(node, pod).replace(pod, new)
 
-    def _remove(self, pod: Pod) -> None:
-        self._connection(pod.spec.node_name, pod).remove(pod, now_ms=self.cluster.now_ms)
+    def _remove_pod(self, pod: Pod) -> None:
+        self._prepare_connection(pod.spec.node_name, pod).remove(pod, now_ms=self.cluster.now_ms)
 
-    def _connection(self, node: str, pod: Pod) -> NodeConnection:
+    def _prepare_connection(self, node: str, pod: Pod) -> NodeConnection:
         """Return the connection of a node, whose next write is caused by this version of a Pod."""
         connection = self._connections.get(node) or self._connections["node-1"]
         connection.because = self.cluster.recording.step_of(pod)
@@ -138,33 +140,41 @@ class SmallNodes(Kubelets):
 
     def frame(self) -> Frozen:
         """Return the Pods that run on each node."""
-        fine = Frozen(has_power=True, is_reachable=True, works=True)
-        runs = self._running_pods.values()
+        healthy_node = Frozen(has_power=True, is_reachable=True, works=True)
+        running_pods = self._running_pods.values()
         return Frozen(
             {
-                name: Frozen(fine, runs=tuple(key for node, key in runs if node == name))
+                name: Frozen(
+                    healthy_node, runs=tuple(key for node, key in running_pods if node == name)
+                )
                 for name in NUMBERS
             }
         )
 
 
 @lru_cache(maxsize=4096)
-def _status(
-    phase: str, node: str, ip: str, containers: tuple[tuple[str, str], ...], moment: str
+def _build_status(
+    phase: str, node: str, ip: str, containers: tuple[tuple[str, str], ...], timestamp: str
 ) -> PodStatus:
     """Return the status of a Pod that is running or has succeeded. The runs of a search need the
     same ones again and again.
     """
-    runs = phase == "Running"
+    is_running = phase == "Running"
     host = node_ip(NUMBERS[node])
     state: dict[str, Any] = (
-        {"running": {"startedAt": moment}}
-        if runs
-        else {"terminated": {"exitCode": 0, "reason": "Completed", "finishedAt": moment}}
+        {"running": {"startedAt": timestamp}}
+        if is_running
+        else {"terminated": {"exitCode": 0, "reason": "Completed", "finishedAt": timestamp}}
     )
-    container = {"state": state, "lastState": {}, "ready": runs, "started": runs, "restartCount": 0}
+    container = {
+        "state": state,
+        "lastState": {},
+        "ready": is_running,
+        "started": is_running,
+        "restartCount": 0,
+    }
     conditions = [
-        {"type": kind, "status": str(runs or kind in KEPT), "lastTransitionTime": moment}
+        {"type": kind, "status": str(is_running or kind in KEPT), "lastTransitionTime": timestamp}
         for kind in CONDITIONS
     ]
     container_statuses = [{"name": name, "image": image, **container} for name, image in containers]

@@ -47,25 +47,36 @@ class EtcdObserver(Observer):
     def on_etcd(self, member: str, kind: str, detail: Mapping[str, Any]) -> None:
         """Translate an event into steps."""
         applied = self.log.applied.setdefault(member, [])
-        last = applied[-1].detail if applied else Frozen(index=0)
+        last_applied = applied[-1].detail if applied else Frozen(index=0)
         if kind == "apply":
             # A restarted member applies its whole log again.
-            for entry in (each for each in detail["entries"] if each.index > last["index"]):
-                result = self._results.get(entry.index) or self._apply(entry)
-                applied.append(self._step("txn" if entry.data else "empty_entry", member, result))
+            for entry in (
+                entry for entry in detail["entries"] if entry.index > last_applied["index"]
+            ):
+                result = self._results.get(entry.index) or self._apply_entry(entry)
+                applied.append(
+                    self._new_step("txn" if entry.data else "empty_entry", member, result)
+                )
         elif kind in {"become_leader", "become_follower", "stop"}:
-            self.log.events.append(self._step("crash" if kind == "stop" else kind, member, detail))
+            self.log.events.append(
+                self._new_step("crash" if kind == "stop" else kind, member, detail)
+            )
         elif kind == "start" and applied:
-            state = {"revision": last["revision"], "consistent_index": last["index"]}
-            self.log.events.append(self._step("restart", member, state))
+            state = {
+                "revision": last_applied["revision"],
+                "consistent_index": last_applied["index"],
+            }
+            self.log.events.append(self._new_step("restart", member, state))
         elif kind in {"partition", "heal"}:
             names = tuple(self.log.applied)
-            away = detail["cut_off"]
-            blocked = [(one, other) for one in away for other in names if other not in away]
+            cut_off = detail["cut_off"]
+            blocked = [
+                (isolated, other) for isolated in cut_off for other in names if other not in cut_off
+            ]
             frame = {"blocked": blocked, "nodes": {name: {"voters": names} for name in names}}
-            self.log.events.append(self._step(kind, member, {})._replace(frame=freeze(frame)))
+            self.log.events.append(self._new_step(kind, member, {})._replace(frame=freeze(frame)))
 
-    def _step(self, kind: str, member: str, detail: Mapping[str, Any]) -> Step:
+    def _new_step(self, kind: str, member: str, detail: Mapping[str, Any]) -> Step:
         self._step_count += 1
         return Step(
             index=self._step_count,
@@ -76,12 +87,12 @@ class EtcdObserver(Observer):
             frame=None,
         )
 
-    def _apply(self, entry: Entry) -> Frozen:
+    def _apply_entry(self, entry: Entry) -> Frozen:
         store = self._server.store
-        before = store.revision
-        request = _abridge(request_of(entry)[1])
+        old_revision = store.revision
+        request = _abridge_request(request_of(entry)[1])
         self._server.apply(entry.index, entry.term, request, now_ms=0)
-        record = store.news[0][1] if store.revision > before else None
+        record = store.news[0][1] if store.revision > old_revision else None
         key = readable(record.key) if record else ""
         if record and store.revision <= self._last_revision:
             self._frame = written_frame(store, self._frame)
@@ -104,19 +115,19 @@ class EtcdObserver(Observer):
         return self._results[entry.index]
 
 
-def _abridge(request: Any) -> Any:
+def _abridge_request(request: Any) -> Any:
     """Put one word in place of a Pod, because the JSON of all objects begins alike."""
     if isinstance(request, TxnRequest):
-        return request._replace(success=tuple(map(_abridge, request.success)))
+        return request._replace(success=tuple(map(_abridge_request, request.success)))
     if not isinstance(request, PutRequest):
         return request
     if to_bytes(request.key).startswith(PODS.encode()):
         with suppress(ValueError, LookupError, TypeError):  # not written by an API server
-            return request._replace(value=_summarize(json.loads(request.value)))
+            return request._replace(value=_summarize_pod(json.loads(request.value)))
     return request._replace(value="{…}")
 
 
-def _summarize(document: Any) -> str:
+def _summarize_pod(document: Any) -> str:
     if "deletionTimestamp" in document["metadata"]:
         return "Terminating"
     return str(document["status"].get("podIP") or document["spec"].get("nodeName") or "Pending")

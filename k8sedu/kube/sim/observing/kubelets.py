@@ -106,7 +106,11 @@ class KubeletObserver(Observer):
             for trouble in _Inspection(self.cluster, worker, notes, path, container).list_troubles()
         )
         # A probe may fail only because another container of the Pod does not run.
-        return min(troubles, key=lambda t: (t.basis == "guess", t.kind == "probe"), default=None)
+        return min(
+            troubles,
+            key=lambda trouble: (trouble.basis == "guess", trouble.kind == "probe"),
+            default=None,
+        )
 
     def read_log(self, pod: Pod, container: str) -> list[str]:
         """Return a container's latest log. This advances its script, so the run must be over."""
@@ -172,10 +176,10 @@ def _list_ports(worker: PodWorker) -> tuple[int, ...]:
     ports: list[int] = []
     for record in worker.runtime.seen.running:
         view = inside(worker, record.name)
-        is_usual = is_official(record.image) and not view.site.container.command
-        if is_usual and (running := server_of(view)):
-            server, words = running
-            ports += server.ports(view, words)
+        runs_default_command = is_official(record.image) and not view.site.container.command
+        if runs_default_command and (running := server_of(view)):
+            server, argv = running
+            ports += server.ports(view, argv)
         elif worker.runtime.commands.may_listen(record.id):
             return ()
     return tuple(dict.fromkeys(ports))
@@ -204,15 +208,15 @@ class _Inspection:
         elif records:
             yield from self._inspect_runs(records)
         if not self.cluster.settings.has_detailed_nodes:
-            yield from self._forecast()
+            yield from self._forecast_troubles()
 
-    def _blame(self, path: str) -> Culprit:
+    def _blame_field(self, path: str) -> Culprit:
         """Point to a field of the container, with a fallback in case the manifest omits it."""
         parent, dot, _ = path.partition(".")
-        otherwise = f"{self.path}.{parent if dot else 'image'}"
+        fallback_path = f"{self.path}.{parent if dot else 'image'}"
         if parent == "securityContext":  # a container inherits the Pod's
-            otherwise = f"spec.{path}"
-        return Culprit(self.worker.pod, f"{self.path}.{path}", otherwise)
+            fallback_path = f"spec.{path}"
+        return Culprit(self.worker.pod, f"{self.path}.{path}", fallback_path)
 
     def _explain_refusal(self, event: ContainerEvent) -> Trouble:
         basis: Basis = "imitation"
@@ -220,7 +224,7 @@ class _Inspection:
             basis = "manifest"
         elif event.reason == "FailedPostStartHook":
             basis = self._find_basis(is_known=is_imitated(self.container.image))
-        culprit = self._blame(event.field)
+        culprit = self._blame_field(event.field)
         return Trouble(
             kind="refusal",
             basis=basis,
@@ -234,8 +238,10 @@ class _Inspection:
         """Yield the trouble of a container that has started. Its latest run comes first."""
         pod = self.worker.pod
         latest = records[0]
-        is_step = self.container in pod.spec.init_containers and not is_sidecar(self.container)
-        may_end = is_step or pod.spec.restart_policy != "Always"
+        is_init_container = self.container in pod.spec.init_containers and not is_sidecar(
+            self.container
+        )
+        may_end = is_init_container or pod.spec.restart_policy != "Always"
         ended = next((record for record in records if record.state == "exited"), None)
         if ended and latest.state == "running" and self._has_recovered(latest, ended):
             ended = None
@@ -243,8 +249,8 @@ class _Inspection:
             yield fatal
         elif ended and (ended.exit_code or not may_end):
             yield self._explain_exit(ended)
-        elif latest.state == "running" and is_step:
-            culprit = self._blame(find_program_field(self.container))
+        elif latest.state == "running" and is_init_container:
+            culprit = self._blame_field(find_program_field(self.container))
             yield self._add_lookup(Trouble("wait", "guess", culprit, container=latest.name))
         elif latest.state == "running":
             yield from self._list_failing_probes(latest)
@@ -278,8 +284,8 @@ class _Inspection:
         if probe is None:  # the script has added it
             basis: Basis = "imitation"
         elif probe.exec:
-            is_fixed = knows_files(Container(), probe.exec.command)
-            basis = self._find_basis(is_known=is_known or is_fixed)
+            is_image_independent = knows_files(Container(), probe.exec.command)
+            basis = self._find_basis(is_known=is_known or is_image_independent)
         elif misses_pod(self.worker.pod, probe) or not port_of(container, probe):
             basis = "manifest"
         elif ports := _list_ports(self.worker):
@@ -293,7 +299,7 @@ class _Inspection:
         return Trouble(
             kind="probe",
             basis=basis,
-            culprit=self._blame(event.field),
+            culprit=self._blame_field(event.field),
             message=event.message,
             container=container.name,
         )
@@ -309,18 +315,20 @@ class _Inspection:
         elif mistake := find_mistake(self.worker.pod, container):
             path = mistake.field
         elif ended.exit_code or not self._is_understood(container):
-            words = (*container.command, *container.args)
+            argv = (*container.command, *container.args)
             # Without a failing command, a script ends in the same way in every image.
-            is_plain = script is not None and not ended.exit_code and bool(container.command)
-            is_fixed = bool(words) and knows_files(Container(), words)
-            is_known = is_imitated(container.image) or is_plain or is_fixed
+            is_successful_script = (
+                script is not None and not ended.exit_code and bool(container.command)
+            )
+            is_image_independent = bool(argv) and knows_files(Container(), argv)
+            is_known = is_imitated(container.image) or is_successful_script or is_image_independent
             is_unsure = commands.guesses.lacks_files() or (script and script.unknown.is_unsure)
             basis = self._find_basis(is_known=is_known and not is_unsure)
         result = f"{ended.exit_code} ({ended.reason})"
         trouble = Trouble(
             kind="exit" if ended.exit_code else "completion",
             basis=basis,
-            culprit=self._blame(path),
+            culprit=self._blame_field(path),
             message=result,
             container=container.name,
         )
@@ -334,16 +342,18 @@ class _Inspection:
         if self.container.name in described or self.container.image in described:
             return "imitation"
         pod = self.worker.pod
-        strangers = (other for _, other in list_containers(pod) if not self._is_understood(other))
-        shared = {mount.name for other in strangers for mount in other.volume_mounts}
-        unseen = {
+        unknown_containers = (
+            other for _, other in list_containers(pod) if not self._is_understood(other)
+        )
+        shared = {mount.name for other in unknown_containers for mount in other.volume_mounts}
+        opaque_volumes = {
             volume.name
             for volume in pod.spec.volumes
             if volume.host_path
             or volume.persistent_volume_claim
             or (volume.empty_dir is not None and volume.name in shared)
         }
-        lacks_files = any(mount.name in unseen for mount in self.container.volume_mounts)
+        lacks_files = any(mount.name in opaque_volumes for mount in self.container.volume_mounts)
         return "imitation" if is_known and not lacks_files and not self.notes.lookups else "guess"
 
     def _is_understood(self, container: Container) -> bool:
@@ -357,7 +367,7 @@ class _Inspection:
             return trouble._replace(basis="imitation", missing=Missing("Service", host))
         return trouble
 
-    def _forecast(self) -> Iterator[Trouble]:
+    def _forecast_troubles(self) -> Iterator[Trouble]:
         """Yield the failures that a simulation with detailed nodes would show."""
         pod = self.worker.pod
         container = self.container
@@ -367,12 +377,12 @@ class _Inspection:
             yield Trouble(
                 kind="forecast",
                 basis="imitation",
-                culprit=self._blame("image"),
+                culprit=self._blame_field("image"),
                 message=source.message,
                 container=container.name,
             )
         elif behavior.run(0).exit_code and behavior.prints:
             mistake = find_mistake(pod, container)
-            culprit = self._blame(mistake.field if mistake else find_program_field(container))
+            culprit = self._blame_field(mistake.field if mistake else find_program_field(container))
             log = tuple(as_date_form(line, 0) for _, line in behavior.prints)
             yield Trouble("forecast", "imitation", culprit, container=container.name, log=log)

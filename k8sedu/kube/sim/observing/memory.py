@@ -34,6 +34,6 @@ class MemoryObserver(Observer):
                 owner = (pod.controller or pod).name
                 # All ReplicaSets of a Deployment count as one workload.
                 name = owner.removesuffix(f"-{pod.labels.get('pod-template-hash')}")
-                used = sum(each.memory_bytes for each in measured.containers.values())
+                used = sum(container.memory_bytes for container in measured.containers.values())
                 workloads.setdefault(f"{pod.namespace}/{name}", {})[key] = used
         return Frozen(time_us=self.cluster.now_us, workloads=workloads)

@@ -159,7 +159,7 @@ class _Comparison(Observer):
         step = next(self.steps, None)
         repeated = (self.cluster.now_us, kind, actor, detail)
         if step is None or (step.time_us, step.kind, step.actor, step.detail) != repeated:
-            raise _differs(self.cluster.now_us)
+            raise _make_mismatch_error(self.cluster.now_us)
 
 
 def repeat(run: Trace, observers: Sequence[Observer]) -> None:
@@ -168,35 +168,37 @@ def repeat(run: Trace, observers: Sequence[Observer]) -> None:
     Raises:
         RepetitionError: the run has another source, or an input that it does not store.
     """
-    given = dict(run.parameters)
-    if given.keys() - set(Settings._fields) != {"files", "lines", "without"}:
+    parameters = dict(run.parameters)
+    if parameters.keys() - set(Settings._fields) != {"files", "lines", "without"}:
         raise RepetitionError(
             "this picture repeats the run, which is possible only for runs of kube.simulate and"
             " kube.lab; play() without a view shows this one"
         )
     comparison = _Comparison(run)
     is_limited = any(RUNS_AT_MOST in step.detail.message for step in run.where("refused"))
-    settings = Settings(**{name: given[name] for name in Settings._fields if name in given})
+    settings = Settings(
+        **{name: parameters[name] for name in Settings._fields if name in parameters}
+    )
     capacity = Capacity(LAB_REPLICAS.most) if is_limited else None
     live = LiveCluster(
         settings,
         seed=run.seed,
-        files=given["files"],
-        without=given["without"],
+        files=parameters["files"],
+        without=parameters["without"],
         frames=run[-1].kind == "violation",  # invariants are checked on frames
         capacity=capacity,
         observers=(comparison, *observers),
     )
     # Only `end` comes before the other events of its instant.
     end_us = run.duration_us if run[-1].kind == "end" else run.duration_us + 1
-    lines = [line for line in read_faults(given["lines"], SYSTEM) if line.at_us <= end_us]
+    lines = [line for line in read_faults(parameters["lines"], SYSTEM) if line.at_us <= end_us]
     with live.cluster.recording.recorder.running(end_us, lambda: live.now_us):
         live.go_on(lines, until_us=end_us)
     if (missing := next(comparison.steps, None)) is not None:
-        raise _differs(missing.time_us)
+        raise _make_mismatch_error(missing.time_us)
 
 
-def _differs(time_us: int) -> RepetitionError:
+def _make_mismatch_error(time_us: int) -> RepetitionError:
     return RepetitionError(
         f"this picture repeats the run, but the repetition differs at {time_us / 1e6:g} s, as it"
         " does for runs with controllers= or replica_quota=, from a served cluster, or from another"

@@ -31,10 +31,10 @@ class SchedulingObserver(Observer):
 
     def on_write(self, version: Version) -> None:
         """Keep the current objects."""
-        known = self._objects.get(version.object.kind, {})
-        known[version.object.key] = version.object
+        by_key = self._objects.get(version.object.kind, {})
+        by_key[version.object.key] = version.object
         if version.is_gone:
-            del known[version.object.key]
+            del by_key[version.object.key]
 
     def on_decision(self, loop: SchedulerLoop, decision: Decision) -> None:
         """Add an attempt, or replace the last one if the result is the same."""

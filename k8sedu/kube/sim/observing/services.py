@@ -43,10 +43,10 @@ class ServiceObserver(Observer):
     def on_write(self, version: Version) -> None:
         """Keep the latest version of the objects that routing depends on."""
         self.has_policies |= version.object.kind == "NetworkPolicy"
-        known = self.objects.get(version.object.kind, {})
-        known[version.object.key] = version.object
+        by_key = self.objects.get(version.object.kind, {})
+        by_key[version.object.key] = version.object
         if version.is_gone:
-            del known[version.object.key]
+            del by_key[version.object.key]
 
     def on_step(self, kind: str, actor: str, detail: Mapping[str, Any]) -> None:
         """Take a snapshot after a line of the script, a sync, or a write of these objects."""
@@ -105,15 +105,19 @@ class ServiceObserver(Observer):
 
     def copy_since(self, time_us: int) -> ServiceObserver:
         """Return a copy that begins with the state at a time, and counts only later requests."""
-        first = bisect_left(self.snapshots, time_us, 1, key=lambda each: each.step.time_us)
-        skipped = bisect_left(self.requests, time_us, key=lambda each: each.time_us)
+        first = bisect_left(self.snapshots, time_us, 1, key=lambda snapshot: snapshot.step.time_us)
+        skipped = bisect_left(self.requests, time_us, key=lambda request: request.time_us)
         opening = Step(
             index=0, time_us=time_us, kind="start", actor="", detail=Frozen(), frame=None
         )
         recent = copy(self)
         # Counting begins at a Service's first answer, so keep the answers just before this time.
-        lead = bisect_left(self.requests, time_us - QUIET_US, key=lambda each: each.time_us)
-        answers = [each for each in self.requests[lead:skipped] if not each.failure]
+        lead_in_start = bisect_left(
+            self.requests, time_us - QUIET_US, key=lambda request: request.time_us
+        )
+        answers = [
+            request for request in self.requests[lead_in_start:skipped] if not request.failure
+        ]
         recent.requests = [*answers, *self.requests[skipped:]]
         skipped -= len(answers)
         recent.snapshots = [Snapshot(opening, self.snapshots[first - 1].state, len(answers))]
@@ -131,7 +135,7 @@ class ServiceObserver(Observer):
             detail=Frozen(detail),
             frame=None,
         )
-        state = read_state(self.cluster, *(known.values() for known in self.objects.values()))
+        state = read_state(self.cluster, *(by_key.values() for by_key in self.objects.values()))
         return Snapshot(step, state, len(self.requests))
 
 
@@ -151,10 +155,12 @@ def find_waiting_pods(cluster: Cluster) -> dict[str, tuple[str, int]]:
             continue
         for uid, worker in kubelet.workers.workers.items():
             probers = worker.syncer.probers.probers.values()
-            unmet = [each for each in probers if each.kind != "liveness" and not each.result]
-            if unmet and not any(each.is_failing for each in probers):
-                last = max(unmet, key=lambda each: each.probe.initial_delay_seconds)
-                waiting[uid] = last.kind, last.probe.initial_delay_seconds
+            unmet = [
+                prober for prober in probers if prober.kind != "liveness" and not prober.result
+            ]
+            if unmet and not any(prober.is_failing for prober in probers):
+                slowest = max(unmet, key=lambda prober: prober.probe.initial_delay_seconds)
+                waiting[uid] = slowest.kind, slowest.probe.initial_delay_seconds
     return waiting
 
 
@@ -177,9 +183,11 @@ def read_state(
                 proxy_settings(name, kubelet.number), {}, failure, has_proxy=True
             )
         for uid, worker in kubelet.workers.workers.items():
-            behaviors = (worker.runtime.behavior(each.name) for each in worker.runtime.seen.running)
-            if known := tuple(each.port for each in behaviors if each.port):
-                ports[uid] = known
+            behaviors = (
+                worker.runtime.behavior(container.name) for container in worker.runtime.seen.running
+            )
+            if pod_ports := tuple(behavior.port for behavior in behaviors if behavior.port):
+                ports[uid] = pod_ports
     by_key = {service.key: service for service in services}
     return ClusterState(
         services=by_key,

@@ -39,17 +39,19 @@ class Baselines(NamedTuple):
         done anything else after creating it, because then a new object is not comparable.
         """
         outcome = self.outcome
-        typed = [write for write in outcome.writes if write.actor == PERSON]
-        own = list(dropwhile(lambda write: not outcome.is_subject(write.object), typed))
-        is_plain = all(
+        user_writes = [write for write in outcome.writes if write.actor == PERSON]
+        writes_since_creation = list(
+            dropwhile(lambda write: not outcome.is_subject(write.object), user_writes)
+        )
+        only_edits_subject = all(
             outcome.is_subject(write.object)
             and write.object.name == self.name
             and write.verb != "delete"
-            for write in own
+            for write in writes_since_creation
         )
-        if self.create is None or not is_plain:
+        if self.create is None or not only_edits_subject:
             return []
-        return [write.object.document().get("spec") or {} for write in own]
+        return [write.object.document().get("spec") or {} for write in writes_since_creation]
 
     def created(self, spec: Document, seed: int = 0) -> Outcome:
         """Return the run in which a person only creates the first object, with this spec. With
@@ -62,28 +64,30 @@ class Baselines(NamedTuple):
 
     def usual(self) -> Outcome:
         """Return the same run without faults."""
-        return self.run(self._lines(), self.outcome.end_us, 0)
+        return self.run(self._build_command_lines(), self.outcome.end_us, 0)
 
     def later(self, seed: int = 0) -> Outcome:
         """Return a run in which people do everything later. A fault may cost time: a nightly backup
         is not missing if the night was over before the controller was notified. With another seed,
         the run also has other addresses and random numbers.
         """
-        return self.run(self._lines(delay_us=LATE_S * 1_000_000), self.outcome.end_us, seed)
+        return self.run(
+            self._build_command_lines(delay_us=LATE_S * 1_000_000), self.outcome.end_us, seed
+        )
 
     def patient(self) -> Outcome:
         """Return a run in which people wait for the controller after each command. In this run, it
         has the most work.
         """
-        lines = self._lines(gap_us=PATIENT_US)
+        lines = self._build_command_lines(gap_us=PATIENT_US)
         return self.run(lines, self.outcome.end_us + PATIENT_US * max(0, len(lines) - 1), 0)
 
     def without(self, verb: str) -> Outcome:
         """Return the run without faults, and without the commands that have this verb."""
-        lines = tuple(line for line in self._lines() if f" {verb} " not in line)
+        lines = tuple(line for line in self._build_command_lines() if f" {verb} " not in line)
         return self.run(lines, self.outcome.end_us, 0)
 
-    def _lines(self, *, delay_us: int = 0, gap_us: int = 0) -> Lines:
+    def _build_command_lines(self, *, delay_us: int = 0, gap_us: int = 0) -> Lines:
         """Return the commands of the run. One that ran between two steps of the controller runs a
         second later.
         """
@@ -91,10 +95,10 @@ class Baselines(NamedTuple):
         steps = self.outcome.steps
         # Only faults are planned for the time 0s.
         planned = [split_time(line) for line in lines if not line.startswith("at 0s ")]
-        typed = [(step.time_us, step.detail.text) for step in steps if step.kind == "command"]
-        between = [command for command in typed if command not in planned]
-        commands = planned + [(at_us + 1_000_000, command) for at_us, command in between]
+        executed = [(step.time_us, step.detail.text) for step in steps if step.kind == "command"]
+        interruptions = [command for command in executed if command not in planned]
+        commands = planned + [(at_us + 1_000_000, command) for at_us, command in interruptions]
         return tuple(
-            f"at {format_time(at_us + delay_us + place * gap_us)} {command}"
-            for place, (at_us, command) in enumerate(sorted(commands))
+            f"at {format_time(at_us + delay_us + index * gap_us)} {command}"
+            for index, (at_us, command) in enumerate(sorted(commands))
         )

@@ -54,16 +54,16 @@ def find_mistake(
     check_numbers(seed=seed)
     REPETITIONS.check("tries", tries)
     controller = controller_of(given, definition, watches)
-    own = (promises,) if callable(promises) else promises
+    predicates = (promises,) if callable(promises) else promises
     left_out = (without,) if isinstance(without, str) else tuple(without)
-    kept = (*ready_promises(left_out), *map(promised, own))
-    hunt = Hunt(controller, kept, *people(controller, manifest), without=left_out)
+    all_promises = (*ready_promises(left_out), *map(promised, predicates))
+    hunt = Hunt(controller, all_promises, *people(controller, manifest), without=left_out)
     with doing(SEARCHING), hunt.watchdog.on_duty():
         _check_created(hunt)
         finding = hunt.find(seed=seed, tries=tries)
         if finding is None:
             return None
-        _check_again(hunt, finding)
+        _check_repeatable(hunt, finding)
         return film(hunt, finding)
 
 
@@ -83,14 +83,14 @@ def _check_created(hunt: Hunt) -> None:
         )
 
 
-def _check_again(hunt: Hunt, finding: Finding) -> None:
+def _check_repeatable(hunt: Hunt, finding: Finding) -> None:
     """Run a finding a second time, to make sure that the result is the same.
 
     Raises:
         SearchError: the second run is different.
     """
-    again = hunt.run(finding.outcome.lines)
-    if (again.steps, again.objects) != (finding.outcome.steps, finding.outcome.objects):
+    rerun = hunt.run(finding.outcome.lines)
+    if (rerun.steps, rerun.objects) != (finding.outcome.steps, finding.outcome.objects):
         raise SearchError(
             "the function did something else in a second run of the same events, expected the same"
             " again. Import modules such as random and time at the top of its file, and read"
@@ -120,8 +120,8 @@ def ready_promises(without: Iterable[str]) -> tuple[Promise, ...]:
     """
     names = (without,) if isinstance(without, str) else tuple(without)
     for name in names:
-        if name not in (known := (*PROMISES, *HABITS)):
-            raise SearchError(f"there is no promise {name!r}{choices(known, nothing='')}")
+        if name not in (valid_names := (*PROMISES, *HABITS)):
+            raise SearchError(f"there is no promise {name!r}{choices(valid_names, nothing='')}")
     return tuple(promise for name, promise in PROMISES.items() if name not in names)
 
 
@@ -140,52 +140,52 @@ def people(controller: Controller, manifest: str) -> tuple[dict[str, str], Perso
     assert resource is not None, "the cluster has the controller's kind"
     schema = (resource.schema.get("properties") or {}).get("spec") or {}
     manifests.load(manifest, strict=True)  # report an error with its line
-    given = [part.value for part in manifests.parts(manifest)]
-    values = [value for value in given if value.get("kind") == cls.KIND]
-    if manifest and not values:
+    documents = [part.value for part in manifests.parts(manifest)]
+    subjects = [document for document in documents if document.get("kind") == cls.KIND]
+    if manifest and not subjects:
         raise SearchError(f"the manifest has no {cls.KIND}, expected the object to begin with")
-    if not all((value.get("metadata") or {}).get("name") for value in values):
+    if not all((document.get("metadata") or {}).get("name") for document in subjects):
         raise SearchError(f"a {cls.KIND} in the manifest has no name, expected metadata.name")
-    if not values:
+    if not subjects:
         spec = {"spec": example(schema)} if schema else {}
-        named = {"metadata": {"name": NAMES[0]}}
-        values = [{"apiVersion": cls.API_VERSION, "kind": cls.KIND, **named, **spec}]
-    first = values[0]
-    if len(values) == 1:
+        metadata = {"metadata": {"name": NAMES[0]}}
+        subjects = [{"apiVersion": cls.API_VERSION, "kind": cls.KIND, **metadata, **spec}]
+    first = subjects[0]
+    if len(subjects) == 1:
         name = NAMES[0] if first["metadata"]["name"] == NAMES[1] else NAMES[1]
-        values.append({**first, "metadata": {**first["metadata"], "name": name}})
-    before = [value for value in given if value.get("kind") != cls.KIND]
+        subjects.append({**first, "metadata": {**first["metadata"], "name": name}})
+    prerequisites = [document for document in documents if document.get("kind") != cls.KIND]
 
-    def make_person(value: Any) -> Person:
-        object_name = value["metadata"]["name"]
-        spec_changes = tuple(changes(value.get("spec") or {}, schema))
+    def make_person(document: Any) -> Person:
+        object_name = document["metadata"]["name"]
+        spec_changes = tuple(changes(document.get("spec") or {}, schema))
         return Person(
             resource.singular,
             object_name,
-            value,
+            document,
             spec_changes,
             schema=resource.schema,
-            needs=before,
+            needs=prerequisites,
         )
 
-    person = make_person(values[0])
-    other = make_person(values[1])
+    person = make_person(subjects[0])
+    other = make_person(subjects[1])
     files = {
-        f"{person.name}.yaml": "---\n".join(map(to_text, (*before, person.value))),
+        f"{person.name}.yaml": "---\n".join(map(to_text, (*prerequisites, person.value))),
         f"{other.name}.yaml": to_text(other.value),
     }
     return files, person, other
 
 
-def _with_frames(hunt: Hunt, finding: Finding) -> Finding:
+def _rerun_with_frames(hunt: Hunt, finding: Finding) -> Finding:
     """Repeat a finding with frames. A whole cluster makes the better film. If the run is too long
     for it, or the controller keeps its promise there, the film shows the small cluster.
     """
     lines = finding.outcome.lines
     if finding.outcome.end_us <= LONGEST_WHOLE_US:
-        whole = hunt.in_whole_cluster()
-        outcome = whole.run(lines, frames=True)
-        breach = whole.judge(outcome)
+        full_search = hunt.in_whole_cluster()
+        outcome = full_search.run(lines, frames=True)
+        breach = full_search.judge(outcome)
         if breach is not None and breach.promise == finding.breach.promise:
             return Finding(outcome, breach)
     return Finding(hunt.run(lines, frames=True), finding.breach)
@@ -193,16 +193,18 @@ def _with_frames(hunt: Hunt, finding: Finding) -> Finding:
 
 def film(hunt: Hunt, finding: Finding) -> Trace:
     """Return a finding as a run with frames, whose last step says what was wrong."""
-    outcome, breach = _with_frames(hunt, finding)
-    last = breach.step
-    own = outcome.own_writes()
-    if outcome.is_endless and not breach.has_cause and len(own) > SHOWN_WRITES:
-        last = own[SHOWN_WRITES].step
-    steps = outcome.steps[: last + 1] if last >= 0 else outcome.steps[:-1]
-    words = sentence(outcome, breach, hunt.variants.cause_in(outcome.lines))
-    detail = Frozen(invariant=breach.promise, message=words.en, zh=words.zh, because=last)
-    time_us = outcome.steps[last].time_us
-    end = Step(
+    outcome, breach = _rerun_with_frames(hunt, finding)
+    last_step = breach.step
+    controller_writes = outcome.own_writes()
+    if outcome.is_endless and not breach.has_cause and len(controller_writes) > SHOWN_WRITES:
+        last_step = controller_writes[SHOWN_WRITES].step
+    steps = outcome.steps[: last_step + 1] if last_step >= 0 else outcome.steps[:-1]
+    explanation = sentence(outcome, breach, hunt.variants.cause_in(outcome.lines))
+    detail = Frozen(
+        invariant=breach.promise, message=explanation.en, zh=explanation.zh, because=last_step
+    )
+    time_us = outcome.steps[last_step].time_us
+    violation = Step(
         index=len(steps),
         time_us=time_us,
         kind="violation",
@@ -210,4 +212,6 @@ def film(hunt: Hunt, finding: Finding) -> Trace:
         detail=detail,
         frame=steps[-1].frame,
     )
-    return Trace(outcome.trace.system, outcome.trace.seed, outcome.trace.parameters, (*steps, end))
+    return Trace(
+        outcome.trace.system, outcome.trace.seed, outcome.trace.parameters, (*steps, violation)
+    )

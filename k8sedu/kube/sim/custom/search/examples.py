@@ -52,31 +52,34 @@ def example(schema: Mapping[str, Any], name: str = "") -> Any:
     >>> example({"type": "object", "properties": {"size": size, "name": {}}})
     {'size': 2, 'name': '1'}
     """
-    for word in ("default", "example"):
-        if word in schema:
-            return schema[word]
+    for keyword in ("default", "example"):
+        if keyword in schema:
+            return schema[keyword]
     if schema.get("enum"):
         return schema["enum"][0]
     kind = schema.get("type", "string")
     if kind == "object":
         # the keys of `limits` and `requests` must be the names of resources
         key = "cpu" if name in {"limits", "requests", "resources"} else "a"
-        return {field: example(inner, field) for field, inner in _fields(schema, (key,)).items()}
+        return {
+            field: example(field_schema, field)
+            for field, field_schema in _map_field_schemas(schema, (key,)).items()
+        }
     if kind == "array":
         return [example(schema.get("items") or {})] * int(schema.get("minItems", 0))
     if kind == "boolean":
         return False
     if kind in {"integer", "number"} or schema.get("x-kubernetes-int-or-string"):
-        usual = max(PERIOD_S if is_period(name) else 1, schema.get("minimum", 0))
-        return min(usual, schema.get("maximum", usual))
+        number = max(PERIOD_S if is_period(name) else 1, schema.get("minimum", 0))
+        return min(number, schema.get("maximum", number))
     return next((text for text in TEXTS if not list(problems(text, schema))), TEXTS[0])
 
 
-def _fields(schema: Mapping[str, Any], keys: Iterable[str]) -> Mapping[str, Any]:
+def _map_field_schemas(schema: Mapping[str, Any], keys: Iterable[str]) -> Mapping[str, Any]:
     """Return the schema of each field of an object, or of these keys if the object is a map."""
-    inner = schema.get("additionalProperties")
-    if isinstance(inner, Mapping):
-        return dict.fromkeys(keys, inner)
+    field_schema = schema.get("additionalProperties")
+    if isinstance(field_schema, Mapping):
+        return dict.fromkeys(keys, field_schema)
     return schema.get("properties") or {}
 
 
@@ -97,13 +100,13 @@ def changes(
     {'spec': {'version': '2'}}
     """
     if isinstance(value, dict):
-        for field, inner in _fields(schema, value).items():
+        for field, field_schema in _map_field_schemas(schema, value).items():
             if field in value and not is_period(field):
-                yield from changes(value[field], inner, (*path, field))
+                yield from changes(value[field], field_schema, (*path, field))
         return
-    for other in _others(value, schema):
-        if other != value and not list(problems(other, schema)):
-            yield Change(path, other)
+    for candidate in _suggest_values(value, schema):
+        if candidate != value and not list(problems(candidate, schema)):
+            yield Change(path, candidate)
             return
 
 
@@ -120,30 +123,36 @@ def edges(spec: Any, schema: Mapping[str, Any]) -> Iterator[Change]:
     {'spec': {'size': 0}}
     {'spec': {'note': None}}
     """
-    for edge in _edges(spec, schema, ("spec",), is_strict=_requires(schema)):
+    for edge in _generate_edge_cases(
+        spec, schema, ("spec",), is_strict=_has_required_fields(schema)
+    ):
         patched_spec = merge({"spec": spec}, edge.patch())["spec"]
         if not list(problems(patched_spec, schema)):
             yield edge
 
 
-def _requires(schema: Mapping[str, Any]) -> bool:
+def _has_required_fields(schema: Mapping[str, Any]) -> bool:
     """Return whether a schema, or that of one of its fields, has required fields."""
-    inner = (schema.get("properties") or {}).values()
-    return "required" in schema or any(map(_requires, inner))
+    field_schemas = (schema.get("properties") or {}).values()
+    return "required" in schema or any(map(_has_required_fields, field_schemas))
 
 
-def _edges(
+def _generate_edge_cases(
     value: Any, schema: Mapping[str, Any], path: tuple[str, ...], *, is_strict: bool
 ) -> Iterator[Change]:
     """Yield the edges of a value, including those that the schema forbids."""
     if isinstance(value, dict):
-        for field, inner in _fields(schema, value).items():
+        for field, field_schema in _map_field_schemas(schema, value).items():
             if field not in value:
                 continue
-            is_collection = inner.get("type") == "array" or "additionalProperties" in inner
-            may_go = is_strict or is_collection or "additionalProperties" in schema
-            yield from _edges(value[field], inner, (*path, field), is_strict=is_strict)
-            if may_go and "default" not in inner:
+            is_collection = (
+                field_schema.get("type") == "array" or "additionalProperties" in field_schema
+            )
+            is_removable = is_strict or is_collection or "additionalProperties" in schema
+            yield from _generate_edge_cases(
+                value[field], field_schema, (*path, field), is_strict=is_strict
+            )
+            if is_removable and "default" not in field_schema:
                 yield Change((*path, field), None)
     elif isinstance(value, list):
         items = schema.get("items") or {}
@@ -155,7 +164,7 @@ def _edges(
         yield Change(path, 0)
 
 
-def _others(value: Any, schema: Mapping[str, Any]) -> Iterator[Any]:
+def _suggest_values(value: Any, schema: Mapping[str, Any]) -> Iterator[Any]:
     """Yield possible new values for a field, starting with the best one."""
     yield from schema.get("enum") or ()
     if isinstance(value, bool):

@@ -45,25 +45,27 @@ def follows(outcome: Outcome, baselines: Baselines) -> Breach | None:
     specs = [] if has_faults(outcome.lines) else baselines.specs()
     if not specs:
         return None
-    zeros = [path for path, value in leaves(specs[-1]) if type(value) is int and not value]
-    for path in zeros:
-        if (says := _ignored_zero(outcome, baselines, specs[-1], path)) is not None:
-            return Breach("follows", says, -1, has_cause=True)
-    earlier = [spec for spec in specs[:-1] if spec != specs[-1]]
-    if not earlier or any(dict(leaves(spec)).get(path) for spec in earlier for path in zeros):
+    zero_paths = [path for path, value in leaves(specs[-1]) if type(value) is int and not value]
+    for path in zero_paths:
+        if (message := _describe_ignored_zero(outcome, baselines, specs[-1], path)) is not None:
+            return Breach("follows", message, -1, has_cause=True)
+    earlier_specs = [spec for spec in specs[:-1] if spec != specs[-1]]
+    if not earlier_specs or any(
+        dict(leaves(spec)).get(path) for spec in earlier_specs for path in zero_paths
+    ):
         return None  # after scaling to 0, what once waited for a Pod may stay
-    new = baselines.created(specs[-1])
+    fresh_run = baselines.created(specs[-1])
     mismatches = (
-        *_other_objects(outcome, new, baselines, earlier),
-        *_other_fields(outcome, new, baselines, specs),
+        *_describe_object_mismatches(outcome, fresh_run, baselines, earlier_specs),
+        *_describe_field_mismatches(outcome, fresh_run, baselines, specs),
     )
     if not mismatches:
         return None
-    cause = _change(earlier[-1], specs[-1])
+    cause = _describe_spec_change(earlier_specs[-1], specs[-1])
     return Breach("follows", sentences(cause, mismatches[0]), -1, has_cause=True)
 
 
-def _change(old: Document, new: Document) -> Words:
+def _describe_spec_change(old: Document, new: Document) -> Words:
     """Say which change the controller has not followed."""
     before, after = (
         {path: value for path, value in leaves({"spec": spec}) if value != {}}
@@ -73,44 +75,47 @@ def _change(old: Document, new: Document) -> Words:
     path = paths[0] if paths else ("spec",)
     field = ".".join(path)
     value = json.dumps(after.get(path), ensure_ascii=False)
-    what = Words(f"set `{field}` to {value}", f"把 `{field}` 改成了 {value}")
+    action = Words(f"set `{field}` to {value}", f"把 `{field}` 改成了 {value}")
     if paths and path not in after:
-        what = Words(f"removed `{field}`", f"删除了 `{field}`")
+        action = Words(f"removed `{field}`", f"删除了 `{field}`")
     return Words(
-        f"**A person {what.en}, and the controller did not follow.**",
-        f"**有人{what.zh}，控制器却没有跟上。**",
+        f"**A person {action.en}, and the controller did not follow.**",
+        f"**有人{action.zh}，控制器却没有跟上。**",
     )
 
 
-def _numbers(outcome: Outcome) -> Counter[str]:
+def _count_groups(outcome: Outcome) -> Counter[str]:
     """Return how many objects each group has at the end, without those that record the past."""
     return Counter(map(group_of, filterfalse(is_history, outcome.made())))
 
 
-def _other_objects(
-    outcome: Outcome, new: Outcome, baselines: Baselines, earlier: Sequence[Document]
+def _describe_object_mismatches(
+    outcome: Outcome, fresh_run: Outcome, baselines: Baselines, earlier_specs: Sequence[Document]
 ) -> Iterator[Words]:
     """Describe each object that only one of the two runs has."""
-    ours = _numbers(outcome)
-    theirs = _numbers(new)
+    actual = _count_groups(outcome)
+    expected = _count_groups(fresh_run)
     kind = outcome.controller.kind
-    for run, more, fewer in ((outcome, ours, theirs), (new, theirs, ours)):
-        for found in filterfalse(is_history, run.made()):
-            group = group_of(found)
-            if more[group] <= fewer[group] or is_new(run, found):
+    for run, counts, other_counts in ((outcome, actual, expected), (fresh_run, expected, actual)):
+        for api_object in filterfalse(is_history, run.made()):
+            group = group_of(api_object)
+            if counts[group] <= other_counts[group] or is_new(run, api_object):
                 continue
-            if all(_numbers(baselines.created(spec))[group] == theirs[group] for spec in earlier):
+            if all(
+                _count_groups(baselines.created(spec))[group] == expected[group]
+                for spec in earlier_specs
+            ):
                 continue
-            name = title(found)
+            name = title(api_object)
             if group.endswith("*"):
                 name = f"{group.partition('/')[2][:-1]}…"
                 english = (
-                    f"The {kind} has {plural(ours[group], found.KIND)} {name}, but a new one"
-                    f" with the same spec gets {theirs[group]}."
+                    f"The {kind} has {plural(actual[group], api_object.KIND)} {name}, but a new one"
+                    f" with the same spec gets {expected[group]}."
                 )
                 chinese = (
-                    f"现在有 {ours[group]} 个 {found.KIND} {name}，而 spec 相同的新 {kind} 会得到"
-                    f" {theirs[group]} 个。"
+                    f"现在有 {actual[group]} 个 {api_object.KIND} {name}，而 spec 相同的新 {kind} 会得到"
+                    f" {expected[group]} 个。"
                 )
                 yield Words(english, chinese)
             elif run is outcome:
@@ -125,51 +130,59 @@ def _other_objects(
                 )
 
 
-def _other_fields(
+def _describe_field_mismatches(
     outcome: Outcome, new: Outcome, baselines: Baselines, specs: Sequence[Document]
 ) -> Iterator[Words]:
     """Describe each field that depends on the spec, and has another value for a new object."""
     expected = by_name(new)
     kind = outcome.controller.kind
-    for group, found in by_name(outcome).items():
-        if group not in expected or is_history(found):
+    for group, api_object in by_name(outcome).items():
+        if group not in expected or is_history(api_object):
             continue
-        for path, (value, wanted) in differences(found, expected[group]).items():
+        for path, (value, fresh_value) in differences(api_object, expected[group]).items():
             is_status = path[0] == "status"
-            if (value in EMPTY and wanted in EMPTY) or is_version(outcome, value, new, wanted):
+            if (value in EMPTY and fresh_value in EMPTY) or is_version(
+                outcome, value, new, fresh_value
+            ):
                 continue
             if is_status and not reports(new, expected[group]):
                 continue
-            old = _values(group, path, new, [baselines.created(spec) for spec in specs[:-1]])
-            if not old or (is_status and value not in old):  # a status may record the past
+            old_values = _collect_differing_values(
+                group, path, new, [baselines.created(spec) for spec in specs[:-1]]
+            )
+            if not old_values or (
+                is_status and value not in old_values
+            ):  # a status may record the past
                 continue
-            if _values(group, path, new, [baselines.created(specs[-1], seed=1)]):
+            if _collect_differing_values(group, path, new, [baselines.created(specs[-1], seed=1)]):
                 continue  # the value is random
             field = ".".join(path)
-            is_stale = value in old and value is not None
+            is_stale = value in old_values and value is not None
             still = Words("still ", "仍然") if is_stale else Words("", "")
-            has = _shown(value)
-            gets = _shown(wanted)
+            actual_text = _describe_value(value)
+            fresh_text = _describe_value(fresh_value)
             english = (
-                f"`{field}` of {title(found)} is {still.en}{has.en}, but for a new {kind}"
-                f" with the same spec it is {gets.en}."
+                f"`{field}` of {title(api_object)} is {still.en}{actual_text.en}, but for a new {kind}"
+                f" with the same spec it is {fresh_text.en}."
             )
             chinese = (
-                f"{title(found)} 的 `{field}` {still.zh}{has.zh}，而对 spec 相同的新 {kind}"
-                f" 来说，它{gets.zh}。"
+                f"{title(api_object)} 的 `{field}` {still.zh}{actual_text.zh}，而对 spec 相同的新 {kind}"
+                f" 来说，它{fresh_text.zh}。"
             )
             yield Words(english, chinese)
 
 
-def _values(group: str, path: tuple[str, ...], new: Outcome, runs: Sequence[Outcome]) -> list[Any]:
-    """Return the values of a field in those runs in which it is not the same as in `new`."""
-    found = by_name(new)[group]
+def _collect_differing_values(
+    group: str, path: tuple[str, ...], fresh_run: Outcome, runs: Sequence[Outcome]
+) -> list[Any]:
+    """Return the values of a field in those runs in which it is not the same as in `fresh_run`."""
+    api_object = by_name(fresh_run)[group]
     others = filter(None, (by_name(run).get(group) for run in runs))
-    changed = (differences(other, found) for other in others)
+    changed = (differences(other, api_object) for other in others)
     return [fields[path][0] for fields in changed if path in fields]
 
 
-def _shown(value: Any) -> Words:
+def _describe_value(value: Any) -> Words:
     """Return the value of a field as the end of a sentence."""
     return Words("not set", "没有设置") if value is None else Words(repr(value), f"是 {value!r}")
 
@@ -177,7 +190,7 @@ def _shown(value: Any) -> Words:
 # -- zero ------------------------------------------------------------------------------------------
 
 
-def _ignored_zero(
+def _describe_ignored_zero(
     outcome: Outcome, baselines: Baselines, spec: Document, path: tuple[str, ...]
 ) -> Words | None:
     """Describe a count or a field that mirrors a number in the spec, except when that number is 0.
@@ -186,23 +199,23 @@ def _ignored_zero(
     if any(name.endswith("]") for name in path):
         return None  # a merge patch cannot change an item of a list
     runs = [baselines.created(merge(spec, Change(path, number).patch())) for number in PROBES]
-    probes = [_amounts(run) for run in runs]
+    probes = [_collect_amounts(run) for run in runs]
     field = ".".join(("spec", *path))
-    status_last = sorted(_amounts(outcome).items(), key=lambda item: "status" in item[0])
+    status_last = sorted(_collect_amounts(outcome).items(), key=lambda item: "status" in item[0])
     for key, value in status_last:
         is_copy = [str(probe.get(key)) for probe in probes] == [*map(str, PROBES)]
         if not is_copy or str(value) == "0":
             continue
-        says = _amount(outcome, key, value)
+        message = _describe_amount(outcome, key, value)
         return Words(
-            f"**`{field}` is 0, and the controller did not follow.** {says.en}, expected 0.",
-            f"**`{field}` 是 0，控制器却没有跟上。**{says.zh}，应该是 0。",
+            f"**`{field}` is 0, and the controller did not follow.** {message.en}, expected 0.",
+            f"**`{field}` 是 0，控制器却没有跟上。**{message.zh}，应该是 0。",
         )
     return None
 
 
-def _amount(outcome: Outcome, key: tuple[str, ...], value: Any) -> Words:
-    """Describe an entry of `_amounts`."""
+def _describe_amount(outcome: Outcome, key: tuple[str, ...], value: Any) -> Words:
+    """Describe an entry of `_collect_amounts`."""
     if len(key) == 1:
         kind = outcome.controller.kind
         number = plural(value, key[0])
@@ -212,15 +225,15 @@ def _amount(outcome: Outcome, key: tuple[str, ...], value: Any) -> Words:
     return Words(f"`{field}` of {name} is {value!r}", f"{name} 的 `{field}` 是 {value!r}")
 
 
-def _amounts(outcome: Outcome) -> Fields:
+def _collect_amounts(outcome: Outcome) -> Fields:
     """Return the number of objects of each kind, and the fields of each group's only object."""
-    kinds = Counter(found.KIND for found in filterfalse(is_history, outcome.made()))
+    kinds = Counter(api_object.KIND for api_object in filterfalse(is_history, outcome.made()))
     amounts: Fields = {(kind,): number for kind, number in kinds.items()}
-    for group, found in by_name(outcome).items():
-        if is_history(found):
+    for group, api_object in by_name(outcome).items():
+        if is_history(api_object):
             continue
-        for path, value in leaves(found.document()):
-            if path[0] != "metadata" and (path[0] != "status" or reports(outcome, found)):
+        for path, value in leaves(api_object.document()):
+            if path[0] != "metadata" and (path[0] != "status" or reports(outcome, api_object)):
                 amounts[(group, *path)] = value
     return amounts
 
@@ -230,24 +243,28 @@ def _amounts(outcome: Outcome) -> Fields:
 
 def kept_edit(outcome: Outcome, baselines: Baselines) -> Words | None:
     """Describe a field of a child that keeps the value that a person has given it."""
-    typed = [write for write in outcome.writes if write.actor == PERSON and write.verb != "create"]
-    if has_faults(outcome.lines) or [write.verb for write in typed] != ["update"]:
+    user_writes = [
+        write for write in outcome.writes if write.actor == PERSON and write.verb != "create"
+    ]
+    if has_faults(outcome.lines) or [write.verb for write in user_writes] != ["update"]:
         return None
-    edited = typed[0].object
-    group = group_of(typed[0].object)
+    edited = user_writes[0].object
+    group = group_of(user_writes[0].object)
     is_child = outcome.creation_of(edited).actor in outcome.actors
-    if not is_child or (found := by_name(outcome).get(group)) is None:
+    if not is_child or (child := by_name(outcome).get(group)) is None:
         return None
-    usual = by_name(baselines.without("patch")).get(group)
-    changed: Mapping[tuple[str, ...], Any] = differences(found, usual) if usual else {}
-    for path, (value, wanted) in changed.items():
-        if path[0] not in {"status", "metadata"} and _is_edit(outcome, typed[0].step, path, value):
+    unedited = by_name(baselines.without("patch")).get(group)
+    changed: Mapping[tuple[str, ...], Any] = differences(child, unedited) if unedited else {}
+    for path, (value, original) in changed.items():
+        if path[0] not in {"status", "metadata"} and _is_edit(
+            outcome, user_writes[0].step, path, value
+        ):
             field = ".".join(path)
-            name = title(found)
+            name = title(child)
             return Words(
                 f"A person changed `{field}` of {name} to {value!r}, and it was never set"
-                f" back to {wanted!r}.",
-                f"有人把 {name} 的 `{field}` 改成了 {value!r}，它却再也没有被改回 {wanted!r}。",
+                f" back to {original!r}.",
+                f"有人把 {name} 的 `{field}` 改成了 {value!r}，它却再也没有被改回 {original!r}。",
             )
     return None
 

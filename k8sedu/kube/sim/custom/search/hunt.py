@@ -117,9 +117,9 @@ class Hunt:
     def in_whole_cluster(self) -> Hunt:
         """Return the same search in a cluster with nodes, etcd and all other controllers."""
         people = self.person, self.other
-        whole = Hunt(self.controller, self.promises, self.files, *people, make=WholeRun)
-        whole.variants = self.variants
-        return whole
+        search = Hunt(self.controller, self.promises, self.files, *people, make=WholeRun)
+        search.variants = self.variants
+        return search
 
     # -- runs --------------------------------------------------------------------------------------
 
@@ -160,16 +160,16 @@ class Hunt:
         If something is wrong at the end, or the last calls have failed, the controller may only
         need more time. Then a promise must also be broken in a longer run.
         """
-        breach = self._breach(outcome)
+        breach = self._check_promises(outcome)
         if breach is None:
             return None
         may_recover = breach.step < 0 or (breach.promise == "settles" and not outcome.is_endless)
-        if not may_recover or not (more_us := self._more_us(outcome)):
+        if not may_recover or not (extra_us := self._estimate_extra_time_us(outcome)):
             return breach
-        longer = self.run(outcome.lines, end_us=outcome.end_us + more_us)
-        return breach if self._breach(longer) is not None or is_periodic(longer) else None
+        longer = self.run(outcome.lines, end_us=outcome.end_us + extra_us)
+        return breach if self._check_promises(longer) is not None or is_periodic(longer) else None
 
-    def _more_us(self, outcome: Outcome) -> int:
+    def _estimate_extra_time_us(self, outcome: Outcome) -> int:
         """Return the time that a controller still needs at the end of a run: for some more calls if
         it has planned one, to finish work in progress, or to recover from a recent fault.
         """
@@ -181,12 +181,14 @@ class Hunt:
         faults = (step for step in outcome.steps if step.kind == "fault")
         return self.rest_us if any(step.time_us > recent_us for step in faults) else 0
 
-    def _breach(self, outcome: Outcome) -> Breach | None:
+    def _check_promises(self, outcome: Outcome) -> Breach | None:
         create = self.variants.create if isinstance(self.controller, Controller) else None
         baselines = Baselines(outcome, self.usual, create, self.person.name)
         promises = self.promises
         if self.variants.has_namesake(outcome.lines):  # the controller cannot do its job there
-            promises = tuple(each for each in promises if each is PROMISES["spares others"])
+            promises = tuple(
+                promise for promise in promises if promise is PROMISES["spares others"]
+            )
         for promise in promises:
             breach = promise.judge(outcome, baselines)
             if breach is not None:
@@ -204,101 +206,109 @@ class Hunt:
             seed: the seed for the random plans.
             tries: the number of random plans.
         """
-        for what, total, plans in self._stages(seed, tries):
-            with counting(what, total, RUNS) as advance:
-                finding = self._first(plans, advance)
+        for stage, total, plans in self._plan_stages(seed, tries):
+            with counting(stage, total, RUNS) as advance:
+                finding = self._find_first_failure(plans, advance)
             if finding is not None:
                 with doing(SHORTENING):
-                    return self._shortest(finding)
+                    return self._shorten_finding(finding)
         return None
 
-    def _first(self, plans: Iterable[Lines], advance: Callable[[], None]) -> Finding | None:
+    def _find_first_failure(
+        self, plans: Iterable[Lines], advance: Callable[[], None]
+    ) -> Finding | None:
         for lines in plans:
-            if (finding := self._try(lines)) is not None:
+            if (finding := self._try_plan(lines)) is not None:
                 return finding
             advance()
         return None
 
-    def _try(self, lines: Lines) -> Finding | None:
+    def _try_plan(self, lines: Lines) -> Finding | None:
         outcome = self.run(lines) if has_faults(lines) else self.usual(lines)
         breach = self.judge(outcome)
         return None if breach is None else Finding(outcome, breach)
 
     def plans(self, seed: int, tries: int) -> Iterator[Lines]:
         """Yield the lines of each run: first those without faults, and the shortest first."""
-        for _, _, plans in self._stages(seed, tries):
+        for _, _, plans in self._plan_stages(seed, tries):
             yield from plans
 
-    def _stages(self, seed: int, tries: int) -> Iterator[tuple[Words, int, Iterable[Lines]]]:
+    def _plan_stages(self, seed: int, tries: int) -> Iterator[tuple[Words, int, Iterable[Lines]]]:
         """Yield the name of each stage, the number of its plans, and the plans. A stage is planned
         only when the one before has found nothing, because it builds on those runs.
         """
         person = self.person
-        is_own = isinstance(self.controller, Controller)
-        first = self.usual(Story((person.create,)).lines())
+        is_custom = isinstance(self.controller, Controller)
+        creation_run = self.usual(Story((person.create,)).lines())
         users = Users(person, self.variants, self.usual, self._excluded_stories)
-        plots = stories(person, self.other)
-        neighbours = Story((person.create, self.other.create, person.delete))
-        unusual = users.with_specs() if is_own else ()
-        calm = (*plots, neighbours, *visits(person, first), *unusual)
-        plans = sorted(dict.fromkeys(map(Story.lines, calm)), key=len)
+        basic_stories = stories(person, self.other)
+        with_neighbor = Story((person.create, self.other.create, person.delete))
+        unusual = users.with_specs() if is_custom else ()
+        fault_free = (*basic_stories, with_neighbor, *visits(person, creation_run), *unusual)
+        plans = sorted(dict.fromkeys(map(Story.lines, fault_free)), key=len)
         yield CHANGING, len(plans), plans
 
-        plans = list(users.with_children()) if is_own else []
+        plans = list(users.with_children()) if is_custom else []
         yield DISTURBING, len(plans), plans
 
-        plots[1:1] = deletions(person, first)  # insert them after the story that only creates
-        plans = list(self._with_faults(plots, first))
-        single = (
+        basic_stories[1:1] = deletions(
+            person, creation_run
+        )  # insert them after the story that only creates
+        plans = list(self._inject_single_faults(basic_stories, creation_run))
+        single_faults = (
             lines[0] for lines in plans if has_faults(lines) and person.delete not in lines[0]
         )
-        faults = (*dict.fromkeys(single), self._old_lists)
-        commands = [command for story in plots for command in story.commands]
+        faults = (*dict.fromkeys(single_faults), self._stale_list_fault)
+        commands = [command for story in basic_stories for command in story.commands]
         rngs = (stream(seed, "custom", str(number)) for number in range(tries))
         mixtures = (mixture(rng, commands, faults, person.create) for rng in rngs)
         yield INJECTING, len(plans) + tries, chain(sorted(plans, key=len), mixtures)
 
     @property
-    def _old_lists(self) -> str:
+    def _stale_list_fault(self) -> str:
         return f"at 0s delay lists to {self.controller.name} by {BEHIND_S}s"
 
-    def _with_faults(self, plots: Sequence[Story], first: Outcome) -> Iterator[Lines]:
+    def _inject_single_faults(
+        self, basic_stories: Sequence[Story], creation_run: Outcome
+    ) -> Iterator[Lines]:
         """Yield each story with one fault at each place of the controller's work."""
         name = self.controller.name
-        is_own = isinstance(self.controller, Controller)
+        is_custom = isinstance(self.controller, Controller)
         watched = (self.controller.kind, *self.controller.watches)
-        kinds = sorted({first.kind(kind).KIND for kind in watched})
-        for lines in map(Story.lines, plots):
+        kinds = sorted({creation_run.kind(kind).KIND for kind in watched})
+        for lines in map(Story.lines, basic_stories):
             yield lines
-            before = first.passed if len(lines) > 1 else Counter()
-            passed = self.usual(lines).passed
+            already_tried = creation_run.passed if len(lines) > 1 else Counter()
+            totals = self.usual(lines).passed
             interruption = self.person.interruption
             if len(lines) == 1:
-                for count in range(1, passed["write"] + 1):
+                for count in range(1, totals["write"] + 1):
                     yield (f"at 0s before write {count} of {name}: {self.person.delete}", *lines)
-            for fault in one_fault(name, kinds, interruption, before, passed, is_own=is_own):
+            for fault in one_fault(
+                name, kinds, interruption, already_tried, totals, is_own=is_custom
+            ):
                 yield (fault, *lines)
                 if "restart" in fault:  # also try an outdated cache after the restart
-                    yield (fault, self._old_lists, *lines)
+                    yield (fault, self._stale_list_fault, *lines)
 
-    def _shortest(self, finding: Finding) -> Finding:
+    def _shorten_finding(self, finding: Finding) -> Finding:
         """Return the finding with as few lines as possible. If its commands break a promise even
         without the faults, the faults are not the cause.
         """
         lines = finding.outcome.lines
-        calm = tuple(line for line in lines if line not in faults_in(lines))
-        finding = self._try(calm) or finding
-        found = {finding.outcome.lines: finding}
+        fault_free = tuple(line for line in lines if line not in faults_in(lines))
+        finding = self._try_plan(fault_free) or finding
+        findings = {finding.outcome.lines: finding}
 
         @cache
-        def breaks(fewer: Lines) -> bool:
-            shorter = self._try(fewer)
+        def breaks_same_promise(fewer_lines: Lines) -> bool:
+            shorter = self._try_plan(fewer_lines)
             if shorter is None or shorter.breach.promise != finding.breach.promise:
                 return False
-            found[fewer] = shorter
+            findings[fewer_lines] = shorter
             return True
 
-        return found[shortest(finding.outcome.lines, breaks)]
+        return findings[shortest(finding.outcome.lines, breaks_same_promise)]
 
 
 def file_of(controller: Subject) -> str:

@@ -65,19 +65,19 @@ def search_for(name: str) -> Hunt:
         name: the name of the controller in Kubernetes, such as `job-controller`.
     """
     case = CASES[name]
-    files = {f"{each}.yaml": case.manifest.replace("NAME", each) for each in ("web", "blog")}
-    people = [_person(case, text) for text in files.values()]
+    files = {f"{app}.yaml": case.manifest.replace("NAME", app) for app in ("web", "blog")}
+    people = [_build_person(case, text) for text in files.values()]
     subject = Kubernetes(name, people[0].value["kind"], case.watches)
     promises = tuple(PROMISES.values())
-    make = NodesRun if case.needs_nodes else KubernetesRun
-    return Hunt(subject, promises, files, *people, make=make, rest_us=case.rest_s * 1_000_000)
+    run_class = NodesRun if case.needs_nodes else KubernetesRun
+    return Hunt(subject, promises, files, *people, make=run_class, rest_us=case.rest_s * 1_000_000)
 
 
-def _person(case: Case, text: str) -> Person:
+def _build_person(case: Case, text: str) -> Person:
     """Return what people can do with the first object of a manifest."""
-    value = next(manifest.parts(text)).value
-    name = value["metadata"]["name"]
+    document = next(manifest.parts(text)).value
+    name = document["metadata"]["name"]
     stories = [tuple(line.replace("NAME", name) for line in story) for story in case.stories]
-    person = Person(value["kind"].lower(), name, value, case.changes, stories)
+    person = Person(document["kind"].lower(), name, document, case.changes, stories)
     person.delete = case.delete.replace("NAME", name) or person.delete
     return person

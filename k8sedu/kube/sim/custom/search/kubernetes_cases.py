@@ -26,51 +26,53 @@ class Case(NamedTuple):
     """How long a run continues after its last command."""
 
 
-def _object(kind: str, body: str = "", *, version: str = "v1", meta: str = "name: NAME") -> str:
+def _object_yaml(
+    kind: str, body: str = "", *, version: str = "v1", meta: str = "name: NAME"
+) -> str:
     return f"---\napiVersion: {version}\nkind: {kind}\nmetadata: {{{meta}}}\n{body}\n"
 
 
-def _workload(kind: str, fields: str) -> str:
+def _workload_yaml(kind: str, fields: str) -> str:
     spec = f"spec: {{{fields} selector: {{matchLabels: {{app: NAME}}}}, template: {TEMPLATE}}}"
-    return _object(kind, spec, version="apps/v1")
+    return _object_yaml(kind, spec, version="apps/v1")
 
 
-def _pod(fields: str = "", *, name: str = "NAME") -> str:
+def _pod_yaml(fields: str = "", *, name: str = "NAME") -> str:
     meta = f"name: {name}, labels: {{app: NAME}}"
-    return _object("Pod", f"spec: {{{fields} {CONTAINERS}}}", meta=meta)
+    return _object_yaml("Pod", f"spec: {{{fields} {CONTAINERS}}}", meta=meta)
 
 
-def _claim(fields: str = "") -> str:
+def _claim_yaml(fields: str = "") -> str:
     size = "accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}"
-    return _object("PersistentVolumeClaim", f"spec: {{{fields} {size}}}")
+    return _object_yaml("PersistentVolumeClaim", f"spec: {{{fields} {size}}}")
 
 
-def _change(path: str, value: Any) -> Change:
+def _change_field(path: str, value: Any) -> Change:
     return Change(tuple(path.split(".")), value)
 
 
 CONTAINERS = "containers: [{name: web, image: 'web:1', resources: {requests: {cpu: 100m}}}]"
 TEMPLATE = f"{{metadata: {{labels: {{app: NAME}}}}, spec: {{{CONTAINERS}}}}}"
 TASK = f"template: {{spec: {{restartPolicy: Never, {CONTAINERS}}}}}"
-SCALE = _change("spec.replicas", 3)
-IMAGE = _change("spec.template.spec.containers", [{"name": "web", "image": "web:2"}])
-PODS = _pod(name="NAME-0") + _pod(name="NAME-1")
-DEPLOYMENT = _workload("Deployment", "replicas: 1,")
-MOUNTING = _pod("volumes: [{name: data, persistentVolumeClaim: {claimName: NAME}}],")
-DISK = _claim("storageClassName: disk,") + _object(
+SCALE = _change_field("spec.replicas", 3)
+IMAGE = _change_field("spec.template.spec.containers", [{"name": "web", "image": "web:2"}])
+PODS = _pod_yaml(name="NAME-0") + _pod_yaml(name="NAME-1")
+DEPLOYMENT = _workload_yaml("Deployment", "replicas: 1,")
+MOUNTING = _pod_yaml("volumes: [{name: data, persistentVolumeClaim: {claimName: NAME}}],")
+DISK = _claim_yaml("storageClassName: disk,") + _object_yaml(
     "StorageClass",
     "provisioner: ebs.csi.aws.com\nallowVolumeExpansion: true",
     version="storage.k8s.io/v1",
     meta="name: disk",
 )
 SERVICE = Case(
-    _object("Service", "spec: {selector: {app: NAME}, ports: [{port: 80}]}") + PODS,
-    changes=(_change("spec.ports", [{"port": 81}]),),
+    _object_yaml("Service", "spec: {selector: {app: NAME}, ports: [{port: 80}]}") + PODS,
+    changes=(_change_field("spec.ports", [{"port": 81}]),),
     stories=(("delete pod NAME-0",), ("label pod NAME-0 app=other --overwrite",)),
 )
 WITH_POD = "delete pod/NAME pvc/NAME"
 STORAGE = Case(
-    _claim() + MOUNTING,
+    _claim_yaml() + MOUNTING,
     ("Pod", "PersistentVolume"),
     stories=(("delete pvc NAME", "delete pod NAME"), ("delete pv --all", WITH_POD)),
     delete=WITH_POD,
@@ -84,47 +86,49 @@ ATTACHED = Case(
     rest_s=60,
 )
 IN_NAMESPACE = "name: data, namespace: NAME"
-ON_NODE = _pod(
+ON_NODE = _pod_yaml(
     "nodeName: node-1, tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists,"
     " effect: NoExecute, tolerationSeconds: 5}],"
 )
 
 CASES: Mapping[str, Case] = {
     "deployment-controller": Case(DEPLOYMENT, ("ReplicaSet", "Pod"), (SCALE, IMAGE)),
-    "replicaset-controller": Case(_workload("ReplicaSet", "replicas: 1,"), changes=(SCALE,)),
+    "replicaset-controller": Case(_workload_yaml("ReplicaSet", "replicas: 1,"), changes=(SCALE,)),
     "replicationcontroller-controller": Case(
-        _object("ReplicationController", f"spec: {{replicas: 1, template: {TEMPLATE}}}"),
+        _object_yaml("ReplicationController", f"spec: {{replicas: 1, template: {TEMPLATE}}}"),
         changes=(SCALE,),
     ),
     "statefulset-controller": Case(
-        _workload("StatefulSet", "replicas: 1, serviceName: NAME,"), changes=(SCALE, IMAGE)
+        _workload_yaml("StatefulSet", "replicas: 1, serviceName: NAME,"), changes=(SCALE, IMAGE)
     ),
     "daemonset-controller": Case(
-        _workload("DaemonSet", ""),
+        _workload_yaml("DaemonSet", ""),
         ("Pod", "Node", "ControllerRevision"),
         (IMAGE,),
         (("taint node node-1 gpu=yes:NoExecute",), ("delete node node-1",)),
         rest_s=100,
     ),
     "job-controller": Case(
-        _object("Job", f"spec: {{completions: 2, parallelism: 1, {TASK}}}", version="batch/v1"),
-        changes=(_change("spec.parallelism", 2),),
+        _object_yaml(
+            "Job", f"spec: {{completions: 2, parallelism: 1, {TASK}}}", version="batch/v1"
+        ),
+        changes=(_change_field("spec.parallelism", 2),),
     ),
     "cronjob-controller": Case(
-        _object(
+        _object_yaml(
             "CronJob",
             "spec: {schedule: '* * * * *', suspend: false, concurrencyPolicy: Forbid,"
             f" successfulJobsHistoryLimit: 1, jobTemplate: {{spec: {{{TASK}}}}}}}",
             version="batch/v1",
         ),
         ("Job",),
-        (_change("spec.suspend", value=True),),
+        (_change_field("spec.suspend", value=True),),
         rest_s=140,
     ),
     "ttl-after-finished-controller": Case(
-        _object("Job", f"spec: {{ttlSecondsAfterFinished: 5, {TASK}}}", version="batch/v1"),
+        _object_yaml("Job", f"spec: {{ttlSecondsAfterFinished: 5, {TASK}}}", version="batch/v1"),
         (),
-        (_change("spec.ttlSecondsAfterFinished", 600),),
+        (_change_field("spec.ttlSecondsAfterFinished", 600),),
     ),
     "endpointslice-controller": SERVICE._replace(watches=("Pod", "EndpointSlice")),
     "endpoints-controller": SERVICE._replace(watches=("Pod", "Endpoints")),
@@ -136,27 +140,27 @@ CASES: Mapping[str, Case] = {
         ),
     ),
     "namespace-controller": Case(
-        _object("Namespace")
-        + _object("ConfigMap", meta=IN_NAMESPACE)
-        + _object("Pod", f"spec: {{{CONTAINERS}}}", meta=IN_NAMESPACE)
+        _object_yaml("Namespace")
+        + _object_yaml("ConfigMap", meta=IN_NAMESPACE)
+        + _object_yaml("Pod", f"spec: {{{CONTAINERS}}}", meta=IN_NAMESPACE)
     ),
     "resourcequota-controller": Case(
-        _object("ResourceQuota", "spec: {hard: {pods: '5', configmaps: '5'}}") + PODS,
-        changes=(_change("spec.hard.pods", "6"),),
+        _object_yaml("ResourceQuota", "spec: {hard: {pods: '5', configmaps: '5'}}") + PODS,
+        changes=(_change_field("spec.hard.pods", "6"),),
         stories=(("create deployment a --image=a:1", "create configmap a", "delete deployment a"),),
     ),
     "disruption-controller": Case(
-        _object(
+        _object_yaml(
             "PodDisruptionBudget",
             "spec: {minAvailable: 1, selector: {matchLabels: {app: NAME}}}",
             version="policy/v1",
         )
-        + _workload("ReplicaSet", "replicas: 2,"),
-        changes=(_change("spec.minAvailable", "100%"),),
+        + _workload_yaml("ReplicaSet", "replicas: 2,"),
+        changes=(_change_field("spec.minAvailable", "100%"),),
         stories=(("drain node-1",), ("scale replicaset NAME --replicas=1",)),
     ),
     "horizontal-pod-autoscaler": Case(
-        _object(
+        _object_yaml(
             "HorizontalPodAutoscaler",
             "spec: {minReplicas: 1, maxReplicas: 4,"
             " scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: NAME},"
@@ -164,7 +168,7 @@ CASES: Mapping[str, Case] = {
             version="autoscaling/v2",
         )
         + DEPLOYMENT,
-        changes=(_change("spec.minReplicas", 2),),
+        changes=(_change_field("spec.minReplicas", 2),),
         stories=(("scale deployment NAME --replicas=6",),),
         needs_nodes=True,
         rest_s=120,
@@ -175,7 +179,7 @@ CASES: Mapping[str, Case] = {
     "persistentvolume-attach-detach-controller": ATTACHED,
     "external-attacher": ATTACHED,
     "external-resizer": ATTACHED._replace(
-        changes=(_change("spec.resources.requests.storage", "2Gi"),), stories=()
+        changes=(_change_field("spec.resources.requests.storage", "2Gi"),), stories=()
     ),
     "node-lifecycle-controller": Case(
         ON_NODE,
@@ -194,9 +198,11 @@ CASES: Mapping[str, Case] = {
         needs_nodes=True,
         rest_s=150,
     ),
-    "serviceaccount-controller": Case(_object("Namespace"), ("ServiceAccount",), needs_nodes=True),
+    "serviceaccount-controller": Case(
+        _object_yaml("Namespace"), ("ServiceAccount",), needs_nodes=True
+    ),
     "root-ca-certificate-publisher-controller": Case(
-        _object("Namespace"), ("ConfigMap",), needs_nodes=True
+        _object_yaml("Namespace"), ("ConfigMap",), needs_nodes=True
     ),
 }
 """The name of a controller → its case."""

@@ -43,11 +43,11 @@ def leaves(value: Any, path: tuple[str, ...] = ()) -> Iterator[tuple[tuple[str, 
     [(('spec', 'size'), 3), (('spec', 'ports[0]', 'port'), 80)]
     """
     if isinstance(value, Mapping) and value:
-        for name, inner in value.items():
-            yield from leaves(inner, (*path, name))
+        for name, child in value.items():
+            yield from leaves(child, (*path, name))
     elif isinstance(value, list) and value and all(isinstance(item, Mapping) for item in value):
-        for place, inner in enumerate(value):
-            yield from leaves(inner, (*path[:-1], f"{path[-1]}[{place}]"))
+        for index, child in enumerate(value):
+            yield from leaves(child, (*path[:-1], f"{path[-1]}[{index}]"))
     else:
         yield path, value
 
@@ -67,8 +67,8 @@ def group_of(found: ApiObject) -> str:
     generated this suffix itself.
     """
     meta = found.metadata
-    own = RANDOM_END.sub("-*", UID.sub("*", meta.name))
-    name = f"{meta.generate_name}*" if meta.generate_name else own
+    masked_name = RANDOM_END.sub("-*", UID.sub("*", meta.name))
+    name = f"{meta.generate_name}*" if meta.generate_name else masked_name
     return f"{found.KIND} {meta.namespace}/{name}"
 
 
@@ -88,14 +88,14 @@ def is_history(found: ApiObject) -> bool:
     return isinstance(found, ControllerRevision) or is_finished(found)
 
 
-def _plain(value: Any) -> Any:
+def _mask_volatile_parts(value: Any) -> Any:
     """Return a value without the parts that may differ between two runs with the same result:
     times, UIDs, nodes, counted changes, and the words and the order of conditions.
     """
     if isinstance(value, Mapping):
         return {
-            name: _plain(inner)
-            for name, inner in sorted(value.items())
+            name: _mask_volatile_parts(child)
+            for name, child in sorted(value.items())
             if name != "observedGeneration"
         }
     if isinstance(value, list | tuple):
@@ -103,28 +103,28 @@ def _plain(value: Any) -> Any:
             isinstance(item, Mapping) and {"type", "status"} <= {*item} for item in value
         ):
             return sorted(f"{item['type']}={item['status']}" for item in value)
-        return [_plain(inner) for inner in value]
+        return [_mask_volatile_parts(child) for child in value]
     if isinstance(value, str):
         return A_TIME if TIME.match(value) else NODE.sub("a node", UID.sub("a UID", value))
     return A_TIME if isinstance(value, float) and not value.is_integer() else value
 
 
-def _sorted(value: Any) -> Any:
+def _sort_lists(value: Any) -> Any:
     """Return a value in which all lists are sorted."""
     if isinstance(value, Mapping):
-        return {name: _sorted(inner) for name, inner in value.items()}
-    return sorted(map(_sorted, value), key=repr) if isinstance(value, list) else value
+        return {name: _sort_lists(child) for name, child in value.items()}
+    return sorted(map(_sort_lists, value), key=repr) if isinstance(value, list) else value
 
 
 def differences(ours: ApiObject, theirs: ApiObject) -> dict[tuple[str, ...], tuple[Any, Any]]:
     """Return the fields in which two objects differ, each with both values. Times do not count, nor
     does the order of a list.
     """
-    documents = _content(ours), _content(theirs)
+    documents = _normalize_object(ours), _normalize_object(theirs)
     first, second = (dict(leaves(document)) for document in documents)
     if first == second:
         return {}
-    first_sorted, second_sorted = (dict(leaves(_sorted(document))) for document in documents)
+    first_sorted, second_sorted = (dict(leaves(_sort_lists(document))) for document in documents)
     differing = {}
     for path in {**second, **first}:
         our_value = first.get(path)
@@ -137,12 +137,12 @@ def differences(ours: ApiObject, theirs: ApiObject) -> dict[tuple[str, ...], tup
     return differing
 
 
-def _content(found: ApiObject) -> Any:
+def _normalize_object(api_object: ApiObject) -> Any:
     """Return the parts of an object that must be the same in both runs."""
-    document = dict(found.document())
+    document = dict(api_object.document())
     metadata = {name: value for name, value in document["metadata"].items() if name not in PASSING}
-    metadata["name"] = group_of(found)
+    metadata["name"] = group_of(api_object)
     metadata["ownerReferences"] = [
         f"{owner['kind']} {owner['name']}" for owner in metadata.get("ownerReferences") or ()
     ]
-    return _plain({**document, "metadata": metadata})
+    return _mask_volatile_parts({**document, "metadata": metadata})

@@ -36,29 +36,31 @@ def promised(predicate: Predicate) -> Promise:
         raise ControllerError(f"got the promise {predicate!r}, expected a function(object, api)")
     name = getattr(predicate, "__name__", "the promise")
     first_line = (predicate.__doc__ or "").strip().partition("\n")[0]
-    said = first_line.rstrip(".。") or name
+    description = first_line.rstrip(".。") or name
 
     def judge(outcome: Outcome, _: Baselines) -> Breach | None:
-        end = End(outcome)
-        for found in outcome.objects:
-            if not outcome.is_subject(found) or found.metadata.deletion_timestamp:
+        final_state = End(outcome)
+        for api_object in outcome.objects:
+            if not outcome.is_subject(api_object) or api_object.metadata.deletion_timestamp:
                 continue
-            reason = _refusal(predicate, found, Api(end, end, name).for_object(found))
+            reason = _explain_violation(
+                predicate, api_object, Api(final_state, final_state, name).for_object(api_object)
+            )
             if reason is not None:
-                says = Words(
-                    f"{title(found)} breaks the promise “{said}”{reason}",
-                    f"{title(found)} 违反了承诺“{said}”{reason.rstrip('.')}。",
+                message = Words(
+                    f"{title(api_object)} breaks the promise “{description}”{reason}",
+                    f"{title(api_object)} 违反了承诺“{description}”{reason.rstrip('.')}。",
                 )
-                return Breach(name, says, -1)
+                return Breach(name, message, -1)
         return None
 
-    return Promise(Words(said, said), judge)
+    return Promise(Words(description, description), judge)
 
 
-def _refusal(predicate: Predicate, found: ApiObject, api: Api) -> str | None:
+def _explain_violation(predicate: Predicate, api_object: ApiObject, api: Api) -> str | None:
     """Return the end of the sentence that reports a broken promise, or None if it holds."""
     try:
-        answer = predicate(as_received(found), api)
+        holds = predicate(as_received(api_object), api)
     except NotFoundError as error:
         return f": {error}."
     except AssertionError as error:
@@ -69,7 +71,7 @@ def _refusal(predicate: Predicate, found: ApiObject, api: Api) -> str | None:
             f" {type(error).__name__}: {error}"
         ) from error
     # A predicate that uses `assert` returns None when it holds.
-    return None if answer or answer is None else "."
+    return None if holds or holds is None else "."
 
 
 class End:
@@ -89,7 +91,9 @@ class End:
 
     def find(self, cls: type[ApiObject], key: str) -> ApiObject | None:
         """Return the object with this key."""
-        return next((found for found in self.select(cls, lambda item: item.key == key)), None)
+        return next(
+            (api_object for api_object in self.select(cls, lambda item: item.key == key)), None
+        )
 
     def select(
         self, cls: type[ApiObject], is_wanted: Callable[[ApiObject], bool]
@@ -103,10 +107,10 @@ class End:
         Raises:
             NotFoundError: there is no such object.
         """
-        found = self.find(cls, f"{namespace}/{name}" if namespace else name)
-        if found is None:
+        api_object = self.find(cls, f"{namespace}/{name}" if namespace else name)
+        if api_object is None:
             raise NotFoundError.of(cls, name)
-        return found
+        return api_object
 
     def __getattr__(self, name: str) -> Any:
         """Refuse every write."""

@@ -44,10 +44,10 @@ class Story(NamedTuple):
         """
         at_ms = 1_000
         lines = []
-        for place, command in enumerate(self.commands):
+        for index, command in enumerate(self.commands):
             time = f"{at_ms}ms" if at_ms % 1_000 else f"{at_ms // 1_000}s"
             lines.append(f"at {time} {command}")
-            at_ms += gaps_ms[place] if gaps_ms else GAP_S * 1_000
+            at_ms += gaps_ms[index] if gaps_ms else GAP_S * 1_000
         return tuple(lines)
 
 
@@ -181,7 +181,7 @@ def one_fault(
 
 def mixture(rng: Random, commands: Sequence[str], faults: Sequence[str], first: str) -> Lines:
     """Return random lines: up to five commands, and up to three faults."""
-    chosen = [first, *rng.choices(commands, k=rng.randint(1, 4))]
-    gaps_ms = [rng.choice((5, 200, 1_000, GAP_S * 1_000)) for _ in chosen]
-    some = rng.sample(faults, min(len(faults), rng.randint(1, 3)))
-    return (*some, *Story(tuple(chosen)).lines(gaps_ms))
+    chosen_commands = [first, *rng.choices(commands, k=rng.randint(1, 4))]
+    gaps_ms = [rng.choice((5, 200, 1_000, GAP_S * 1_000)) for _ in chosen_commands]
+    chosen_faults = rng.sample(faults, min(len(faults), rng.randint(1, 3)))
+    return (*chosen_faults, *Story(tuple(chosen_commands)).lines(gaps_ms))

@@ -21,42 +21,44 @@ def recreation(outcome: Outcome) -> Breach | None:
     """Check that the controller does not create the same object again and again, although people
     have done nothing since they created theirs.
     """
-    typed = (write for write in outcome.writes if write.actor == PERSON)
-    if has_faults(outcome.lines) or any(write.verb != "create" for write in typed):
+    user_writes = (write for write in outcome.writes if write.actor == PERSON)
+    if has_faults(outcome.lines) or any(write.verb != "create" for write in user_writes):
         return None
     end_us = outcome.writes[-1].time_us if outcome.is_endless else outcome.end_us
-    for rounds in _rounds(outcome).values():
-        _, last_creation = rounds[-1]
-        if len(rounds) >= 2 and last_creation.time_us > end_us // 2:
-            (_, first), (deletion, again) = rounds[:2]
-            says = _words(outcome, deletion, first, again)
-            return Breach("settles", says, again.step, has_cause=True)
+    for recreations in _collect_recreations(outcome).values():
+        _, last_creation = recreations[-1]
+        if len(recreations) >= 2 and last_creation.time_us > end_us // 2:
+            (_, first), (deletion, second) = recreations[:2]
+            message = _describe_loop(outcome, deletion, first, second)
+            return Breach("settles", message, second.step, has_cause=True)
     return None
 
 
-def _rounds(outcome: Outcome) -> dict[str, list[tuple[Write, Write]]]:
+def _collect_recreations(outcome: Outcome) -> dict[str, list[tuple[Write, Write]]]:
     """Return, for each group, the deletions that the controller answered with a creation."""
     deletions: dict[str, Write] = {}
     gone_us: dict[str, int] = {}
-    rounds: dict[str, list[tuple[Write, Write]]] = {}
+    recreations: dict[str, list[tuple[Write, Write]]] = {}
     for write in outcome.writes:
         group = group_of(write.object)
-        is_own = write.actor in outcome.actors
-        if write.verb == "delete" and not (is_own and outcome.pause_us):  # that may be a schedule
+        is_by_controller = write.actor in outcome.actors
+        if write.verb == "delete" and not (
+            is_by_controller and outcome.pause_us
+        ):  # that may be a schedule
             deletions.setdefault(group, write)
         if write.is_gone or write.verb == "delete":
             gone_us[group] = write.time_us
-        elif write.verb == "create" and is_own and group in deletions:
+        elif write.verb == "create" and is_by_controller and group in deletions:
             deletion = deletions.pop(group)
             if write.time_us - gone_us[group] < AT_ONCE_US:
-                rounds.setdefault(group, []).append((deletion, write))
-    return rounds
+                recreations.setdefault(group, []).append((deletion, write))
+    return recreations
 
 
-def _words(outcome: Outcome, deletion: Write, first: Write, again: Write) -> Words:
+def _describe_loop(outcome: Outcome, deletion: Write, first: Write, second: Write) -> Words:
     """Say who deletes the object, and how often."""
     name = title(deletion.object)
-    every = duration(again.time_us - first.time_us)
+    period = duration(second.time_us - first.time_us)
     cause = Words(
         f"Kubernetes deletes {name}, and the controller creates it again.",
         f"Kubernetes 删除 {name}，控制器又重新创建它。",
@@ -69,6 +71,6 @@ def _words(outcome: Outcome, deletion: Write, first: Write, again: Write) -> Wor
             f"已完成的 {name} 在 TTL 到期后被删除，控制器又重新创建它。",
         )
     return Words(
-        f"**{cause.en}** This repeats every {every.en}, forever.",
-        f"**{cause.zh}**这个过程每 {every.zh}重复一次，永不停止。",
+        f"**{cause.en}** This repeats every {period.en}, forever.",
+        f"**{cause.zh}**这个过程每 {period.zh}重复一次，永不停止。",
     )

@@ -60,8 +60,8 @@ class Ledger(Recording):
     watched: str = ""
     """The name of the controller whose writes are limited."""
 
-    def __init__(self, *given: Any) -> None:
-        super().__init__(*given)
+    def __init__(self, *arguments: Any) -> None:
+        super().__init__(*arguments)
         self.writes: list[Write] = []
         self._left = MOST_WRITES
         self.watchdog: Watchdog | None = None
@@ -190,13 +190,13 @@ class Outcome(NamedTuple):
         """Return the objects at the end that the controller or a person has created, but not the
         objects of other controllers. With `or_changed`, any write counts.
         """
-        makers = (PERSON, *self.actors)
+        creators = (PERSON, *self.actors)
         uids = {
             write.object.metadata.uid
             for write in self.writes
-            if (or_changed or write.verb == "create") and write.actor in makers
+            if (or_changed or write.verb == "create") and write.actor in creators
         }
-        return [found for found in self.objects if found.metadata.uid in uids]
+        return [api_object for api_object in self.objects if api_object.metadata.uid in uids]
 
     def creation_of(self, found: ApiObject) -> Write:
         """Return the first write of an object."""
@@ -212,12 +212,12 @@ class Outcome(NamedTuple):
         took the step.
         """
         while step >= 0:
-            found = self.steps[step]
-            if found.actor not in self.actors:
+            cause = self.steps[step]
+            if cause.actor not in self.actors:
                 return None
-            if found.kind == "call":
-                return found
-            step = found.detail.because
+            if cause.kind == "call":
+                return cause
+            step = cause.detail.because
         return None
 
 
@@ -245,8 +245,10 @@ def run(
         watchdog: stops the function if it never ends.
     """
     planned = tuple(lines)
-    own = [controller] if isinstance(controller, Controller) else []
-    live = make(make.SETTINGS, seed=seed, files=files, controllers=own, frames=frames)
+    custom_controllers = [controller] if isinstance(controller, Controller) else []
+    live = make(
+        make.SETTINGS, seed=seed, files=files, controllers=custom_controllers, frames=frames
+    )
     ledger: Any = live.cluster.recording
     ledger.watched = controller.name
     ledger.watchdog = watchdog
@@ -254,7 +256,7 @@ def run(
     faults = [parsed(line) for line in planned]
     end_us = end_us or end_of(planned)
     places = live.cluster.places[controller.name]
-    places.plan("request", MOST_REQUESTS, _end)
+    places.plan("request", MOST_REQUESTS, _abort_run)
     try:
         with watchdog.run() if watchdog is not None else nullcontext():
             live.go_on(faults, until_us=end_us)
@@ -271,7 +273,7 @@ def run(
         lines=planned,
         trace=live.finish(),
         writes=tuple(ledger.writes),
-        objects=_objects(ledger, storage),
+        objects=_list_surviving_objects(ledger, storage),
         end_us=end_us,
         is_endless=is_endless,
         passed=places.passed,
@@ -281,7 +283,7 @@ def run(
     )
 
 
-def _end(_: object) -> None:
+def _abort_run(_: object) -> None:
     """End the run."""
     raise EndlessError
 
@@ -297,10 +299,12 @@ def parsed(line: str) -> Fault:
     return Fault.parse(line, SYSTEM)
 
 
-def _objects(ledger: Ledger, storage: Storage) -> tuple[ApiObject, ...]:
+def _list_surviving_objects(ledger: Ledger, storage: Storage) -> tuple[ApiObject, ...]:
     """Return each object that was written during the run and still exists. The API server may have
     changed it since, as it does with the usage of a quota.
     """
-    last = {(type(write.object), write.object.key): write for write in ledger.writes}
-    alive = (write.object for write in last.values() if not write.is_gone)
-    return tuple(storage.get(type(each), each.namespace, each.name) or each for each in alive)
+    last_writes = {(type(write.object), write.object.key): write for write in ledger.writes}
+    alive = (write.object for write in last_writes.values() if not write.is_gone)
+    return tuple(
+        storage.get(type(written), written.namespace, written.name) or written for written in alive
+    )

@@ -45,51 +45,58 @@ def sentence(outcome: Outcome, breach: Breach, unusual: Words | None = None) -> 
         return breach.says
     if unusual is not None:
         return sentences(unusual, abbreviated(breach.says))
-    explainers = (_old_cache, _overtaken, _swallowed, _fault, _own_notification, _unwatched)
-    for reason in explainers:
-        words = reason(outcome, breach)
-        if words is not None:
-            return sentences(words, breach.says)
+    explainers = (
+        _explain_stale_cache,
+        _explain_lost_update,
+        _explain_ignored_error,
+        _explain_last_fault,
+        _explain_self_notification,
+        _explain_missing_watch,
+    )
+    for explain in explainers:
+        cause = explain(outcome, breach)
+        if cause is not None:
+            return sentences(cause, breach.says)
     return breach.says
 
 
-def _reads(outcome: Outcome, step: int) -> Iterator[Step]:
+def _trace_reads(outcome: Outcome, step: int) -> Iterator[Step]:
     """Yield the steps of the call that led to a step, beginning with its last read."""
     while step >= 0:
-        found = outcome.steps[step]
-        if found.kind in {"call", "read"}:
-            yield found
-        if found.kind == "call":
+        cause = outcome.steps[step]
+        if cause.kind in {"call", "read"}:
+            yield cause
+        if cause.kind == "call":
             return
-        step = found.detail.because
+        step = cause.detail.because
 
 
-def _old_cache(outcome: Outcome, breach: Breach) -> Words | None:
+def _explain_stale_cache(outcome: Outcome, breach: Breach) -> Words | None:
     """Say that the cache did not have a newer version of an object."""
     if breach.step < 0:
         return None
-    newer = [
+    missing_versions = [
         (name, step)
-        for read in _reads(outcome, breach.step)
+        for read in _trace_reads(outcome, breach.step)
         for name, step in read.detail.newer
         if step >= 0
     ]
-    if not newer:
+    if not missing_versions:
         return None
-    name, step = min(newer, key=lambda item: item[1])
+    name, step = min(missing_versions, key=lambda item: item[1])
     age = duration(outcome.steps[breach.step].time_us - outcome.steps[step].time_us)
     subject = title_of(name)
     if outcome.steps[step].kind == "create":
-        what = Words(f"{subject} was not in it yet.", f"其中还没有 {subject}。")
+        detail = Words(f"{subject} was not in it yet.", f"其中还没有 {subject}。")
     else:
-        what = Words(f"{subject} had changed since.", f"{subject} 在此之后已经变了。")
+        detail = Words(f"{subject} had changed since.", f"{subject} 在此之后已经变了。")
     return Words(
-        f"**It acted on a cache that was {age.en} old:** {what.en}",
-        f"**它依据的是 {age.zh}前的缓存：**{what.zh}",
+        f"**It acted on a cache that was {age.en} old:** {detail.en}",
+        f"**它依据的是 {age.zh}前的缓存：**{detail.zh}",
     )
 
 
-def _overtaken(outcome: Outcome, breach: Breach) -> Words | None:
+def _explain_lost_update(outcome: Outcome, breach: Breach) -> Words | None:
     """Say that a person changed an object after the controller had read it."""
     call = outcome.call_of(breach.step)
     if breach.promise != "keeps wishes" or call is None:
@@ -105,10 +112,10 @@ def _overtaken(outcome: Outcome, breach: Breach) -> Words | None:
     return None
 
 
-def _swallowed(outcome: Outcome, breach: Breach) -> Words | None:
+def _explain_ignored_error(outcome: Outcome, breach: Breach) -> Words | None:
     """Say that the function continued after a failed request."""
-    last = breach.step if breach.step >= 0 else len(outcome.steps)
-    for step in outcome.steps[:last]:
+    end = breach.step if breach.step >= 0 else len(outcome.steps)
+    for step in outcome.steps[:end]:
         if step.kind != "fault" or fault_of(step).kind not in {"fail request", "lose response"}:
             continue
         for later in outcome.steps[step.index :]:
@@ -125,42 +132,43 @@ def _swallowed(outcome: Outcome, breach: Breach) -> Words | None:
     return None
 
 
-def _fault(outcome: Outcome, breach: Breach) -> Words | None:
+def _explain_last_fault(outcome: Outcome, breach: Breach) -> Words | None:
     """Describe the last fault, which the controller did not handle."""
-    last = breach.step if breach.step >= 0 else len(outcome.steps)
-    faults = [step for step in outcome.steps[:last] if step.kind == "fault"]
+    end = breach.step if breach.step >= 0 else len(outcome.steps)
+    faults = [step for step in outcome.steps[:end] if step.kind == "fault"]
     if not faults:
         return None
     fault = fault_of(faults[-1])
-    before = outcome.steps[faults[-1].index - 1]
+    previous_step = outcome.steps[faults[-1].index - 1]
     if fault.kind == "restart after write":
-        done = _done(before)
-        more = _after_restart(outcome, breach, faults)
+        action = _describe_write(previous_step)
+        aftermath = _describe_lost_state(outcome, breach, faults)
         return Words(
-            f"**It restarted after it had {done.en}.**{more.en}",
-            f"**它在{done.zh}之后重启。**{more.zh}",
+            f"**It restarted after it had {action.en}.**{aftermath.en}",
+            f"**它在{action.zh}之后重启。**{aftermath.zh}",
         )
     if fault.kind == "lose response":
-        done = _done(before)
+        action = _describe_write(previous_step)
         return Words(
-            f"**It got an error, although the API server had {done.en}.**",
-            f"**API 服务器已经{done.zh}，它却收到了错误。**",
+            f"**It got an error, although the API server had {action.en}.**",
+            f"**API 服务器已经{action.zh}，它却收到了错误。**",
         )
-    late = duration(fault.arguments.get("delay_us", 0))
-    about = fault.arguments.get("about")
+    delay = duration(fault.arguments.get("delay_us", 0))
+    kind = fault.arguments.get("about")
     if fault.kind == "delay notifications":
         return Words(
-            f"**Notifications about each {about} came {late.en} late.**",
-            f"**关于 {about} 的通知晚到了 {late.zh}。**",
+            f"**Notifications about each {kind} came {delay.en} late.**",
+            f"**关于 {kind} 的通知晚到了 {delay.zh}。**",
         )
     if fault.kind == "delay lists":
         return Words(
-            f"**Its API server was {late.en} behind.**", f"**它所连的 API 服务器落后 {late.zh}。**"
+            f"**Its API server was {delay.en} behind.**",
+            f"**它所连的 API 服务器落后 {delay.zh}。**",
         )
     return _FAULT_DESCRIPTIONS.get(fault.kind)
 
 
-def _after_restart(outcome: Outcome, breach: Breach, faults: Sequence[Step]) -> Words:
+def _describe_lost_state(outcome: Outcome, breach: Breach, faults: Sequence[Step]) -> Words:
     """Say what the controller did not know after a restart."""
     for fault in map(fault_of, faults):
         if fault.kind == "delay lists":
@@ -171,7 +179,7 @@ def _after_restart(outcome: Outcome, breach: Breach, faults: Sequence[Step]) -> 
     return Words("", "")
 
 
-def _done(write: Step) -> Words:
+def _describe_write(write: Step) -> Words:
     """Describe the effect of a write."""
     verbs = {
         "create": Words("created", "创建"),
@@ -183,10 +191,10 @@ def _done(write: Step) -> Words:
     return Words(f"{verb.en} {name}", f"{verb.zh} {name} ")
 
 
-def _own_notification(outcome: Outcome, breach: Breach) -> Words | None:
+def _explain_self_notification(outcome: Outcome, breach: Breach) -> Words | None:
     """Say that the controller reacts to its own writes."""
-    is_about_writes = len(outcome.own_writes()) == MOST_WRITES
-    if not outcome.is_endless or breach.promise != "settles" or not is_about_writes:
+    hit_write_limit = len(outcome.own_writes()) == MOST_WRITES
+    if not outcome.is_endless or breach.promise != "settles" or not hit_write_limit:
         return None
     return Words(
         "**Each of its writes notifies it, and it writes again.**",
@@ -194,19 +202,23 @@ def _own_notification(outcome: Outcome, breach: Breach) -> Words | None:
     )
 
 
-def _unwatched(outcome: Outcome, breach: Breach) -> Words | None:
+def _explain_missing_watch(outcome: Outcome, breach: Breach) -> Words | None:
     """Say that the last call has read a kind whose later changes do not lead to a call."""
     calls = [step for step in outcome.steps if step.kind in {"call", "read"}]
     if breach.step >= 0 or breach.promise in PROMISES or not calls:
         return None
-    last = _reads(outcome, calls[-1].index)
-    read = {kind for step in last for kind, _, _ in step.detail.saw}
+    last_reads = _trace_reads(outcome, calls[-1].index)
+    unwatched_kinds = {kind for step in last_reads for kind, _, _ in step.detail.saw}
     controller = outcome.controller
-    read -= {outcome.kind(kind).KIND for kind in (controller.kind, *controller.watches)}
+    unwatched_kinds -= {outcome.kind(kind).KIND for kind in (controller.kind, *controller.watches)}
     for write in outcome.writes:
         kind = write.object.KIND
         name = title(write.object)
-        if write.step > calls[-1].index and write.actor not in outcome.actors and kind in read:
+        if (
+            write.step > calls[-1].index
+            and write.actor not in outcome.actors
+            and kind in unwatched_kinds
+        ):
             return Words(
                 f"**It was not called when {name} changed,** because `watches` lacks {kind}.",
                 f"**{name} 变化时它没有被调用，**因为 `watches` 中没有 {kind}。",

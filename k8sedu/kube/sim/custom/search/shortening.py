@@ -26,34 +26,36 @@ def shortest(lines: Lines, breaks: Callable[[Lines], bool]) -> Lines:
     ('at 0s fail request 1 of web', 'at 1s apply b.yaml')
     """
 
-    def attempt(fewer: Lines) -> Lines | None:
-        return fewer if breaks(fewer) else None
+    def attempt(candidate: Lines) -> Lines | None:
+        return candidate if breaks(candidate) else None
 
-    def at_any_place(fewer: Lines) -> Lines | None:
-        return next(filter(breaks, (fewer, *_earlier(fewer))), None)
+    def attempt_with_earlier_faults(candidate: Lines) -> Lines | None:
+        return next(filter(breaks, (candidate, *_move_faults_earlier(candidate))), None)
 
     best = without_pieces(lines, attempt)  # this is cheap, and leaves less for the rest
-    best = without_pairs(without_pieces(best, at_any_place), at_any_place)
-    best = attempt(_without_pauses(best)) or best
-    while earlier := next(filter(breaks, _earlier(best)), None):
+    best = without_pairs(
+        without_pieces(best, attempt_with_earlier_faults), attempt_with_earlier_faults
+    )
+    best = attempt(_remove_pauses(best)) or best
+    while earlier := next(filter(breaks, _move_faults_earlier(best)), None):
         best = earlier
     return best
 
 
-def _earlier(lines: Lines) -> Iterator[Lines]:
+def _move_faults_earlier(lines: Lines) -> Iterator[Lines]:
     """Yield the lines with one fault at each earlier place, the earliest first."""
     if faults_in(lines) == lines:
         return
-    for place, line in enumerate(lines):
+    for index, line in enumerate(lines):
         match = COUNT.search(line)
         if match is None:
             continue
         for number in range(1, int(match[2])):
             earlier_fault = COUNT.sub(rf"\g<1>{number}", line, count=1)
-            yield (*lines[:place], earlier_fault, *lines[place + 1 :])
+            yield (*lines[:index], earlier_fault, *lines[index + 1 :])
 
 
-def _without_pauses(lines: Lines) -> Lines:
+def _remove_pauses(lines: Lines) -> Lines:
     """Return the lines with the usual time between two commands."""
     faults = faults_in(lines)
     commands = tuple(line.split(" ", 2)[2] for line in lines if line not in faults)

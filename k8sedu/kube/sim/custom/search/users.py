@@ -76,47 +76,47 @@ class Users:
         person = self._person
         causes = self._variants.causes
         for change in person.changes:
-            yield Story((self._create(change),))
-            yield Story((self._create(change), person.undo(change)))
+            yield Story((self._create_with_change(change),))
+            yield Story((self._create_with_change(change), person.undo(change)))
         for edge in edges(self._spec, self._field_schemas.get("spec") or {}):
-            create = self._create(edge)
+            create = self._create_with_change(edge)
             patch = person.patch(edge)
-            if (cause := _cause(edge)) is not None:
+            if (cause := _describe_edge_case(edge)) is not None:
                 causes[create] = causes[patch] = cause
             yield Story((create,))
             yield Story((person.create, patch))
             yield Story((create, person.undo(edge)))
         if LONG_NAMES not in self._excluded_stories:
-            yield from self._long_names()
+            yield from self._plan_long_names()
 
-    def _create(self, change: Change) -> str:
+    def _create_with_change(self, change: Change) -> str:
         """Return the command that creates the object with this change already made."""
         field = change.path[-1]
         label = f"without-{field}" if change.value is None else f"{field}-{change.value}"
-        return self._variants.create(self._changed(change), label)
+        return self._variants.create(self._patch_spec(change), label)
 
-    def _changed(self, change: Change) -> Any:
+    def _patch_spec(self, change: Change) -> Any:
         return merge({"spec": self._spec}, change.patch())["spec"]
 
-    def _long_names(self) -> Iterator[Story]:
+    def _plan_long_names(self) -> Iterator[Story]:
         """Yield stories with a long name, and one with two that differ only at the end."""
         metadata_fields = (self._field_schemas.get("metadata") or {}).get("properties") or {}
         name_schema = metadata_fields.get("name") or {}
         length = min(int(name_schema.get("maxLength", LONG_NAME)), 253)
         stem = f"{self._person.name}-with-a-l".ljust(length - 4, "o") + "ng-"
-        names = [f"{stem[: length - 1]}{last}" for last in "ab"]
+        names = [f"{stem[: length - 1]}{letter}" for letter in "ab"]
         commands = [self._variants.create(self._spec, "long-name", name=name) for name in names]
         cause = Words(
             f"**The name has {length} characters, which the schema allows.**",
             f"**名称有 {length} 个字符，这是模式（schema）允许的。**",
         )
-        switched = [
-            self._variants.create(self._changed(change), "long-name", name=names[0])
+        with_changes = [
+            self._variants.create(self._patch_spec(change), "long-name", name=names[0])
             for change in self._person.changes
             if not isinstance(change.value, str)  # a flag or a number may add children
         ]
-        self._variants.causes.update(dict.fromkeys((*commands, *switched), cause))
-        yield from (Story((command,)) for command in (commands[0], *switched))
+        self._variants.causes.update(dict.fromkeys((*commands, *with_changes), cause))
+        yield from (Story((command,)) for command in (commands[0], *with_changes))
         yield Story(tuple(commands))
 
     # -- with the children -------------------------------------------------------------------------
@@ -124,38 +124,38 @@ class Users:
     def with_children(self) -> Iterator[Lines]:
         """Yield the runs that depend on the objects that the controller creates."""
         person = self._person
-        creates = (person.create, *map(self._create, person.changes))
-        states = [self._run_baseline(Story((create,)).lines(), 0, 0) for create in creates]
-        distinct_edits = dict.fromkeys(self._edits(states[0], states[1:]))
+        creates = (person.create, *map(self._create_with_change, person.changes))
+        outcomes = [self._run_baseline(Story((create,)).lines(), 0, 0) for create in creates]
+        distinct_edits = dict.fromkeys(self._list_child_edits(outcomes[0], outcomes[1:]))
         for edit in islice(distinct_edits, MOST_CHILDREN):
             yield Story((person.create, edit)).lines()
-        waits = {_wait_s(state): state for state in reversed(states)}
-        for wait_s, state in sorted(waits.items()):
-            yield (*state.lines, f"at {wait_s}s get {person.kind} {person.name}")
+        waits = {_choose_wait_s(outcome): outcome for outcome in reversed(outcomes)}
+        for wait_s, outcome in sorted(waits.items()):
+            yield (*outcome.lines, f"at {wait_s}s get {person.kind} {person.name}")
         if NAMESAKES not in self._excluded_stories:
-            yield from map(Story.lines, self._namesakes(states))
+            yield from map(Story.lines, self._plan_name_conflicts(outcomes))
 
-    def _edits(self, first: Outcome, others: Sequence[Outcome]) -> Iterator[str]:
+    def _list_child_edits(self, first: Outcome, others: Sequence[Outcome]) -> Iterator[str]:
         """Yield commands that give a child's field the value that it has with another spec. Such a
         value is valid, and the field clearly belongs to the controller.
         """
-        again = by_name(self._run_baseline(first.lines, 0, 1))
-        for group, found in by_name(first).items():
-            if first.is_subject(found) or is_history(found) or group not in again:
+        with_other_seed = by_name(self._run_baseline(first.lines, 0, 1))
+        for group, child in by_name(first).items():
+            if first.is_subject(child) or is_history(child) or group not in with_other_seed:
                 continue
-            arbitrary = differences(found, again[group])
-            for other in filter(None, (by_name(state).get(group) for state in others)):
-                for path, values in differences(found, other).items():
+            arbitrary = differences(child, with_other_seed[group])
+            for other in filter(None, (by_name(outcome).get(group) for outcome in others)):
+                for path, values in differences(child, other).items():
                     is_set = None not in values and path not in arbitrary
                     if is_set and path[0] != "status" and "metadata" not in path:
-                        yield _edit(found, path, values[1])
+                        yield _build_patch_command(child, path, values[1])
 
-    def _namesakes(self, states: Sequence[Outcome]) -> Iterator[Story]:
+    def _plan_name_conflicts(self, outcomes: Sequence[Outcome]) -> Iterator[Story]:
         """Yield stories in which a child's name is taken. Only children with an owner count,
         because the controller can tell those from a person's objects.
         """
         person = self._person
-        writes = (write for state in states for write in state.own_writes())
+        writes = (write for outcome in outcomes for write in outcome.own_writes())
         created = (write.object for write in writes if write.verb == "create")
         children = {
             (child.KIND, child.key): child
@@ -163,11 +163,13 @@ class Users:
             if child.controller is not None and not child.metadata.generate_name
         }
         # One child of each kind comes first, so that the limit does not cut off a whole kind.
-        by_kind = {kind: found for (kind, _), found in children.items()}
-        chosen = {(each.KIND, each.key): each for each in (*by_kind.values(), *children.values())}
-        for found in islice(chosen.values(), MOST_CHILDREN):
-            mine = self._variants.namesake(_as_own(found))
-            yield Story((mine, person.create, *person.back_and_forth, person.delete))
+        by_kind = {kind: child for (kind, _), child in children.items()}
+        ordered = {
+            (child.KIND, child.key): child for child in (*by_kind.values(), *children.values())
+        }
+        for child in islice(ordered.values(), MOST_CHILDREN):
+            create_namesake = self._variants.namesake(_to_user_manifest(child))
+            yield Story((create_namesake, person.create, *person.back_and_forth, person.delete))
 
 
 def abbreviated(says: Words) -> Words:
@@ -179,7 +181,7 @@ def abbreviated(says: Words) -> Words:
     return Words(*(re.sub("o{8,}", "oo…o", text) for text in (says.en, says.zh)))
 
 
-def _cause(edge: Change) -> Words | None:
+def _describe_edge_case(edge: Change) -> Words | None:
     """Say what is unusual about an object after this change."""
     field = ".".join(edge.path)
     if edge.value is None:
@@ -201,44 +203,44 @@ def named_for_kubectl(found: ApiObject) -> str:
     return f"{found.KIND.lower()} {found.name}{namespace}"
 
 
-def _edit(found: ApiObject, path: tuple[str, ...], value: Any) -> str:
+def _build_patch_command(child: ApiObject, path: tuple[str, ...], value: Any) -> str:
     """Return the command that replaces one field of an object."""
     names = (name.replace("~", "~0").replace("/", "~1") for name in path)
     pointer = "".join("/" + re.sub(r"\[(\d+)\]$", r"/\1", name) for name in names)
     patch = json.dumps([{"op": "replace", "path": pointer, "value": value}], separators=(",", ":"))
-    return f"patch {named_for_kubectl(found)} --type=json -p {shlex.quote(patch)}"
+    return f"patch {named_for_kubectl(child)} --type=json -p {shlex.quote(patch)}"
 
 
-def _as_own(found: ApiObject) -> dict[str, Any]:
+def _to_user_manifest(child: ApiObject) -> dict[str, Any]:
     """Return the manifest of a child without anything that marks it as the controller's."""
-    value = _relabeled(found.document())
-    value.pop("status", None)
-    identity_keys = ("name", "namespace") if found.NAMESPACED else ("name",)
-    metadata = {key: value["metadata"][key] for key in identity_keys}
-    if isinstance(found, Job):  # the API server has derived both from the UID
-        value["spec"].pop("selector", None)
-        value["spec"]["template"].pop("metadata", None)
-    return {**value, "apiVersion": found.API_VERSION, "kind": found.KIND, "metadata": metadata}
+    document = _replace_labels(child.document())
+    document.pop("status", None)
+    identity_keys = ("name", "namespace") if child.NAMESPACED else ("name",)
+    metadata = {key: document["metadata"][key] for key in identity_keys}
+    if isinstance(child, Job):  # the API server has derived both from the UID
+        document["spec"].pop("selector", None)
+        document["spec"]["template"].pop("metadata", None)
+    return {**document, "apiVersion": child.API_VERSION, "kind": child.KIND, "metadata": metadata}
 
 
-def _relabeled(value: Any) -> Any:
+def _replace_labels(value: Any) -> Any:
     """Return a document with other labels, so that the Pods of a namesake are clearly foreign."""
     if isinstance(value, list):
-        return list(map(_relabeled, value))
+        return list(map(_replace_labels, value))
     if not isinstance(value, dict):
         return value
     return {
-        name: {"example.com/owner": "me"} if name in LABELS else _relabeled(inner)
+        name: {"example.com/owner": "me"} if name in LABELS else _replace_labels(inner)
         for name, inner in value.items()
     }
 
 
-def _wait_s(state: Outcome) -> int:
+def _choose_wait_s(outcome: Outcome) -> int:
     """Return how long to wait: for several requeued calls, and for a Job to expire repeatedly."""
-    jobs = [write.object for write in state.own_writes() if isinstance(write.object, Job)]
-    lives_s = [job.spec.ttl_seconds_after_finished or 0 for job in jobs]
-    expired_s = 3 * (max(lives_s, default=0) + 10)
-    pause_s = state.pause_us / 1e6
+    jobs = [write.object for write in outcome.own_writes() if isinstance(write.object, Job)]
+    ttls_s = [job.spec.ttl_seconds_after_finished or 0 for job in jobs]
+    expired_s = 3 * (max(ttls_s, default=0) + 10)
+    pause_s = outcome.pause_us / 1e6
     if not pause_s:
         return max(WAIT_S, expired_s)
     requeued_s = min(max(WAIT_S, 3 * pause_s), WAITED_CALLS * pause_s)
@@ -249,18 +251,18 @@ def visits(person: Person, outcome: Outcome) -> Iterator[Story]:
     """Yield a story in which a person creates a Pod with the same labels as a Pod of the
     controller.
     """
-    for found in outcome.objects:
-        if isinstance(found, Pod) and found.labels:
-            labels = ",".join(f"{name}={value}" for name, value in found.labels.items())
+    for api_object in outcome.objects:
+        if isinstance(api_object, Pod) and api_object.labels:
+            labels = ",".join(f"{name}={value}" for name, value in api_object.labels.items())
             yield Story((f"run visitor --image=visitor:1 --labels={labels}", person.create))
             return
 
 
 def deletions(person: Person, outcome: Outcome) -> list[Story]:
     """Return a story for each kind of child, in which a person deletes the first one."""
-    first = {
+    first_by_kind = {
         write.object.KIND: named_for_kubectl(write.object)
         for write in reversed(outcome.own_writes())
         if write.verb == "create"
     }
-    return [Story((person.create, f"delete {lost}")) for lost in first.values()]
+    return [Story((person.create, f"delete {child}")) for child in first_by_kind.values()]

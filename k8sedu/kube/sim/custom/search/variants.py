@@ -28,7 +28,7 @@ class Variants:
         self._files = files
         self._texts: dict[str, str] = {}
         """The name of a new file → its text."""
-        self._commands = {self._key(person.value): person.create}
+        self._commands = {self._to_cache_key(person.value): person.create}
         self._namesakes: set[str] = set()
         self.causes: dict[str, Words] = {}
         """A command → what is unusual about the object that it leaves."""
@@ -46,18 +46,18 @@ class Variants:
         value = {**person.value, "metadata": metadata}
         if spec or "spec" in value:
             value["spec"] = spec
-        key = self._key(value)
+        key = self._to_cache_key(value)
         if key not in self._commands:
             text = "---\n".join(map(to_text, (*person.needs, value)))
-            self._commands[key] = self._apply(f"{person.name}-{label}", text)
+            self._commands[key] = self._add_manifest(f"{person.name}-{label}", text)
         return self._commands[key]
 
     def namesake(self, value: Mapping[str, Any]) -> str:
         """Return the command with which a person creates an object that has a child's name."""
-        key = self._key(value)
+        key = self._to_cache_key(value)
         if key not in self._commands:
             label = f"my-{value['kind'].lower()}-{value['metadata']['name']}"
-            self._commands[key] = self._apply(label, to_text(value))
+            self._commands[key] = self._add_manifest(label, to_text(value))
             self._namesakes.add(self._commands[key])
         return self._commands[key]
 
@@ -75,15 +75,19 @@ class Variants:
         names = (command.removeprefix("apply ") for command in _commands_in(lines))
         return {**self._files, **{name: self._texts[name] for name in names if name in self._texts}}
 
-    def _apply(self, label: str, text: str) -> str:
+    def _add_manifest(self, label: str, text: str) -> str:
         stem = re.sub(r"[^A-Za-z0-9]+", "-", label).strip("-").lower()
         names = (f"{stem}-{number}.yaml" if number > 1 else f"{stem}.yaml" for number in count(1))
-        name = next(each for each in names if each not in self._texts and each not in self._files)
+        name = next(
+            candidate
+            for candidate in names
+            if candidate not in self._texts and candidate not in self._files
+        )
         self._texts[name] = text
         return f"apply {name}"
 
     @staticmethod
-    def _key(value: Mapping[str, Any]) -> str:
+    def _to_cache_key(value: Mapping[str, Any]) -> str:
         return json.dumps(value, sort_keys=True, default=str)
 
 
