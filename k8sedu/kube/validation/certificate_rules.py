@@ -39,7 +39,8 @@ def request_problems(found: ApiObject) -> Problems:
     if isinstance(seconds := spec.get("expirationSeconds"), int) and seconds < SHORTEST_S:
         why = "may not specify a duration less than 600 seconds (10 minutes)"
         yield invalid("spec.expirationSeconds", seconds, why)
-    types = [each.get("type") for each in (document.get("status") or {}).get("conditions") or ()]
+    conditions = (document.get("status") or {}).get("conditions") or ()
+    types = [condition.get("type") for condition in conditions]
     if "Approved" in types and "Denied" in types:
         why = "Approved and Denied conditions are mutually exclusive"
         yield invalid("status.conditions", types[-1], why)

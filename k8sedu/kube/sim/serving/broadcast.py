@@ -71,7 +71,8 @@ class Listener:
         """Send as much as the client accepts at once. An error ends only this stream."""
         try:
             self.left = self.text_of(events, now_ms)
-            self.left = self.left[self.connection.send(self.left) :]
+            sent_bytes = self.connection.send(self.left)
+            self.left = self.left[sent_bytes:]
         except BlockingIOError:
             return
         except Exception:  # any error: the other streams must continue
@@ -99,9 +100,10 @@ class Broadcaster:
         self.is_over = is_over
         self._idle: dict[Listener, None] = {}
         """Streams without unsent data."""
-        self._joined = 0
-        self._sent, self._progress = 0, threading.Condition()
-        """The version up to which the streams have their events, and its condition."""
+        self._streams_added = 0
+        self._sent_version = 0
+        """The version up to which the streams have their events."""
+        self._progress = threading.Condition()
         threading.Thread(target=self._run, name="k8sedu-kube-watches", daemon=True).start()
 
     def serve(self, listener: Listener) -> None:
@@ -114,7 +116,8 @@ class Broadcaster:
         timeout_s = listener.connection.gettimeout()
         while not listener.is_done:
             with self.served.changed:
-                events, now_ms = listener.stream.events.receive(), self.served.live.cluster.now_ms
+                events = listener.stream.events.receive()
+                now_ms = self.served.live.cluster.now_ms
                 if self.is_over.is_set():
                     return
                 if not events:
@@ -136,12 +139,13 @@ class Broadcaster:
         """
         version = self.served.version
         with self._progress:
-            self._progress.wait_for(lambda: self._sent >= version or not self._idle, LAG_S)
+            self._progress.wait_for(lambda: self._sent_version >= version or not self._idle, LAG_S)
 
     def _join(self, listener: Listener) -> None:
+        """Let the shared thread send to a stream. Its socket must not block that thread."""
         listener.connection.settimeout(0)
         self._idle[listener] = None
-        self._joined += 1
+        self._streams_added += 1
         self.served.changed.notify_all()
 
     def _run(self) -> None:
@@ -149,24 +153,24 @@ class Broadcaster:
         looked_s = time.monotonic()
         while not self.is_over.is_set():
             with self.served.changed:
-                rest_s = (
-                    min((listener.ends_s for listener in self._idle), default=float("inf"))
-                    - time.monotonic()
-                )
+                deadline_s = min((listener.ends_s for listener in self._idle), default=float("inf"))
+                rest_s = deadline_s - time.monotonic()
                 self.served.changed.wait_for(
                     partial(self._has_news, known), timeout=max(0.0, min(NEWS_S, rest_s))
                 )
-                known, now_ms = self._news, self.served.live.cluster.now_ms
+                known = self._news
+                now_ms = self.served.live.cluster.now_ms
                 received = [(listener, listener.stream.events.receive()) for listener in self._idle]
             is_time = time.monotonic() >= looked_s + NEWS_S
-            looked_s = time.monotonic() if is_time else looked_s
+            if is_time:
+                looked_s = time.monotonic()
             for listener, events in received:
                 if events:
                     listener.send_now(events, now_ms)
                 elif is_time:
                     listener.look()
             with self._progress:
-                self._sent = known[0]
+                self._sent_version, _ = known
                 self._progress.notify_all()
             if due := [listener for listener, _ in received if listener.left or listener.is_done]:
                 self._wake(due)
@@ -175,7 +179,7 @@ class Broadcaster:
     @property
     def _news(self) -> tuple[int, int]:
         """A value that changes with every write and every new stream."""
-        return self.served.version, self._joined
+        return self.served.version, self._streams_added
 
     def _has_news(self, known: tuple[int, int]) -> bool:
         return self._news != known

@@ -100,7 +100,8 @@ class Session:
         self.served = served
         self.place = place
         self.query = query
-        self.container, self.words = self._first("container"), list(query.get("command", ()))
+        self.container = self._first("container")
+        self.words = list(query.get("command", ()))
         self.is_attached = place.subresource == "attach"
         self.owns_shell = False
         """Whether the container terminates at the end of this session."""
@@ -144,13 +145,17 @@ class Session:
         if self.words and lacks(self.spec, self.words[0]) and self._is_running():
             write = partial(_report_failed_start, write, self.words[0])
         speed = self.served.speed
+
+        def pause(time_ms: float) -> bool:
+            return wait(time_ms / 1000 / speed)
+
         terminal = Terminal(
             self.words,
             self._run,
             write,
             is_keyboard=self._has("tty"),
             has_input=self._has("stdin"),
-            pause=lambda time_ms: wait(time_ms / 1000 / speed),
+            pause=pause,
             prompt=self._prompt,
             folder=working_folder(self.spec),
             has_code=not self.owns_shell,
@@ -214,11 +219,12 @@ class Session:
         """Return the notices for a client that is attached to the container's own program."""
         spec = self.spec
         may_prompt = self._has("stdin") and not (spec.command or spec.args)
-        return [
-            # Unlike a log, a real attached client gets an unfinished line at once.
-            *(each for each in self.served.guesses(self.place, spec.name) if each != OPEN_LINE),
-            *[NO_INPUT.format(spec.image)] * may_prompt,
-        ]
+        guesses = self.served.guesses(self.place, spec.name)
+        # Unlike a log, a real attached client gets an unfinished line at once.
+        notices = [guess for guess in guesses if guess != OPEN_LINE]
+        if may_prompt:
+            notices.append(NO_INPUT.format(spec.image))
+        return notices
 
     # -- ports -------------------------------------------------------------------------------------
 
@@ -266,9 +272,9 @@ class AttachedOutput:
         self.write = write
         self.wait = wait
         self.is_keyboard = is_keyboard
-        self._shown = 0
+        self._sent_length = 0
         """The number of characters that the client has received."""
-        self._told: set[str] = set()
+        self._sent_guesses: set[str] = set()
         """The guesses that the client has received."""
 
     def begin(self) -> bool:
@@ -276,7 +282,7 @@ class AttachedOutput:
         has disconnected.
         """
         text, age_ms = self._printed()
-        self._shown = 0 if age_ms is None or age_ms < NEW_MS else len(text)
+        self._sent_length = 0 if age_ms is None or age_ms < NEW_MS else len(text)
         return self._follow()
 
     def _printed(self) -> tuple[str, int | None]:
@@ -284,8 +290,8 @@ class AttachedOutput:
 
     def _tell_guesses(self) -> None:
         for guess in self.session.guesses():
-            if guess not in self._told:
-                self._told.add(guess)
+            if guess not in self._sent_guesses:
+                self._sent_guesses.add(guess)
                 channel, end = (OUT, "\r\n") if self.is_keyboard else (ERR, "\n")
                 self.write(channel, f"{as_notice(guess)}{end}".encode())
 
@@ -293,8 +299,8 @@ class AttachedOutput:
         while True:
             text, age_ms = self._printed()
             self._tell_guesses()
-            if fresh := text[self._shown :]:
-                self._shown = len(text)
+            if fresh := text[self._sent_length :]:
+                self._sent_length = len(text)
                 lines = fresh.replace("\n", "\r\n") if self.is_keyboard else fresh
                 self.write(OUT, lines.encode())
             if age_ms is None:

@@ -66,7 +66,8 @@ class PersistentStore:
 
     def compact(self) -> None:
         """Delete earlier versions of the objects."""
-        self.group.do(CompactionRequest(self.group.do(RangeRequest(REGISTRY)).header.revision))
+        revision = self.group.do(RangeRequest(REGISTRY)).header.revision
+        self.group.do(CompactionRequest(revision))
 
     def stop(self) -> None:
         """Stop this etcd, and close its data folder."""

@@ -112,4 +112,5 @@ class PodConnection:
 
 def as_bytes(response: HttpResponse, *, has_body: bool = True) -> bytes:
     """Return a response as a server sends it."""
-    return (response.head + response.body * has_body).encode(errors="surrogateescape")
+    text = response.head + response.body if has_body else response.head
+    return text.encode(errors="surrogateescape")

@@ -111,7 +111,8 @@ class ClusterHttp(HttpServer):
         self.tls = served.tls
         self.owners: dict[tls.Link, tls.Owner] = {}
         """Decrypted connection → the name in the client's certificate, which may be empty."""
-        self.served, self.broadcaster = served, Broadcaster(served, self.is_over)
+        self.served = served
+        self.broadcaster = Broadcaster(served, self.is_over)
 
 
 class ClusterHandler(Handler):
@@ -278,13 +279,12 @@ class ClusterHandler(Handler):
         client = self.headers.get("User-Agent", "").partition("/")[0]
         token = self.server.served.token
         path = self.path.removeprefix(f"/{token}") if token else self.path
-        status = (
-            found.status
-            if isinstance(found, Answer)
-            else 101
-            if isinstance(found, Upgrade)
-            else 200
-        )
+        if isinstance(found, Answer):
+            status = found.status
+        elif isinstance(found, Upgrade):
+            status = 101  # Switching Protocols
+        else:
+            status = OK
         asked = Asked(shown(client, token), self.command, shown(path, token), status)
         self.server.served.requests.append(asked)
 

@@ -31,14 +31,14 @@ class Inbox(Generic[Message]):
         self._is_interrupted = threading.Event()
         self.is_closed = False
         self._messages = messages
-        self._typed = typed
+        self._extract_keystrokes = typed
         threading.Thread(target=self._read, name="k8sedu-kube-inbox", daemon=True).start()
 
     def _read(self) -> None:
         try:
             for message in self._messages:
                 self._queue.put(message)
-                if INTERRUPT in self._typed(message):
+                if INTERRUPT in self._extract_keystrokes(message):
                     self._is_interrupted.set()
         except (OSError, K8sEduError, ValueError):  # the client has disconnected
             pass

@@ -45,18 +45,20 @@ class NodePorts:
         self.served = served
         self.host = host
         self.tell = tell
-        self._open: dict[int, socket.socket | None] = {}
+        self._sockets: dict[int, socket.socket | None] = {}
         """Port → its socket, or None if the port cannot be opened."""
         threading.Thread(target=self._run, name="k8sedu-kube-node-ports", daemon=True).start()
 
     def _run(self) -> None:
         while not self.served.is_over.wait(LOOK_S):
             wanted = self.served.node_ports()
-            for port in list(self._open.keys() - wanted.keys()):
-                _close(self._open.pop(port))
-            for port in sorted(wanted.keys() - self._open.keys())[: MOST - len(self._open)]:
-                self._open[port] = self._listen(port, wanted[port])
-        for opened in self._open.values():
+            for port in list(self._sockets.keys() - wanted.keys()):
+                _close(self._sockets.pop(port))
+            new_ports = sorted(wanted.keys() - self._sockets.keys())
+            free_slots = MOST - len(self._sockets)
+            for port in new_ports[:free_slots]:
+                self._sockets[port] = self._listen(port, wanted[port])
+        for opened in self._sockets.values():
             _close(opened)
 
     def _listen(self, port: int, service: str) -> socket.socket | None:

@@ -67,14 +67,12 @@ class PodRequests:
         if credentials is None:
             return ""
         age_ms = self.now_ms() - to_ms(owner.metadata.creation_timestamp)
+        renewal_ms = min(800 * seconds, RENEWED_MS)  # 80 % of the lifetime, in milliseconds
+        issued_ms = self.now_ms() - age_ms % renewal_ms
+        bound = {"kind": "Pod", "name": pod_name, "uid": owner.metadata.uid} if pod_name else None
+        audiences = [audience] if audience else []
         return credentials.token(
-            account,
-            now_ms=self.now_ms() - age_ms % min(800 * seconds, RENEWED_MS),
-            seconds=seconds,
-            audiences=[audience] * bool(audience),
-            bound={"kind": "Pod", "name": pod_name, "uid": owner.metadata.uid}
-            if pod_name
-            else None,
+            account, now_ms=issued_ms, seconds=seconds, audiences=audiences, bound=bound
         )
 
     def answer(self, _: Pod, asked: HttpRequest) -> HttpResponse:

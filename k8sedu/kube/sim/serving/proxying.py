@@ -45,7 +45,9 @@ def proxied(request: Request, curl: Curl, check: Callable[[Request], None]) -> A
         return None
     prefix, namespace, kind, name, path = match.groups()
     query = "&".join(f"{key}={value}" for key, value in request.query.items())
-    target = f"{path or '/'}{f'?{query}' * bool(query)}"
+    target = path or "/"
+    if query:
+        target += f"?{query}"
     try:
         check(request._replace(path=prefix))
     except ApiError as error:
@@ -79,6 +81,7 @@ def proxied(request: Request, curl: Curl, check: Callable[[Request], None]) -> A
 
 
 def _name_and_port(name: str) -> tuple[str, str]:
+    """Return the name and the port in `NAME`, `NAME:PORT` or `SCHEME:NAME:PORT`."""
     parts = name.split(":")
     return (parts[1], parts[2]) if len(parts) > 2 else (parts[0], "".join(parts[1:]))
 

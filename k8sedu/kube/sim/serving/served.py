@@ -63,16 +63,18 @@ from k8sedu.trace import Trace
 
 TICK_S = 0.02
 """Interval at which the cluster catches up with the clock."""
-MOST_S, REQUEST_S = 0.1, 0.02
-"""The maximum real time for catching up with the clock, and before a response. They are short, so
-that many clients get responses while the cluster is busy.
-"""
-AFTER_ERROR_S, WARN_AGAIN_S = 1.0, 60.0
-"""How long the clock pauses after an error, and the minimum time between two identical warnings."""
-BOOT_MS, BOOT_S = 5_000, 3.0
-"""The simulated time in which a restored cluster restarts its containers before it opens its port,
-and the maximum real time for that.
-"""
+MOST_S = 0.1
+"""The maximum real time for catching up. It is short, so that a busy cluster still responds."""
+REQUEST_S = 0.02
+"""The maximum real time for catching up before a response."""
+AFTER_ERROR_S = 1.0
+"""How long the clock pauses after an error."""
+WARN_AGAIN_S = 60.0
+"""The minimum time between two identical warnings."""
+BOOT_MS = 5_000
+"""The simulated time in which a restored cluster restarts its containers, before its port opens."""
+BOOT_S = 3.0
+"""The maximum real time for that restart."""
 STORE_S = 0.5
 """How often the files that containers write on their own are stored while nothing else happens."""
 MOST_DRIFT_MS = 5_000
@@ -150,7 +152,8 @@ class ServedCluster:
         self.live = live
         self.supervisor = Supervisor(self.live.cluster, self._warn)
         self.upkeep = Upkeep(self.live, store)
-        self.speed, self.token = speed, secrets.token_urlsafe(24) if token is None else token
+        self.speed = speed
+        self.token = secrets.token_urlsafe(24) if token is None else token
         self.told: Callable[[], None] | None = None
         """Called after each write."""
         self.pages: dict[str, Callable[[Request], Answer]] = {}
@@ -172,7 +175,7 @@ class ServedCluster:
         self._volumes: PersistentVolumes | None = None
         if self.store is not None and self.store.folder is not None:
             self._volumes = PersistentVolumes(self.live.cluster, self.store.folder, self._warn)
-        self._told_s = now_s = time.monotonic()
+        self._published_s = now_s = time.monotonic()
         self.live.go_on_while(lambda: time.monotonic() < now_s + BOOT_S, until_us=boot_ms * 1_000)
 
     def _start(self, address: tuple[str, int]) -> None:
@@ -180,7 +183,7 @@ class ServedCluster:
         self._start_s = self._real_start_s()
         self._address = address
         self._http: ClusterHttp | None = None
-        self._door = threading.Thread()
+        self._http_thread = threading.Thread()
         self._open()
         self.is_over = threading.Event()
         self._clock = threading.Thread(target=self._tick, name="k8sedu-kube-clock", daemon=True)
@@ -195,14 +198,16 @@ class ServedCluster:
             inward=self._moved,
             outward=self.outward,
         )
-        cluster.curl.api, cluster.kubelets.disks.token_of = pods.answer, pods.token_of
+        cluster.curl.api = pods.answer
+        cluster.kubelets.disks.token_of = pods.token_of
         self.live.people.api.policies.outward = self.outward
 
     def _certified(self, made: Credentials, host: str) -> SSLContext:
         """Let the API server issue credentials. Return the TLS context of this server, with its own
         certificate.
         """
-        self.live.people.api.credentials, key = made, new_key()
+        key = new_key()
+        self.live.people.api.credentials = made
         made.shift_ms = self._measured_shift_ms
         certificate = made.server_certificate((host, "localhost", "127.0.0.1"), key)
         return server_context(certificate, key.pem, made.certificate)
@@ -253,7 +258,7 @@ class ServedCluster:
         if most_s == MOST_S:
             self._start_s += max(late_us, 0) / self.speed / 1_000_000
             self._mind_the_date()
-        if self._revision() != self.version or time.monotonic() > self._told_s + STORE_S:
+        if self._revision() != self.version or time.monotonic() > self._published_s + STORE_S:
             self._tell()
 
     def skip(self, seconds: float) -> None:
@@ -261,13 +266,14 @@ class ServedCluster:
         with self.changed:
             self.catch_up()
             self.live.go_on(until_us=self.live.now_us + round(seconds * 1_000_000))
-            self._start_s, self._steady_shift_ms = self._real_start_s(), self._measured_shift_ms()
+            self._start_s = self._real_start_s()
+            self._steady_shift_ms = self._measured_shift_ms()
             self._tell()
 
     def _tell(self) -> None:
         """Store the changes, and notify waiting threads."""
         revision = self._revision()
-        self._told_s = time.monotonic()
+        self._published_s = time.monotonic()
         if self._volumes is not None:
             self._volumes.save()
         if revision != self.version:
@@ -312,7 +318,8 @@ class ServedCluster:
                     return refusal(ServerTimeoutError("etcdserver: request timed out"))
                 self.changed.wait(TICK_S)
                 self.catch_up()
-            curl, check = self.live.cluster.curl, self.live.people.api.check
+            curl = self.live.cluster.curl
+            check = self.live.people.api.check
             answer = proxied(request, curl, check) or self.live.send(self._moved(request))
             self._tell()
         if not isinstance(answer, Answer):
@@ -339,7 +346,9 @@ class ServedCluster:
         """Run a command in a container. It becomes part of the session, since it may change
         something.
         """
-        chosen = ["-c", container] * bool(container) + ["-t"] * is_keyboard
+        chosen = ["-c", container] if container else []
+        if is_keyboard:
+            chosen.append("-t")
         containers = self.live.people.containers
         with self.changed:
             self.catch_up()
@@ -387,9 +396,8 @@ class ServedCluster:
     def connect(self, place: Place, port: int) -> PodConnection:
         """Open a connection to a port of a Pod."""
         with self.changed:
-            cluster = self.live.cluster
-            pod = cluster.connect("kubectl").get(Pod, place.name, namespace=place.namespace)
-            return PodConnection(cluster.curl, pod, port, f"127.0.0.1:{CLIENT_PORT}")
+            pod = self._pod_at(place)
+            return PodConnection(self.live.cluster.curl, pod, port, f"127.0.0.1:{CLIENT_PORT}")
 
     def node_ports(self) -> dict[int, str]:
         """Return the node ports of all Services, each with the name of its Service."""
@@ -495,19 +503,15 @@ class ServedCluster:
 
     def outward(self, body: bytes, content_type: str = "") -> bytes:
         """Return a response with real dates."""
-        return (
-            log_moved(body, self._epoch_ms)
-            if content_type.startswith("text/plain")
-            else moved(body, self._shift_ms)
-        )
+        if content_type.startswith("text/plain"):
+            return log_moved(body, self._epoch_ms)
+        return moved(body, self._shift_ms)
 
     def told_line(self, line: bytes, content_type: str) -> bytes:
         """Return an event or a log line with real dates."""
-        return (
-            log_moved(line, self._epoch_ms)
-            if content_type == "text/plain"
-            else line_moved(line, self._shift_ms)
-        )
+        if content_type == "text/plain":
+            return log_moved(line, self._epoch_ms)
+        return line_moved(line, self._shift_ms)
 
     def _moved(self, request: Request) -> Request:
         if not request.body or b"\0" in request.body:
@@ -545,13 +549,13 @@ class ServedCluster:
         self._http = ClusterHttp(self._address, self)
         self._address = (self._address[0], self._http.server_address[1])
         self.live.people.api.address = "{}:{}".format(*self._address)
-        self._door = threading.Thread(
+        self._http_thread = threading.Thread(
             target=self._http.serve_forever,
             kwargs={"poll_interval": 0.1},
             name="k8sedu-kube-api",
             daemon=True,
         )
-        self._door.start()
+        self._http_thread.start()
 
     def _close(self) -> None:
         if self._http is not None:

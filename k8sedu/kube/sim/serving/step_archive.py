@@ -86,7 +86,9 @@ class StepArchive:
     """
 
     def __init__(self) -> None:
-        self._thinned, self._complete, self._newest = (DiskList[Step]() for _ in range(3))
+        self._thinned = DiskList[Step]()
+        self._complete = DiskList[Step]()
+        self._newest = DiskList[Step]()
 
     def add(self, steps: Sequence[Step]) -> None:
         """Add steps. If there are enough newer ones, thin out the oldest complete ones."""

@@ -35,10 +35,12 @@ from k8sedu.trace import Frozen
 if TYPE_CHECKING:
     from k8sedu.kube.sim.cluster import Cluster
 
-FIRST_US, LONGEST_US, CALM_US = 1_000_000, 300_000_000, 600_000_000
-"""The initial and the maximum back-off, and the time without a crash after which the back-off is
-reset.
-"""
+FIRST_US = 1_000_000
+"""The initial back-off."""
+LONGEST_US = 300_000_000
+"""The maximum back-off."""
+CALM_US = 600_000_000
+"""The time without a crash after which the back-off is reset."""
 
 
 class Supervisor:
@@ -52,16 +54,16 @@ class Supervisor:
     def __init__(self, cluster: Cluster, report: Callable[[str], None]) -> None:
         self.cluster = cluster
         self.report = report
-        self._waits: dict[str, tuple[int, int]] = {}
+        self._back_offs: dict[str, tuple[int, int]] = {}
         """Part → its last back-off, and the time of its last crash."""
-        self._is_noting = False
+        self._is_writing_event = False
         self._violations: set[tuple[str, str]] = set()
         cluster.supervisor = self
         cluster.recording.alarm = self.warn
 
     def warn(self, violation: Violation) -> None:
         """Report a violated invariant, unless the same invariant was already reported."""
-        if violation[:2] not in self._violations:
+        if (violation.name, violation.message) not in self._violations:
             self._violations.add((violation.name, violation.message))
             self.report(
                 f"a rule of the simulation is violated, and the cluster continues:"
@@ -74,12 +76,12 @@ class Supervisor:
         """
         message = f"{part} had an error and tries again: {described(error)}"
         self.report(message)
-        if self._is_noting:  # the event itself cannot be written
+        if self._is_writing_event:  # the event itself cannot be written
             return
-        self._is_noting = True
+        self._is_writing_event = True
         with suppress(Exception):  # the window has the message
             self._write_event(part, about, message)
-        self._is_noting = False
+        self._is_writing_event = False
 
     def failed(self, error: Exception, action: Callable[[], object] | None = None) -> None:
         """Restart the process that has raised an error, and repeat its interrupted action."""
@@ -98,18 +100,17 @@ class Supervisor:
 
     def _back_off(self, part: str) -> int:
         now_us = self.cluster.now_us
-        last_us, since_us = self._waits.get(part, (0, 0))
+        last_us, since_us = self._back_offs.get(part, (0, 0))
         is_calm = not last_us or now_us - since_us > CALM_US
         delay_us = FIRST_US if is_calm else min(2 * last_us, LONGEST_US)
-        self._waits[part] = delay_us, now_us
+        self._back_offs[part] = delay_us, now_us
         return delay_us
 
     def _part_of(self, error: Exception) -> str:
         """Return the process or controller whose code was running, from the traceback."""
         frames = (frame for frame, _ in traceback.walk_tb(error.__traceback__))
-        return next(
-            filter(None, (self._name_of(frame.f_locals.get("self")) for frame in frames)), ""
-        )
+        names = (self._name_of(frame.f_locals.get("self")) for frame in frames)
+        return next(filter(None, names), "")
 
     def _name_of(self, owner: object) -> str:
         if isinstance(owner, Worker):
@@ -146,7 +147,8 @@ def described(error: Exception) -> str:
     ...     described(error).partition(" in ")[0]
     "KeyError: 'web'"
     """
-    last = traceback.extract_tb(error.__traceback__)[-1:]
-    files = (re.split(r"[\\/]", frame.filename)[-1] for frame in last)
-    place = "".join(f" in {name}, line {last[0].lineno}" for name in files)
+    place = ""
+    if frames := traceback.extract_tb(error.__traceback__):
+        file_name = re.split(r"[\\/]", frames[-1].filename)[-1]
+        place = f" in {file_name}, line {frames[-1].lineno}"
     return f"{type(error).__name__}: {error}{place}"

@@ -24,10 +24,10 @@ _PARTS = {
 """Letter in the format of `date` → its pattern."""
 
 
-def _pattern(form: str, before: str = "", after: str = "") -> re.Pattern[str]:
+def _pattern(time_format: str, before: str = "", after: str = "") -> re.Pattern[str]:
     """Return the pattern of times in the format of `date`, between two other patterns."""
     times_of_form = re.sub(
-        "%(.)", lambda found: f"(?P<{found[1]}>{_PARTS[found[1]]})", re.escape(form)
+        "%(.)", lambda found: f"(?P<{found[1]}>{_PARTS[found[1]]})", re.escape(time_format)
     )
     return re.compile(before + times_of_form + after, re.MULTILINE)
 
@@ -77,15 +77,15 @@ def log_moved(text: bytes, by_ms: int) -> bytes:
     """
 
     def shifted(found: re.Match[str]) -> str:
-        month = times.MONTHS.index(found[1]) + 1
-        date = times.as_date_prints(
-            _real_ms(f"{found[4]}-{month:02}-{int(found[2]):02}T{found[3]}Z", by_ms)
-        )
-        return date if len(found[2]) == 2 else date.replace("  ", " ")
+        month_name, day, clock, year = found.groups()
+        month = times.MONTHS.index(month_name) + 1
+        timestamp = f"{year}-{month:02}-{int(day):02}T{clock}Z"
+        date = times.as_date_prints(_real_ms(timestamp, by_ms))
+        return date if len(day) == 2 else date.replace("  ", " ")
 
     lines = _DATE.sub(shifted, text.decode(errors="surrogateescape"))
     for form, pattern in _FORMS.items():
-        lines = pattern.sub(partial(_in_form, form=form, by_ms=by_ms), lines)
+        lines = pattern.sub(partial(_in_form, time_format=form, by_ms=by_ms), lines)
     return lines.encode(errors="surrogateescape")
 
 
@@ -97,7 +97,7 @@ def text_moved(text: str, by_ms: int) -> str:
     return log_moved(data, by_ms).decode(errors="surrogateescape")
 
 
-def _in_form(found: re.Match[str], *, form: str, by_ms: int) -> str:
+def _in_form(found: re.Match[str], *, time_format: str, by_ms: int) -> str:
     """Return a shifted time in its format."""
     part = {"S": "00", **found.groupdict()}
     month = part.get("m") or f"{times.MONTHS.index(part['b']) + 1:02}"
@@ -105,7 +105,7 @@ def _in_form(found: re.Match[str], *, form: str, by_ms: int) -> str:
     # Simulated time begins in January, so a late month is that of a file from before a restart.
     year = part.get("Y") or ("2025" if int(month) > 6 else "2026")
     moment = f"{year}-{month}-{day}T{part['H']}:{part['M']}:{part['S']}Z"
-    return times.as_date_form(form, _real_ms(moment, by_ms))
+    return times.as_date_form(time_format, _real_ms(moment, by_ms))
 
 
 def _real_ms(moment: str, by_ms: int) -> int:

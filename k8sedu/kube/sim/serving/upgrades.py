@@ -83,7 +83,7 @@ class WebSocket:
             raise UpgradeError(MISSING) from None
         self.connection = connection
         self._events = events
-        self._sending = threading.Lock()
+        self._send_lock = threading.Lock()
         self._is_closed = False
         self._protocol = WSConnection(ConnectionType.SERVER)
         lines = [f"{name}: {value}" for name, value in headers.items()]
@@ -100,7 +100,7 @@ class WebSocket:
         self._send(events.AcceptConnection(subprotocol=self.chosen))
 
     def _send(self, event: Any) -> None:
-        with self._sending:
+        with self._send_lock:
             if not self._is_closed:
                 self._is_closed = isinstance(event, self._events.CloseConnection)
                 self.connection.sendall(self._protocol.send(event))
@@ -140,7 +140,10 @@ def exec_by_websocket(web: WebSocket, make: MakeTerminal) -> None:
     inbox = Inbox(web.messages(), typed=_typed)
     terminal = make(lambda channel, data: web.send(bytes([channel]) + data), inbox.wait)
     is_over = terminal.begin()
-    for message in () if is_over else inbox:
+    if is_over:
+        web.close()
+        return
+    for message in inbox:
         if message[:1] == b"\0":
             is_over = terminal.type(message[1:])
         elif message[:2] == b"\xff\0":  # the end of stdin
@@ -169,8 +172,10 @@ def forward_by_websocket(web: WebSocket, ports: list[int], answer: Forward) -> N
         for channel in (2 * number, 2 * number + 1):
             web.send(bytes([channel]) + port.to_bytes(2, "little"))
     for message in web.messages():
-        number, kind = divmod(message[0], 2) if message else (0, 1)
-        if kind or len(message) == 1 or number >= len(ports):
+        if len(message) <= 1:  # the message has no payload
+            continue
+        number, is_error_channel = divmod(message[0], 2)
+        if is_error_channel or number >= len(ports):
             continue
         page, problem = answer(ports[number], message[1:])
         if problem:
@@ -191,11 +196,12 @@ class Streams:
     def __init__(self, send: Callable[[bytes], None], incoming: Iterator[bytes]) -> None:
         self.spdy = Spdy()
         self._incoming = incoming
-        self._send, self._sending = send, threading.Lock()
+        self._send = send
+        self._send_lock = threading.Lock()
 
     def send(self, data: bytes) -> None:
         """Send a frame."""
-        with self._sending:
+        with self._send_lock:
             self._send(data)
 
     def events(self) -> Iterator[Event]:
@@ -234,8 +240,10 @@ def exec_by_spdy(streams: Streams, make: MakeTerminal, wanted: int) -> None:
     for event in inbox:
         if isinstance(event, Opened):
             kind = event.headers.get("streamtype", "")
-            typed = event.stream if kind == "stdin" else typed
-            opened |= {KINDS[kind]: event.stream} if kind in KINDS else {}
+            if kind == "stdin":
+                typed = event.stream
+            elif kind in KINDS:
+                opened[KINDS[kind]] = event.stream
             wanted -= 1
             if not wanted:
                 terminal = make(write, inbox.wait)

@@ -25,12 +25,14 @@ KEPT_STEPS = 2_000
 """The number of steps in memory; the live film shows only the newest ones."""
 KEPT_LINES = 500
 """The number of lines in memory. A line can contain a whole manifest."""
-COMPACTION_US, MOST_CHANGES = 300_000_000, 1_000
-"""The time between two compactions, and the number of changes after which one runs immediately."""
-EVENT_MS, MOST_EVENTS = 3_600_000, 1_000
-"""How long events are kept, and the maximum number of events. A real cluster has more memory and
-keeps all events for an hour.
-"""
+COMPACTION_US = 300_000_000
+"""The time between two compactions."""
+MOST_CHANGES = 1_000
+"""The number of changes after which a compaction runs immediately."""
+EVENT_MS = 3_600_000
+"""How long events are kept."""
+MOST_EVENTS = 1_000
+"""The maximum number of events. A real cluster has more memory and keeps all events for an hour."""
 
 
 class Upkeep:
@@ -46,12 +48,12 @@ class Upkeep:
         self.store = store
         self.archive = StepArchive()
         self.lines = self.live.earlier_lines = DiskList[Fault]()
-        self._done_us = 0
+        self._last_compaction_us = 0
         self._revision = 0
         """The revision at the last compaction. The next one keeps everything since then."""
-        self._collected = 0
+        self._collected_revision = 0
         """The revision at the last garbage collection."""
-        self._objects = 0
+        self._object_count = 0
         """The number of objects at the last compaction."""
 
     def run(self) -> None:
@@ -62,13 +64,15 @@ class Upkeep:
             self.lines.extend(self.live.lines[:-KEPT_LINES])
             self.live.lines = self.live.lines[-KEPT_LINES:]
         # A collection visits all objects, so a large cluster runs it less often.
-        if cluster.recording.written - self._collected >= max(MOST_CHANGES, 2 * self._objects):
+        if cluster.recording.written - self._collected_revision >= max(
+            MOST_CHANGES, 2 * self._object_count
+        ):
             free_memory()  # Python's collector is paused during simulations, so it rarely runs
-            self._collected = cluster.recording.written
+            self._collected_revision = cluster.recording.written
         changes = cluster.recording.written - self._revision
-        if cluster.now_us - self._done_us < COMPACTION_US and changes < MOST_CHANGES:
+        if cluster.now_us - self._last_compaction_us < COMPACTION_US and changes < MOST_CHANGES:
             return
-        self._done_us = cluster.now_us
+        self._last_compaction_us = cluster.now_us
         cluster.recording.forget_old_versions()
         try:
             self._expire_events()
@@ -76,12 +80,12 @@ class Upkeep:
             if server is not None and self._revision > 1:
                 server.compact(str(self._revision))
             if server is not None:
-                self._objects = server.storage.store.range(b"\0", b"\0", count_only=True).count
+                self._object_count = server.storage.store.range(b"\0", b"\0", count_only=True).count
         except ApiError:  # without a leader, etcd grows until there is one again
             return
         self._revision = cluster.recording.written
         if cluster.etcd is not None:
-            cluster.etcd.space_snapshots(self._objects)
+            cluster.etcd.space_snapshots(self._object_count)
         if self.store is not None:
             self.store.compact()
 

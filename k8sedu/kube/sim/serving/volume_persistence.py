@@ -60,7 +60,9 @@ class PersistentVolumes:
     """
 
     def __init__(self, cluster: Cluster, data: Path, report: Callable[[str], None]) -> None:
-        self.kubelets, self.folder, self.report = cluster.kubelets, data / FOLDER, report
+        self.kubelets = cluster.kubelets
+        self.folder = data / FOLDER
+        self.report = report
         self.clock_ms = cluster.clock_ms or 0
         self._stored: dict[VolumeId, Contents] = {}
         self._deleted: list[VolumeId] = []
@@ -117,11 +119,11 @@ class PersistentVolumes:
         """Put the files back on the volumes that still exist."""
         disks = self.kubelets.disks
         disks.sync_caches()
-        owners = {
-            "claim": {found.metadata.uid: owner_of(found) for found in disks.volumes.cache},
-            "pod": {pod.metadata.uid: pod.metadata.uid for pod in self.kubelets.pods.cache},
-            "node": {name: name for name in self.kubelets.on},
-        }
+        claims = {found.metadata.uid: owner_of(found) for found in disks.volumes.cache}
+        pods = {pod.metadata.uid: pod.metadata.uid for pod in self.kubelets.pods.cache}
+        nodes = {name: name for name in self.kubelets.on}
+        # Scope → the owner as it is stored → the owner as the running cluster names it.
+        owners = {"claim": claims, "pod": pods, "node": nodes}
         for volume, contents in self._stored.items():
             owner = owners.get(volume.scope, {}).get(volume.owner)
             if owner is not None:
@@ -137,12 +139,11 @@ class PersistentVolumes:
             clock_ms = int(stored["clock_ms"])
             shift_ms = clock_ms - self.clock_ms
             owners = stored.get("owners", {})  # earlier releases stored none
-            return volume, Contents(
-                {name: self._redated(text, clock_ms) for name, text in stored["files"].items()},
-                {name: int(mode) for name, mode in stored["modes"].items()},
-                {name: int(time_ms) + shift_ms for name, time_ms in stored["times"].items()},
-                {name: (int(user), int(group)) for name, (user, group) in owners.items()},
-            )
+            files = {name: self._redated(text, clock_ms) for name, text in stored["files"].items()}
+            modes = {name: int(mode) for name, mode in stored["modes"].items()}
+            times = {name: int(time_ms) + shift_ms for name, time_ms in stored["times"].items()}
+            owner_ids = {name: (int(user), int(group)) for name, (user, group) in owners.items()}
+            return volume, Contents(files, modes, times, owner_ids)
         except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
             raise VolumeFileError(
                 f"{path} is damaged, expected the files of a volume; restore it from a backup, or"

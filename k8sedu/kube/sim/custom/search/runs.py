@@ -63,7 +63,7 @@ class Ledger(Recording):
     def __init__(self, *arguments: Any) -> None:
         super().__init__(*arguments)
         self.writes: list[Write] = []
-        self._left = MOST_WRITES
+        self._writes_left = MOST_WRITES
         self.watchdog: Watchdog | None = None
 
     def note(self, kind: str, actor: str, *, because: int = NOTHING, **detail: Any) -> None:
@@ -90,8 +90,8 @@ class Ledger(Recording):
             )
         )
         if connection.name == self.watched:
-            self._left -= 1
-            if not self._left:
+            self._writes_left -= 1
+            if not self._writes_left:
                 raise EndlessError
 
 
