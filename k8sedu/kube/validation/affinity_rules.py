@@ -50,13 +50,13 @@ def affinity_problems(affinity: Affinity, field: str) -> Problems:
     ['Invalid value: 0: must be in the range 1-100']
     """
     if affinity.node_affinity is not None:
-        yield from _to_nodes(affinity.node_affinity, f"{field}.nodeAffinity")
+        yield from _validate_node_affinity(affinity.node_affinity, f"{field}.nodeAffinity")
     for name, rules in (
         ("podAffinity", affinity.pod_affinity),
         ("podAntiAffinity", affinity.pod_anti_affinity),
     ):
         if rules is not None:
-            yield from _to_pods(rules, f"{field}.{name}")
+            yield from _validate_pod_affinity(rules, f"{field}.{name}")
 
 
 def selector_problems(selector: LabelSelector | None, field: str) -> Problems:
@@ -74,79 +74,83 @@ def selector_problems(selector: LabelSelector | None, field: str) -> Problems:
             yield invalid(f"{field}.matchLabels", key, problem)
         if problem := names.label_value_problem(value):
             yield invalid(f"{field}.matchLabels", value, problem)
-    for place, requirement in enumerate(selector.match_expressions):
-        where = f"{field}.matchExpressions[{place}]"
-        yield from _values(requirement, where)
+    for index, requirement in enumerate(selector.match_expressions):
+        path = f"{field}.matchExpressions[{index}]"
+        yield from _validate_operator_values(requirement, path)
         if problem := names.qualified_name_problem(requirement.key):
-            yield invalid(f"{where}.key", requirement.key, problem)
+            yield invalid(f"{path}.key", requirement.key, problem)
         for number, value in enumerate(requirement.values):
             if problem := names.label_value_problem(value):
-                yield invalid(f"{where}.values[{number}]", value, problem)
+                yield invalid(f"{path}.values[{number}]", value, problem)
 
 
-def _weight(weight: int, field: str) -> Problems:
+def _validate_weight(weight: int, field: str) -> Problems:
     if not 1 <= weight <= 100:
         yield invalid(f"{field}.weight", weight, "must be in the range 1-100")
 
 
-def _to_nodes(found: NodeAffinity, field: str) -> Problems:
-    needed = found.required_during_scheduling_ignored_during_execution
-    if needed is not None:
-        yield from node_terms_problems(needed.node_selector_terms, f"{field}.{REQUIRED}")
-    for place, wish in enumerate(found.preferred_during_scheduling_ignored_during_execution):
-        yield from _weight(wish.weight, f"{field}.{PREFERRED}[{place}]")
-        yield from _node_term(wish.preference, f"{field}.{PREFERRED}[{place}].preference")
+def _validate_node_affinity(affinity: NodeAffinity, field: str) -> Problems:
+    required_selector = affinity.required_during_scheduling_ignored_during_execution
+    if required_selector is not None:
+        yield from node_terms_problems(required_selector.node_selector_terms, f"{field}.{REQUIRED}")
+    for index, weighted in enumerate(affinity.preferred_during_scheduling_ignored_during_execution):
+        yield from _validate_weight(weighted.weight, f"{field}.{PREFERRED}[{index}]")
+        yield from _validate_node_term(
+            weighted.preference, f"{field}.{PREFERRED}[{index}].preference"
+        )
 
 
 def node_terms_problems(terms: tuple[NodeSelectorTerm, ...], field: str) -> Problems:
     """Yield the errors in the required node affinity of a Pod or a volume."""
     if not terms:
         yield required(f"{field}.nodeSelectorTerms", "must have at least one node selector term")
-    for place, term in enumerate(terms):
-        yield from _node_term(term, f"{field}.nodeSelectorTerms[{place}]")
+    for index, term in enumerate(terms):
+        yield from _validate_node_term(term, f"{field}.nodeSelectorTerms[{index}]")
 
 
-def _node_term(term: NodeSelectorTerm, field: str) -> Problems:
-    for place, requirement in enumerate(term.match_expressions):
-        yield from _values(requirement, f"{field}.matchExpressions[{place}]")
+def _validate_node_term(term: NodeSelectorTerm, field: str) -> Problems:
+    for index, requirement in enumerate(term.match_expressions):
+        yield from _validate_operator_values(requirement, f"{field}.matchExpressions[{index}]")
         if problem := names.qualified_name_problem(requirement.key):
-            yield invalid(f"{field}.matchExpressions[{place}].key", requirement.key, problem)
-    for place, requirement in enumerate(term.match_fields):
-        where = f"{field}.matchFields[{place}]"
+            yield invalid(f"{field}.matchExpressions[{index}].key", requirement.key, problem)
+    for index, requirement in enumerate(term.match_fields):
+        path = f"{field}.matchFields[{index}]"
         if len(requirement.values) != 1:
             yield required(
-                f"{where}.values",
+                f"{path}.values",
                 "must be only one value when `operator` is 'In' or 'NotIn' for node field selector",
             )
         if requirement.key != "metadata.name":
-            yield invalid(f"{where}.key", requirement.key, "not a valid field selector key")
+            yield invalid(f"{path}.key", requirement.key, "not a valid field selector key")
 
 
-def _values(found: NodeSelectorRequirement | LabelSelectorRequirement, field: str) -> Problems:
+def _validate_operator_values(
+    requirement: NodeSelectorRequirement | LabelSelectorRequirement, field: str
+) -> Problems:
     """Yield an error if the operator does not accept these values."""
-    if found.operator in {"In", "NotIn"} and not found.values:
+    if requirement.operator in {"In", "NotIn"} and not requirement.values:
         yield required(f"{field}.values", "must be specified when `operator` is 'In' or 'NotIn'")
-    elif found.operator in {"Exists", "DoesNotExist"} and found.values:
+    elif requirement.operator in {"Exists", "DoesNotExist"} and requirement.values:
         yield forbidden(
             f"{field}.values", "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"
         )
-    elif found.operator in {"Gt", "Lt"} and len(found.values) != 1:
+    elif requirement.operator in {"Gt", "Lt"} and len(requirement.values) != 1:
         yield required(
             f"{field}.values", "must be specified single value when `operator` is 'Lt' or 'Gt'"
         )
 
 
-def _to_pods(found: PodAffinity, field: str) -> Problems:
-    for place, term in enumerate(found.required_during_scheduling_ignored_during_execution):
-        yield from _pod_term(term, f"{field}.{REQUIRED}[{place}]")
-    for place, wish in enumerate(found.preferred_during_scheduling_ignored_during_execution):
-        yield from _weight(wish.weight, f"{field}.{PREFERRED}[{place}]")
-        yield from _pod_term(
-            wish.pod_affinity_term, f"{field}.{PREFERRED}[{place}].podAffinityTerm"
+def _validate_pod_affinity(affinity: PodAffinity, field: str) -> Problems:
+    for index, term in enumerate(affinity.required_during_scheduling_ignored_during_execution):
+        yield from _validate_pod_term(term, f"{field}.{REQUIRED}[{index}]")
+    for index, weighted in enumerate(affinity.preferred_during_scheduling_ignored_during_execution):
+        yield from _validate_weight(weighted.weight, f"{field}.{PREFERRED}[{index}]")
+        yield from _validate_pod_term(
+            weighted.pod_affinity_term, f"{field}.{PREFERRED}[{index}].podAffinityTerm"
         )
 
 
-def _pod_term(term: PodAffinityTerm, field: str) -> Problems:
+def _validate_pod_term(term: PodAffinityTerm, field: str) -> Problems:
     yield from selector_problems(term.label_selector, f"{field}.labelSelector")
     yield from selector_problems(term.namespace_selector, f"{field}.namespaceSelector")
     if not term.topology_key:

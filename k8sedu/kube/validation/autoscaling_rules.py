@@ -40,50 +40,50 @@ def autoscaler_problems(found: ApiObject) -> Problems:
     ['spec.maxReplicas: Invalid value: 2: must be greater than or equal to `minReplicas`']
     """
     spec = cast(HorizontalPodAutoscaler, found).spec
-    least = spec.min_replicas
-    most = spec.max_replicas
-    if least < 1:
-        yield invalid("spec.minReplicas", least, "must be greater than or equal to 1")
-    if most < 1:
-        yield invalid("spec.maxReplicas", most, "must be greater than 0")
-    if most < least:
-        yield invalid("spec.maxReplicas", most, "must be greater than or equal to `minReplicas`")
+    minimum = spec.min_replicas
+    maximum = spec.max_replicas
+    if minimum < 1:
+        yield invalid("spec.minReplicas", minimum, "must be greater than or equal to 1")
+    if maximum < 1:
+        yield invalid("spec.maxReplicas", maximum, "must be greater than 0")
+    if maximum < minimum:
+        yield invalid("spec.maxReplicas", maximum, "must be greater than or equal to `minReplicas`")
     for name, value in (("kind", spec.scale_target_ref.kind), ("name", spec.scale_target_ref.name)):
         if not value:
             yield required(f"spec.scaleTargetRef.{name}")
     target = spec.scale_target_ref
     if target.kind != "ReplicationController" and "/" not in target.api_version:
-        why = "apiVersion must specify API group"
-        yield invalid("spec.scaleTargetRef.apiVersion", target.api_version, why)
-    for place, metric in enumerate(spec.metrics):
-        yield from _metric(metric, f"spec.metrics[{place}]")
+        detail = "apiVersion must specify API group"
+        yield invalid("spec.scaleTargetRef.apiVersion", target.api_version, detail)
+    for index, metric in enumerate(spec.metrics):
+        yield from _validate_metric(metric, f"spec.metrics[{index}]")
     if spec.behavior is not None:
-        yield from _rules(spec.behavior.scale_up, "spec.behavior.scaleUp")
-        yield from _rules(spec.behavior.scale_down, "spec.behavior.scaleDown")
+        yield from _validate_scaling_rules(spec.behavior.scale_up, "spec.behavior.scaleUp")
+        yield from _validate_scaling_rules(spec.behavior.scale_down, "spec.behavior.scaleDown")
 
 
-def _metric(metric: Metric, field: str) -> Problems:
+def _validate_metric(metric: Metric, field: str) -> Problems:
     """Check that a metric has exactly one source, which matches its type."""
     if not metric.type:
         yield required(f"{field}.type", "must specify a metric source type")
         return
-    part = f"{field}.{metric.type[0].lower()}{metric.type[1:]}"
+    path = f"{field}.{metric.type[0].lower()}{metric.type[1:]}"
     if getattr(metric, SOURCES[metric.type]) is None:
-        yield required(part, "must populate information for the given metric source")
+        yield required(path, "must populate information for the given metric source")
         return
     source = metric.source
     if metric.type in {"Resource", "ContainerResource"}:
         if not source.name:
-            yield required(f"{part}.name", "must specify a resource name")
+            yield required(f"{path}.name", "must specify a resource name")
         if metric.type == "ContainerResource" and not source.container:
-            yield required(f"{part}.container", "must specify a container")
+            yield required(f"{path}.container", "must specify a container")
     elif not source.metric.name:
-        yield required(f"{part}.metric.name", "must specify a metric name")
-    yield from _target(source.target, f"{part}.target")
-    yield from _chosen(metric.type, source, f"{part}.target")
+        yield required(f"{path}.metric.name", "must specify a metric name")
+    yield from _validate_target(source.target, f"{path}.target")
+    yield from _validate_target_for_type(metric.type, source, f"{path}.target")
 
 
-def _target(target: MetricTarget, field: str) -> Problems:
+def _validate_target(target: MetricTarget, field: str) -> Problems:
     """Check that the numbers in a metric target are positive."""
     if not target.type:
         yield required(f"{field}.type", "must specify a metric target type")
@@ -96,7 +96,7 @@ def _target(target: MetricTarget, field: str) -> Problems:
         )
 
 
-def _chosen(kind: str, source: MetricSource, field: str) -> Problems:
+def _validate_target_for_type(kind: str, source: MetricSource, field: str) -> Problems:
     """Check that a metric source has the target value that its type requires."""
     target = source.target
     if kind in {"Resource", "ContainerResource"}:
@@ -116,7 +116,7 @@ def _chosen(kind: str, source: MetricSource, field: str) -> Problems:
         yield required(f"{field}.averageValue", "must set either a target value or averageValue")
 
 
-def _rules(rules: ScalingRules | None, field: str) -> Problems:
+def _validate_scaling_rules(rules: ScalingRules | None, field: str) -> Problems:
     if rules is None:
         return
     window = rules.stabilization_window_seconds
@@ -132,14 +132,14 @@ def _rules(rules: ScalingRules | None, field: str) -> Problems:
         )
     if not rules.policies:
         yield required(f"{field}.policies", "must specify at least one Policy")
-    for place, policy in enumerate(rules.policies):
-        part = f"{field}.policies[{place}]"
+    for index, policy in enumerate(rules.policies):
+        path = f"{field}.policies[{index}]"
         for name, value in (("value", policy.value), ("periodSeconds", policy.period_seconds)):
             if value <= 0:
-                yield invalid(f"{part}.{name}", value, "must be greater than zero")
+                yield invalid(f"{path}.{name}", value, "must be greater than zero")
         if policy.period_seconds > LONGEST_PERIOD_S:
             yield invalid(
-                f"{part}.periodSeconds",
+                f"{path}.periodSeconds",
                 policy.period_seconds,
                 f"must be less than or equal to {LONGEST_PERIOD_S}",
             )

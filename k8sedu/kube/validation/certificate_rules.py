@@ -28,22 +28,22 @@ def request_problems(found: ApiObject) -> Problems:
     document = found.document()
     spec = document.get("spec") or {}
     if not _is_request(spec.get("request") or ""):
-        why = "PEM block type must be CERTIFICATE REQUEST"
-        yield invalid("spec.request", spec.get("request"), why)
+        detail = "PEM block type must be CERTIFICATE REQUEST"
+        yield invalid("spec.request", spec.get("request"), detail)
     if not spec.get("usages"):
         yield required("spec.usages")
-    for place, usage in enumerate(spec.get("usages") or ()):
+    for index, usage in enumerate(spec.get("usages") or ()):
         if usage not in USAGES:
-            yield unsupported(f"spec.usages[{place}]", usage, USAGES)
-    yield from _signer(spec.get("signerName") or "", "spec.signerName")
+            yield unsupported(f"spec.usages[{index}]", usage, USAGES)
+    yield from _validate_signer_name(spec.get("signerName") or "", "spec.signerName")
     if isinstance(seconds := spec.get("expirationSeconds"), int) and seconds < SHORTEST_S:
-        why = "may not specify a duration less than 600 seconds (10 minutes)"
-        yield invalid("spec.expirationSeconds", seconds, why)
+        detail = "may not specify a duration less than 600 seconds (10 minutes)"
+        yield invalid("spec.expirationSeconds", seconds, detail)
     conditions = (document.get("status") or {}).get("conditions") or ()
     types = [condition.get("type") for condition in conditions]
     if "Approved" in types and "Denied" in types:
-        why = "Approved and Denied conditions are mutually exclusive"
-        yield invalid("status.conditions", types[-1], why)
+        detail = "Approved and Denied conditions are mutually exclusive"
+        yield invalid("status.conditions", types[-1], detail)
 
 
 def _is_request(text: str) -> bool:
@@ -53,11 +53,11 @@ def _is_request(text: str) -> bool:
         return False
 
 
-def _signer(name: str, field: str) -> Problems:
+def _validate_signer_name(name: str, field: str) -> Problems:
     if not name:
         yield required(field)
     elif name == "kubernetes.io/legacy-unknown":
         yield invalid(field, name, "the legacy signerName is not allowed via this API version")
     elif name.count("/") != 1:
-        why = "must be a fully qualified domain and path of the form 'example.com/signer-name'"
-        yield invalid(field, name, why)
+        detail = "must be a fully qualified domain and path of the form 'example.com/signer-name'"
+        yield invalid(field, name, detail)

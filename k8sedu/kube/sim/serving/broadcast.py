@@ -104,7 +104,9 @@ class Broadcaster:
         self._sent_version = 0
         """The version up to which the streams have their events."""
         self._progress = threading.Condition()
-        threading.Thread(target=self._run, name="k8sedu-kube-watches", daemon=True).start()
+        threading.Thread(
+            target=self._broadcast_forever, name="k8sedu-kube-watches", daemon=True
+        ).start()
 
     def serve(self, listener: Listener) -> None:
         """Send a stream until it ends or the client disconnects. The thread of the connection waits
@@ -121,7 +123,7 @@ class Broadcaster:
                 if self.is_over.is_set():
                     return
                 if not events:
-                    self._join(listener)
+                    self._add_idle_listener(listener)
             if events:
                 listener.connection.sendall(listener.text_of(events, now_ms))
                 continue
@@ -141,50 +143,51 @@ class Broadcaster:
         with self._progress:
             self._progress.wait_for(lambda: self._sent_version >= version or not self._idle, LAG_S)
 
-    def _join(self, listener: Listener) -> None:
+    def _add_idle_listener(self, listener: Listener) -> None:
         """Let the shared thread send to a stream. Its socket must not block that thread."""
         listener.connection.settimeout(0)
         self._idle[listener] = None
         self._streams_added += 1
         self.served.changed.notify_all()
 
-    def _run(self) -> None:
-        known = (0, 0)
-        looked_s = time.monotonic()
+    def _broadcast_forever(self) -> None:
+        seen_marker = (0, 0)
+        last_check_s = time.monotonic()
         while not self.is_over.is_set():
             with self.served.changed:
                 deadline_s = min((listener.ends_s for listener in self._idle), default=float("inf"))
-                rest_s = deadline_s - time.monotonic()
+                remaining_s = deadline_s - time.monotonic()
                 self.served.changed.wait_for(
-                    partial(self._has_news, known), timeout=max(0.0, min(NEWS_S, rest_s))
+                    partial(self._has_changed_since, seen_marker),
+                    timeout=max(0.0, min(NEWS_S, remaining_s)),
                 )
-                known = self._news
+                seen_marker = self._change_marker
                 now_ms = self.served.live.cluster.now_ms
                 received = [(listener, listener.stream.events.receive()) for listener in self._idle]
-            is_time = time.monotonic() >= looked_s + NEWS_S
-            if is_time:
-                looked_s = time.monotonic()
+            is_check_due = time.monotonic() >= last_check_s + NEWS_S
+            if is_check_due:
+                last_check_s = time.monotonic()
             for listener, events in received:
                 if events:
                     listener.send_now(events, now_ms)
-                elif is_time:
+                elif is_check_due:
                     listener.look()
             with self._progress:
-                self._sent_version, _ = known
+                self._sent_version, _ = seen_marker
                 self._progress.notify_all()
             if due := [listener for listener, _ in received if listener.left or listener.is_done]:
-                self._wake(due)
-        self._wake(self._idle)
+                self._wake_connection_threads(due)
+        self._wake_connection_threads(self._idle)
 
     @property
-    def _news(self) -> tuple[int, int]:
+    def _change_marker(self) -> tuple[int, int]:
         """A value that changes with every write and every new stream."""
         return self.served.version, self._streams_added
 
-    def _has_news(self, known: tuple[int, int]) -> bool:
-        return self._news != known
+    def _has_changed_since(self, marker: tuple[int, int]) -> bool:
+        return self._change_marker != marker
 
-    def _wake(self, listeners: Iterable[Listener]) -> None:
+    def _wake_connection_threads(self, listeners: Iterable[Listener]) -> None:
         """Hand streams over to the threads of their connections."""
         with self.served.changed:
             for listener in list(listeners):

@@ -100,31 +100,31 @@ class Session:
         self.served = served
         self.place = place
         self.query = query
-        self.container = self._first("container")
+        self.container = self._read_parameter("container")
         self.words = list(query.get("command", ()))
         self.is_attached = place.subresource == "attach"
         self.owns_shell = False
         """Whether the container terminates at the end of this session."""
         self.pod, containers = served.containers(place)
-        known = (spec for spec in containers if self.container in {"", spec.name})
-        self.spec = next(known, Container())
+        matching = (spec for spec in containers if self.container in {"", spec.name})
+        self.spec = next(matching, Container())
         if self.is_attached and is_prompt(self.spec):
-            own = (*self.spec.command, *self.spec.args)
-            self.words = list(own) or ["sh"]
+            own_command = (*self.spec.command, *self.spec.args)
+            self.words = list(own_command) or ["sh"]
             self.owns_shell = True
         self._connections: dict[int, PodConnection] = {}
         self._terminal: Terminal | None = None
 
-    def _first(self, name: str) -> str:
+    def _read_parameter(self, name: str) -> str:
         return next(iter(self.query.get(name, ())), "")
 
-    def _has(self, name: str) -> bool:
-        return self._first(name) in {"true", "1"}
+    def _is_enabled(self, name: str) -> bool:
+        return self._read_parameter(name) in {"true", "1"}
 
     @property
     def streams(self) -> int:
         """The number of streams that the client opens, including one for errors."""
-        return 1 + sum(self._has(name) for name in ("stdin", "stdout", "stderr"))
+        return 1 + sum(self._is_enabled(name) for name in ("stdin", "stdout", "stderr"))
 
     @property
     def ports(self) -> list[int]:
@@ -141,7 +141,7 @@ class Session:
         program if the client is only attached to it.
         """
         if self.is_attached and not self.owns_shell:
-            return AttachedOutput(self, write, wait, is_keyboard=self._has("tty"))
+            return AttachedOutput(self, write, wait, is_keyboard=self._is_enabled("tty"))
         if self.words and lacks(self.spec, self.words[0]) and self._is_running():
             write = partial(_report_failed_start, write, self.words[0])
         speed = self.served.speed
@@ -151,12 +151,12 @@ class Session:
 
         terminal = Terminal(
             self.words,
-            self._run,
+            self._run_command,
             write,
-            is_keyboard=self._has("tty"),
-            has_input=self._has("stdin"),
+            is_keyboard=self._is_enabled("tty"),
+            has_input=self._is_enabled("stdin"),
             pause=pause,
-            prompt=self._prompt,
+            prompt=self._format_prompt,
             folder=working_folder(self.spec),
             has_code=not self.owns_shell,
             container=self.spec.name,
@@ -178,7 +178,7 @@ class Session:
             return False
         return age_ms is not None
 
-    def _prompt(self, folder: str) -> str:
+    def _format_prompt(self, folder: str) -> str:
         return prompt(
             self.spec.image,
             self.words[0],
@@ -187,19 +187,19 @@ class Session:
             is_root=not user_of(self.pod, self.spec),
         )
 
-    def _run(self, words: list[str], given: bytes) -> Output:
+    def _run_command(self, argv: list[str], stdin: bytes) -> Output:
         """Run a command. The recorded command includes the input, so that the session can be
         repeated.
         """
-        if given:
+        if stdin:
             # Between quotes, the shell reads the data as one piece instead of letter by letter.
-            source = f"echo '{b64encode(given).decode()}' | base64 -d"
-            words = ["sh", "-c", f"{source} | {shlex.join(words)}"]
+            source = f"echo '{b64encode(stdin).decode()}' | base64 -d"
+            argv = ["sh", "-c", f"{source} | {shlex.join(argv)}"]
         if self.owns_shell:
-            words = ["exec", *words]
+            argv = ["exec", *argv]
         try:
-            is_keyboard = self._has("tty")
-            return self.served.run(self.place, self.container, words, is_keyboard=is_keyboard)
+            is_keyboard = self._is_enabled("tty")
+            return self.served.run(self.place, self.container, argv, is_keyboard=is_keyboard)
         except Exception as error:  # any error: the client gets it, and the cluster continues
             return Output(error=f"the command had an error in k8sedu: {described(error)}", code=1)
 
@@ -218,7 +218,7 @@ class Session:
     def guesses(self) -> list[str]:
         """Return the notices for a client that is attached to the container's own program."""
         spec = self.spec
-        may_prompt = self._has("stdin") and not (spec.command or spec.args)
+        may_prompt = self._is_enabled("stdin") and not (spec.command or spec.args)
         guesses = self.served.guesses(self.place, spec.name)
         # Unlike a log, a real attached client gets an unfinished line at once.
         notices = [guess for guess in guesses if guess != OPEN_LINE]
@@ -281,14 +281,14 @@ class AttachedOutput:
         """Show the output until the container ends. Return False if the client has typed Ctrl-C or
         has disconnected.
         """
-        text, age_ms = self._printed()
+        text, age_ms = self._read_output()
         self._sent_length = 0 if age_ms is None or age_ms < NEW_MS else len(text)
         return self._follow()
 
-    def _printed(self) -> tuple[str, int | None]:
+    def _read_output(self) -> tuple[str, int | None]:
         return self.session.served.printed(self.session.place, self.session.container)
 
-    def _tell_guesses(self) -> None:
+    def _send_new_guesses(self) -> None:
         for guess in self.session.guesses():
             if guess not in self._sent_guesses:
                 self._sent_guesses.add(guess)
@@ -297,8 +297,8 @@ class AttachedOutput:
 
     def _follow(self) -> bool:
         while True:
-            text, age_ms = self._printed()
-            self._tell_guesses()
+            text, age_ms = self._read_output()
+            self._send_new_guesses()
             if fresh := text[self._sent_length :]:
                 self._sent_length = len(text)
                 lines = fresh.replace("\n", "\r\n") if self.is_keyboard else fresh

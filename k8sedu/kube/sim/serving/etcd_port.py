@@ -38,10 +38,10 @@ class EtcdPort(NamedTuple):
 
     def etcdctl_lines(self, system: str = sys.platform) -> list[str]:
         """Return the command that lists the cluster's keys, for the shells of a system."""
-        words = ["etcdctl", "--endpoints", self.url]
+        argv = ["etcdctl", "--endpoints", self.url]
         for option, name in FILES.items():
-            words += [option, str(self.folder / name)]
-        return command_lines([*words, "get", "--prefix", "--keys-only", "/registry"], system)
+            argv += [option, str(self.folder / name)]
+        return command_lines([*argv, "get", "--prefix", "--keys-only", "/registry"], system)
 
 
 @contextmanager

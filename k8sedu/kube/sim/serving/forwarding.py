@@ -78,7 +78,7 @@ class PodConnection:
         """Return the response to the data, which is empty while a request is not complete."""
         self._received += data
         if HEAD.match(self._received) is None and not HEAD.match(self._received + END):
-            return self._talk()
+            return self._exchange_plain_text()
         request = read_request(self._received)
         if request is None:
             return b""
@@ -98,7 +98,7 @@ class PodConnection:
             response = response._replace(headers=(*others, CLOSE))
         return as_bytes(response, has_body=request.method != "HEAD")
 
-    def _talk(self) -> bytes:
+    def _exchange_plain_text(self) -> bytes:
         """Send the data to the Pod as plain text, and return the response."""
         text = self._received.decode(errors="replace")
         self._received = b""

@@ -129,9 +129,9 @@ class ClusterHandler(Handler):
             return
         host, port = self.server.server_address[:2]
         address = ("127.0.0.1" if host == "0.0.0.0" else str(host), port)
-        tls.forward(self.connection, self.server.tls, address, self._identify)
+        tls.forward(self.connection, self.server.tls, address, self._track_certificate_owner)
 
-    def _identify(self, link: tls.Link, owner: tls.Owner | None) -> None:
+    def _track_certificate_owner(self, link: tls.Link, owner: tls.Owner | None) -> None:
         if owner is None:
             del self.server.owners[link]
         else:
@@ -149,12 +149,12 @@ class ClusterHandler(Handler):
         is_remote_tls = self._owner is not None and not self.server.hosts.is_local
         return is_remote_tls or super().knows_host(host)
 
-    def _is_token(self, text: str) -> bool:
+    def _is_admin_token(self, text: str) -> bool:
         """Return whether a text is the administrator's token."""
         token = self.server.served.token
         return bool(token) and hmac.compare_digest(text.encode(), token.encode())
 
-    def _request(self, body: bytes) -> tuple[Request, str]:
+    def _parse_request(self, body: bytes) -> tuple[Request, str]:
         """Return the request, and the token in its address. That token is removed from the request,
         so that it reaches neither a Pod nor the recorded session.
         """
@@ -166,29 +166,29 @@ class ClusterHandler(Handler):
         request = Request.of(self.command, self.path, headers, body)
         query = dict(request.query)
         token = ""
-        if not request.header("authorization") or self._is_token(query.get("token", "")):
+        if not request.header("authorization") or self._is_admin_token(query.get("token", "")):
             token = query.pop("token", "")
-        first, _, rest = request.path.removeprefix("/").partition("/")
-        if self._is_token(first):
-            token = first
+        first_segment, _, remaining_path = request.path.removeprefix("/").partition("/")
+        if self._is_admin_token(first_segment):
+            token = first_segment
             request = request._replace(
-                path=f"/{rest}", headers={**request.headers, PREFIX: f"/{token}"}
+                path=f"/{remaining_path}", headers={**request.headers, PREFIX: f"/{token}"}
             )
         return request._replace(query=query), token
 
-    def _sender(self, request: Request, in_address: str) -> User | None:
+    def _authenticate_user(self, request: Request, url_token: str) -> User | None:
         """Return the user who sent a request, or None if it has no valid credentials. As in a real
         API server, a client certificate comes before any token.
         """
         served = self.server.served
         owner = self._owner
-        if owner and (user := _user_in(owner)) is not None:
+        if owner and (user := _read_certificate_user(owner)) is not None:
             return user
-        sent = self.headers.get("Authorization", "").removeprefix("Bearer ") or in_address
-        if self._is_token(in_address) or self._is_token(sent):
+        token = self.headers.get("Authorization", "").removeprefix("Bearer ") or url_token
+        if self._is_admin_token(url_token) or self._is_admin_token(token):
             return User()
-        if sent:
-            return served.user_of_token(sent)
+        if token:
+            return served.user_of_token(token)
         if owner:
             return None
         if not served.token:
@@ -196,7 +196,7 @@ class ClusterHandler(Handler):
         # Anonymous users get only the version and the health, whatever roles are bound to them.
         return ANONYMOUS if request.method in ("GET", "HEAD") and request.path in INFO else None
 
-    def _answer(self) -> None:
+    def _handle_request(self) -> None:
         """Respond to a request with any HTTP method."""
         served = self.server.served
         try:
@@ -204,23 +204,23 @@ class ClusterHandler(Handler):
         except BodyError as error:
             self._refuse_body(error)
             return
-        request, in_address = self._request(body)
+        request, url_token = self._parse_request(body)
         if request.path == "/favicon.ico":
             answer: Answer | Stream | Upgrade = Answer(204)
-        elif (user := self._sender(request, in_address)) is None:
+        elif (user := self._authenticate_user(request, url_token)) is None:
             answer = refusal(UnauthorizedError())
         elif request.path in served.pages:
-            query = {**request.query, "token": in_address}  # a page passes it to its own requests
+            query = {**request.query, "token": url_token}  # a page passes it to its own requests
             answer = served.page(sent_by(user, request._replace(query=query)))
         else:
             answer = served.answer(sent_by(user, request))
-            if in_address and isinstance(answer, Answer) and PROXY.fullmatch(request.path):
+            if url_token and isinstance(answer, Answer) and PROXY.fullmatch(request.path):
                 answer = answer._replace(headers=(*answer.headers, *SANDBOX))
-            self._note(answer)
+            self._record_request(answer)
             if request.method == "GET" and isinstance(answer, Answer):
                 self.server.broadcaster.wait_for_streams()
         if isinstance(answer, Upgrade):
-            self._upgrade(answer)
+            self._upgrade_connection(answer)
         elif isinstance(answer, Answer) and answer.status == OK and self._wants_websocket:
             send_by_websocket(
                 WebSocket(self.connection, self.path, dict(self.headers.items()), (BINARY,)),
@@ -257,7 +257,7 @@ class ClusterHandler(Handler):
         self, status: int, raw: bytes, kind: str, headers: Iterable[tuple[str, str]] = ()
     ) -> None:
         """Send a complete response, with the headers of the real server in the same order."""
-        about = [
+        all_headers = [
             ("Audit-Id", str(uuid.uuid4())),
             ("Cache-Control", "no-cache, private"),
             ("Content-Length", str(len(raw))),
@@ -269,28 +269,28 @@ class ClusterHandler(Handler):
         ]
         self.log_request(status)
         self.send_response_only(status)
-        for name, value in sorted(about, key=lambda each: each[0]):
+        for name, value in sorted(all_headers, key=lambda header: header[0]):
             self.send_header(name, value)
         self.end_headers()
         if self.command != "HEAD":
             self.wfile.write(raw)
 
-    def _note(self, found: Answer | Stream | Upgrade) -> None:
+    def _record_request(self, response: Answer | Stream | Upgrade) -> None:
         client = self.headers.get("User-Agent", "").partition("/")[0]
         token = self.server.served.token
         path = self.path.removeprefix(f"/{token}") if token else self.path
-        if isinstance(found, Answer):
-            status = found.status
-        elif isinstance(found, Upgrade):
+        if isinstance(response, Answer):
+            status = response.status
+        elif isinstance(response, Upgrade):
             status = 101  # Switching Protocols
         else:
             status = OK
-        asked = Asked(shown(client, token), self.command, shown(path, token), status)
-        self.server.served.requests.append(asked)
+        entry = Asked(shown(client, token), self.command, shown(path, token), status)
+        self.server.served.requests.append(entry)
 
-    do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = do_HEAD = do_OPTIONS = _answer  # noqa: N815 (the names that http.server calls)
+    do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = do_HEAD = do_OPTIONS = _handle_request  # noqa: N815 (the names that http.server calls)
 
-    def _upgrade(self, upgrade: Upgrade) -> None:
+    def _upgrade_connection(self, upgrade: Upgrade) -> None:
         """Switch to a different protocol; see `upgrades`."""
         session = Session(self.server.served, upgrade.place, parse_qs(urlsplit(self.path).query))
         is_forwarding = upgrade.place.subresource == "portforward"
@@ -298,15 +298,15 @@ class ClusterHandler(Handler):
         self.connection.settimeout(None)
         try:
             if self.headers.get("Upgrade", "").lower() == "websocket":
-                web = WebSocket(
+                websocket = WebSocket(
                     self.connection, self.path, dict(self.headers.items()), (*CHANNELS, FORWARD)
                 )
-                if web.chosen == FORWARD:
-                    forward_by_spdy(Streams(web.send, web.messages()), session.forward)
+                if websocket.chosen == FORWARD:
+                    forward_by_spdy(Streams(websocket.send, websocket.messages()), session.forward)
                 elif is_forwarding:
-                    forward_by_websocket(web, session.ports, session.forward)
+                    forward_by_websocket(websocket, session.ports, session.forward)
                 else:
-                    exec_by_websocket(web, session.terminal)
+                    exec_by_websocket(websocket, session.terminal)
                 return
             streams = Streams(self.connection.sendall, pieces(self.connection))
             self._switch_to_spdy("portforward.k8s.io" if is_forwarding else "v4.channel.k8s.io")
@@ -347,7 +347,7 @@ class ClusterHandler(Handler):
                 stream.events.close()
 
 
-def _user_in(owner: tls.Owner) -> User | None:
+def _read_certificate_user(owner: tls.Owner) -> User | None:
     """Return the user in a client certificate, or None if it has no valid name."""
     name = dict(owner).get("commonName", "")
     groups = tuple(value for field, value in owner if field == "organizationName")

@@ -32,9 +32,9 @@ class Inbox(Generic[Message]):
         self.is_closed = False
         self._messages = messages
         self._extract_keystrokes = typed
-        threading.Thread(target=self._read, name="k8sedu-kube-inbox", daemon=True).start()
+        threading.Thread(target=self._read_messages, name="k8sedu-kube-inbox", daemon=True).start()
 
-    def _read(self) -> None:
+    def _read_messages(self) -> None:
         try:
             for message in self._messages:
                 self._queue.put(message)

@@ -47,50 +47,54 @@ class NodePorts:
         self.tell = tell
         self._sockets: dict[int, socket.socket | None] = {}
         """Port → its socket, or None if the port cannot be opened."""
-        threading.Thread(target=self._run, name="k8sedu-kube-node-ports", daemon=True).start()
+        threading.Thread(
+            target=self._sync_ports_forever, name="k8sedu-kube-node-ports", daemon=True
+        ).start()
 
-    def _run(self) -> None:
+    def _sync_ports_forever(self) -> None:
         while not self.served.is_over.wait(LOOK_S):
-            wanted = self.served.node_ports()
-            for port in list(self._sockets.keys() - wanted.keys()):
-                _close(self._sockets.pop(port))
-            new_ports = sorted(wanted.keys() - self._sockets.keys())
+            service_by_port = self.served.node_ports()
+            for port in list(self._sockets.keys() - service_by_port.keys()):
+                _close_socket(self._sockets.pop(port))
+            new_ports = sorted(service_by_port.keys() - self._sockets.keys())
             free_slots = MOST - len(self._sockets)
             for port in new_ports[:free_slots]:
-                self._sockets[port] = self._listen(port, wanted[port])
-        for opened in self._sockets.values():
-            _close(opened)
+                self._sockets[port] = self._open_port(port, service_by_port[port])
+        for server_socket in self._sockets.values():
+            _close_socket(server_socket)
 
-    def _listen(self, port: int, service: str) -> socket.socket | None:
+    def _open_port(self, port: int, service: str) -> socket.socket | None:
         try:
-            opened = socket.create_server((self.host, port), backlog=BACKLOG)
+            server_socket = socket.create_server((self.host, port), backlog=BACKLOG)
         except OSError as error:
             self.tell(f"port {port} of service {service} cannot be opened here: {error}")
             return None
-        hosts = Hosts(self.host, opened.getsockname()[0])
-        threading.Thread(target=self._accept, args=(opened, port, hosts), daemon=True).start()
+        hosts = Hosts(self.host, server_socket.getsockname()[0])
+        threading.Thread(
+            target=self._accept_connections, args=(server_socket, port, hosts), daemon=True
+        ).start()
         self.tell(f"http://localhost:{port} reaches service {service}")
-        return opened
+        return server_socket
 
-    def _accept(self, opened: socket.socket, port: int, hosts: Hosts) -> None:
+    def _accept_connections(self, server_socket: socket.socket, port: int, hosts: Hosts) -> None:
         while True:
             try:
-                connection, _ = opened.accept()
+                connection, _ = server_socket.accept()
             except OSError:  # the port was closed
                 return
             threading.Thread(
-                target=self._answer, args=(connection, port, hosts), daemon=True
+                target=self._serve_client, args=(connection, port, hosts), daemon=True
             ).start()
 
-    def _answer(self, connection: socket.socket, port: int, hosts: Hosts) -> None:
+    def _serve_client(self, connection: socket.socket, port: int, hosts: Hosts) -> None:
         """Respond to one client. If the Service has no endpoint, reset the connection."""
         with connection, suppress(OSError):
             connection.settimeout(PATIENCE_S)
             pod: PodConnection | None = self.served.connect_to_node(port)
-            messages = _messages(connection)
+            messages = _read_messages(connection)
             while pod is not None and not pod.is_over and (data := next(messages, b"")):
-                if why := _refusal(data, hosts):
-                    connection.sendall(_forbidden(why))
+                if reason := _find_refusal_reason(data, hosts):
+                    connection.sendall(_build_forbidden_response(reason))
                     linger(connection)
                     return
                 response = self.served.send(pod, data)
@@ -99,7 +103,7 @@ class NodePorts:
                 connection.sendall(response)
 
 
-def _messages(connection: socket.socket) -> Iterator[bytes]:
+def _read_messages(connection: socket.socket) -> Iterator[bytes]:
     """Yield what a client sends: each HTTP request whole, and other protocols as they arrive."""
     data = b""
     while len(data) <= MOST_BYTES and (piece := connection.recv(PIECE_BYTES)):
@@ -110,7 +114,7 @@ def _messages(connection: socket.socket) -> Iterator[bytes]:
             data = b""
 
 
-def _refusal(data: bytes, hosts: Hosts) -> str:
+def _find_refusal_reason(data: bytes, hosts: Hosts) -> str:
     """Return why a request comes from a foreign web page, or an empty string."""
     request = read_request(data)
     if request is None:
@@ -125,14 +129,14 @@ def _refusal(data: bytes, hosts: Hosts) -> str:
     return ""
 
 
-def _forbidden(why: str) -> bytes:
-    body = f"{why}\n".encode()
+def _build_forbidden_response(reason: str) -> bytes:
+    body = f"{reason}\n".encode()
     head = "HTTP/1.1 403 Forbidden\r\nContent-Type: text/plain\r\nConnection: close\r\n"
     return f"{head}Content-Length: {len(body)}\r\n\r\n".encode() + body
 
 
-def _close(opened: socket.socket | None) -> None:
-    if opened is not None:
+def _close_socket(server_socket: socket.socket | None) -> None:
+    if server_socket is not None:
         with suppress(OSError):
-            opened.shutdown(socket.SHUT_RDWR)  # wakes the thread that waits for connections
-        opened.close()
+            server_socket.shutdown(socket.SHUT_RDWR)  # wakes the thread that waits for connections
+        server_socket.close()

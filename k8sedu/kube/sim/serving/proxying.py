@@ -55,11 +55,11 @@ def proxied(request: Request, curl: Curl, check: Callable[[Request], None]) -> A
     if path is None and request.method in {"GET", "HEAD"}:
         return Answer(MOVED, headers=(("Location", f"{prefix}{target}"),))
     try:
-        reached = _reached(curl, namespace, kind, name)
+        reached = _resolve_target(curl, namespace, kind, name)
     except ApiError as error:
         return refusal(error)
     headers = {key: value for key, value in request.headers.items() if key not in CREDENTIALS}
-    asked = HttpRequest(
+    pod_request = HttpRequest(
         target,
         request.method,
         host=request.header("host"),
@@ -67,11 +67,11 @@ def proxied(request: Request, curl: Curl, check: Callable[[Request], None]) -> A
         headers=headers,
         body=request.body.decode(errors="replace"),
     )
-    response = None if reached.pod is None else curl.respond(reached.pod, reached.port, asked)
+    response = None if reached.pod is None else curl.respond(reached.pod, reached.port, pod_request)
     if response is None:
-        ip = reached.pod.status.pod_ip if reached.pod is not None else _name_and_port(name)[0]
-        why = "i/o timeout" if reached.problem == SILENT else "connect: connection refused"
-        message = f"error trying to reach service: dial tcp {ip}:{reached.port}: {why}"
+        ip = reached.pod.status.pod_ip if reached.pod is not None else _split_name_and_port(name)[0]
+        reason = "i/o timeout" if reached.problem == SILENT else "connect: connection refused"
+        message = f"error trying to reach service: dial tcp {ip}:{reached.port}: {reason}"
         return refusal(UnreachableError(message))
     is_page = response.kind.startswith(HTML)
     body = LINK.sub(rf"\1{prefix}\2", response.body) if is_page else response.body
@@ -80,28 +80,30 @@ def proxied(request: Request, curl: Curl, check: Callable[[Request], None]) -> A
     )
 
 
-def _name_and_port(name: str) -> tuple[str, str]:
+def _split_name_and_port(name: str) -> tuple[str, str]:
     """Return the name and the port in `NAME`, `NAME:PORT` or `SCHEME:NAME:PORT`."""
     parts = name.split(":")
     return (parts[1], parts[2]) if len(parts) > 2 else (parts[0], "".join(parts[1:]))
 
 
-def _reached(curl: Curl, namespace: str, kind: str, name: str) -> Reached:
+def _resolve_target(curl: Curl, namespace: str, kind: str, name: str) -> Reached:
     """Return the Pod and port of a name such as `web`, `web:80` or `http:web:main`.
 
     Raises:
         ApiError: there is no such object, port or endpoint.
     """
     connection = curl.cluster.connect("kubectl")
-    object_name, port = _name_and_port(name)
+    object_name, port = _split_name_and_port(name)
     if kind == "pods":
         pod = connection.get(Pod, object_name, namespace=namespace)
-        declared = [place.container_port for place in pod.spec.containers[0].ports]
+        declared = [pod_port.container_port for pod_port in pod.spec.containers[0].ports]
         number = int(port) if port.isdecimal() else next(iter(declared), 80)
         return curl.reach(None, pod.status.pod_ip, number)
     service = connection.get(Service, object_name, namespace=namespace)
     ports = [
-        place.port for place in service.spec.ports if port in {"", place.name, str(place.port)}
+        service_port.port
+        for service_port in service.spec.ports
+        if port in {"", service_port.name, str(service_port.port)}
     ]
     if not ports or (not port and len(ports) > 1):
         raise BadRequestError(f'no service port "{port}" found for service "{object_name}"')

@@ -42,12 +42,12 @@ def shown(text: str, token: str) -> str:
     >>> print(shown("/api?limit=5&%74oken=abc", "sesame"), shown("sesame\x1b[2J", "sesame"))
     /api?limit=5&%74oken=*** ***\x1b[2J
     """
-    text = _PARAMETER.sub(_without_credential, text[: 2 * MOST_LETTERS])
+    text = _PARAMETER.sub(_mask_credential, text[: 2 * MOST_LETTERS])
     if token and token in unquote(text):
         text = unquote(text).replace(token, HIDDEN)
     text = _ACCOUNT_TOKEN.sub(HIDDEN, _PREFIX.sub(f"/{HIDDEN}", text))
     return one_line(text[:MOST_LETTERS])
 
 
-def _without_credential(match: re.Match[str]) -> str:
+def _mask_credential(match: re.Match[str]) -> str:
     return f"{match[1]}={HIDDEN}" if _CREDENTIAL.search(unquote(match[1])) else match[0]

@@ -132,7 +132,7 @@ class ServedCluster:
         """The difference between this machine's clock and simulated time at the start."""
         self._steady_shift_ms = self._epoch_ms
         """The current difference between this machine's clock and simulated time; see
-        `_mind_the_date`.
+        `_correct_date_drift`.
         """
         self.store = store
         credentials = Credentials(authority or Authority(new_key()), clock_ms=self._epoch_ms)
@@ -163,14 +163,14 @@ class ServedCluster:
         self.requests: deque[Asked] = deque(maxlen=1000)
         """The latest requests from external programs, which show you what a kubectl command sends.
         """
-        self.tls: SSLContext = self._certified(credentials, host)
+        self.tls: SSLContext = self._set_up_tls(credentials, host)
         self._serve_pods()
-        self._boot(boot_ms)
+        self._boot_restored_cluster(boot_ms)
         self.version = 0
         """The revision of etcd up to which clients were notified."""
-        self._start((host, port))
+        self._start_serving((host, port))
 
-    def _boot(self, boot_ms: int) -> None:
+    def _boot_restored_cluster(self, boot_ms: int) -> None:
         """Give a restored cluster the files of its volumes, and let its containers start."""
         self._volumes: PersistentVolumes | None = None
         if self.store is not None and self.store.folder is not None:
@@ -178,15 +178,17 @@ class ServedCluster:
         self._published_s = now_s = time.monotonic()
         self.live.go_on_while(lambda: time.monotonic() < now_s + BOOT_S, until_us=boot_ms * 1_000)
 
-    def _start(self, address: tuple[str, int]) -> None:
+    def _start_serving(self, address: tuple[str, int]) -> None:
         """Open the port and start the clock."""
         self._start_s = self._real_start_s()
         self._address = address
         self._http: ClusterHttp | None = None
         self._http_thread = threading.Thread()
-        self._open()
+        self._open_port()
         self.is_over = threading.Event()
-        self._clock = threading.Thread(target=self._tick, name="k8sedu-kube-clock", daemon=True)
+        self._clock = threading.Thread(
+            target=self._run_clock, name="k8sedu-kube-clock", daemon=True
+        )
         self._clock.start()
 
     def _serve_pods(self) -> None:
@@ -195,22 +197,22 @@ class ServedCluster:
         pods = PodRequests(
             self.live.people.api,
             lambda: cluster.now_ms,
-            inward=self._moved,
+            inward=self._to_simulated_dates,
             outward=self.outward,
         )
         cluster.curl.api = pods.answer
         cluster.kubelets.disks.token_of = pods.token_of
         self.live.people.api.policies.outward = self.outward
 
-    def _certified(self, made: Credentials, host: str) -> SSLContext:
+    def _set_up_tls(self, credentials: Credentials, host: str) -> SSLContext:
         """Let the API server issue credentials. Return the TLS context of this server, with its own
         certificate.
         """
         key = new_key()
-        self.live.people.api.credentials = made
-        made.shift_ms = self._measured_shift_ms
-        certificate = made.server_certificate((host, "localhost", "127.0.0.1"), key)
-        return server_context(certificate, key.pem, made.certificate)
+        self.live.people.api.credentials = credentials
+        credentials.shift_ms = self._measured_shift_ms
+        certificate = credentials.server_certificate((host, "localhost", "127.0.0.1"), key)
+        return server_context(certificate, key.pem, credentials.certificate)
 
     # -- time --------------------------------------------------------------------------------------
 
@@ -223,12 +225,12 @@ class ServedCluster:
         """Return when the cluster would have started if it had always followed the real clock."""
         return time.monotonic() - self.live.now_us / self.speed / 1_000_000
 
-    def _tick(self) -> None:
+    def _run_clock(self) -> None:
         while not self.is_over.wait(TICK_S):
             try:
                 with self.changed:
                     self.catch_up()
-                self._mind_the_door()
+                self._open_or_close_port()
             except Exception as error:
                 self._warn(
                     f"the clock of the cluster had an error and continues: {described(error)}"
@@ -252,14 +254,14 @@ class ServedCluster:
         rest.
         """
         now_us = self.now_us
-        until_s = time.monotonic() + most_s
-        self.live.go_on_while(lambda: time.monotonic() < until_s, until_us=now_us)
+        deadline_s = time.monotonic() + most_s
+        self.live.go_on_while(lambda: time.monotonic() < deadline_s, until_us=now_us)
         late_us = now_us - self.live.now_us
         if most_s == MOST_S:
             self._start_s += max(late_us, 0) / self.speed / 1_000_000
-            self._mind_the_date()
-        if self._revision() != self.version or time.monotonic() > self._published_s + STORE_S:
-            self._tell()
+            self._correct_date_drift()
+        if self._read_revision() != self.version or time.monotonic() > self._published_s + STORE_S:
+            self._publish_changes()
 
     def skip(self, seconds: float) -> None:
         """Simulate this period immediately, instead of waiting until it has passed."""
@@ -268,11 +270,11 @@ class ServedCluster:
             self.live.go_on(until_us=self.live.now_us + round(seconds * 1_000_000))
             self._start_s = self._real_start_s()
             self._steady_shift_ms = self._measured_shift_ms()
-            self._tell()
+            self._publish_changes()
 
-    def _tell(self) -> None:
+    def _publish_changes(self) -> None:
         """Store the changes, and notify waiting threads."""
-        revision = self._revision()
+        revision = self._read_revision()
         self._published_s = time.monotonic()
         if self._volumes is not None:
             self._volumes.save()
@@ -290,7 +292,7 @@ class ServedCluster:
         if self._volumes is not None:
             self._volumes.prune()
 
-    def _revision(self) -> int:
+    def _read_revision(self) -> int:
         return self.live.cluster.recording.written
 
     # -- requests ---------------------------------------------------------------------------
@@ -300,7 +302,7 @@ class ServedCluster:
         in k8sedu itself is reported in the response, and the cluster keeps running.
         """
         try:
-            return self._answer(request)
+            return self._handle_request(request)
         except Exception as error:
             self._warn(f"{request.method} {request.path} failed: {described(error)}")
             return refusal(
@@ -308,7 +310,7 @@ class ServedCluster:
                 pretty=request.is_for_people,
             )
 
-    def _answer(self, request: Request) -> Answer | Stream | Upgrade:
+    def _handle_request(self, request: Request) -> Answer | Stream | Upgrade:
         deadline_s = time.monotonic() + PATIENCE_S
         with self.changed:
             self.catch_up(REQUEST_S)
@@ -320,8 +322,10 @@ class ServedCluster:
                 self.catch_up()
             curl = self.live.cluster.curl
             check = self.live.people.api.check
-            answer = proxied(request, curl, check) or self.live.send(self._moved(request))
-            self._tell()
+            answer = proxied(request, curl, check) or self.live.send(
+                self._to_simulated_dates(request)
+            )
+            self._publish_changes()
         if not isinstance(answer, Answer):
             return answer
         return answer._replace(body=self.outward(answer.body, answer.content_type))
@@ -346,29 +350,29 @@ class ServedCluster:
         """Run a command in a container. It becomes part of the session, since it may change
         something.
         """
-        chosen = ["-c", container] if container else []
+        flags = ["-c", container] if container else []
         if is_keyboard:
-            chosen.append("-t")
+            flags.append("-t")
         containers = self.live.people.containers
         with self.changed:
             self.catch_up()
             containers.take_output()
             output = self.live.type(
-                shlex.join(["exec", place.name, "-n", place.namespace, *chosen, "--", *words])
+                shlex.join(["exec", place.name, "-n", place.namespace, *flags, "--", *words])
             )
-            self._tell()
-            exact = containers.take_output()
-        if exact is not None:
+            self._publish_changes()
+            raw_output = containers.take_output()
+        if raw_output is not None:
             pieces = (
                 piece._replace(text=text_moved(piece.text, self._epoch_ms))
-                for piece in exact.pieces
+                for piece in raw_output.pieces
             )
-            return exact._replace(pieces=tuple(pieces))
+            return raw_output._replace(pieces=tuple(pieces))
         problem, _, code = output.problem.partition(ENDED)  # the client prints this sentence itself
         text = log_moved("\n".join(output.lines).encode(), self._epoch_ms).decode()
         return Output(text, problem.rstrip("\n"), int(code) if code.isdecimal() else output.exit)
 
-    def _pod_at(self, place: Place) -> Pod:
+    def _fetch_pod(self, place: Place) -> Pod:
         client = self.live.cluster.connect("kubectl")
         pod: Pod = client.get(Pod, place.name, namespace=place.namespace)
         return pod
@@ -376,12 +380,12 @@ class ServedCluster:
     def guesses(self, place: Place, container: str) -> list[str]:
         """Return what the simulation has assumed about a container."""
         with self.changed:
-            return self.live.people.containers.guesses(self._pod_at(place), container)
+            return self.live.people.containers.guesses(self._fetch_pod(place), container)
 
     def containers(self, place: Place) -> tuple[Pod, tuple[Container, ...]]:
         """Return a Pod, and the containers to which a client can attach."""
         with self.changed:
-            pod = self._pod_at(place)
+            pod = self._fetch_pod(place)
         return pod, (*pod.spec.containers, *debuggers(pod))
 
     def printed(self, place: Place, container: str) -> tuple[str, int | None]:
@@ -390,13 +394,13 @@ class ServedCluster:
         """
         with self.changed:
             self.catch_up()
-            text, age_ms = self.live.people.containers.printed(self._pod_at(place), container)
+            text, age_ms = self.live.people.containers.printed(self._fetch_pod(place), container)
         return log_moved(text.encode(), self._epoch_ms).decode(), age_ms
 
     def connect(self, place: Place, port: int) -> PodConnection:
         """Open a connection to a port of a Pod."""
         with self.changed:
-            pod = self._pod_at(place)
+            pod = self._fetch_pod(place)
             return PodConnection(self.live.cluster.curl, pod, port, f"127.0.0.1:{CLIENT_PORT}")
 
     def node_ports(self) -> dict[int, str]:
@@ -427,7 +431,7 @@ class ServedCluster:
             if not connection.is_open:
                 return None
             response = connection.receive(data)
-            self._tell()
+            self._publish_changes()
         return log_moved(response, self._epoch_ms)
 
     def do(self, line: str) -> Any:
@@ -440,13 +444,13 @@ class ServedCluster:
         with self.changed:
             self.catch_up()
             fault = Fault.parse(f"at {self.live.now_us / 1000:.3f} {line}", SYSTEM)
-            asked = self.live.ask(line) if fault.kind == "command" else None
-            if asked is None:
+            reply = self.live.ask(line) if fault.kind == "command" else None
+            if reply is None:
                 self.live.go_on(
                     [fault._replace(at_us=self.live.now_us)], until_us=self.live.now_us + 1
                 )
-            self._tell()
-            return asked
+            self._publish_changes()
+            return reply
 
     @property
     def steps(self) -> int:
@@ -492,7 +496,7 @@ class ServedCluster:
     def _measured_shift_ms(self) -> int:
         return clock_ahead_ms(self.live.now_us // 1000)
 
-    def _mind_the_date(self) -> None:
+    def _correct_date_drift(self) -> None:
         """Adjust the dates to this machine's clock after the cluster was paused, for example
         because a laptop was asleep. Otherwise, kubectl would add the length of this pause to the
         age of new objects.
@@ -513,7 +517,7 @@ class ServedCluster:
             return log_moved(line, self._epoch_ms)
         return line_moved(line, self._shift_ms)
 
-    def _moved(self, request: Request) -> Request:
+    def _to_simulated_dates(self, request: Request) -> Request:
         if not request.body or b"\0" in request.body:
             return request
         return request._replace(body=moved(request.body, -self._shift_ms))
@@ -545,7 +549,7 @@ class ServedCluster:
         """The URL for a browser or curl, which includes the token."""
         return f"{self.url}/{self.token}" if self.token else self.url
 
-    def _open(self) -> None:
+    def _open_port(self) -> None:
         self._http = ClusterHttp(self._address, self)
         self._address = (self._address[0], self._http.server_address[1])
         self.live.people.api.address = "{}:{}".format(*self._address)
@@ -557,7 +561,7 @@ class ServedCluster:
         )
         self._http_thread.start()
 
-    def _close(self) -> None:
+    def _close_port(self) -> None:
         if self._http is not None:
             self._http.is_over.set()
             with self.changed:
@@ -566,13 +570,13 @@ class ServedCluster:
             self._http.server_close()
             self._http = None
 
-    def _mind_the_door(self) -> None:
+    def _open_or_close_port(self) -> None:
         """Close the port while no API server is running, so that clients get the real error."""
-        runs = bool(self.live.cluster.api_servers.running)
-        if runs and self._http is None:
-            self._open()
-        elif not runs:
-            self._close()
+        is_running = bool(self.live.cluster.api_servers.running)
+        if is_running and self._http is None:
+            self._open_port()
+        elif not is_running:
+            self._close_port()
 
     def stop(self) -> None:
         """Stop the cluster."""
@@ -580,8 +584,8 @@ class ServedCluster:
         if self._clock is not threading.current_thread():
             self._clock.join()
         with self.changed:
-            self._tell()
-        self._close()
+            self._publish_changes()
+        self._close_port()
 
     def __enter__(self) -> Self:
         return self

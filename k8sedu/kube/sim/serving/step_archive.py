@@ -68,11 +68,11 @@ class DiskList(Generic[ValueT]):
 
     def packs(self) -> Iterator[list[ValueT]]:
         """Yield the values in the same groups in which they were added."""
-        place = 0
+        offset = 0
         for size in tuple(self._sizes):
-            self._file.seek(place)
+            self._file.seek(offset)
             yield pickle.loads(zlib.decompress(self._file.read(size)))
-            place += size
+            offset += size
 
 
 class StepArchive:
@@ -116,18 +116,18 @@ def thinned(steps: Iterable[Step]) -> list[Step]:
     [(0, 'command', -1), (3, 'status', 0)]
     """
     steps = list(steps)
-    last = {step.time_us // MINUTE_US: step.index for step in steps}
+    last_of_minute = {step.time_us // MINUTE_US: step.index for step in steps}
     causes: dict[int, int] = {}
     """Index of a dropped step → its nearest cause that remains."""
-    kept = []
+    remaining = []
     for step in steps:
         because = step.detail.get("because", NOTHING)
         because = causes.get(because, because)
-        if step.kind in ACTIONS or last[step.time_us // MINUTE_US] == step.index:
-            kept.append(step._replace(detail=step.detail.evolve(because=because)))
+        if step.kind in ACTIONS or last_of_minute[step.time_us // MINUTE_US] == step.index:
+            remaining.append(step._replace(detail=step.detail.evolve(because=because)))
         else:
             causes[step.index] = because
-    return kept
+    return remaining
 
 
 def renumbered(steps: tuple[Step, ...]) -> tuple[Step, ...]:
@@ -136,21 +136,21 @@ def renumbered(steps: tuple[Step, ...]) -> tuple[Step, ...]:
     """
     if not steps or steps[-1].index == len(steps) - 1:
         return steps
-    places = {step.index: place for place, step in enumerate(steps)}
+    new_indexes = {step.index: index for index, step in enumerate(steps)}
     return tuple(
-        step._replace(index=place, detail=_with_places(step.detail, places))
-        for place, step in enumerate(steps)
+        step._replace(index=index, detail=_renumber_references(step.detail, new_indexes))
+        for index, step in enumerate(steps)
     )
 
 
-def _with_places(detail: Frozen, places: Mapping[int, int]) -> Frozen:
+def _renumber_references(detail: Frozen, new_indexes: Mapping[int, int]) -> Frozen:
     """Return the detail of a step with the new indexes of the steps that it names.
 
-    >>> _with_places(Frozen(because=7, newer=(("Pod/web", 8), ("Pod/db", 2))), {8: 0})
+    >>> _renumber_references(Frozen(because=7, newer=(("Pod/web", 8), ("Pod/db", 2))), {8: 0})
     Frozen(because=-1, newer=(('Pod/web', 0), ('Pod/db', -1)))
     """
-    detail = detail.evolve(because=places.get(detail.because, NOTHING))
+    detail = detail.evolve(because=new_indexes.get(detail.because, NOTHING))
     if "newer" not in detail:
         return detail
-    newer = tuple((name, places.get(step, NOTHING)) for name, step in detail.newer)
+    newer = tuple((name, new_indexes.get(step, NOTHING)) for name, step in detail.newer)
     return detail.evolve(newer=newer)

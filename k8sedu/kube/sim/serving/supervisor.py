@@ -87,32 +87,32 @@ class Supervisor:
         """Restart the process that has raised an error, and repeat its interrupted action."""
         if isinstance(error.__cause__, type(error)):  # simpy raises a copy of a process's error
             error = error.__cause__
-        part = self._part_of(error)
+        part = self._find_failed_component(error)
         delay_us = self._back_off(part)
         self.note(error, part or "the simulation")
         if part in targets(self.cluster):
             try:
-                self._restart(part, delay_us)
-            except Exception as more:
-                self.report(f"{part} cannot be restarted: {described(more)}")
+                self._restart_component(part, delay_us)
+            except Exception as restart_error:
+                self.report(f"{part} cannot be restarted: {described(restart_error)}")
         if action is not None:
             self.cluster.later(delay_us, action)
 
     def _back_off(self, part: str) -> int:
         now_us = self.cluster.now_us
-        last_us, since_us = self._back_offs.get(part, (0, 0))
-        is_calm = not last_us or now_us - since_us > CALM_US
-        delay_us = FIRST_US if is_calm else min(2 * last_us, LONGEST_US)
+        last_delay_us, last_crash_us = self._back_offs.get(part, (0, 0))
+        should_reset = not last_delay_us or now_us - last_crash_us > CALM_US
+        delay_us = FIRST_US if should_reset else min(2 * last_delay_us, LONGEST_US)
         self._back_offs[part] = delay_us, now_us
         return delay_us
 
-    def _part_of(self, error: Exception) -> str:
+    def _find_failed_component(self, error: Exception) -> str:
         """Return the process or controller whose code was running, from the traceback."""
         frames = (frame for frame, _ in traceback.walk_tb(error.__traceback__))
-        names = (self._name_of(frame.f_locals.get("self")) for frame in frames)
+        names = (self._name_component(frame.f_locals.get("self")) for frame in frames)
         return next(filter(None, names), "")
 
-    def _name_of(self, owner: object) -> str:
+    def _name_component(self, owner: object) -> str:
         if isinstance(owner, Worker):
             return owner.connection.name
         if isinstance(owner, Kubelet | Proxy):
@@ -121,21 +121,23 @@ class Supervisor:
         names = (name for name, part in self.cluster.components.items() if part is program)
         return next(names, "")
 
-    def _restart(self, part: str, delay_us: int) -> None:
+    def _restart_component(self, part: str, delay_us: int) -> None:
         fault = Fault("stop", self.cluster.now_us, Frozen(target=part, until_us=None))
         FAULTS.do(self.cluster, fault)
         start = fault._replace(kind="start", arguments=Frozen(target=part))
         self.cluster.later(delay_us, partial(FAULTS.do, self.cluster, start))
 
-    def _write_event(self, part: str, about: ApiObject | None, message: str) -> None:
+    def _write_event(self, part: str, subject: ApiObject | None, message: str) -> None:
         """Write an event about an object, a node, or the namespace of the control plane."""
         connection = self.cluster.connect("k8sedu")
         node = part.partition("/")[2]
-        if about is None:
+        if subject is None:
             kind, name = (Node, node) if node else (Namespace, "kube-system")
-            about = connection.get(kind, name)
+            subject = connection.get(kind, name)
         recorder = EventRecorder(cast(ApiServer, connection), part)
-        recorder.write(about, "InternalError", message, type="Warning", now_ms=self.cluster.now_ms)
+        recorder.write(
+            subject, "InternalError", message, type="Warning", now_ms=self.cluster.now_ms
+        )
 
 
 def described(error: Exception) -> str:
@@ -147,8 +149,8 @@ def described(error: Exception) -> str:
     ...     described(error).partition(" in ")[0]
     "KeyError: 'web'"
     """
-    place = ""
+    location = ""
     if frames := traceback.extract_tb(error.__traceback__):
         file_name = re.split(r"[\\/]", frames[-1].filename)[-1]
-        place = f" in {file_name}, line {frames[-1].lineno}"
-    return f"{type(error).__name__}: {error}{place}"
+        location = f" in {file_name}, line {frames[-1].lineno}"
+    return f"{type(error).__name__}: {error}{location}"

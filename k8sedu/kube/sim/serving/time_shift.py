@@ -10,12 +10,12 @@ from functools import lru_cache, partial
 
 from k8sedu.kube.api import times
 
-_MOMENT = re.compile(rb'"(20\d\d-\d\d-\d\dT\d\d:\d\d:\d\d)((?:\.\d{1,9})?Z)"')
+_JSON_TIMESTAMP = re.compile(rb'"(20\d\d-\d\d-\d\dT\d\d:\d\d:\d\d)((?:\.\d{1,9})?Z)"')
 _DATE = re.compile(
     rf"(?:{'|'.join(times.DAYS)}) ({'|'.join(times.MONTHS)}) ([ \d]?\d) (\d\d:\d\d:\d\d) UTC"
     r" (\d{4})"
 )
-_PARTS = {
+_DIRECTIVE_PATTERNS = {
     **dict.fromkeys("mdHMS", r"\d\d"),
     "Y": r"20\d\d",
     "b": "|".join(times.MONTHS),
@@ -24,17 +24,19 @@ _PARTS = {
 """Letter in the format of `date` → its pattern."""
 
 
-def _pattern(time_format: str, before: str = "", after: str = "") -> re.Pattern[str]:
+def _compile_time_pattern(time_format: str, before: str = "", after: str = "") -> re.Pattern[str]:
     """Return the pattern of times in the format of `date`, between two other patterns."""
-    times_of_form = re.sub(
-        "%(.)", lambda found: f"(?P<{found[1]}>{_PARTS[found[1]]})", re.escape(time_format)
+    time_pattern = re.sub(
+        "%(.)",
+        lambda match: f"(?P<{match[1]}>{_DIRECTIVE_PATTERNS[match[1]]})",
+        re.escape(time_format),
     )
-    return re.compile(before + times_of_form + after, re.MULTILINE)
+    return re.compile(before + time_pattern + after, re.MULTILINE)
 
 
-_FORMS = {
-    form: _pattern(form, *around)
-    for form, *around in (
+_LOG_TIME_PATTERNS = {
+    time_format: _compile_time_pattern(time_format, *around)
+    for time_format, *around in (
         ("%Y-%m-%dT%H:%M:%S", "^", r"(?=\.\d{9}Z )"),  # `kubectl logs --timestamps`
         ("%d %b %Y %H:%M:%S",),  # redis
         ("%b %e %H:%M ", r"(?<=\d )"),  # `ls -l`, without a year
@@ -53,11 +55,11 @@ def moved(text: bytes, by_ms: int) -> bytes:
     b'{"creationTimestamp":"2026-01-02T00:00:01Z"}'
     """
 
-    def shifted(found: re.Match[bytes]) -> bytes:
-        moment_ms = times.to_ms(f"{found[1].decode()}Z") + by_ms
-        return b'"%b%b"' % (times.to_text(moment_ms)[:-1].encode(), found[2])
+    def shift_match(match: re.Match[bytes]) -> bytes:
+        moment_ms = times.to_ms(f"{match[1].decode()}Z") + by_ms
+        return b'"%b%b"' % (times.to_text(moment_ms)[:-1].encode(), match[2])
 
-    return _MOMENT.sub(shifted, text)
+    return _JSON_TIMESTAMP.sub(shift_match, text)
 
 
 def log_moved(text: bytes, by_ms: int) -> bytes:
@@ -76,16 +78,18 @@ def log_moved(text: bytes, by_ms: int) -> bytes:
     b'root 4096 Jan  2 23:59 older'
     """
 
-    def shifted(found: re.Match[str]) -> str:
-        month_name, day, clock, year = found.groups()
+    def shift_match(match: re.Match[str]) -> str:
+        month_name, day, clock, year = match.groups()
         month = times.MONTHS.index(month_name) + 1
         timestamp = f"{year}-{month:02}-{int(day):02}T{clock}Z"
-        date = times.as_date_prints(_real_ms(timestamp, by_ms))
+        date = times.as_date_prints(_to_real_ms(timestamp, by_ms))
         return date if len(day) == 2 else date.replace("  ", " ")
 
-    lines = _DATE.sub(shifted, text.decode(errors="surrogateescape"))
-    for form, pattern in _FORMS.items():
-        lines = pattern.sub(partial(_in_form, time_format=form, by_ms=by_ms), lines)
+    lines = _DATE.sub(shift_match, text.decode(errors="surrogateescape"))
+    for time_format, pattern in _LOG_TIME_PATTERNS.items():
+        lines = pattern.sub(
+            partial(_shift_formatted_time, time_format=time_format, by_ms=by_ms), lines
+        )
     return lines.encode(errors="surrogateescape")
 
 
@@ -97,20 +101,20 @@ def text_moved(text: str, by_ms: int) -> str:
     return log_moved(data, by_ms).decode(errors="surrogateescape")
 
 
-def _in_form(found: re.Match[str], *, time_format: str, by_ms: int) -> str:
+def _shift_formatted_time(match: re.Match[str], *, time_format: str, by_ms: int) -> str:
     """Return a shifted time in its format."""
-    part = {"S": "00", **found.groupdict()}
-    month = part.get("m") or f"{times.MONTHS.index(part['b']) + 1:02}"
-    day = f"{int(part.get('d') or part['e']):02}"
+    fields = {"S": "00", **match.groupdict()}
+    month = fields.get("m") or f"{times.MONTHS.index(fields['b']) + 1:02}"
+    day = f"{int(fields.get('d') or fields['e']):02}"
     # Simulated time begins in January, so a late month is that of a file from before a restart.
-    year = part.get("Y") or ("2025" if int(month) > 6 else "2026")
-    moment = f"{year}-{month}-{day}T{part['H']}:{part['M']}:{part['S']}Z"
-    return times.as_date_form(time_format, _real_ms(moment, by_ms))
+    year = fields.get("Y") or ("2025" if int(month) > 6 else "2026")
+    timestamp = f"{year}-{month}-{day}T{fields['H']}:{fields['M']}:{fields['S']}Z"
+    return times.as_date_form(time_format, _to_real_ms(timestamp, by_ms))
 
 
-def _real_ms(moment: str, by_ms: int) -> int:
+def _to_real_ms(timestamp: str, by_ms: int) -> int:
     """Shift a time in a log, unless it is a real one already, such as that of `date +FORMAT`."""
-    moment_ms = times.to_ms(moment)
+    moment_ms = times.to_ms(timestamp)
     return moment_ms if 0 < by_ms <= moment_ms else moment_ms + by_ms
 
 

@@ -88,18 +88,18 @@ class WebSocket:
         self._protocol = WSConnection(ConnectionType.SERVER)
         lines = [f"{name}: {value}" for name, value in headers.items()]
         self._protocol.receive_data("\r\n".join([f"GET {path} HTTP/1.1", *lines, "", ""]).encode())
-        asked = next(iter(self._protocol.events()))
+        handshake = next(iter(self._protocol.events()))
         self.chosen = next(
-            (name for name in known if name in getattr(asked, "subprotocols", ())), ""
+            (name for name in known if name in getattr(handshake, "subprotocols", ())), ""
         )
         if not self.chosen:
             raise UpgradeError(
                 f"got the protocols {headers.get('Sec-Websocket-Protocol', 'none')}, expected one"
                 f" of {', '.join(known)}"
             )
-        self._send(events.AcceptConnection(subprotocol=self.chosen))
+        self._send_frame(events.AcceptConnection(subprotocol=self.chosen))
 
-    def _send(self, event: Any) -> None:
+    def _send_frame(self, event: Any) -> None:
         with self._send_lock:
             if not self._is_closed:
                 self._is_closed = isinstance(event, self._events.CloseConnection)
@@ -110,34 +110,34 @@ class WebSocket:
 
     def send(self, data: bytes) -> None:
         """Send a message."""
-        self._send(self._events.BytesMessage(data=data))
+        self._send_frame(self._events.BytesMessage(data=data))
 
     def messages(self) -> Iterator[bytes]:
         """Yield incoming messages until the other side closes the connection."""
-        whole = b""
+        message = b""
         while data := self.connection.recv(PIECE_BYTES):
             self._protocol.receive_data(data)
             for event in self._protocol.events():
                 if isinstance(event, self._events.Message):
                     part = event.data
-                    whole += part.encode() if isinstance(part, str) else bytes(part)
+                    message += part.encode() if isinstance(part, str) else bytes(part)
                     if event.message_finished:
-                        yield whole
-                        whole = b""
+                        yield message
+                        message = b""
                 elif isinstance(event, self._events.Ping):
-                    self._send(event.response())
+                    self._send_frame(event.response())
                 elif isinstance(event, self._events.CloseConnection):
-                    self._send(event.response())
+                    self._send_frame(event.response())
                     return
 
     def close(self) -> None:
         """Close the connection."""
-        self._send(self._events.CloseConnection(code=1000))
+        self._send_frame(self._events.CloseConnection(code=1000))
 
 
 def exec_by_websocket(web: WebSocket, make: MakeTerminal) -> None:
     """Run a command. Each message begins with the number of its channel."""
-    inbox = Inbox(web.messages(), typed=_typed)
+    inbox = Inbox(web.messages(), typed=_extract_keystrokes)
     terminal = make(lambda channel, data: web.send(bytes([channel]) + data), inbox.wait)
     is_over = terminal.begin()
     if is_over:
@@ -159,7 +159,7 @@ def send_by_websocket(web: WebSocket, data: bytes) -> None:
     web.close()
 
 
-def _typed(message: bytes) -> bytes:
+def _extract_keystrokes(message: bytes) -> bytes:
     """Return the keystrokes in a message."""
     return message[1:] if message[:1] == b"\0" else b""
 
@@ -177,12 +177,12 @@ def forward_by_websocket(web: WebSocket, ports: list[int], answer: Forward) -> N
         number, is_error_channel = divmod(message[0], 2)
         if is_error_channel or number >= len(ports):
             continue
-        page, problem = answer(ports[number], message[1:])
+        response, problem = answer(ports[number], message[1:])
         if problem:
             web.send(bytes([2 * number + 1]) + problem.encode())
-        if page:
-            web.send(bytes([2 * number]) + page)
-        if problem or b"\r\nConnection: close\r\n" in page:
+        if response:
+            web.send(bytes([2 * number]) + response)
+        if problem or b"\r\nConnection: close\r\n" in response:
             break
     web.close()
 
@@ -196,13 +196,13 @@ class Streams:
     def __init__(self, send: Callable[[bytes], None], incoming: Iterator[bytes]) -> None:
         self.spdy = Spdy()
         self._incoming = incoming
-        self._send = send
+        self._send_frame = send
         self._send_lock = threading.Lock()
 
     def send(self, data: bytes) -> None:
         """Send a frame."""
         with self._send_lock:
-            self._send(data)
+            self._send_frame(data)
 
     def events(self) -> Iterator[Event]:
         """Yield incoming events. New streams are accepted at once."""
@@ -224,15 +224,15 @@ def pieces(connection: socket.socket) -> Iterator[bytes]:
 
 def exec_by_spdy(streams: Streams, make: MakeTerminal, wanted: int) -> None:
     """Run a command after the client has opened all its streams. `wanted` is their number."""
-    opened: dict[int, int] = {}
+    output_streams: dict[int, int] = {}
     """Channel → stream."""
-    typed = 0
+    stdin_stream = 0
     terminal = None
     is_over = False
 
     def write(channel: int, data: bytes) -> None:
-        if channel in opened:
-            streams.send(streams.spdy.send(opened[channel], data))
+        if channel in output_streams:
+            streams.send(streams.spdy.send(output_streams[channel], data))
 
     inbox = Inbox(
         streams.events(), lambda event: event.data if isinstance(event, Received) else b""
@@ -241,18 +241,18 @@ def exec_by_spdy(streams: Streams, make: MakeTerminal, wanted: int) -> None:
         if isinstance(event, Opened):
             kind = event.headers.get("streamtype", "")
             if kind == "stdin":
-                typed = event.stream
+                stdin_stream = event.stream
             elif kind in KINDS:
-                opened[KINDS[kind]] = event.stream
+                output_streams[KINDS[kind]] = event.stream
             wanted -= 1
             if not wanted:
                 terminal = make(write, inbox.wait)
                 is_over = terminal.begin()
-        elif terminal is not None and event.stream == typed:
+        elif terminal is not None and event.stream == stdin_stream:
             is_over = terminal.type(event.data) or (event.is_last and terminal.end_of_input())
         if is_over:
             break
-    for stream in opened.values():
+    for stream in output_streams.values():
         streams.send(streams.spdy.send(stream, b"", is_last=True))
 
 
@@ -272,11 +272,11 @@ def forward_by_spdy(streams: Streams, answer: Forward) -> None:
                 errors[connection] = event.stream
         elif event.stream in ports and (event.data or event.is_last):
             port, connection = ports[event.stream]
-            page, problem = answer(port, event.data) if event.data else (b"", "")
-            is_last = event.is_last or bool(problem) or b"\r\nConnection: close\r\n" in page
+            response, problem = answer(port, event.data) if event.data else (b"", "")
+            is_last = event.is_last or bool(problem) or b"\r\nConnection: close\r\n" in response
             if is_last and connection in errors:
                 error = streams.spdy.send(errors.pop(connection), problem.encode(), is_last=True)
                 streams.send(error)
-            streams.send(streams.spdy.send(event.stream, page, is_last=is_last))
+            streams.send(streams.spdy.send(event.stream, response, is_last=is_last))
             if is_last:
                 del ports[event.stream]

@@ -69,15 +69,15 @@ class PersistentVolumes:
         for unfinished in self.folder.glob(".*.part"):
             unfinished.unlink()
         for path in sorted(self.folder.glob("*.json")):
-            volume, contents = self._read(path)
+            volume, contents = self._read_volume(path)
             self._stored[volume] = contents
-        self._restore()
+        self._restore_files()
 
     def save(self) -> None:
         """Write the volumes that have changed; O(files). If a write fails, report it, and try again
         the next time.
         """
-        volumes = self._current()
+        volumes = self._collect_volumes()
         self._deleted = [volume for volume in self._stored if volume not in volumes]
         for volume, contents in volumes.items():
             if contents == self._stored.get(volume):
@@ -103,11 +103,11 @@ class PersistentVolumes:
             (self.folder / volume.file_name).unlink(missing_ok=True)
             del self._stored[volume]
 
-    def _current(self) -> dict[VolumeId, Contents]:
+    def _collect_volumes(self) -> dict[VolumeId, Contents]:
         """Return the volumes that have files."""
         disks = self.kubelets.disks
         volumes = disks.files.on_disks()
-        uids = {owner_of(found): found.metadata.uid for found in disks.volumes.cache if volumes}
+        uids = {owner_of(pv): pv.metadata.uid for pv in disks.volumes.cache if volumes}
         current = {}
         for place, contents in volumes.items():
             owner = uids.get(place.owner) if place.scope == "claim" else place.owner
@@ -115,11 +115,11 @@ class PersistentVolumes:
                 current[VolumeId(place.scope, owner, place.volume)] = contents
         return current
 
-    def _restore(self) -> None:
+    def _restore_files(self) -> None:
         """Put the files back on the volumes that still exist."""
         disks = self.kubelets.disks
         disks.sync_caches()
-        claims = {found.metadata.uid: owner_of(found) for found in disks.volumes.cache}
+        claims = {pv.metadata.uid: owner_of(pv) for pv in disks.volumes.cache}
         pods = {pod.metadata.uid: pod.metadata.uid for pod in self.kubelets.pods.cache}
         nodes = {name: name for name in self.kubelets.on}
         # Scope → the owner as it is stored → the owner as the running cluster names it.
@@ -129,7 +129,7 @@ class PersistentVolumes:
             if owner is not None:
                 disks.files.restore(Place(volume.scope, owner, volume.volume), contents)
 
-    def _read(self, path: Path) -> tuple[VolumeId, Contents]:
+    def _read_volume(self, path: Path) -> tuple[VolumeId, Contents]:
         """Read the file of a volume, and convert its times to the clock of this cluster."""
         try:
             stored = read_record(path)
@@ -139,7 +139,9 @@ class PersistentVolumes:
             clock_ms = int(stored["clock_ms"])
             shift_ms = clock_ms - self.clock_ms
             owners = stored.get("owners", {})  # earlier releases stored none
-            files = {name: self._redated(text, clock_ms) for name, text in stored["files"].items()}
+            files = {
+                name: self._convert_dates(text, clock_ms) for name, text in stored["files"].items()
+            }
             modes = {name: int(mode) for name, mode in stored["modes"].items()}
             times = {name: int(time_ms) + shift_ms for name, time_ms in stored["times"].items()}
             owner_ids = {name: (int(user), int(group)) for name, (user, group) in owners.items()}
@@ -150,7 +152,7 @@ class PersistentVolumes:
                 " delete it to start with an empty volume"
             ) from None
 
-    def _redated(self, text: str, clock_ms: int) -> str:
+    def _convert_dates(self, text: str, clock_ms: int) -> str:
         """Return a file whose dates clients see as before. `date >>log` writes simulated dates,
         which the server shifts in every output, and each start has a different shift.
         """
