@@ -51,9 +51,9 @@ def config_problems(found: ApiObject) -> Problems:
     """Yield the errors in a ConfigMap."""
     config = cast(ConfigMap, found)
     for part, keys in (("data", config.data), ("binaryData", config.binary_data)):
-        yield from (
-            invalid(f"{part}[{key}]", key, problem) for key in keys if (problem := key_problem(key))
-        )
+        for key in keys:
+            if problem := key_problem(key):
+                yield invalid(f"{part}[{key}]", key, problem)
     for key in sorted(config.data.keys() & config.binary_data.keys()):
         yield invalid(f"data[{key}]", key, "duplicate of key present in binaryData")
     texts = sum(len(text.encode(errors="replace")) for text in config.data.values())
@@ -75,11 +75,9 @@ def _size_problems(field: str, size_bytes: int) -> Problems:
 def secret_problems(found: ApiObject) -> Problems:
     """Yield the errors in a Secret."""
     secret = cast(Secret, found)
-    yield from (
-        invalid(f"data[{key}]", key, problem)
-        for key in secret.data
-        if (problem := key_problem(key))
-    )
+    for key in secret.data:
+        if problem := key_problem(key):
+            yield invalid(f"data[{key}]", key, problem)
     yield from _size_problems("data", _decoded_bytes(secret.data.values()))
     needed = KEYS.get(secret.type, ())
     missing = [key for key in needed if key not in {**secret.data, **secret.string_data}]

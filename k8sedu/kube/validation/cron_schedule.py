@@ -92,11 +92,12 @@ class Schedule(NamedTuple):
         """
         if self.every_ms:
             return now_ms // 1000 * 1000 + self.every_ms
-        first = now_ms // DAY_MS - bool(self.zone)
+        first = now_ms // DAY_MS
+        if self.zone:
+            first -= 1  # the local date may be a day behind UTC
         fitting = (day for day in range(first, first + FURTHEST_DAYS) if self._has(day))
-        return next(
-            (moment for day in fitting for moment in self._moments(day) if moment > now_ms), None
-        )
+        due_times = (moment for day in fitting for moment in self._moments(day))
+        return next((moment for moment in due_times if moment > now_ms), None)
 
     def _has(self, day: int) -> bool:
         _, month, of_month = date_of(day * DAY_MS)
@@ -177,16 +178,25 @@ def _values(piece: str, field: Bounds) -> range:
         high = field.high
     else:
         low = _number(first, field.names)
-        high = _number(lasts[0], field.names) if lasts else field.high if steps else low
-    problems = (
-        (low < field.low, f"beginning of range ({low}) below minimum ({field.low})"),
-        (high > field.high, f"end of range ({high}) above maximum ({field.high})"),
-        (low > high, f"beginning of range ({low}) beyond end of range ({high})"),
-        (step == 0, "step of range should be a positive number"),
-    )
-    if problem := next((says for is_so, says in problems if is_so), ""):
+        if lasts:
+            high = _number(lasts[0], field.names)
+        else:
+            high = field.high if steps else low  # `5/15` runs from 5 to the maximum
+    if problem := _find_range_problem(low, high, step, field):
         raise ScheduleError(f"{problem}: {piece}")
     return range(low, high + 1, step)
+
+
+def _find_range_problem(low: int, high: int, step: int, bounds: Bounds) -> str:
+    if low < bounds.low:
+        return f"beginning of range ({low}) below minimum ({bounds.low})"
+    if high > bounds.high:
+        return f"end of range ({high}) above maximum ({bounds.high})"
+    if low > high:
+        return f"beginning of range ({low}) beyond end of range ({high})"
+    if step == 0:
+        return "step of range should be a positive number"
+    return ""
 
 
 def _number(text: str, names: tuple[str, ...] = ()) -> int:
@@ -205,7 +215,6 @@ def _duration_ms(text: str) -> int:
         raise ScheduleError(
             f'failed to parse duration @every {text}: time: invalid duration "{text}"'
         )
-    return max(
-        1000,
-        sum(int(number) * UNITS_MS[unit] for number, unit in re.findall(r"([0-9]+)([hms])", text)),
-    )
+    parts = re.findall(r"([0-9]+)([hms])", text)
+    total_ms = sum(int(number) * UNITS_MS[unit] for number, unit in parts)
+    return max(1000, total_ms)

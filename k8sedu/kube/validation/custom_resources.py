@@ -111,9 +111,8 @@ def pruned(value: Any, schema: Mapping[str, Any], path: str = "") -> tuple[Any, 
             pruned(item, schema.get("items") or {}, f"{path}[{place}]")
             for place, item in enumerate(value)
         ]
-        return [item for item, _ in pruned_items], [
-            name for _, names in pruned_items for name in names
-        ]
+        items = [item for item, _ in pruned_items]
+        return items, [name for _, names in pruned_items for name in names]
     if not isinstance(value, dict) or "properties" not in schema:
         return value, []
     keeps_all = schema.get("x-kubernetes-preserve-unknown-fields")
@@ -174,9 +173,8 @@ def problems(value: Any, schema: Mapping[str, Any], path: str = "") -> Iterator[
     ['Invalid value: 11: n in body should be less than or equal to 10']
     """
     kind = schema.get("type", "")
-    may_differ = (schema.get("nullable") and value is None) or schema.get(
-        "x-kubernetes-int-or-string"
-    )
+    is_allowed_null = schema.get("nullable") and value is None
+    may_differ = is_allowed_null or schema.get("x-kubernetes-int-or-string")
     if kind in TYPES and not may_differ and not _is_a(value, kind):
         met = next((name for name in TYPES if _is_a(value, name)), "null")
         yield Problem(
@@ -221,6 +219,7 @@ def _duplicates(items: list[Any], schema: Mapping[str, Any], path: str) -> Itera
 
 
 def _is_a(value: Any, kind: str) -> bool:
+    # Python's bool is a subclass of int, but a JSON boolean is not a number.
     return isinstance(value, TYPES[kind]) and (kind == "boolean") == isinstance(value, bool)
 
 

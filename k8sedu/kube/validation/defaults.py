@@ -89,7 +89,8 @@ def with_defaults(found: ObjectT) -> ObjectT:
     ('Always', '1', 'Always')
     """
     if found.SCHEMA:
-        found = type(found).of(completed(pruned(found.document(), found.SCHEMA)[0], found.SCHEMA))
+        known_fields, _ = pruned(found.document(), found.SCHEMA)
+        found = type(found).of(completed(known_fields, found.SCHEMA))
     elif found.BUILT_IN in SPEC_DEFAULTS and isinstance(cast(Any, found).spec, Value):
         found = found.evolve(spec=_completed(cast(Any, found).spec, type(found)))
     elif found.BUILT_IN in DEFAULTS:
@@ -238,13 +239,10 @@ def _limit_range(document: Document) -> None:
         if item.get("type") == "Container":
             default = {**(item.get("max") or {}), **(item.get("default") or {})}
             request = {**(item.get("min") or {}), **default, **(item.get("defaultRequest") or {})}
-            item.update(
-                {
-                    name: amounts
-                    for name, amounts in (("default", default), ("defaultRequest", request))
-                    if amounts
-                }
-            )
+            if default:
+                item["default"] = default
+            if request:
+                item["defaultRequest"] = request
 
 
 SCALING_RULES: dict[str, Document] = {
@@ -280,14 +278,11 @@ def _network_policy(document: Document) -> None:
     spec = part_of(document, "spec")
     spec.setdefault("podSelector", {})
     if not spec.get("policyTypes"):
-        spec["policyTypes"] = ["Ingress", *(["Egress"] if spec.get("egress") else [])]
-    for port in (
-        port
-        for part in ("ingress", "egress")
-        for rule in spec.get(part, [])
-        for port in rule.get("ports", [])
-    ):
-        fill_constants(port, NetworkPolicyPort)
+        spec["policyTypes"] = ["Ingress", "Egress"] if spec.get("egress") else ["Ingress"]
+    for direction in ("ingress", "egress"):
+        for rule in spec.get(direction, []):
+            for port in rule.get("ports", []):
+                fill_constants(port, NetworkPolicyPort)
 
 
 def _secret(document: Document) -> None:

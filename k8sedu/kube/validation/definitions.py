@@ -89,9 +89,8 @@ def definition_problems(definition: Document) -> Iterator[Problem]:
     yield from _names(names)
     yield from _details(versions)
     yield from _conversion(spec.get("conversion") or {})
-    if re.search(r"(^|\.)(k8s|kubernetes)\.io$", group) and APPROVAL not in (
-        metadata.get("annotations") or {}
-    ):
+    is_protected_group = re.search(r"(^|\.)(k8s|kubernetes)\.io$", group)
+    if is_protected_group and APPROVAL not in (metadata.get("annotations") or {}):
         yield required(f"metadata.annotations[{APPROVAL}]", NO_APPROVAL)
     yield from _stored(versions)
 
@@ -128,6 +127,7 @@ def _versions(given: Sequence[Document] | None) -> Iterator[Problem]:
 
 
 def _as_printed(version: Document) -> dict[str, Any]:
+    """Return a version as the real server prints it in an error message."""
     zero = {"Name": "", "Served": False, "Storage": False, "Deprecated": False}
     return {
         title: version.get(name, zero.get(title)) if name else None for title, name in PARTS.items()
@@ -147,11 +147,12 @@ def _stored(versions: Sequence[Document]) -> Iterator[Problem]:
 
 def _names(names: Document) -> Iterator[Problem]:
     kind = names.get("kind") or ""
+    default_list_kind = f"{kind}List" if kind else ""
     given = {
         "plural": names.get("plural"),
         "singular": names.get("singular") or kind.lower(),
         "kind": kind,
-        "listKind": names.get("listKind") or (f"{kind}List" if kind else ""),
+        "listKind": names.get("listKind") or default_list_kind,
     }
     yield from (required(f"spec.names.{name}") for name, value in given.items() if not value)
     lists = [

@@ -83,9 +83,9 @@ def job_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     new = cast(Job, found).spec
     before = cast(Job, old).spec
     is_queued = before.suspend and cast(Job, old).status.start_time is None
-    if before.template != (
-        _placed_as(new.template, before.template) if is_queued else new.template
-    ):
+    # Until a suspended Job has started, its scheduling constraints may change.
+    template = _placed_as(new.template, before.template) if is_queued else new.template
+    if before.template != template:
         yield invalid("spec.template", template_as_quoted(new.template.document()), IMMUTABLE)
     if new.completions != before.completions and new.completion_mode != "Indexed":
         yield invalid("spec.completions", new.completions, IMMUTABLE)
@@ -232,12 +232,11 @@ def _failure_policy(spec: JobSpec, field: str) -> Problems:
             )
         if rule.on_exit_codes is not None:
             yield from _exit_codes(rule.on_exit_codes, spec.template, f"{where}.onExitCodes")
-        if (rule.on_exit_codes is None) == (not rule.on_pod_conditions):
-            why = (
-                "specifying both OnExitCodes and OnPodConditions is not supported"
-                if rule.on_exit_codes is not None
-                else ("specifying one of OnExitCodes and OnPodConditions is required")
-            )
+            if rule.on_pod_conditions:
+                why = "specifying both OnExitCodes and OnPodConditions is not supported"
+                yield invalid(where, rule.document(), why)
+        elif not rule.on_pod_conditions:
+            why = "specifying one of OnExitCodes and OnPodConditions is required"
             yield invalid(where, rule.document(), why)
 
 

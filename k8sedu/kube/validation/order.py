@@ -73,7 +73,8 @@ def _rank(path: str, fields: str) -> list[int]:
     """Return the sort key of a path: the place of each of its parts, as far as it is known."""
     rank: list[int] = []
     for name, number in PART.findall(path):
-        inner = dict(field.partition(">")[::2] for field in fields.split())
+        entries = (field.partition(">") for field in fields.split())
+        inner = {field: nested_entry for field, _, nested_entry in entries}
         if name not in inner:
             return [*rank, len(inner)]
         rank += [list(inner).index(name), int(number or 0) if inner[name] else 0]

@@ -95,12 +95,8 @@ def _references(holder: Document) -> None:
 
 def _container(container: Document, *, host_network: bool) -> None:
     fill_constants(container, Container)
-    set_missing(
-        container,
-        imagePullPolicy=(
-            "Always" if _tag(container.get("image", "")) == "latest" else "IfNotPresent"
-        ),
-    )
+    is_latest = _tag(container.get("image", "")) == "latest"
+    set_missing(container, imagePullPolicy="Always" if is_latest else "IfNotPresent")
     container.setdefault("resources", {})
     for variable in container.get("env", []):
         _references(variable.get("valueFrom") or {})

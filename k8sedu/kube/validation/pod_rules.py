@@ -147,7 +147,8 @@ def _pod_spec(spec: PodSpec, field: str) -> Problems:
 
 def _names(spec: PodSpec, field: str) -> Problems:
     """Check the names of the Pod's host, and of the objects that the Pod refers to."""
-    if (system := (shallow(spec).get("os") or {}).get("name")) and system not in SYSTEMS:
+    system = (shallow(spec).get("os") or {}).get("name")
+    if system and system not in SYSTEMS:
         yield unsupported(f"{field}.os", system, SYSTEMS)
     for part, name, problem_of in (
         ("serviceAccountName", spec.service_account_name, names.subdomain_problem),
@@ -217,11 +218,12 @@ def _ports(container: Container, field: str) -> Problems:
     taken: set[str] = set()
     for place, port in enumerate(container.ports):
         where = f"{field}[{place}]"
-        for problem in names.port_problems(port.name) if port.name else ():
-            yield invalid(f"{where}.name", port.name, problem)
-        if port.name in taken:
-            yield duplicate(f"{where}.name", port.name)
-        taken |= {port.name} - {""}
+        if port.name:
+            for problem in names.port_problems(port.name):
+                yield invalid(f"{where}.name", port.name, problem)
+            if port.name in taken:
+                yield duplicate(f"{where}.name", port.name)
+            taken.add(port.name)
         if not port.container_port:
             yield required(f"{where}.containerPort")
         elif not 0 < port.container_port < 65_536:

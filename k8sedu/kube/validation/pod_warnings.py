@@ -76,15 +76,12 @@ def warnings_of(found: ApiObject) -> list[str]:
     if isinstance(found, Pod):
         return list(_of_spec(found.spec, "spec"))
     if isinstance(found, CronJob):
-        return list(
-            _of_spec(
-                found.spec.job_template.spec.template.spec, "spec.jobTemplate.spec.template.spec"
-            )
-        )
+        pod_spec = found.spec.job_template.spec.template.spec
+        return list(_of_spec(pod_spec, "spec.jobTemplate.spec.template.spec"))
     template = found.spec.template if isinstance(found, WITH_TEMPLATE) else None
-    return (
-        list(_of_spec(template.spec, "spec.template.spec")) if template else list(_of_other(found))
-    )
+    if template:
+        return list(_of_spec(template.spec, "spec.template.spec"))
+    return list(_of_other(found))
 
 
 def _of_other(found: ApiObject) -> Iterator[str]:
@@ -105,9 +102,8 @@ def _of_other(found: ApiObject) -> Iterator[str]:
 
 def _has_pem(secret: Secret) -> bool:
     try:
-        text = secret.string_data.get("tls.crt") or base64.b64decode(
-            secret.data.get("tls.crt", "")
-        ).decode("latin-1")
+        encoded = secret.data.get("tls.crt", "")
+        text = secret.string_data.get("tls.crt") or base64.b64decode(encoded).decode("latin-1")
     except ValueError:
         return False
     return "-----BEGIN " in text
@@ -162,21 +158,18 @@ def _of_variables(variables: Iterable[EnvVar], field: str) -> Iterator[str]:
 
 def _of_node_terms(affinity: Affinity, field: str) -> Iterator[str]:
     node_affinity = affinity.node_affinity
-    needed = (
-        node_affinity.required_during_scheduling_ignored_during_execution if node_affinity else None
-    )
-    yield from _of_terms(
-        needed.node_selector_terms if needed else (), f"{field}.{REQUIRED}.nodeSelectorTerms[{{}}]"
-    )
-    wishes = (
-        node_affinity.preferred_during_scheduling_ignored_during_execution if node_affinity else ()
-    )
-    yield from _of_terms(
-        (wish.preference for wish in wishes), f"{field}.{PREFERRED}[{{}}].preference"
-    )
+    if not node_affinity:
+        return
+    if selector := node_affinity.required_during_scheduling_ignored_during_execution:
+        required_path = f"{field}.{REQUIRED}.nodeSelectorTerms[{{}}]"
+        yield from _of_terms(selector.node_selector_terms, required_path)
+    preferred = node_affinity.preferred_during_scheduling_ignored_during_execution
+    preferred_path = f"{field}.{PREFERRED}[{{}}].preference"
+    yield from _of_terms((term.preference for term in preferred), preferred_path)
 
 
 def _of_terms(terms: Iterable[NodeSelectorTerm], field: str) -> Iterator[str]:
+    """Yield warnings about deprecated node labels. `field` contains `{}` for a term's index."""
     for place, term in enumerate(terms):
         for number, requirement in enumerate(term.match_expressions):
             if requirement.key in DEPRECATED:
@@ -187,14 +180,12 @@ def _of_terms(terms: Iterable[NodeSelectorTerm], field: str) -> Iterator[str]:
 
 
 def _of_pod_terms(found: PodAffinity | None, field: str) -> Iterator[str]:
-    for place, term in enumerate(
-        found.required_during_scheduling_ignored_during_execution if found else ()
-    ):
+    if not found:
+        return
+    for place, term in enumerate(found.required_during_scheduling_ignored_during_execution):
         if term.label_selector is None:
             yield f"{field}.{REQUIRED}[{place}].labelSelector: {NO_SELECTOR}"
-    for place, wish in enumerate(
-        found.preferred_during_scheduling_ignored_during_execution if found else ()
-    ):
+    for place, wish in enumerate(found.preferred_during_scheduling_ignored_during_execution):
         if wish.pod_affinity_term.label_selector is None:
             yield f"{field}.{PREFERRED}[{place}].podAffinityTerm.labelSelector: {NO_SELECTOR}"
 

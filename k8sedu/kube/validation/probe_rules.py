@@ -43,7 +43,9 @@ def health_problems(container: Container, field: str, *, is_init: bool = False) 
         if (probe := getattr(container, f"{kind.removesuffix('Probe')}_probe")) is not None
     }
     if is_init and not is_sidecar(container):
-        for part in (*(["lifecycle"] if container.lifecycle else []), *probes):
+        if container.lifecycle:
+            yield forbidden(f"{field}.lifecycle", ENDS)
+        for part in probes:
             yield forbidden(f"{field}.{part}", ENDS)
         return
     for hook, handler in (container.lifecycle or {}).items():

@@ -57,7 +57,9 @@ def usage_of(found: ApiObject) -> Amounts:
     {'requests.storage': '1Gi', 'gold.storageclass.storage.k8s.io/requests.storage': '1Gi'}
     """
     name = type(found).RESOURCE
-    used = {f"count/{name}.{group(type(found))}" if group(type(found)) else f"count/{name}": ONE}
+    api_group = group(type(found))
+    count_key = f"count/{name}.{api_group}" if api_group else f"count/{name}"
+    used = {count_key: ONE}
     if isinstance(found, Pod):
         if found.status.phase not in {"Succeeded", "Failed"}:
             used |= {"pods": ONE} | _compute(pod_requests(found), pod_limits(found.spec))
@@ -89,25 +91,20 @@ def _storage(claim: PersistentVolumeClaim) -> Amounts:
     if size is not None:
         used["requests.storage"] = size.round_up(0)
     name = claim.spec.storage_class_name
-    return (
-        used | {f"{name}{CLASS_SUFFIX}{part}": amount for part, amount in used.items()}
-        if name
-        else used
-    )
+    if name:
+        used |= {f"{name}{CLASS_SUFFIX}{part}": amount for part, amount in used.items()}
+    return used
 
 
 def _ports(service: Service) -> Amounts:
     spec = service.spec
     balanced = spec.type == "LoadBalancer"
-    given = [
-        port
-        for port in spec.ports
-        if port.node_port or spec.allocate_load_balancer_node_ports is not False
-    ]
-    ports = given if balanced else spec.ports if spec.type == "NodePort" else ()
+    node_ports = len(spec.ports) if balanced or spec.type == "NodePort" else 0
+    if balanced and spec.allocate_load_balancer_node_ports is False:
+        node_ports = sum(1 for port in spec.ports if port.node_port)
     return {
-        "services.nodeports": Quantity(len(ports)),
-        "services.loadbalancers": Quantity(int(balanced)),
+        "services.nodeports": Quantity(node_ports),
+        "services.loadbalancers": Quantity(1 if balanced else 0),
     }
 
 
@@ -169,7 +166,9 @@ def in_scope(pod: Pod, scope: ScopedResourceSelectorRequirement) -> bool:
 
 def _terms(spec: PodSpec) -> Iterator[PodAffinityTerm]:
     affinity = spec.affinity
-    for part in (affinity.pod_affinity, affinity.pod_anti_affinity) if affinity else ():
+    if not affinity:
+        return
+    for part in (affinity.pod_affinity, affinity.pod_anti_affinity):
         if part is not None:
             yield from part.required_during_scheduling_ignored_during_execution
             yield from (

@@ -39,12 +39,10 @@ def service_problems(found: ApiObject) -> Problems:
             yield required(f"spec.ports[{place}].name")
         elif port.name and (problem := names.label_problem(port.name)):
             yield invalid(f"spec.ports[{place}].name", port.name, problem)
-    yield from (
-        ip_problems(spec.cluster_ip, "spec.clusterIPs[0]")
-        if spec.cluster_ip not in {"", "None"}
-        else ()
-    )
+    if spec.cluster_ip not in {"", "None"}:
+        yield from ip_problems(spec.cluster_ip, "spec.clusterIPs[0]")
     yield from distinct([port.name for port in spec.ports if port.name], "spec.ports[{}].name")
+    # A port without a node port gets its index instead, so that it is not a duplicate.
     yield from distinct(
         [f"{port.protocol}:{port.node_port or place}" for place, port in enumerate(spec.ports)],
         "spec.ports[{}].nodePort",

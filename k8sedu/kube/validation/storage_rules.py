@@ -73,9 +73,10 @@ def claim_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     new = cast(PersistentVolumeClaim, found)
     before = cast(PersistentVolumeClaim, old)
     free = ["resources"] if before.status.phase == "Bound" else []
-    free += ["volume_name"] * (not before.spec.volume_name) + ["storage_class_name"] * (
-        before.spec.storage_class_name is None
-    )
+    if not before.spec.volume_name:
+        free.append("volume_name")
+    if before.spec.storage_class_name is None:
+        free.append("storage_class_name")
     if new.spec.without(*free) != before.spec.without(*free):
         changes = difference(
             before.spec.document(), new.spec.document(), "v1.PersistentVolumeClaimSpec"
@@ -171,8 +172,7 @@ def class_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     ):
         if getattr(found, name) != getattr(old, name):
             yield forbidden(wire, f"updates to {wire} are forbidden.")
-    new, before = (
-        cast(StorageClass, storage_class).volume_binding_mode for storage_class in (found, old)
-    )
+    new = cast(StorageClass, found).volume_binding_mode
+    before = cast(StorageClass, old).volume_binding_mode
     if new != before:
         yield invalid("volumeBindingMode", new, "field is immutable")

@@ -283,7 +283,7 @@ class AttachedOutput:
         """
         text, age_ms = self._read_output()
         self._sent_length = 0 if age_ms is None or age_ms < NEW_MS else len(text)
-        return self._follow()
+        return self._follow_output()
 
     def _read_output(self) -> tuple[str, int | None]:
         return self.session.served.printed(self.session.place, self.session.container)
@@ -295,7 +295,7 @@ class AttachedOutput:
                 channel, end = (OUT, "\r\n") if self.is_keyboard else (ERR, "\n")
                 self.write(channel, f"{as_notice(guess)}{end}".encode())
 
-    def _follow(self) -> bool:
+    def _follow_output(self) -> bool:
         while True:
             text, age_ms = self._read_output()
             self._send_new_guesses()
@@ -315,7 +315,7 @@ class AttachedOutput:
             return False
         self.write(OUT, b"^C")
         self.session.interrupt()
-        return self._follow()
+        return self._follow_output()
 
     def end_of_input(self) -> bool:
         """Keep showing the output."""

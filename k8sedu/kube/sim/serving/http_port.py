@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import hmac
 import socket
+import threading
 import time
 import uuid
 from collections import deque
@@ -113,6 +114,40 @@ class ClusterHttp(HttpServer):
         """Decrypted connection → the name in the client's certificate, which may be empty."""
         self.served = served
         self.broadcaster = Broadcaster(served, self.is_over)
+
+
+class ApiPort:
+    """The TCP port of a cluster, which keeps its number when it is closed and opened again."""
+
+    def __init__(self, address: tuple[str, int], served: Backend) -> None:
+        self.address = address
+        self.served = served
+        self.http: ClusterHttp | None = None
+        """The server, while the port is open."""
+
+    def open(self) -> None:
+        """Start to serve requests in a new thread."""
+        self.http = ClusterHttp(self.address, self.served)
+        host, _ = self.address
+        port = self.http.server_address[1]
+        self.address = (host, port)
+        self.served.live.people.api.address = f"{host}:{port}"
+        threading.Thread(
+            target=self.http.serve_forever,
+            kwargs={"poll_interval": 0.1},
+            name="k8sedu-kube-api",
+            daemon=True,
+        ).start()
+
+    def close(self) -> None:
+        """End all watches, and stop listening."""
+        if self.http is not None:
+            self.http.is_over.set()
+            with self.served.changed:
+                self.served.changed.notify_all()
+            self.http.shutdown()
+            self.http.server_close()
+            self.http = None
 
 
 class ClusterHandler(Handler):
@@ -230,7 +265,7 @@ class ClusterHandler(Handler):
         elif isinstance(answer, Answer):
             self.send(answer.status, answer.body, answer.content_type, answer.headers)
         else:
-            self._follow(answer)
+            self._stream_events(answer)
 
     def _refuse_body(self, error: BodyError) -> None:
         """Respond to a body that cannot be read. One that is too large is discarded for a moment:
@@ -332,7 +367,7 @@ class ClusterHandler(Handler):
         self.end_headers()
         self.wfile.flush()
 
-    def _follow(self, stream: Stream) -> None:
+    def _stream_events(self, stream: Stream) -> None:
         """Send events until the client disconnects or the timeout is reached."""
         served = self.server.served
         self.close_connection = True

@@ -47,7 +47,7 @@ from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.live import LiveCluster
 from k8sedu.kube.sim.serving.etcd_persistence import PersistentStore
 from k8sedu.kube.sim.serving.forwarding import PodConnection
-from k8sedu.kube.sim.serving.http_port import ClusterHttp
+from k8sedu.kube.sim.serving.http_port import ApiPort
 from k8sedu.kube.sim.serving.pod_requests import PodRequests
 from k8sedu.kube.sim.serving.proxying import proxied
 from k8sedu.kube.sim.serving.request_log import Asked
@@ -181,10 +181,8 @@ class ServedCluster:
     def _start_serving(self, address: tuple[str, int]) -> None:
         """Open the port and start the clock."""
         self._start_s = self._real_start_s()
-        self._address = address
-        self._http: ClusterHttp | None = None
-        self._http_thread = threading.Thread()
-        self._open_port()
+        self._port = ApiPort(address, self)
+        self._port.open()
         self.is_over = threading.Event()
         self._clock = threading.Thread(
             target=self._run_clock, name="k8sedu-kube-clock", daemon=True
@@ -536,7 +534,7 @@ class ServedCluster:
     @property
     def url(self) -> str:
         """The URL of the server."""
-        host, port = self._address
+        host, port = self._port.address
         return f"http://{host}:{port}"
 
     @property
@@ -549,34 +547,13 @@ class ServedCluster:
         """The URL for a browser or curl, which includes the token."""
         return f"{self.url}/{self.token}" if self.token else self.url
 
-    def _open_port(self) -> None:
-        self._http = ClusterHttp(self._address, self)
-        self._address = (self._address[0], self._http.server_address[1])
-        self.live.people.api.address = "{}:{}".format(*self._address)
-        self._http_thread = threading.Thread(
-            target=self._http.serve_forever,
-            kwargs={"poll_interval": 0.1},
-            name="k8sedu-kube-api",
-            daemon=True,
-        )
-        self._http_thread.start()
-
-    def _close_port(self) -> None:
-        if self._http is not None:
-            self._http.is_over.set()
-            with self.changed:
-                self.changed.notify_all()
-            self._http.shutdown()
-            self._http.server_close()
-            self._http = None
-
     def _open_or_close_port(self) -> None:
         """Close the port while no API server is running, so that clients get the real error."""
         is_running = bool(self.live.cluster.api_servers.running)
-        if is_running and self._http is None:
-            self._open_port()
+        if is_running and self._port.http is None:
+            self._port.open()
         elif not is_running:
-            self._close_port()
+            self._port.close()
 
     def stop(self) -> None:
         """Stop the cluster."""
@@ -585,7 +562,7 @@ class ServedCluster:
             self._clock.join()
         with self.changed:
             self._publish_changes()
-        self._close_port()
+        self._port.close()
 
     def __enter__(self) -> Self:
         return self

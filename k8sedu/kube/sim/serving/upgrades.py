@@ -240,9 +240,8 @@ def exec_by_spdy(streams: Streams, make: MakeTerminal, wanted: int) -> None:
     for event in inbox:
         if isinstance(event, Opened):
             kind = event.headers.get("streamtype", "")
-            if kind == "stdin":
-                stdin_stream = event.stream
-            elif kind in KINDS:
+            stdin_stream = event.stream if kind == "stdin" else stdin_stream
+            if kind in KINDS:
                 output_streams[KINDS[kind]] = event.stream
             wanted -= 1
             if not wanted:

@@ -294,8 +294,10 @@ def test_a_certificate_counts_only_for_its_own_connection(school: School, tmp_pa
     with closing(with_certificate(school, Subject("eve", ("staff",)), tmp_path)) as connection:
         connection.request("GET", f"{SECRETS}/exam")
         assert school.leaks(connection.getresponse().read().decode())
-        assert school.served._http is not None
-        (((_, port), _),) = [link for link, owner in school.served._http.owners.items() if owner]
+        assert school.served._port.http is not None
+        (((_, port), _),) = [
+            link for link, owner in school.served._port.http.owners.items() if owner
+        ]
         with socket.socket() as other:
             try:
                 other.bind(("127.0.0.2", port))
