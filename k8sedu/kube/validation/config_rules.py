@@ -31,7 +31,7 @@ two is required.
 MOST_BYTES = 1_048_576
 """The limit for all values of a ConfigMap or a Secret together."""
 KEY = re.compile(r"[-._a-zA-Z0-9]+")
-_KEY_SAYS = (
+_INVALID_KEY_MESSAGE = (
     "a valid config key must consist of alphanumeric characters, '-', '_' or '.' (e.g. 'key.name', "
     " or 'KEY_NAME',  or 'key-name', regex used for validation is '[-._a-zA-Z0-9]+')"
 )
@@ -44,7 +44,7 @@ def key_problem(key: str) -> str:
     >>> key_problem("app.properties"), key_problem("a b")[:18]
     ('', 'a valid config key')
     """
-    return "" if KEY.fullmatch(key) else _KEY_SAYS
+    return "" if KEY.fullmatch(key) else _INVALID_KEY_MESSAGE
 
 
 def config_problems(found: ApiObject) -> Problems:
@@ -56,8 +56,8 @@ def config_problems(found: ApiObject) -> Problems:
                 yield invalid(f"{part}[{key}]", key, problem)
     for key in sorted(config.data.keys() & config.binary_data.keys()):
         yield invalid(f"data[{key}]", key, "duplicate of key present in binaryData")
-    texts = sum(len(text.encode(errors="replace")) for text in config.data.values())
-    yield from _size_problems("[]", texts + _decoded_bytes(config.binary_data.values()))
+    text_bytes = sum(len(text.encode(errors="replace")) for text in config.data.values())
+    yield from _size_problems("[]", text_bytes + _decoded_bytes(config.binary_data.values()))
 
 
 def _decoded_bytes(values: Iterable[str]) -> int:
@@ -79,21 +79,21 @@ def secret_problems(found: ApiObject) -> Problems:
         if problem := key_problem(key):
             yield invalid(f"data[{key}]", key, problem)
     yield from _size_problems("data", _decoded_bytes(secret.data.values()))
-    needed = KEYS.get(secret.type, ())
-    missing = [key for key in needed if key not in {**secret.data, **secret.string_data}]
-    if secret.type != "kubernetes.io/basic-auth" or len(missing) == len(needed):
+    required_keys = KEYS.get(secret.type, ())
+    missing = [key for key in required_keys if key not in {**secret.data, **secret.string_data}]
+    if secret.type != "kubernetes.io/basic-auth" or len(missing) == len(required_keys):
         yield from (required(f"data[{key}]") for key in missing)
     if secret.type.startswith("kubernetes.io/docker"):
-        for key in secret.data.keys() & needed:
+        for key in secret.data.keys() & required_keys:
             yield from _json_problems(secret.data[key], f"data[{key}]")
     is_token = secret.type == "kubernetes.io/service-account-token"
     if is_token and not secret.metadata.annotations.get("kubernetes.io/service-account.name"):
         yield required("metadata.annotations[kubernetes.io/service-account.name]")
 
 
-def _json_problems(packed: str, field: str) -> Problems:
+def _json_problems(encoded: str, field: str) -> Problems:
     try:
-        json.loads(base64.b64decode(packed))
+        json.loads(base64.b64decode(encoded))
     except (ValueError, RecursionError):
         yield invalid(field, "<secret contents redacted>", "must be valid JSON")
 

@@ -92,40 +92,42 @@ class Schedule(NamedTuple):
         """
         if self.every_ms:
             return now_ms // 1000 * 1000 + self.every_ms
-        first = now_ms // DAY_MS
+        first_day = now_ms // DAY_MS
         if self.zone:
-            first -= 1  # the local date may be a day behind UTC
-        fitting = (day for day in range(first, first + FURTHEST_DAYS) if self._has(day))
-        due_times = (moment for day in fitting for moment in self._moments(day))
+            first_day -= 1  # the local date may be a day behind UTC
+        matching_days = (
+            day for day in range(first_day, first_day + FURTHEST_DAYS) if self._matches_day(day)
+        )
+        due_times = (moment for day in matching_days for moment in self._list_due_times(day))
         return next((moment for moment in due_times if moment > now_ms), None)
 
-    def _has(self, day: int) -> bool:
-        _, month, of_month = date_of(day * DAY_MS)
-        fits = of_month in self.days, (day + FIRST_WEEKDAY) % 7 in self.weekdays
-        return month in self.months and (any(fits) if self.is_either else all(fits))
+    def _matches_day(self, day: int) -> bool:
+        _, month, day_of_month = date_of(day * DAY_MS)
+        matches = day_of_month in self.days, (day + FIRST_WEEKDAY) % 7 in self.weekdays
+        return month in self.months and (any(matches) if self.is_either else all(matches))
 
-    def _moments(self, day: int) -> Iterator[int]:
+    def _list_due_times(self, day: int) -> Iterator[int]:
         """Yield the due times of a day."""
-        clock = (
+        local_times = (
             day * DAY_MS + hour * HOUR_MS + minute * MINUTE_MS
             for hour in sorted(self.hours)
             for minute in sorted(self.minutes)
         )
         if not self.zone:
-            return clock
+            return local_times
         offsets = {offset_ms(self.zone, (day + days) * DAY_MS) for days in (-1, 2)}
         if len(offsets) == 1:
             (offset,) = offsets
-            return (time_ms - offset for time_ms in clock)
-        moments = {time_ms - offset for time_ms in clock for offset in offsets}
+            return (time_ms - offset for time_ms in local_times)
+        moments = {time_ms - offset for time_ms in local_times for offset in offsets}
         # the clocks change around this day, so both offsets are tried; keep the moments at which
         # the clocks really show a scheduled time
-        return iter(sorted(moment for moment in moments if self._shows(moment)))
+        return iter(sorted(moment for moment in moments if self._matches_local_time(moment)))
 
-    def _shows(self, moment: int) -> bool:
+    def _matches_local_time(self, moment: int) -> bool:
         """Return whether the clocks in the time zone show a scheduled time at this moment."""
-        in_day = (moment + offset_ms(self.zone, moment)) % DAY_MS
-        hour, minute = divmod(in_day // MINUTE_MS, 60)
+        time_of_day_ms = (moment + offset_ms(self.zone, moment)) % DAY_MS
+        hour, minute = divmod(time_of_day_ms // MINUTE_MS, 60)
         return hour in self.hours and minute in self.minutes
 
 
@@ -144,45 +146,45 @@ def parse(text: str) -> Schedule:
             raise ScheduleError(f"provided bad location {zoned[1]}: unknown time zone {zoned[1]}")
         return parse(text[zoned.end() :].strip())._replace(zone=zoned[1])
     if text.startswith("@every "):
-        return Schedule(every_ms=_duration_ms(text.removeprefix("@every ")))
+        return Schedule(every_ms=_parse_duration_ms(text.removeprefix("@every ")))
     if text.startswith("@") and text not in SPOKEN:
         raise ScheduleError(f"unrecognized descriptor: {text}")
     parts = SPOKEN.get(text, text).split()
     if len(parts) != len(FIELDS):
         raise ScheduleError(f"expected exactly 5 fields, found {len(parts)}: [{' '.join(parts)}]")
     minutes, hours, days, months, weekdays = (
-        _field(part, bounds) for part, bounds in zip(parts, FIELDS, strict=True)
+        _parse_field(part, bounds) for part, bounds in zip(parts, FIELDS, strict=True)
     )
-    is_either = not (_is_any(parts[2]) or _is_any(parts[4]))
+    is_either = not (_is_wildcard(parts[2]) or _is_wildcard(parts[4]))
     return Schedule(minutes, hours, days, months, weekdays, is_either=is_either)
 
 
-def _field(part: str, bounds: Bounds) -> frozenset[int]:
-    return frozenset(value for piece in part.split(",") for value in _values(piece, bounds))
+def _parse_field(part: str, bounds: Bounds) -> frozenset[int]:
+    return frozenset(value for piece in part.split(",") for value in _parse_range(piece, bounds))
 
 
-def _is_any(part: str) -> bool:
+def _is_wildcard(part: str) -> bool:
     """Return whether a field matches every day. A field with a step greater than one does not."""
     return any(piece in {"*", "?", "*/1", "?/1"} for piece in part.split(","))
 
 
-def _values(piece: str, field: Bounds) -> range:
+def _parse_range(piece: str, bounds: Bounds) -> range:
     """Return the values of one part of a field, such as `1-5` or `*/15`."""
     span, *steps = piece.split("/")
-    first, *lasts = span.split("-")
-    if len(steps) > 1 or len(lasts) > 1:
+    start, *ends = span.split("-")
+    if len(steps) > 1 or len(ends) > 1:
         raise ScheduleError(f"too many {'slashes' if len(steps) > 1 else 'hyphens'}: {piece}")
-    step = _number(steps[0]) if steps else 1
-    if first in {"*", "?"}:
-        low = field.low
-        high = field.high
+    step = _parse_number(steps[0]) if steps else 1
+    if start in {"*", "?"}:
+        low = bounds.low
+        high = bounds.high
     else:
-        low = _number(first, field.names)
-        if lasts:
-            high = _number(lasts[0], field.names)
+        low = _parse_number(start, bounds.names)
+        if ends:
+            high = _parse_number(ends[0], bounds.names)
         else:
-            high = field.high if steps else low  # `5/15` runs from 5 to the maximum
-    if problem := _find_range_problem(low, high, step, field):
+            high = bounds.high if steps else low  # `5/15` runs from 5 to the maximum
+    if problem := _find_range_problem(low, high, step, bounds):
         raise ScheduleError(f"{problem}: {piece}")
     return range(low, high + 1, step)
 
@@ -199,7 +201,7 @@ def _find_range_problem(low: int, high: int, step: int, bounds: Bounds) -> str:
     return ""
 
 
-def _number(text: str, names: tuple[str, ...] = ()) -> int:
+def _parse_number(text: str, names: tuple[str, ...] = ()) -> int:
     if text and text.lower() in names:
         return names.index(text.lower())
     if not re.fullmatch("[0-9]{1,9}", text):
@@ -209,7 +211,7 @@ def _number(text: str, names: tuple[str, ...] = ()) -> int:
     return int(text)
 
 
-def _duration_ms(text: str) -> int:
+def _parse_duration_ms(text: str) -> int:
     """Parse a duration in Go's notation; less than a second becomes one second."""
     if not re.fullmatch(r"([0-9]{1,9}[hms])+", text):
         raise ScheduleError(

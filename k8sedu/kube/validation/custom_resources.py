@@ -42,20 +42,20 @@ def established(definition: Document, *, now_ms: int) -> Document:
     kind.
     """
     spec = definition["spec"]
-    moment = to_text(now_ms)
-    names = _names(spec)
+    timestamp = to_text(now_ms)
+    names = _complete_names(spec)
     conditions = [
         {
             "type": "NamesAccepted",
             "status": "True",
-            "lastTransitionTime": moment,
+            "lastTransitionTime": timestamp,
             "reason": "NoConflicts",
             "message": "no conflicts found",
         },
         {
             "type": "Established",
             "status": "True",
-            "lastTransitionTime": moment,
+            "lastTransitionTime": timestamp,
             "reason": "InitialNamesAccepted",
             "message": "the initial names have been accepted",
         },
@@ -76,11 +76,11 @@ def redefined(definition: Document) -> Document:
     spec = definition["spec"]
     status = definition.get("status") or {}
     stored = dict.fromkeys((*(status.get("storedVersions") or ()), *_storage_versions(spec)))
-    changed = {"acceptedNames": _names(spec), "storedVersions": list(stored)}
+    changed = {"acceptedNames": _complete_names(spec), "storedVersions": list(stored)}
     return {**definition, "status": {**status, **changed}}
 
 
-def _names(spec: Document) -> Document:
+def _complete_names(spec: Document) -> Document:
     kind = spec["names"]["kind"]
     return {"singular": kind.lower(), "listKind": f"{kind}List", **spec["names"]}
 
@@ -108,8 +108,8 @@ def pruned(value: Any, schema: Mapping[str, Any], path: str = "") -> tuple[Any, 
     """
     if isinstance(value, list):
         pruned_items = [
-            pruned(item, schema.get("items") or {}, f"{path}[{place}]")
-            for place, item in enumerate(value)
+            pruned(item, schema.get("items") or {}, f"{path}[{field_path}]")
+            for field_path, item in enumerate(value)
         ]
         items = [item for item, _ in pruned_items]
         return items, [name for _, names in pruned_items for name in names]
@@ -117,21 +117,23 @@ def pruned(value: Any, schema: Mapping[str, Any], path: str = "") -> tuple[Any, 
         return value, []
     keeps_all = schema.get("x-kubernetes-preserve-unknown-fields")
     is_object = not path or schema.get("x-kubernetes-embedded-resource")
-    kept = {}
-    gone = []
+    known_fields = {}
+    removed_paths = []
     for name, item in value.items():
-        place = f"{path}.{name}" if path else name
+        index = f"{path}.{name}" if path else name
         if path and is_object and name == "metadata" and isinstance(item, dict):
-            kept[name] = {key: part for key, part in item.items() if key in fields("ObjectMeta")}
-            gone += [f"{place}.{key}" for key in item if key not in kept[name]]
+            known_fields[name] = {
+                key: part for key, part in item.items() if key in fields("ObjectMeta")
+            }
+            removed_paths += [f"{index}.{key}" for key in item if key not in known_fields[name]]
         elif name in schema["properties"] and (path or name != "metadata"):
-            kept[name], more = pruned(item, schema["properties"][name], place)
-            gone += more
+            known_fields[name], removed_below = pruned(item, schema["properties"][name], index)
+            removed_paths += removed_below
         elif keeps_all or (is_object and name in KNOWN):
-            kept[name] = item
+            known_fields[name] = item
         else:
-            gone.append(place)
-    return kept, gone
+            removed_paths.append(index)
+    return known_fields, removed_paths
 
 
 def completed(value: Any, schema: Mapping[str, Any]) -> Any:
@@ -149,20 +151,25 @@ def completed(value: Any, schema: Mapping[str, Any]) -> Any:
     value = {
         name: item
         for name, item in value.items()
-        if item is not None or not (inner := _inner(schema, name)) or inner.get("nullable")
+        if item is not None
+        or not (child_schema := _find_child_schema(schema, name))
+        or child_schema.get("nullable")
     }
-    given = {
+    defaults = {
         name: field_schema["default"]
         for name, field_schema in properties.items()
         if "default" in field_schema and name not in value
     }
-    return {name: completed(item, _inner(schema, name)) for name, item in (value | given).items()}
+    return {
+        name: completed(item, _find_child_schema(schema, name))
+        for name, item in (value | defaults).items()
+    }
 
 
-def _inner(schema: Mapping[str, Any], name: str) -> Mapping[str, Any]:
+def _find_child_schema(schema: Mapping[str, Any], name: str) -> Mapping[str, Any]:
     """Return the schema of an object's field or of a map's value; empty if there is none."""
-    inner = (schema.get("properties") or {}).get(name, schema.get("additionalProperties"))
-    return inner if isinstance(inner, Mapping) else {}
+    child_schema = (schema.get("properties") or {}).get(name, schema.get("additionalProperties"))
+    return child_schema if isinstance(child_schema, Mapping) else {}
 
 
 def problems(value: Any, schema: Mapping[str, Any], path: str = "") -> Iterator[Problem]:
@@ -174,17 +181,17 @@ def problems(value: Any, schema: Mapping[str, Any], path: str = "") -> Iterator[
     """
     kind = schema.get("type", "")
     is_allowed_null = schema.get("nullable") and value is None
-    may_differ = is_allowed_null or schema.get("x-kubernetes-int-or-string")
-    if kind in TYPES and not may_differ and not _is_a(value, kind):
-        met = next((name for name in TYPES if _is_a(value, name)), "null")
+    skips_type_check = is_allowed_null or schema.get("x-kubernetes-int-or-string")
+    if kind in TYPES and not skips_type_check and not _has_type(value, kind):
+        actual_type = next((name for name in TYPES if _has_type(value, name)), "null")
         yield Problem(
             path,
-            f'Invalid value: "{met}": {path} in body must be of type {kind}: "{met}"',
+            f'Invalid value: "{actual_type}": {path} in body must be of type {kind}: "{actual_type}"',
             "FieldValueTypeInvalid",
         )
         return
     if isinstance(value, str | list):
-        yield from _sizes(value, schema, path)
+        yield from _validate_length(value, schema, path)
     if isinstance(value, dict):
         for name in schema.get("required") or ():
             if name not in value:
@@ -193,66 +200,70 @@ def problems(value: Any, schema: Mapping[str, Any], path: str = "") -> Iterator[
                 )
         for name in schema.get("properties") or value:
             is_checked = path or name not in KNOWN - {"metadata"}  # a schema may limit the name
-            if name in value and is_checked and (inner := _inner(schema, name)):
-                yield from problems(value[name], inner, f"{path}.{name}" if path else name)
+            if name in value and is_checked and (child_schema := _find_child_schema(schema, name)):
+                yield from problems(value[name], child_schema, f"{path}.{name}" if path else name)
     elif isinstance(value, list):
-        for place, item in enumerate(value):
-            yield from problems(item, schema.get("items") or {}, f"{path}[{place}]")
-        yield from _duplicates(value, schema, path)
+        for index, item in enumerate(value):
+            yield from problems(item, schema.get("items") or {}, f"{path}[{index}]")
+        yield from _validate_unique_items(value, schema, path)
     else:
-        yield from _plain(value, schema, path)
+        yield from _validate_scalar(value, schema, path)
 
 
-def _duplicates(items: list[Any], schema: Mapping[str, Any], path: str) -> Iterator[Problem]:
+def _validate_unique_items(
+    items: list[Any], schema: Mapping[str, Any], path: str
+) -> Iterator[Problem]:
     """Yield an error for each item that is repeated in a list of type `set` or `map`."""
     if schema.get("x-kubernetes-list-type") not in {"set", "map"}:
         return
     keys = schema.get("x-kubernetes-list-map-keys")
     seen = Counter[str]()
-    for place, item in enumerate(items):
+    for index, item in enumerate(items):
         has_keys = keys and isinstance(item, dict)
         identity = {key: item[key] for key in item if key in (keys or ())} if has_keys else item
         text = json.dumps(identity, ensure_ascii=False, separators=(",", ":"), sort_keys=True)
         seen[text] += 1
         if seen[text] == 2:
-            yield Problem(f"{path}[{place}]", f"Duplicate value: {text}", "FieldValueDuplicate")
+            yield Problem(f"{path}[{index}]", f"Duplicate value: {text}", "FieldValueDuplicate")
 
 
-def _is_a(value: Any, kind: str) -> bool:
+def _has_type(value: Any, kind: str) -> bool:
     # Python's bool is a subclass of int, but a JSON boolean is not a number.
     return isinstance(value, TYPES[kind]) and (kind == "boolean") == isinstance(value, bool)
 
 
-def _sizes(value: str | list[Any], schema: Mapping[str, Any], path: str) -> Iterator[Problem]:
+def _validate_length(
+    value: str | list[Any], schema: Mapping[str, Any], path: str
+) -> Iterator[Problem]:
     """Yield an error for a string or a list that is too long or too short."""
     size = len(value)
     is_text = isinstance(value, str)
-    most = schema.get("maxLength" if is_text else "maxItems", size)
-    least = schema.get("minLength" if is_text else "minItems", size)
-    if size > most and is_text:
-        yield Problem(path, f"Too long: may not be more than {most} bytes", "FieldValueTooLong")
-    elif size > most:
-        message = f"Too many: {size}: must have at most {most} items"
+    maximum = schema.get("maxLength" if is_text else "maxItems", size)
+    minimum = schema.get("minLength" if is_text else "minItems", size)
+    if size > maximum and is_text:
+        yield Problem(path, f"Too long: may not be more than {maximum} bytes", "FieldValueTooLong")
+    elif size > maximum:
+        message = f"Too many: {size}: must have at most {maximum} items"
         yield Problem(path, message, "FieldValueTooMany")
-    if size < least:
+    if size < minimum:
         text = json.dumps(value, ensure_ascii=False) if is_text else size
-        rule = f"be at least {least} chars long" if is_text else f"have at least {least} items"
+        rule = f"be at least {minimum} chars long" if is_text else f"have at least {minimum} items"
         message = f"Invalid value: {text}: {path} in body should {rule}"
         yield Problem(path, message, "FieldValueInvalid")
 
 
-def _plain(value: Any, schema: Mapping[str, Any], path: str) -> Iterator[Problem]:
+def _validate_scalar(value: Any, schema: Mapping[str, Any], path: str) -> Iterator[Problem]:
     """Yield every violation in a single value."""
     is_number = isinstance(value, int | float) and not isinstance(value, bool)
     text = json.dumps(value, ensure_ascii=False)
-    for name, flag, word, is_inside in (
+    for name, flag, relation, is_inside in (
         ("minimum", "exclusiveMinimum", "greater than", operator.gt),
         ("maximum", "exclusiveMaximum", "less than", operator.lt),
     ):
         if not is_number or name not in schema or is_inside(value, schema[name]):
             continue
         if schema.get(flag) or value != schema[name]:
-            rule = word if schema.get(flag) else f"{word} or equal to"
+            rule = relation if schema.get(flag) else f"{relation} or equal to"
             yield Problem(
                 path,
                 f"Invalid value: {text}: {path} in body should be {rule} {schema[name]}",

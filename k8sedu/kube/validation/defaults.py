@@ -92,7 +92,7 @@ def with_defaults(found: ObjectT) -> ObjectT:
         known_fields, _ = pruned(found.document(), found.SCHEMA)
         found = type(found).of(completed(known_fields, found.SCHEMA))
     elif found.BUILT_IN in SPEC_DEFAULTS and isinstance(cast(Any, found).spec, Value):
-        found = found.evolve(spec=_completed(cast(Any, found).spec, type(found)))
+        found = found.evolve(spec=_complete_spec(cast(Any, found).spec, type(found)))
     elif found.BUILT_IN in DEFAULTS:
         document = found.document()
         fill_in(document, type(found))
@@ -103,7 +103,7 @@ def with_defaults(found: ObjectT) -> ObjectT:
 
 
 @memoized
-def _completed(spec: Value, cls: type[ApiObject]) -> Value:
+def _complete_spec(spec: Value, cls: type[ApiObject]) -> Value:
     """Return the spec of an object of this class with all defaults."""
     document = {"spec": spec.document()}
     SPEC_DEFAULTS[cls.BUILT_IN](document)
@@ -118,11 +118,11 @@ def fill_in(document: Document, cls: type[ApiObject]) -> None:
         set_missing(part_of(document, "metadata"), namespace="default")
 
 
-def _service(document: Document) -> None:
+def _set_service_defaults(document: Document) -> None:
     spec = part_of(document, "spec")
-    asked = spec.get("internalTrafficPolicy")
+    requested_policy = spec.get("internalTrafficPolicy")
     fill_constants(spec, ServiceSpec)
-    if spec["type"] == "ExternalName" and not asked:
+    if spec["type"] == "ExternalName" and not requested_policy:
         del spec["internalTrafficPolicy"]
     if spec["sessionAffinity"] == "ClientIP":
         spec.setdefault("sessionAffinityConfig", {"clientIP": dict(defaults_of(ClientIpConfig))})
@@ -136,13 +136,13 @@ def _service(document: Document) -> None:
             port["targetPort"] = port.get("port", 0)
 
 
-def _replica_set(document: Document) -> None:
+def _set_replica_set_defaults(document: Document) -> None:
     spec = part_of(document, "spec")
     fill_constants(spec, ReplicaSetSpec)
     template_defaults(spec)
 
 
-def _replication_controller(document: Document) -> None:
+def _set_replication_controller_defaults(document: Document) -> None:
     spec = part_of(document, "spec")
     fill_constants(spec, ReplicationControllerSpec)
     template_defaults(spec)
@@ -153,20 +153,20 @@ def _replication_controller(document: Document) -> None:
         document["metadata"]["labels"] = dict(labels)
 
 
-def _deployment(document: Document) -> None:
+def _set_deployment_defaults(document: Document) -> None:
     spec = part_of(document, "spec")
     fill_constants(spec, DeploymentSpec)
     template_defaults(spec)
-    _strategy(part_of(spec, "strategy"), RollingUpdateDeployment)
+    _set_strategy_defaults(part_of(spec, "strategy"), RollingUpdateDeployment)
 
 
-def _strategy(strategy: Document, rolling: type[RollingUpdate]) -> None:
+def _set_strategy_defaults(strategy: Document, rolling: type[RollingUpdate]) -> None:
     fill_constants(strategy, UpdateStrategy)
     if strategy["type"] == "RollingUpdate":
         fill_constants(part_of(strategy, "rollingUpdate"), rolling)
 
 
-def _stateful_set(document: Document) -> None:
+def _set_stateful_set_defaults(document: Document) -> None:
     spec = part_of(document, "spec")
     fill_constants(spec, StatefulSetSpec)
     template_defaults(spec)
@@ -176,24 +176,24 @@ def _stateful_set(document: Document) -> None:
     )
     strategy = part_of(spec, "updateStrategy")
     if not strategy.get("type") or strategy.get("rollingUpdate"):
-        _strategy(strategy, RollingUpdateStatefulSet)
+        _set_strategy_defaults(strategy, RollingUpdateStatefulSet)
     for claim in spec.get("volumeClaimTemplates", []):
         set_missing(claim, apiVersion="v1", kind="PersistentVolumeClaim")
-        _claim(claim)
+        _set_claim_defaults(claim)
 
 
-def _daemon_set(document: Document) -> None:
+def _set_daemon_set_defaults(document: Document) -> None:
     spec = part_of(document, "spec")
     template_defaults(spec)
     fill_constants(spec, DaemonSetSpec)
-    _strategy(part_of(spec, "updateStrategy"), RollingUpdateDaemonSet)
+    _set_strategy_defaults(part_of(spec, "updateStrategy"), RollingUpdateDaemonSet)
 
 
-def _job(document: Document) -> None:
-    _job_spec(part_of(document, "spec"))
+def _set_job_defaults(document: Document) -> None:
+    _set_job_spec_defaults(part_of(document, "spec"))
 
 
-def _job_spec(spec: Document) -> None:
+def _set_job_spec_defaults(spec: Document) -> None:
     if spec.get("completions") is None and spec.get("parallelism") is None:
         spec.update(completions=1, parallelism=1)
     if spec.get("backoffLimitPerIndex") is not None:
@@ -206,7 +206,7 @@ def _job_spec(spec: Document) -> None:
     template_defaults(spec)
 
 
-def _cron_job(document: Document) -> None:
+def _set_cron_job_defaults(document: Document) -> None:
     spec = part_of(document, "spec")
     fill_constants(spec, CronJobSpec)
     template = part_of(spec, "jobTemplate")
@@ -214,12 +214,12 @@ def _cron_job(document: Document) -> None:
     template_defaults(part_of(template, "spec"))
 
 
-def _claim(document: Document) -> None:
+def _set_claim_defaults(document: Document) -> None:
     fill_constants(part_of(document, "spec"), PersistentVolumeClaimSpec)
     set_missing(part_of(document, "status"), **FIRST_STATUS["PersistentVolumeClaim"])
 
 
-def _volume(document: Document) -> None:
+def _set_volume_defaults(document: Document) -> None:
     spec = part_of(document, "spec")
     fill_constants(spec, PersistentVolumeSpec)
     if isinstance(spec.get("hostPath"), Mapping):
@@ -227,11 +227,11 @@ def _volume(document: Document) -> None:
     set_missing(part_of(document, "status"), **FIRST_STATUS["PersistentVolume"])
 
 
-def _storage_class(document: Document) -> None:
+def _set_storage_class_defaults(document: Document) -> None:
     fill_constants(document, StorageClass)
 
 
-def _limit_range(document: Document) -> None:
+def _set_limit_range_defaults(document: Document) -> None:
     """Derive missing values for containers: the default limit from the maximum, the default request
     from the default limit or the minimum.
     """
@@ -262,7 +262,7 @@ SCALING_RULES: dict[str, Document] = {
 """The default scaling rules of an autoscaler with a `behavior`, for the fields that it omits."""
 
 
-def _autoscaler(document: Document) -> None:
+def _set_autoscaler_defaults(document: Document) -> None:
     spec = part_of(document, "spec")
     fill_constants(spec, HorizontalPodAutoscalerSpec)
     if not spec.get("metrics"):
@@ -273,7 +273,7 @@ def _autoscaler(document: Document) -> None:
             set_missing(part_of(spec["behavior"], direction), **deepcopy(rules))
 
 
-def _network_policy(document: Document) -> None:
+def _set_network_policy_defaults(document: Document) -> None:
     """Set the policy types: always Ingress, and Egress only if the policy has egress rules."""
     spec = part_of(document, "spec")
     spec.setdefault("podSelector", {})
@@ -285,24 +285,24 @@ def _network_policy(document: Document) -> None:
                 fill_constants(port, NetworkPolicyPort)
 
 
-def _secret(document: Document) -> None:
+def _set_secret_defaults(document: Document) -> None:
     """Move the plain text in `stringData` into `data`, encoded in Base64."""
     set_missing(document, type="Opaque")
-    plain = document.pop("stringData", None)
-    if plain:
+    string_data = document.pop("stringData", None)
+    if string_data:
         document["data"] = {
             **document.get("data", {}),
-            **{key: b64encode(text.encode()).decode() for key, text in plain.items()},
+            **{key: b64encode(text.encode()).decode() for key, text in string_data.items()},
         }
 
 
-def _endpoints(document: Document) -> None:
+def _set_endpoints_defaults(document: Document) -> None:
     for subset in document.get("subsets") or ():
         for port in subset.get("ports") or ():
             set_missing(port, protocol="TCP")
 
 
-def _endpoint_slice(document: Document) -> None:
+def _set_endpoint_slice_defaults(document: Document) -> None:
     for endpoint in document.get("endpoints", []):
         endpoint.setdefault("conditions", {})
     for port in document.get("ports", []):
@@ -310,11 +310,11 @@ def _endpoint_slice(document: Document) -> None:
         port.setdefault("name", "")
 
 
-def _priority_class(document: Document) -> None:
+def _set_priority_class_defaults(document: Document) -> None:
     fill_constants(document, PriorityClass)
 
 
-def _namespace(document: Document) -> None:
+def _set_namespace_defaults(document: Document) -> None:
     spec = part_of(document, "spec")
     if not spec.get("finalizers"):
         spec["finalizers"] = ["kubernetes"]
@@ -325,13 +325,13 @@ def _namespace(document: Document) -> None:
         labels["kubernetes.io/metadata.name"] = name
 
 
-def _node(document: Document) -> None:
+def _set_node_defaults(document: Document) -> None:
     status = document.get("status") or {}
     if status.get("capacity") and not status.get("allocatable"):
         status["allocatable"] = dict(status["capacity"])
 
 
-def _role_binding(document: Document) -> None:
+def _set_role_binding_defaults(document: Document) -> None:
     """Set the API groups of the role, and of users and groups."""
     set_missing(part_of(document, "roleRef"), apiGroup=RBAC)
     for subject in document.get("subjects") or ():
@@ -339,7 +339,7 @@ def _role_binding(document: Document) -> None:
             set_missing(subject, apiGroup=RBAC)
 
 
-def _webhooks(document: Document) -> None:
+def _set_webhook_defaults(document: Document) -> None:
     for webhook in document.get("webhooks") or ():
         set_missing(webhook, failurePolicy="Fail", matchPolicy="Equivalent", timeoutSeconds=10)
         webhook.setdefault("namespaceSelector", {})
@@ -355,35 +355,35 @@ def _webhooks(document: Document) -> None:
 
 SPEC_DEFAULTS: dict[str, Callable[[Document], None]] = {
     "Pod": pod_defaults,
-    "Service": _service,
-    "ReplicaSet": _replica_set,
-    "Deployment": _deployment,
-    "StatefulSet": _stateful_set,
-    "DaemonSet": _daemon_set,
-    "Job": _job,
-    "CronJob": _cron_job,
-    "HorizontalPodAutoscaler": _autoscaler,
-    "NetworkPolicy": _network_policy,
+    "Service": _set_service_defaults,
+    "ReplicaSet": _set_replica_set_defaults,
+    "Deployment": _set_deployment_defaults,
+    "StatefulSet": _set_stateful_set_defaults,
+    "DaemonSet": _set_daemon_set_defaults,
+    "Job": _set_job_defaults,
+    "CronJob": _set_cron_job_defaults,
+    "HorizontalPodAutoscaler": _set_autoscaler_defaults,
+    "NetworkPolicy": _set_network_policy_defaults,
 }
 """Kind → the function that fills in its defaults, for kinds whose defaults are all in the spec and
 depend only on the spec.
 """
 DEFAULTS: dict[str, Callable[[Document], None]] = {
     **SPEC_DEFAULTS,
-    "ReplicationController": _replication_controller,
-    "ValidatingWebhookConfiguration": _webhooks,
-    "MutatingWebhookConfiguration": _webhooks,
-    "RoleBinding": _role_binding,
-    "ClusterRoleBinding": _role_binding,
-    "PersistentVolumeClaim": _claim,
-    "PersistentVolume": _volume,
-    "StorageClass": _storage_class,
-    "PriorityClass": _priority_class,
-    "Namespace": _namespace,
-    "Node": _node,
-    "LimitRange": _limit_range,
-    "Secret": _secret,
-    "EndpointSlice": _endpoint_slice,
-    "Endpoints": _endpoints,
+    "ReplicationController": _set_replication_controller_defaults,
+    "ValidatingWebhookConfiguration": _set_webhook_defaults,
+    "MutatingWebhookConfiguration": _set_webhook_defaults,
+    "RoleBinding": _set_role_binding_defaults,
+    "ClusterRoleBinding": _set_role_binding_defaults,
+    "PersistentVolumeClaim": _set_claim_defaults,
+    "PersistentVolume": _set_volume_defaults,
+    "StorageClass": _set_storage_class_defaults,
+    "PriorityClass": _set_priority_class_defaults,
+    "Namespace": _set_namespace_defaults,
+    "Node": _set_node_defaults,
+    "LimitRange": _set_limit_range_defaults,
+    "Secret": _set_secret_defaults,
+    "EndpointSlice": _set_endpoint_slice_defaults,
+    "Endpoints": _set_endpoints_defaults,
 }
 """Kind → the function that fills in its defaults."""

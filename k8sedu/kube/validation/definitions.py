@@ -73,11 +73,11 @@ def definition_problems(definition: Document) -> Iterator[Problem]:
     names = spec.get("names") or {}
     group = spec.get("group") or ""
     name = metadata.get("name", "")
-    if why := subdomain_problem(name):
-        yield invalid("metadata.name", name, why)
+    if message := subdomain_problem(name):
+        yield invalid("metadata.name", name, message)
     elif name != f"{names.get('plural', '')}.{group}":
         yield invalid("metadata.name", name, 'must be spec.names.plural+"."+spec.group')
-    yield from _group(group)
+    yield from _validate_group(group)
     if not spec.get("scope"):
         yield required("spec.scope")
     elif spec["scope"] not in {"Cluster", "Namespaced"}:
@@ -85,56 +85,57 @@ def definition_problems(definition: Document) -> Iterator[Problem]:
     if spec.get("preserveUnknownFields"):
         yield invalid("spec.preserveUnknownFields", met=True, why=NO_PRUNING)
     versions = spec.get("versions") or []
-    yield from _versions(spec.get("versions"))
-    yield from _names(names)
-    yield from _details(versions)
-    yield from _conversion(spec.get("conversion") or {})
+    yield from _validate_versions(spec.get("versions"))
+    yield from _validate_names(names)
+    yield from _validate_version_details(versions)
+    yield from _validate_conversion(spec.get("conversion") or {})
     is_protected_group = re.search(r"(^|\.)(k8s|kubernetes)\.io$", group)
     if is_protected_group and APPROVAL not in (metadata.get("annotations") or {}):
         yield required(f"metadata.annotations[{APPROVAL}]", NO_APPROVAL)
-    yield from _stored(versions)
+    yield from _validate_stored_versions(versions)
 
 
-def _group(group: str) -> Iterator[Problem]:
+def _validate_group(group: str) -> Iterator[Problem]:
     if not group:
         yield required("spec.group")
-    elif why := subdomain_problem(group):
-        yield invalid("spec.group", group, why)
+    elif message := subdomain_problem(group):
+        yield invalid("spec.group", group, message)
     elif "." not in group:
         yield invalid("spec.group", group, "should be a domain with at least one dot")
 
 
-def _versions(given: Sequence[Document] | None) -> Iterator[Problem]:
+def _validate_versions(declared: Sequence[Document] | None) -> Iterator[Problem]:
     """Yield an error if a version name is used twice, or if not exactly one version is the storage
     version.
     """
-    versions = given or []
-    for place, version in enumerate(versions):
-        if why := service_problem(version.get("name") or ""):
-            yield invalid(f"spec.versions[{place}].name", version.get("name") or "", why)
+    versions = declared or []
+    for index, version in enumerate(versions):
+        if message := service_problem(version.get("name") or ""):
+            yield invalid(f"spec.versions[{index}].name", version.get("name") or "", message)
         if not (version.get("schema") or {}).get("openAPIV3Schema"):
-            yield required(f"spec.versions[{place}].schema.openAPIV3Schema")
-    printed = given if not given else [_as_printed(version) for version in versions]
+            yield required(f"spec.versions[{index}].schema.openAPIV3Schema")
+    go_structs = declared if not declared else [_to_go_struct(version) for version in versions]
     if len({version.get("name") for version in versions}) < len(versions):
-        yield invalid("spec.versions", printed, "must contain unique version names")
+        yield invalid("spec.versions", go_structs, "must contain unique version names")
     if sum(bool(version.get("storage")) for version in versions) != 1:
         yield invalid(
-            "spec.versions", printed, "must have exactly one version marked as storage version"
+            "spec.versions", go_structs, "must have exactly one version marked as storage version"
         )
     first = versions[0].get("name") if versions else ""
-    if first and (why := service_problem(first)):
-        yield invalid("spec.version", first, why)
+    if first and (message := service_problem(first)):
+        yield invalid("spec.version", first, message)
 
 
-def _as_printed(version: Document) -> dict[str, Any]:
+def _to_go_struct(version: Document) -> dict[str, Any]:
     """Return a version as the real server prints it in an error message."""
-    zero = {"Name": "", "Served": False, "Storage": False, "Deprecated": False}
+    zero_values = {"Name": "", "Served": False, "Storage": False, "Deprecated": False}
     return {
-        title: version.get(name, zero.get(title)) if name else None for title, name in PARTS.items()
+        go_name: version.get(name, zero_values.get(go_name)) if name else None
+        for go_name, name in PARTS.items()
     }
 
 
-def _stored(versions: Sequence[Document]) -> Iterator[Problem]:
+def _validate_stored_versions(versions: Sequence[Document]) -> Iterator[Problem]:
     """Yield the errors about `status.storedVersions`."""
     stored = [version.get("name") for version in versions if version.get("storage")]
     if not stored:
@@ -145,82 +146,87 @@ def _stored(versions: Sequence[Document]) -> Iterator[Problem]:
         )
 
 
-def _names(names: Document) -> Iterator[Problem]:
+def _validate_names(names: Document) -> Iterator[Problem]:
     kind = names.get("kind") or ""
     default_list_kind = f"{kind}List" if kind else ""
-    given = {
+    required_names = {
         "plural": names.get("plural"),
         "singular": names.get("singular") or kind.lower(),
         "kind": kind,
         "listKind": names.get("listKind") or default_list_kind,
     }
-    yield from (required(f"spec.names.{name}") for name, value in given.items() if not value)
-    lists = [
-        (f"{part}[{place}]", name)
+    yield from (
+        required(f"spec.names.{name}") for name, value in required_names.items() if not value
+    )
+    listed_names = [
+        (f"{part}[{index}]", name)
         for part in ("shortNames", "categories")
-        for place, name in enumerate(names.get(part) or ())
+        for index, name in enumerate(names.get(part) or ())
     ]
-    for name, value in (*given.items(), *lists):
-        mixes = name in {"kind", "listKind"}
-        if value and (why := service_problem(value.lower() if mixes else value)):
+    for name, value in (*required_names.items(), *listed_names):
+        allows_mixed_case = name in {"kind", "listKind"}
+        if value and (message := service_problem(value.lower() if allows_mixed_case else value)):
             yield invalid(
                 f"spec.names.{name}",
                 value,
-                f"may have mixed case, but should otherwise match: {why}" if mixes else why,
+                f"may have mixed case, but should otherwise match: {message}"
+                if allows_mixed_case
+                else message,
             )
 
 
-def _details(versions: Sequence[Document]) -> Iterator[Problem]:
+def _validate_version_details(versions: Sequence[Document]) -> Iterator[Problem]:
     """Yield the errors in schemas, columns and subresources. An error in a part that all versions
     share is reported once.
     """
-    readers = (
-        ("schema", "validation", _schema),
-        ("subresources", "subresources", _subresources),
-        ("additionalPrinterColumns", "additionalPrinterColumns", _columns),
+    validators = (
+        ("schema", "validation", _validate_root_schema),
+        ("subresources", "subresources", _validate_subresources),
+        ("additionalPrinterColumns", "additionalPrinterColumns", _validate_columns),
     )
-    for name, shared, reader in readers:
+    for name, shared_field, validate in validators:
         details = [version.get(name) for version in versions]
         is_shared = all(detail == details[0] for detail in details)
-        for place, detail in enumerate(details[:1] if is_shared else details):
+        for index, detail in enumerate(details[:1] if is_shared else details):
             if detail:
-                yield from reader(
-                    detail, f"spec.{shared}" if is_shared else f"spec.versions[{place}].{name}"
+                yield from validate(
+                    detail,
+                    f"spec.{shared_field}" if is_shared else f"spec.versions[{index}].{name}",
                 )
 
 
-def _columns(columns: Sequence[Document], field: str) -> Iterator[Problem]:
-    for place, column in enumerate(columns):
-        where = f"{field}[{place}]"
+def _validate_columns(columns: Sequence[Document], field: str) -> Iterator[Problem]:
+    for index, column in enumerate(columns):
+        field_path = f"{field}[{index}]"
         if not column.get("name"):
-            yield required(f"{where}.name")
+            yield required(f"{field_path}.name")
         if not column.get("type"):
-            yield required(f"{where}.type", f"must be one of {','.join(COLUMN_TYPES)}")
+            yield required(f"{field_path}.type", f"must be one of {','.join(COLUMN_TYPES)}")
         elif column["type"] not in COLUMN_TYPES:
             yield invalid(
-                f"{where}.type", column["type"], f"must be one of {','.join(COLUMN_TYPES)}"
+                f"{field_path}.type", column["type"], f"must be one of {','.join(COLUMN_TYPES)}"
             )
-        yield from _path(column.get("jsonPath"), f"{where}.JSONPath")
+        yield from _validate_json_path(column.get("jsonPath"), f"{field_path}.JSONPath")
 
 
-def _path(path: str | None, field: str) -> Iterator[Problem]:
+def _validate_json_path(path: str | None, field: str) -> Iterator[Problem]:
     if not path:
         yield required(field)
     elif not path.startswith("."):
         yield invalid(field, path, SIMPLE_PATH)
 
 
-def _subresources(given: Document, field: str) -> Iterator[Problem]:
-    if (scale := given.get("scale")) is not None:
-        for name, half in (("specReplicasPath", ".spec"), ("statusReplicasPath", ".status")):
-            where = f"{field}.scale.{name}"
+def _validate_subresources(subresources: Document, field: str) -> Iterator[Problem]:
+    if (scale := subresources.get("scale")) is not None:
+        for name, root in (("specReplicasPath", ".spec"), ("statusReplicasPath", ".status")):
+            field_path = f"{field}.scale.{name}"
             path = scale.get(name) or ""
-            yield from _path(path, where)
-            if path.startswith(".") and not f"{path}.".startswith(f"{half}."):
-                yield invalid(where, path, f"should be a json path under {half}")
+            yield from _validate_json_path(path, field_path)
+            if path.startswith(".") and not f"{path}.".startswith(f"{root}."):
+                yield invalid(field_path, path, f"should be a json path under {root}")
 
 
-def _conversion(conversion: Document) -> Iterator[Problem]:
+def _validate_conversion(conversion: Document) -> Iterator[Problem]:
     strategy = conversion.get("strategy", "None")
     if strategy not in {"None", "Webhook"}:
         yield unsupported("spec.conversion.strategy", strategy, ("None", "Webhook"))
@@ -236,43 +242,43 @@ def _conversion(conversion: Document) -> Iterator[Problem]:
 # -- schemas ---------------------------------------------------------------------------------------
 
 
-def _schema(given: Document, field: str) -> Iterator[Problem]:
+def _validate_root_schema(validation: Document, field: str) -> Iterator[Problem]:
     """Yield the errors at the root of a schema. A schema must describe every field, since the
     server removes unknown fields.
     """
-    schema = given.get("openAPIV3Schema") or {}
-    where = f"{field}.openAPIV3Schema"
+    schema = validation.get("openAPIV3Schema") or {}
+    field_path = f"{field}.openAPIV3Schema"
     if schema.get("nullable"):
-        yield forbidden(f"{where}.nullable", "nullable cannot be true at the root")
+        yield forbidden(f"{field_path}.nullable", "nullable cannot be true at the root")
     if schema and not schema.get("type"):
-        yield required(f"{where}.type", "must not be empty at the root")
+        yield required(f"{field_path}.type", "must not be empty at the root")
     elif schema and schema["type"] != "object":
-        yield invalid(f"{where}.type", schema["type"], "must be object at the root")
+        yield invalid(f"{field_path}.type", schema["type"], "must be object at the root")
     metadata = (schema.get("properties") or {}).get("metadata") or {}
     if set(metadata.get("properties") or ()) - {"name", "generateName"}:
-        why = (
+        message = (
             "must not specify anything other than name and generateName, but metadata is implicitly"
             " specified"
         )
-        yield forbidden(f"{where}.properties[metadata]", why)
-    yield from _part(schema, where, "")
+        yield forbidden(f"{field_path}.properties[metadata]", message)
+    yield from _validate_schema_node(schema, field_path, "")
 
 
-def _part(schema: Document, field: str, holder: str) -> Iterator[Problem]:
-    """Yield the errors in a schema and in the schemas within it; `holder` is the part that contains
+def _validate_schema_node(schema: Document, field: str, parent: str) -> Iterator[Problem]:
+    """Yield the errors in a schema and in the schemas within it; `parent` is the part that contains
     this schema.
     """
     kind = schema.get("type") or ""
-    free = (
+    may_omit_type = (
         schema.get("x-kubernetes-int-or-string")
         or schema.get("x-kubernetes-preserve-unknown-fields")
         or "$ref" in schema
     )
     if kind and kind not in TYPES:
         yield unsupported(f"{field}.type", kind, tuple(sorted(TYPES)))
-    elif not kind and holder and not free:
-        yield required(f"{field}.type", f"must not be empty for specified {holder}")
-    yield from _refused(schema, field)
+    elif not kind and parent and not may_omit_type:
+        yield required(f"{field}.type", f"must not be empty for specified {parent}")
+    yield from _reject_unsupported_features(schema, field)
     if kind == "array" and not schema.get("items"):
         yield required(f"{field}.items", "must be specified")
     if "default" in schema and kind in TYPES:
@@ -281,15 +287,17 @@ def _part(schema: Document, field: str, holder: str) -> Iterator[Problem]:
             for problem in problems(schema["default"], schema)
         )
     for name, property_schema in sorted((schema.get("properties") or {}).items()):
-        if holder or name not in KNOWN:
-            yield from _part(property_schema, f"{field}.properties[{name}]", "object fields")
+        if parent or name not in KNOWN:
+            yield from _validate_schema_node(
+                property_schema, f"{field}.properties[{name}]", "object fields"
+            )
     if schema.get("items"):
-        yield from _part(schema["items"], f"{field}.items", "array items")
+        yield from _validate_schema_node(schema["items"], f"{field}.items", "array items")
     if isinstance(values := schema.get("additionalProperties"), Mapping) and values:
-        yield from _part(values, f"{field}.additionalProperties", "object fields")
+        yield from _validate_schema_node(values, f"{field}.additionalProperties", "object fields")
 
 
-def _refused(schema: Document, field: str) -> Iterator[Problem]:
+def _reject_unsupported_features(schema: Document, field: str) -> Iterator[Problem]:
     """Yield the errors about features of OpenAPI that a definition may not use."""
     if "$ref" in schema:
         yield forbidden(f"{field}.$ref", "$ref is not supported")
@@ -309,18 +317,18 @@ def _refused(schema: Document, field: str) -> Iterator[Problem]:
                 f"{field}.x-kubernetes-list-map-keys",
                 "must not be empty if x-kubernetes-list-type is map",
             )
-        if (inner := (schema.get("items") or {}).get("type")) != "object":
+        if (item_type := (schema.get("items") or {}).get("type")) != "object":
             yield invalid(
                 f"{field}.items.type",
-                inner or "",
+                item_type or "",
                 "must be object if parent array's x-kubernetes-list-type is map",
             )
     if pattern := schema.get("pattern"):
         try:
             compiled(pattern)
         except PatternError as error:
-            why = f"must be a valid regular expression, but isn't: {error}"
-            yield invalid(f"{field}.pattern", pattern, why)
+            message = f"must be a valid regular expression, but isn't: {error}"
+            yield invalid(f"{field}.pattern", pattern, message)
 
 
 def definition_update_problems(found: ApiObject, old: ApiObject) -> Iterator[Problem]:
@@ -333,11 +341,11 @@ def definition_update_problems(found: ApiObject, old: ApiObject) -> Iterator[Pro
     if (kind := spec.get("names", {}).get("kind")) != before["names"]["kind"]:
         yield invalid("spec.names.kind", kind, IMMUTABLE)
     versions = {version.get("name") for version in spec.get("versions") or ()}
-    for place, name in enumerate((new.get("status") or {}).get("storedVersions") or ()):
+    for index, name in enumerate((new.get("status") or {}).get("storedVersions") or ()):
         if name not in versions:
-            why = (
+            message = (
                 f"missing from spec.versions; {name} was previously a storage version, and must"
                 " remain in spec.versions until a storage migration ensures no data remains"
                 f" persisted in {name} and removes {name} from status.storedVersions"
             )
-            yield invalid(f"status.storedVersions[{place}]", name, why)
+            yield invalid(f"status.storedVersions[{index}]", name, message)

@@ -46,36 +46,38 @@ def special_problem(ip: IPv4Address | IPv6Address) -> str:
 
 def endpoints_problems(found: ApiObject) -> Problems:
     """Yield the errors in an Endpoints object."""
-    for place, subset in enumerate(cast(Endpoints, found).subsets):
+    for index, subset in enumerate(cast(Endpoints, found).subsets):
         lists = {name: subset.get(name) or () for name in ("addresses", "notReadyAddresses")}
         addresses = [
             (name, number, address)
-            for name, found_ in lists.items()
-            for number, address in enumerate(found_)
+            for name, entries in lists.items()
+            for number, address in enumerate(entries)
         ]
         if not addresses:
-            yield required(f"subsets[{place}]", "must specify `addresses` or `notReadyAddresses`")
+            yield required(f"subsets[{index}]", "must specify `addresses` or `notReadyAddresses`")
         for name, number, address in addresses:
             yield from ip_problems(
-                str(address.get("ip", "")), f"subsets[{place}].{name}[{number}].ip"
+                str(address.get("ip", "")), f"subsets[{index}].{name}[{number}].ip"
             )
         for number, port in enumerate(subset.get("ports") or ()):
-            yield from _port_problems(port, f"subsets[{place}].ports[{number}].port")
+            yield from _port_problems(port, f"subsets[{index}].ports[{number}].port")
 
 
 def slice_problems(found: ApiObject) -> Problems:
     """Yield the errors in an EndpointSlice."""
-    piece = cast(EndpointSlice, found)
-    if not piece.address_type:
+    endpoint_slice = cast(EndpointSlice, found)
+    if not endpoint_slice.address_type:
         yield required("addressType")
-    for name, met, most in (
-        ("endpoints", len(piece.endpoints), MOST_ENDPOINTS),
-        ("ports", len(piece.ports), MOST_PORTS),
+    for name, count, limit in (
+        ("endpoints", len(endpoint_slice.endpoints), MOST_ENDPOINTS),
+        ("ports", len(endpoint_slice.ports), MOST_PORTS),
     ):
-        if met > most:
-            yield _too_many(name, met, most)
-    for place, endpoint in enumerate(piece.endpoints):
-        yield from _endpoint_problems(endpoint, piece.address_type, f"endpoints[{place}].addresses")
+        if count > limit:
+            yield _too_many(name, count, limit)
+    for index, endpoint in enumerate(endpoint_slice.endpoints):
+        yield from _endpoint_problems(
+            endpoint, endpoint_slice.address_type, f"endpoints[{index}].addresses"
+        )
 
 
 def slice_update_problems(found: ApiObject, old: ApiObject) -> Problems:
@@ -91,9 +93,9 @@ def _endpoint_problems(endpoint: Endpoint, family: str, field: str) -> Problems:
         yield required(field, "must contain at least 1 address")
     if len(endpoint.addresses) > MOST_ADDRESSES:
         yield _too_many(field, len(endpoint.addresses), MOST_ADDRESSES)
-    for place, address in enumerate(endpoint.addresses):
+    for index, address in enumerate(endpoint.addresses):
         if family in {"IPv4", "IPv6"}:
-            yield from ip_problems(address, f"{field}[{place}]", family=family)
+            yield from ip_problems(address, f"{field}[{index}]", family=family)
 
 
 def ip_problems(text: str, field: str, *, family: str = "") -> Problems:
@@ -110,8 +112,8 @@ def _ip_problem(text: str, family: str) -> str:
     try:
         ip = ip_address(text)
     except ValueError:
-        more = "" if family else ", (e.g. 10.9.8.7 or 2001:db8::ffff)"
-        return f"must be a valid {family or 'IP'} address{more}"
+        example = "" if family else ", (e.g. 10.9.8.7 or 2001:db8::ffff)"
+        return f"must be a valid {family or 'IP'} address{example}"
     if family and ip.version != int(family[-1]):
         return f"must be a valid {family} address"
     return special_problem(ip)
@@ -130,5 +132,7 @@ def _port_problems(port: Mapping[str, Any], field: str) -> Problems:
         yield invalid(field, port.get("port", 0), "must be between 1 and 65535, inclusive")
 
 
-def _too_many(field: str, met: int, most: int) -> Problem:
-    return Problem(field, f"Too many: {met}: must have at most {most} items", "FieldValueTooMany")
+def _too_many(field: str, count: int, limit: int) -> Problem:
+    return Problem(
+        field, f"Too many: {count}: must have at most {limit} items", "FieldValueTooMany"
+    )

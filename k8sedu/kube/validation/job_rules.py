@@ -34,14 +34,14 @@ name and a timestamp.
 def job_problems(found: ApiObject) -> Problems:
     """Yield the errors in a Job."""
     spec = cast(Job, found).spec
-    yield from _numbers(spec, "spec")
-    yield from _selector(cast(Job, found))
-    yield from _limits_of_parts(spec, "spec")
+    yield from _validate_not_negative(spec, "spec")
+    yield from _validate_selector(cast(Job, found))
+    yield from _validate_indexed_fields(spec, "spec")
     yield from pod_template_problems(spec.template, restart=ENDING)
-    yield from _failure_policy(spec, "spec")
+    yield from _validate_failure_policy(spec, "spec")
 
 
-def _selector(job: Job) -> Problems:
+def _validate_selector(job: Job) -> Problems:
     """Check the selector and the labels. A copy of another Job still has those of the original."""
     spec = job.spec
     if spec.manual_selector:
@@ -50,11 +50,11 @@ def _selector(job: Job) -> Problems:
     if not job.metadata.uid:  # the server has not generated them yet
         return
     labels = dict(sorted(spec.template.metadata.labels.items()))
-    own = generated_labels(job)
-    for key, value in own.items():
+    generated = generated_labels(job)
+    for key, value in generated.items():
         if labels.get(key, value) != value:
             yield invalid(f"spec.template.metadata.labels[{key}]", labels, f"must be '{value}'")
-    if spec.selector is not None and spec.selector.match_labels.items() - own.items():
+    if spec.selector is not None and spec.selector.match_labels.items() - generated.items():
         yield invalid("spec.selector", spec.selector.document(), "`selector` not auto-generated")
 
 
@@ -68,7 +68,7 @@ def generated_labels(job: Job) -> dict[str, str]:
     }
 
 
-def _placed_as(template: PodTemplateSpec, other: PodTemplateSpec) -> PodTemplateSpec:
+def _copy_scheduling_fields(template: PodTemplateSpec, other: PodTemplateSpec) -> PodTemplateSpec:
     """Return a template with the metadata and the scheduling constraints of another one."""
     names = ("affinity", "node_selector", "scheduling_gates", "tolerations")
     return other.evolve(
@@ -84,7 +84,7 @@ def job_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     before = cast(Job, old).spec
     is_queued = before.suspend and cast(Job, old).status.start_time is None
     # Until a suspended Job has started, its scheduling constraints may change.
-    template = _placed_as(new.template, before.template) if is_queued else new.template
+    template = _copy_scheduling_fields(new.template, before.template) if is_queued else new.template
     if before.template != template:
         yield invalid("spec.template", template_as_quoted(new.template.document()), IMMUTABLE)
     if new.completions != before.completions and new.completion_mode != "Indexed":
@@ -95,10 +95,10 @@ def job_update_problems(found: ApiObject, old: ApiObject) -> Problems:
             new.completions,
             "can only be modified in tandem with spec.parallelism",
         )
-    ours = shallow(new)
-    theirs = shallow(before)
+    new_fields = shallow(new)
+    old_fields = shallow(before)
     for name in FIXED:
-        if ours.get(name) != theirs.get(name):
+        if new_fields.get(name) != old_fields.get(name):
             yield invalid(f"spec.{name}", new.document().get(name), IMMUTABLE)
 
 
@@ -128,18 +128,18 @@ def cron_job_problems(found: ApiObject) -> Problems:
             )
     yield from not_negative("spec.startingDeadlineSeconds", spec.starting_deadline_seconds)
     if spec.time_zone is not None:
-        yield from _time_zone(spec.time_zone)
+        yield from _validate_time_zone(spec.time_zone)
     yield from not_negative("spec.successfulJobsHistoryLimit", spec.successful_jobs_history_limit)
     yield from not_negative("spec.failedJobsHistoryLimit", spec.failed_jobs_history_limit)
-    yield from _numbers(spec.job_template.spec, "spec.jobTemplate.spec")
-    yield from _limits_of_parts(spec.job_template.spec, "spec.jobTemplate.spec")
+    yield from _validate_not_negative(spec.job_template.spec, "spec.jobTemplate.spec")
+    yield from _validate_indexed_fields(spec.job_template.spec, "spec.jobTemplate.spec")
     yield from pod_template_problems(
         spec.job_template.spec.template, restart=ENDING, field="spec.jobTemplate.spec.template"
     )
-    yield from _failure_policy(spec.job_template.spec, "spec.jobTemplate.spec")
+    yield from _validate_failure_policy(spec.job_template.spec, "spec.jobTemplate.spec")
     if (selector := spec.job_template.spec.selector) is not None:
-        why = "`selector` will be auto-generated"
-        yield invalid("spec.jobTemplate.spec.selector", selector.document(), why)
+        detail = "`selector` will be auto-generated"
+        yield invalid("spec.jobTemplate.spec.selector", selector.document(), detail)
     if spec.job_template.spec.manual_selector:
         yield unsupported(
             "spec.jobTemplate.spec.manualSelector", met=True, allowed=("nil", "false")
@@ -148,7 +148,7 @@ def cron_job_problems(found: ApiObject) -> Problems:
         yield invalid("metadata.name", found.name, f"must be no more than {LONGEST} characters")
 
 
-def _time_zone(name: str) -> Problems:
+def _validate_time_zone(name: str) -> Problems:
     """Check that a time zone exists and is not `Local`, which would mean a different zone on each
     control plane.
     """
@@ -165,7 +165,7 @@ def _time_zone(name: str) -> Problems:
         yield invalid("spec.timeZone", name, f"unknown time zone {name}")
 
 
-def _numbers(spec: JobSpec, field: str) -> Problems:
+def _validate_not_negative(spec: JobSpec, field: str) -> Problems:
     yield from not_negative(f"{field}.parallelism", spec.parallelism)
     yield from not_negative(f"{field}.completions", spec.completions)
     yield from not_negative(f"{field}.activeDeadlineSeconds", spec.active_deadline_seconds)
@@ -173,44 +173,44 @@ def _numbers(spec: JobSpec, field: str) -> Problems:
     yield from not_negative(f"{field}.ttlSecondsAfterFinished", spec.ttl_seconds_after_finished)
 
 
-def _limits_of_parts(spec: JobSpec, field: str) -> Problems:
+def _validate_indexed_fields(spec: JobSpec, field: str) -> Problems:
     """Check the limits for failures of single indexes, which only an Indexed Job can have."""
     per_index = spec.backoff_limit_per_index
-    most = spec.max_failed_indexes
+    max_failed = spec.max_failed_indexes
     yield from not_negative(f"{field}.backoffLimitPerIndex", per_index)
-    yield from not_negative(f"{field}.maxFailedIndexes", most)
-    if per_index is None and most is not None:
+    yield from not_negative(f"{field}.maxFailedIndexes", max_failed)
+    if per_index is None and max_failed is not None:
         yield required(f"{field}.backoffLimitPerIndex", "when maxFailedIndexes is specified")
     if spec.completion_mode != "Indexed":
-        for name, value in (("backoffLimitPerIndex", per_index), ("maxFailedIndexes", most)):
+        for name, value in (("backoffLimitPerIndex", per_index), ("maxFailedIndexes", max_failed)):
             if value is not None:
                 yield invalid(f"{field}.{name}", value, "requires indexed completion mode")
     elif spec.completions is None:
         yield required(f"{field}.completions", "when completion mode is Indexed")
-    elif most is not None and most > spec.completions:
+    elif max_failed is not None and max_failed > spec.completions:
         yield invalid(
-            f"{field}.maxFailedIndexes", most, "must be less than or equal to completions"
+            f"{field}.maxFailedIndexes", max_failed, "must be less than or equal to completions"
         )
-    yield from _success_policy(spec, f"{field}.successPolicy")
+    yield from _validate_success_policy(spec, f"{field}.successPolicy")
 
 
-def _success_policy(spec: JobSpec, field: str) -> Problems:
+def _validate_success_policy(spec: JobSpec, field: str) -> Problems:
     if spec.success_policy is None:
         return
     if spec.completion_mode != "Indexed":
         yield invalid(field, spec.success_policy.document(), "requires indexed completion mode")
         return
-    for place, rule in enumerate(spec.success_policy.rules):
+    for index, rule in enumerate(spec.success_policy.rules):
         if rule.succeeded_count is None and rule.succeeded_indexes is None:
-            why = "at least one of succeededCount or succeededIndexes must be specified"
-            yield required(f"{field}.rules[{place}]", why)
+            detail = "at least one of succeededCount or succeededIndexes must be specified"
+            yield required(f"{field}.rules[{index}]", detail)
         elif spec.completions is not None and (rule.succeeded_count or 0) > spec.completions:
-            most = f"{spec.completions} (the number of specified completions)"
-            why = f"must be less than or equal to {most}"
-            yield invalid(f"{field}.rules[{place}].succeededCount", rule.succeeded_count, why)
+            limit = f"{spec.completions} (the number of specified completions)"
+            detail = f"must be less than or equal to {limit}"
+            yield invalid(f"{field}.rules[{index}].succeededCount", rule.succeeded_count, detail)
 
 
-def _failure_policy(spec: JobSpec, field: str) -> Problems:
+def _validate_failure_policy(spec: JobSpec, field: str) -> Problems:
     """Check a Pod failure policy. Such a policy requires `restartPolicy: Never`, because a kubelet
     that restarts containers hides their failures.
     """
@@ -224,35 +224,39 @@ def _failure_policy(spec: JobSpec, field: str) -> Problems:
         )
     if spec.pod_replacement_policy == "TerminatingOrFailed":
         yield unsupported(f"{field}.podReplacementPolicy", spec.pod_replacement_policy, ("Failed",))
-    for place, rule in enumerate(spec.pod_failure_policy.rules):
-        where = f"{field}.podFailurePolicy.rules[{place}]"
+    for index, rule in enumerate(spec.pod_failure_policy.rules):
+        path = f"{field}.podFailurePolicy.rules[{index}]"
         if rule.action == "FailIndex" and spec.backoff_limit_per_index is None:
             yield invalid(
-                f"{where}.action", rule.action, "requires the backoffLimitPerIndex to be set"
+                f"{path}.action", rule.action, "requires the backoffLimitPerIndex to be set"
             )
         if rule.on_exit_codes is not None:
-            yield from _exit_codes(rule.on_exit_codes, spec.template, f"{where}.onExitCodes")
+            yield from _validate_exit_codes(
+                rule.on_exit_codes, spec.template, f"{path}.onExitCodes"
+            )
             if rule.on_pod_conditions:
-                why = "specifying both OnExitCodes and OnPodConditions is not supported"
-                yield invalid(where, rule.document(), why)
+                detail = "specifying both OnExitCodes and OnPodConditions is not supported"
+                yield invalid(path, rule.document(), detail)
         elif not rule.on_pod_conditions:
-            why = "specifying one of OnExitCodes and OnPodConditions is required"
-            yield invalid(where, rule.document(), why)
+            detail = "specifying one of OnExitCodes and OnPodConditions is required"
+            yield invalid(path, rule.document(), detail)
 
 
-def _exit_codes(codes: OnExitCodes, template: PodTemplateSpec, field: str) -> Problems:
-    names = {each.name for each in (*template.spec.containers, *template.spec.init_containers)}
+def _validate_exit_codes(codes: OnExitCodes, template: PodTemplateSpec, field: str) -> Problems:
+    names = {
+        container.name for container in (*template.spec.containers, *template.spec.init_containers)
+    }
     if codes.container_name not in {None, *names}:
-        why = "must be one of the container or initContainer names in the pod template"
-        yield invalid(f"{field}.containerName", codes.container_name, why)
+        detail = "must be one of the container or initContainer names in the pod template"
+        yield invalid(f"{field}.containerName", codes.container_name, detail)
     if not codes.values:
         yield invalid(f"{field}.values", None, "at least one value is required")
     seen: set[int] = set()
-    for place, code in enumerate(codes.values):
+    for index, code in enumerate(codes.values):
         if code == 0 and codes.operator == "In":
-            yield invalid(f"{field}.values[{place}]", code, "must not be 0 for the In operator")
+            yield invalid(f"{field}.values[{index}]", code, "must not be 0 for the In operator")
         if code in seen:
-            yield duplicate(f"{field}.values[{place}]", code)
+            yield duplicate(f"{field}.values[{index}]", code)
         seen.add(code)
     if list(codes.values) != sorted(codes.values):
         yield invalid(f"{field}.values", codes.values, "must be ordered")

@@ -66,17 +66,17 @@ PART = re.compile(r"(\w+)(?:\[(\d+)\])?")
 
 def in_order(problems: Iterable[Problem], kind: str) -> list[Problem]:
     """Sort the errors in an object of a built-in kind."""
-    return sorted(problems, key=lambda problem: _rank(problem.field, f"metadata spec>{kind}"))
+    return sorted(problems, key=lambda problem: _rank_path(problem.field, f"metadata spec>{kind}"))
 
 
-def _rank(path: str, fields: str) -> list[int]:
+def _rank_path(path: str, fields: str) -> list[int]:
     """Return the sort key of a path: the place of each of its parts, as far as it is known."""
     rank: list[int] = []
     for name, number in PART.findall(path):
         entries = (field.partition(">") for field in fields.split())
-        inner = {field: nested_entry for field, _, nested_entry in entries}
-        if name not in inner:
-            return [*rank, len(inner)]
-        rank += [list(inner).index(name), int(number or 0) if inner[name] else 0]
-        fields = FIELDS.get(inner[name], "")
+        nested_entries = {field: nested_entry for field, _, nested_entry in entries}
+        if name not in nested_entries:
+            return [*rank, len(nested_entries)]
+        rank += [list(nested_entries).index(name), int(number or 0) if nested_entries[name] else 0]
+        fields = FIELDS.get(nested_entries[name], "")
     return [*rank, 0]

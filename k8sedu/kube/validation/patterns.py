@@ -49,7 +49,7 @@ def compiled(pattern: str) -> Any:
     try:
         import re2
     except ImportError:
-        return _in_python(pattern)
+        return _compile_with_re(pattern)
     options = re2.Options()
     options.log_errors = False
     try:
@@ -61,7 +61,7 @@ def compiled(pattern: str) -> Any:
         raise PatternError(f"error parsing regexp: {IN_GO.get(reason, reason)}: `{part}`") from None
 
 
-def _in_python(pattern: str) -> re.Pattern[str] | None:
+def _compile_with_re(pattern: str) -> re.Pattern[str] | None:
     try:
         return None if DIFFERS.search(pattern) else re.compile(pattern, re.ASCII)
     except (re.error, OverflowError):

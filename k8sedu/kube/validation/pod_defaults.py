@@ -40,10 +40,10 @@ def fill_constants(document: Document, cls: type[Value]) -> None:
 def pod_defaults(document: Document) -> None:
     """Fill in the defaults of a Pod."""
     spec = part_of(document, "spec")
-    _pod_spec(spec)
+    _set_pod_spec_defaults(spec)
     for container in [*spec.get("containers", []), *spec.get("initContainers", [])]:
-        _requests(container)
-    _pod_requests(spec)
+        _derive_requests_from_limits(container)
+    _derive_pod_level_requests(spec)
     set_missing(spec, enableServiceLinks=True)
 
 
@@ -51,21 +51,21 @@ def template_defaults(spec: Document) -> None:
     """Fill in the defaults of the Pod template in the spec of a workload."""
     template = part_of(spec, "template")
     part_of(template, "metadata")
-    _pod_spec(part_of(template, "spec"))
+    _set_pod_spec_defaults(part_of(template, "spec"))
 
 
-def _pod_spec(spec: Document) -> None:
+def _set_pod_spec_defaults(spec: Document) -> None:
     fill_constants(spec, PodSpec)
     spec.setdefault("securityContext", {})
     if account := spec.get("serviceAccountName") or spec.get("serviceAccount"):
         spec.update(serviceAccountName=account, serviceAccount=account)  # the deprecated name
     for volume in spec.get("volumes", []):
-        _pod_volume(volume)
+        _set_volume_defaults(volume)
     for container in [*spec.get("initContainers", []), *spec.get("containers", [])]:
-        _container(container, host_network=bool(spec.get("hostNetwork")))
+        _set_container_defaults(container, host_network=bool(spec.get("hostNetwork")))
 
 
-def _pod_volume(volume: Document) -> None:
+def _set_volume_defaults(volume: Document) -> None:
     """Set the defaults of a volume: a volume without a source is an empty directory, and files from
     a ConfigMap, a Secret or a similar source are readable for every user.
     """
@@ -82,44 +82,44 @@ def _pod_volume(volume: Document) -> None:
             set_missing(source["serviceAccountToken"], expirationSeconds=3600)
     for part in [volume, *sources]:
         for item in (part.get("downwardAPI") or {}).get("items") or []:
-            _references(item)
+            _set_field_ref_defaults(item)
 
 
-def _references(holder: Document) -> None:
+def _set_field_ref_defaults(source: Document) -> None:
     """Set the defaults of references from a Pod to its own fields."""
-    if isinstance(holder.get("fieldRef"), Mapping):
-        set_missing(holder["fieldRef"], apiVersion="v1")
-    if isinstance(holder.get("resourceFieldRef"), Mapping):
-        set_missing(holder["resourceFieldRef"], divisor="0")
+    if isinstance(source.get("fieldRef"), Mapping):
+        set_missing(source["fieldRef"], apiVersion="v1")
+    if isinstance(source.get("resourceFieldRef"), Mapping):
+        set_missing(source["resourceFieldRef"], divisor="0")
 
 
-def _container(container: Document, *, host_network: bool) -> None:
+def _set_container_defaults(container: Document, *, host_network: bool) -> None:
     fill_constants(container, Container)
-    is_latest = _tag(container.get("image", "")) == "latest"
+    is_latest = _parse_image_tag(container.get("image", "")) == "latest"
     set_missing(container, imagePullPolicy="Always" if is_latest else "IfNotPresent")
     container.setdefault("resources", {})
     for variable in container.get("env", []):
-        _references(variable.get("valueFrom") or {})
+        _set_field_ref_defaults(variable.get("valueFrom") or {})
     for port in container.get("ports", []):
         fill_constants(port, ContainerPort)
         if host_network and not port.get("hostPort"):
             port["hostPort"] = port.get("containerPort", 0)
     for name in ("livenessProbe", "readinessProbe", "startupProbe"):
         if name in container:
-            _probe(container[name])
+            _set_probe_defaults(container[name])
     for hook in (container.get("lifecycle") or {}).values():
         if isinstance(hook, Mapping) and hook.get("httpGet"):
             fill_constants(hook["httpGet"], HttpGet)
 
 
-def _tag(image: str) -> str:
+def _parse_image_tag(image: str) -> str:
     """Return the tag of an image: `latest` if it has none, and "" if it has a digest."""
     if "@" in image:
         return ""
     return image.rpartition("/")[2].partition(":")[2] or "latest"
 
 
-def _probe(probe: Document) -> None:
+def _set_probe_defaults(probe: Document) -> None:
     for name, value in defaults_of(Probe):
         probe[name] = probe.get(name) or value
     if "httpGet" in probe:
@@ -128,23 +128,23 @@ def _probe(probe: Document) -> None:
         fill_constants(probe["grpc"], Grpc)
 
 
-def _requests(container: Document) -> None:
+def _derive_requests_from_limits(container: Document) -> None:
     resources = container["resources"]
     if resources.get("limits"):
         resources["requests"] = {**resources["limits"], **(resources.get("requests") or {})}
 
 
-def _pod_requests(spec: Document) -> None:
+def _derive_pod_level_requests(spec: Document) -> None:
     """Set the requests of a Pod with limits at Pod level: the sum of its containers' requests, or
     its own limits.
     """
     resources = spec.get("resources") or {}
     if not resources.get("limits"):
         return
-    asked = {
+    container_totals = {
         name: str(amount)
         for name, amount in container_requests(PodSpec.of(spec)).items()
         if is_pod_level(name)
     }
     limits = {name: amount for name, amount in resources["limits"].items() if is_pod_level(name)}
-    resources["requests"] = {**limits, **asked, **(resources.get("requests") or {})}
+    resources["requests"] = {**limits, **container_totals, **(resources.get("requests") or {})}

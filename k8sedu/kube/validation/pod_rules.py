@@ -73,8 +73,8 @@ def pod_template_problems(
     yield from annotations_problems(template.metadata.annotations, f"{field}.annotations")
     yield from pod_spec_problems(template.spec, f"{field}.spec")
     if shallow(template.spec).get("ephemeralContainers"):
-        why = "ephemeral containers not allowed in pod template"
-        yield forbidden(f"{field}.spec.ephemeralContainers", why)
+        detail = "ephemeral containers not allowed in pod template"
+        yield forbidden(f"{field}.spec.ephemeralContainers", detail)
     if template.spec.restart_policy == "Always" and "Always" not in restart:
         yield required(
             f"{field}.spec.restartPolicy", f"valid values: {', '.join(map(json.dumps, restart))}"
@@ -92,43 +92,43 @@ def not_negative(field: str, value: int | None) -> Problems:
 @memoized
 def pod_spec_problems(spec: PodSpec, field: str) -> tuple[Problem, ...]:
     """Return the errors in the spec of a Pod or of a template."""
-    return tuple(_pod_spec(spec, field))
+    return tuple(_validate_pod_spec(spec, field))
 
 
-def _pod_spec(spec: PodSpec, field: str) -> Problems:
+def _validate_pod_spec(spec: PodSpec, field: str) -> Problems:
     if not spec.containers:
         yield required(f"{field}.containers")
-    wrong, volumes = volume_problems(spec, f"{field}.volumes")
-    yield from wrong
-    taken: dict[str, str] = {}
+    volume_errors, volumes = volume_problems(spec, f"{field}.volumes")
+    yield from volume_errors
+    used_names: dict[str, str] = {}
     for part, containers in (
         ("containers", spec.containers),
         ("initContainers", spec.init_containers),
     ):
-        for place, container in enumerate(containers):
-            where = f"{field}.{part}[{place}]"
-            yield from _container(container, where)
-            yield from variable_problems(container, where)
-            yield from mount_problems(container, volumes, f"{where}.volumeMounts")
-            yield from health_problems(container, where, is_init=part == "initContainers")
-            yield from _sleeps(container, spec.termination_grace_period_seconds, where)
-            if container.name in taken:
-                yield duplicate(f"{where}.name", container.name)
-            taken[container.name] = where
+        for index, container in enumerate(containers):
+            path = f"{field}.{part}[{index}]"
+            yield from _validate_container(container, path)
+            yield from variable_problems(container, path)
+            yield from mount_problems(container, volumes, f"{path}.volumeMounts")
+            yield from health_problems(container, path, is_init=part == "initContainers")
+            yield from _validate_sleep_hooks(container, spec.termination_grace_period_seconds, path)
+            if container.name in used_names:
+                yield duplicate(f"{path}.name", container.name)
+            used_names[container.name] = path
     yield from labels_problems(spec.node_selector, f"{field}.nodeSelector")
-    yield from _tolerations(spec, field)
-    yield from _names(spec, field)
-    yield from _dns(shallow(spec), field)
+    yield from _validate_tolerations(spec, field)
+    yield from _validate_names(spec, field)
+    yield from _validate_dns(shallow(spec), field)
     yield from context_problems(spec.security_context or {}, f"{field}.securityContext")
-    for place, entry in enumerate((spec.security_context or {}).get("sysctls") or ()):
+    for index, entry in enumerate((spec.security_context or {}).get("sysctls") or ()):
         name = str(entry.get("name", ""))
         if SYSCTL.fullmatch(name) is None or len(name) > LONGEST_SYSCTL:
-            where = f"{field}.securityContext.sysctls[{place}].name"
-            why = (
+            path = f"{field}.securityContext.sysctls[{index}].name"
+            detail = (
                 f"must have at most {LONGEST_SYSCTL} characters and match regex ^{SYSCTL.pattern}$"
             )
-            yield invalid(where, name, why)
-    yield from _constraints(spec, field)
+            yield invalid(path, name, detail)
+    yield from _validate_spread_constraints(spec, field)
     if spec.affinity is not None:
         yield from affinity_problems(spec.affinity, f"{field}.affinity")
     if spec.active_deadline_seconds is not None and not 0 < spec.active_deadline_seconds < 2**31:
@@ -145,7 +145,7 @@ def _pod_spec(spec: PodSpec, field: str) -> Problems:
         )
 
 
-def _names(spec: PodSpec, field: str) -> Problems:
+def _validate_names(spec: PodSpec, field: str) -> Problems:
     """Check the names of the Pod's host, and of the objects that the Pod refers to."""
     system = (shallow(spec).get("os") or {}).get("name")
     if system and system not in SYSTEMS:
@@ -162,28 +162,28 @@ def _names(spec: PodSpec, field: str) -> Problems:
             yield invalid(f"{field}.{part}", name, problem)
 
 
-def _dns(spec: Mapping[str, Any], field: str) -> Problems:
+def _validate_dns(spec: Mapping[str, Any], field: str) -> Problems:
     """Check the name servers and the host aliases."""
     servers = (spec.get("dnsConfig") or {}).get("nameservers") or ()
     if spec.get("dnsPolicy") == "None" and spec.get("dnsConfig") is None:
         yield required(f"{field}.dnsConfig", "must provide `dnsConfig` when `dnsPolicy` is None")
     elif spec.get("dnsPolicy") == "None" and not servers:
-        why = "must provide at least one DNS nameserver when `dnsPolicy` is None"
-        yield required(f"{field}.dnsConfig.nameservers", why)
-    for place, server in enumerate(servers):
-        yield from _address(server, f"{field}.dnsConfig.nameservers[{place}]")
-    for place, alias in enumerate(spec.get("hostAliases") or ()):
-        yield from _address(alias.get("ip", ""), f"{field}.hostAliases[{place}].ip")
+        detail = "must provide at least one DNS nameserver when `dnsPolicy` is None"
+        yield required(f"{field}.dnsConfig.nameservers", detail)
+    for index, server in enumerate(servers):
+        yield from _validate_ip(server, f"{field}.dnsConfig.nameservers[{index}]")
+    for index, alias in enumerate(spec.get("hostAliases") or ()):
+        yield from _validate_ip(alias.get("ip", ""), f"{field}.hostAliases[{index}].ip")
 
 
-def _address(text: str, field: str) -> Problems:
+def _validate_ip(text: str, field: str) -> Problems:
     try:
         ip_address(text)
     except ValueError:
         yield invalid(field, text, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)")
 
 
-def _container(container: Container, field: str) -> Problems:
+def _validate_container(container: Container, field: str) -> Problems:
     if not container.name:
         yield required(f"{field}.name")
     elif problem := names.label_problem(container.name):
@@ -199,93 +199,91 @@ def _container(container: Container, field: str) -> Problems:
     for rule in shallow(container).get("resizePolicy") or ():
         if rule.get("restartPolicy") not in (None, *RESIZE_POLICIES):
             yield unsupported(f"{field}.resizePolicy", rule["restartPolicy"], RESIZE_POLICIES)
-    yield from _ports(container, f"{field}.ports")
+    yield from _validate_ports(container, f"{field}.ports")
     yield from context_problems(container.security_context or {}, f"{field}.securityContext")
     yield from container_problems(container.resources, f"{field}.resources")
 
 
-def _sleeps(container: Container, grace_s: int, field: str) -> Problems:
+def _validate_sleep_hooks(container: Container, grace_s: int, field: str) -> Problems:
     """Check that no hook sleeps for longer than the grace period."""
     for hook in ("postStart", "preStop"):
         handler = (container.lifecycle or {}).get(hook) or {}
         seconds = (handler.get("sleep") or {}).get("seconds")
         if isinstance(seconds, int) and not 0 <= seconds <= grace_s:
-            why = f"must be non-negative and less than terminationGracePeriodSeconds ({grace_s})"
-            yield invalid(f"{field}.lifecycle.{hook}.sleep", seconds, why)
+            detail = f"must be non-negative and less than terminationGracePeriodSeconds ({grace_s})"
+            yield invalid(f"{field}.lifecycle.{hook}.sleep", seconds, detail)
 
 
-def _ports(container: Container, field: str) -> Problems:
-    taken: set[str] = set()
-    for place, port in enumerate(container.ports):
-        where = f"{field}[{place}]"
+def _validate_ports(container: Container, field: str) -> Problems:
+    used_names: set[str] = set()
+    for index, port in enumerate(container.ports):
+        path = f"{field}[{index}]"
         if port.name:
             for problem in names.port_problems(port.name):
-                yield invalid(f"{where}.name", port.name, problem)
-            if port.name in taken:
-                yield duplicate(f"{where}.name", port.name)
-            taken.add(port.name)
+                yield invalid(f"{path}.name", port.name, problem)
+            if port.name in used_names:
+                yield duplicate(f"{path}.name", port.name)
+            used_names.add(port.name)
         if not port.container_port:
-            yield required(f"{where}.containerPort")
+            yield required(f"{path}.containerPort")
         elif not 0 < port.container_port < 65_536:
             yield invalid(
-                f"{where}.containerPort",
+                f"{path}.containerPort",
                 port.container_port,
                 "must be between 1 and 65535, inclusive",
             )
         if port.host_port and not 0 < port.host_port < 65_536:
             yield invalid(
-                f"{where}.hostPort", port.host_port, "must be between 1 and 65535, inclusive"
+                f"{path}.hostPort", port.host_port, "must be between 1 and 65535, inclusive"
             )
 
 
-def _tolerations(spec: PodSpec, field: str) -> Problems:
-    for place, toleration in enumerate(spec.tolerations):
-        where = f"{field}.tolerations[{place}]"
+def _validate_tolerations(spec: PodSpec, field: str) -> Problems:
+    for index, toleration in enumerate(spec.tolerations):
+        path = f"{field}.tolerations[{index}]"
         if toleration.key and (problem := names.qualified_name_problem(toleration.key)):
-            yield invalid(f"{where}.key", toleration.key, problem)
+            yield invalid(f"{path}.key", toleration.key, problem)
         if not toleration.key and toleration.operator != "Exists":
-            why = (
+            detail = (
                 'operator must be Exists when `key` is empty, which means "match all values and all'
                 ' keys"'
             )
-            yield invalid(f"{where}.operator", toleration.operator, why)
+            yield invalid(f"{path}.operator", toleration.operator, detail)
         if toleration.operator == "Exists" and toleration.value:
             yield invalid(
-                f"{where}.operator",
+                f"{path}.operator",
                 toleration.value,
                 "value must be empty when `operator` is 'Exists'",
             )
         elif problem := names.label_value_problem(toleration.value):
-            yield invalid(f"{where}.operator", toleration.value, problem)
+            yield invalid(f"{path}.operator", toleration.value, problem)
         if toleration.toleration_seconds is not None and toleration.effect != "NoExecute":
             yield invalid(
-                f"{where}.effect",
+                f"{path}.effect",
                 toleration.effect,
                 "effect must be 'NoExecute' when `tolerationSeconds` is set",
             )
 
 
-def _constraints(spec: PodSpec, field: str) -> Problems:
+def _validate_spread_constraints(spec: PodSpec, field: str) -> Problems:
     seen: set[tuple[str, str]] = set()
-    for place, constraint in enumerate(spec.topology_spread_constraints):
-        where = f"{field}.topologySpreadConstraints[{place}]"
+    for index, constraint in enumerate(spec.topology_spread_constraints):
+        path = f"{field}.topologySpreadConstraints[{index}]"
         if constraint.max_skew <= 0:
-            yield invalid(f"{where}.maxSkew", constraint.max_skew, "must be greater than zero")
+            yield invalid(f"{path}.maxSkew", constraint.max_skew, "must be greater than zero")
         if not constraint.topology_key:
-            yield required(f"{where}.topologyKey", "can not be empty")
+            yield required(f"{path}.topologyKey", "can not be empty")
         if not constraint.gives("when_unsatisfiable"):
-            yield unsupported(f"{where}.whenUnsatisfiable", "", ("DoNotSchedule", "ScheduleAnyway"))
+            yield unsupported(f"{path}.whenUnsatisfiable", "", ("DoNotSchedule", "ScheduleAnyway"))
         if constraint.min_domains is not None and constraint.min_domains <= 0:
-            yield invalid(
-                f"{where}.minDomains", constraint.min_domains, "must be greater than zero"
-            )
+            yield invalid(f"{path}.minDomains", constraint.min_domains, "must be greater than zero")
         pair = (constraint.topology_key, constraint.when_unsatisfiable)
         if pair in seen:
             yield duplicate(
-                f"{where}.{{topologyKey, whenUnsatisfiable}}", f"{{{pair[0]}, {pair[1]}}}"
+                f"{path}.{{topologyKey, whenUnsatisfiable}}", f"{{{pair[0]}, {pair[1]}}}"
             )
         seen.add(pair)
-        yield from selector_problems(constraint.label_selector, f"{where}.labelSelector")
+        yield from selector_problems(constraint.label_selector, f"{path}.labelSelector")
 
 
 POD_UPDATE = (
@@ -302,52 +300,52 @@ def pod_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     before = cast(Pod, old).spec
     if new is before:
         return
-    for name, now, known in (
+    for name, new_containers, old_containers in (
         ("containers", new.containers, before.containers),
         ("initContainers", new.init_containers, before.init_containers),
     ):
-        if len(now) != len(known):
+        if len(new_containers) != len(old_containers):
             yield forbidden(f"spec.{name}", "pod updates may not add or remove containers")
             return
-    if (frozen := _with_what_may_change(new, before)) != before:
+    if (comparable := _reset_mutable_fields(new, before)) != before:
         yield forbidden(
-            "spec", f"{POD_UPDATE}\n{difference(before.document(), frozen.document())}\n"
+            "spec", f"{POD_UPDATE}\n{difference(before.document(), comparable.document())}\n"
         )
-    lasting = {toleration.without("toleration_seconds") for toleration in new.tolerations}
-    if any(old.without("toleration_seconds") not in lasting for old in before.tolerations):
+    new_tolerations = {toleration.without("toleration_seconds") for toleration in new.tolerations}
+    if any(old.without("toleration_seconds") not in new_tolerations for old in before.tolerations):
         yield forbidden(
             "spec.tolerations",
             "existing toleration can not be modified except its tolerationSeconds",
         )
-    was_s = before.active_deadline_seconds
-    now_s = new.active_deadline_seconds
-    if was_s is not None and (now_s is None or now_s > was_s):
-        why = (
+    old_deadline_s = before.active_deadline_seconds
+    new_deadline_s = new.active_deadline_seconds
+    if old_deadline_s is not None and (new_deadline_s is None or new_deadline_s > old_deadline_s):
+        detail = (
             "must not update from a positive integer to nil value"
-            if now_s is None
+            if new_deadline_s is None
             else "must be less than or equal to previous value"
         )
-        yield invalid("spec.activeDeadlineSeconds", now_s, why)
+        yield invalid("spec.activeDeadlineSeconds", new_deadline_s, detail)
     if any(gate not in before.scheduling_gates for gate in new.scheduling_gates):
         yield forbidden(
             "spec.schedulingGates", "only deletion is allowed, but found new scheduling gate"
         )
 
 
-def _with_what_may_change(spec: PodSpec, before: PodSpec) -> PodSpec:
+def _reset_mutable_fields(spec: PodSpec, before: PodSpec) -> PodSpec:
     """Return the new spec with all mutable fields reset to their old values."""
 
-    def with_images(
+    def reset_images(
         containers: tuple[Container, ...], old: tuple[Container, ...]
     ) -> tuple[Container, ...]:
         return tuple(
-            container.evolve(image=known.image)
-            for container, known in zip(containers, old, strict=True)
+            container.evolve(image=previous.image)
+            for container, previous in zip(containers, old, strict=True)
         )
 
     return spec.evolve(
-        containers=with_images(spec.containers, before.containers),
-        init_containers=with_images(spec.init_containers, before.init_containers),
+        containers=reset_images(spec.containers, before.containers),
+        init_containers=reset_images(spec.init_containers, before.init_containers),
         tolerations=before.tolerations,
         active_deadline_seconds=before.active_deadline_seconds,
         scheduling_gates=before.scheduling_gates,

@@ -74,29 +74,38 @@ def warnings_of(found: ApiObject) -> list[str]:
     if isinstance(found, Service):
         return list(service_warnings(found))
     if isinstance(found, Pod):
-        return list(_of_spec(found.spec, "spec"))
+        return list(_check_pod_spec(found.spec, "spec"))
     if isinstance(found, CronJob):
         pod_spec = found.spec.job_template.spec.template.spec
-        return list(_of_spec(pod_spec, "spec.jobTemplate.spec.template.spec"))
+        return list(_check_pod_spec(pod_spec, "spec.jobTemplate.spec.template.spec"))
     template = found.spec.template if isinstance(found, WITH_TEMPLATE) else None
     if template:
-        return list(_of_spec(template.spec, "spec.template.spec"))
-    return list(_of_other(found))
+        return list(_check_pod_spec(template.spec, "spec.template.spec"))
+    return list(_check_other_kinds(found))
 
 
-def _of_other(found: ApiObject) -> Iterator[str]:
+def _check_other_kinds(resource: ApiObject) -> Iterator[str]:
     """Yield the warnings about an object without a Pod template."""
-    if isinstance(found, NetworkPolicy):
-        yield from policy_warnings(found)
-    elif isinstance(found, PersistentVolumeClaim):
-        yield from _of_amounts(found.spec.resources.requests, "spec.resources.requests")
-    elif isinstance(found, PersistentVolume):
-        if found.spec.persistent_volume_reclaim_policy == "Recycle":
+    if isinstance(resource, NetworkPolicy):
+        yield from policy_warnings(resource)
+    elif isinstance(resource, PersistentVolumeClaim):
+        yield from _check_fractional_bytes(
+            resource.spec.resources.requests, "spec.resources.requests"
+        )
+    elif isinstance(resource, PersistentVolume):
+        if resource.spec.persistent_volume_reclaim_policy == "Recycle":
             yield RECYCLE
-    elif isinstance(found, Ingress):
-        if CLASS_ANNOTATION in found.metadata.annotations and found.spec.ingress_class_name is None:
+    elif isinstance(resource, Ingress):
+        if (
+            CLASS_ANNOTATION in resource.metadata.annotations
+            and resource.spec.ingress_class_name is None
+        ):
             yield OLD_CLASS
-    elif isinstance(found, Secret) and found.type == "kubernetes.io/tls" and not _has_pem(found):
+    elif (
+        isinstance(resource, Secret)
+        and resource.type == "kubernetes.io/tls"
+        and not _has_pem(resource)
+    ):
         yield "tls: failed to find any PEM data in certificate input"
 
 
@@ -109,88 +118,90 @@ def _has_pem(secret: Secret) -> bool:
     return "-----BEGIN " in text
 
 
-def _of_spec(spec: PodSpec, field: str) -> Iterator[str]:
+def _check_pod_spec(spec: PodSpec, field: str) -> Iterator[str]:
     yield from (
         f"{field}.nodeSelector[{key}]: {DEPRECATED[key]}"
         for key in spec.node_selector
         if key in DEPRECATED
     )
     if spec.affinity is not None:
-        yield from _of_node_terms(spec.affinity, f"{field}.affinity.nodeAffinity")
-    for place, constraint in enumerate(spec.topology_spread_constraints):
-        where = f"{field}.topologySpreadConstraints[{place}]"
+        yield from _check_node_affinity(spec.affinity, f"{field}.affinity.nodeAffinity")
+    for index, constraint in enumerate(spec.topology_spread_constraints):
+        path = f"{field}.topologySpreadConstraints[{index}]"
         key = constraint.topology_key
         if key in DEPRECATED:
-            yield f"{where}.topologyKey: {key} is {DEPRECATED[key]}"
+            yield f"{path}.topologyKey: {key} is {DEPRECATED[key]}"
         if constraint.label_selector is None:
-            yield f"{where}.labelSelector: {NO_SELECTOR}"
+            yield f"{path}.labelSelector: {NO_SELECTOR}"
     for part, containers in (
         ("initContainers", spec.init_containers),
         ("containers", spec.containers),
     ):
-        for place, container in enumerate(containers):
+        for index, container in enumerate(containers):
             for name, amounts in (
                 ("limits", container.resources.limits),
                 ("requests", container.resources.requests),
             ):
-                yield from _of_amounts(amounts, f"{field}.{part}[{place}].resources.{name}")
-            yield from _of_variables(container.env, f"{field}.{part}[{place}].env")
+                yield from _check_fractional_bytes(
+                    amounts, f"{field}.{part}[{index}].resources.{name}"
+                )
+            yield from _check_hidden_variables(container.env, f"{field}.{part}[{index}].env")
     if spec.affinity is not None:
-        yield from _of_pod_terms(spec.affinity.pod_affinity, f"{field}.affinity.podAffinity")
-        yield from _of_pod_terms(
+        yield from _check_pod_affinity(spec.affinity.pod_affinity, f"{field}.affinity.podAffinity")
+        yield from _check_pod_affinity(
             spec.affinity.pod_anti_affinity, f"{field}.affinity.podAntiAffinity"
         )
 
 
-def _of_variables(variables: Iterable[EnvVar], field: str) -> Iterator[str]:
+def _check_hidden_variables(variables: Iterable[EnvVar], field: str) -> Iterator[str]:
     """Yield warnings about environment variables that hide an earlier definition. A variable that
     extends its own earlier value, as in `PATH=$(PATH):/bin`, is fine.
     """
     names: set[str] = set()
-    for place, variable in enumerate(variables):
+    for index, variable in enumerate(variables):
         if variable.name in names and f"$({variable.name})" not in variable.value:
             yield (
-                f'{field}[{place}]: hides previous definition of "{variable.name}", which may be'
+                f'{field}[{index}]: hides previous definition of "{variable.name}", which may be'
                 " dropped when using apply"
             )
         names.add(variable.name)
 
 
-def _of_node_terms(affinity: Affinity, field: str) -> Iterator[str]:
+def _check_node_affinity(affinity: Affinity, field: str) -> Iterator[str]:
     node_affinity = affinity.node_affinity
     if not node_affinity:
         return
     if selector := node_affinity.required_during_scheduling_ignored_during_execution:
         required_path = f"{field}.{REQUIRED}.nodeSelectorTerms[{{}}]"
-        yield from _of_terms(selector.node_selector_terms, required_path)
+        yield from _check_node_labels(selector.node_selector_terms, required_path)
     preferred = node_affinity.preferred_during_scheduling_ignored_during_execution
     preferred_path = f"{field}.{PREFERRED}[{{}}].preference"
-    yield from _of_terms((term.preference for term in preferred), preferred_path)
+    yield from _check_node_labels((term.preference for term in preferred), preferred_path)
 
 
-def _of_terms(terms: Iterable[NodeSelectorTerm], field: str) -> Iterator[str]:
+def _check_node_labels(terms: Iterable[NodeSelectorTerm], field: str) -> Iterator[str]:
     """Yield warnings about deprecated node labels. `field` contains `{}` for a term's index."""
-    for place, term in enumerate(terms):
+    for index, term in enumerate(terms):
         for number, requirement in enumerate(term.match_expressions):
             if requirement.key in DEPRECATED:
                 yield (
-                    f"{field.format(place)}.matchExpressions[{number}].key: {requirement.key} is"
+                    f"{field.format(index)}.matchExpressions[{number}].key: {requirement.key} is"
                     f" {DEPRECATED[requirement.key]}"
                 )
 
 
-def _of_pod_terms(found: PodAffinity | None, field: str) -> Iterator[str]:
-    if not found:
+def _check_pod_affinity(affinity: PodAffinity | None, field: str) -> Iterator[str]:
+    if not affinity:
         return
-    for place, term in enumerate(found.required_during_scheduling_ignored_during_execution):
+    for index, term in enumerate(affinity.required_during_scheduling_ignored_during_execution):
         if term.label_selector is None:
-            yield f"{field}.{REQUIRED}[{place}].labelSelector: {NO_SELECTOR}"
-    for place, wish in enumerate(found.preferred_during_scheduling_ignored_during_execution):
-        if wish.pod_affinity_term.label_selector is None:
-            yield f"{field}.{PREFERRED}[{place}].podAffinityTerm.labelSelector: {NO_SELECTOR}"
+            yield f"{field}.{REQUIRED}[{index}].labelSelector: {NO_SELECTOR}"
+    for index, weighted in enumerate(affinity.preferred_during_scheduling_ignored_during_execution):
+        if weighted.pod_affinity_term.label_selector is None:
+            yield f"{field}.{PREFERRED}[{index}].podAffinityTerm.labelSelector: {NO_SELECTOR}"
 
 
-def _of_amounts(amounts: Mapping[str, Quantity], field: str) -> Iterator[str]:
+def _check_fractional_bytes(amounts: Mapping[str, Quantity], field: str) -> Iterator[str]:
     for name in ("memory", "ephemeral-storage", "storage"):
         if name in amounts and amounts[name].nano % NANO:
             yield (

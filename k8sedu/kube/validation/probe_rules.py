@@ -50,17 +50,17 @@ def health_problems(container: Container, field: str, *, is_init: bool = False) 
         return
     for hook, handler in (container.lifecycle or {}).items():
         if hook in {"postStart", "preStop"}:
-            yield from _handler(handler, f"{field}.lifecycle.{hook}")
+            yield from _validate_handler(handler, f"{field}.lifecycle.{hook}")
     for kind, probe in probes.items():
         yield from _probe(probe, kind, f"{field}.{kind}")
 
 
 def _probe(probe: Probe, kind: str, field: str) -> Problems:
-    written = probe.document()
-    yield from _handler(written, field)
+    document = probe.document()
+    yield from _validate_handler(document, field)
     for name in NUMBERS:
-        if written.get(name, 0) < 0:
-            yield invalid(f"{field}.{name}", written[name], "must be greater than or equal to 0")
+        if document.get(name, 0) < 0:
+            yield invalid(f"{field}.{name}", document[name], "must be greater than or equal to 0")
     grace_s = probe.termination_grace_period_seconds
     if grace_s is not None and grace_s <= 0:
         yield invalid(f"{field}.terminationGracePeriodSeconds", grace_s, "must be greater than 0")
@@ -72,25 +72,25 @@ def _probe(probe: Probe, kind: str, field: str) -> Problems:
         yield invalid(f"{field}.successThreshold", probe.success_threshold, "must be 1")
 
 
-def _handler(found: Mapping[str, Any], field: str) -> Problems:
+def _validate_handler(document: Mapping[str, Any], field: str) -> Problems:
     """Check that a probe or hook has exactly one action."""
-    given = [kind for kind in HANDLERS if found.get(kind) is not None]
-    if not given:
+    handler_types = [kind for kind in HANDLERS if document.get(kind) is not None]
+    if not handler_types:
         yield required(field, "must specify a handler type")
         return
-    kind = given[0]
-    handler = found[given[0]]
+    kind = handler_types[0]
+    handler = document[handler_types[0]]
     if kind == "exec" and not handler.get("command"):
         yield required(f"{field}.exec.command")
     if kind == "httpGet" and not handler.get("path"):
         yield required(f"{field}.httpGet.path")
     if kind in {"httpGet", "tcpSocket", "grpc"}:
-        yield from _port(handler.get("port", 0), f"{field}.{kind}.port")
-    for other in given[1:]:
+        yield from _validate_port(handler.get("port", 0), f"{field}.{kind}.port")
+    for other in handler_types[1:]:
         yield forbidden(f"{field}.{other}", "may not specify more than 1 handler type")
 
 
-def _port(port: int | str, field: str) -> Problems:
+def _validate_port(port: int | str, field: str) -> Problems:
     if isinstance(port, str):
         for problem in names.port_problems(port):
             yield invalid(field, port, problem)

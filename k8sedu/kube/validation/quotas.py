@@ -62,17 +62,21 @@ def usage_of(found: ApiObject) -> Amounts:
     used = {count_key: ONE}
     if isinstance(found, Pod):
         if found.status.phase not in {"Succeeded", "Failed"}:
-            used |= {"pods": ONE} | _compute(pod_requests(found), pod_limits(found.spec))
+            used |= {"pods": ONE} | _measure_compute_usage(
+                pod_requests(found), pod_limits(found.spec)
+            )
     elif name in COUNTED:
         used[name] = ONE
     if isinstance(found, PersistentVolumeClaim):
-        used |= _storage(found)
+        used |= _measure_storage_usage(found)
     if isinstance(found, Service):
-        used |= _ports(found)
+        used |= _measure_service_usage(found)
     return used
 
 
-def _compute(requests: Mapping[str, Quantity], limits: Mapping[str, Quantity]) -> Amounts:
+def _measure_compute_usage(
+    requests: Mapping[str, Quantity], limits: Mapping[str, Quantity]
+) -> Amounts:
     """Return requests and limits under the names that a quota uses; `cpu` without a prefix means
     the request.
     """
@@ -85,7 +89,7 @@ def _compute(requests: Mapping[str, Quantity], limits: Mapping[str, Quantity]) -
     return used | {f"limits.{name}": limits[name] for name in COMPUTE if name in limits}
 
 
-def _storage(claim: PersistentVolumeClaim) -> Amounts:
+def _measure_storage_usage(claim: PersistentVolumeClaim) -> Amounts:
     used = {"persistentvolumeclaims": ONE}
     size = claim.spec.resources.requests.get("storage")
     if size is not None:
@@ -96,15 +100,15 @@ def _storage(claim: PersistentVolumeClaim) -> Amounts:
     return used
 
 
-def _ports(service: Service) -> Amounts:
+def _measure_service_usage(service: Service) -> Amounts:
     spec = service.spec
-    balanced = spec.type == "LoadBalancer"
-    node_ports = len(spec.ports) if balanced or spec.type == "NodePort" else 0
-    if balanced and spec.allocate_load_balancer_node_ports is False:
+    is_load_balancer = spec.type == "LoadBalancer"
+    node_ports = len(spec.ports) if is_load_balancer or spec.type == "NodePort" else 0
+    if is_load_balancer and spec.allocate_load_balancer_node_ports is False:
         node_ports = sum(1 for port in spec.ports if port.node_port)
     return {
         "services.nodeports": Quantity(node_ports),
-        "services.loadbalancers": Quantity(1 if balanced else 0),
+        "services.loadbalancers": Quantity(1 if is_load_balancer else 0),
     }
 
 
@@ -160,11 +164,12 @@ def in_scope(pod: Pod, scope: ScopedResourceSelectorRequirement) -> bool:
     if name in {"BestEffort", "NotBestEffort"}:
         return (qos_class(pod.spec) == "BestEffort") == (name == "BestEffort")
     return name == "CrossNamespacePodAffinity" and any(
-        term.namespaces or term.namespace_selector is not None for term in _terms(pod.spec)
+        term.namespaces or term.namespace_selector is not None
+        for term in _list_affinity_terms(pod.spec)
     )
 
 
-def _terms(spec: PodSpec) -> Iterator[PodAffinityTerm]:
+def _list_affinity_terms(spec: PodSpec) -> Iterator[PodAffinityTerm]:
     affinity = spec.affinity
     if not affinity:
         return
@@ -181,26 +186,28 @@ def unsaid(pod: Pod, hard: Iterable[str]) -> dict[str, list[str]]:
     """Return the resources that a quota limits but that some containers do not specify, as resource
     → names of these containers, both sorted.
     """
-    needed = sorted(set(hard) & set(MUST_BE_SAID))
-    if not needed or pod.spec.resources is not None:
+    mandatory = sorted(set(hard) & set(MUST_BE_SAID))
+    if not mandatory or pod.spec.resources is not None:
         return {}
     containers = [*pod.spec.containers, *pod.spec.init_containers]
     amounts_of = {
-        container.name: _compute(container.resources.requests, container.resources.limits)
+        container.name: _measure_compute_usage(
+            container.resources.requests, container.resources.limits
+        )
         for container in containers
     }
     missing = {
         name: sorted(container for container, amounts in amounts_of.items() if name not in amounts)
-        for name in needed
+        for name in mandatory
     }
     return {name: lacking for name, lacking in missing.items() if lacking}
 
 
 def total(found: Iterable[ApiObject], names: Iterable[str]) -> Amounts:
     """Return the total usage of these resources by the objects; 0 if they use none."""
-    summed = dict.fromkeys(names, ZERO)
+    totals = dict.fromkeys(names, ZERO)
     for item in found:
         for name, amount in usage_of(item).items():
-            if name in summed:
-                summed[name] += amount
-    return summed
+            if name in totals:
+                totals[name] += amount
+    return totals

@@ -81,17 +81,20 @@ def container_problems(resources: ResourceRequirements, field: str) -> Problems:
     """
     for part, amounts in (("limits", resources.limits), ("requests", resources.requests)):
         for name, amount in amounts.items():
-            yield from _container_name(name, f"{field}.{part}[{name}]")
-            yield from _amount(name, amount, f"{field}.{part}[{name}]")
+            yield from _validate_container_resource_name(name, f"{field}.{part}[{name}]")
+            yield from _validate_amount(name, amount, f"{field}.{part}[{name}]")
             if part == "requests":
-                yield from _against_limit(name, amount, resources.limits, field)
-    asked = {*resources.limits, *resources.requests}
-    if any(name.startswith(HUGE_PAGES) for name in asked) and not asked & {"cpu", "memory"}:
+                yield from _validate_request_within_limit(name, amount, resources.limits, field)
+    resource_names = {*resources.limits, *resources.requests}
+    if any(name.startswith(HUGE_PAGES) for name in resource_names) and not resource_names & {
+        "cpu",
+        "memory",
+    }:
         yield forbidden(field, "HugePages require cpu or memory")
 
 
-def _container_name(name: str, field: str) -> Problems:
-    yield from _name(name, field)
+def _validate_container_resource_name(name: str, field: str) -> Problems:
+    yield from _validate_resource_name(name, field)
     if "/" not in name:
         if name not in OVERCOMMITTED and not name.startswith(HUGE_PAGES):
             yield invalid(field, name, NOT_STANDARD)
@@ -99,7 +102,7 @@ def _container_name(name: str, field: str) -> Problems:
         yield invalid(field, name, "doesn't follow extended resource name standard")
 
 
-def _name(name: str, field: str) -> Problems:
+def _validate_resource_name(name: str, field: str) -> Problems:
     problem = names.qualified_name_problem(name)
     if problem:
         yield invalid(field, name, problem)
@@ -107,14 +110,14 @@ def _name(name: str, field: str) -> Problems:
         yield invalid(field, name, NOT_QUALIFIED)
 
 
-def _amount(name: str, amount: Quantity, field: str) -> Problems:
+def _validate_amount(name: str, amount: Quantity, field: str) -> Problems:
     if amount.nano < 0:
         yield invalid(field, str(amount), "must be greater than or equal to 0")
     if (name in COUNTED or is_extended(name)) and amount.nano % NANO:
         yield invalid(field, str(amount), "must be an integer")
 
 
-def _against_limit(
+def _validate_request_within_limit(
     name: str, amount: Quantity, limits: Mapping[str, Quantity], field: str
 ) -> Problems:
     limit = limits.get(name)
@@ -144,11 +147,11 @@ def quota_problems(hard: Mapping[str, Quantity], field: str) -> Problems:
     'spec.hard[cpus]: Invalid value: "cpus": must be a standard resource for quota'
     """
     for name, amount in hard.items():
-        where = f"{field}[{name}]"
-        yield from _name(name, where)
+        path = f"{field}[{name}]"
+        yield from _validate_resource_name(name, path)
         if "/" not in name and name not in QUOTA_NAMES and not name.startswith(HUGE_PAGES_OF_QUOTA):
-            yield invalid(where, name, NOT_FOR_QUOTA)
-        yield from _amount(name, amount, where)
+            yield invalid(path, name, NOT_FOR_QUOTA)
+        yield from _validate_amount(name, amount, path)
 
 
 OF_PODS = frozenset(
@@ -201,8 +204,10 @@ def scope_selector_problems(selector: ScopeSelector, hard: Iterable[str]) -> Pro
         if not term.scope_name.endswith("Class") and term.operator != "Exists":
             yield invalid(f"{field}.operator", term.operator, ONLY_EXISTS)
         if term.operator in {"In", "NotIn"} and not term.values:
-            why = "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector"
-            yield required(f"{field}.values", why)
+            detail = (
+                "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector"
+            )
+            yield required(f"{field}.values", detail)
 
 
 ONLY_EXISTS = (
@@ -245,40 +250,46 @@ def limit_problems(item: LimitRangeItem, field: str) -> Problems:
     """
     if not item.type:
         yield required(f"{field}.type")
-    yield from _limited(item, field)
+    yield from _validate_limited_resources(item, field)
     if item.type == "Pod":
-        for part, given in (("default", item.default), ("defaultRequest", item.default_request)):
-            if given:
+        for part, amounts in (("default", item.default), ("defaultRequest", item.default_request)):
+            if amounts:
                 yield forbidden(f"{field}.{part}", "may not be specified when `type` is 'Pod'")
         item = item.without("default", "default_request")
     for name in dict.fromkeys([*item.max, *item.min, *item.default, *item.default_request]):
-        for less, more, part, says in ORDER:
-            small = getattr(item, less).get(name)
-            large = getattr(item, more).get(name)
+        for lower_field, upper_field, part, message in ORDER:
+            small = getattr(item, lower_field).get(name)
+            large = getattr(item, upper_field).get(name)
             if small is not None and large is not None and small > large:
                 # the real server shows this value in the error, too
-                value = large if (less, more) == ("default", "max") else getattr(item, part)[name]
+                value = (
+                    large
+                    if (lower_field, upper_field) == ("default", "max")
+                    else getattr(item, part)[name]
+                )
                 yield invalid(
                     f"{field}.{ON_THE_WIRE.get(part, part)}[{name}]",
                     str(value),
-                    says.format(small, large),
+                    message.format(small, large),
                 )
 
 
-def _limited(item: LimitRangeItem, field: str) -> Problems:
+def _validate_limited_resources(item: LimitRangeItem, field: str) -> Problems:
     """Check that an item of a LimitRange names resources of its type, with possible ratios."""
     if item.type in {"Container", "Pod"}:
         for part in ("max", "min", "default", "default_request"):
             for name in getattr(item, part):
-                yield from _container_name(name, f"{field}.{ON_THE_WIRE.get(part, part)}[{name}]")
+                yield from _validate_container_resource_name(
+                    name, f"{field}.{ON_THE_WIRE.get(part, part)}[{name}]"
+                )
     elif item.type not in {"", "PersistentVolumeClaim"} and "/" not in item.type:
         yield invalid(
             f"{field}.type", item.type, "must be a standard limit type or fully qualified"
         )
     elif item.type == "PersistentVolumeClaim" and "storage" not in {*item.min, *item.max}:
-        why = "either minimum or maximum storage value is required, but neither was provided"
-        yield required(f"{field}.limits", why)
+        detail = "either minimum or maximum storage value is required, but neither was provided"
+        yield required(f"{field}.limits", detail)
     for name, ratio in item.max_limit_request_ratio.items():
         if ratio.nano < NANO:
-            where = f"{field}.maxLimitRequestRatio[{name}]"
-            yield invalid(where, str(ratio), f"ratio {ratio} is less than 1")
+            path = f"{field}.maxLimitRequestRatio[{name}]"
+            yield invalid(path, str(ratio), f"ratio {ratio} is less than 1")

@@ -24,29 +24,27 @@ def role_problems(found: ApiObject) -> Problems:
     """Yield the errors in a Role or ClusterRole."""
     aggregation = found.document().get("aggregationRule")
     if aggregation is not None and not aggregation.get("clusterRoleSelectors"):
-        why = "at least one clusterRoleSelector required if aggregationRule is non-nil"
-        yield required("aggregationRule.clusterRoleSelectors", why)
-    for place, rule in enumerate(found.document().get("rules") or ()):
-        where = f"rules[{place}]"
+        detail = "at least one clusterRoleSelector required if aggregationRule is non-nil"
+        yield required("aggregationRule.clusterRoleSelectors", detail)
+    for index, rule in enumerate(found.document().get("rules") or ()):
+        path = f"rules[{index}]"
         if not rule.get("verbs"):
-            yield required(f"{where}.verbs", "verbs must contain at least one value")
+            yield required(f"{path}.verbs", "verbs must contain at least one value")
         if rule.get("nonResourceURLs"):
             if found.KIND == "Role":
                 yield invalid(
-                    f"{where}.nonResourceURLs",
+                    f"{path}.nonResourceURLs",
                     rule["nonResourceURLs"],
                     "namespaced rules cannot apply to non-resource URLs",
                 )
             if rule.get("apiGroups") or rule.get("resources") or rule.get("resourceNames"):
-                why = "rules cannot apply to both regular resources and non-resource URLs"
-                yield invalid(f"{where}.nonResourceURLs", rule["nonResourceURLs"], why)
+                detail = "rules cannot apply to both regular resources and non-resource URLs"
+                yield invalid(f"{path}.nonResourceURLs", rule["nonResourceURLs"], detail)
             continue
         if not rule.get("apiGroups"):
-            yield required(
-                f"{where}.apiGroups", "resource rules must supply at least one api group"
-            )
+            yield required(f"{path}.apiGroups", "resource rules must supply at least one api group")
         if not rule.get("resources"):
-            yield required(f"{where}.resources", "resource rules must supply at least one resource")
+            yield required(f"{path}.resources", "resource rules must supply at least one resource")
 
 
 def binding_problems(found: ApiObject) -> Problems:
@@ -60,13 +58,15 @@ def binding_problems(found: ApiObject) -> Problems:
         yield unsupported("roleRef.kind", role.get("kind", ""), kinds)
     if not role.get("name"):
         yield required("roleRef.name")
-    for place, subject in enumerate(document.get("subjects") or ()):
-        yield from _subject(subject, f"subjects[{place}]", is_global=found.KIND != "RoleBinding")
+    for index, subject in enumerate(document.get("subjects") or ()):
+        yield from _validate_subject(
+            subject, f"subjects[{index}]", is_global=found.KIND != "RoleBinding"
+        )
 
 
-def _subject(found: Mapping[str, Any], field: str, *, is_global: bool) -> Problems:
-    name = found.get("name")
-    kind = found.get("kind", "")
+def _validate_subject(subject: Mapping[str, Any], field: str, *, is_global: bool) -> Problems:
+    name = subject.get("name")
+    kind = subject.get("kind", "")
     if not name:
         yield required(f"{field}.name")
     if kind not in SUBJECTS:
@@ -74,13 +74,13 @@ def _subject(found: Mapping[str, Any], field: str, *, is_global: bool) -> Proble
     elif kind == "ServiceAccount":
         if name and (problem := names.subdomain_problem(name)):
             yield invalid(f"{field}.name", name, problem)
-        if found.get("apiGroup"):
-            why = f'Unsupported value: "{found["apiGroup"]}": supported values: ""'
-            yield Problem(f"{field}.apiGroup", why, "FieldValueNotSupported")
-        if is_global and not found.get("namespace"):
+        if subject.get("apiGroup"):
+            detail = f'Unsupported value: "{subject["apiGroup"]}": supported values: ""'
+            yield Problem(f"{field}.apiGroup", detail, "FieldValueNotSupported")
+        if is_global and not subject.get("namespace"):
             yield required(f"{field}.namespace")
-    elif found.get("apiGroup", RBAC) != RBAC:
-        yield unsupported(f"{field}.apiGroup", found["apiGroup"], (RBAC,))
+    elif subject.get("apiGroup", RBAC) != RBAC:
+        yield unsupported(f"{field}.apiGroup", subject["apiGroup"], (RBAC,))
 
 
 def binding_update_problems(found: ApiObject, old: ApiObject) -> Problems:

@@ -32,25 +32,25 @@ def context_problems(context: Mapping[str, Any], field: str) -> Problems:
             yield unsupported(f"{field}.{part}", context[part], allowed)
     for part in PROFILES:
         if isinstance(context.get(part), Mapping):
-            yield from _profile(context[part], part, f"{field}.{part}")
+            yield from _validate_profile(context[part], part, f"{field}.{part}")
     if context.get("privileged") and context.get("allowPrivilegeEscalation") is False:
-        why = "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"
-        yield invalid(field, {"Privileged": True, "AllowPrivilegeEscalation": False}, why)
+        detail = "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"
+        yield invalid(field, {"Privileged": True, "AllowPrivilegeEscalation": False}, detail)
 
 
-def _profile(profile: Mapping[str, Any], part: str, field: str) -> Problems:
+def _validate_profile(profile: Mapping[str, Any], part: str, field: str) -> Problems:
     kind = profile.get("type")
     name = profile.get("localhostProfile")
-    where = f"{field}.localhostProfile"
-    when = f"when {PROFILES[part]} type is Localhost"
+    path = f"{field}.localhostProfile"
+    condition = f"when {PROFILES[part]} type is Localhost"
     if not kind:
         yield required(f"{field}.type", f"type is required when {part} is set")
     elif kind not in PROFILE_TYPES:
         yield unsupported(f"{field}.type", kind, PROFILE_TYPES)
     elif kind != "Localhost":
         if name is not None:
-            yield invalid(where, name, f"can only be set {when}")
+            yield invalid(path, name, f"can only be set {condition}")
     elif name is None:
-        yield required(where, f"must be set {when}")
+        yield required(path, f"must be set {condition}")
     elif part == "seccompProfile":
-        yield from relative_path_problems(str(name), where)
+        yield from relative_path_problems(str(name), path)

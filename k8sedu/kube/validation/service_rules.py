@@ -24,40 +24,40 @@ def service_problems(found: ApiObject) -> Problems:
     spec = cast(Service, found).spec
     if not spec.ports and spec.type != "ExternalName" and spec.cluster_ip != "None":
         yield required("spec.ports")
-    for place, port in enumerate(spec.ports):
+    for index, port in enumerate(spec.ports):
         if not 0 < port.port < 65_536:
             yield invalid(
-                f"spec.ports[{place}].port", port.port, "must be between 1 and 65535, inclusive"
+                f"spec.ports[{index}].port", port.port, "must be between 1 and 65535, inclusive"
             )
         if isinstance(port.target_port, int) and not 0 < port.target_port < 65_536:
             yield invalid(
-                f"spec.ports[{place}].targetPort",
+                f"spec.ports[{index}].targetPort",
                 port.target_port,
                 "must be between 1 and 65535, inclusive",
             )
         if len(spec.ports) > 1 and not port.name:
-            yield required(f"spec.ports[{place}].name")
+            yield required(f"spec.ports[{index}].name")
         elif port.name and (problem := names.label_problem(port.name)):
-            yield invalid(f"spec.ports[{place}].name", port.name, problem)
+            yield invalid(f"spec.ports[{index}].name", port.name, problem)
     if spec.cluster_ip not in {"", "None"}:
         yield from ip_problems(spec.cluster_ip, "spec.clusterIPs[0]")
     yield from distinct([port.name for port in spec.ports if port.name], "spec.ports[{}].name")
     # A port without a node port gets its index instead, so that it is not a duplicate.
     yield from distinct(
-        [f"{port.protocol}:{port.node_port or place}" for place, port in enumerate(spec.ports)],
+        [f"{port.protocol}:{port.node_port or index}" for index, port in enumerate(spec.ports)],
         "spec.ports[{}].nodePort",
     )
     yield from labels_problems(spec.selector, "spec.selector")
-    yield from _outside_addresses(spec)
-    yield from _service_type(spec)
+    yield from _validate_external_access(spec)
+    yield from _validate_fields_for_type(spec)
 
 
-def _outside_addresses(spec: ServiceSpec) -> Problems:
+def _validate_external_access(spec: ServiceSpec) -> Problems:
     """Yield the errors in external IPs, load balancer settings and the timeout of session
     affinity.
     """
-    for place, ip in enumerate(spec.external_ips):
-        yield from ip_problems(ip, f"spec.externalIPs[{place}]")
+    for index, ip in enumerate(spec.external_ips):
+        yield from ip_problems(ip, f"spec.externalIPs[{index}]")
     if spec.load_balancer_source_ranges and spec.type != "LoadBalancer":
         yield forbidden(
             "spec.LoadBalancerSourceRanges", "may only be used when `type` is 'LoadBalancer'"
@@ -68,9 +68,9 @@ def _outside_addresses(spec: ServiceSpec) -> Problems:
     ):
         if value is not None and spec.type != "LoadBalancer":
             yield forbidden(f"spec.{name}", "may only be used when `type` is 'LoadBalancer'")
-    for place, text in enumerate(map(str.strip, spec.load_balancer_source_ranges)):
+    for index, text in enumerate(map(str.strip, spec.load_balancer_source_ranges)):
         if network_of(text) is None:
-            yield invalid(f"spec.LoadBalancerSourceRanges[{place}]", text, CIDR)
+            yield invalid(f"spec.LoadBalancerSourceRanges[{index}]", text, CIDR)
     client = spec.session_affinity_config and spec.session_affinity_config.client_ip
     if client and not 0 < client.timeout_seconds <= DAY_S:
         yield invalid(
@@ -80,7 +80,7 @@ def _outside_addresses(spec: ServiceSpec) -> Problems:
         )
 
 
-def _service_type(spec: ServiceSpec) -> Problems:
+def _validate_fields_for_type(spec: ServiceSpec) -> Problems:
     """Yield the fields that a Service of this type must not have."""
     if spec.type == "ExternalName":
         if not spec.external_name:
@@ -93,10 +93,10 @@ def _service_type(spec: ServiceSpec) -> Problems:
                 "spec.clusterIPs[0]", "None", f"may not be set to 'None' for {spec.type} services"
             )
         return
-    for place, port in enumerate(spec.ports):
+    for index, port in enumerate(spec.ports):
         if port.node_port:
             yield forbidden(
-                f"spec.ports[{place}].nodePort", f"may not be used when `type` is '{spec.type}'"
+                f"spec.ports[{index}].nodePort", f"may not be used when `type` is '{spec.type}'"
             )
     if spec.external_traffic_policy and not spec.external_ips:
         yield invalid(
@@ -110,16 +110,16 @@ def service_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     """Yield an error if an update changes the cluster IP, which clients may already know."""
     new = cast(Service, found).spec
     before = cast(Service, old).spec
-    stays = "ExternalName" not in {new.type, before.type}
-    if stays and before.cluster_ip and new.cluster_ip != before.cluster_ip:
+    keeps_cluster_ip = "ExternalName" not in {new.type, before.type}
+    if keeps_cluster_ip and before.cluster_ip and new.cluster_ip != before.cluster_ip:
         yield invalid("spec.clusterIPs[0]", [new.cluster_ip], "may not change once set")
 
 
 def distinct(found: Sequence[str], field: str) -> Problems:
     """Yield an error for each duplicate in a list."""
-    for place, name in enumerate(found):
-        if name in found[:place]:
-            yield duplicate(field.format(place), name)
+    for index, name in enumerate(found):
+        if name in found[:index]:
+            yield duplicate(field.format(index), name)
 
 
 def service_warnings(service: Service) -> Iterator[str]:

@@ -72,24 +72,24 @@ def claim_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     """Yield the forbidden changes to a claim. Only its size may grow."""
     new = cast(PersistentVolumeClaim, found)
     before = cast(PersistentVolumeClaim, old)
-    free = ["resources"] if before.status.phase == "Bound" else []
+    mutable = ["resources"] if before.status.phase == "Bound" else []
     if not before.spec.volume_name:
-        free.append("volume_name")
+        mutable.append("volume_name")
     if before.spec.storage_class_name is None:
-        free.append("storage_class_name")
-    if new.spec.without(*free) != before.spec.without(*free):
+        mutable.append("storage_class_name")
+    if new.spec.without(*mutable) != before.spec.without(*mutable):
         changes = difference(
             before.spec.document(), new.spec.document(), "v1.PersistentVolumeClaimSpec"
         )
         yield forbidden("spec", f"{CLAIM_UPDATE}\n{changes}\n")
-    wanted = new.spec.resources.requests.get("storage")
-    has = before.status.capacity.get("storage")
-    asked = before.spec.resources.requests.get("storage")
+    new_request = new.spec.resources.requests.get("storage")
+    capacity = before.status.capacity.get("storage")
+    old_request = before.spec.resources.requests.get("storage")
     if (
-        wanted is not None
-        and has is not None
-        and asked is not None
-        and wanted.nano < min(has.nano, asked.nano)
+        new_request is not None
+        and capacity is not None
+        and old_request is not None
+        and new_request.nano < min(capacity.nano, old_request.nano)
     ):
         yield forbidden(
             "spec.resources.requests.storage", "field can not be less than status.capacity"
@@ -106,20 +106,20 @@ def volume_problems(found: ApiObject) -> Problems:
     if not spec.capacity:
         yield required("spec.capacity")
     if list(spec.capacity) != ["storage"]:
-        met = (
+        capacity = (
             {name: str(amount) for name, amount in spec.capacity.items()}
             if spec.gives("capacity")
             else None
         )
-        yield unsupported("spec.capacity", met, ("storage",))
+        yield unsupported("spec.capacity", capacity, ("storage",))
     elif (size := spec.capacity["storage"]).nano <= 0:
         yield invalid("spec.capacity[storage]", str(size), "must be greater than zero")
-    yield from _location(spec)
+    yield from _validate_source_and_affinity(spec)
     if spec.storage_class_name and (problem := names.subdomain_problem(spec.storage_class_name)):
         yield invalid("spec.storageClassName", spec.storage_class_name, problem)
 
 
-def _location(spec: PersistentVolumeSpec) -> Problems:
+def _validate_source_and_affinity(spec: PersistentVolumeSpec) -> Problems:
     """Check the source of a volume, and the nodes that can reach it."""
     field = "spec.nodeAffinity.required"
     if spec.node_affinity is None:
@@ -165,13 +165,13 @@ def class_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     """Yield the forbidden changes to a storage class, because existing volumes were created with
     its settings.
     """
-    for name, wire in (
+    for name, json_name in (
         ("parameters", "parameters"),
         ("provisioner", "provisioner"),
         ("reclaim_policy", "reclaimPolicy"),
     ):
         if getattr(found, name) != getattr(old, name):
-            yield forbidden(wire, f"updates to {wire} are forbidden.")
+            yield forbidden(json_name, f"updates to {json_name} are forbidden.")
     new = cast(StorageClass, found).volume_binding_mode
     before = cast(StorageClass, old).volume_binding_mode
     if new != before:
