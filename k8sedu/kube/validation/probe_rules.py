@@ -52,10 +52,10 @@ def health_problems(container: Container, field: str, *, is_init: bool = False) 
         if hook in {"postStart", "preStop"}:
             yield from _validate_handler(handler, f"{field}.lifecycle.{hook}")
     for kind, probe in probes.items():
-        yield from _probe(probe, kind, f"{field}.{kind}")
+        yield from _validate_probe(probe, kind, f"{field}.{kind}")
 
 
-def _probe(probe: Probe, kind: str, field: str) -> Problems:
+def _validate_probe(probe: Probe, kind: str, field: str) -> Problems:
     document = probe.document()
     yield from _validate_handler(document, field)
     for name in NUMBERS:

@@ -166,7 +166,9 @@ def _metadata(found: ApiObject) -> Problems:
     yield from labels_problems(meta.labels, "metadata.labels")
     yield from annotations_problems(meta.annotations, "metadata.annotations")
     yield from _owners(meta)
-    for place, finalizer in enumerate(() if found.IS_CUSTOM else meta.finalizers):
+    if found.IS_CUSTOM:
+        return
+    for place, finalizer in enumerate(meta.finalizers):
         if problem := names.qualified_name_problem(finalizer):
             yield invalid("metadata.finalizers", finalizer, problem)
         if "/" not in finalizer and finalizer not in FINALIZERS:
@@ -279,12 +281,8 @@ def _replication_controller(found: ApiObject) -> Problems:
         yield required("spec.selector")
     if spec.template is None:
         yield required("spec.template")
-    else:
-        yield from (
-            template_problems(LabelSelector(match_labels=spec.selector), spec.template)
-            if spec.selector
-            else ()
-        )
+    elif spec.selector:
+        yield from template_problems(LabelSelector(match_labels=spec.selector), spec.template)
 
 
 def _deployment(found: ApiObject) -> Problems:
@@ -339,13 +337,9 @@ def _daemon_set(found: ApiObject) -> Problems:
     spec = cast(DaemonSet, found).spec
     yield from template_problems(spec.selector, spec.template, kind="daemonset")
     yield from not_negative("spec.minReadySeconds", spec.min_ready_seconds)
-    if (
-        spec.update_strategy.type == "RollingUpdate"
-        and spec.update_strategy.rolling_update is not None
-    ):
-        yield from _daemon_update(
-            spec.update_strategy.rolling_update, "spec.updateStrategy.rollingUpdate"
-        )
+    strategy = spec.update_strategy
+    if strategy.type == "RollingUpdate" and strategy.rolling_update is not None:
+        yield from _daemon_update(strategy.rolling_update, "spec.updateStrategy.rollingUpdate")
     yield from not_negative("spec.revisionHistoryLimit", spec.revision_history_limit)
 
 
@@ -368,7 +362,8 @@ def _is_none(value: IntOrString | None) -> bool:
 
 
 def _same_selector(found: ApiObject, old: ApiObject) -> Problems:
-    new, before = (cast(Deployment, deployment).spec.selector for deployment in (found, old))
+    new = cast(Deployment, found).spec.selector
+    before = cast(Deployment, old).spec.selector
     if new != before:
         yield invalid("spec.selector", new.document() if new else None, IMMUTABLE)
 
@@ -388,11 +383,10 @@ def _stateful_set_update(found: ApiObject, old: ApiObject) -> Problems:
         "update_strategy",
         "persistent_volume_claim_retention_policy",
         "min_ready_seconds",
+        "revision_history_limit",
     )
-    new, before = (
-        cast(StatefulSet, stateful_set).spec.without(*may, "revision_history_limit")
-        for stateful_set in (found, old)
-    )
+    new = cast(StatefulSet, found).spec.without(*may)
+    before = cast(StatefulSet, old).spec.without(*may)
     if new != before:
         yield forbidden("spec", STATEFUL_UPDATE)
 
@@ -534,7 +528,7 @@ BY_NAME: dict[str, Callable[[ApiObject], Problems]] = {
     "ClusterRole": role_problems,
     "RoleBinding": binding_problems,
     "ClusterRoleBinding": binding_problems,
-    custom_resources.DEFINITION: lambda found: definition_problems(found.document()),
+    custom_resources.DEFINITION: lambda definition: definition_problems(definition.document()),
 }
 """Name of a kind without its own class → the checks of a new object."""
 

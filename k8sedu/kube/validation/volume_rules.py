@@ -88,7 +88,8 @@ def volume_problems(spec: PodSpec, field: str) -> tuple[list[Problem], set[str]]
             *_volume_name(volume.name, f"{field}[{place}].name", right),
         ]
         problems += own
-        right |= set() if own else {volume.name}
+        if not own:
+            right.add(volume.name)
     return problems, right
 
 
@@ -107,7 +108,8 @@ def source_problems(volume: Mapping[str, Any], field: str) -> Problems:
     kinds.sort(key=lambda kind: ORDER.index(kind) if kind in ORDER else len(ORDER))
     for kind in kinds[1:]:
         yield forbidden(f"{field}.{kind}", "may not specify more than 1 volume type")
-    for kind in kinds[:1]:
+    if kinds:
+        kind = kinds[0]
         yield from _settings(kind, volume[kind], f"{field}.{kind}")
 
 

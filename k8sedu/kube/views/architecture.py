@@ -54,35 +54,35 @@ class Part(NamedTuple):
     h: float
     name: Words
     what: Words
+    """A short description of its job."""
 
 
 def _node_boxes(node: str, x: float) -> dict[str, Part]:
-    return {
-        f"kubelet/{node}": Part(
-            x=x + 12,
-            y=276,
-            w=98,
-            h=46,
-            name=Words("kubelet", "kubelet"),
-            what=Words("runs pods", "本机的 Pod"),
-        ),
-        f"proxy/{node}": Part(
-            x=x + 122,
-            y=276,
-            w=108,
-            h=46,
-            name=Words("kube-proxy", "kube-proxy"),
-            what=Words("Service rules", "Service 规则"),
-        ),
-        f"runtime/{node}": Part(
-            x=x + 12,
-            y=346,
-            w=218,
-            h=28,
-            name=Words("container runtime", "容器运行时（runtime）"),
-            what=Words("", ""),
-        ),
-    }
+    kubelet = Part(
+        x=x + 12,
+        y=276,
+        w=98,
+        h=46,
+        name=Words("kubelet", "kubelet"),
+        what=Words("runs pods", "本机的 Pod"),
+    )
+    proxy = Part(
+        x=x + 122,
+        y=276,
+        w=108,
+        h=46,
+        name=Words("kube-proxy", "kube-proxy"),
+        what=Words("Service rules", "Service 规则"),
+    )
+    runtime = Part(
+        x=x + 12,
+        y=346,
+        w=218,
+        h=28,
+        name=Words("container runtime", "容器运行时（runtime）"),
+        what=Words("", ""),
+    )
+    return {f"kubelet/{node}": kubelet, f"proxy/{node}": proxy, f"runtime/{node}": runtime}
 
 
 NODE_X = {"n1": 84.0, "n2": 346.0}
@@ -172,16 +172,10 @@ def architecture_scene(chapter: Chapter = CHAPTERS[-1]) -> Scene:
     >>> architecture_scene(CHAPTERS[5]).find("pod/web-1/text").text
     'web-1 → n1'
     """
-    shapes = (
-        *_grounds(),
-        *_kubectl(chapter),
-        *_roads(chapter),
-        *(shape for part in BOXES for shape in _box(part, chapter)),
-        *_members(),
-        *_objects(chapter),
-        *_running(chapter),
-        *_hops(chapter),
-    )
+    background = (*_grounds(), *_kubectl(chapter), *_roads(chapter))
+    components = [shape for part in BOXES for shape in _box(part, chapter)]
+    contents = (*_members(), *_objects(chapter), *_running(chapter))
+    shapes = (*background, *components, *contents, *_hops(chapter))
     card = tuple(_card(frozenset(chapter.hops.values())))
     return Scene(
         shapes=shapes,
@@ -199,8 +193,9 @@ def _focus(chapter: Chapter) -> str:
         "scheduler": "part/scheduler",
         "controller manager": "part/manager",
         "kubelet": "part/kubelet/n1",
+        "kube-proxy": "part/proxy/n1",
     }
-    return {**focus, "kube-proxy": "part/proxy/n1"}.get(chapter.actor, "part/api")
+    return focus.get(chapter.actor, "part/api")
 
 
 # -- parts -----------------------------------------------------------------------------------------
@@ -214,11 +209,9 @@ def _grounds() -> Iterator[Shape]:
         size=LETTERS,
     )
     for node, x in NODE_X.items():
-        yield from named_box(
-            Rect(f"ground/{node}", x, 248, 244, 182, r=10, fill="card", stroke="line"),
-            TextRow("name", Words(f"node {node}", f"节点 {node}"), 14, right=12, fill="muted"),
-            size=LETTERS,
-        )
+        outline = Rect(f"ground/{node}", x, 248, 244, 182, r=10, fill="card", stroke="line")
+        title = TextRow("name", Words(f"node {node}", f"节点 {node}"), 14, right=12, fill="muted")
+        yield from named_box(outline, title, size=LETTERS)
 
 
 def _kubectl(chapter: Chapter) -> Iterator[Shape]:
@@ -351,9 +344,9 @@ def _objects(chapter: Chapter) -> Iterator[Shape]:
             )
 
 
-def _chip(own: str, place: Box, text: str, look: looks.Look) -> Iterator[Shape]:
+def _chip(shape_id: str, place: Box, text: str, look: looks.Look) -> Iterator[Shape]:
     fill, stroke, ink = look.paint()
-    box = Rect(own, *place, r=5, fill=fill, stroke=stroke, dashed=look.dashed, layer=2)
+    box = Rect(shape_id, *place, r=5, fill=fill, stroke=stroke, dashed=look.dashed, layer=2)
     return named_box(box, TextRow("text", text, fill=ink), size=LETTERS)
 
 
@@ -446,9 +439,7 @@ def _card(stages: frozenset[int]) -> Iterator[Shape]:
         row_height=26,
         size=LETTERS,
     )
-    for y, words in (
-        (242, looks.MESSAGE_LOOKS["request"].words),
-        (266, looks.MESSAGE_LOOKS["event"].words),
-    ):
-        yield Line(f"key/{y}", 18, y, 52, y, stroke="ink", width=2, dashed=y > 250, arrow=True)
-        yield muted_text(f"key/{y}/what", 62, y, words, size=LETTERS)
+    for y, kind in ((242, "request"), (266, "event")):
+        look = looks.MESSAGE_LOOKS[kind]
+        yield Line(f"key/{y}", 18, y, 52, y, stroke="ink", width=2, dashed=look.dashed, arrow=True)
+        yield muted_text(f"key/{y}/what", 62, y, look.words, size=LETTERS)

@@ -32,26 +32,21 @@ PODS = {"pending": "tint:grey", "bound": "tint:orange", "running": "good"}
 
 def architecture_lecture(chapters: Sequence[Chapter], title: str | Words) -> Document:
     """Return the chapters of the architecture for a slide."""
-    return lecture(
-        title,
-        [
-            Frame(
-                number * STEP_US,
-                chapter.kind,
-                chapter.actor,
-                picture(tuple(_picture(chapter)), beginning(chapter.said) if number else OPENING),
-            )
-            for number, chapter in enumerate(chapters)
-        ],
-    )
+    frames = []
+    for number, chapter in enumerate(chapters):
+        caption = beginning(chapter.said) if number else OPENING
+        scene = picture(tuple(_picture(chapter)), caption)
+        frames.append(Frame(number * STEP_US, chapter.kind, chapter.actor, scene))
+    return lecture(title, frames)
 
 
 def _picture(chapter: Chapter) -> Iterator[Shape]:
     hops = [tuple(hop.split(">")) for hop in chapter.hops]
+    # The last chapter shows the whole path, so it highlights nothing.
     lit = {end for hop in hops for end in hop} if len(hops) < len(PARTS) else set()
     for start, end in dict.fromkeys(tuple(sorted(hop)) for hop in hops):
         if start in PARTS and end in PARTS:
-            yield _way(start, end, is_lit=bool(lit))
+            yield _way(start, end, is_highlighted=bool(lit))
     for name, (place, w, text) in PARTS.items():
         yield part(name, place, text, w=w, is_lit=name in lit)
     if chapter.pods:
@@ -59,14 +54,15 @@ def _picture(chapter: Chapter) -> Iterator[Shape]:
             yield _pod(number, PARTS[f"kubelet/{node}"][0], chapter.pods)
 
 
-def _way(start: str, end: str, *, is_lit: bool) -> Line:
+def _way(start: str, end: str, *, is_highlighted: bool) -> Line:
     """Draw a connection. The connections of the API server are vertical, except for the one to
     kubectl.
     """
-    (x1, y1), (x2, y2) = PARTS[start][0], PARTS[end][0]
+    x1, y1 = PARTS[start][0]
+    x2, y2 = PARTS[end][0]
     if "api" in (start, end) and "kubectl" not in (start, end):
         x1 = x2 = x2 if start == "api" else x1
-    role, width = ("orange", 8) if is_lit else ("muted", 3)
+    role, width = ("orange", 8) if is_highlighted else ("muted", 3)
     return Line(f"way/{start}/{end}", x1, y1, x2, y2, stroke=role, width=width)
 
 
@@ -75,32 +71,20 @@ def _pod(number: int, kubelet: Place, state: str) -> Group:
     x, y = (kubelet[0], 515.0) if state != "pending" else (150.0, 330 + 70.0 * number)
     role = PODS[state]
     name = f"pod/{number}"
-    return Group(
-        name,
-        x,
-        y,
-        (
-            Rect(
-                f"{name}/box",
-                -75,
-                -27,
-                150,
-                54,
-                r=8,
-                fill=role,
-                stroke=role.removeprefix("tint:"),
-                width=3,
-                dashed=state != "running",
-            ),
-            Label(
-                f"{name}/text",
-                0,
-                0,
-                f"web-{number}",
-                size=28,
-                weight=600,
-                fill="on:good" if state == "running" else "ink",
-            ),
-        ),
-        layer=2,
+    is_running = state == "running"
+    stroke = role.removeprefix("tint:")
+    box = Rect(
+        f"{name}/box",
+        -75,
+        -27,
+        150,
+        54,
+        r=8,
+        fill=role,
+        stroke=stroke,
+        width=3,
+        dashed=not is_running,
     )
+    ink = "on:good" if is_running else "ink"
+    label = Label(f"{name}/text", 0, 0, f"web-{number}", size=28, weight=600, fill=ink)
+    return Group(name, x, y, (box, label), layer=2)

@@ -30,6 +30,7 @@ class Chapter(NamedTuple):
     pods: str
     """The state of the Pods: "pending", "bound" or "running", or "" if there are no Pods."""
     said: Words
+    """The caption."""
 
 
 STAGES = (

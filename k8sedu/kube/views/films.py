@@ -110,14 +110,10 @@ def _served(last: Step, after: Step, share: float) -> Frozen | None:
     if last.frame is None or after.frame is None or "services" not in last.frame:
         return last.frame
     later = after.frame.services
-    services = {
-        key: each.evolve(
-            **{
-                name: each[name] + round((later[key][name] - each[name]) * share)
-                for name in ("answered", "lost")
-            }
-        )
-        for key, each in last.frame.services.items()
-        if key in later
-    }
+    services = {}
+    for key, service in last.frame.services.items():
+        if key in later:
+            answered = service.answered + round((later[key].answered - service.answered) * share)
+            lost = service.lost + round((later[key].lost - service.lost) * share)
+            services[key] = service.evolve(answered=answered, lost=lost)
     return last.frame.evolve(services=Frozen(last.frame.services | services))

@@ -76,15 +76,14 @@ def moments(trace: Trace, told: Sequence[Beat], start_us: int) -> list[Moment]:
                 groups[-1].append(beat)
             else:
                 groups.append([beat])
-    return [
-        Moment(
-            tuple(step for beat in group for step in beat.steps),
-            trace[max(0, group[0].step.index - 1)].frame or Frozen(),
-            trace[group[-1].last].frame or Frozen(),
-            frozenset(beat.kind for beat in group),
-        )
-        for group in groups
-    ]
+    return [_merge_beats(trace, group) for group in groups]
+
+
+def _merge_beats(trace: Trace, group: list[Beat]) -> Moment:
+    steps = tuple(step for beat in group for step in beat.steps)
+    before = trace[max(0, group[0].step.index - 1)].frame or Frozen()
+    after = trace[group[-1].last].frame or Frozen()
+    return Moment(steps, before, after, frozenset(beat.kind for beat in group))
 
 
 def _continues(trace: Trace, group: list[Beat], beat: Beat) -> bool:
@@ -214,6 +213,7 @@ def opening(frame: Frozen) -> Words:
 
 
 Said = tuple[Words, Sequence[str]]
+"""A sentence, and the nodes or Pods that it is about."""
 
 
 def _breaks(_: Trace, moment: Moment, __: Names) -> Said | None:
@@ -262,11 +262,12 @@ def is_whole_plane(moment: Moment) -> bool:
     """Return whether the control plane, and nothing else, stops or starts in this moment."""
     faults = [step for step in moment.steps if step.kind == "fault"]
     actors = {step.actor for step in faults}
-    return (
-        {step.detail.text.split()[0] for step in faults} in ({"stop"}, {"start"})
-        and actors > {"kube-scheduler", "kube-controller-manager"}
-        and all(actor.startswith(("etcd", "kube-")) and "/" not in actor for actor in actors)
+    verbs = {step.detail.text.split()[0] for step in faults}
+    is_control_plane = all(
+        name.startswith(("etcd", "kube-")) and "/" not in name for name in actors
     )
+    is_complete = actors > {"kube-scheduler", "kube-controller-manager"}
+    return verbs in ({"stop"}, {"start"}) and is_complete and is_control_plane
 
 
 def _fault(_: Trace, moment: Moment, __: Names) -> Said | None:
@@ -366,14 +367,14 @@ def _completes(_: Trace, moment: Moment, names: Names) -> Said | None:
         pods_are = plural(count, "Pod is", "Pods are")
         return Words(f"**{pods_are} ready.**", f"**{count} 个 Pod 已就绪。**"), ()
     name = what.pop()
-    (answered, lost) = requests(moment.after)
+    answered, lost = requests(moment.after)
     if not answered + lost:
         return Words(f"**All Pods run {name}.**", f"**所有 Pod 都运行 {name}。**"), ()
     pods_run = inflected(len(alive), "The Pod runs", f"All {plural(len(alive), 'Pod')} run")
-    return Words(
-        f"**{pods_run} {name}.** {describe_losses(lost).en}",
-        f"**{len(alive)} 个 Pod 都运行 {name}。**{describe_losses(lost).zh}",
-    ), ()
+    losses = describe_losses(lost)
+    en = f"**{pods_run} {name}.** {losses.en}"
+    zh = f"**{len(alive)} 个 Pod 都运行 {name}。**{losses.zh}"
+    return Words(en, zh), ()
 
 
 def _crashes(_: Trace, moment: Moment, names: Names) -> Said | None:
@@ -413,10 +414,9 @@ def _replaces(trace: Trace, moment: Moment, names: Names) -> Said | None:
     some = names.some(moment.after, created)
     verb = inflected(len(created), "replaces", "replace")
     seconds = _since_fault(trace, moment, moment.before.pods[dead[0]].node) or 0
-    return Words(
-        f"**{some.en} {verb}** the lost ones after {seconds / 60:.0f} min.",
-        f"**{some.zh} 启动，**代替丢失的：已过 {seconds / 60:.0f} 分钟。",
-    ), created
+    en = f"**{some.en} {verb}** the lost ones after {seconds / 60:.0f} min."
+    zh = f"**{some.zh} 启动，**代替丢失的：已过 {seconds / 60:.0f} 分钟。"
+    return Words(en, zh), created
 
 
 def _changes(_: Trace, moment: Moment, names: Names) -> Said | None:
@@ -427,43 +427,44 @@ def _changes(_: Trace, moment: Moment, names: Names) -> Said | None:
     old = states_of(moment.before)
     starting = [key for key in moment.became(*STARTING) if old.get(key, "Pending") == "Pending"]
     count = len(answering(after))
+    serving = Words(f" {_serving(count)}", f"{count} 个 Pod 应答。")
     if ready and stopping:
-        version = names.pod(after.pods[ready[0]])
-        gone = names.some(after, stopping)
-        same = [key for key in answering(after) if names.pod(after.pods[key]) == version]
-        now = names.some(after, same or ready)
-        is_one = len(same or ready) == 1
-        does = Words("is serving" if is_one else "are serving", "应答")
-        if not after.get("services"):
-            does = Words("is ready" if is_one else "are ready", "就绪")
-        return Words(
-            f"**{now.en} {does.en},** so {gone.en[0].lower()}{gone.en[1:]} can stop.",
-            f"**{now.zh} {does.zh}，**所以 {gone.zh} 可以停止。",
-        ), ready
+        return _describe_rollout_step(after, names, ready, stopping), ready
     if starting:
-        new = names.some(after, starting)
-        verb = inflected(len(starting), "starts", "start")
-        return Words(
-            f"**{new.en} {verb}.** {_serving(count)}" if count else f"**{new.en} {verb}.**",
-            f"**{new.zh} 启动。**{f'{count} 个 Pod 应答。' if count else ''}",
-        ), starting
-    if ready:
-        new = names.some(after, ready)
-        verb = inflected(len(ready), "is", "are")
-        more = (
-            Words(f" {_serving(count)}", f"{count} 个 Pod 应答。") if count > 1 else Words("", "")
-        )
-        return Words(f"**{new.en} {verb} ready.**{more.en}", f"**{new.zh} 就绪。**{more.zh}"), ready
-    if stopping:
-        gone = names.some(after, stopping)
-        verb = inflected(len(stopping), "stops", "stop")
-        if not after.get("services"):
-            return Words(f"**{gone.en} {verb}.**", f"**{gone.zh} 停止。**"), stopping
-        return Words(
-            f"**{gone.en} {verb}.** {_serving(count)}",
-            f"**{gone.zh} 停止。**{count} 个 Pod 应答。",
-        ), stopping
-    return None
+        keys = starting
+        verb = Words(inflected(len(keys), "starts", "start"), "启动")
+        shows_count = count > 0
+    elif ready:
+        keys = ready
+        verb = Words(inflected(len(keys), "is ready", "are ready"), "就绪")
+        shows_count = count > 1
+    elif stopping:
+        keys = stopping
+        verb = Words(inflected(len(keys), "stops", "stop"), "停止")
+        shows_count = bool(after.get("services"))
+    else:
+        return None
+    pods = names.some(after, keys)
+    suffix = serving if shows_count else Words("", "")
+    en = f"**{pods.en} {verb.en}.**{suffix.en}"
+    zh = f"**{pods.zh} {verb.zh}。**{suffix.zh}"
+    return Words(en, zh), keys
+
+
+def _describe_rollout_step(
+    frame: Frozen, names: Names, ready: list[str], stopping: list[str]
+) -> Words:
+    """Say that new Pods are ready, so that old ones can stop."""
+    version = names.pod(frame.pods[ready[0]])
+    old_pods = names.some(frame, stopping)
+    new_keys = [key for key in answering(frame) if names.pod(frame.pods[key]) == version] or ready
+    new_pods = names.some(frame, new_keys)
+    state = Words("serving", "应答") if frame.get("services") else Words("ready", "就绪")
+    verb = inflected(len(new_keys), "is", "are")
+    old_lowercase = old_pods.en[0].lower() + old_pods.en[1:]
+    en = f"**{new_pods.en} {verb} {state.en},** so {old_lowercase} can stop."
+    zh = f"**{new_pods.zh} {state.zh}，**所以 {old_pods.zh} 可以停止。"
+    return Words(en, zh)
 
 
 def _calls(trace: Trace, moment: Moment, _: Names) -> Said | None:
@@ -471,19 +472,21 @@ def _calls(trace: Trace, moment: Moment, _: Names) -> Said | None:
     function saw.
     """
     call = next((step for step in moment.steps if step.kind == "call"), None)
-    read = None if call is None else next((read for read in call.detail.saw if not read[1]), None)
-    changes = Counter(step.kind for step in moment.steps if call and step.actor == call.actor)
+    if call is None:
+        return None
+    # A read without an object's name is a list.
+    read = next(((kind, name, count) for kind, name, count in call.detail.saw if not name), None)
+    changes = Counter(step.kind for step in moment.steps if step.actor == call.actor)
     verb = next((verb for verb in ("create", "delete") if changes[verb]), "")
-    if call is None or read is None or not verb:
+    if read is None or not verb:
         return None
     seen = what_was_read(*read)
     is_old = any(since >= 0 and trace[since].kind in CHANGES for _, since in call.detail.newer)
     more = Words(" Its cache is old.", "它的缓存是旧的。") if is_old else Words("", "")
     made = {"create": "创建", "delete": "删除"}[verb]
-    return Words(
-        f"**The controller sees {seen.en}** and {verb}s {changes[verb]}.{more.en}",
-        f"**控制器看到{seen.zh}，**于是{made} {changes[verb]} 个。{more.zh}",
-    ), ()
+    en = f"**The controller sees {seen.en}** and {verb}s {changes[verb]}.{more.en}"
+    zh = f"**控制器看到{seen.zh}，**于是{made} {changes[verb]} 个。{more.zh}"
+    return Words(en, zh), ()
 
 
 def _waits(_: Trace, moment: Moment, names: Names) -> Said | None:
@@ -513,9 +516,9 @@ def _busier(trace: Trace, moment: Moment, __: Names) -> Said | None:
 def node_news(trace: Trace, moment: Moment) -> Said | None:
     """Return the sentence for a command, a fault or a lost node."""
     names = Names(())
-    return next(
-        filter(None, (say(trace, moment, names) for say in (_command, _fault, _silent))), None
-    )
+    describers = (_command, _fault, _silent)
+    sentences = (describe(trace, moment, names) for describe in describers)
+    return next(filter(None, sentences), None)
 
 
 SENTENCES: dict[str, tuple[Role, Callable[[Trace, Moment, Names], Said | None]]] = {

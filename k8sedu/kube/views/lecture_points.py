@@ -94,12 +94,14 @@ def find_unrecorded_lines(trace: Trace, start_us: int) -> Iterator[Moment]:
 
 
 def _is_triggered(trace: Trace, line: Step) -> bool:
+    """Return whether the fault that a line plans has happened later in the run."""
     later = (step for step in trace.where("fault") if step.time_us >= line.time_us)
-    wanted, *others = (
-        (fault.kind, *map(fault.arguments.get, ("target", "count", "about")))
-        for fault in map(fault_of, (line, *later))
-    )
-    return wanted in others
+    return _identify_fault(line) in [_identify_fault(step) for step in later]
+
+
+def _identify_fault(step: Step) -> tuple[object, ...]:
+    fault = fault_of(step)
+    return (fault.kind, *map(fault.arguments.get, ("target", "count", "about")))
 
 
 def split_faults(shown: Sequence[Moment]) -> Iterator[Moment]:

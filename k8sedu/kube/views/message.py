@@ -25,16 +25,18 @@ def message(
     'check'
     """
     look = MESSAGE_LOOKS[kind]
+    is_solid = look.fill == "solid"
+    # The palette has no "on:ink", so a letter on a dot of ink takes the color of the paper.
+    text_fill = "paper" if text and look.role == "ink" and is_solid else None
     return Token(
         own,
         x,
         y,
         text=text,
-        # The palette has no "on:ink", so a letter on a dot of ink takes the color of the paper.
-        text_fill="paper" if text and look.role == "ink" and look.fill == "solid" else None,
+        text_fill=text_fill,
         icon=look.icon or None,
         r=r,
-        fill=look.role if look.fill == "solid" else "paper",
+        fill=look.role if is_solid else "paper",
         stroke=look.role,
         tail=0,
         opacity=opacity,

@@ -39,8 +39,11 @@ COLUMNS = (
 """The kinds in each column, from left to right."""
 PLACES = {kind: place for place, kinds in enumerate(COLUMNS) for kind in kinds}
 SHORT = {"HorizontalPodAutoscaler": "Autoscaler", "PersistentVolumeClaim": "VolumeClaim"}
-STEP, WIDTH, HEIGHT = 1.5, 1.16, 0.74
-"""The distance between columns, and the width and height of a box. A row has the height 1."""
+STEP = 1.5
+"""The distance between columns."""
+WIDTH = 1.16
+HEIGHT = 0.74
+"""The height of a box. A row has the height 1."""
 GAP = 0.35
 """The distance between two islands in rows."""
 
@@ -75,14 +78,8 @@ def object_map(
     Raises:
         RunError: the run has no frames, or no related objects.
     """
-    step = next(
-        (
-            earlier_step
-            for earlier_step in reversed(trace)
-            if at_s is None or earlier_step.time_us / 1e6 <= at_s
-        ),
-        trace[0],
-    )
+    latest_first = (step for step in reversed(trace) if at_s is None or step.time_us / 1e6 <= at_s)
+    step = next(latest_first, trace[0])
     if step.frame is None:
         raise RunError(
             "got a run without frames, expected a run from kube.simulate with frames=True"
@@ -122,13 +119,11 @@ def _spots(graph: nx.DiGraph[str], layout: Layout) -> tuple[dict[str, Spot], flo
     """
     spots: dict[str, Spot] = {}
     top = 0.0
-    for island in sorted(
-        nx.weakly_connected_components(graph), key=lambda names: min(map(list(graph).index, names))
-    ):
+    order = list(graph)
+    islands = nx.weakly_connected_components(graph)
+    for island in sorted(islands, key=lambda names: min(map(order.index, names))):
         columns: dict[int, list[str]] = defaultdict(list)
-        for name in sorted(
-            island, key=lambda name: (COLUMNS[PLACES[_kind(name)]].index(_kind(name)), name)
-        ):
+        for name in sorted(island, key=_rank_in_column):
             columns[PLACES[_kind(name)]].append(name)
         rows = max(map(len, columns.values()))
         role = next((layout.colour_of(name) for name in layout.colours if name in island), "ink")
@@ -139,6 +134,11 @@ def _spots(graph: nx.DiGraph[str], layout: Layout) -> tuple[dict[str, Spot], flo
     return spots, top - GAP
 
 
+def _rank_in_column(name: str) -> tuple[int, str]:
+    kind = _kind(name)
+    return COLUMNS[PLACES[kind]].index(kind), name
+
+
 def _kind(name: str) -> str:
     return name.partition("/")[0]
 
@@ -146,10 +146,12 @@ def _kind(name: str) -> str:
 def _line(ax: Axes, one: Spot, other: Spot, theme: Theme) -> None:
     """Draw a line between the sides of two boxes."""
     left, right = sorted((one, other))
+    head = (other.x + WIDTH / 2 * (-1 if other is right else 1), other.y)
+    tail = (one.x + WIDTH / 2 * (1 if one is left else -1), one.y)
     ax.annotate(
         "",
-        (other.x + WIDTH / 2 * (-1 if other is right else 1), other.y),
-        (one.x + WIDTH / 2 * (1 if one is left else -1), one.y),
+        head,
+        tail,
         arrowprops={
             "arrowstyle": "-|>",
             "color": colour("muted", theme),
@@ -164,17 +166,17 @@ def _line(ax: Axes, one: Spot, other: Spot, theme: Theme) -> None:
 def _box(ax: Axes, name: str, spot: Spot, frame: Frozen, theme: Theme) -> None:
     kind, _, key = name.partition("/")
     is_pod = kind == "Pod"
-    ax.add_patch(
-        FancyBboxPatch(
-            (spot.x - WIDTH / 2, spot.y - HEIGHT / 2),
-            WIDTH,
-            HEIGHT,
-            boxstyle="round,pad=0,rounding_size=0.08",
-            linewidth=1.2,
-            edgecolor=colour(spot.role, theme),
-            facecolor=colour(f"tint:{spot.role}" if is_pod else "paper", theme),
-        )
+    corner = (spot.x - WIDTH / 2, spot.y - HEIGHT / 2)
+    box = FancyBboxPatch(
+        corner,
+        WIDTH,
+        HEIGHT,
+        boxstyle="round,pad=0,rounding_size=0.08",
+        linewidth=1.2,
+        edgecolor=colour(spot.role, theme),
+        facecolor=colour(f"tint:{spot.role}" if is_pod else "paper", theme),
     )
+    ax.add_patch(box)
     ink = colour("ink", theme)
     below = frame.pods[key].node if is_pod else label_object(key)
     ax.text(

@@ -23,6 +23,9 @@ from k8sedu.trace.view_options import takes
 
 LANE = 0.55
 """The height of an ordinal's lane in inches."""
+_POD_OFFSET = 0.14
+_DISK_OFFSET = 0.27
+"""How far a Pod's bar is above the middle of its lane, and a disk's bar below it."""
 
 
 class Stay(NamedTuple):
@@ -81,7 +84,8 @@ def ordinal_timeline(
         for span in spans(trace):
             if span.key not in keys:
                 continue
-            lane, width = keys.index(span.key) - 0.14, span.end_us - span.start_us
+            lane = keys.index(span.key) - _POD_OFFSET
+            width = span.end_us - span.start_us
             if span.state == "Gone":
                 ax.plot(
                     span.start_us,
@@ -97,7 +101,7 @@ def ordinal_timeline(
             for stay in stays(trace, plan, ordinal):
                 shade = shades.get(stay.node, colour("grey", theme))
                 ax.barh(
-                    lane + 0.27,
+                    lane + _DISK_OFFSET,
                     stay.end_us - stay.start_us,
                     left=stay.start_us,
                     height=0.16,

@@ -47,8 +47,8 @@ MOST_ROWS = 5
 MOST_NODES = 4
 LETTERS = 15.0
 LARGE = 19.0
-POD, DISK = 36.0, 28.0
-"""The heights of a Pod and of a disk."""
+POD = 36.0
+DISK = 28.0
 TOLD = ("command", "fault", "start", "end", "node state")
 ABOUT = ("Pod", "StatefulSet", "PersistentVolumeClaim", "VolumeAttachment", "Node")
 LEGEND = (
@@ -200,21 +200,14 @@ def plan_of(trace: Trace, name: str = "") -> Plan:
         for pod in frame.pods.values()
         if pod.owner == f"StatefulSet/{key}" and pod.node
     )
-    nodes = sorted(frames[-1].nodes, key=lambda node: (node not in used, len(node), node))[
-        :MOST_NODES
-    ]
+    used_first = sorted(frames[-1].nodes, key=lambda node: (node not in used, len(node), node))
+    nodes = used_first[:MOST_NODES]
     versions = tuple(
         dict.fromkeys(stateful_set.images[0] for stateful_set in sets if stateful_set.images)
     )
     namespace, _, plain = key.partition("/")
-    claims = next(
-        (
-            f"{namespace}/{stateful_set.claims[0]}-{plain}"
-            for stateful_set in sets
-            if stateful_set.claims
-        ),
-        "",
-    )
+    templates = [stateful_set.claims[0] for stateful_set in sets if stateful_set.claims]
+    claims = f"{namespace}/{templates[0]}-{plain}" if templates else ""
     return Plan(
         key,
         ordinals=tuple(ordinals[:MOST_ROWS]),
@@ -244,7 +237,7 @@ def ordinals_scene(frame: Frozen, plan: Plan, caption: str | Words = "") -> Scen
 
 
 def _panels(plan: Plan) -> Iterator[Panel]:
-    """Yield the layout for a telephone, where the name of a row is above its first column."""
+    """Yield the layout for a phone, where the name of a row is above its first column."""
     narrow = 14 * LETTERS_ACROSS
     head = 40.0
     rows = len(plan.ordinals)
@@ -352,10 +345,8 @@ def _disk(frame: Frozen, plan: Plan, ordinal: int, pod: Frozen | None) -> Iterat
     w = plan.column - 20
     is_behind = bool(node) and pod is not None and bool(pod.node) and pod.node != node
     role = "vermillion" if is_behind else "purple"
-    label = Words(
-        f"disk {label_object(key)}{' is still here' * is_behind}",
-        f"磁盘 {label_object(key)}{'还在这里' * is_behind}",
-    )
+    note = Words(" is still here", "还在这里") if is_behind else Words("", "")
+    label = Words(f"disk {label_object(key)}{note.en}", f"磁盘 {label_object(key)}{note.zh}")
     if pod is not None and pod.node == node and disk.attached:
         yield Line(
             f"mount/{ordinal}", x + w / 2, y - 10, x + w / 2, y, stroke=role, width=3, layer=2

@@ -108,27 +108,15 @@ def ordinals_lecture(
     # The output of a last command, such as the content of a disk, is the answer of the run.
     if not news or news[-1].topic != "exec":
         news += find_ending(trace, news, last, Names.of([last]))
-    frames = [
-        Frame(
-            start_us,
-            "start",
-            "",
-            picture(
-                (*_picture(first, rows, (), _written(trace, start_us - 1)), clock(CLOCK, 0)),
-                _opening(first, rows),
-            ),
-        )
-    ]
+    shapes = (*_picture(first, rows, (), _written(trace, start_us - 1)), clock(CLOCK, 0))
+    frames = [Frame(start_us, "start", "", picture(shapes, _opening(first, rows)))]
     for moment, _, _, words, subject in choose_news(news):
         written = _written(trace, moment.time_us)
         time = clock(CLOCK, max(moment.time_us - start_us, 0))
         scene = picture((*_picture(moment.after, rows, subject, written), time), words)
         step = moment.steps[0]
-        frames.append(
-            Frame(
-                max(moment.time_us, frames[-1].time_us), step.kind, step.actor, scene, is_key=True
-            )
-        )
+        time_us = max(moment.time_us, frames[-1].time_us)
+        frames.append(Frame(time_us, step.kind, step.actor, scene, is_key=True))
     return lecture(title, frames)
 
 
@@ -169,7 +157,10 @@ def _rows(frame: Frozen, rows: Rows) -> Iterator[Row]:
         disk = disks.get(rows.claim(ordinal))
         state = pod_state(pod, frame.nodes.get(pod.node)) if pod is not None else ""
         node = pod.node if pod is not None else ""
-        place = None if disk is None else disk.node or ("" if disk.attachment else node)
+        place = None
+        if disk is not None:
+            # A disk that needs no attachment is wherever its Pod is.
+            place = disk.node or ("" if disk.attachment else node)
         yield Row(label_object(key), state, node, place)
 
 
@@ -197,60 +188,47 @@ def _news(moment: Moment, rows: Rows, known: set[str]) -> Said | None:
     old = {row.name: row for row in _rows(moment.before, rows)}
     now = list(_rows(moment.after, rows))
     changed = [row for row in now if row != old[row.name]]
-    ready = [row for row in changed if row.state == "Ready" != old[row.name].state]
+    ready = [row for row in changed if row.state == "Ready" and old[row.name].state != "Ready"]
     starts = [
         row for row in changed if row.state in STARTING and old[row.name].state not in STARTING
     ]
     if ready:
-        name = ready[0].name
-        node = ready[0].node
-        if name in known:
-            disk = " with its old disk" if ready[0].disk is not None else ""
-            return (
-                Words(
-                    f"**{name} is back** on {node}{disk}."
-                    if disk
-                    else f"**{name} is back** on {node}.",
-                    f"**{name} 回来了，**在 {node} 上{'，磁盘还是原来那块' if disk else ''}。",
-                ),
-                [name],
-            )
-        if starts:
-            return (
-                Words(
-                    f"**{name} is ready,** so {starts[0].name} can start.",
-                    f"**{name} 就绪，**所以 {starts[0].name} 可以启动。",
-                ),
-                [starts[0].name],
-            )
-        return Words(f"**{name} is ready.**", f"**{name} 就绪。**"), [name]
-    for row in starts:
-        if row.disk is not None and row.disk not in {"", row.node}:
-            return (
-                Words(
-                    f"**{row.name} starts on {row.node},** but its disk is on {row.disk}.",
-                    f"**{row.name} 在 {row.node} 上启动，**磁盘还在 {row.disk}。",
-                ),
-                [row.name],
-            )
-        return (
-            Words(
-                f"**{row.name} starts** on {row.node}.",
-                f"**{row.name}** 在 {row.node} 上**启动。**",
-            ),
-            [row.name],
-        )
+        return _describe_ready_pod(ready[0], starts, is_back=ready[0].name in known)
+    if starts:
+        return _describe_starting_pod(starts[0])
     for row in changed:
         before = old[row.name]
         if row.disk != before.disk and row.disk and before.disk is not None and row.state:
-            return (
-                Words(
-                    f"**The disk follows {row.name}** to {row.disk}.",
-                    f"**{row.name} 的磁盘跟到** {row.disk}。",
-                ),
-                [row.name],
-            )
+            en = f"**The disk follows {row.name}** to {row.disk}."
+            zh = f"**{row.name} 的磁盘跟到** {row.disk}。"
+            return Words(en, zh), [row.name]
     return _stops(moment, rows)
+
+
+def _describe_ready_pod(row: Row, starting: Sequence[Row], *, is_back: bool) -> Said:
+    name = row.name
+    if is_back:
+        has_disk = row.disk is not None
+        disk = Words(" with its old disk", "，磁盘还是原来那块") if has_disk else Words("", "")
+        en = f"**{name} is back** on {row.node}{disk.en}."
+        zh = f"**{name} 回来了，**在 {row.node} 上{disk.zh}。"
+        return Words(en, zh), [name]
+    if starting:
+        next_pod = starting[0].name
+        en = f"**{name} is ready,** so {next_pod} can start."
+        zh = f"**{name} 就绪，**所以 {next_pod} 可以启动。"
+        return Words(en, zh), [next_pod]
+    return Words(f"**{name} is ready.**", f"**{name} 就绪。**"), [name]
+
+
+def _describe_starting_pod(row: Row) -> Said:
+    if row.disk and row.disk != row.node:
+        en = f"**{row.name} starts on {row.node},** but its disk is on {row.disk}."
+        zh = f"**{row.name} 在 {row.node} 上启动，**磁盘还在 {row.disk}。"
+    else:
+        en = f"**{row.name} starts** on {row.node}."
+        zh = f"**{row.name}** 在 {row.node} 上**启动。**"
+    return Words(en, zh), [row.name]
 
 
 def _stops(moment: Moment, rows: Rows) -> Said | None:
@@ -304,25 +282,26 @@ def _picture(
             weight=700,
         )
         pod = frame.get("pods", Frozen()).get(f"{rows.key}-{ordinal}")
-        size = (min(w - 36, 230.0), min(62.0, h / 2 - 8))
+        pod_w = min(w - 36, 230.0)
+        pod_h = min(62.0, h / 2 - 8)
         if pod is not None and row.node in lefts:
-            at = lefts[row.node] + w / 2, y + h / 2 - size[1] / 2 - 3
+            pod_x = lefts[row.node] + w / 2
+            pod_y = y + h / 2 - pod_h / 2 - 3
             if row.name in subject:
-                box = at[0] - size[0] / 2 - 9, at[1] - size[1] / 2 - 9
-                around = size[0] + 18, size[1] + 18
-                yield Rect("halo", *box, *around, r=20, fill=f"tint:{rows.colour(pod)}")
+                halo = pod_x - pod_w / 2 - 9, pod_y - pod_h / 2 - 9, pod_w + 18, pod_h + 18
+                yield Rect("halo", *halo, r=20, fill=f"tint:{rows.colour(pod)}")
             own = f"pod/{row.name}#{pod.created_us}"
-            yield _box(own, at, size, row.state, rows.colour(pod))
+            yield _box(own, (pod_x, pod_y), (pod_w, pod_h), row.state, rows.colour(pod))
         if row.disk is not None and (row.disk or row.node) in lefts:
             node = row.disk or row.node
-            at = lefts[node] + w / 2, y + h / 2 + size[1] / 2 + 3
+            at = lefts[node] + w / 2, y + h / 2 + pod_h / 2 + 3
             is_behind = bool(row.node) and row.node != node
             yield _disk(
                 f"disk/{ordinal}",
                 at,
-                (size[0] - 30, size[1] - 10),
+                (pod_w - 30, pod_h - 10),
                 written.get(row.name, ""),
-                is_behind=is_behind,
+                is_on_old_node=is_behind,
             )
 
 
@@ -360,8 +339,14 @@ def _box(
     own: str, at: tuple[float, float], size: tuple[float, float], state: str, role: str
 ) -> Group:
     """Draw a Pod with its state, in full color while it is ready."""
-    is_ready, w, h = state == "Ready", *size
-    colour = "grey" if state in GONE else POD_LOOKS[state].choose_color(role)
+    w, h = size
+    is_ready = state == "Ready"
+    if state in GONE:
+        colour = "grey"
+        fill = "paper"
+    else:
+        colour = POD_LOOKS[state].choose_color(role)
+        fill = colour if is_ready else f"tint:{colour}"
     rect = Rect(
         f"{own}/box",
         -w / 2,
@@ -369,7 +354,7 @@ def _box(
         w,
         h,
         r=10,
-        fill=colour if is_ready else "paper" if state in GONE else f"tint:{colour}",
+        fill=fill,
         stroke=colour,
         width=3.5,
         dashed=not is_ready,
@@ -382,24 +367,18 @@ def _box(
 
 
 def _disk(
-    own: str, at: tuple[float, float], size: tuple[float, float], text: str, *, is_behind: bool
+    own: str, at: tuple[float, float], size: tuple[float, float], text: str, *, is_on_old_node: bool
 ) -> Group:
     """Draw the disk of a Pod with the text that is stored on it. It is orange while its Pod is on a
     different node.
     """
-    (w, h), role = size, "orange" if is_behind else "purple"
+    w, h = size
+    role = "orange" if is_on_old_node else "purple"
     rect = Rect(
         f"{own}/box", -w / 2, -h / 2, w, h, r=h / 2, fill=f"tint:{role}", stroke=role, width=3
     )
     words = fit(Words(text, text) if text else Words("disk", "磁盘"), w - 70, SMALLEST)
-    return Group(
-        own,
-        *at,
-        (
-            Line(f"{own}/mount", 0, -h / 2 - 12, 0, -h / 2, stroke=role, width=5),
-            rect,
-            Icon(f"{own}/icon", 28 - w / 2, 0, "disk", size=26),
-            Label(f"{own}/name", 16, 0, words, size=SMALLEST, weight=700 if text else 400),
-        ),
-        layer=1,
-    )
+    mount = Line(f"{own}/mount", 0, -h / 2 - 12, 0, -h / 2, stroke=role, width=5)
+    icon = Icon(f"{own}/icon", 28 - w / 2, 0, "disk", size=26)
+    label = Label(f"{own}/name", 16, 0, words, size=SMALLEST, weight=700 if text else 400)
+    return Group(own, *at, (mount, rect, icon, label), layer=1)

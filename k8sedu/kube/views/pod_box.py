@@ -76,26 +76,25 @@ def pod_box(
     left = _left(box, size)
     is_tall = box.h >= TALL
     first = box.h / 2 - (9 if is_tall else 0)
-    shapes: tuple[Shape, ...] = (
-        Rect(
-            f"{own}/box",
-            0,
-            0,
-            box.w,
-            box.h,
-            r=5,
-            fill=fill,
-            stroke="ink" if is_chosen else paint.stroke,
-            width=2.5 if is_chosen else 1.5,
-            dashed=look.dashed,
-        ),
-        Icon(f"{own}/icon", left - size / 2 - 2.5, first, look.icon, size=size - 1, fill=ink),
-        body_text(
-            f"{own}/name", left, first, name, size=size, fill=ink, weight=600 if is_tall else 400
-        ),
+    stroke, width = ("ink", 2.5) if is_chosen else (paint.stroke, 1.5)
+    outline = Rect(
+        f"{own}/box",
+        0,
+        0,
+        box.w,
+        box.h,
+        r=5,
+        fill=fill,
+        stroke=stroke,
+        width=width,
+        dashed=look.dashed,
     )
+    icon = Icon(f"{own}/icon", left - size / 2 - 2.5, first, look.icon, size=size - 1, fill=ink)
+    weight = 600 if is_tall else 400
+    title = body_text(f"{own}/name", left, first, name, size=size, fill=ink, weight=weight)
+    shapes: tuple[Shape, ...] = (outline, icon, title)
     if is_narrow and isinstance(name, str):
-        shapes = (shapes[0], *_fill_narrow_box(own, box, name, look, size=size, ink=ink))
+        shapes = (outline, *_fill_narrow_box(own, box, name, look, size=size, ink=ink))
     elif is_tall:
         caption = fit(look.words if note is None else note, WIDE * (box.w - 10), size)
         second = body_text(f"{own}/state", 5, box.h / 2 + 9, caption, size=size, fill=ink)

@@ -116,16 +116,14 @@ def counts(trace: Trace, deployment: str) -> list[Count]:
         ready = Counter[str]()
         others = Counter[str]()
         for pod in frame.pods.values():
-            is_ours = (
-                pictured(frame, "ReplicaSet", pod.owner.partition("/")[2]).get("owner")
-                == f"Deployment/{key}"
-            )
-            if (
-                is_ours and pod.phase != "Terminating"
-            ):  # a Pod on a lost node terminates when the node returns
-                (ready if pod_state(pod, frame.nodes.get(pod.node)) == "Ready" else others)[
-                    pod.owner
-                ] += 1
+            replica_set = pictured(frame, "ReplicaSet", pod.owner.partition("/")[2])
+            # Check the phase, not the state: a terminating Pod on a lost node has the state Gone.
+            if replica_set.get("owner") != f"Deployment/{key}" or pod.phase == "Terminating":
+                continue
+            if pod_state(pod, frame.nodes.get(pod.node)) == "Ready":
+                ready[pod.owner] += 1
+            else:
+                others[pod.owner] += 1
         pod_counts.append(Count(step.time_us, wanted.least, wanted.most, ready, others))
     return pod_counts
 

@@ -59,14 +59,12 @@ def is_first_command(trace: Trace) -> bool:
     """Return whether a run consists only of the creation of one Deployment."""
     commands = trace.where("command")
     pods = (trace[-1].frame or Frozen()).get("pods", ())
-    return (
-        0 < len(pods) <= MOST_PODS
-        and len(commands) == 1
-        and not commands[0].time_us
-        and not trace.where("fault")
-        and not trace.where("traffic")
-        and any(object_of(step)[0] == "Deployment" for step in trace.where("create"))
-    )
+    has_only_initial_command = len(commands) == 1 and not commands[0].time_us
+    if not 0 < len(pods) <= MOST_PODS or not has_only_initial_command:
+        return False
+    if trace.where("fault") or trace.where("traffic"):
+        return False
+    return any(object_of(step)[0] == "Deployment" for step in trace.where("create"))
 
 
 def program_lecture(trace: Trace, title: str | Words) -> Document:
@@ -217,7 +215,8 @@ def _pods(frame: Frozen, pods: Sequence[str], lefts: dict[str, float], w: float)
     for number, key in enumerate(pods):
         if key not in states:
             continue
-        node, state = frame.pods[key].node, states[key]
+        node = frame.pods[key].node
+        state = states[key]
         if node in lefts:
             count = sum(frame.pods[each].node == node for each in pods if each in states)
             x = lefts[node] + w / 2 + (seats[node] - (count - 1) / 2) * (POD_W + 14)
@@ -233,14 +232,12 @@ def _pods(frame: Frozen, pods: Sequence[str], lefts: dict[str, float], w: float)
         ink = "on:blue" if is_ready else "ink"
         box = -POD_W / 2, -POD_H / 2, POD_W, POD_H
         fill = "blue" if is_ready else "tint:blue"
-        parts: list[Shape] = [
-            Rect(
-                f"pod/{key}/box", *box, r=9, fill=fill, stroke="blue", width=3, dashed=not is_ready
-            ),
-            Label(
-                f"pod/{key}/name", 0, 0 if is_ready else -16, "Pod", size=30, weight=700, fill=ink
-            ),
-        ]
+        rect = Rect(
+            f"pod/{key}/box", *box, r=9, fill=fill, stroke="blue", width=3, dashed=not is_ready
+        )
+        name_y = 0 if is_ready else -16
+        name = Label(f"pod/{key}/name", 0, name_y, "Pod", size=30, weight=700, fill=ink)
+        parts: list[Shape] = [rect, name]
         if not is_ready:
             parts.append(Label(f"pod/{key}/state", 0, 18, words, size=SMALLEST))
         yield Group(f"pod/{key}", x, y, tuple(parts), layer=3)

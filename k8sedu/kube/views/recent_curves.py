@@ -67,8 +67,9 @@ def memory_film(samples: Sequence[Frozen], names: Sequence[str], *, start_us: in
     for sample in samples:
         for name in names:
             for pod, used in sample.workloads.get(name, {}).items():
-                curves[name].setdefault(pod, {})[sample.time_us] = used >> 20
-                peaks[name] = max(peaks[name], used >> 20)
+                used_mib = used >> 20
+                curves[name].setdefault(pod, {})[sample.time_us] = used_mib
+                peaks[name] = max(peaks[name], used_mib)
     largest = sorted(sorted(names, key=lambda name: -peaks[name])[:MOST_LANES])
     short = {name: name.removeprefix("default/") for name in largest}
     labels = label_names(short.values(), 190, 15, weight=600)

@@ -32,6 +32,9 @@ BANDS = {
     **{node: Words(f"node {node}", f"节点 {node}") for node in NODES},
 }
 PER_ROW = 4
+_BAND_PITCH = 112
+_POD_PITCH_X = 116
+_POD_PITCH_Y = 39
 STATES = {
     "pending": "Pending",
     "bound": "ContainerCreating",
@@ -78,8 +81,9 @@ def _numbers(moment: Moment) -> Iterator[Shape]:
         ("there", 180, Words("actual", "现有"), moment.there, there),
     )
     for name, y, words, count, role in rows:
+        rect = Rect(name, 0, y, 150, 130, r=10, fill=f"tint:{role}", stroke=role, width=2)
         yield from named_box(
-            Rect(name, 0, y, 150, 130, r=10, fill=f"tint:{role}", stroke=role, width=2),
+            rect,
             TextRow("words", words, 26, size=18),
             TextRow("count", str(count), 82, size=58, weight=600),
         )
@@ -100,8 +104,9 @@ def _controller(moment: Moment) -> Iterator[Shape]:
     else:
         does = Words("nothing to do", "无事可做")
     stroke, width = ("accent", 3) if is_acting else ("muted", 1.5)
+    rect = Rect("controller", 210, 110, 170, 110, r=10, fill="paper", stroke=stroke, width=width)
     yield from named_box(
-        Rect("controller", 210, 110, 170, 110, r=10, fill="paper", stroke=stroke, width=width),
+        rect,
         TextRow("name", Words("controller", "控制器"), 32, weight=600),
         TextRow("does", does, 72, fill="ink" if is_acting else "muted"),
         size=18,
@@ -111,7 +116,7 @@ def _controller(moment: Moment) -> Iterator[Shape]:
 
 def _bands() -> Iterator[Shape]:
     for number, (node, words) in enumerate(BANDS.items()):
-        place = (430, 112 * number, 474, 106)
+        place = (430, _BAND_PITCH * number, 474, 106)
         fill = "card" if node else None
         yield from named_box(
             Rect(f"band/{number}", *place, r=10, fill=fill, stroke="line", dashed=not node),
@@ -124,14 +129,15 @@ def _pods(pods: Iterable[Copy]) -> Iterator[Shape]:
     """Draw each Pod in the next free place of its node."""
     taken = dict.fromkeys(BANDS, 0)
     for pod in pods:
-        place = taken[pod.node]
+        row, column = divmod(taken[pod.node], PER_ROW)
         band = [*BANDS].index(pod.node)
         taken[pod.node] += 1
-        x = 438 + 116 * (place % PER_ROW)
-        y = 112 * band + 26 + 39 * (place // PER_ROW)
+        x = 438 + _POD_PITCH_X * column
+        y = _BAND_PITCH * band + 26 + _POD_PITCH_Y * row
+        box = Box(x, y, 111, 36)
         yield pod_box(
             f"pod/{pod.name}",
-            Box(x, y, 111, 36),
+            box,
             pod.name,
             STATES[pod.state],
             size=15,
@@ -148,7 +154,7 @@ def caption(moment: Moment) -> Words:
     count = len(moment.names)
     names = ", ".join(moment.names)
     pods = inflected(count, "Pod")
-    return {
+    captions = {
         "ask": Words(
             f"**You ask for {wanted}.** The API server stores this number. Nothing else happens"
             " yet.",
@@ -178,4 +184,5 @@ def caption(moment: Moment) -> Words:
             " has nothing to do.",
             f"**其余的由 kubelet 完成。** 期望 {wanted} 个，现有 {moment.there} 个：控制器无事可做。",
         ),
-    }[moment.kind]
+    }
+    return captions[moment.kind]

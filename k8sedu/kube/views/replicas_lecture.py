@@ -34,7 +34,8 @@ def replicas_lecture(moments: Sequence[Moment], title: str | Words) -> Document:
         Point(place, ROLES.get(moment.kind, "outcome"), caption(moment), moment.kind)
         for place, moment in enumerate(moments)
     ]
-    points[-1:] = [point._replace(role="ending") for point in points[-1:]]
+    if points:
+        points[-1] = points[-1]._replace(role="ending")
     frames = []
     for point in choose_steps(points):
         scene = picture(tuple(_picture(moments[point.place])), point.full_caption)
@@ -111,10 +112,9 @@ def _pods(pods: Sequence[Copy]) -> Iterator[Shape]:
         at = LEFT + 18, top + 24
         yield body_text(f"band/{number}/name", *at, words, size=SMALLEST)
         mine = [pod for pod in pods if pod.node == node]
-        rows = -(-len(mine) // PER_ROW)
+        height = 104.0 if len(mine) <= PER_ROW else 56.0
         for place, pod in enumerate(mine):
             row, column = divmod(place, PER_ROW)
-            height = 104.0 if rows < 2 else 56.0
             x = LEFT + 84 + 144 * column
             y = top + 48 + height / 2 + row * 60
             yield _pod(pod, x, y, height)
@@ -125,7 +125,7 @@ def _pod(pod: Copy, x: float, y: float, height: float) -> Group:
     own = f"pod/{pod.name}"
     box = -66.0, -height / 2, 132.0, height
     words = Words("stopping", "停止中") if pod.state == "ending" else Words("new", "新")
-    has_word = not is_ready and height > 80
+    is_tall = height > 80
     rect = Rect(
         f"{own}/box",
         *box,
@@ -137,13 +137,14 @@ def _pod(pod: Copy, x: float, y: float, height: float) -> Group:
     )
     workload, _, suffix = pod.name.rpartition("-")
     ink = "on:blue" if is_ready else "ink"
-    at = 0, 14 if is_ready and height > 80 else 0
-    parts: list[Shape] = [rect, Label(f"{own}/name", *at, suffix, size=30, weight=700, fill=ink)]
-    if height > 80:
+    name_y = 14 if is_ready and is_tall else 0
+    name = Label(f"{own}/name", 0, name_y, suffix, size=30, weight=700, fill=ink)
+    parts: list[Shape] = [rect, name]
+    if is_tall:
         parts.append(
-            Label(f"{own}/workload", 0, at[1] - 32, f"{workload}-", size=SMALLEST, fill=ink)
+            Label(f"{own}/workload", 0, name_y - 32, f"{workload}-", size=SMALLEST, fill=ink)
         )
-    if has_word:
+    if is_tall and not is_ready:
         parts.append(Label(f"{own}/state", 0, 33, words, size=SMALLEST, fill=ink))
     return Group(own, x, y, tuple(parts), layer=2)
 
@@ -157,7 +158,7 @@ def caption(moment: Moment) -> Words:
     compared = Words(
         f"**{wanted} desired, {before} exist:**", f"**期望 {wanted}，现有 {before}：**"
     )
-    return {
+    captions = {
         "ask": Words(
             f"**You ask for {plural(wanted, 'Pod')}.** {plural(there, 'exists', 'exist')}.",
             f"**你要 {wanted} 个 Pod。**现有 {there} 个。",
@@ -181,4 +182,5 @@ def caption(moment: Moment) -> Words:
             f"**{wanted} desired, {plural(there, 'exists', 'exist')}:** nothing to do.",
             f"**期望 {wanted}，现有 {there}：**无事可做。",
         ),
-    }[moment.kind]
+    }
+    return captions[moment.kind]

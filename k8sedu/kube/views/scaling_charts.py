@@ -31,9 +31,9 @@ class Lane(NamedTuple):
 
 
 LANES = (
-    Lane(Words("latency", "延迟"), "orange", lambda each: each.latency_us, duration_text),
-    Lane(Words("Pods", "Pod 数"), "blue", lambda each: each.pods, str),
-    Lane(Words("requests", "请求"), "green", lambda each: each.per_s, "{:,}/s".format),
+    Lane(Words("latency", "延迟"), "orange", lambda moment: moment.latency_us, duration_text),
+    Lane(Words("Pods", "Pod 数"), "blue", lambda moment: moment.pods, str),
+    Lane(Words("requests", "请求"), "green", lambda moment: moment.per_s, "{:,}/s".format),
 )
 """The curves from bottom to top."""
 ROOM = 0.8
@@ -95,7 +95,8 @@ def _lane(
     times = [moment.time_us for moment in run.moments]
     values = [lane.value(moment) for moment in run.moments]
     is_pods = lane.role == "blue"
-    top = max([*values, *([moment.wanted for moment in run.moments] if is_pods else []), 1])
+    desired_counts = [moment.wanted for moment in run.moments] if is_pods else []
+    top = max([*values, *desired_counts, 1])
     shade = colour(lane.role, theme)
     ink = colour("ink", theme)
     heights = [place + ROOM * value / top for value in values]
@@ -203,9 +204,10 @@ def _losses(ax: Axes, run: ScalingRun, *, language: str | None, theme: Theme) ->
 
 def _totals(run: ScalingRun) -> Words:
     """Return the totals, with which you can compare two autoscalers."""
+    cost = f"{run.pod_minutes:,.0f}"
+    slowest = duration_text(run.slowest_us)
+    requests = inflected(run.lost, "request")
     return Words(
-        f"{run.pod_minutes:,.0f} Pod-minutes, max latency {duration_text(run.slowest_us)},"
-        f" {run.lost:,} {inflected(run.lost, 'request')} lost",
-        f"{run.pod_minutes:,.0f} Pod·分钟，最慢 {duration_text(run.slowest_us)}，丢失"
-        f" {run.lost:,} 个请求",
+        f"{cost} Pod-minutes, max latency {slowest}, {run.lost:,} {requests} lost",
+        f"{cost} Pod·分钟，最慢 {slowest}，丢失 {run.lost:,} 个请求",
     )

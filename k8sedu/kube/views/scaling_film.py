@@ -35,9 +35,14 @@ LETTERS = 15.0
 LANES = {"load": (16.0, 84.0), "pods": (122.0, 84.0), "latency": (228.0, 66.0)}
 """Curve → its upper edge and its height."""
 CURVES: dict[str, tuple[str, Words, Callable[[Moment], int], Callable[[int], str]]] = {
-    "load": ("green", Words("requests", "请求"), lambda each: each.per_s, "{:,}/s".format),
-    "pods": ("blue", Words("Pods", "Pod"), lambda each: each.pods, str),
-    "latency": ("orange", Words("latency", "延迟"), lambda each: each.latency_us, duration_text),
+    "load": ("green", Words("requests", "请求"), lambda moment: moment.per_s, "{:,}/s".format),
+    "pods": ("blue", Words("Pods", "Pod"), lambda moment: moment.pods, str),
+    "latency": (
+        "orange",
+        Words("latency", "延迟"),
+        lambda moment: moment.latency_us,
+        duration_text,
+    ),
 }
 """Curve → its color, its name, the function that returns its value, and its number format."""
 FLOOR = 304.0
@@ -76,6 +81,11 @@ def scaling_film(
         Frame(beat.time_us, beat.kind, "", _scene(run, beat, end_us, curves))
         for beat, end_us in zip(film_beats, ends, strict=True)
     )
+    marks = tuple(
+        Mark(beat.time_us, ICONS[beat.kind], _mark(beat))
+        for beat in film_beats
+        if beat.kind in ICONS
+    )
     return Document(
         title=TITLE,
         frames=frames,
@@ -86,11 +96,7 @@ def scaling_film(
         language=language,
         theme=theme,
         slowdown=0.1,
-        marks=tuple(
-            Mark(beat.time_us, ICONS[beat.kind], _mark(beat))
-            for beat in film_beats
-            if beat.kind in ICONS
-        ),
+        marks=marks,
         lecture=scaling_lecture(run, film_beats, TITLE, start_s=start_s),
     )
 
@@ -155,12 +161,8 @@ def _curves(run: ScalingRun) -> Iterator[Shape]:
             (x, y + height * (1 - value / top)) for x, value in zip(times, values, strict=True)
         ]
         line = step_curve(points) if name == "pods" else points
-        yield Path(
-            f"{name}/area",
-            path_through([(times[0], y + height), *line, (times[-1], y + height)]) + "Z",
-            fill=f"tint:{role}",
-            layer=1,
-        )
+        area = path_through([(times[0], y + height), *line, (times[-1], y + height)]) + "Z"
+        yield Path(f"{name}/area", area, fill=f"tint:{role}", layer=1)
         yield Path(f"{name}/line", path_through(line), stroke=role, width=2.5, layer=1)
         yield Line(f"{name}/floor", LEFT, y + height, RIGHT, y + height, layer=3)
         yield bold_right(f"{name}/name", LEFT - 10, y + height / 2, words, size=LETTERS)
@@ -208,7 +210,8 @@ def _losses(run: ScalingRun) -> Iterator[Shape]:
     """Draw a red line below the latency curve while requests are lost."""
     for place, (before, now) in enumerate(pairwise(run.moments)):
         if now.lost:
-            y = LANES["latency"][0] + LANES["latency"][1] + 5
+            lane_top, lane_height = LANES["latency"]
+            y = lane_top + lane_height + 5
             yield Line(
                 f"lost/{place}",
                 _x(run, before.time_us),
@@ -263,12 +266,13 @@ def _slots(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
             dashed=not is_there,
             **look,
         )
+        fill_height = level if is_there else 0.0
         yield Rect(
             f"level/{place}",
             x + 2,
-            SLOTS + SLOT - 2 - level * is_there,
+            SLOTS + SLOT - 2 - fill_height,
             width - 10,
-            level * is_there,
+            fill_height,
             r=3,
             fill=role,
             layer=1,

@@ -24,10 +24,11 @@ from k8sedu.stage.scenes.text_metrics import text_width
 NAMES = 40.0
 LEFT = 320.0
 RIGHT = 1240.0
-TOP, FLOOR = 24.0, 262.0
-"""The upper and lower edge of the load curve."""
-PODS, BOX = 346.0, 196.0
-"""The upper edge of the Pods, and their height."""
+TOP = 24.0
+FLOOR = 262.0
+"""The lower edge of the load curve."""
+PODS = 346.0
+BOX = 196.0
 MOST_BOXES = 20
 WITH_WORD = 100.0
 """The minimum width of a box that contains a word, which must be readable even on a phone."""
@@ -204,9 +205,9 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
     if beat.kind in LINES:
         return beat.words
     if beat.kind == "start":
+        pods_serve = plural(pods, "Pod serves", "Pods serve")
         return Words(
-            f"**{plural(pods, 'Pod serves', 'Pods serve')}** {rate:,} {inflected(rate, 'request')}"
-            " a second.",
+            f"**{pods_serve}** {rate:,} {inflected(rate, 'request')} a second.",
             f"**{pods} 个 Pod** 每秒应答 {rate:,} 个请求。",
         )
     if beat.kind == "lost":
@@ -238,11 +239,10 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
     if asked == wanted:
         share = detail["utilization"]
         target = detail["target"]
-        result = f"{before} × {share} / {target}"
-        value = before * share / target
+        formula = f"{before} × {share} / {target} = {before * share / target:.1f}"
         return Words(
-            f"**{result} = {value:.1f}:** the autoscaler wants {plural(wanted, 'Pod')}.",
-            f"**{result} = {value:.1f}：**自动扩缩器要 {wanted} 个 Pod。",
+            f"**{formula}:** the autoscaler wants {plural(wanted, 'Pod')}.",
+            f"**{formula}：**自动扩缩器要 {wanted} 个 Pod。",
         )
     why = {
         "TooManyReplicas": Words("Capped at the maximum", "已到上限"),
@@ -254,18 +254,18 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
     )
 
 
-def _losing(now: Moment) -> Words:
-    if not now.pods:
+def _losing(moment: Moment) -> Words:
+    if not moment.pods:
         return Words("**Requests are lost:** no Pod responds.", "**请求丢失：**没有 Pod 响应。")
-    if dead := now.dead:
+    if dead := moment.dead:
         verb = inflected(dead, "does", "do")
         return Words(
             f"**Requests are lost:** {plural(dead, 'Pod')} {verb} not respond.",
             f"**请求丢失：**{dead} 个 Pod 不响应。",
         )
     return Words(
-        f"**Requests are lost:** the Pods cannot handle {now.per_s:,} a second.",
-        f"**请求丢失：**Pod 处理不了每秒 {now.per_s:,} 个。",
+        f"**Requests are lost:** the Pods cannot handle {moment.per_s:,} a second.",
+        f"**请求丢失：**Pod 处理不了每秒 {moment.per_s:,} 个。",
     )
 
 

@@ -80,13 +80,10 @@ class ScalingRun(NamedTuple):
         """The cost of the run in Pod minutes. One Pod that runs for one minute counts as 1."""
         ends = [*(moment.time_us for moment in self.moments[1:]), self.duration_us]
         spans = zip(self.moments, ends, strict=True)
-        return (
-            sum(
-                max(decision.wanted, decision.pods) * (end_us - decision.time_us)
-                for decision, end_us in spans
-            )
-            / 60e6
+        pod_us = sum(
+            max(moment.wanted, moment.pods) * (end_us - moment.time_us) for moment, end_us in spans
         )
+        return pod_us / 60e6
 
 
 def scaling_run(trace: Trace, service: str = "") -> ScalingRun:
@@ -97,15 +94,10 @@ def scaling_run(trace: Trace, service: str = "") -> ScalingRun:
         ScalingError: there are no such requests.
     """
     traffic_steps = [step for step in trace if step.kind == "traffic"]
-    name = (
-        service
-        if "/" in service
-        else f"default/{service}"
-        if service
-        else traffic_steps[0].detail.service
-        if traffic_steps
-        else ""
-    )
+    if service:
+        name = service if "/" in service else f"default/{service}"
+    else:
+        name = traffic_steps[0].detail.service if traffic_steps else ""
     moments: list[Moment] = []
     decisions: list[Decision] = []
     wanted = None

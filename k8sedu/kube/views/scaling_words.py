@@ -78,6 +78,7 @@ def beats(run: ScalingRun) -> tuple[Beat, ...]:
 
 
 Told = tuple[int, str, Words]
+"""The time, the kind and the caption of a beat."""
 
 
 def _describe_lines(run: ScalingRun) -> Iterator[Told]:
@@ -122,9 +123,10 @@ def asked_pods(each: Decision) -> int:
 
 def _start(run: ScalingRun) -> Words:
     first = run.moments[0]
+    verb = inflected(first.pods, "serves", "serve")
+    requests = plural(first.per_s, "request")
     return Words(
-        f"**{pods(first.pods)} {inflected(first.pods, 'serves', 'serve')}"
-        f" {plural(first.per_s, 'request')} a second.** The pale line is the future load, which"
+        f"**{pods(first.pods)} {verb} {requests} a second.** The pale line is the future load, which"
         " the autoscaler cannot see.",
         f"**{first.pods} 个 Pod 每秒响应 {first.per_s} 个请求。** 浅色的线是未来的负载，"
         "自动扩缩器并不知道。",
@@ -151,25 +153,31 @@ def _changes(each: Decision) -> Words:
             f"**不再需要 {before - wanted} 个 Pod。** 在稳定窗口内，自动扩缩器从未要求超过"
             f" {wanted} 个。",
         )
+    amount = plural(wanted, "Pod")
     if asked == wanted:
         return Words(
             f"**The Pods use {share} % of their CPU request; the target is {target} %:** {result},"
-            f" so {plural(wanted, 'Pod')}.",
+            f" so {amount}.",
             f"**Pod 用了 CPU 请求量的 {share}%，目标是 {target}%：** {result}，所以要 {wanted} 个"
             " Pod。",
         )
-    why = {
-        "TooManyReplicas": Words(f"{detail.most} is the maximum", f"最多 {detail.most} 个"),
-        "ScaleUpLimit": Words("it can at most double per sync", "每次最多翻一倍"),
-    }.get(
-        detail.reasons[-1],
-        Words("Pods that have just started count as idle", "刚启动的 Pod 按空闲计算"),
-    )
-    return Words(
+    why = _explain_limit(each)
+    en = (
         f"**The Pods use {share} %; the target is {target} %.** The autoscaler asks for"
-        f" {plural(wanted, 'Pod')}: {why.en}.",
-        f"**Pod 用了 {share}%，目标是 {target}%。** 自动扩缩器要 {wanted} 个 Pod：{why.zh}。",
+        f" {amount}: {why.en}."
     )
+    zh = f"**Pod 用了 {share}%，目标是 {target}%。** 自动扩缩器要 {wanted} 个 Pod：{why.zh}。"
+    return Words(en, zh)
+
+
+def _explain_limit(decision: Decision) -> Words:
+    """Say why the autoscaler asks for fewer Pods than its formula gives."""
+    detail = decision.step.detail
+    if detail.reasons[-1] == "TooManyReplicas":
+        return Words(f"{detail.most} is the maximum", f"最多 {detail.most} 个")
+    if detail.reasons[-1] == "ScaleUpLimit":
+        return Words("it can at most double per sync", "每次最多翻一倍")
+    return Words("Pods that have just started count as idle", "刚启动的 Pod 按空闲计算")
 
 
 def _held(each: Decision) -> Words:
@@ -196,27 +204,27 @@ def _lost(run: ScalingRun) -> Iterator[Told]:
     is_losing = False
     for moment in run.moments:
         if moment.lost and not is_losing:
-            yield (
-                moment.time_us,
-                "lost",
-                silent(label_object(run.service), moment.pods, moment.dead)
-                or Words(
-                    f"**Clients time out.** {plural(moment.pods, 'Pod')} cannot handle"
-                    f" {plural(moment.per_s, 'request')} a second.",
-                    f"**客户端超时。** 每秒 {moment.per_s} 个请求超过了 {moment.pods} 个 Pod 的能力。",
-                ),
-            )
+            unresponsive = silent(label_object(run.service), moment.pods, moment.dead)
+            yield moment.time_us, "lost", unresponsive or _describe_overload(moment)
         is_losing = bool(moment.lost)
+
+
+def _describe_overload(moment: Moment) -> Words:
+    return Words(
+        f"**Clients time out.** {plural(moment.pods, 'Pod')} cannot handle"
+        f" {plural(moment.per_s, 'request')} a second.",
+        f"**客户端超时。** 每秒 {moment.per_s} 个请求超过了 {moment.pods} 个 Pod 的能力。",
+    )
 
 
 def _end(run: ScalingRun) -> Words:
     lost = run.lost
-    cost = run.pod_minutes
+    cost = f"{run.pod_minutes:,.0f}"
     worst = duration_text(run.slowest_us)
+    requests_were = inflected(lost, "request was", "requests were")
     return Words(
-        f"**{lost:,} {inflected(lost, 'request was', 'requests were')} lost, the slowest took"
-        f" {worst}, and it cost {cost:,.0f} Pod-minutes.** Fewer Pods cost less, but clients wait"
-        " longer.",
-        f"**丢失 {lost:,} 个请求，最慢的用时 {worst}，花费 {cost:,.0f} Pod·分钟。** Pod 少则省钱，"
+        f"**{lost:,} {requests_were} lost, the slowest took {worst}, and it cost {cost}"
+        " Pod-minutes.** Fewer Pods cost less, but clients wait longer.",
+        f"**丢失 {lost:,} 个请求，最慢的用时 {worst}，花费 {cost} Pod·分钟。** Pod 少则省钱，"
         "但客户端要等。",
     )

@@ -65,6 +65,7 @@ def climbs(trace: Trace, *, since_s: float) -> list[Climb]:
 
 def _steps(trace: Trace, since_us: int) -> Iterator[Step]:
     """Yield the step of each stair, until one is missing."""
+    # All searches share this iterator, so each one continues where the previous one stopped.
     steps = iter([step for step in trace if step.time_us >= since_us])
 
     def first(kind: str, prefix: str = "") -> Step | None:
@@ -102,14 +103,11 @@ def climb_table(trace: Trace, *, since_s: float) -> pd.DataFrame:
     Columns, in the chosen language: the time after the command, such as `6 ms`; what happened; and
     the program. All are str.
     """
-    rows = [
-        (
-            f"{round((climb.time_us - since_s * 1e6) / 1000):,} ms",
-            HAPPENED[climb.stair].in_(),
-            climb.actor.partition("/")[0],
-        )
-        for climb in climbs(trace, since_s=since_s)[1:]
-    ]
+    rows = []
+    for climb in climbs(trace, since_s=since_s)[1:]:
+        elapsed_ms = round((climb.time_us - since_s * 1e6) / 1000)
+        component = climb.actor.partition("/")[0]
+        rows.append((f"{elapsed_ms:,} ms", HAPPENED[climb.stair].in_(), component))
     return pd.DataFrame(rows, columns=[name.in_() for name in HEAD])
 
 

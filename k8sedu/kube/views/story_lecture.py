@@ -38,7 +38,8 @@ def story_lecture(trace: Trace, title: str | Words) -> Document:
     points = [
         Point(step.index, ROLES.get(step.kind, "line"), caption(step), step.kind) for step in trace
     ]
-    points[-1:] = [point._replace(role="ending") for point in points[-1:]]
+    if points:
+        points[-1] = points[-1]._replace(role="ending")
     frames = []
     for point in choose_steps(points):
         step = trace[point.place]
@@ -80,7 +81,7 @@ def _client(name: str, frame: Frozen, top: float, *, is_acting: bool) -> Iterato
     now = frame.objects.get(key)
     is_old = now is None or now.version != copy.version
     box = LEFT + 112, top + 14, CLIENT_W - 130, OBJECT_H
-    yield from _object(f"{own}/copy", key, copy, box, is_old=is_old)
+    yield from _object(f"{own}/copy", key, copy, box, is_stale=is_old)
     words: Words | None = None
     if client.is_watching:
         words = Words("watching", "监视中") if client.is_connected else Words("offline", "断开")
@@ -91,11 +92,12 @@ def _client(name: str, frame: Frozen, top: float, *, is_acting: bool) -> Iterato
 
 
 def _object(
-    own: str, name: str, item: Frozen, box: tuple[float, float, float, float], *, is_old: bool
+    own: str, name: str, item: Frozen, box: tuple[float, float, float, float], *, is_stale: bool
 ) -> Iterator[Shape]:
     """Draw an object with its data, and its version in a circle."""
-    (x, y, w, h), role = box, "orange" if is_old else "blue"
-    yield Rect(own, *box, r=10, fill="paper", stroke=role, width=3, dashed=is_old)
+    x, y, w, h = box
+    role = "orange" if is_stale else "blue"
+    yield Rect(own, *box, r=10, fill="paper", stroke=role, width=3, dashed=is_stale)
     yield body_text(f"{own}/name", x + 16, y + 24, fit(name, w - 100, 28), size=28, weight=700)
     first, *others = [f"{key}={value}" for key, value in item.data.items()] or [""]
     for line, data in enumerate((first, "  ".join(others))):
@@ -103,8 +105,8 @@ def _object(
         height = y + 58 + 30 * line
         yield body_text(f"{own}/data/{line}", x + 16, height, text, size=SMALLEST)
     at = x + w - 42, y + h / 2
-    fill, ink = ("tint:orange", "ink") if is_old else ("blue", "on:blue")
-    yield Circle(f"{own}/badge", *at, 30, fill=fill, stroke=role, width=3, dashed=is_old)
+    fill, ink = ("tint:orange", "ink") if is_stale else ("blue", "on:blue")
+    yield Circle(f"{own}/badge", *at, 30, fill=fill, stroke=role, width=3, dashed=is_stale)
     yield Label(f"{own}/version", *at, str(item.version), size=30, weight=700, fill=ink)
 
 
@@ -122,7 +124,7 @@ def _server(frame: Frozen, *, is_acting: bool) -> Iterator[Shape]:
     newest = sorted(frame.objects.items(), key=lambda each: -int(each[1].version))[:OBJECTS]
     for place, (name, item) in enumerate(sorted(newest)):
         box = SERVER_X + 18, TOP + 120 + place * (OBJECT_H + 28), SERVER_W - 36, OBJECT_H
-        yield from _object(f"server/{name}", name, item, box, is_old=False)
+        yield from _object(f"server/{name}", name, item, box, is_stale=False)
 
 
 def _request(step: Step, y: float) -> Iterator[Shape]:
@@ -131,7 +133,9 @@ def _request(step: Step, y: float) -> Iterator[Shape]:
     """
     is_event = step.kind in {"told", "expired"}
     is_refused = step.detail.get("code", 0) >= 400
-    role = "bad" if is_refused else "muted" if step.kind == "away" else "blue"
+    role = "muted" if step.kind == "away" else "blue"
+    if is_refused:
+        role = "bad"
     left = LEFT + CLIENT_W + 14
     right = SERVER_X - 14
     ends = (right, y, left, y) if is_event else (left, y, right, y)

@@ -28,7 +28,8 @@ from k8sedu.stage.signatures import cluster_chart
 from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.view_options import takes
 
-NODE_LANE, POD_LANE = 0.52, 0.3
+NODE_LANE = 0.52
+POD_LANE = 0.3
 """The heights of the lanes in inches."""
 CHECK = Path([(-1.0, 0.0), (-0.3, -0.8), (1.0, 0.9)])
 
@@ -141,9 +142,8 @@ def _rows(found: list[Span]) -> Iterator[tuple[Span, int]]:
 def _gaps(found: list[Span], since_us: int, part: Part) -> Iterator[tuple[int, int]]:
     """Yield the periods in which no daemon Pod on a node was ready."""
     at_us = max(since_us, part.start_us)
-    for span in sorted(
-        (span for span in found if span.state == "Ready"), key=lambda span: span.start_us
-    ):
+    ready_spans = (span for span in found if span.state == "Ready")
+    for span in sorted(ready_spans, key=lambda span: span.start_us):
         if span.start_us > at_us:
             yield at_us, span.start_us
         at_us = max(at_us, span.end_us)
