@@ -34,8 +34,8 @@ def template_problems(
     yield from pod_template_problems(template, restart=("Always",))
     if template.spec.active_deadline_seconds is not None:
         owner = {"statefulset": "StatefulSet", "daemonset": "DaemonSet"}.get(kind, "ReplicaSet")
-        why = f"activeDeadlineSeconds in {owner} is not Supported"
-        yield forbidden("spec.template.spec.activeDeadlineSeconds", why)
+        detail = f"activeDeadlineSeconds in {owner} is not Supported"
+        yield forbidden("spec.template.spec.activeDeadlineSeconds", detail)
 
 
 def selected_problems(
@@ -43,20 +43,20 @@ def selected_problems(
 ) -> Problems:
     """Check that the selector matches the labels of the template."""
     labels = dict(template.metadata.labels) if template.metadata.gives("labels") else None
-    broken = list(selector_problems(selector, "spec.selector"))
+    selector_errors = list(selector_problems(selector, "spec.selector"))
     if selector is None and kind != "daemonset":
         yield required("spec.selector")
     elif selector is not None and not selector.match_labels and not selector.match_expressions:
         yield invalid("spec.selector", {}, f"empty selector is invalid for {kind}")
         return
-    yield from broken
-    if broken and selector is not None and kind != "daemonset":
+    yield from selector_errors
+    if selector_errors and selector is not None and kind != "daemonset":
         yield invalid(
             "spec.selector",
             selector.document(),
             "invalid label selector" if kind == "deployment" else "",
         )
-    if not broken and not selectors.of(selector).matches(labels or {}):
+    if not selector_errors and not selectors.of(selector).matches(labels or {}):
         yield invalid(
             "spec.template.metadata.labels", labels, "`selector` does not match template `labels`"
         )

@@ -127,23 +127,23 @@ def problems_of(found: ApiObject) -> list[Problem]:
     """
     check = CHECKS.get(type(found)) or BY_NAME.get(found.BUILT_IN)
     has_schema = found.SCHEMA and not found.HAS_OTHER_SCHEMAS
-    own = custom_resources.problems(found.document(), found.SCHEMA) if has_schema else ()
-    problems = [*_metadata(found), *own, *(check(found) if check else ())]
+    schema_errors = custom_resources.problems(found.document(), found.SCHEMA) if has_schema else ()
+    problems = [*_validate_metadata(found), *schema_errors, *(check(found) if check else ())]
     return in_order(problems, found.BUILT_IN) if found.BUILT_IN in FIELDS else problems
 
 
 def problems_of_update(found: ApiObject, old: ApiObject) -> list[Problem]:
     """Return all errors in an update of an object."""
     check = UPDATES.get(type(found)) or UPDATES_BY_NAME.get(found.BUILT_IN)
-    own = [
+    problems = [
         problem for problem in problems_of(found) if not problem.field.startswith(ONLY_AT_CREATION)
     ]
     # An earlier release may have stored an object that breaks a newer rule. It must stay editable.
-    inherited = problems_of(old) if own else []
-    own = [problem for problem in own if problem not in inherited]
+    inherited = problems_of(old) if problems else []
+    problems = [problem for problem in problems if problem not in inherited]
     return [
-        *own,
-        *_new_finalizers(found, old),
+        *problems,
+        *_validate_no_new_finalizers(found, old),
         *(check(found, old) if check else ()),
     ]
 
@@ -156,23 +156,23 @@ def problems_of_status(found: ApiObject, old: ApiObject) -> list[Problem]:
 # -- names and labels ------------------------------------------------------------------------------
 
 
-def _metadata(found: ApiObject) -> Problems:
-    meta = found.metadata
-    problem_of = NAMES.get(found.BUILT_IN, names.subdomain_problem)
+def _validate_metadata(api_object: ApiObject) -> Problems:
+    meta = api_object.metadata
+    problem_of = NAMES.get(api_object.BUILT_IN, names.subdomain_problem)
     if not meta.name:
         yield required("metadata.name", "name or generateName is required")
     elif problem := problem_of(meta.name):
         yield invalid("metadata.name", meta.name, problem)
     yield from labels_problems(meta.labels, "metadata.labels")
     yield from annotations_problems(meta.annotations, "metadata.annotations")
-    yield from _owners(meta)
-    if found.IS_CUSTOM:
+    yield from _validate_owners(meta)
+    if api_object.IS_CUSTOM:
         return
-    for place, finalizer in enumerate(meta.finalizers):
+    for index, finalizer in enumerate(meta.finalizers):
         if problem := names.qualified_name_problem(finalizer):
             yield invalid("metadata.finalizers", finalizer, problem)
         if "/" not in finalizer and finalizer not in FINALIZERS:
-            yield invalid(f"metadata.finalizers[{place}]", finalizer, NO_FINALIZER)
+            yield invalid(f"metadata.finalizers[{index}]", finalizer, NO_FINALIZER)
 
 
 FINALIZERS = frozenset(("kubernetes", "orphan", "foregroundDeletion", custom_resources.CLEANUP))
@@ -190,8 +190,8 @@ NAMES: dict[str, Callable[[str], str]] = {
 """Kind → the function that checks its names, for kinds whose names need not be DNS subdomains."""
 
 
-def _owners(meta: ObjectMeta) -> Problems:
-    for place, owner in enumerate(meta.owner_references):
+def _validate_owners(meta: ObjectMeta) -> Problems:
+    for index, owner in enumerate(meta.owner_references):
         for part, value in (
             ("apiVersion", owner.api_version),
             ("kind", owner.kind),
@@ -200,7 +200,7 @@ def _owners(meta: ObjectMeta) -> Problems:
         ):
             if not value:
                 yield invalid(
-                    f"metadata.ownerReferences[{place}].{part}", value, "must not be empty"
+                    f"metadata.ownerReferences[{index}].{part}", value, "must not be empty"
                 )
     controllers = [owner for owner in meta.owner_references if owner.controller]
     if len(controllers) > 1:
@@ -210,53 +210,55 @@ def _owners(meta: ObjectMeta) -> Problems:
         )
 
 
-def _new_finalizers(found: ApiObject, old: ApiObject) -> Problems:
+def _validate_no_new_finalizers(api_object: ApiObject, old: ApiObject) -> Problems:
     new = [
         finalizer
-        for finalizer in found.metadata.finalizers
+        for finalizer in api_object.metadata.finalizers
         if finalizer not in old.metadata.finalizers
     ]
     if new and old.metadata.deletion_timestamp:
         added = ", ".join(map(json.dumps, new))
-        why = (
+        detail = (
             "no new finalizers can be added if the object is being deleted, found new finalizers"
             f" []string{{{added}}}"
         )
-        yield forbidden("metadata.finalizers", why)
+        yield forbidden("metadata.finalizers", detail)
 
 
 # -- workloads -------------------------------------------------------------------------------------
 
 
-def _replicas(found: ApiObject) -> Problems:
-    spec = cast("Deployment | ReplicaSet", found).spec
+def _validate_replicated_workload(workload: ApiObject) -> Problems:
+    spec = cast("Deployment | ReplicaSet", workload).spec
     yield from not_negative("spec.replicas", spec.replicas)
     yield from not_negative("spec.minReadySeconds", spec.min_ready_seconds)
     yield from template_problems(spec.selector, spec.template)
 
 
-def _stateful_set(found: ApiObject) -> Problems:
+def _validate_stateful_set(stateful_set: ApiObject) -> Problems:
     """Check a StatefulSet. Its claim templates count as volumes of each Pod."""
-    spec = cast(StatefulSet, found).spec
+    spec = cast(StatefulSet, stateful_set).spec
     yield from not_negative("spec.replicas", spec.replicas)
     yield from not_negative("spec.minReadySeconds", spec.min_ready_seconds)
-    yield from _stateful_policies(spec)
+    yield from _validate_stateful_set_policies(spec)
     if spec.service_name and (problem := names.label_problem(spec.service_name)):
         yield invalid("spec.serviceName", spec.service_name, problem)
-    for place, claim in enumerate(spec.volume_claim_templates):
-        yield from claim_spec_problems(claim.spec, f"spec.volumeClaimTemplates[{place}].spec")
+    for index, claim in enumerate(spec.volume_claim_templates):
+        yield from claim_spec_problems(claim.spec, f"spec.volumeClaimTemplates[{index}].spec")
     claims = [template.name for template in spec.volume_claim_templates]
-    own = [{"name": name, "persistentVolumeClaim": {"claimName": name}} for name in claims]
+    claim_volumes = [
+        {"name": name, "persistentVolumeClaim": {"claimName": name}} for name in claims
+    ]
     pod = spec.template.spec
     volumes = (
-        *(Volume.of(volume) for volume in own),
+        *(Volume.of(volume) for volume in claim_volumes),
         *(volume for volume in pod.volumes if volume.name not in claims),
     )
     template = spec.template.evolve(spec=pod.evolve(volumes=volumes)) if claims else spec.template
     yield from template_problems(spec.selector, template, kind="statefulset")
 
 
-def _stateful_policies(spec: StatefulSetSpec) -> Problems:
+def _validate_stateful_set_policies(spec: StatefulSetSpec) -> Problems:
     """Check how a StatefulSet numbers and updates its Pods, and when it deletes their claims."""
     if (rolling := spec.update_strategy.rolling_update) is not None:
         field = "spec.updateStrategy.rollingUpdate"
@@ -273,8 +275,8 @@ def _stateful_policies(spec: StatefulSetSpec) -> Problems:
         yield from not_negative("spec.ordinals.start", spec.ordinals.start)
 
 
-def _replication_controller(found: ApiObject) -> Problems:
-    spec = cast(ReplicationController, found).spec
+def _validate_replication_controller(controller: ApiObject) -> Problems:
+    spec = cast(ReplicationController, controller).spec
     yield from not_negative("spec.replicas", spec.replicas)
     yield from not_negative("spec.minReadySeconds", spec.min_ready_seconds)
     if not spec.selector:
@@ -285,15 +287,17 @@ def _replication_controller(found: ApiObject) -> Problems:
         yield from template_problems(LabelSelector(match_labels=spec.selector), spec.template)
 
 
-def _deployment(found: ApiObject) -> Problems:
-    spec = cast(Deployment, found).spec
-    yield from _replicas(found)
+def _validate_deployment(deployment: ApiObject) -> Problems:
+    spec = cast(Deployment, deployment).spec
+    yield from _validate_replicated_workload(deployment)
     if spec.strategy.type == "Recreate" and spec.strategy.rolling_update is not None:
         yield forbidden(
             "spec.strategy.rollingUpdate", "may not be specified when strategy `type` is 'Recreate'"
         )
     elif spec.strategy.rolling_update is not None:
-        yield from _rolling_update(spec.strategy.rolling_update, "spec.strategy.rollingUpdate")
+        yield from _validate_rolling_update(
+            spec.strategy.rolling_update, "spec.strategy.rollingUpdate"
+        )
     yield from not_negative("spec.revisionHistoryLimit", spec.revision_history_limit)
     yield from not_negative("spec.progressDeadlineSeconds", spec.progress_deadline_seconds)
     if spec.progress_deadline_seconds <= spec.min_ready_seconds:
@@ -304,65 +308,70 @@ def _deployment(found: ApiObject) -> Problems:
         )
 
 
-def _rolling_update(found: RollingUpdate, field: str) -> Problems:
-    yield from _number_or_share(f"{field}.maxUnavailable", found.max_unavailable)
-    yield from _number_or_share(f"{field}.maxSurge", found.max_surge)
-    if _is_none(found.max_surge) and _is_none(found.max_unavailable):
+def _validate_rolling_update(rolling: RollingUpdate, field: str) -> Problems:
+    yield from _validate_int_or_percent(f"{field}.maxUnavailable", rolling.max_unavailable)
+    yield from _validate_int_or_percent(f"{field}.maxSurge", rolling.max_surge)
+    if _is_zero(rolling.max_surge) and _is_zero(rolling.max_unavailable):
         yield invalid(
-            f"{field}.maxUnavailable", found.max_unavailable, "may not be 0 when `maxSurge` is 0"
+            f"{field}.maxUnavailable", rolling.max_unavailable, "may not be 0 when `maxSurge` is 0"
         )
-    yield from _at_most_all(f"{field}.maxUnavailable", found.max_unavailable)
+    yield from _validate_max_100_percent(f"{field}.maxUnavailable", rolling.max_unavailable)
 
 
-def _number_or_share(field: str, value: IntOrString | None) -> Problems:
+def _validate_int_or_percent(field: str, value: IntOrString | None) -> Problems:
     if isinstance(value, str) and not PERCENT.fullmatch(value):
-        yield invalid(field, value, _PERCENT_SAYS)
+        yield invalid(field, value, _INVALID_PERCENT_MESSAGE)
     elif isinstance(value, int):
         yield from not_negative(field, value)
 
 
-def _at_most_all(field: str, value: IntOrString | None) -> Problems:
+def _validate_max_100_percent(field: str, value: IntOrString | None) -> Problems:
     if PERCENT.fullmatch(str(value)) and int(str(value)[:-1]) > 100:
         yield invalid(field, value, "must not be greater than 100%")
 
 
 PERCENT = re.compile("[0-9]{1,9}%")
-_PERCENT_SAYS = (
+_INVALID_PERCENT_MESSAGE = (
     "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or"
     " '93%', regex used for validation is '[0-9]+%')"
 )
 
 
-def _daemon_set(found: ApiObject) -> Problems:
-    spec = cast(DaemonSet, found).spec
+def _validate_daemon_set(daemon_set: ApiObject) -> Problems:
+    spec = cast(DaemonSet, daemon_set).spec
     yield from template_problems(spec.selector, spec.template, kind="daemonset")
     yield from not_negative("spec.minReadySeconds", spec.min_ready_seconds)
     strategy = spec.update_strategy
     if strategy.type == "RollingUpdate" and strategy.rolling_update is not None:
-        yield from _daemon_update(strategy.rolling_update, "spec.updateStrategy.rollingUpdate")
+        yield from _validate_daemon_rolling_update(
+            strategy.rolling_update, "spec.updateStrategy.rollingUpdate"
+        )
     yield from not_negative("spec.revisionHistoryLimit", spec.revision_history_limit)
 
 
-def _daemon_update(found: RollingUpdate, field: str) -> Problems:
+def _validate_daemon_rolling_update(rolling: RollingUpdate, field: str) -> Problems:
     """Check the update strategy of a DaemonSet: a surge requires that `maxUnavailable` is 0."""
-    for name, value in (("maxUnavailable", found.max_unavailable), ("maxSurge", found.max_surge)):
-        yield from _number_or_share(f"{field}.{name}", value)
-        yield from _at_most_all(f"{field}.{name}", value)
-    surges = found.max_surge is not None and not _is_none(found.max_surge)
-    if not surges and _is_none(found.max_unavailable):
+    for name, value in (
+        ("maxUnavailable", rolling.max_unavailable),
+        ("maxSurge", rolling.max_surge),
+    ):
+        yield from _validate_int_or_percent(f"{field}.{name}", value)
+        yield from _validate_max_100_percent(f"{field}.{name}", value)
+    surges = rolling.max_surge is not None and not _is_zero(rolling.max_surge)
+    if not surges and _is_zero(rolling.max_unavailable):
         yield required(f"{field}.maxUnavailable", "cannot be 0 when maxSurge is 0")
-    elif surges and not _is_none(found.max_unavailable):
+    elif surges and not _is_zero(rolling.max_unavailable):
         yield invalid(
-            f"{field}.maxSurge", found.max_surge, "may not be set when maxUnavailable is non-zero"
+            f"{field}.maxSurge", rolling.max_surge, "may not be set when maxUnavailable is non-zero"
         )
 
 
-def _is_none(value: IntOrString | None) -> bool:
+def _is_zero(value: IntOrString | None) -> bool:
     return str(value).removesuffix("%").strip("0") == ""
 
 
-def _same_selector(found: ApiObject, old: ApiObject) -> Problems:
-    new = cast(Deployment, found).spec.selector
+def _validate_selector_unchanged(updated: ApiObject, old: ApiObject) -> Problems:
+    new = cast(Deployment, updated).spec.selector
     before = cast(Deployment, old).spec.selector
     if new != before:
         yield invalid("spec.selector", new.document() if new else None, IMMUTABLE)
@@ -375,8 +384,8 @@ STATEFUL_UPDATE = (
 )
 
 
-def _stateful_set_update(found: ApiObject, old: ApiObject) -> Problems:
-    may = (
+def _validate_stateful_set_update(updated: ApiObject, old: ApiObject) -> Problems:
+    mutable = (
         "replicas",
         "ordinals",
         "template",
@@ -385,67 +394,67 @@ def _stateful_set_update(found: ApiObject, old: ApiObject) -> Problems:
         "min_ready_seconds",
         "revision_history_limit",
     )
-    new = cast(StatefulSet, found).spec.without(*may)
-    before = cast(StatefulSet, old).spec.without(*may)
+    new = cast(StatefulSet, updated).spec.without(*mutable)
+    before = cast(StatefulSet, old).spec.without(*mutable)
     if new != before:
         yield forbidden("spec", STATEFUL_UPDATE)
 
 
-def _job_update(found: ApiObject, old: ApiObject) -> Problems:
-    yield from job_update_problems(found, old)
-    yield from _same_selector(found, old)
+def _validate_job_update(updated: ApiObject, old: ApiObject) -> Problems:
+    yield from job_update_problems(updated, old)
+    yield from _validate_selector_unchanged(updated, old)
 
 
 # -- other kinds -----------------------------------------------------------------------------------
 
 
-def _budget(found: ApiObject) -> Problems:
-    spec = cast(PodDisruptionBudget, found).spec
+def _validate_disruption_budget(budget: ApiObject) -> Problems:
+    spec = cast(PodDisruptionBudget, budget).spec
     if spec.min_available is not None and spec.max_unavailable is not None:
         yield invalid("spec", quoted(spec), "minAvailable and maxUnavailable cannot be both set")
     for field, value in (
         ("spec.minAvailable", spec.min_available),
         ("spec.maxUnavailable", spec.max_unavailable),
     ):
-        yield from _number_or_share(field, value)
-        yield from _at_most_all(field, value)
+        yield from _validate_int_or_percent(field, value)
+        yield from _validate_max_100_percent(field, value)
     yield from selector_problems(spec.selector, "spec.selector")
 
 
-def _priority_class(found: ApiObject) -> Problems:
-    value = cast(PriorityClass, found).value
-    if value > 1_000_000_000 and not found.name.startswith("system-"):
+def _validate_priority_class(priority: ApiObject) -> Problems:
+    value = cast(PriorityClass, priority).value
+    if value > 1_000_000_000 and not priority.name.startswith("system-"):
         yield forbidden("value", "maximum allowed value of a user defined priority is 1000000000")
-    if found.name.startswith("system-") and found.name not in SYSTEM_PRIORITIES:
-        why = (
+    if priority.name.startswith("system-") and priority.name not in SYSTEM_PRIORITIES:
+        detail = (
             "priority class names with 'system-' prefix are reserved for system use only. error:"
-            f" {found.name} is not a known system priority class"
+            f" {priority.name} is not a known system priority class"
         )
-        yield forbidden("metadata.name", why)
+        yield forbidden("metadata.name", detail)
 
 
 SYSTEM_PRIORITIES = ("system-cluster-critical", "system-node-critical")
 
 
-def _priority_class_update(found: ApiObject, old: ApiObject) -> Problems:
-    if cast(PriorityClass, found).value != cast(PriorityClass, old).value:
+def _validate_priority_class_update(updated: ApiObject, old: ApiObject) -> Problems:
+    if cast(PriorityClass, updated).value != cast(PriorityClass, old).value:
         yield forbidden("value", "may not be changed in an update.")
-    policy = cast(PriorityClass, found).preemption_policy
+    policy = cast(PriorityClass, updated).preemption_policy
     if policy != cast(PriorityClass, old).preemption_policy:
         yield invalid("preemptionPolicy", policy, IMMUTABLE)
 
 
-def _node(found: ApiObject) -> Problems:
-    taints = cast(Node, found).spec.taints
+def _validate_node(node: ApiObject) -> Problems:
+    taints = cast(Node, node).spec.taints
     yield from distinct([f"{taint.key}:{taint.effect}" for taint in taints], "spec.taints[{}]")
-    for place, taint in enumerate(taints):
+    for index, taint in enumerate(taints):
         if problem := names.qualified_name_problem(taint.key):
-            yield invalid(f"metadata.taints[{place}].key", taint.key, problem)
+            yield invalid(f"metadata.taints[{index}].key", taint.key, problem)
 
 
-def _namespace(found: ApiObject) -> Problems:
+def _validate_namespace(namespace: ApiObject) -> Problems:
     """Check the labels that set the levels of Pod Security."""
-    for key, value in found.labels.items():
+    for key, value in namespace.labels.items():
         domain, _, name = key.partition("/")
         mode = name.removesuffix("-version")
         field = f"metadata.labels[{key}]"
@@ -457,60 +466,60 @@ def _namespace(found: ApiObject) -> Problems:
             yield invalid(field, value, 'must be "latest" or "v1.x"')
 
 
-def _limit_range(found: ApiObject) -> Problems:
-    limits = cast(LimitRange, found).spec.limits
+def _validate_limit_range(limit_range: ApiObject) -> Problems:
+    limits = cast(LimitRange, limit_range).spec.limits
     yield from distinct([item.type for item in limits], "spec.limits[{}].type")
-    for place, item in enumerate(limits):
-        yield from limit_problems(item, f"spec.limits[{place}]")
+    for index, item in enumerate(limits):
+        yield from limit_problems(item, f"spec.limits[{index}]")
 
 
-def _quota(found: ApiObject) -> Problems:
-    spec = cast(ResourceQuota, found).spec
+def _validate_quota(quota: ApiObject) -> Problems:
+    spec = cast(ResourceQuota, quota).spec
     yield from quota_problems(spec.hard, "spec.hard")
     yield from scope_problems(spec.scopes, spec.hard, "spec.scopes")
     if spec.scope_selector is not None:
         yield from scope_selector_problems(spec.scope_selector, spec.hard)
 
 
-def _quota_update(found: ApiObject, old: ApiObject) -> Problems:
-    scopes = cast(ResourceQuota, found).spec.scopes
+def _validate_quota_update(updated: ApiObject, old: ApiObject) -> Problems:
+    scopes = cast(ResourceQuota, updated).spec.scopes
     if set(scopes) != set(cast(ResourceQuota, old).spec.scopes):
         yield invalid("spec.scopes", scopes or None, IMMUTABLE)
 
 
-def _runtime_class(found: ApiObject) -> Problems:
-    handler = cast(RuntimeClass, found).handler
+def _validate_runtime_class(runtime_class: ApiObject) -> Problems:
+    handler = cast(RuntimeClass, runtime_class).handler
     if not handler:
         yield required("handler")
     elif problem := names.label_problem(handler):
         yield invalid("handler", handler, problem)
 
 
-def _runtime_class_update(found: ApiObject, old: ApiObject) -> Problems:
-    handler = cast(RuntimeClass, found).handler
+def _validate_runtime_class_update(updated: ApiObject, old: ApiObject) -> Problems:
+    handler = cast(RuntimeClass, updated).handler
     if handler != cast(RuntimeClass, old).handler:
         yield invalid("handler", handler, IMMUTABLE)
 
 
 CHECKS: dict[type[ApiObject], Callable[[ApiObject], Problems]] = {
     Pod: pod_problems,
-    Deployment: _deployment,
-    ReplicaSet: _replicas,
-    ReplicationController: _replication_controller,
-    StatefulSet: _stateful_set,
-    DaemonSet: _daemon_set,
+    Deployment: _validate_deployment,
+    ReplicaSet: _validate_replicated_workload,
+    ReplicationController: _validate_replication_controller,
+    StatefulSet: _validate_stateful_set,
+    DaemonSet: _validate_daemon_set,
     Job: job_problems,
     CronJob: cron_job_problems,
     Service: service_problems,
     Endpoints: endpoints_problems,
     EndpointSlice: slice_problems,
-    PodDisruptionBudget: _budget,
-    PriorityClass: _priority_class,
-    Namespace: _namespace,
-    Node: _node,
-    LimitRange: _limit_range,
-    ResourceQuota: _quota,
-    RuntimeClass: _runtime_class,
+    PodDisruptionBudget: _validate_disruption_budget,
+    PriorityClass: _validate_priority_class,
+    Namespace: _validate_namespace,
+    Node: _validate_node,
+    LimitRange: _validate_limit_range,
+    ResourceQuota: _validate_quota,
+    RuntimeClass: _validate_runtime_class,
     PersistentVolumeClaim: claim_problems,
     PersistentVolume: volume_problems,
     StorageClass: class_problems,
@@ -534,14 +543,14 @@ BY_NAME: dict[str, Callable[[ApiObject], Problems]] = {
 
 UPDATES: dict[type[ApiObject], Callable[[ApiObject, ApiObject], Problems]] = {
     Pod: pod_update_problems,
-    Deployment: _same_selector,
-    ReplicaSet: _same_selector,
-    DaemonSet: _same_selector,
-    StatefulSet: _stateful_set_update,
-    Job: _job_update,
-    ResourceQuota: _quota_update,
-    RuntimeClass: _runtime_class_update,
-    PriorityClass: _priority_class_update,
+    Deployment: _validate_selector_unchanged,
+    ReplicaSet: _validate_selector_unchanged,
+    DaemonSet: _validate_selector_unchanged,
+    StatefulSet: _validate_stateful_set_update,
+    Job: _validate_job_update,
+    ResourceQuota: _validate_quota_update,
+    RuntimeClass: _validate_runtime_class_update,
+    PriorityClass: _validate_priority_class_update,
     PersistentVolumeClaim: claim_update_problems,
     PersistentVolume: volume_update_problems,
     StorageClass: class_update_problems,

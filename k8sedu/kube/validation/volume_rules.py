@@ -81,24 +81,24 @@ FIELDS = re.compile(
 def volume_problems(spec: PodSpec, field: str) -> tuple[list[Problem], set[str]]:
     """Return the errors in a Pod's volumes, and the names of the valid ones."""
     problems: list[Problem] = []
-    right: set[str] = set()
-    for place, volume in enumerate(spec.volumes):
-        own = [
-            *source_problems(volume.document(), f"{field}[{place}]"),
-            *_volume_name(volume.name, f"{field}[{place}].name", right),
+    valid_names: set[str] = set()
+    for index, volume in enumerate(spec.volumes):
+        errors = [
+            *source_problems(volume.document(), f"{field}[{index}]"),
+            *_validate_volume_name(volume.name, f"{field}[{index}].name", valid_names),
         ]
-        problems += own
-        if not own:
-            right.add(volume.name)
-    return problems, right
+        problems += errors
+        if not errors:
+            valid_names.add(volume.name)
+    return problems, valid_names
 
 
-def _volume_name(name: str, field: str, taken: Collection[str]) -> Problems:
+def _validate_volume_name(name: str, field: str, used_names: Collection[str]) -> Problems:
     if not name:
         yield required(field)
     elif problem := names.label_problem(name):
         yield invalid(field, name, problem)
-    elif name in taken:
+    elif name in used_names:
         yield duplicate(field, name)
 
 
@@ -110,53 +110,53 @@ def source_problems(volume: Mapping[str, Any], field: str) -> Problems:
         yield forbidden(f"{field}.{kind}", "may not specify more than 1 volume type")
     if kinds:
         kind = kinds[0]
-        yield from _settings(kind, volume[kind], f"{field}.{kind}")
+        yield from _validate_source_fields(kind, volume[kind], f"{field}.{kind}")
 
 
-def _settings(kind: str, source: Mapping[str, Any], field: str) -> Problems:
+def _validate_source_fields(kind: str, source: Mapping[str, Any], field: str) -> Problems:
     yield from (
         required(f"{field}.{name}") for name in NEEDED.get(kind, ()) if not source.get(name)
     )
-    yield from _mode(source.get("defaultMode"), f"{field}.defaultMode")
+    yield from _validate_file_mode(source.get("defaultMode"), f"{field}.defaultMode")
     if kind == "hostPath" and source.get("type") and source["type"] not in HOST_PATH_TYPES:
         yield unsupported(f"{field}.type", source["type"], HOST_PATH_TYPES)
     if kind == "nfs" and not str(source.get("path")).startswith("/"):
         yield invalid(f"{field}.path", source.get("path", ""), "must be an absolute path")
-    for place, item in enumerate(source.get("items") or ()):
+    for index, item in enumerate(source.get("items") or ()):
         if kind == "downwardAPI":
-            yield from _downward_file(item, field)
+            yield from _validate_downward_api_file(item, field)
             continue
         if not item.get("key"):
-            yield required(f"{field}.items[{place}].key")
-        yield from _file(item, f"{field}.items[{place}]")
-    for place, part in enumerate(source.get("sources") or ()):
+            yield required(f"{field}.items[{index}].key")
+        yield from _validate_file(item, f"{field}.items[{index}]")
+    for index, part in enumerate(source.get("sources") or ()):
         if (token := part.get("serviceAccountToken")) is not None:
             if isinstance(seconds := token.get("expirationSeconds"), int) and seconds < 600:
-                where = f"{field}.sources[{place}].serviceAccountToken.expirationSeconds"
-                yield invalid(where, seconds, "may not specify a duration less than 10 minutes")
-            yield from _file(token, field)
+                path = f"{field}.sources[{index}].serviceAccountToken.expirationSeconds"
+                yield invalid(path, seconds, "may not specify a duration less than 10 minutes")
+            yield from _validate_file(token, field)
 
 
-def _file(item: Mapping[str, Any], field: str) -> Problems:
+def _validate_file(item: Mapping[str, Any], field: str) -> Problems:
     if not item.get("path"):
         yield required(f"{field}.path")
     yield from relative_path_problems(str(item.get("path")), f"{field}.path")
-    yield from _mode(item.get("mode"), f"{field}.mode")
+    yield from _validate_file_mode(item.get("mode"), f"{field}.mode")
 
 
-def _downward_file(item: Mapping[str, Any], field: str) -> Problems:
-    yield from _file(item, field)
+def _validate_downward_api_file(item: Mapping[str, Any], field: str) -> Problems:
+    yield from _validate_file(item, field)
     if item.get("fieldRef"):
-        yield from _field_path(
+        yield from _validate_field_path(
             item["fieldRef"].get("fieldPath"), f"{field}.fieldRef.fieldPath", FILE_FIELDS
         )
     elif reference := item.get("resourceFieldRef"):
         if not reference.get("containerName"):
             yield required(f"{field}.resourceFieldRef.containerName")
-        yield from _reference("resourceFieldRef", reference, f"{field}.resourceFieldRef")
+        yield from _validate_reference("resourceFieldRef", reference, f"{field}.resourceFieldRef")
 
 
-def _mode(mode: object, field: str) -> Problems:
+def _validate_file_mode(mode: object, field: str) -> Problems:
     if isinstance(mode, int) and not 0 <= mode <= 0o777:
         yield invalid(field, mode, "must be a number between 0 and 0777 (octal), both inclusive")
 
@@ -172,15 +172,15 @@ def relative_path_problems(path: str, field: str) -> Problems:
 def mount_problems(container: Container, volumes: Collection[str], field: str) -> Problems:
     """Yield the errors in the volume mounts of a container."""
     paths: set[str] = set()
-    for place, mount in enumerate(container.volume_mounts):
+    for index, mount in enumerate(container.volume_mounts):
         if not mount.name:
-            yield required(f"{field}[{place}].name")
+            yield required(f"{field}[{index}].name")
         if mount.name not in volumes:
-            yield not_found(f"{field}[{place}].name", mount.name)
+            yield not_found(f"{field}[{index}].name", mount.name)
         if not mount.mount_path:
-            yield required(f"{field}[{place}].mountPath")
+            yield required(f"{field}[{index}].mountPath")
         elif mount.mount_path in paths:
-            yield invalid(f"{field}[{place}].mountPath", mount.mount_path, "must be unique")
+            yield invalid(f"{field}[{index}].mountPath", mount.mount_path, "must be unique")
         paths.add(mount.mount_path)
         yield from relative_path_problems(mount.sub_path, f"{field}.subPath")
 
@@ -194,35 +194,37 @@ def variable_problems(container: Container, field: str) -> Problems:
     >>> [problem.sentence for problem in variable_problems(web, "spec")]
     ['spec.env[0].valueFrom.secretKeyRef.key: Required value']
     """
-    for place, variable in enumerate(container.env):
-        where = f"{field}.env[{place}]"
+    for index, variable in enumerate(container.env):
+        path = f"{field}.env[{index}]"
         if not variable.name:
-            yield required(f"{where}.name")
+            yield required(f"{path}.name")
         if variable.value_from is not None:
-            yield from _value_from(
-                variable.value_from, f"{where}.valueFrom", has_value=bool(variable.value)
+            yield from _validate_value_from(
+                variable.value_from, f"{path}.valueFrom", has_value=bool(variable.value)
             )
-    for place, group in enumerate(container.document().get("envFrom") or ()):
-        given = [kind for kind in ("configMapRef", "secretRef") if group.get(kind) is not None]
-        if not given:
+    for index, group in enumerate(container.document().get("envFrom") or ()):
+        source_kinds = [
+            kind for kind in ("configMapRef", "secretRef") if group.get(kind) is not None
+        ]
+        if not source_kinds:
             yield invalid(
                 f"{field}.envFrom", "", "must specify one of: `configMapRef` or `secretRef`"
             )
-        elif len(given) > 1:
+        elif len(source_kinds) > 1:
             yield invalid(
                 f"{field}.envFrom", "", "may not have more than one field specified at a time"
             )
-        for kind in given:
+        for kind in source_kinds:
             name = group[kind].get("name")
             if not name:
-                yield required(f"{field}.envFrom[{place}].{kind}.name")
+                yield required(f"{field}.envFrom[{index}].{kind}.name")
             elif problem := names.subdomain_problem(name):
-                yield invalid(f"{field}.envFrom[{place}].{kind}.name", name, problem)
+                yield invalid(f"{field}.envFrom[{index}].{kind}.name", name, problem)
 
 
-def _value_from(found: Mapping[str, Any], field: str, *, has_value: bool) -> Problems:
-    given = [kind for kind in SOURCES if found.get(kind) is not None]
-    if not given:
+def _validate_value_from(value_from: Mapping[str, Any], field: str, *, has_value: bool) -> Problems:
+    source_kinds = [kind for kind in SOURCES if value_from.get(kind) is not None]
+    if not source_kinds:
         yield invalid(
             field,
             "",
@@ -230,15 +232,15 @@ def _value_from(found: Mapping[str, Any], field: str, *, has_value: bool) -> Pro
             " `secretKeyRef`",
         )
         return
-    for kind in given:
-        yield from _reference(kind, found[kind], f"{field}.{kind}")
+    for kind in source_kinds:
+        yield from _validate_reference(kind, value_from[kind], f"{field}.{kind}")
     if has_value:
         yield invalid(field, "", "may not be specified when `value` is not empty")
-    elif len(given) > 1:
+    elif len(source_kinds) > 1:
         yield invalid(field, "", "may not have more than one field specified at a time")
 
 
-def _field_path(path: str | None, field: str, allowed: tuple[str, ...]) -> Problems:
+def _validate_field_path(path: str | None, field: str, allowed: tuple[str, ...]) -> Problems:
     if not path:
         yield required(field)
     elif not FIELDS.fullmatch(path):
@@ -247,18 +249,20 @@ def _field_path(path: str | None, field: str, allowed: tuple[str, ...]) -> Probl
         yield unsupported(field, path, allowed)
 
 
-def _reference(kind: str, found: Mapping[str, Any], field: str) -> Problems:
+def _validate_reference(kind: str, reference: Mapping[str, Any], field: str) -> Problems:
     if kind == "fieldRef":
-        yield from _field_path(found.get("fieldPath"), f"{field}.fieldPath", VARIABLE_FIELDS)
+        yield from _validate_field_path(
+            reference.get("fieldPath"), f"{field}.fieldPath", VARIABLE_FIELDS
+        )
     elif kind == "resourceFieldRef":
-        if not found.get("resource"):
+        if not reference.get("resource"):
             yield required(f"{field}.resource")
-        elif found["resource"] not in RESOURCES and ".hugepages-" not in found["resource"]:
-            yield unsupported(f"{field}.resource", found["resource"], RESOURCES)
+        elif reference["resource"] not in RESOURCES and ".hugepages-" not in reference["resource"]:
+            yield unsupported(f"{field}.resource", reference["resource"], RESOURCES)
     else:
-        if problem := names.subdomain_problem(found.get("name", "")):
-            yield invalid(f"{field}.name", found.get("name", ""), problem)
-        if not found.get("key"):
+        if problem := names.subdomain_problem(reference.get("name", "")):
+            yield invalid(f"{field}.name", reference.get("name", ""), problem)
+        if not reference.get("key"):
             yield required(f"{field}.key")
-        elif problem := key_problem(found["key"]):
-            yield invalid(f"{field}.key", found["key"], problem)
+        elif problem := key_problem(reference["key"]):
+            yield invalid(f"{field}.key", reference["key"], problem)

@@ -57,7 +57,7 @@ class Part(NamedTuple):
     """A short description of its job."""
 
 
-def _node_boxes(node: str, x: float) -> dict[str, Part]:
+def _lay_out_node(node: str, x: float) -> dict[str, Part]:
     kubelet = Part(
         x=x + 12,
         y=276,
@@ -105,7 +105,7 @@ BOXES = {
         Words("runs control loops", "调谐到期望状态"),
     ),
     "api": Part(96, 138, 482, 66, Words("API server", "API server"), Words("", "")),
-    **{part: box for node, x in NODE_X.items() for part, box in _node_boxes(node, x).items()},
+    **{part: box for node, x in NODE_X.items() for part, box in _lay_out_node(node, x).items()},
 }
 
 HOPS: dict[str, tuple[float, float, float, float]] = {
@@ -172,11 +172,11 @@ def architecture_scene(chapter: Chapter = CHAPTERS[-1]) -> Scene:
     >>> architecture_scene(CHAPTERS[5]).find("pod/web-1/text").text
     'web-1 → n1'
     """
-    background = (*_grounds(), *_kubectl(chapter), *_roads(chapter))
-    components = [shape for part in BOXES for shape in _box(part, chapter)]
-    contents = (*_members(), *_objects(chapter), *_running(chapter))
-    shapes = (*background, *components, *contents, *_hops(chapter))
-    card = tuple(_card(frozenset(chapter.hops.values())))
+    background = (*_draw_backgrounds(), *_draw_kubectl(chapter), *_draw_idle_connections(chapter))
+    components = [shape for part in BOXES for shape in _draw_component(part, chapter)]
+    contents = (*_draw_etcd_members(), *_draw_objects(chapter), *_draw_containers(chapter))
+    shapes = (*background, *components, *contents, *_draw_active_hops(chapter))
+    card = tuple(_draw_card(frozenset(chapter.hops.values())))
     return Scene(
         shapes=shapes,
         card=card,
@@ -184,11 +184,11 @@ def architecture_scene(chapter: Chapter = CHAPTERS[-1]) -> Scene:
         caption=chapter.said,
         width=WIDTH,
         height=HEIGHT,
-        focus=_focus(chapter),
+        focus=_choose_focus(chapter),
     )
 
 
-def _focus(chapter: Chapter) -> str:
+def _choose_focus(chapter: Chapter) -> str:
     focus = {
         "scheduler": "part/scheduler",
         "controller manager": "part/manager",
@@ -201,7 +201,7 @@ def _focus(chapter: Chapter) -> str:
 # -- parts -----------------------------------------------------------------------------------------
 
 
-def _grounds() -> Iterator[Shape]:
+def _draw_backgrounds() -> Iterator[Shape]:
     plane = Words("control plane", "控制平面（control plane）")
     yield from named_box(
         Rect("plane", 84, 0, 506, 214, r=10, fill="card", stroke="line"),
@@ -214,19 +214,19 @@ def _grounds() -> Iterator[Shape]:
         yield from named_box(outline, title, size=LETTERS)
 
 
-def _kubectl(chapter: Chapter) -> Iterator[Shape]:
+def _draw_kubectl(chapter: Chapter) -> Iterator[Shape]:
     ink = "ink" if "kubectl>api" in chapter.hops else "muted"
     yield Icon("kubectl", 30, 164, "person", size=26, fill=ink)
     yield Label("kubectl/name", 30, 191, "kubectl", size=LETTERS, fill=ink)
 
 
-def _box(part: str, chapter: Chapter) -> Iterator[Shape]:
+def _draw_component(part: str, chapter: Chapter) -> Iterator[Shape]:
     box = BOXES[part]
-    own = f"part/{part}"
+    shape_id = f"part/{part}"
     is_active = any(part in hop.split(">") for hop in chapter.hops)
     stroke, width = ("accent", 2.5) if is_active else ("muted", 1.5)
     rect = Rect(
-        own,
+        shape_id,
         box.x,
         box.y,
         box.w,
@@ -236,7 +236,7 @@ def _box(part: str, chapter: Chapter) -> Iterator[Shape]:
         stroke=stroke,
         width=width,
         layer=1,
-        label=_spoken(part, box),
+        label=_label_for_screen_reader(part, box),
         details=DETAILS[part.partition("/")[0]],
     )
     name = TextRow("name", box.name, 14 if box.h < 40 else 17, left=10, weight=600)
@@ -244,18 +244,18 @@ def _box(part: str, chapter: Chapter) -> Iterator[Shape]:
     return named_box(rect, name, *description, size=LETTERS)
 
 
-def _spoken(part: str, box: Part) -> Words:
+def _label_for_screen_reader(part: str, box: Part) -> Words:
     node = part.partition("/")[2]
     return Words(f"{box.name.en} of {node}", f"{node} 的 {box.name.zh}") if node else box.name
 
 
-def _members() -> Iterator[Shape]:
+def _draw_etcd_members() -> Iterator[Shape]:
     """Draw the three etcd members, one of which is the leader."""
-    for place in range(3):
-        x = BOXES["etcd"].x + 28 + 34 * place
-        is_leader = place == 0
+    for index in range(3):
+        x = BOXES["etcd"].x + 28 + 34 * index
+        is_leader = index == 0
         yield Circle(
-            f"etcd/{place}",
+            f"etcd/{index}",
             x,
             BOXES["etcd"].y + 43,
             11,
@@ -325,7 +325,7 @@ CHIPS = {DEPLOYMENT: (108.0, 88.0), SET: (202.0, 82.0), SLICE: (474.0, 96.0)}
 POD_CHIPS = {"n1": (290.0, 86.0), "n2": (382.0, 86.0)}
 
 
-def _objects(chapter: Chapter) -> Iterator[Shape]:
+def _draw_objects(chapter: Chapter) -> Iterator[Shape]:
     """Draw the objects that are stored in this chapter."""
     y = BOXES["api"].y + 34
     box = BOXES["api"]
@@ -334,30 +334,30 @@ def _objects(chapter: Chapter) -> Iterator[Shape]:
     for name in ALL:
         if name in chapter.objects and name in CHIPS:
             x, w = CHIPS[name]
-            yield from _chip(f"object/{name}", Box(x, y, w, 24), name, OBJECT)
+            yield from _draw_chip(f"object/{name}", Box(x, y, w, 24), name, OBJECT)
     if "pods" in chapter.objects:
         for node, pod in PODS.items():
             x, w = POD_CHIPS[node]
             text = pod if chapter.pods == "pending" else f"{pod} → {node}"
-            yield from _chip(
+            yield from _draw_chip(
                 f"pod/{pod}", Box(x, y, w, 24), text, looks.POD_LOOKS[STATES[chapter.pods]]
             )
 
 
-def _chip(shape_id: str, place: Box, text: str, look: looks.Look) -> Iterator[Shape]:
+def _draw_chip(shape_id: str, bounds: Box, text: str, look: looks.Look) -> Iterator[Shape]:
     fill, stroke, ink = look.paint()
-    box = Rect(shape_id, *place, r=5, fill=fill, stroke=stroke, dashed=look.dashed, layer=2)
+    box = Rect(shape_id, *bounds, r=5, fill=fill, stroke=stroke, dashed=look.dashed, layer=2)
     return named_box(box, TextRow("text", text, fill=ink), size=LETTERS)
 
 
-def _running(chapter: Chapter) -> Iterator[Shape]:
+def _draw_containers(chapter: Chapter) -> Iterator[Shape]:
     """Draw the containers on each node after the kubelet has had the runtime start them."""
     is_started = chapter.pods == "running" or chapter.kind == "start"
     for node, pod in PODS.items():
         x = NODE_X[node] + 12
         if is_started:
-            runs = chapter.pods == "running"
-            state = "Ready" if runs else "ContainerCreating"
+            is_running = chapter.pods == "running"
+            state = "Ready" if is_running else "ContainerCreating"
             yield pod_box(f"container/{pod}", Box(x, 388, 218, 24), pod, state, layer=2, label=pod)
         else:
             yield Label(
@@ -383,7 +383,7 @@ def is_watch(hop: str) -> bool:
     return (hop.startswith("api>") and hop != "api>etcd") or hop == "etcd>api"
 
 
-def _roads(chapter: Chapter) -> Iterator[Shape]:
+def _draw_idle_connections(chapter: Chapter) -> Iterator[Shape]:
     """Draw every connection. Those that this chapter does not use are pale."""
     for hop, (x1, y1, x2, y2) in HOPS.items():
         if hop not in chapter.hops:
@@ -401,7 +401,7 @@ def _roads(chapter: Chapter) -> Iterator[Shape]:
             )
 
 
-def _hops(chapter: Chapter) -> Iterator[Shape]:
+def _draw_active_hops(chapter: Chapter) -> Iterator[Shape]:
     for hop, number in chapter.hops.items():
         x1, y1, x2, y2 = HOPS[hop]
         yield Line(
@@ -417,20 +417,20 @@ def _hops(chapter: Chapter) -> Iterator[Shape]:
             layer=4,
         )
         if number:
-            x, y = _beside(x1, y1, x2, y2)
+            x, y = _place_hop_number(x1, y1, x2, y2)
             yield Token(
                 f"hop/{hop}/number", x, y, text=str(number), r=11, fill="accent", tail=0, layer=5
             )
 
 
-def _beside(x1: float, y1: float, x2: float, y2: float) -> tuple[float, float]:
+def _place_hop_number(x1: float, y1: float, x2: float, y2: float) -> tuple[float, float]:
     """Return the position of an arrow's number, which is to the right of a vertical arrow or above
     a horizontal one.
     """
     return ((x1 + x2) / 2, y1 - 16) if y1 == y2 else (x1 + 16, (y1 + y2) / 2)
 
 
-def _card(stages: frozenset[int]) -> Iterator[Shape]:
+def _draw_card(stages: frozenset[int]) -> Iterator[Shape]:
     yield from numbered_steps(
         "way",
         Words("The path of a Deployment", "一个 Deployment 走过的路"),

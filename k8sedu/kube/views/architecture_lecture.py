@@ -35,26 +35,26 @@ def architecture_lecture(chapters: Sequence[Chapter], title: str | Words) -> Doc
     frames = []
     for number, chapter in enumerate(chapters):
         caption = beginning(chapter.said) if number else OPENING
-        scene = picture(tuple(_picture(chapter)), caption)
+        scene = picture(tuple(_draw_chapter(chapter)), caption)
         frames.append(Frame(number * STEP_US, chapter.kind, chapter.actor, scene))
     return lecture(title, frames)
 
 
-def _picture(chapter: Chapter) -> Iterator[Shape]:
+def _draw_chapter(chapter: Chapter) -> Iterator[Shape]:
     hops = [tuple(hop.split(">")) for hop in chapter.hops]
     # The last chapter shows the whole path, so it highlights nothing.
-    lit = {end for hop in hops for end in hop} if len(hops) < len(PARTS) else set()
+    highlighted = {end for hop in hops for end in hop} if len(hops) < len(PARTS) else set()
     for start, end in dict.fromkeys(tuple(sorted(hop)) for hop in hops):
         if start in PARTS and end in PARTS:
-            yield _way(start, end, is_highlighted=bool(lit))
-    for name, (place, w, text) in PARTS.items():
-        yield part(name, place, text, w=w, is_lit=name in lit)
+            yield _draw_connection(start, end, is_highlighted=bool(highlighted))
+    for name, (center, w, text) in PARTS.items():
+        yield part(name, center, text, w=w, is_lit=name in highlighted)
     if chapter.pods:
         for number, node in enumerate(("n1", "n2"), start=1):
-            yield _pod(number, PARTS[f"kubelet/{node}"][0], chapter.pods)
+            yield _draw_pod(number, PARTS[f"kubelet/{node}"][0], chapter.pods)
 
 
-def _way(start: str, end: str, *, is_highlighted: bool) -> Line:
+def _draw_connection(start: str, end: str, *, is_highlighted: bool) -> Line:
     """Draw a connection. The connections of the API server are vertical, except for the one to
     kubectl.
     """
@@ -66,7 +66,7 @@ def _way(start: str, end: str, *, is_highlighted: bool) -> Line:
     return Line(f"way/{start}/{end}", x1, y1, x2, y2, stroke=role, width=width)
 
 
-def _pod(number: int, kubelet: Place, state: str) -> Group:
+def _draw_pod(number: int, kubelet: Place, state: str) -> Group:
     """Draw a Pod: above its node's kubelet once it has a node, otherwise beside the API server."""
     x, y = (kubelet[0], 515.0) if state != "pending" else (150.0, 330 + 70.0 * number)
     role = PODS[state]

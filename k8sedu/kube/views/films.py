@@ -73,8 +73,8 @@ def play(
     name = view or ("scaling" if "hpa" in trace.parameters else "cluster")
     if name not in FILMS:
         raise FilmError(f"got the view {name!r}, expected one of {', '.join(FILMS)}.")
-    shown = trace if end_s is None else until(trace, round(end_s * 1e6))
-    document = FILMS[name](shown, start_s=start_s, language=language, theme=theme)
+    clipped = trace if end_s is None else until(trace, round(end_s * 1e6))
+    document = FILMS[name](clipped, start_s=start_s, language=language, theme=theme)
     player = Player(document)
     player.is_private = trace.is_private
     return player
@@ -98,22 +98,24 @@ def until(trace: Trace, end_us: int) -> Trace:
         kind="end",
         actor="",
         detail=Frozen(because=-1),
-        frame=_served(last, after, share),
+        frame=_interpolate_request_counts(last, after, share),
     )
     return replace(trace, steps=(*trace.steps[: last.index + 1], end))
 
 
-def _served(last: Step, after: Step, share: float) -> Frozen | None:
+def _interpolate_request_counts(last: Step, after: Step, share: float) -> Frozen | None:
     """Return the frame of a step, plus a share of the requests that are answered or lost before the
     next step.
     """
     if last.frame is None or after.frame is None or "services" not in last.frame:
         return last.frame
-    later = after.frame.services
+    next_services = after.frame.services
     services = {}
     for key, service in last.frame.services.items():
-        if key in later:
-            answered = service.answered + round((later[key].answered - service.answered) * share)
-            lost = service.lost + round((later[key].lost - service.lost) * share)
+        if key in next_services:
+            answered = service.answered + round(
+                (next_services[key].answered - service.answered) * share
+            )
+            lost = service.lost + round((next_services[key].lost - service.lost) * share)
             services[key] = service.evolve(answered=answered, lost=lost)
     return last.frame.evolve(services=Frozen(last.frame.services | services))

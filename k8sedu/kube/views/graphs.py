@@ -47,8 +47,8 @@ def why(trace: Trace, step: SupportsIndex | Step) -> tuple[Step, ...]:
     the chain).
     """
     chain = [trace.step(step)]
-    while (before := chain[-1].detail.get("because", -1)) >= 0:
-        chain.append(trace[before])
+    while (cause := chain[-1].detail.get("because", -1)) >= 0:
+        chain.append(trace[cause])
     return tuple(reversed(chain))
 
 
@@ -78,10 +78,10 @@ def object_graph(
 
     graph: nx.DiGraph[str] = nx.DiGraph()
     frame = trace.step(step).expect_frame()
-    graph.add_nodes_from(_objects(frame))
-    for source, target, word in _relations(frame):
-        if relation in {"", word} and source in graph:
-            graph.add_edge(source, target, relation=word)
+    graph.add_nodes_from(_list_objects(frame))
+    for source, target, label in _list_relations(frame):
+        if relation in {"", label} and source in graph:
+            graph.add_edge(source, target, relation=label)
     return graph
 
 
@@ -89,13 +89,13 @@ KINDS = {group: kind for kind, group in GROUPS.items()}
 """Group in a frame → kind."""
 
 
-def _objects(frame: Frozen) -> Iterator[str]:
+def _list_objects(frame: Frozen) -> Iterator[str]:
     for group, kind in KINDS.items():
         yield from (f"{kind}/{key}" for key in frame.get(group, ()))
     yield from (f"{kind}/{key}" for kind, key in frame.others)
 
 
-def _relations(frame: Frozen) -> Iterator[tuple[str, str, str]]:
+def _list_relations(frame: Frozen) -> Iterator[tuple[str, str, str]]:
     for group, kind in KINDS.items():
         yield from (
             (item.owner, f"{kind}/{key}", "owns")

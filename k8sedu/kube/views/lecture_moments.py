@@ -72,7 +72,7 @@ def moments(trace: Trace, told: Sequence[Beat], start_us: int) -> list[Moment]:
     groups: list[list[Beat]] = []
     for beat in told:
         if trace[beat.last].time_us >= start_us and beat.kind not in {"start", "end"}:
-            if groups and _continues(trace, groups[-1], beat):
+            if groups and _belongs_to_moment(trace, groups[-1], beat):
                 groups[-1].append(beat)
             else:
                 groups.append([beat])
@@ -86,13 +86,15 @@ def _merge_beats(trace: Trace, group: list[Beat]) -> Moment:
     return Moment(steps, before, after, frozenset(beat.kind for beat in group))
 
 
-def _continues(trace: Trace, group: list[Beat], beat: Beat) -> bool:
-    first = group[0].kind
+def _belongs_to_moment(trace: Trace, group: list[Beat], beat: Beat) -> bool:
+    first_kind = group[0].kind
     last = group[-1]
-    if first in OUTSIDE or beat.kind in OUTSIDE:
-        is_same = first == beat.kind == "fault" and last.step.time_us == beat.step.time_us
+    if first_kind in OUTSIDE or beat.kind in OUTSIDE:
+        is_simultaneous_fault = (
+            first_kind == beat.kind == "fault" and last.step.time_us == beat.step.time_us
+        )
         is_effect = beat.kind not in OUTSIDE and beat.step.actor == "kubectl"
-        return is_same or (first == "command" and is_effect)
+        return is_simultaneous_fault or (first_kind == "command" and is_effect)
     return trace[beat.last].time_us - trace[last.last].time_us <= MOMENT_US
 
 
@@ -110,14 +112,14 @@ def states_of(frame: Frozen) -> dict[str, str]:
 def answering(frame: Frozen) -> list[str]:
     """Return the Pods that answer requests."""
     states = states_of(frame)
-    listed = {key for service in frame.get("services", {}).values() for key in service.endpoints}
-    return [key for key, state in states.items() if state == "Ready" and key in listed]
+    endpoints = {key for service in frame.get("services", {}).values() for key in service.endpoints}
+    return [key for key, state in states.items() if state == "Ready" and key in endpoints]
 
 
 def requests(frame: Frozen) -> tuple[int, int]:
     """Return the numbers of answered and lost requests."""
     services = frame.get("services", Frozen()).values()
-    return sum(each.answered for each in services), sum(each.lost for each in services)
+    return sum(service.answered for service in services), sum(service.lost for service in services)
 
 
 def workload(pod: Frozen) -> str:
@@ -164,12 +166,12 @@ class Names(NamedTuple):
         'v2'
         """
         name = workload(pod)
-        mine = [image for each, image in self.versions if each == name]
-        if len(mine) < 2:
+        images = [image for owner, image in self.versions if owner == name]
+        if len(images) < 2:
             return name
         tag = pod.images[0].rpartition(":")[2]
         version = f"v{tag}" if tag[:1].isdigit() else tag
-        return version if len(mine) == len(self.versions) else f"{name} {version}"
+        return version if len(images) == len(self.versions) else f"{name} {version}"
 
     @property
     def labels(self) -> list[str]:
@@ -181,15 +183,15 @@ class Names(NamedTuple):
         names = {self.pod(frame.pods[key]) for key in keys}
         name = f"{names.pop()[:LONGEST_NAME]} " if len(names) == 1 else ""
         if len(keys) == 1:
-            an = "An" if name[:1] in "aeiou" and name else "A"
-            return Words(f"{an} {name}Pod", f"1 个 {name}Pod")
+            article = "An" if name[:1] in "aeiou" and name else "A"
+            return Words(f"{article} {name}Pod", f"1 个 {name}Pod")
         return Words(f"{len(keys)} {name}Pods", f"{len(keys)} 个 {name}Pod")
 
 
 # -- sentences -------------------------------------------------------------------------------------
 
 
-def _serving(count: int) -> str:
+def _describe_serving(count: int) -> str:
     return "1 Pod is serving." if count == 1 else f"{count or 'No'} Pods are serving."
 
 
@@ -198,13 +200,13 @@ def opening(frame: Frozen) -> Words:
     count = len(answering(frame))
     nodes = len(frame.get("nodes", ()))
     if count:
-        who = plural(count, "Pod serves", "Pods serve")
-        return Words(f"**{who}** the requests.", f"**{count} 个 Pod** 应答请求。")
+        subject = plural(count, "Pod serves", "Pods serve")
+        return Words(f"**{subject}** the requests.", f"**{count} 个 Pod** 应答请求。")
     if frame.get("pods"):
         pods = len(frame.pods)
-        who = plural(pods, "Pod runs", "Pods run")
+        subject = plural(pods, "Pod runs", "Pods run")
         return Words(
-            f"**{who}** on {plural(nodes, 'node')}.", f"**{nodes} 个节点上有 {pods} 个 Pod。**"
+            f"**{subject}** on {plural(nodes, 'node')}.", f"**{nodes} 个节点上有 {pods} 个 Pod。**"
         )
     return Words(
         f"**{plural(nodes, 'node')}** {inflected(nodes, 'has', 'have')} no Pods yet.",
@@ -216,27 +218,27 @@ Said = tuple[Words, Sequence[str]]
 """A sentence, and the nodes or Pods that it is about."""
 
 
-def _breaks(_: Trace, moment: Moment, __: Names) -> Said | None:
+def _describe_violation(_: Trace, moment: Moment, __: Names) -> Said | None:
     if "violation" not in moment.kinds:
         return None
-    found = next((step.detail for step in moment.steps if step.kind == "violation"), Frozen())
-    if "zh" in found:  # a search has found the mistake of a controller
-        en = label_long_names(strong_parts(found.message)[0][0]).rstrip(".: ")
-        zh = label_long_names(strong_parts(found.zh)[0][0]).rstrip("。：")
+    detail = next((step.detail for step in moment.steps if step.kind == "violation"), Frozen())
+    if "zh" in detail:  # a search has found the mistake of a controller
+        en = label_long_names(strong_parts(detail.message)[0][0]).rstrip(".: ")
+        zh = label_long_names(strong_parts(detail.zh)[0][0]).rstrip("。：")
         return Words(f"**{en}.**", f"**{zh}。**"), ()
     return Words(
         "**A Kubernetes invariant is violated.**", "**Kubernetes 的一个不变式被违反了。**"
     ), ()
 
 
-def _command(trace: Trace, moment: Moment, __: Names) -> Said | None:
+def _describe_command(trace: Trace, moment: Moment, __: Names) -> Said | None:
     if "command" not in moment.kinds:
         return None
     line = typed(moment.steps[0].detail.text)
-    if " exec " in line and (printed := _printed(trace, moment.steps[0])):
-        shown = f"**{line}** → {printed}"
-        if len(shown) <= 66:
-            return Words(shown, shown), ()
+    if " exec " in line and (output := _find_output_line(trace, moment.steps[0])):
+        with_output = f"**{line}** → {output}"
+        if len(with_output) <= 66:
+            return Words(with_output, with_output), ()
     text = f"**{line if len(line) <= 62 else line[:61] + '…'}**"
     return Words(text, text), ()
 
@@ -250,10 +252,10 @@ def _quote_line(_: Trace, moment: Moment, __: Names) -> Said | None:
     return Words(f"**From now on, {line}**", f"**从现在起：{line}**"), ()
 
 
-def _printed(trace: Trace, command: Step) -> str:
+def _find_output_line(trace: Trace, command: Step) -> str:
     """Return the output of a command if it is a single line, otherwise an empty string."""
-    after = trace[command.index + 1 : command.index + 4]
-    answer = next((step for step in after if step.kind == "answer"), None)
+    next_steps = trace[command.index + 1 : command.index + 4]
+    answer = next((step for step in next_steps if step.kind == "answer"), None)
     lines: tuple[str, ...] = answer.detail.get("lines", ()) if answer is not None else ()
     return lines[0] if len(lines) == 1 else ""
 
@@ -270,7 +272,7 @@ def is_whole_plane(moment: Moment) -> bool:
     return verbs in ({"stop"}, {"start"}) and is_complete and is_control_plane
 
 
-def _fault(_: Trace, moment: Moment, __: Names) -> Said | None:
+def _describe_fault(_: Trace, moment: Moment, __: Names) -> Said | None:
     if "fault" not in moment.kinds:
         return None
     faults = [step for step in moment.steps if step.kind == "fault"]
@@ -292,17 +294,17 @@ def _fault(_: Trace, moment: Moment, __: Names) -> Said | None:
     if (word := en.partition(" ")[0]).isalpha() and word not in faults[0].actor:  # not a name
         en = en[:1].upper() + en[1:]
     if is_node and any(step.detail.text.startswith("stop") for step in faults):
-        more = Words(" Not detected yet.", "尚未被发现。")
-        return Words(f"**{en}.**{more.en}", f"**{zh}。**{more.zh}"), [faults[0].actor]
+        suffix = Words(" Not detected yet.", "尚未被发现。")
+        return Words(f"**{en}.**{suffix.en}", f"**{zh}。**{suffix.zh}"), [faults[0].actor]
     return Words(f"**{en}.**", f"**{zh}。**"), [faults[0].actor]
 
 
-def _silent(trace: Trace, moment: Moment, _: Names) -> Said | None:
+def _describe_lost_node(trace: Trace, moment: Moment, _: Names) -> Said | None:
     """Return the sentence for a node that has not reported for too long."""
     old = moment.before.get("nodes", Frozen())
     for name, node in moment.after.get("nodes", Frozen()).items():
         if node.ready != "True" and name in old and old[name].ready == "True":
-            seconds = _since_fault(trace, moment, name)
+            seconds = _seconds_since_fault(trace, moment, name)
             if seconds is None:
                 return Words(f"**{name} is not ready.**", f"**{name} 未就绪。**"), [name]
             return Words(
@@ -312,7 +314,7 @@ def _silent(trace: Trace, moment: Moment, _: Names) -> Said | None:
     return None
 
 
-def _since_fault(trace: Trace, moment: Moment, node: str) -> int | None:
+def _seconds_since_fault(trace: Trace, moment: Moment, node: str) -> int | None:
     """Return how many seconds ago the last fault or recovery of a node happened, or None if there
     was none.
     """
@@ -324,7 +326,7 @@ def _since_fault(trace: Trace, moment: Moment, node: str) -> int | None:
     return round((moment.time_us - faults[-1].time_us) / 1e6) if faults else None
 
 
-def _loses(_: Trace, moment: Moment, __: Names) -> Said | None:
+def _describe_lost_requests(_: Trace, moment: Moment, __: Names) -> Said | None:
     if not moment.kinds & {"lost", "traffic lost"}:
         return None
     if answering(moment.after):
@@ -335,7 +337,7 @@ def _loses(_: Trace, moment: Moment, __: Names) -> Said | None:
     return Words("**Requests are lost:** no Pod is ready.", "**请求丢失：**没有就绪的 Pod。"), ()
 
 
-def _recovers(trace: Trace, moment: Moment, _: Names) -> Said | None:
+def _describe_recovery(trace: Trace, moment: Moment, _: Names) -> Said | None:
     """Return the sentence for a Service that answers all requests from outside again."""
     if not moment.kinds & {"answered", "traffic answered"}:
         return None
@@ -354,30 +356,30 @@ def _recovers(trace: Trace, moment: Moment, _: Names) -> Said | None:
     return None
 
 
-def _completes(_: Trace, moment: Moment, names: Names) -> Said | None:
+def _describe_finished_rollout(_: Trace, moment: Moment, names: Names) -> Said | None:
     if "rollout complete" not in moment.kinds:
         return None
-    alive = [key for key, state in states_of(moment.after).items() if state == "Ready"]
-    what = {names.pod(moment.after.pods[key]) for key in alive}
-    if len(moment.after.get("sets", ())) < 2 or len(what) != 1:
-        count = len(alive)
-        done = {"Ready", "Terminating", "Completed", *GONE}
-        if count != 1 and set(states_of(moment.after).values()) <= done:
+    ready = [key for key, state in states_of(moment.after).items() if state == "Ready"]
+    versions = {names.pod(moment.after.pods[key]) for key in ready}
+    if len(moment.after.get("sets", ())) < 2 or len(versions) != 1:
+        count = len(ready)
+        settled_states = {"Ready", "Terminating", "Completed", *GONE}
+        if count != 1 and set(states_of(moment.after).values()) <= settled_states:
             return Words(f"**All {count} Pods are ready.**", f"**{count} 个 Pod 都已就绪。**"), ()
         pods_are = plural(count, "Pod is", "Pods are")
         return Words(f"**{pods_are} ready.**", f"**{count} 个 Pod 已就绪。**"), ()
-    name = what.pop()
+    name = versions.pop()
     answered, lost = requests(moment.after)
     if not answered + lost:
         return Words(f"**All Pods run {name}.**", f"**所有 Pod 都运行 {name}。**"), ()
-    pods_run = inflected(len(alive), "The Pod runs", f"All {plural(len(alive), 'Pod')} run")
+    pods_run = inflected(len(ready), "The Pod runs", f"All {plural(len(ready), 'Pod')} run")
     losses = describe_losses(lost)
     en = f"**{pods_run} {name}.** {losses.en}"
-    zh = f"**{len(alive)} 个 Pod 都运行 {name}。**{losses.zh}"
+    zh = f"**{len(ready)} 个 Pod 都运行 {name}。**{losses.zh}"
     return Words(en, zh), ()
 
 
-def _crashes(_: Trace, moment: Moment, names: Names) -> Said | None:
+def _describe_crash(_: Trace, moment: Moment, names: Names) -> Said | None:
     failing = moment.became(*FAILED)
     if not failing:
         return None
@@ -385,20 +387,20 @@ def _crashes(_: Trace, moment: Moment, names: Names) -> Said | None:
     count = len(answering(moment.after))
     state = states_of(moment.after)[failing[0]]
     if state in FAILURES:
-        what = FAILURES[state]
+        failure = FAILURES[state]
         return Words(
-            f"**{name} {what.en}.** {_serving(count)}",
-            f"**{name} {what.zh}。**{count} 个 Pod 应答。",
+            f"**{name} {failure.en}.** {_describe_serving(count)}",
+            f"**{name} {failure.zh}。**{count} 个 Pod 应答。",
         ), failing
     if moment.after.pods[failing[0]].owner.startswith("Job/"):
         return Words(f"**A Pod of {name} fails.**", f"**{name} 的一个 Pod 失败。**"), failing
     return Words(
-        f"**{name} crashes** and restarts. {_serving(count)}",
+        f"**{name} crashes** and restarts. {_describe_serving(count)}",
         f"**{name} 崩溃，**又被重新启动。{count} 个 Pod 应答。",
     ), failing
 
 
-def _replaces(trace: Trace, moment: Moment, names: Names) -> Said | None:
+def _describe_replacement(trace: Trace, moment: Moment, names: Names) -> Said | None:
     """Return the sentence for Pods of a lost node that are deleted and replaced."""
     states = states_of(moment.after)
     old = states_of(moment.before)
@@ -411,15 +413,15 @@ def _replaces(trace: Trace, moment: Moment, names: Names) -> Said | None:
     dead = [key for _, key in map(object_of, deleted) if old.get(key) in GONE]
     if not dead or not created:
         return None
-    some = names.some(moment.after, created)
+    pods = names.some(moment.after, created)
     verb = inflected(len(created), "replaces", "replace")
-    seconds = _since_fault(trace, moment, moment.before.pods[dead[0]].node) or 0
-    en = f"**{some.en} {verb}** the lost ones after {seconds / 60:.0f} min."
-    zh = f"**{some.zh} 启动，**代替丢失的：已过 {seconds / 60:.0f} 分钟。"
+    seconds = _seconds_since_fault(trace, moment, moment.before.pods[dead[0]].node) or 0
+    en = f"**{pods.en} {verb}** the lost ones after {seconds / 60:.0f} min."
+    zh = f"**{pods.zh} 启动，**代替丢失的：已过 {seconds / 60:.0f} 分钟。"
     return Words(en, zh), created
 
 
-def _changes(_: Trace, moment: Moment, names: Names) -> Said | None:
+def _describe_pod_changes(_: Trace, moment: Moment, names: Names) -> Said | None:
     """Return the sentence for Pods that start, become ready or stop."""
     after = moment.after
     ready = moment.became("Ready")
@@ -427,7 +429,7 @@ def _changes(_: Trace, moment: Moment, names: Names) -> Said | None:
     old = states_of(moment.before)
     starting = [key for key in moment.became(*STARTING) if old.get(key, "Pending") == "Pending"]
     count = len(answering(after))
-    serving = Words(f" {_serving(count)}", f"{count} 个 Pod 应答。")
+    serving = Words(f" {_describe_serving(count)}", f"{count} 个 Pod 应答。")
     if ready and stopping:
         return _describe_rollout_step(after, names, ready, stopping), ready
     if starting:
@@ -467,7 +469,7 @@ def _describe_rollout_step(
     return Words(en, zh)
 
 
-def _calls(trace: Trace, moment: Moment, _: Names) -> Said | None:
+def _describe_controller_call(trace: Trace, moment: Moment, _: Names) -> Said | None:
     """Return the sentence for a custom controller that creates or deletes Pods, with what its
     function saw.
     """
@@ -475,33 +477,33 @@ def _calls(trace: Trace, moment: Moment, _: Names) -> Said | None:
     if call is None:
         return None
     # A read without an object's name is a list.
-    read = next(((kind, name, count) for kind, name, count in call.detail.saw if not name), None)
+    listing = next(((kind, name, count) for kind, name, count in call.detail.saw if not name), None)
     changes = Counter(step.kind for step in moment.steps if step.actor == call.actor)
     verb = next((verb for verb in ("create", "delete") if changes[verb]), "")
-    if read is None or not verb:
+    if listing is None or not verb:
         return None
-    seen = what_was_read(*read)
-    is_old = any(since >= 0 and trace[since].kind in CHANGES for _, since in call.detail.newer)
-    more = Words(" Its cache is old.", "它的缓存是旧的。") if is_old else Words("", "")
-    made = {"create": "创建", "delete": "删除"}[verb]
-    en = f"**The controller sees {seen.en}** and {verb}s {changes[verb]}.{more.en}"
-    zh = f"**控制器看到{seen.zh}，**于是{made} {changes[verb]} 个。{more.zh}"
+    observed = what_was_read(*listing)
+    is_stale = any(cause >= 0 and trace[cause].kind in CHANGES for _, cause in call.detail.newer)
+    suffix = Words(" Its cache is old.", "它的缓存是旧的。") if is_stale else Words("", "")
+    verb_zh = {"create": "创建", "delete": "删除"}[verb]
+    en = f"**The controller sees {observed.en}** and {verb}s {changes[verb]}.{suffix.en}"
+    zh = f"**控制器看到{observed.zh}，**于是{verb_zh} {changes[verb]} 个。{suffix.zh}"
     return Words(en, zh), ()
 
 
-def _waits(_: Trace, moment: Moment, names: Names) -> Said | None:
+def _describe_pending_pods(_: Trace, moment: Moment, names: Names) -> Said | None:
     old = states_of(moment.before)
     waiting = [key for key in moment.became("Pending") if key not in old]
     if not waiting:
         return None
-    some = names.some(moment.after, waiting)
+    pods = names.some(moment.after, waiting)
     return Words(
-        f"**{some.en} {inflected(len(waiting), 'has', 'have')} no node.**",
-        f"**{some.zh} 还没有节点。**",
+        f"**{pods.en} {inflected(len(waiting), 'has', 'have')} no node.**",
+        f"**{pods.zh} 还没有节点。**",
     ), waiting
 
 
-def _busier(trace: Trace, moment: Moment, __: Names) -> Said | None:
+def _describe_load_change(trace: Trace, moment: Moment, __: Names) -> Said | None:
     """Return the sentence for a load change in a run without faults."""
     report = next((step for step in moment.steps if step.kind == "traffic"), None)
     if report is None or trace.where("fault"):
@@ -516,26 +518,26 @@ def _busier(trace: Trace, moment: Moment, __: Names) -> Said | None:
 def node_news(trace: Trace, moment: Moment) -> Said | None:
     """Return the sentence for a command, a fault or a lost node."""
     names = Names(())
-    describers = (_command, _fault, _silent)
+    describers = (_describe_command, _describe_fault, _describe_lost_node)
     sentences = (describe(trace, moment, names) for describe in describers)
     return next(filter(None, sentences), None)
 
 
 SENTENCES: dict[str, tuple[Role, Callable[[Trace, Moment, Names], Said | None]]] = {
-    "violation": ("outcome", _breaks),
-    "command": ("line", _command),
+    "violation": ("outcome", _describe_violation),
+    "command": ("line", _describe_command),
     "line": ("line", _quote_line),
-    "fault": ("line", _fault),
-    "silent": ("outcome", _silent),
-    "lost": ("outcome", _loses),
-    "recover": ("outcome", _recovers),
-    "complete": ("outcome", _completes),
-    "call": ("outcome", _calls),
-    "crash": ("outcome", _crashes),
-    "replace": ("outcome", _replaces),
-    "change": ("detail", _changes),
-    "wait": ("outcome", _waits),
-    "traffic": ("detail", _busier),
+    "fault": ("line", _describe_fault),
+    "silent": ("outcome", _describe_lost_node),
+    "lost": ("outcome", _describe_lost_requests),
+    "recover": ("outcome", _describe_recovery),
+    "complete": ("outcome", _describe_finished_rollout),
+    "call": ("outcome", _describe_controller_call),
+    "crash": ("outcome", _describe_crash),
+    "replace": ("outcome", _describe_replacement),
+    "change": ("detail", _describe_pod_changes),
+    "wait": ("outcome", _describe_pending_pods),
+    "traffic": ("detail", _describe_load_change),
 }
 """Kind of sentence → its role in the story, and the function that returns it, or None if nothing of
 that kind happens. The first kind that applies is used.

@@ -52,8 +52,8 @@ def find_news(trace: Trace, shown: Sequence[Moment], names: Names) -> list[News]
     """Return everything that a slide can say about these moments."""
     result: list[News] = []
     for moment in split_faults(shown):
-        for kind, (role, write) in SENTENCES.items():
-            if (sentence := write(trace, moment, names)) is None:
+        for kind, (role, describe) in SENTENCES.items():
+            if (sentence := describe(trace, moment, names)) is None:
                 continue
             news = News(moment, role, topic_of(moment) if role == "line" else kind, *sentence)
             # If the same change continues, or even more Pods are ready, only the end is news.
@@ -73,7 +73,7 @@ def find_unrecorded_lines(trace: Trace, start_us: int) -> Iterator[Moment]:
     """Yield a moment for each line that leaves no step: one about an image or a load, or a fault
     whose place is never reached.
     """
-    placed = tuple(kind.name for kind in PLACED)
+    triggered_kinds = tuple(kind.name for kind in PLACED)
     for match in filter(None, map(_LINE.fullmatch, trace.parameters.get("lines", ()))):
         text = match["text"]
         step = Step(
@@ -84,7 +84,7 @@ def find_unrecorded_lines(trace: Trace, start_us: int) -> Iterator[Moment]:
             detail=Frozen(text=text),
             frame=None,
         )
-        if text.startswith(placed) and not _is_triggered(trace, step):
+        if text.startswith(triggered_kinds) and not _is_triggered(trace, step):
             step = step._replace(kind="untriggered")
         elif not text.startswith(("image ", "requests ")):
             continue
@@ -95,8 +95,8 @@ def find_unrecorded_lines(trace: Trace, start_us: int) -> Iterator[Moment]:
 
 def _is_triggered(trace: Trace, line: Step) -> bool:
     """Return whether the fault that a line plans has happened later in the run."""
-    later = (step for step in trace.where("fault") if step.time_us >= line.time_us)
-    return _identify_fault(line) in [_identify_fault(step) for step in later]
+    later_faults = (step for step in trace.where("fault") if step.time_us >= line.time_us)
+    return _identify_fault(line) in [_identify_fault(step) for step in later_faults]
 
 
 def _identify_fault(step: Step) -> tuple[object, ...]:
@@ -124,27 +124,32 @@ def find_results(trace: Trace, moment: Moment) -> Iterator[News]:
     for step in moment.steps:
         kind, key = object_of(step)
         if step.kind == "elected":
-            words = say("**{n} leads etcd.**", "**{n} 成为 etcd 的领导者。**", n=step.actor)
-            yield News(moment, "leader", "leader", words)
+            caption = say("**{n} leads etcd.**", "**{n} 成为 etcd 的领导者。**", n=step.actor)
+            yield News(moment, "leader", "leader", caption)
         elif step.kind == "answer" and (problem := problem_of(step)):
             line = problem.splitlines()[0]
-            why = fit(line.partition(": ")[2] or line, 290)
-            words = say("**kubectl fails:** {why}", "**kubectl 失败：**{why}", why=why)
-            yield News(moment, "outcome", "rejected", words)
+            reason = fit(line.partition(": ")[2] or line, 290)
+            caption = say("**kubectl fails:** {why}", "**kubectl 失败：**{why}", why=reason)
+            yield News(moment, "outcome", "rejected", caption)
         elif kind == "Job" and step.kind == "status":
             before, after = before_and_after(trace, step)
             if after.get("end") and not before.get("end"):
-                words = Words("**Job {n} is complete.**", "**Job {n} 完成。**")
+                caption = Words("**Job {n} is complete.**", "**Job {n} 完成。**")
                 if after.end == "Failed":
-                    words = Words("**Job {n} fails:** {why}.", "**Job {n} 失败：**{why}。")
+                    caption = Words("**Job {n} fails:** {why}.", "**Job {n} 失败：**{why}。")
                 yield News(
-                    moment, "outcome", after.end, say(*words, n=label_object(key), why=after.reason)
+                    moment,
+                    "outcome",
+                    after.end,
+                    say(*caption, n=label_object(key), why=after.reason),
                 )
 
 
 def choose_news(news: Sequence[News]) -> list[News]:
     """Return the slides that follow the opening. The last of the news is the ending."""
-    points = [Point(n, each.role, each.caption, each.topic) for n, each in enumerate(news)]
+    points = [
+        Point(index, slide.role, slide.caption, slide.topic) for index, slide in enumerate(news)
+    ]
     for number, point in enumerate(points):
         if number == len(points) - 1:
             points[number] = point._replace(role="ending")
@@ -175,16 +180,16 @@ def find_ending(trace: Trace, news: Sequence[News], frame: Frozen, names: Names)
         reason = describe_losses(lost)
     reason = obstacle or reason
     pods = f"{count or 'no'} {inflected(count, 'Pod is', 'Pods are')}"
-    words = Words(
+    caption = Words(
         f"**In the end, {pods} {state.en}.** {reason.en}".strip(),
         f"**最终 {count} 个 Pod {state.zh}。**{reason.zh}",
     )
-    return [News(Moment((trace[-1],), frame, frame, frozenset()), "ending", "end", words)]
+    return [News(Moment((trace[-1],), frame, frame, frozenset()), "ending", "end", caption)]
 
 
 def find_obstacles(frame: Frozen, names: Names) -> Iterator[Words]:
     """Yield what keeps the cluster from its desired state, causes before their effects."""
-    stopped = [name for name, part in frame.components.items() if not part.works]
+    stopped = [name for name, component in frame.components.items() if not component.works]
     if len(stopped) == len(frame.components):
         yield Words("The control plane is down.", "控制平面已停止。")
     for name in stopped:
@@ -202,8 +207,8 @@ def find_obstacles(frame: Frozen, names: Names) -> Iterator[Words]:
         elif state == "Pending":
             yield say("A Pod of {n} has no node.", "有 {n} Pod 没有节点。", n=names.pod(pod))
         elif state in FAILED and not pod.owner.startswith("Job/"):
-            what = FAILURES.get(state, Words("keeps failing", "反复失败"))
-            yield Words(f"{names.pod(pod)} {what.en}.", f"{names.pod(pod)} {what.zh}。")
+            failure = FAILURES.get(state, Words("keeps failing", "反复失败"))
+            yield Words(f"{names.pod(pod)} {failure.en}.", f"{names.pod(pod)} {failure.zh}。")
 
 
 def pause_at_slides(film: Document) -> Document:

@@ -110,8 +110,8 @@ def pod_state(pod: Frozen, node: Frozen | None = None) -> str:
         return status
     if _INITIALIZES.fullmatch(status):
         return "ContainerCreating"
-    plain = status.removeprefix("Init:")
-    return LIKE.get(plain, plain if plain in POD_LOOKS else "Error")
+    base_status = status.removeprefix("Init:")
+    return LIKE.get(base_status, base_status if base_status in POD_LOOKS else "Error")
 
 
 CONTAINER_LOOKS = {
@@ -134,14 +134,14 @@ def pod_bar(state: str, shade: str, theme: Theme) -> dict[str, Any]:
     """
     if state in FAILED:
         shade = colour(POD_LOOKS[state].role, theme)
-    plain = {"height": 0.68, "color": shade, "linewidth": 0}
+    solid = {"height": 0.68, "color": shade, "linewidth": 0}
     hatched = {"facecolor": colour("paper", theme), "edgecolor": shade, "hatch": "////"}
     bars = {
-        "Pending": {**plain, "height": 0.12},
+        "Pending": {**solid, "height": 0.12},
         "Terminating": {"height": 0.68, "linewidth": 0.8, **hatched},
-        "Gone": {**plain, "height": 0.04, "color": colour("grey", theme)},
+        "Gone": {**solid, "height": 0.04, "color": colour("grey", theme)},
     }
-    return bars.get(state, {**plain, "alpha": 0.3} if POD_LOOKS[state].fill == "pale" else plain)
+    return bars.get(state, {**solid, "alpha": 0.3} if POD_LOOKS[state].fill == "pale" else solid)
 
 
 # -- nodes -----------------------------------------------------------------------------------------

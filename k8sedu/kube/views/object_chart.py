@@ -93,27 +93,27 @@ def object_map(
             " Deployment or a Service exists"
         )
     layout = layout_of(trace)
-    spots, rows = _spots(graph, layout)
+    spots, rows = _lay_out_objects(graph, layout)
     for key, pod in step.frame.pods.items():
         version = layout.colour(pod)
         roles = {f"Pod/{key}": POD_LOOKS[pod_state(pod)].choose_color(version), pod.owner: version}
         spots |= {name: spots[name]._replace(role=roles[name]) for name in roles if name in spots}
-    words = Words(
+    title = Words(
         "Which objects scale, own, select or mount others", "对象之间的扩缩、拥有、选择和挂载关系"
     )
-    ax = charts.axes(ax, title=words.in_(language), theme=theme, size=(8.6, 0.46 * rows + 0.6))
+    ax = charts.axes(ax, title=title.in_(language), theme=theme, size=(8.6, 0.46 * rows + 0.6))
     with charts.style(theme):
         for source, target in graph.edges:
-            _line(ax, spots[source], spots[target], theme)
+            _draw_arrow(ax, spots[source], spots[target], theme)
         for name, spot in spots.items():
-            _box(ax, name, spot, step.frame, theme)
+            _draw_box(ax, name, spot, step.frame, theme)
     ax.set_xlim(-0.62, STEP * (len(COLUMNS) - 1) + 0.62)
     ax.set_ylim(rows - 0.4, -0.6)
     ax.axis("off")
     return ax
 
 
-def _spots(graph: nx.DiGraph[str], layout: Layout) -> tuple[dict[str, Spot], float]:
+def _lay_out_objects(graph: nx.DiGraph[str], layout: Layout) -> tuple[dict[str, Spot], float]:
     """Return the places of all objects and the number of rows. Islands are below each other, and
     the objects of an island are arranged by kind.
     """
@@ -124,30 +124,32 @@ def _spots(graph: nx.DiGraph[str], layout: Layout) -> tuple[dict[str, Spot], flo
     for island in sorted(islands, key=lambda names: min(map(order.index, names))):
         columns: dict[int, list[str]] = defaultdict(list)
         for name in sorted(island, key=_rank_in_column):
-            columns[PLACES[_kind(name)]].append(name)
+            columns[PLACES[_parse_kind(name)]].append(name)
         rows = max(map(len, columns.values()))
         role = next((layout.colour_of(name) for name in layout.colours if name in island), "ink")
-        for place, names in columns.items():
-            first = top + (rows - len(names)) / 2
-            spots |= {name: Spot(STEP * place, first + row, role) for row, name in enumerate(names)}
+        for column, names in columns.items():
+            first_row = top + (rows - len(names)) / 2
+            spots |= {
+                name: Spot(STEP * column, first_row + row, role) for row, name in enumerate(names)
+            }
         top += rows + GAP
     return spots, top - GAP
 
 
 def _rank_in_column(name: str) -> tuple[int, str]:
-    kind = _kind(name)
+    kind = _parse_kind(name)
     return COLUMNS[PLACES[kind]].index(kind), name
 
 
-def _kind(name: str) -> str:
+def _parse_kind(name: str) -> str:
     return name.partition("/")[0]
 
 
-def _line(ax: Axes, one: Spot, other: Spot, theme: Theme) -> None:
+def _draw_arrow(ax: Axes, source: Spot, target: Spot, theme: Theme) -> None:
     """Draw a line between the sides of two boxes."""
-    left, right = sorted((one, other))
-    head = (other.x + WIDTH / 2 * (-1 if other is right else 1), other.y)
-    tail = (one.x + WIDTH / 2 * (1 if one is left else -1), one.y)
+    left, right = sorted((source, target))
+    head = (target.x + WIDTH / 2 * (-1 if target is right else 1), target.y)
+    tail = (source.x + WIDTH / 2 * (1 if source is left else -1), source.y)
     ax.annotate(
         "",
         head,
@@ -163,7 +165,7 @@ def _line(ax: Axes, one: Spot, other: Spot, theme: Theme) -> None:
     )
 
 
-def _box(ax: Axes, name: str, spot: Spot, frame: Frozen, theme: Theme) -> None:
+def _draw_box(ax: Axes, name: str, spot: Spot, frame: Frozen, theme: Theme) -> None:
     kind, _, key = name.partition("/")
     is_pod = kind == "Pod"
     corner = (spot.x - WIDTH / 2, spot.y - HEIGHT / 2)
@@ -178,7 +180,7 @@ def _box(ax: Axes, name: str, spot: Spot, frame: Frozen, theme: Theme) -> None:
     )
     ax.add_patch(box)
     ink = colour("ink", theme)
-    below = frame.pods[key].node if is_pod else label_object(key)
+    subtitle = frame.pods[key].node if is_pod else label_object(key)
     ax.text(
         spot.x,
         spot.y - 0.17,
@@ -191,7 +193,7 @@ def _box(ax: Axes, name: str, spot: Spot, frame: Frozen, theme: Theme) -> None:
     ax.text(
         spot.x,
         spot.y + 0.17,
-        below,
+        subtitle,
         ha="center",
         va="center",
         color=ink,

@@ -36,8 +36,8 @@ class Told(NamedTuple):
 def tell(trace: Trace, shown: Sequence[Moment], names: Names) -> list[Told]:
     """Return the moments that have a sentence."""
     return [
-        Told(each.moment, each.caption, tuple(each.subject), int(each.role == "detail"))
-        for each in find_news(trace, shown, names)
+        Told(news.moment, news.caption, tuple(news.subject), int(news.role == "detail"))
+        for news in find_news(trace, shown, names)
     ]
 
 

@@ -67,10 +67,10 @@ def ordinal_timeline(
         OrdinalsError: the run has no frames, or no such StatefulSet.
     """
     plan = plan_of(trace, name)
-    part = drawn_part(trace, start_s, end_s)
+    window = drawn_part(trace, start_s, end_s)
     shades = {
-        node: colour(f"text:{VERSION_COLORS[place]}", theme)
-        for place, node in enumerate(plan.nodes)
+        node: colour(f"text:{VERSION_COLORS[index]}", theme)
+        for index, node in enumerate(plan.nodes)
     }
     title = Words(
         "Each name has its Pod (above) and its disk (below)",
@@ -95,8 +95,13 @@ def ordinal_timeline(
                     markersize=7,
                     markeredgewidth=2,
                 )
-            drawn = pod_bar(span.state, shades.get(span.node, colour("grey", theme)), theme)
-            ax.barh(lane, width, left=span.start_us, **{**drawn, "height": drawn["height"] * 0.66})
+            bar_style = pod_bar(span.state, shades.get(span.node, colour("grey", theme)), theme)
+            ax.barh(
+                lane,
+                width,
+                left=span.start_us,
+                **{**bar_style, "height": bar_style["height"] * 0.66},
+            )
         for lane, ordinal in enumerate(plan.ordinals):
             for stay in stays(trace, plan, ordinal):
                 shade = shades.get(stay.node, colour("grey", theme))
@@ -111,7 +116,9 @@ def ordinal_timeline(
         write_key(ax, list(shades.items()))
     ax.set_yticks(range(len(keys)), list(label_objects(tuple(keys), 84).values()))
     ax.set_ylim(len(keys) - 0.4, -0.6)
-    charts.time_axis(ax, start_us=part.start_us, end_us=part.end_us, unit="s", language=language)
+    charts.time_axis(
+        ax, start_us=window.start_us, end_us=window.end_us, unit="s", language=language
+    )
     mark(ax, incidents_of(trace), theme=theme, language=language)
     return ax
 
@@ -122,11 +129,11 @@ def stays(trace: Trace, plan: Plan, ordinal: int) -> Iterator[Stay]:
     since_us = 0
     for step in trace:
         disk = disk_of(step.frame, plan, ordinal) if step.frame is not None else None
-        now = disk.node if disk is not None else ""
-        if now != node:
+        current_node = disk.node if disk is not None else ""
+        if current_node != node:
             if node:
                 yield Stay(node, since_us, step.time_us)
-            node = now
+            node = current_node
             since_us = step.time_us
     if node:
         yield Stay(node, since_us, trace.duration_us)

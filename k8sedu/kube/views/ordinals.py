@@ -121,13 +121,13 @@ def ordinals_film(
         OrdinalsError: the run has no frames, or no such StatefulSet.
     """
     plan = plan_of(trace, name)
-    told = ordinals_beats(trace)
-    shown = [beat for beat in told if trace[beat.last].time_us / 1e6 >= start_s]
+    all_beats = ordinals_beats(trace)
+    visible_beats = [beat for beat in all_beats if trace[beat.last].time_us / 1e6 >= start_s]
     document = replace(
-        film_of_beats(trace, plan, shown, tuple(shown_times(trace, shown))),
+        film_of_beats(trace, plan, visible_beats, tuple(shown_times(trace, visible_beats))),
         language=language,
         theme=theme,
-        lecture=ordinals_lecture(trace, told, plan, TITLE, start_s=start_s),
+        lecture=ordinals_lecture(trace, all_beats, plan, TITLE, start_s=start_s),
     )
     return pause_at_slides(document)
 
@@ -143,9 +143,11 @@ def film_of_beats(trace: Trace, plan: Plan, told: Sequence[Beat], times: Sequenc
         scene = ordinals_scene(trace[beat.last].frame or Frozen(), plan, said(trace, beat))
         frames.append(Frame(time_us, beat.kind, beat.step.actor, scene, reached=beat.last + 1))
         if beat.kind in {"command", "fault"}:
-            is_typed = beat.kind == "command"
-            sign = ("person", typed(beat.step.detail.text)) if is_typed else fault_mark(beat.step)
-            marks.append(Mark(time_us, *sign))
+            is_command = beat.kind == "command"
+            icon_and_text = (
+                ("person", typed(beat.step.detail.text)) if is_command else fault_mark(beat.step)
+            )
+            marks.append(Mark(time_us, *icon_and_text))
     return Document(
         title=TITLE,
         frames=tuple(frames),
@@ -182,8 +184,8 @@ def plan_of(trace: Trace, name: str = "") -> Plan:
     key = next((key for key in keys if name in {"", key, key.rpartition("/")[2]}), "")
     if not key:
         subject = f"StatefulSet {name!r}" if name else "StatefulSet"
-        known = choices(map(label_object, keys), nothing="expected frames with at least one")
-        raise OrdinalsError(f"the run has no {subject}{known}")
+        suggestion = choices(map(label_object, keys), nothing="expected frames with at least one")
+        raise OrdinalsError(f"the run has no {subject}{suggestion}")
     sets = dict.fromkeys(
         frame.stateful[key] for frame in frames if key in frame.get("stateful", ())
     )
@@ -194,20 +196,22 @@ def plan_of(trace: Trace, name: str = "") -> Plan:
             for ordinal in range(stateful_set.start, stateful_set.start + stateful_set.replicas)
         }
     )
-    used = dict.fromkeys(
+    used_nodes = dict.fromkeys(
         pod.node
         for frame in frames
         for pod in frame.pods.values()
         if pod.owner == f"StatefulSet/{key}" and pod.node
     )
-    used_first = sorted(frames[-1].nodes, key=lambda node: (node not in used, len(node), node))
+    used_first = sorted(
+        frames[-1].nodes, key=lambda node: (node not in used_nodes, len(node), node)
+    )
     nodes = used_first[:MOST_NODES]
     versions = tuple(
         dict.fromkeys(stateful_set.images[0] for stateful_set in sets if stateful_set.images)
     )
-    namespace, _, plain = key.partition("/")
+    namespace, _, set_name = key.partition("/")
     templates = [stateful_set.claims[0] for stateful_set in sets if stateful_set.claims]
-    claims = f"{namespace}/{templates[0]}-{plain}" if templates else ""
+    claims = f"{namespace}/{templates[0]}-{set_name}" if templates else ""
     return Plan(
         key,
         ordinals=tuple(ordinals[:MOST_ROWS]),
@@ -223,100 +227,106 @@ def plan_of(trace: Trace, name: str = "") -> Plan:
 def ordinals_scene(frame: Frozen, plan: Plan, caption: str | Words = "") -> Scene:
     """Return a single picture of the film."""
     stateful_set = frame.get("stateful", Frozen()).get(plan.key)
-    shapes = [*_columns(frame, plan)]
+    shapes = [*_draw_node_columns(frame, plan)]
     for ordinal in plan.ordinals:
-        shapes += _row(frame, plan, stateful_set, ordinal)
+        shapes += _draw_row(frame, plan, stateful_set, ordinal)
     return Scene(
         shapes=tuple(shapes),
         caption=caption,
         width=WIDTH,
         height=TOP + ROW * len(plan.ordinals),
         card_width=0,
-        panels=tuple(_panels(plan)),
+        panels=tuple(_lay_out_phone_panels(plan)),
     )
 
 
-def _panels(plan: Plan) -> Iterator[Panel]:
+def _lay_out_phone_panels(plan: Plan) -> Iterator[Panel]:
     """Yield the layout for a phone, where the name of a row is above its first column."""
-    narrow = 14 * LETTERS_ACROSS
-    head = 40.0
+    phone_width = 14 * LETTERS_ACROSS
+    name_height = 40.0
     rows = len(plan.ordinals)
-    column = narrow / (len(plan.nodes) + 1)
-    pitch = ROW + head
+    column = phone_width / (len(plan.nodes) + 1)
+    pitch = ROW + name_height
     for node in plan.nodes:
         yield left_out(f"node/{node}/state")  # the icon shows the state, too
-    yield Panel(Box(LEFT, 0, WIDTH - LEFT, TOP - 1), Box(0, 0, narrow, TOP - 1))
-    ground = Box(LEFT, 0, WIDTH - LEFT, TOP + ROW * rows)
-    yield Panel(ground, Box(0, 0, narrow, TOP + pitch * rows), ("node/",))
+    yield Panel(Box(LEFT, 0, WIDTH - LEFT, TOP - 1), Box(0, 0, phone_width, TOP - 1))
+    background = Box(LEFT, 0, WIDTH - LEFT, TOP + ROW * rows)
+    yield Panel(background, Box(0, 0, phone_width, TOP + pitch * rows), ("node/",))
     for number, ordinal in enumerate(plan.ordinals):
-        old = plan.y(ordinal)
-        new = TOP + pitch * number
-        yield Panel(Box(0, old, LEFT - 1, 60), Box(3, new, column - 6, head + 4))
-        yield Panel(Box(LEFT, old, WIDTH - LEFT, ROW), Box(0, new + head, narrow, ROW))
+        wide_y = plan.y(ordinal)
+        phone_y = TOP + pitch * number
+        yield Panel(Box(0, wide_y, LEFT - 1, 60), Box(3, phone_y, column - 6, name_height + 4))
+        yield Panel(
+            Box(LEFT, wide_y, WIDTH - LEFT, ROW), Box(0, phone_y + name_height, phone_width, ROW)
+        )
 
 
-def _columns(frame: Frozen, plan: Plan) -> Iterator[Shape]:
+def _draw_node_columns(frame: Frozen, plan: Plan) -> Iterator[Shape]:
     height = TOP + ROW * len(plan.ordinals) - 2
-    room = plan.column - 8
+    width = plan.column - 8
     nowhere = Words("no node", "没有节点")
-    at = (plan.x("") + 6, 20)
-    yield muted_text("nowhere", *at, nowhere, size=LETTERS)
+    position = (plan.x("") + 6, 20)
+    yield muted_text("nowhere", *position, nowhere, size=LETTERS)
     for name in plan.nodes:
         node = frame.nodes.get(name)
         x = plan.x(name)
-        own = f"node/{name}"
+        shape_id = f"node/{name}"
         label = label_objects(plan.nodes, 84)[name]
         look = NODE_LOOKS[node_state(node) if node is not None else "Ready"]
         rows = [TextRow("name", label, 20, left=10, weight=600)]
         if look is not NODE_LOOKS["Ready"]:
-            at = x + room - 14, 20
-            yield Icon(f"{own}/icon", *at, look.icon, size=14, fill=look.role, layer=1)
-            wide = max(text_width(text, LETTERS) for text in look.words)
-            if wide < room - 40 - text_width(label, LETTERS):
+            position = x + width - 14, 20
+            yield Icon(f"{shape_id}/icon", *position, look.icon, size=14, fill=look.role, layer=1)
+            state_width = max(text_width(text, LETTERS) for text in look.words)
+            if state_width < width - 40 - text_width(label, LETTERS):
                 rows.append(TextRow("state", look.words, 20, right=26))
         stroke = "grey" if look.dashed else "line"
-        column = Rect(own, x, 0, room, height, r=10, fill="card", stroke=stroke)
+        column = Rect(shape_id, x, 0, width, height, r=10, fill="card", stroke=stroke)
         yield from named_box(replace(column, dashed=look.dashed), *rows, size=LETTERS)
 
 
-def _row(frame: Frozen, plan: Plan, found: Frozen | None, ordinal: int) -> Iterator[Shape]:
+def _draw_row(frame: Frozen, plan: Plan, owner: Frozen | None, ordinal: int) -> Iterator[Shape]:
     """Draw the row for an ordinal, with its current Pod and disk."""
     name = f"{plan.key}-{ordinal}"
     y = plan.y(ordinal)
     pod = frame.pods.get(name)
-    is_wanted = found is not None and ordinal in range(found.start, found.start + found.replicas)
+    is_wanted = owner is not None and ordinal in range(owner.start, owner.start + owner.replicas)
     yield Line(f"row/{ordinal}", 0, y, LEFT - 8, y, stroke="line")
     ink = "ink" if is_wanted else "muted"
-    plain = label_object(name)
+    pod_label = label_object(name)
     labels = label_rows(plan)
     yield bold_text(
         f"name/{ordinal}", 0, y + 26, labels[name], size=LARGE, fill=ink, label=labels.tooltip(name)
     )
-    if found is not None and found.service:
+    if owner is not None and owner.service:
         yield muted_text(
-            f"address/{ordinal}", 0, y + 50, fit(f"{plain}.{found.service}", LEFT - 12, 14), size=14
+            f"address/{ordinal}",
+            0,
+            y + 50,
+            fit(f"{pod_label}.{owner.service}", LEFT - 12, 14),
+            size=14,
         )
     if pod is not None:
-        yield _pod(frame, plan, name, pod, y + 8)
+        yield _draw_pod(frame, plan, name, pod, y + 8)
     else:
-        words = Words("not created yet", "还不存在") if is_wanted else Words("not needed", "不需要")
-        yield muted_text(f"none/{ordinal}", plan.x("") + 6, y + 26, words, size=LETTERS)
-    yield from _disk(frame, plan, ordinal, pod)
+        note = Words("not created yet", "还不存在") if is_wanted else Words("not needed", "不需要")
+        yield muted_text(f"none/{ordinal}", plan.x("") + 6, y + 26, note, size=LETTERS)
+    yield from _draw_disk(frame, plan, ordinal, pod)
 
 
-def _pod(frame: Frozen, plan: Plan, name: str, pod: Frozen, y: float) -> Shape:
+def _draw_pod(frame: Frozen, plan: Plan, name: str, pod: Frozen, y: float) -> Shape:
     """Return the box of a Pod. A new Pod with the same name is a new shape, so it does not move
     from the place of the old one.
     """
     state = pod_state(pod, frame.nodes.get(pod.node))
-    words = POD_LOOKS[state].words
+    text = POD_LOOKS[state].words
     if pod.images:
-        words = Words(f"{pod.images[0]} {words.en}", f"{pod.images[0]} {words.zh}")
+        text = Words(f"{pod.images[0]} {text.en}", f"{pod.images[0]} {text.zh}")
     box = Box(plan.x(pod.node) + 6, y, plan.column - 20, POD)
     return pod_box(
         f"pod/{name}#{pod.created_us}",
         box,
-        fit(words, name_room(box, LETTERS), LETTERS),
+        fit(text, name_room(box, LETTERS), LETTERS),
         state,
         owner=plan.colour(pod),
         size=LETTERS,
@@ -331,7 +341,7 @@ def disk_of(frame: Frozen, plan: Plan, ordinal: int) -> Frozen | None:
     return disk
 
 
-def _disk(frame: Frozen, plan: Plan, ordinal: int, pod: Frozen | None) -> Iterator[Shape]:
+def _draw_disk(frame: Frozen, plan: Plan, ordinal: int, pod: Frozen | None) -> Iterator[Shape]:
     """Draw the disk of an ordinal. A disk that does not need to be attached is drawn on its Pod's
     node.
     """
@@ -343,19 +353,19 @@ def _disk(frame: Frozen, plan: Plan, ordinal: int, pod: Frozen | None) -> Iterat
     x = plan.x(node) + 6
     y = plan.y(ordinal) + 54
     w = plan.column - 20
-    is_behind = bool(node) and pod is not None and bool(pod.node) and pod.node != node
-    role = "vermillion" if is_behind else "purple"
-    note = Words(" is still here", "还在这里") if is_behind else Words("", "")
+    is_on_old_node = bool(node) and pod is not None and bool(pod.node) and pod.node != node
+    role = "vermillion" if is_on_old_node else "purple"
+    note = Words(" is still here", "还在这里") if is_on_old_node else Words("", "")
     label = Words(f"disk {label_object(key)}{note.en}", f"磁盘 {label_object(key)}{note.zh}")
     if pod is not None and pod.node == node and disk.attached:
         yield Line(
             f"mount/{ordinal}", x + w / 2, y - 10, x + w / 2, y, stroke=role, width=3, layer=2
         )
-    own = f"disk/{ordinal}"
+    shape_id = f"disk/{ordinal}"
     middle = y + DISK / 2
     text = label_objects(tuple(map(plan.claim, plan.ordinals)), (w - 40) * 13 / LETTERS)[key]
     yield Rect(
-        own,
+        shape_id,
         x,
         y,
         w,
@@ -368,5 +378,7 @@ def _disk(frame: Frozen, plan: Plan, ordinal: int, pod: Frozen | None) -> Iterat
         layer=3,
         label=label,
     )
-    yield Icon(f"{own}/icon", x + 17, middle, "alert" if is_behind else "disk", size=14, layer=4)
-    yield body_text(f"{own}/name", x + 30, middle, text, size=LETTERS, layer=4)
+    yield Icon(
+        f"{shape_id}/icon", x + 17, middle, "alert" if is_on_old_node else "disk", size=14, layer=4
+    )
+    yield body_text(f"{shape_id}/name", x + 30, middle, text, size=LETTERS, layer=4)

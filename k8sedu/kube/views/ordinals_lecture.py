@@ -108,29 +108,34 @@ def ordinals_lecture(
     # The output of a last command, such as the content of a disk, is the answer of the run.
     if not news or news[-1].topic != "exec":
         news += find_ending(trace, news, last, Names.of([last]))
-    shapes = (*_picture(first, rows, (), _written(trace, start_us - 1)), clock(CLOCK, 0))
-    frames = [Frame(start_us, "start", "", picture(shapes, _opening(first, rows)))]
-    for moment, _, _, words, subject in choose_news(news):
-        written = _written(trace, moment.time_us)
+    shapes = (
+        *_draw_slide(first, rows, (), _find_disk_contents(trace, start_us - 1)),
+        clock(CLOCK, 0),
+    )
+    frames = [Frame(start_us, "start", "", picture(shapes, _describe_opening(first, rows)))]
+    for moment, _, _, caption, subject in choose_news(news):
+        disk_contents = _find_disk_contents(trace, moment.time_us)
         time = clock(CLOCK, max(moment.time_us - start_us, 0))
-        scene = picture((*_picture(moment.after, rows, subject, written), time), words)
+        scene = picture((*_draw_slide(moment.after, rows, subject, disk_contents), time), caption)
         step = moment.steps[0]
         time_us = max(moment.time_us, frames[-1].time_us)
         frames.append(Frame(time_us, step.kind, step.actor, scene, is_key=True))
     return lecture(title, frames)
 
 
-def _find_news(trace: Trace, shown: Sequence[Moment], rows: Rows, first: Frozen) -> Iterator[News]:
+def _find_news(
+    trace: Trace, all_moments: Sequence[Moment], rows: Rows, first: Frozen
+) -> Iterator[News]:
     """Yield the user's lines, and each change of a Pod or a disk, whose order is the point."""
-    known = {row.name for row in _rows(first, rows) if row.state == "Ready"}
-    for moment in split_faults(shown):
-        if sentence := node_news(trace, moment) or _news(moment, rows, known):
+    ever_ready = {row.name for row in _read_rows(first, rows) if row.state == "Ready"}
+    for moment in split_faults(all_moments):
+        if sentence := node_news(trace, moment) or _describe_change(moment, rows, ever_ready):
             if moment.kinds.isdisjoint(OUTSIDE):
                 yield News(moment, "outcome", " ".join(sorted(moment.kinds)), *sentence)
             else:
                 yield News(moment, "line", topic_of(moment), *sentence)
         yield from find_results(trace, moment)
-        known |= {row.name for row in _rows(moment.after, rows) if row.state == "Ready"}
+        ever_ready |= {row.name for row in _read_rows(moment.after, rows) if row.state == "Ready"}
 
 
 def label_rows(rows: Rows) -> Labels:
@@ -138,17 +143,17 @@ def label_rows(rows: Rows) -> Labels:
     return label_objects(tuple(f"{rows.key}-{ordinal}" for ordinal in rows.ordinals), 84)
 
 
-def _written(trace: Trace, until_us: int) -> dict[str, str]:
+def _find_disk_contents(trace: Trace, until_us: int) -> dict[str, str]:
     """Return the text that commands have written to each Pod's disk up to a time."""
-    found = [
+    matches = [
         WRITES.search(step.detail.text)
         for step in trace.where("command")
         if step.time_us <= until_us
     ]
-    return {match["pod"]: match["text"] for match in found if match is not None}
+    return {match["pod"]: match["text"] for match in matches if match is not None}
 
 
-def _rows(frame: Frozen, rows: Rows) -> Iterator[Row]:
+def _read_rows(frame: Frozen, rows: Rows) -> Iterator[Row]:
     pods = frame.get("pods", Frozen())
     disks = frame.get("disks", Frozen())
     for ordinal in rows.ordinals:
@@ -157,23 +162,23 @@ def _rows(frame: Frozen, rows: Rows) -> Iterator[Row]:
         disk = disks.get(rows.claim(ordinal))
         state = pod_state(pod, frame.nodes.get(pod.node)) if pod is not None else ""
         node = pod.node if pod is not None else ""
-        place = None
+        disk_node = None
         if disk is not None:
             # A disk that needs no attachment is wherever its Pod is.
-            place = disk.node or ("" if disk.attachment else node)
-        yield Row(label_object(key), state, node, place)
+            disk_node = disk.node or ("" if disk.attachment else node)
+        yield Row(label_object(key), state, node, disk_node)
 
 
 # -- sentences -------------------------------------------------------------------------------------
 
 
-def _opening(frame: Frozen, rows: Rows) -> Words:
-    shown = list(_rows(frame, rows))
-    count = sum(row.state == "Ready" for row in shown)
+def _describe_opening(frame: Frozen, rows: Rows) -> Words:
+    pods = list(_read_rows(frame, rows))
+    count = sum(row.state == "Ready" for row in pods)
     if not count:
-        names = f"{shown[0].name}, {shown[1].name} …" if len(shown) > 1 else shown[0].name
+        names = f"{pods[0].name}, {pods[1].name} …" if len(pods) > 1 else pods[0].name
         return Words(f"**The names are fixed:** {names}", f"**名字是固定的：**{names}")
-    if any(row.disk is not None for row in shown):
+    if any(row.disk is not None for row in pods):
         return Words(
             f"**{count} Pods, {count} disks:** each Pod has its own.",
             f"**{count} 个 Pod，{count} 块磁盘：**各有各的。",
@@ -183,26 +188,26 @@ def _opening(frame: Frozen, rows: Rows) -> Words:
     )
 
 
-def _news(moment: Moment, rows: Rows, known: set[str]) -> Said | None:
+def _describe_change(moment: Moment, rows: Rows, ever_ready: set[str]) -> Said | None:
     """Return what happens to a Pod or a disk, with the name that it is about."""
-    old = {row.name: row for row in _rows(moment.before, rows)}
-    now = list(_rows(moment.after, rows))
-    changed = [row for row in now if row != old[row.name]]
+    old = {row.name: row for row in _read_rows(moment.before, rows)}
+    current = list(_read_rows(moment.after, rows))
+    changed = [row for row in current if row != old[row.name]]
     ready = [row for row in changed if row.state == "Ready" and old[row.name].state != "Ready"]
-    starts = [
+    starting = [
         row for row in changed if row.state in STARTING and old[row.name].state not in STARTING
     ]
     if ready:
-        return _describe_ready_pod(ready[0], starts, is_back=ready[0].name in known)
-    if starts:
-        return _describe_starting_pod(starts[0])
+        return _describe_ready_pod(ready[0], starting, is_back=ready[0].name in ever_ready)
+    if starting:
+        return _describe_starting_pod(starting[0])
     for row in changed:
         before = old[row.name]
         if row.disk != before.disk and row.disk and before.disk is not None and row.state:
             en = f"**The disk follows {row.name}** to {row.disk}."
             zh = f"**{row.name} 的磁盘跟到** {row.disk}。"
             return Words(en, zh), [row.name]
-    return _stops(moment, rows)
+    return _describe_stopping_pod(moment, rows)
 
 
 def _describe_ready_pod(row: Row, starting: Sequence[Row], *, is_back: bool) -> Said:
@@ -231,7 +236,7 @@ def _describe_starting_pod(row: Row) -> Said:
     return Words(en, zh), [row.name]
 
 
-def _stops(moment: Moment, rows: Rows) -> Said | None:
+def _describe_stopping_pod(moment: Moment, rows: Rows) -> Said | None:
     """Return the sentence for a Pod that stops. On a lost node, no kubelet can confirm that its
     containers have stopped.
     """
@@ -258,54 +263,56 @@ def _stops(moment: Moment, rows: Rows) -> Said | None:
 # -- the picture -----------------------------------------------------------------------------------
 
 
-def _picture(
-    frame: Frozen, rows: Rows, subject: Sequence[str], written: Mapping[str, str]
+def _draw_slide(
+    frame: Frozen, rows: Rows, subject: Sequence[str], disk_contents: Mapping[str, str]
 ) -> Iterator[Shape]:
     labels = label_rows(rows)
-    letters = 36 if labels.width < 56 else SMALLEST
+    font_size = 36 if labels.width < 56 else SMALLEST
     left = LEFT + NAMES
     w = (RIGHT - left - GAP * (len(rows.nodes) - 1)) / len(rows.nodes)
-    lefts = {name: left + number * (w + GAP) for number, name in enumerate(rows.nodes)}
-    for name, x in lefts.items():
-        yield from _node(
+    node_x = {name: left + number * (w + GAP) for number, name in enumerate(rows.nodes)}
+    for name, x in node_x.items():
+        yield from _draw_node(
             frame, name, x, w, label=label_objects(rows.nodes, 84)[name], is_acting=name in subject
         )
     h = (BOTTOM - TOP - HEAD) / len(rows.ordinals)
-    for number, (ordinal, row) in enumerate(zip(rows.ordinals, _rows(frame, rows), strict=True)):
+    for number, (ordinal, row) in enumerate(
+        zip(rows.ordinals, _read_rows(frame, rows), strict=True)
+    ):
         y = TOP + HEAD + number * h
         yield body_text(
             f"name/{ordinal}",
             LEFT,
             y + h / 2,
             labels[f"{rows.key}-{ordinal}"],
-            size=letters,
+            size=font_size,
             weight=700,
         )
         pod = frame.get("pods", Frozen()).get(f"{rows.key}-{ordinal}")
         pod_w = min(w - 36, 230.0)
         pod_h = min(62.0, h / 2 - 8)
-        if pod is not None and row.node in lefts:
-            pod_x = lefts[row.node] + w / 2
+        if pod is not None and row.node in node_x:
+            pod_x = node_x[row.node] + w / 2
             pod_y = y + h / 2 - pod_h / 2 - 3
             if row.name in subject:
                 halo = pod_x - pod_w / 2 - 9, pod_y - pod_h / 2 - 9, pod_w + 18, pod_h + 18
                 yield Rect("halo", *halo, r=20, fill=f"tint:{rows.colour(pod)}")
-            own = f"pod/{row.name}#{pod.created_us}"
-            yield _box(own, (pod_x, pod_y), (pod_w, pod_h), row.state, rows.colour(pod))
-        if row.disk is not None and (row.disk or row.node) in lefts:
+            shape_id = f"pod/{row.name}#{pod.created_us}"
+            yield _draw_pod(shape_id, (pod_x, pod_y), (pod_w, pod_h), row.state, rows.colour(pod))
+        if row.disk is not None and (row.disk or row.node) in node_x:
             node = row.disk or row.node
-            at = lefts[node] + w / 2, y + h / 2 + pod_h / 2 + 3
-            is_behind = bool(row.node) and row.node != node
-            yield _disk(
+            center = node_x[node] + w / 2, y + h / 2 + pod_h / 2 + 3
+            is_on_old_node = bool(row.node) and row.node != node
+            yield _draw_disk(
                 f"disk/{ordinal}",
-                at,
+                center,
                 (pod_w - 30, pod_h - 10),
-                written.get(row.name, ""),
-                is_on_old_node=is_behind,
+                disk_contents.get(row.name, ""),
+                is_on_old_node=is_on_old_node,
             )
 
 
-def _node(
+def _draw_node(
     frame: Frozen, name: str, x: float, w: float, *, label: str, is_acting: bool
 ) -> Iterator[Shape]:
     node = frame.get("nodes", Frozen()).get(name)
@@ -327,47 +334,55 @@ def _node(
         dashed=is_off,
         layer=-1,
     )
-    words = Words(label, label)
+    title = Words(label, label)
     if is_off:
-        words = Words(f"{label}: off", f"{label}：关机")
+        title = Words(f"{label}: off", f"{label}：关机")
     elif node is not None and node_state(node) == "cordoned":
-        words = Words(f"{label}: no new Pods", f"{label}：不接受新 Pod")
-    yield Label(f"node/{name}/name", x + w / 2, TOP + 26, fit(words, w - 12, 26), size=26)
+        title = Words(f"{label}: no new Pods", f"{label}：不接受新 Pod")
+    yield Label(f"node/{name}/name", x + w / 2, TOP + 26, fit(title, w - 12, 26), size=26)
 
 
-def _box(
-    own: str, at: tuple[float, float], size: tuple[float, float], state: str, role: str
+def _draw_pod(
+    shape_id: str, center: tuple[float, float], size: tuple[float, float], state: str, role: str
 ) -> Group:
     """Draw a Pod with its state, in full color while it is ready."""
     w, h = size
     is_ready = state == "Ready"
     if state in GONE:
-        colour = "grey"
+        color = "grey"
         fill = "paper"
     else:
-        colour = POD_LOOKS[state].choose_color(role)
-        fill = colour if is_ready else f"tint:{colour}"
+        color = POD_LOOKS[state].choose_color(role)
+        fill = color if is_ready else f"tint:{color}"
     rect = Rect(
-        f"{own}/box",
+        f"{shape_id}/box",
         -w / 2,
         -h / 2,
         w,
         h,
         r=10,
         fill=fill,
-        stroke=colour,
+        stroke=color,
         width=3.5,
         dashed=not is_ready,
     )
-    words = fit(STATES.get(state, POD_LOOKS[state].words), w - 12, 28)
-    ink = f"on:{colour}" if is_ready else "ink"
+    text = fit(STATES.get(state, POD_LOOKS[state].words), w - 12, 28)
+    ink = f"on:{color}" if is_ready else "ink"
     return Group(
-        own, *at, (rect, Label(f"{own}/state", 0, 0, words, size=28, weight=600, fill=ink)), layer=2
+        shape_id,
+        *center,
+        (rect, Label(f"{shape_id}/state", 0, 0, text, size=28, weight=600, fill=ink)),
+        layer=2,
     )
 
 
-def _disk(
-    own: str, at: tuple[float, float], size: tuple[float, float], text: str, *, is_on_old_node: bool
+def _draw_disk(
+    shape_id: str,
+    center: tuple[float, float],
+    size: tuple[float, float],
+    text: str,
+    *,
+    is_on_old_node: bool,
 ) -> Group:
     """Draw the disk of a Pod with the text that is stored on it. It is orange while its Pod is on a
     different node.
@@ -375,10 +390,10 @@ def _disk(
     w, h = size
     role = "orange" if is_on_old_node else "purple"
     rect = Rect(
-        f"{own}/box", -w / 2, -h / 2, w, h, r=h / 2, fill=f"tint:{role}", stroke=role, width=3
+        f"{shape_id}/box", -w / 2, -h / 2, w, h, r=h / 2, fill=f"tint:{role}", stroke=role, width=3
     )
-    words = fit(Words(text, text) if text else Words("disk", "磁盘"), w - 70, SMALLEST)
-    mount = Line(f"{own}/mount", 0, -h / 2 - 12, 0, -h / 2, stroke=role, width=5)
-    icon = Icon(f"{own}/icon", 28 - w / 2, 0, "disk", size=26)
-    label = Label(f"{own}/name", 16, 0, words, size=SMALLEST, weight=700 if text else 400)
-    return Group(own, *at, (mount, rect, icon, label), layer=1)
+    content = fit(Words(text, text) if text else Words("disk", "磁盘"), w - 70, SMALLEST)
+    mount = Line(f"{shape_id}/mount", 0, -h / 2 - 12, 0, -h / 2, stroke=role, width=5)
+    icon = Icon(f"{shape_id}/icon", 28 - w / 2, 0, "disk", size=26)
+    label = Label(f"{shape_id}/name", 16, 0, content, size=SMALLEST, weight=700 if text else 400)
+    return Group(shape_id, *center, (mount, rect, icon, label), layer=1)

@@ -26,10 +26,10 @@ def name_room(box: Box, size: float = 13) -> float:
     >>> name_room(Box(0, 0, 100, 22))
     79
     """
-    return box.w - _left(box, size) - 2
+    return box.w - _measure_name_indent(box, size) - 2
 
 
-def _left(box: Box, size: float) -> float:
+def _measure_name_indent(box: Box, size: float) -> float:
     """Return the left edge of the name, to the right of the icon."""
     return size + (9 if box.h >= TALL else 6)
 
@@ -73,9 +73,9 @@ def pod_box(
     look = POD_LOOKS[state]
     paint = look.paint(owner)
     fill, ink = ("paper", "ink") if is_quiet else (paint.fill, paint.ink)
-    left = _left(box, size)
+    left = _measure_name_indent(box, size)
     is_tall = box.h >= TALL
-    first = box.h / 2 - (9 if is_tall else 0)
+    first_line_y = box.h / 2 - (9 if is_tall else 0)
     stroke, width = ("ink", 2.5) if is_chosen else (paint.stroke, 1.5)
     outline = Rect(
         f"{own}/box",
@@ -89,16 +89,18 @@ def pod_box(
         width=width,
         dashed=look.dashed,
     )
-    icon = Icon(f"{own}/icon", left - size / 2 - 2.5, first, look.icon, size=size - 1, fill=ink)
+    icon = Icon(
+        f"{own}/icon", left - size / 2 - 2.5, first_line_y, look.icon, size=size - 1, fill=ink
+    )
     weight = 600 if is_tall else 400
-    title = body_text(f"{own}/name", left, first, name, size=size, fill=ink, weight=weight)
+    title = body_text(f"{own}/name", left, first_line_y, name, size=size, fill=ink, weight=weight)
     shapes: tuple[Shape, ...] = (outline, icon, title)
     if is_narrow and isinstance(name, str):
         shapes = (outline, *_fill_narrow_box(own, box, name, look, size=size, ink=ink))
     elif is_tall:
         caption = fit(look.words if note is None else note, WIDE * (box.w - 10), size)
-        second = body_text(f"{own}/state", 5, box.h / 2 + 9, caption, size=size, fill=ink)
-        shapes = (*shapes, second)
+        second_line = body_text(f"{own}/state", 5, box.h / 2 + 9, caption, size=size, fill=ink)
+        shapes = (*shapes, second_line)
     en, zh = both(label)
     description = Words(f"{en}: {look.words.en}", f"{zh}：{look.words.zh}")
     return Group(
@@ -107,20 +109,20 @@ def pod_box(
 
 
 def _fill_narrow_box(
-    own: str, box: Box, name: str, look: Look, *, size: float, ink: str
+    shape_id: str, box: Box, name: str, look: Look, *, size: float, ink: str
 ) -> Iterator[Shape]:
     """Draw the name and the state. The icon is on the last line, if that leaves room for it."""
     part = "name"
     text: str | Words = name
     y = box.h / 2
     if box.h >= TALL:
-        yield body_text(f"{own}/name", 4, y - 9, name, size=size, fill=ink)
+        yield body_text(f"{shape_id}/name", 4, y - 9, name, size=size, fill=ink)
         part = "state"
         text = look.words
         y += 9
     left = size + 6
     if widest(text, size) <= box.w - left - 2:
-        yield Icon(f"{own}/icon", left / 2 + 0.5, y, look.icon, size=size - 1, fill=ink)
+        yield Icon(f"{shape_id}/icon", left / 2 + 0.5, y, look.icon, size=size - 1, fill=ink)
     else:
         left = 4
-    yield body_text(f"{own}/{part}", left, y, text, size=size, fill=ink)
+    yield body_text(f"{shape_id}/{part}", left, y, text, size=size, fill=ink)

@@ -51,28 +51,28 @@ def spans(trace: Trace) -> list[Span]:
     Raises:
         RunError: the trace is not a run of `kube.simulate`, or has no frames.
     """
-    begun: dict[str, Span] = {}
+    open_spans: dict[str, Span] = {}
     by_pod: dict[str, list[Span]] = {}
     for step in changes(trace):
         frame = step.frame or Frozen()
         for key, pod in frame.pods.items():
             state = pod_state(pod, frame.nodes.get(pod.node))
-            before = begun.get(key)
+            before = open_spans.get(key)
             if before is None or (before.state, before.node) != (state, pod.node):
-                _end(by_pod, begun.pop(key, None), step.time_us)
-                begun[key] = Span(
+                _close_span(by_pod, open_spans.pop(key, None), step.time_us)
+                open_spans[key] = Span(
                     key, pod.owner, pod.node, state, start_us=step.time_us, end_us=step.time_us
                 )
-        for key in [key for key in begun if key not in frame.pods]:
-            _end(by_pod, begun.pop(key), step.time_us)
-    for span in begun.values():
-        _end(by_pod, span, trace.duration_us)
+        for key in [key for key in open_spans if key not in frame.pods]:
+            _close_span(by_pod, open_spans.pop(key), step.time_us)
+    for span in open_spans.values():
+        _close_span(by_pod, span, trace.duration_us)
     return [span for pod_spans in by_pod.values() for span in pod_spans]
 
 
-def _end(found: dict[str, list[Span]], span: Span | None, time_us: int) -> None:
+def _close_span(by_pod: dict[str, list[Span]], span: Span | None, time_us: int) -> None:
     if span is not None:
-        found.setdefault(span.key, []).append(span._replace(end_us=time_us))
+        by_pod.setdefault(span.key, []).append(span._replace(end_us=time_us))
 
 
 def changes(trace: Trace) -> Iterator[Step]:
@@ -86,13 +86,13 @@ def changes(trace: Trace) -> Iterator[Step]:
             f"got a run of {trace.system!r} with {plural(len(trace), 'step')}, expected a run from"
             " kube.simulate with frames"
         )
-    last = None
+    previous_state = None
     for step in trace:
         frame = step.frame or Frozen()
-        now = (frame.pods, frame.deployments, [node.has_power for node in frame.nodes.values()])
-        if now != last:
+        state = (frame.pods, frame.deployments, [node.has_power for node in frame.nodes.values()])
+        if state != previous_state:
             yield step
-        last = now
+        previous_state = state
 
 
 def counts(trace: Trace, deployment: str) -> list[Count]:
@@ -109,9 +109,9 @@ def counts(trace: Trace, deployment: str) -> list[Count]:
     key = deployment_key(trace, deployment)
     pod_counts = []
     for step in changes(trace):
-        wanted = pictured(step.frame, "Deployment", key)
+        limits = pictured(step.frame, "Deployment", key)
         frame = step.frame or Frozen()
-        if not wanted:
+        if not limits:
             continue
         ready = Counter[str]()
         others = Counter[str]()
@@ -124,7 +124,7 @@ def counts(trace: Trace, deployment: str) -> list[Count]:
                 ready[pod.owner] += 1
             else:
                 others[pod.owner] += 1
-        pod_counts.append(Count(step.time_us, wanted.least, wanted.most, ready, others))
+        pod_counts.append(Count(step.time_us, limits.least, limits.most, ready, others))
     return pod_counts
 
 
@@ -141,12 +141,14 @@ def object_key(trace: Trace, group: str, kind: str, name: str) -> str:
     """Return the key (`namespace/name`) of an object in the run. By default, return the key of the
     first one.
     """
-    known = dict.fromkeys(
+    keys = dict.fromkeys(
         key for step in changes(trace) for key in (step.frame or Frozen()).get(group, ())
     )
-    wanted = name if "/" in name or not name else f"default/{name}"
-    found_key: str | None = next((key for key in known if key == wanted or not wanted), None)
+    requested_key = name if "/" in name or not name else f"default/{name}"
+    found_key: str | None = next(
+        (key for key in keys if key == requested_key or not requested_key), None
+    )
     if found_key is None:
-        met = f"got the {kind} {name!r}" if name else f"got a run without a {kind}"
-        raise RunError(f"{met}, expected {', '.join(known) or 'a run that creates one'}")
+        problem = f"got the {kind} {name!r}" if name else f"got a run without a {kind}"
+        raise RunError(f"{problem}, expected {', '.join(keys) or 'a run that creates one'}")
     return found_key

@@ -74,33 +74,35 @@ def program_lecture(trace: Trace, title: str | Words) -> Document:
         "**You have written a file.** Five components are waiting.",
         "**你写好了一个文件。**五个组件在等待。",
     )
-    acts = [Act("", question, first, 0), *_acts(trace, beats(trace))]
+    acts = [Act("", question, first, 0), *_list_acts(trace, beats(trace))]
     pods = [*(acts[-1].frame.get("pods", Frozen()))]
     return lecture(
         title,
         [
-            Frame(act.time_us, "act", act.actor, picture(tuple(_picture(act, pods)), act.caption))
+            Frame(
+                act.time_us, "act", act.actor, picture(tuple(_draw_slide(act, pods)), act.caption)
+            )
             for act in acts
         ],
     )
 
 
-def _acts(trace: Trace, told: Sequence[Beat]) -> Iterator[Act]:
+def _list_acts(trace: Trace, all_beats: Sequence[Beat]) -> Iterator[Act]:
     """Yield each kind of action of a program when it happens for the first time, and the end of the
     run.
     """
-    done = set[tuple[str, str]]()
-    for beat in told:
+    seen_actions = set[tuple[str, str]]()
+    for beat in all_beats:
         actor = beat.step.actor.partition("/")[0]
         count = len(beat.steps)
         caption = SENTENCES.get((actor, beat.kind))
-        if caption is None or (actor, beat.kind) in done:
+        if caption is None or (actor, beat.kind) in seen_actions:
             continue
-        done.add((actor, beat.kind))
-        words = Words(
+        seen_actions.add((actor, beat.kind))
+        text = Words(
             caption.en.format(n=count, pods=plural(count, "Pod")), caption.zh.format(n=count)
         )
-        yield Act(actor, words, trace[beat.last].frame or Frozen(), trace[beat.last].time_us)
+        yield Act(actor, text, trace[beat.last].frame or Frozen(), trace[beat.last].time_us)
     last = trace[-1].frame or Frozen()
     count = len(answering(last))
     if count:
@@ -143,29 +145,29 @@ SENTENCES = {
 # -- the picture -----------------------------------------------------------------------------------
 
 
-def _picture(act: Act, pods: Sequence[str]) -> Iterator[Shape]:
-    yield from _programs(act.actor)
-    yield from _server(act.frame, act.actor)
+def _draw_slide(act: Act, pods: Sequence[str]) -> Iterator[Shape]:
+    yield from _draw_components(act.actor)
+    yield from _draw_api_server(act.frame, act.actor)
     names = list(act.frame.get("nodes", ()))
     w = (RIGHT - LEFT - GAP * (len(names) - 1)) / max(len(names), 1)
-    lefts = {name: LEFT + number * (w + GAP) for number, name in enumerate(names)}
-    for name, x in lefts.items():
+    node_x = {name: LEFT + number * (w + GAP) for number, name in enumerate(names)}
+    for name, x in node_x.items():
         yield Rect(
             f"node/{name}", x, NODES_Y, w, NODES_H, r=18, fill="card", stroke="muted", width=2.5
         )
         yield Label(f"node/{name}/name", x + w / 2, NODES_Y + NODES_H - 26, name, size=26)
-    yield from _pods(act.frame, pods, lefts, w)
+    yield from _draw_pods(act.frame, pods, node_x, w)
 
 
-def _programs(actor: str) -> Iterator[Shape]:
+def _draw_components(actor: str) -> Iterator[Shape]:
     w = (RIGHT - LEFT - GAP * (len(PROGRAMS) - 1)) / len(PROGRAMS)
-    for number, (name, words) in enumerate(PROGRAMS.items()):
+    for number, (name, title) in enumerate(PROGRAMS.items()):
         x = LEFT + number * (w + GAP)
-        is_lit = name == actor
-        ink = "on:orange" if is_lit else "ink"
-        if is_lit:
-            around = x - 9, PROGRAMS_Y - 9, w + 18, PROGRAM_H + 18
-            yield Rect("halo", *around, r=22, fill="tint:orange", layer=-1)
+        is_acting = name == actor
+        ink = "on:orange" if is_acting else "ink"
+        if is_acting:
+            halo = x - 9, PROGRAMS_Y - 9, w + 18, PROGRAM_H + 18
+            yield Rect("halo", *halo, r=22, fill="tint:orange", layer=-1)
             ends = x + w / 2, PROGRAMS_Y + PROGRAM_H, x + w / 2, SERVER_Y
             yield Line(f"write/{name}", *ends, stroke="orange", width=6)
         yield Rect(
@@ -175,59 +177,61 @@ def _programs(actor: str) -> Iterator[Shape]:
             w,
             PROGRAM_H,
             r=12,
-            fill="orange" if is_lit else "paper",
-            stroke="orange" if is_lit else "ink",
+            fill="orange" if is_acting else "paper",
+            stroke="orange" if is_acting else "ink",
             width=3,
         )
-        en = words.en.split(" ")
-        zh = words.zh.split(" ")
+        en = title.en.split(" ")
+        zh = title.zh.split(" ")
         for line, text in enumerate(zip(en, zh, strict=True)):
             y = PROGRAMS_Y + PROGRAM_H / 2 + (line - (len(en) - 1) / 2) * 34
-            own = f"program/{name}/{line}"
-            yield Label(own, x + w / 2, y, Words(*text), size=28, weight=600, fill=ink)
+            shape_id = f"program/{name}/{line}"
+            yield Label(shape_id, x + w / 2, y, Words(*text), size=28, weight=600, fill=ink)
 
 
-def _server(frame: Frozen, actor: str) -> Iterator[Shape]:
+def _draw_api_server(frame: Frozen, actor: str) -> Iterator[Shape]:
     """Draw the API server with the objects that it stores."""
-    place = LEFT, SERVER_Y, RIGHT - LEFT, SERVER_H
-    yield Rect("server", *place, r=14, fill="card", stroke="ink", width=3)
+    bounds = LEFT, SERVER_Y, RIGHT - LEFT, SERVER_H
+    yield Rect("server", *bounds, r=14, fill="card", stroke="ink", width=3)
     middle = SERVER_Y + SERVER_H / 2
     name = Words("API server", "API server")
     yield body_text("server/name", LEFT + 24, middle, name, size=30, weight=700)
-    written = {"Deployment": frame.get("deployments"), "ReplicaSet": frame.get("sets")}
-    news = {"kubectl": "Deployment", "deployment-controller": "ReplicaSet"}.get(actor)
+    stored = {"Deployment": frame.get("deployments"), "ReplicaSet": frame.get("sets")}
+    new_kind = {"kubectl": "Deployment", "deployment-controller": "ReplicaSet"}.get(actor)
     for number, kind in enumerate(OBJECTS):
-        if not written[kind]:
+        if not stored[kind]:
             continue
-        role = "orange" if kind == news else "muted"
+        role = "orange" if kind == new_kind else "muted"
         x = 262 + 194 * number
-        fill = "tint:orange" if kind == news else "paper"
+        fill = "tint:orange" if kind == new_kind else "paper"
         yield Rect(f"object/{kind}", x, middle - 32, 182, 64, r=8, fill=fill, stroke=role, width=3)
         yield Label(f"object/{kind}/name", x + 91, middle, kind, size=28)
 
 
-def _pods(frame: Frozen, pods: Sequence[str], lefts: dict[str, float], w: float) -> Iterator[Shape]:
+def _draw_pods(
+    frame: Frozen, pods: Sequence[str], node_x: dict[str, float], w: float
+) -> Iterator[Shape]:
     """Draw each Pod in the API server until it is assigned to a node, and on that node from then
     on.
     """
     states = states_of(frame)
-    seats = dict.fromkeys(lefts, 0)
+    next_slot = dict.fromkeys(node_x, 0)
     for number, key in enumerate(pods):
         if key not in states:
             continue
         node = frame.pods[key].node
         state = states[key]
-        if node in lefts:
-            count = sum(frame.pods[each].node == node for each in pods if each in states)
-            x = lefts[node] + w / 2 + (seats[node] - (count - 1) / 2) * (POD_W + 14)
+        if node in node_x:
+            count = sum(frame.pods[pod].node == node for pod in pods if pod in states)
+            x = node_x[node] + w / 2 + (next_slot[node] - (count - 1) / 2) * (POD_W + 14)
             y = NODES_Y + 94
-            seats[node] += 1
+            next_slot[node] += 1
         else:
             x = 722 + number * (POD_W + 12)
             y = SERVER_Y + SERVER_H / 2
         is_ready = state == "Ready"
-        words = (
-            POD_LOOKS["ContainerCreating"].words if node in lefts else Words("no node", "无节点")
+        state_text = (
+            POD_LOOKS["ContainerCreating"].words if node in node_x else Words("no node", "无节点")
         )
         ink = "on:blue" if is_ready else "ink"
         box = -POD_W / 2, -POD_H / 2, POD_W, POD_H
@@ -239,5 +243,5 @@ def _pods(frame: Frozen, pods: Sequence[str], lefts: dict[str, float], w: float)
         name = Label(f"pod/{key}/name", 0, name_y, "Pod", size=30, weight=700, fill=ink)
         parts: list[Shape] = [rect, name]
         if not is_ready:
-            parts.append(Label(f"pod/{key}/state", 0, 18, words, size=SMALLEST))
+            parts.append(Label(f"pod/{key}/state", 0, 18, state_text, size=SMALLEST))
         yield Group(f"pod/{key}", x, y, tuple(parts), layer=3)

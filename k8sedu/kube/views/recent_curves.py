@@ -104,7 +104,7 @@ def _lanes_film(
     """Return a frame for each measurement from `start_us` on. A sheet covers the later ones."""
     first_us = min(captions)
     start_us = max(start_us, first_us)
-    times = sorted({start_us, *(each for each in captions if each > start_us), end_us})
+    times = sorted({start_us, *(time_us for time_us in captions if time_us > start_us), end_us})
     height = FLOOR / len(lanes)
 
     def draw(form: Form) -> Iterator[Frame]:
@@ -112,8 +112,8 @@ def _lanes_film(
         axis = Ramp(first_us, max(end_us, first_us + 1), LEFT, right)
         background = (*draw_lanes(lanes, axis), *_draw_ticks(axis))
         for span in pairwise([*times, end_us + 1]):
-            measured_us = max(each for each in captions if each <= span[0])
-            edges = [axis.at(each) + 2 for each in span]
+            measured_us = max(time_us for time_us in captions if time_us <= span[0])
+            edges = [axis.at(time_us) + 2 for time_us in span]
             width = Ramp(*span, *(right + 4 - edge for edge in edges))
             shapes = list(background)
             for row, lane in enumerate(lanes):
@@ -136,27 +136,29 @@ def draw_lanes(lanes: list[Lane], axis: Ramp) -> Iterator[Shape]:
     """Draw the lanes above `FLOOR`. The top of each scale is 30 below the top of its lane."""
     height = FLOOR / len(lanes)
     for row, lane in enumerate(lanes):
-        own = f"lane/{row}"
+        lane_id = f"lane/{row}"
         floor = height * (row + 1)
         scale = (height - 30) / max(lane.top, 1)
         for number, curve in enumerate(lane.curves):
             points = [(axis.at(time_us), floor - scale * value) for time_us, value in curve.items()]
             line = step_curve([*points, (axis.end, points[-1][1])]) if lane.holds else points
             area = path_through([(line[0][0], floor), *line, (line[-1][0], floor)])
-            yield Path(f"{own}/area/{number}", f"{area}Z", fill=f"tint:{lane.role}", layer=0)
-            yield Path(f"{own}/{number}", path_through(line), stroke=lane.role, width=2.5, layer=1)
-        yield Line(f"{own}/floor", LEFT, floor, axis.end, floor, layer=3)
-        yield bold_text(f"{own}/name", LEFT, height * row + 17, lane.name, size=15, layer=3)
+            yield Path(f"{lane_id}/area/{number}", f"{area}Z", fill=f"tint:{lane.role}", layer=0)
+            yield Path(
+                f"{lane_id}/{number}", path_through(line), stroke=lane.role, width=2.5, layer=1
+            )
+        yield Line(f"{lane_id}/floor", LEFT, floor, axis.end, floor, layer=3)
+        yield bold_text(f"{lane_id}/name", LEFT, height * row + 17, lane.name, size=15, layer=3)
         if lane.top:
             yield muted_right(
-                f"{own}/top", LEFT - 6, height * row + 32, lane.format(lane.top), size=13
+                f"{lane_id}/top", LEFT - 6, height * row + 32, lane.format(lane.top), size=13
             )
 
 
 def _draw_ticks(axis: Ramp) -> Iterator[Shape]:
-    most = (axis.end - axis.start) / 48
+    max_ticks = (axis.end - axis.start) / 48
     span_s = (axis.end_us - axis.start_us) / 1e6
-    step_s = next((each for each in (1, 5, 10, 20) if span_s / each <= most), 30)
+    step_s = next((seconds for seconds in (1, 5, 10, 20) if span_s / seconds <= max_ticks), 30)
     for time_s in range(axis.start_us // 10**6, axis.end_us // 10**6 + 1):
         if time_s % step_s == 0 and time_s * 10**6 >= axis.start_us:
             x = axis.at(time_s * 10**6)

@@ -69,69 +69,74 @@ def replicas_film(moments: Sequence[Moment], *, language: str | None = None) -> 
 
 def replicas_scene(moment: Moment) -> Scene:
     """Return a single picture of the film."""
-    shapes = (*_numbers(moment), *_controller(moment), *_bands(), *_pods(moment.pods))
+    shapes = (
+        *_draw_counts(moment),
+        *_draw_controller(moment),
+        *_draw_node_bands(),
+        *_draw_pods(moment.pods),
+    )
     return Scene(shapes=shapes, caption=caption(moment), width=WIDTH, height=HEIGHT, card_width=0)
 
 
-def _numbers(moment: Moment) -> Iterator[Shape]:
+def _draw_counts(moment: Moment) -> Iterator[Shape]:
     """Draw the desired and the actual number at the same size, so that they are easy to compare."""
-    there = "green" if moment.there == moment.wanted else "orange"
+    actual_color = "green" if moment.there == moment.wanted else "orange"
     rows = (
         ("wanted", 20, Words("desired", "期望"), moment.wanted, "blue"),
-        ("there", 180, Words("actual", "现有"), moment.there, there),
+        ("there", 180, Words("actual", "现有"), moment.there, actual_color),
     )
-    for name, y, words, count, role in rows:
+    for name, y, title, count, role in rows:
         rect = Rect(name, 0, y, 150, 130, r=10, fill=f"tint:{role}", stroke=role, width=2)
         yield from named_box(
             rect,
-            TextRow("words", words, 26, size=18),
+            TextRow("words", title, 26, size=18),
             TextRow("count", str(count), 82, size=58, weight=600),
         )
         ends = 152, y + 65, 206, 165 + (-22 if name == "wanted" else 22)
         yield Line(f"{name}/line", *ends, stroke="muted", width=2, arrow=True)
 
 
-def _controller(moment: Moment) -> Iterator[Shape]:
-    acts = {
+def _draw_controller(moment: Moment) -> Iterator[Shape]:
+    actions = {
         "create": Words("creates {}", "创建 {} 个"),
         "remove": Words("deletes {}", "删除 {} 个"),
     }
-    is_acting = moment.kind in acts
+    is_acting = moment.kind in actions
     if is_acting:
-        does = Words(*(text.format(len(moment.names)) for text in acts[moment.kind]))
+        activity = Words(*(text.format(len(moment.names)) for text in actions[moment.kind]))
     elif moment.wanted != moment.there:
-        does = Words("compares", "比较")
+        activity = Words("compares", "比较")
     else:
-        does = Words("nothing to do", "无事可做")
+        activity = Words("nothing to do", "无事可做")
     stroke, width = ("accent", 3) if is_acting else ("muted", 1.5)
     rect = Rect("controller", 210, 110, 170, 110, r=10, fill="paper", stroke=stroke, width=width)
     yield from named_box(
         rect,
         TextRow("name", Words("controller", "控制器"), 32, weight=600),
-        TextRow("does", does, 72, fill="ink" if is_acting else "muted"),
+        TextRow("does", activity, 72, fill="ink" if is_acting else "muted"),
         size=18,
     )
     yield Line("controller/line", 382, 165, 424, 165, stroke=stroke, width=2, arrow=True)
 
 
-def _bands() -> Iterator[Shape]:
-    for number, (node, words) in enumerate(BANDS.items()):
-        place = (430, _BAND_PITCH * number, 474, 106)
+def _draw_node_bands() -> Iterator[Shape]:
+    for number, (node, title) in enumerate(BANDS.items()):
+        bounds = (430, _BAND_PITCH * number, 474, 106)
         fill = "card" if node else None
         yield from named_box(
-            Rect(f"band/{number}", *place, r=10, fill=fill, stroke="line", dashed=not node),
-            TextRow("name", words, 14, left=12, fill="muted"),
+            Rect(f"band/{number}", *bounds, r=10, fill=fill, stroke="line", dashed=not node),
+            TextRow("name", title, 14, left=12, fill="muted"),
             size=14,
         )
 
 
-def _pods(pods: Iterable[Copy]) -> Iterator[Shape]:
+def _draw_pods(pods: Iterable[Copy]) -> Iterator[Shape]:
     """Draw each Pod in the next free place of its node."""
-    taken = dict.fromkeys(BANDS, 0)
+    next_slot = dict.fromkeys(BANDS, 0)
     for pod in pods:
-        row, column = divmod(taken[pod.node], PER_ROW)
+        row, column = divmod(next_slot[pod.node], PER_ROW)
         band = [*BANDS].index(pod.node)
-        taken[pod.node] += 1
+        next_slot[pod.node] += 1
         x = 438 + _POD_PITCH_X * column
         y = _BAND_PITCH * band + 26 + _POD_PITCH_Y * row
         box = Box(x, y, 111, 36)
@@ -149,40 +154,40 @@ def _pods(pods: Iterable[Copy]) -> Iterator[Shape]:
 
 def caption(moment: Moment) -> Words:
     """Return the caption, which says which component did what, and why."""
-    wanted = moment.wanted
+    desired = moment.wanted
     before = moment.before
     count = len(moment.names)
     names = ", ".join(moment.names)
     pods = inflected(count, "Pod")
     captions = {
         "ask": Words(
-            f"**You ask for {wanted}.** The API server stores this number. Nothing else happens"
+            f"**You ask for {desired}.** The API server stores this number. Nothing else happens"
             " yet.",
-            f"**你要 {wanted} 个。** API 服务器保存这个数，此刻没有别的事发生。",
+            f"**你要 {desired} 个。** API 服务器保存这个数，此刻没有别的事发生。",
         ),
         "delete": Words(
             f"**You delete {names}.** You do not ask for a replacement. But now {moment.there}"
-            f" exist, and {wanted} are desired.",
-            f"**你删除了 {names}。** 你没有要求补上。但是现有 {moment.there} 个，期望 {wanted} 个。",
+            f" exist, and {desired} are desired.",
+            f"**你删除了 {names}。** 你没有要求补上。但是现有 {moment.there} 个，期望 {desired} 个。",
         ),
         "create": Words(
-            f"**The controller compares:** {wanted} desired, {before} exist. So it creates {count}"
+            f"**The controller compares:** {desired} desired, {before} exist. So it creates {count}"
             f" new {pods}.",
-            f"**控制器做比较：** 期望 {wanted} 个，现有 {before} 个。于是它新建 {count} 个 Pod。",
+            f"**控制器做比较：** 期望 {desired} 个，现有 {before} 个。于是它新建 {count} 个 Pod。",
         ),
         "remove": Words(
-            f"**The controller compares:** {wanted} desired, {before} exist. So it deletes {count}"
+            f"**The controller compares:** {desired} desired, {before} exist. So it deletes {count}"
             f" {pods}.",
-            f"**控制器做比较：** 期望 {wanted} 个，现有 {before} 个。于是它删除 {count} 个 Pod。",
+            f"**控制器做比较：** 期望 {desired} 个，现有 {before} 个。于是它删除 {count} 个 Pod。",
         ),
         "bind": Words(
             "**The scheduler chooses a node** for each new Pod.",
             "**调度器为每个新的 Pod 选定节点。**",
         ),
         "run": Words(
-            f"**The kubelets do the rest.** {wanted} desired, {moment.there} exist: the controller"
+            f"**The kubelets do the rest.** {desired} desired, {moment.there} exist: the controller"
             " has nothing to do.",
-            f"**其余的由 kubelet 完成。** 期望 {wanted} 个，现有 {moment.there} 个：控制器无事可做。",
+            f"**其余的由 kubelet 完成。** 期望 {desired} 个，现有 {moment.there} 个：控制器无事可做。",
         ),
     }
     return captions[moment.kind]

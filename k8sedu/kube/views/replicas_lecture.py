@@ -31,19 +31,19 @@ ROLES: dict[str, Role] = {"ask": "line", "delete": "line", "run": "detail", "bin
 def replicas_lecture(moments: Sequence[Moment], title: str | Words) -> Document:
     """Return the most important steps for a slide."""
     points = [
-        Point(place, ROLES.get(moment.kind, "outcome"), caption(moment), moment.kind)
-        for place, moment in enumerate(moments)
+        Point(index, ROLES.get(moment.kind, "outcome"), caption(moment), moment.kind)
+        for index, moment in enumerate(moments)
     ]
     if points:
         points[-1] = points[-1]._replace(role="ending")
     frames = []
     for point in choose_steps(points):
-        scene = picture(tuple(_picture(moments[point.place])), point.full_caption)
+        scene = picture(tuple(_draw_slide(moments[point.place])), point.full_caption)
         frames.append(Frame(point.place * 1_000_000, point.topic, "", scene, is_key=True))
     return lecture(title, frames)
 
 
-def _picture(moment: Moment) -> Iterator[Shape]:
+def _draw_slide(moment: Moment) -> Iterator[Shape]:
     is_equal = moment.there == moment.wanted
     rows = (
         ("wanted", 20.0, Words("desired", "期望"), moment.wanted, "blue"),
@@ -51,11 +51,11 @@ def _picture(moment: Moment) -> Iterator[Shape]:
     )
     x, y, w, h = CONTROLLER
     is_acting = moment.kind in {"create", "remove"}
-    for name, top, words, count, role in rows:
+    for name, top, title, count, role in rows:
         box = NUMBERS_X, top, NUMBER_W, NUMBER_H
         middle = NUMBERS_X + NUMBER_W / 2
         yield Rect(name, *box, r=18, fill=f"tint:{role}", stroke=role, width=5)
-        yield Label(f"{name}/words", middle, top + 42, words, size=34)
+        yield Label(f"{name}/words", middle, top + 42, title, size=34)
         yield Label(f"{name}/count", middle, top + 144, str(count), size=130, weight=700)
         end = y + h / 2 + (-30 if name == "wanted" else 30)
         ends = NUMBERS_X + NUMBER_W, top + NUMBER_H / 2, x, end
@@ -73,13 +73,15 @@ def _picture(moment: Moment) -> Iterator[Shape]:
     )
     controller = Words("controller", "控制器")
     yield Label("controller/name", x + w / 2, y + 54, controller, size=34, weight=700, fill=ink)
-    yield Label("controller/does", x + w / 2, y + 110, _does(moment), size=28, fill=ink)
+    yield Label(
+        "controller/does", x + w / 2, y + 110, _describe_activity(moment), size=28, fill=ink
+    )
     ends = x + w, y + h / 2, LEFT, y + h / 2
     yield Line("controller/line", *ends, stroke="orange" if is_acting else "muted", width=3)
-    yield from _pods(moment.pods)
+    yield from _draw_pods(moment.pods)
 
 
-def _does(moment: Moment) -> Words:
+def _describe_activity(moment: Moment) -> Words:
     count = len(moment.names)
     if moment.kind == "create":
         return Words(f"creates {count}", f"创建 {count} 个")
@@ -90,10 +92,10 @@ def _does(moment: Moment) -> Words:
     return Words("compares", "比较")
 
 
-def _pods(pods: Sequence[Copy]) -> Iterator[Shape]:
+def _draw_pods(pods: Sequence[Copy]) -> Iterator[Shape]:
     """Draw the Pods in a band for each node, and one for those without a node."""
     bands = {"": Words("no node", "没有节点"), **{node: Words(node, node) for node in NODES}}
-    for number, (node, words) in enumerate(bands.items()):
+    for number, (node, title) in enumerate(bands.items()):
         top = 12 + number * (BAND_H + 10)
         fill = "card" if node else None
         yield Rect(
@@ -109,25 +111,25 @@ def _pods(pods: Sequence[Copy]) -> Iterator[Shape]:
             dashed=not node,
             layer=-1,
         )
-        at = LEFT + 18, top + 24
-        yield body_text(f"band/{number}/name", *at, words, size=SMALLEST)
-        mine = [pod for pod in pods if pod.node == node]
-        height = 104.0 if len(mine) <= PER_ROW else 56.0
-        for place, pod in enumerate(mine):
-            row, column = divmod(place, PER_ROW)
+        position = LEFT + 18, top + 24
+        yield body_text(f"band/{number}/name", *position, title, size=SMALLEST)
+        node_pods = [pod for pod in pods if pod.node == node]
+        height = 104.0 if len(node_pods) <= PER_ROW else 56.0
+        for index, pod in enumerate(node_pods):
+            row, column = divmod(index, PER_ROW)
             x = LEFT + 84 + 144 * column
             y = top + 48 + height / 2 + row * 60
-            yield _pod(pod, x, y, height)
+            yield _draw_pod(pod, x, y, height)
 
 
-def _pod(pod: Copy, x: float, y: float, height: float) -> Group:
+def _draw_pod(pod: Copy, x: float, y: float, height: float) -> Group:
     is_ready = pod.state == "running"
-    own = f"pod/{pod.name}"
+    shape_id = f"pod/{pod.name}"
     box = -66.0, -height / 2, 132.0, height
-    words = Words("stopping", "停止中") if pod.state == "ending" else Words("new", "新")
+    state_text = Words("stopping", "停止中") if pod.state == "ending" else Words("new", "新")
     is_tall = height > 80
     rect = Rect(
-        f"{own}/box",
+        f"{shape_id}/box",
         *box,
         r=10,
         fill="blue" if is_ready else "tint:blue",
@@ -138,34 +140,34 @@ def _pod(pod: Copy, x: float, y: float, height: float) -> Group:
     workload, _, suffix = pod.name.rpartition("-")
     ink = "on:blue" if is_ready else "ink"
     name_y = 14 if is_ready and is_tall else 0
-    name = Label(f"{own}/name", 0, name_y, suffix, size=30, weight=700, fill=ink)
+    name = Label(f"{shape_id}/name", 0, name_y, suffix, size=30, weight=700, fill=ink)
     parts: list[Shape] = [rect, name]
     if is_tall:
         parts.append(
-            Label(f"{own}/workload", 0, name_y - 32, f"{workload}-", size=SMALLEST, fill=ink)
+            Label(f"{shape_id}/workload", 0, name_y - 32, f"{workload}-", size=SMALLEST, fill=ink)
         )
     if is_tall and not is_ready:
-        parts.append(Label(f"{own}/state", 0, 33, words, size=SMALLEST, fill=ink))
-    return Group(own, x, y, tuple(parts), layer=2)
+        parts.append(Label(f"{shape_id}/state", 0, 33, state_text, size=SMALLEST, fill=ink))
+    return Group(shape_id, x, y, tuple(parts), layer=2)
 
 
 def caption(moment: Moment) -> Words:
     """Return the short sentence for a step."""
-    wanted = moment.wanted
+    desired = moment.wanted
     before = moment.before
-    there = moment.there
+    actual = moment.there
     count = len(moment.names)
     compared = Words(
-        f"**{wanted} desired, {before} exist:**", f"**期望 {wanted}，现有 {before}：**"
+        f"**{desired} desired, {before} exist:**", f"**期望 {desired}，现有 {before}：**"
     )
     captions = {
         "ask": Words(
-            f"**You ask for {plural(wanted, 'Pod')}.** {plural(there, 'exists', 'exist')}.",
-            f"**你要 {wanted} 个 Pod。**现有 {there} 个。",
+            f"**You ask for {plural(desired, 'Pod')}.** {plural(actual, 'exists', 'exist')}.",
+            f"**你要 {desired} 个 Pod。**现有 {actual} 个。",
         ),
         "delete": Words(
-            f"**You delete a Pod.** {there} of {wanted} are left.",
-            f"**你删除一个 Pod。**{wanted} 个还剩 {there} 个。",
+            f"**You delete a Pod.** {actual} of {desired} are left.",
+            f"**你删除一个 Pod。**{desired} 个还剩 {actual} 个。",
         ),
         "create": Words(
             f"{compared.en} the controller creates {count}.",
@@ -179,8 +181,8 @@ def caption(moment: Moment) -> Words:
             "**The scheduler** assigns each new Pod to a node.", "**调度器**给每个新 Pod 选节点。"
         ),
         "run": Words(
-            f"**{wanted} desired, {plural(there, 'exists', 'exist')}:** nothing to do.",
-            f"**期望 {wanted}，现有 {there}：**无事可做。",
+            f"**{desired} desired, {plural(actual, 'exists', 'exist')}:** nothing to do.",
+            f"**期望 {desired}，现有 {actual}：**无事可做。",
         ),
     }
     return captions[moment.kind]

@@ -66,7 +66,7 @@ def scaling_timeline(
         ScalingError: the run has no such requests.
     """
     run = scaling_run(trace, service)
-    heading = title or _totals(run)
+    heading = title or _describe_totals(run)
     ax = charts.axes(
         ax,
         title=in_language(heading, language),
@@ -74,9 +74,9 @@ def scaling_timeline(
         theme=theme,
     )
     with charts.style(theme):
-        for place, lane in enumerate(LANES):
-            _lane(ax, run, lane, place, language=language, theme=theme)
-        _losses(ax, run, language=language, theme=theme)
+        for row, lane in enumerate(LANES):
+            _draw_lane(ax, run, lane, row, language=language, theme=theme)
+        _draw_losses(ax, run, language=language, theme=theme)
         _mark_queues(ax, trace, run.service, language=language, theme=theme)
     ax.set_yticks([])
     ax.spines["left"].set_visible(False)
@@ -88,8 +88,8 @@ def scaling_timeline(
     return ax
 
 
-def _lane(
-    ax: Axes, run: ScalingRun, lane: Lane, place: int, *, language: str | None, theme: Theme
+def _draw_lane(
+    ax: Axes, run: ScalingRun, lane: Lane, row: int, *, language: str | None, theme: Theme
 ) -> None:
     """Draw one curve, scaled from zero to its highest value."""
     times = [moment.time_us for moment in run.moments]
@@ -99,10 +99,10 @@ def _lane(
     top = max([*values, *desired_counts, 1])
     shade = colour(lane.role, theme)
     ink = colour("ink", theme)
-    heights = [place + ROOM * value / top for value in values]
+    heights = [row + ROOM * value / top for value in values]
     ax.fill_between(
         times,
-        place,
+        row,
         heights,
         step="post" if is_pods else None,
         color=shade,
@@ -111,14 +111,16 @@ def _lane(
     )
     if is_pods:
         ax.step(times, heights, where="post", color=shade)
-        wanted = [place + ROOM * moment.wanted / top for moment in run.moments]
-        ax.step(times, wanted, where="post", color=ink, linewidth=1.1, linestyle=(0, (4, 3)))
+        desired_heights = [row + ROOM * moment.wanted / top for moment in run.moments]
+        ax.step(
+            times, desired_heights, where="post", color=ink, linewidth=1.1, linestyle=(0, (4, 3))
+        )
     else:
         ax.plot(times, heights, color=shade)
-    ax.axhline(place, color=colour("line", theme), linewidth=0.8)
+    ax.axhline(row, color=colour("line", theme), linewidth=0.8)
     ax.text(
         1.015,
-        place + 0.36,
+        row + 0.36,
         lane.name.in_(language),
         transform=ax.get_yaxis_transform(),
         color=ink,
@@ -127,7 +129,7 @@ def _lane(
     )
     ax.text(
         -0.01,
-        place + ROOM,
+        row + ROOM,
         lane.shown(top),
         transform=ax.get_yaxis_transform(),
         color=ink,
@@ -137,7 +139,7 @@ def _lane(
     )
     ax.text(
         -0.01,
-        place,
+        row,
         "0",
         transform=ax.get_yaxis_transform(),
         color=colour("muted", theme),
@@ -156,19 +158,19 @@ def _mark_queues(
     for is_waiting, group in groupby(range(len(reports)), lambda n: reports[n].detail.waiting > 0):
         if is_waiting:
             # A queue begins and ends between two reports.
-            places = list(group)
-            around = reports[max(places[0] - 1, 0) : places[-1] + 2]
-            periods.append((around[0].time_us, around[-1].time_us))
+            indexes = list(group)
+            with_neighbors = reports[max(indexes[0] - 1, 0) : indexes[-1] + 2]
+            periods.append((with_neighbors[0].time_us, with_neighbors[-1].time_us))
             ax.axvspan(*periods[-1], color=colour("wash:orange", theme), linewidth=0, zorder=0)
     if periods:
         start_us, end_us = max(periods, key=lambda period: period[1] - period[0])
         seconds = round((end_us - start_us) / 1e6)
-        words = Words(f"requests queue for {seconds} s", f"排队持续 {seconds} 秒")
+        label = Words(f"requests queue for {seconds} s", f"排队持续 {seconds} 秒")
         is_late = start_us > trace.duration_us / 2
         ax.text(
             end_us if is_late else start_us,
             (1 + ROOM) / 2,
-            words.in_(language),
+            label.in_(language),
             color=colour("text:orange", theme),
             ha="right" if is_late else "left",
             va="center",
@@ -176,7 +178,7 @@ def _mark_queues(
         )
 
 
-def _losses(ax: Axes, run: ScalingRun, *, language: str | None, theme: Theme) -> None:
+def _draw_losses(ax: Axes, run: ScalingRun, *, language: str | None, theme: Theme) -> None:
     """Mark when requests were lost."""
     lost = run.lost
     red = colour("vermillion", theme)
@@ -190,19 +192,19 @@ def _losses(ax: Axes, run: ScalingRun, *, language: str | None, theme: Theme) ->
                 color=red,
                 linewidth=0,
             )
-    words = Words(f"{lost:,} lost", f"丢失 {lost:,}")
+    label = Words(f"{lost:,} lost", f"丢失 {lost:,}")
     shade = red if lost else colour("muted", theme)
     ax.text(
         1.015,
         -0.24,
-        words.in_(language),
+        label.in_(language),
         transform=ax.get_yaxis_transform(),
         color=shade,
         va="center",
     )
 
 
-def _totals(run: ScalingRun) -> Words:
+def _describe_totals(run: ScalingRun) -> Words:
     """Return the totals, with which you can compare two autoscalers."""
     cost = f"{run.pod_minutes:,.0f}"
     slowest = duration_text(run.slowest_us)

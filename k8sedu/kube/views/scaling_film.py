@@ -75,21 +75,21 @@ def scaling_film(
     """
     run = scaling_run(trace)
     film_beats = beats(run)
-    curves = tuple(_curves(run))
+    curves = tuple(_draw_curves(run))
     ends = [*(beat.time_us for beat in film_beats[1:]), film_beats[-1].time_us + 1]
     frames = tuple(
-        Frame(beat.time_us, beat.kind, "", _scene(run, beat, end_us, curves))
+        Frame(beat.time_us, beat.kind, "", _draw_scene(run, beat, end_us, curves))
         for beat, end_us in zip(film_beats, ends, strict=True)
     )
     marks = tuple(
-        Mark(beat.time_us, ICONS[beat.kind], _mark(beat))
+        Mark(beat.time_us, ICONS[beat.kind], _name_chapter(beat))
         for beat in film_beats
         if beat.kind in ICONS
     )
     return Document(
         title=TITLE,
         frames=frames,
-        start=_opening(frames, start_s) if start_s else None,
+        start=_find_start_frame(frames, start_s) if start_s else None,
         legend=LEGEND,
         spotlight=False,
         end_us=ends[-1],
@@ -101,78 +101,76 @@ def scaling_film(
     )
 
 
-def _opening(frames: Sequence[Frame], start_s: float) -> int:
+def _find_start_frame(frames: Sequence[Frame], start_s: float) -> int:
     """Return the number of the first frame at this time or later."""
-    later = (number for number, frame in enumerate(frames) if frame.time_us / 1e6 >= start_s)
-    return next(later, len(frames) - 1)
+    candidates = (number for number, frame in enumerate(frames) if frame.time_us / 1e6 >= start_s)
+    return next(candidates, len(frames) - 1)
 
 
 scaling = player_of(scaling_film, "scaling")
 
 
-def _mark(beat: Beat) -> Words:
+def _name_chapter(beat: Beat) -> Words:
     """Return a chapter's name: the bold part of its caption."""
     return Words(*(text.split("**")[1].rstrip(".。:：") for text in beat.words))
 
 
-def _x(run: ScalingRun, time_us: float) -> float:
+def _time_to_x(run: ScalingRun, time_us: float) -> float:
     start_us = run.moments[0].time_us
     return LEFT + (RIGHT - LEFT) * (time_us - start_us) / max(1, run.duration_us - start_us)
 
 
-def _scene(run: ScalingRun, beat: Beat, end_us: int, curves: tuple[Shape, ...]) -> Scene:
-    now = _x(run, beat.time_us)
-    later = _x(run, min(end_us, run.duration_us))
+def _draw_scene(run: ScalingRun, beat: Beat, end_us: int, curves: tuple[Shape, ...]) -> Scene:
+    start_x = _time_to_x(run, beat.time_us)
+    end_x = _time_to_x(run, min(end_us, run.duration_us))
     span = beat.time_us, end_us
     sheet = Rect(
         "sheet",
-        Ramp(*span, now, later),
+        Ramp(*span, start_x, end_x),
         6,
-        Ramp(*span, RIGHT + 4 - now, RIGHT + 4 - later),
+        Ramp(*span, RIGHT + 4 - start_x, RIGHT + 4 - end_x),
         FLOOR - 4,
         fill="paper",
         layer=2,
     )
     cursor = Line(
         "now",
-        Ramp(*span, now, later),
+        Ramp(*span, start_x, end_x),
         6,
-        Ramp(*span, now, later),
+        Ramp(*span, start_x, end_x),
         FLOOR,
         stroke="ink",
         width=1.5,
         layer=4,
     )
-    shapes = (*curves, sheet, cursor, *_numbers(beat), *_slots(run, beat))
+    shapes = (*curves, sheet, cursor, *_draw_current_values(beat), *_draw_pod_slots(run, beat))
     return Scene(shapes=shapes, caption=beat.words, width=WIDTH, height=HEIGHT, card_width=0)
 
 
 # -- curves ----------------------------------------------------------------------------------------
 
 
-def _curves(run: ScalingRun) -> Iterator[Shape]:
+def _draw_curves(run: ScalingRun) -> Iterator[Shape]:
     """Yield the shapes that are the same in all frames."""
-    times = [_x(run, moment.time_us) for moment in run.moments]
-    for name, (role, words, value, shown) in CURVES.items():
+    xs = [_time_to_x(run, moment.time_us) for moment in run.moments]
+    for name, (role, label, value, format_value) in CURVES.items():
         y, height = LANES[name]
         values = [value(moment) for moment in run.moments]
         top = max(*values, run.most if name == "pods" else 1)
-        points = [
-            (x, y + height * (1 - value / top)) for x, value in zip(times, values, strict=True)
-        ]
+        points = [(x, y + height * (1 - value / top)) for x, value in zip(xs, values, strict=True)]
         line = step_curve(points) if name == "pods" else points
-        area = path_through([(times[0], y + height), *line, (times[-1], y + height)]) + "Z"
+        area = path_through([(xs[0], y + height), *line, (xs[-1], y + height)]) + "Z"
         yield Path(f"{name}/area", area, fill=f"tint:{role}", layer=1)
         yield Path(f"{name}/line", path_through(line), stroke=role, width=2.5, layer=1)
         yield Line(f"{name}/floor", LEFT, y + height, RIGHT, y + height, layer=3)
-        yield bold_right(f"{name}/name", LEFT - 10, y + height / 2, words, size=LETTERS)
-        yield muted_right(f"{name}/top", LEFT - 10, y + 4, shown(top), size=13)
+        yield bold_right(f"{name}/name", LEFT - 10, y + height / 2, label, size=LETTERS)
+        yield muted_right(f"{name}/top", LEFT - 10, y + 4, format_value(top), size=13)
         if name == "load":
             yield Path(
                 "load/coming", path_through(line), stroke="muted", width=1.2, dashed=True, layer=3
             )
-    yield from _clock(run)
-    yield from _losses(run)
+    yield from _draw_time_axis(run)
+    yield from _draw_losses(run)
 
 
 def path_through(points: Sequence[tuple[float, float]]) -> str:
@@ -188,14 +186,14 @@ def step_curve(points: Sequence[tuple[float, float]]) -> list[tuple[float, float
     return [*corners, points[-1]]
 
 
-def _clock(run: ScalingRun) -> Iterator[Shape]:
+def _draw_time_axis(run: ScalingRun) -> Iterator[Shape]:
     """Draw the time axis in minutes below the curves."""
     minutes = (run.duration_us - run.moments[0].time_us) // 60_000_000
-    every = next(
-        (step_s for step_s in (1, 2, 5, 10, 30, 60, 120, 240) if minutes // step_s <= 8), 480
+    tick_minutes = next(
+        (step for step in (1, 2, 5, 10, 30, 60, 120, 240) if minutes // step <= 8), 480
     )
-    for minute in range(0, minutes + 1, every):
-        x = _x(run, run.moments[0].time_us + 60_000_000 * minute)
+    for minute in range(0, minutes + 1, tick_minutes):
+        x = _time_to_x(run, run.moments[0].time_us + 60_000_000 * minute)
         yield Label(
             f"clock/{minute}",
             x,
@@ -206,17 +204,17 @@ def _clock(run: ScalingRun) -> Iterator[Shape]:
         )
 
 
-def _losses(run: ScalingRun) -> Iterator[Shape]:
+def _draw_losses(run: ScalingRun) -> Iterator[Shape]:
     """Draw a red line below the latency curve while requests are lost."""
-    for place, (before, now) in enumerate(pairwise(run.moments)):
+    for index, (before, now) in enumerate(pairwise(run.moments)):
         if now.lost:
             lane_top, lane_height = LANES["latency"]
             y = lane_top + lane_height + 5
             yield Line(
-                f"lost/{place}",
-                _x(run, before.time_us),
+                f"lost/{index}",
+                _time_to_x(run, before.time_us),
                 y,
-                _x(run, now.time_us),
+                _time_to_x(run, now.time_us),
                 y,
                 stroke="vermillion",
                 width=5,
@@ -227,48 +225,48 @@ def _losses(run: ScalingRun) -> Iterator[Shape]:
 # -- now -------------------------------------------------------------------------------------------
 
 
-def _numbers(beat: Beat) -> Iterator[Shape]:
+def _draw_current_values(beat: Beat) -> Iterator[Shape]:
     """Draw the current values of the curves."""
-    for name, (_, _, value, shown) in CURVES.items():
+    for name, (_, _, value, format_value) in CURVES.items():
         y, height = LANES[name]
         yield bold_text(
-            f"{name}/now", RIGHT + 14, y + height / 2, shown(value(beat.moment)), size=24
+            f"{name}/now", RIGHT + 14, y + height / 2, format_value(value(beat.moment)), size=24
         )
 
 
-def _slots(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
+def _draw_pod_slots(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
     """Draw a slot for each possible Pod. A solid slot is a Pod that responds, a dashed one is a
     requested Pod, and the level shows the CPU usage.
     """
     count = min(run.most, MOST_SLOTS)
-    share = beat.utilization or 0
+    utilization = beat.utilization or 0
     target = beat.target or 100
     width = (RIGHT - LEFT) / count
-    role = "vermillion" if share > 1.1 * target else "blue"
-    level = (SLOT - 4) * min(1.0, share / max(200, target))
+    role = "vermillion" if utilization > 1.1 * target else "blue"
+    level = (SLOT - 4) * min(1.0, utilization / max(200, target))
     yield bold_right("cpu/name", LEFT - 10, SLOTS + SLOT / 2 - 9, Words("CPU", "CPU"), size=LETTERS)
-    words = Words(f"target {target} %", f"目标 {target}%")
-    yield muted_right("cpu/target", LEFT - 10, SLOTS + SLOT / 2 + 12, words, size=13)
-    yield bold_text("cpu/now", RIGHT + 14, SLOTS + SLOT / 2, f"{share} %", size=24)
-    for place in range(count):
-        x = LEFT + width * place + 3
-        is_there = place < beat.moment.pods
-        is_coming = beat.moment.pods <= place < beat.wanted
-        look = {"stroke": "ink", "width": 2.5} if is_there or is_coming else {"stroke": "line"}
+    label = Words(f"target {target} %", f"目标 {target}%")
+    yield muted_right("cpu/target", LEFT - 10, SLOTS + SLOT / 2 + 12, label, size=13)
+    yield bold_text("cpu/now", RIGHT + 14, SLOTS + SLOT / 2, f"{utilization} %", size=24)
+    for index in range(count):
+        x = LEFT + width * index + 3
+        is_serving = index < beat.moment.pods
+        is_requested = beat.moment.pods <= index < beat.wanted
+        look = {"stroke": "ink", "width": 2.5} if is_serving or is_requested else {"stroke": "line"}
         yield Rect(
-            f"slot/{place}",
+            f"slot/{index}",
             x,
             SLOTS,
             width - 6,
             SLOT,
             r=5,
             fill="paper",
-            dashed=not is_there,
+            dashed=not is_serving,
             **look,
         )
-        fill_height = level if is_there else 0.0
+        fill_height = level if is_serving else 0.0
         yield Rect(
-            f"level/{place}",
+            f"level/{index}",
             x + 2,
             SLOTS + SLOT - 2 - fill_height,
             width - 10,

@@ -44,48 +44,48 @@ def scaling_lecture(
     start_us = round(start_s * 1e6)
     before = [beat for beat in beats if beat.time_us < start_us]
     if before:
-        beats = [_opening(run, before[-1], start_us), *beats[len(before) :]]
+        beats = [_make_opening_beat(run, before[-1], start_us), *beats[len(before) :]]
     points: list[Point] = []
-    for place, beat in enumerate(beats):
-        words = caption(run, beat)
+    for index, beat in enumerate(beats):
+        text = caption(run, beat)
         if beat.kind in LINES:
-            points.append(Point(place, "line", words))
-        elif not points or points[-1].caption != words:
-            points.append(Point(place, ROLES.get(beat.kind, "outcome"), words, beat.kind))
-    curves = tuple(_curves(run))
+            points.append(Point(index, "line", text))
+        elif not points or points[-1].caption != text:
+            points.append(Point(index, ROLES.get(beat.kind, "outcome"), text, beat.kind))
+    curves = tuple(_draw_load_curve(run))
     frames = []
     for point in choose_steps(points):
         beat = beats[point.place]
-        scene = picture((*curves, *_now(run, beat)), point.full_caption)
+        scene = picture((*curves, *_draw_current_state(run, beat)), point.full_caption)
         frames.append(Frame(beat.time_us, beat.kind, "", scene, is_key=True))
     return lecture(title, frames)
 
 
-def _opening(run: ScalingRun, last: Beat, start_us: int) -> Beat:
+def _make_opening_beat(run: ScalingRun, last: Beat, start_us: int) -> Beat:
     """Return the first picture of a film that begins later than its run. It shows no CPU usage,
     because the last measurement may have been taken under a different load.
     """
-    moment = next(each for each in reversed(run.moments) if each.time_us <= start_us)
+    moment = next(sample for sample in reversed(run.moments) if sample.time_us <= start_us)
     return last._replace(time_us=start_us, kind="start", moment=moment, utilization=None)
 
 
 # -- the load --------------------------------------------------------------------------------------
 
 
-def _place(run: ScalingRun, time_us: float) -> float:
+def _time_to_x(run: ScalingRun, time_us: float) -> float:
     start_us = run.moments[0].time_us
     share = (time_us - start_us) / max(1, run.duration_us - start_us)
     return round(LEFT + (RIGHT - LEFT) * share, 1)
 
 
-def _curves(run: ScalingRun) -> Iterator[Shape]:
+def _draw_load_curve(run: ScalingRun) -> Iterator[Shape]:
     """Draw the load over the whole run, with the lost part in red."""
     top = max(1, *(moment.per_s for moment in run.moments))
 
-    def level(per_s: float) -> float:
+    def rate_to_y(per_s: float) -> float:
         return round(FLOOR - (FLOOR - TOP) * per_s / top, 1)
 
-    points = [(_place(run, each.time_us), level(each.per_s)) for each in run.moments]
+    points = [(_time_to_x(run, moment.time_us), rate_to_y(moment.per_s)) for moment in run.moments]
     line = "M" + "L".join(f"{x} {y}" for x, y in points)
     ground = f"L{points[-1][0]} {FLOOR}L{points[0][0]} {FLOOR}Z"
     yield Path("load/area", line + ground, fill="tint:green")
@@ -93,10 +93,10 @@ def _curves(run: ScalingRun) -> Iterator[Shape]:
     lower: list[tuple[float, float]] = []
     for (before, now), (left, right) in zip(pairwise(run.moments), pairwise(points), strict=True):
         lost_per_s = now.lost / ((now.time_us - before.time_us) / 1e6)
-        answered = level(max(0.0, now.per_s - lost_per_s))
+        answered_y = rate_to_y(max(0.0, now.per_s - lost_per_s))
         for x, y in (left, right):
             upper.append((x, y))
-            lower.append((x, max(y, answered) if now.lost else y))
+            lower.append((x, max(y, answered_y) if now.lost else y))
     if run.lost:
         lost = "M" + "L".join(f"{x} {y}" for x, y in [*upper, *reversed(lower)]) + "Z"
         yield Path("load/lost", lost, fill="bad", layer=1)
@@ -104,17 +104,17 @@ def _curves(run: ScalingRun) -> Iterator[Shape]:
     yield Path("load/coming", line, stroke="muted", width=2.5, dashed=True, layer=3)
     yield Line("load/floor", LEFT, FLOOR, RIGHT, FLOOR, stroke="muted", width=2, layer=3)
     minutes = round((run.duration_us - run.moments[0].time_us) / 60e6)
-    every = next((step for step in (1, 2, 5, 10, 30, 60, 120) if minutes / step <= 5), 240)
-    for minute in range(0, minutes, every):
-        x = _place(run, run.moments[0].time_us + 60_000_000 * minute)
-        words = Words(f"{minute} min", f"{minute} 分") if minute else "0"
-        yield Label(f"clock/{minute}", x, FLOOR + 26, words, size=SMALLEST)
+    tick_minutes = next((step for step in (1, 2, 5, 10, 30, 60, 120) if minutes / step <= 5), 240)
+    for minute in range(0, minutes, tick_minutes):
+        x = _time_to_x(run, run.moments[0].time_us + 60_000_000 * minute)
+        text = Words(f"{minute} min", f"{minute} 分") if minute else "0"
+        yield Label(f"clock/{minute}", x, FLOOR + 26, text, size=SMALLEST)
 
 
-def _now(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
+def _draw_current_state(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
     """Cover the future, and draw the numbers and Pods of this moment."""
     is_over = beat.kind == "end"
-    x = RIGHT if is_over else _place(run, beat.time_us)
+    x = RIGHT if is_over else _time_to_x(run, beat.time_us)
     yield Rect("future", x, TOP - 8, RIGHT + 8 - x, FLOOR - TOP + 8, fill="paper", layer=2)
     yield Line("now", x, TOP - 8, x, FLOOR, stroke="ink", width=4, layer=4)
     rate = Words(f"{beat.moment.per_s:,}/s", f"{beat.moment.per_s:,}/秒")
@@ -129,41 +129,41 @@ def _now(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
         yield body_text("lost/count", NAMES + 40, 176, text, size=size, weight=700)
         if beat.kind in {"lost", "end"}:
             yield halo_box("halo", (NAMES, 152, 250, 50), "bad")
-    yield from _pods(run, beat)
+    yield from _draw_pods(run, beat)
 
 
 # -- the Pods --------------------------------------------------------------------------------------
 
 
-def _pods(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
+def _draw_pods(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
     """Draw a box for each Pod, filled to the level of its CPU usage, or dashed until the Pod
     responds.
     """
-    there = beat.moment.pods
-    wanted = beat.wanted
-    share = beat.utilization
+    serving = beat.moment.pods
+    desired = beat.wanted
+    utilization = beat.utilization
     target = beat.target
-    count = Words(plural(there, "Pod"), f"{there} 个 Pod")
+    count = Words(plural(serving, "Pod"), f"{serving} 个 Pod")
     yield body_text("pods/count", NAMES, PODS + 32, count, size=46, weight=700)
-    if share is not None:
-        yield bold_text("cpu", NAMES, PODS + 94, f"CPU {share} %", size=34)
+    if utilization is not None:
+        yield bold_text("cpu", NAMES, PODS + 94, f"CPU {utilization} %", size=34)
     if target is not None:
-        words = Words(f"target {target} %", f"目标 {target} %")
-        yield body_text("cpu/target", NAMES, PODS + 140, words, size=28)
-    most = min(run.most, MOST_BOXES)
-    pitch = min(140.0, (RIGHT - LEFT) / most)
-    is_busy = share is not None and target is not None and share > 1.1 * target
+        text = Words(f"target {target} %", f"目标 {target} %")
+        yield body_text("cpu/target", NAMES, PODS + 140, text, size=28)
+    slots = min(run.most, MOST_BOXES)
+    pitch = min(140.0, (RIGHT - LEFT) / slots)
+    is_busy = utilization is not None and target is not None and utilization > 1.1 * target
     scale = max(200, target or 0)
-    for place in range(max(there, wanted)):
-        if place >= most:
+    for index in range(max(serving, desired)):
+        if index >= slots:
             break
-        x = LEFT + pitch * place
+        x = LEFT + pitch * index
         w = pitch - 10
-        is_new = place >= there
-        is_leaving = place >= wanted
+        is_new = index >= serving
+        is_leaving = index >= desired
         role = "orange" if is_busy else "blue"
         yield Rect(
-            f"pod/{place}",
+            f"pod/{index}",
             x,
             PODS,
             w,
@@ -177,20 +177,26 @@ def _pods(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
         if is_new or is_leaving:
             word = Words("new", "新") if is_new else Words("stops", "停止")
             if w >= WITH_WORD:
-                yield Label(f"pod/{place}/word", x + w / 2, PODS + BOX / 2, word, size=SMALLEST)
+                yield Label(f"pod/{index}/word", x + w / 2, PODS + BOX / 2, word, size=SMALLEST)
         else:
-            high = round((BOX - 8) * min(1.0, (share or 0) / scale), 1)
+            fill_height = round((BOX - 8) * min(1.0, (utilization or 0) / scale), 1)
             yield Rect(
-                f"pod/{place}/cpu", x + 4, PODS + BOX - 4 - high, w - 8, high, r=7, fill=role
+                f"pod/{index}/cpu",
+                x + 4,
+                PODS + BOX - 4 - fill_height,
+                w - 8,
+                fill_height,
+                r=7,
+                fill=role,
             )
     if beat.kind in {"up", "down"}:
-        first, last = sorted((min(there, most), min(wanted, most)))
+        first, last = sorted((min(serving, slots), min(desired, slots)))
         if first < last:
             box = LEFT + pitch * first, PODS, pitch * (last - first) - 10, BOX
             yield halo_box("halo", box, "orange")
     if target is not None:
         y = round(PODS + BOX - 4 - (BOX - 8) * target / scale, 1)
-        end = LEFT + pitch * min(max(there, wanted), most) - 10
+        end = LEFT + pitch * min(max(serving, desired), slots) - 10
         yield Line("target", LEFT - 12, y, end, y, stroke="ink", width=3, dashed=True, layer=3)
 
 
@@ -201,7 +207,7 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
     """Return a short sentence that describes one moment of an autoscaler's run."""
     pods = beat.moment.pods
     rate = beat.moment.per_s
-    wanted = beat.wanted
+    desired = beat.wanted
     if beat.kind in LINES:
         return beat.words
     if beat.kind == "start":
@@ -211,50 +217,50 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
             f"**{pods} 个 Pod** 每秒应答 {rate:,} 个请求。",
         )
     if beat.kind == "lost":
-        return _losing(beat.moment)
+        return _describe_losses(beat.moment)
     if beat.kind == "end":
-        return _end(run)
+        return _describe_ending(run)
     detail = beat.decision.step.detail if beat.decision is not None else {}
     if beat.decision is None or detail["utilization"] is None or not detail["target"]:
         return Words(
-            f"**The autoscaler wants {plural(wanted, 'Pod')}.**",
-            f"**自动扩缩器要 {wanted} 个 Pod。**",
+            f"**The autoscaler wants {plural(desired, 'Pod')}.**",
+            f"**自动扩缩器要 {desired} 个 Pod。**",
         )
     before = beat.decision.before
-    asked = asked_pods(beat.decision)
+    needed = asked_pods(beat.decision)
     if beat.kind == "held":
-        enough = max(asked, int(detail["least"]))
+        enough = max(needed, int(detail["least"]))
         return Words(
             f"**{plural(enough, 'Pod')} would be enough,** but {before} stay, just in case.",
             f"**{enough} 个 Pod 就够了，**但仍保留 {before} 个，以防万一。",
         )
     if beat.kind == "most":
-        most = detail["most"]
+        maximum = detail["most"]
         return Words(
-            f"**The maximum is {plural(most, 'Pod')},** even if more are needed.",
-            f"**最多 {most} 个 Pod，**不够也不再增加。",
+            f"**The maximum is {plural(maximum, 'Pod')},** even if more are needed.",
+            f"**最多 {maximum} 个 Pod，**不够也不再增加。",
         )
     if beat.kind == "down":
-        return _down(run, beat)
-    if asked == wanted:
-        share = detail["utilization"]
+        return _describe_scale_down(run, beat)
+    if needed == desired:
+        utilization = detail["utilization"]
         target = detail["target"]
-        formula = f"{before} × {share} / {target} = {before * share / target:.1f}"
+        formula = f"{before} × {utilization} / {target} = {before * utilization / target:.1f}"
         return Words(
-            f"**{formula}:** the autoscaler wants {plural(wanted, 'Pod')}.",
-            f"**{formula}：**自动扩缩器要 {wanted} 个 Pod。",
+            f"**{formula}:** the autoscaler wants {plural(desired, 'Pod')}.",
+            f"**{formula}：**自动扩缩器要 {desired} 个 Pod。",
         )
-    why = {
+    reason = {
         "TooManyReplicas": Words("Capped at the maximum", "已到上限"),
         "ScaleUpLimit": Words("It can at most double", "每次最多翻一倍"),
     }.get(detail["reasons"][-1], Words("New Pods count as idle", "新 Pod 按空闲计算"))
     return Words(
-        f"**{why.en}:** from {before} to {plural(wanted, 'Pod')}.",
-        f"**{why.zh}：**{before} → {wanted} 个 Pod。",
+        f"**{reason.en}:** from {before} to {plural(desired, 'Pod')}.",
+        f"**{reason.zh}：**{before} → {desired} 个 Pod。",
     )
 
 
-def _losing(moment: Moment) -> Words:
+def _describe_losses(moment: Moment) -> Words:
     if not moment.pods:
         return Words("**Requests are lost:** no Pod responds.", "**请求丢失：**没有 Pod 响应。")
     if dead := moment.dead:
@@ -269,34 +275,34 @@ def _losing(moment: Moment) -> Words:
     )
 
 
-def _down(run: ScalingRun, beat: Beat) -> Words:
+def _describe_scale_down(run: ScalingRun, beat: Beat) -> Words:
     """Say how long the Pods that are now being stopped were not needed."""
     assert beat.decision is not None
-    gone = beat.decision.before - beat.wanted
-    stop = plural(gone, "Pod stops", "Pods stop")
+    removed = beat.decision.before - beat.wanted
+    pods_stop = plural(removed, "Pod stops", "Pods stop")
     needed_us = max(
         (
-            each.step.time_us
-            for each in run.decisions
-            if each.step.time_us < beat.time_us and asked_pods(each) > beat.wanted
+            decision.step.time_us
+            for decision in run.decisions
+            if decision.step.time_us < beat.time_us and asked_pods(decision) > beat.wanted
         ),
         default=run.moments[0].time_us,
     )
     minutes = round((beat.time_us - needed_us) / 60e6)
     if not minutes:
-        return Words(f"**{stop}.**", f"**停止 {gone} 个 Pod。**")
+        return Words(f"**{pods_stop}.**", f"**停止 {removed} 个 Pod。**")
     return Words(
-        f"**{stop}:** not needed for the last {minutes} min.",
-        f"**停止 {gone} 个 Pod：**已有 {minutes} 分钟不需要了。",
+        f"**{pods_stop}:** not needed for the last {minutes} min.",
+        f"**停止 {removed} 个 Pod：**已有 {minutes} 分钟不需要了。",
     )
 
 
-def _end(run: ScalingRun) -> Words:
+def _describe_ending(run: ScalingRun) -> Words:
     worst = duration_text(run.slowest_us)
     if not run.lost:
         return Words(
             f"**No requests were lost.** The slowest took {worst}.",
             f"**没有丢失请求。**最慢的用时 {worst}。",
         )
-    were = inflected(run.lost, "request was", "requests were")
-    return Words(f"**{run.lost:,} {were} lost.**", f"**丢失了 {run.lost:,} 个请求。**")
+    requests_were = inflected(run.lost, "request was", "requests were")
+    return Words(f"**{run.lost:,} {requests_were} lost.**", f"**丢失了 {run.lost:,} 个请求。**")

@@ -100,12 +100,12 @@ def scaling_run(trace: Trace, service: str = "") -> ScalingRun:
         name = traffic_steps[0].detail.service if traffic_steps else ""
     moments: list[Moment] = []
     decisions: list[Decision] = []
-    wanted = None
+    desired = None
     lost = 0
     for step in trace:
         if step.kind == "status" and "wanted" in step.detail:
-            decisions.append(Decision(step, step.detail.wanted if wanted is None else wanted))
-            wanted = step.detail.wanted
+            decisions.append(Decision(step, step.detail.wanted if desired is None else desired))
+            desired = step.detail.wanted
         elif step.kind == "traffic" and step.detail.service == name:
             report = step.detail
             moments.append(
@@ -113,7 +113,7 @@ def scaling_run(trace: Trace, service: str = "") -> ScalingRun:
                     step.time_us,
                     report.per_s,
                     report.pods,
-                    wanted=report.pods if wanted is None else wanted,
+                    wanted=report.pods if desired is None else desired,
                     latency_us=report.latency_us,
                     lost=report.lost - lost,
                     dead=report.get("dead", 0),

@@ -40,38 +40,41 @@ def beats(run: ScalingRun) -> tuple[Beat, ...]:
     """Return the captions of the run. There is one for its beginning, each change of the replica
     count, the first time that a limit applies, each line, each series of losses, and the end.
     """
-    events = sorted([*_describe_lines(run), *_decided(run), *_lost(run)], key=lambda each: each[0])
+    events = sorted(
+        [*_describe_lines(run), *_describe_decisions(run), *_describe_losses(run)],
+        key=lambda event: event[0],
+    )
     beat_list: list[Beat] = []
-    first = next(
+    first_target = next(
         (target for decision in run.decisions if (target := decision.step.detail.get("target"))),
         None,
     )
-    for time_us, kind, words in [
-        (run.moments[0].time_us, "start", _start(run)),
+    for time_us, kind, caption in [
+        (run.moments[0].time_us, "start", _describe_start(run)),
         *events,
-        (run.duration_us, "end", _end(run)),
+        (run.duration_us, "end", _describe_ending(run)),
     ]:
         moment = next(
             (moment for moment in reversed(run.moments) if moment.time_us <= time_us),
             run.moments[0],
         )
-        last = next(
+        latest_decision = next(
             (decision for decision in reversed(run.decisions) if decision.step.time_us <= time_us),
             None,
         )
-        detail = last.step.detail if last is not None else {}
+        detail = latest_decision.step.detail if latest_decision is not None else {}
         instant_us = max(time_us, beat_list[-1].time_us + 1 if beat_list else 0)
-        wanted = last.wanted if last is not None else moment.wanted
+        desired = latest_decision.wanted if latest_decision is not None else moment.wanted
         beat_list.append(
             Beat(
                 time_us=instant_us,
                 kind=kind,
-                words=words,
+                words=caption,
                 moment=moment,
-                wanted=wanted,
+                wanted=desired,
                 utilization=detail.get("utilization"),
-                target=detail.get("target") or first,
-                decision=last,
+                target=detail.get("target") or first_target,
+                decision=latest_decision,
             )
         )
     return tuple(beat_list)
@@ -90,25 +93,29 @@ def _describe_lines(run: ScalingRun) -> Iterator[Told]:
             yield step.time_us, "command", say("**{t}**", "**{t}**", t=line)
 
 
-def _decided(run: ScalingRun) -> Iterator[Told]:
-    seen = set[str]()
+def _describe_decisions(run: ScalingRun) -> Iterator[Told]:
+    explained = set[str]()
     for decision in run.decisions:
         detail = decision.step.detail
         time_us = decision.step.time_us
         if time_us <= run.moments[0].time_us:
             continue
         if decision.wanted != decision.before:
-            yield time_us, "up" if decision.wanted > decision.before else "down", _changes(decision)
+            yield (
+                time_us,
+                "up" if decision.wanted > decision.before else "down",
+                _describe_scaling(decision),
+            )
         elif (
             "ScaleDownStabilized" in detail.reasons
-            and "held" not in seen
+            and "held" not in explained
             and max(asked_pods(decision), detail.least) <= decision.before - FALL
         ):
-            seen.add("held")
-            yield time_us, "held", _held(decision)
-        elif "TooManyReplicas" in detail.reasons and "most" not in seen:
-            seen.add("most")
-            yield time_us, "most", _most(decision)
+            explained.add("held")
+            yield time_us, "held", _describe_stabilization(decision)
+        elif "TooManyReplicas" in detail.reasons and "most" not in explained:
+            explained.add("most")
+            yield time_us, "most", _describe_maximum(decision)
 
 
 def asked_pods(each: Decision) -> int:
@@ -121,7 +128,7 @@ def asked_pods(each: Decision) -> int:
     )
 
 
-def _start(run: ScalingRun) -> Words:
+def _describe_start(run: ScalingRun) -> Words:
     first = run.moments[0]
     verb = inflected(first.pods, "serves", "serve")
     requests = plural(first.per_s, "request")
@@ -133,40 +140,40 @@ def _start(run: ScalingRun) -> Words:
     )
 
 
-def _changes(each: Decision) -> Words:
-    detail = each.step.detail
-    before = each.before
-    wanted = each.wanted
+def _describe_scaling(decision: Decision) -> Words:
+    detail = decision.step.detail
+    before = decision.before
+    desired = decision.wanted
     if detail.utilization is None or not detail.target:
         return Words(
-            f"**The autoscaler asks for {plural(wanted, 'Pod')}** instead of {before}.",
-            f"**自动扩缩器要 {wanted} 个 Pod**，不再是 {before} 个。",
+            f"**The autoscaler asks for {plural(desired, 'Pod')}** instead of {before}.",
+            f"**自动扩缩器要 {desired} 个 Pod**，不再是 {before} 个。",
         )
-    share = detail.utilization
+    usage = detail.utilization
     target = detail.target
-    asked = asked_pods(each)
-    result = f"{before} × {share} / {target} = {before * share / target:.1f}"
-    if wanted < before:
+    needed = asked_pods(decision)
+    formula = f"{before} × {usage} / {target} = {before * usage / target:.1f}"
+    if desired < before:
         return Words(
-            f"**{plural(before - wanted, 'Pod is', 'Pods are')} no longer needed.** In its"
-            f" stabilization window, the autoscaler never asked for more than {wanted}.",
-            f"**不再需要 {before - wanted} 个 Pod。** 在稳定窗口内，自动扩缩器从未要求超过"
-            f" {wanted} 个。",
+            f"**{plural(before - desired, 'Pod is', 'Pods are')} no longer needed.** In its"
+            f" stabilization window, the autoscaler never asked for more than {desired}.",
+            f"**不再需要 {before - desired} 个 Pod。** 在稳定窗口内，自动扩缩器从未要求超过"
+            f" {desired} 个。",
         )
-    amount = plural(wanted, "Pod")
-    if asked == wanted:
+    amount = plural(desired, "Pod")
+    if needed == desired:
         return Words(
-            f"**The Pods use {share} % of their CPU request; the target is {target} %:** {result},"
+            f"**The Pods use {usage} % of their CPU request; the target is {target} %:** {formula},"
             f" so {amount}.",
-            f"**Pod 用了 CPU 请求量的 {share}%，目标是 {target}%：** {result}，所以要 {wanted} 个"
+            f"**Pod 用了 CPU 请求量的 {usage}%，目标是 {target}%：** {formula}，所以要 {desired} 个"
             " Pod。",
         )
-    why = _explain_limit(each)
+    reason = _explain_limit(decision)
     en = (
-        f"**The Pods use {share} %; the target is {target} %.** The autoscaler asks for"
-        f" {amount}: {why.en}."
+        f"**The Pods use {usage} %; the target is {target} %.** The autoscaler asks for"
+        f" {amount}: {reason.en}."
     )
-    zh = f"**Pod 用了 {share}%，目标是 {target}%。** 自动扩缩器要 {wanted} 个 Pod：{why.zh}。"
+    zh = f"**Pod 用了 {usage}%，目标是 {target}%。** 自动扩缩器要 {desired} 个 Pod：{reason.zh}。"
     return Words(en, zh)
 
 
@@ -180,26 +187,26 @@ def _explain_limit(decision: Decision) -> Words:
     return Words("Pods that have just started count as idle", "刚启动的 Pod 按空闲计算")
 
 
-def _held(each: Decision) -> Words:
-    asked = max(asked_pods(each), int(each.step.detail.least))
-    before = each.before
+def _describe_stabilization(decision: Decision) -> Words:
+    needed = max(asked_pods(decision), int(decision.step.detail.least))
+    before = decision.before
     return Words(
-        f"**{plural(asked, 'Pod')} would be enough now, but {before} stay.** The highest"
+        f"**{plural(needed, 'Pod')} would be enough now, but {before} stay.** The highest"
         " recent recommendation applies, in case the load returns.",
-        f"**现在 {asked} 个 Pod 就够了，却仍保留 {before} 个。** 以最近几分钟的最高值为准：高峰可能再来。",
+        f"**现在 {needed} 个 Pod 就够了，却仍保留 {before} 个。** 以最近几分钟的最高值为准：高峰可能再来。",
     )
 
 
-def _most(each: Decision) -> Words:
-    most = each.step.detail.most
+def _describe_maximum(decision: Decision) -> Words:
+    maximum = decision.step.detail.most
     return Words(
-        f"**The maximum is {plural(most, 'Pod')}.** The metric calls for more, but no more are"
+        f"**The maximum is {plural(maximum, 'Pod')}.** The metric calls for more, but no more are"
         " created.",
-        f"**最多 {most} 个 Pod。** 指标要求更多，但不会再增加。",
+        f"**最多 {maximum} 个 Pod。** 指标要求更多，但不会再增加。",
     )
 
 
-def _lost(run: ScalingRun) -> Iterator[Told]:
+def _describe_losses(run: ScalingRun) -> Iterator[Told]:
     """Yield a caption for the first loss of each series."""
     is_losing = False
     for moment in run.moments:
@@ -217,7 +224,7 @@ def _describe_overload(moment: Moment) -> Words:
     )
 
 
-def _end(run: ScalingRun) -> Words:
+def _describe_ending(run: ScalingRun) -> Words:
     lost = run.lost
     cost = f"{run.pod_minutes:,.0f}"
     worst = duration_text(run.slowest_us)

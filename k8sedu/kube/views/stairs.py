@@ -59,35 +59,36 @@ def climbs(trace: Trace, *, since_s: float) -> list[Climb]:
     """
     return [
         Climb(stair, step.time_us, step.actor)
-        for stair, step in enumerate(_steps(trace, round(since_s * 1e6)))
+        for stair, step in enumerate(_find_stair_steps(trace, round(since_s * 1e6)))
     ]
 
 
-def _steps(trace: Trace, since_us: int) -> Iterator[Step]:
+def _find_stair_steps(trace: Trace, since_us: int) -> Iterator[Step]:
     """Yield the step of each stair, until one is missing."""
     # All searches share this iterator, so each one continues where the previous one stopped.
     steps = iter([step for step in trace if step.time_us >= since_us])
 
-    def first(kind: str, prefix: str = "") -> Step | None:
-        return next((step for step in steps if _is(step, kind, prefix)), None)
+    def find_next(kind: str, prefix: str = "") -> Step | None:
+        return next((step for step in steps if _matches_step(step, kind, prefix)), None)
 
-    stored = first("update", "Deployment/")
-    created = first("create", "Pod/") if stored else None
+    stored = find_next("update", "Deployment/")
+    created = find_next("create", "Pod/") if stored else None
     if stored is None or created is None:
         yield from filter(None, [stored])
         return
     yield stored
     yield created
     pod = str(created.detail.object)
-    bound = first("bind", pod)
+    bound = find_next("bind", pod)
     ready = next(
-        (step for step in steps if _is(step, "status", pod) and _is_ready(step, pod)), None
+        (step for step in steps if _matches_step(step, "status", pod) and _is_ready(step, pod)),
+        None,
     )
-    routed = first("synced") if ready else None
+    routed = find_next("synced") if ready else None
     yield from filter(None, [bound, ready, routed])
 
 
-def _is(step: Step, kind: str, prefix: str) -> bool:
+def _matches_step(step: Step, kind: str, prefix: str) -> bool:
     return step.kind == kind and str(step.detail.get("object", "")).startswith(prefix)
 
 

@@ -43,7 +43,7 @@ def story_lecture(trace: Trace, title: str | Words) -> Document:
     frames = []
     for point in choose_steps(points):
         step = trace[point.place]
-        scene = picture(tuple(_picture(step, step.frame or Frozen())), point.full_caption)
+        scene = picture(tuple(_draw_slide(step, step.frame or Frozen())), point.full_caption)
         frames.append(Frame(step.time_us, step.kind, step.actor, scene, is_key=True))
     return lecture(title, frames)
 
@@ -51,66 +51,73 @@ def story_lecture(trace: Trace, title: str | Words) -> Document:
 # -- the picture -----------------------------------------------------------------------------------
 
 
-def _picture(step: Step, frame: Frozen) -> Iterator[Shape]:
+def _draw_slide(step: Step, frame: Frozen) -> Iterator[Shape]:
     names = list(frame.clients)[:CLIENTS]
-    for place, name in enumerate(names):
-        top = TOP + place * (CLIENT_H + GAP)
-        yield from _client(name, frame, top, is_acting=name == step.actor)
+    for index, name in enumerate(names):
+        top = TOP + index * (CLIENT_H + GAP)
+        yield from _draw_client(name, frame, top, is_acting=name == step.actor)
         if name == step.actor:
-            yield from _request(step, top + CLIENT_H / 2)
-    yield from _server(frame, is_acting=step.actor not in names)
+            yield from _draw_request(step, top + CLIENT_H / 2)
+    yield from _draw_server(frame, is_acting=step.actor not in names)
 
 
-def _client(name: str, frame: Frozen, top: float, *, is_acting: bool) -> Iterator[Shape]:
+def _draw_client(name: str, frame: Frozen, top: float, *, is_acting: bool) -> Iterator[Shape]:
     """Draw a client with its newest copy, which is dashed if it is outdated."""
     client = frame.clients[name]
-    own = f"client/{name}"
+    shape_id = f"client/{name}"
     if is_acting:
         box = LEFT - 9, top - 7, CLIENT_W + 18, CLIENT_H + 14
         yield Rect("halo", *box, r=24, fill="tint:orange", layer=-1)
-    yield Rect(own, LEFT, top, CLIENT_W, CLIENT_H, r=16, fill="card", stroke="muted", width=2.5)
-    yield Icon(f"{own}/person", LEFT + 50, top + 62, "person", size=64)
+    yield Rect(
+        shape_id, LEFT, top, CLIENT_W, CLIENT_H, r=16, fill="card", stroke="muted", width=2.5
+    )
+    yield Icon(f"{shape_id}/person", LEFT + 50, top + 62, "person", size=64)
     label = label_objects(tuple(frame.clients), 88 * 13 / 30)[name]
-    yield Label(f"{own}/name", LEFT + 50, top + 126, label, size=30, weight=700)
-    copies = sorted(client.copies.items(), key=lambda each: int(each[1].version))
+    yield Label(f"{shape_id}/name", LEFT + 50, top + 126, label, size=30, weight=700)
+    copies = sorted(client.copies.items(), key=lambda entry: int(entry[1].version))
     if not copies:
-        nothing = Words("no copy yet", "还没有副本")
-        yield body_text(f"{own}/none", LEFT + 120, top + CLIENT_H / 2, nothing, size=28)
+        placeholder = Words("no copy yet", "还没有副本")
+        yield body_text(f"{shape_id}/none", LEFT + 120, top + CLIENT_H / 2, placeholder, size=28)
         return
     key, copy = copies[-1]
-    now = frame.objects.get(key)
-    is_old = now is None or now.version != copy.version
+    stored = frame.objects.get(key)
+    is_stale = stored is None or stored.version != copy.version
     box = LEFT + 112, top + 14, CLIENT_W - 130, OBJECT_H
-    yield from _object(f"{own}/copy", key, copy, box, is_stale=is_old)
-    words: Words | None = None
+    yield from _draw_object(f"{shape_id}/copy", key, copy, box, is_stale=is_stale)
+    status: Words | None = None
     if client.is_watching:
-        words = Words("watching", "监视中") if client.is_connected else Words("offline", "断开")
-    if is_old and not (client.is_watching and client.is_connected):
-        words = Words("a stale copy", "旧的副本")
-    if words is not None:
-        yield body_text(f"{own}/says", LEFT + 112, top + 151, words, size=SMALLEST)
+        status = Words("watching", "监视中") if client.is_connected else Words("offline", "断开")
+    if is_stale and not (client.is_watching and client.is_connected):
+        status = Words("a stale copy", "旧的副本")
+    if status is not None:
+        yield body_text(f"{shape_id}/says", LEFT + 112, top + 151, status, size=SMALLEST)
 
 
-def _object(
-    own: str, name: str, item: Frozen, box: tuple[float, float, float, float], *, is_stale: bool
+def _draw_object(
+    shape_id: str,
+    name: str,
+    item: Frozen,
+    box: tuple[float, float, float, float],
+    *,
+    is_stale: bool,
 ) -> Iterator[Shape]:
     """Draw an object with its data, and its version in a circle."""
     x, y, w, h = box
     role = "orange" if is_stale else "blue"
-    yield Rect(own, *box, r=10, fill="paper", stroke=role, width=3, dashed=is_stale)
-    yield body_text(f"{own}/name", x + 16, y + 24, fit(name, w - 100, 28), size=28, weight=700)
+    yield Rect(shape_id, *box, r=10, fill="paper", stroke=role, width=3, dashed=is_stale)
+    yield body_text(f"{shape_id}/name", x + 16, y + 24, fit(name, w - 100, 28), size=28, weight=700)
     first, *others = [f"{key}={value}" for key, value in item.data.items()] or [""]
     for line, data in enumerate((first, "  ".join(others))):
         text = fit(data, w - 94, SMALLEST)
-        height = y + 58 + 30 * line
-        yield body_text(f"{own}/data/{line}", x + 16, height, text, size=SMALLEST)
-    at = x + w - 42, y + h / 2
+        line_y = y + 58 + 30 * line
+        yield body_text(f"{shape_id}/data/{line}", x + 16, line_y, text, size=SMALLEST)
+    center = x + w - 42, y + h / 2
     fill, ink = ("tint:orange", "ink") if is_stale else ("blue", "on:blue")
-    yield Circle(f"{own}/badge", *at, 30, fill=fill, stroke=role, width=3, dashed=is_stale)
-    yield Label(f"{own}/version", *at, str(item.version), size=30, weight=700, fill=ink)
+    yield Circle(f"{shape_id}/badge", *center, 30, fill=fill, stroke=role, width=3, dashed=is_stale)
+    yield Label(f"{shape_id}/version", *center, str(item.version), size=30, weight=700, fill=ink)
 
 
-def _server(frame: Frozen, *, is_acting: bool) -> Iterator[Shape]:
+def _draw_server(frame: Frozen, *, is_acting: bool) -> Iterator[Shape]:
     if is_acting:
         box = SERVER_X - 9, TOP - 8, SERVER_W + 18, HEIGHT + 15
         yield Rect("halo", *box, r=24, fill="tint:orange", layer=-1)
@@ -119,15 +126,15 @@ def _server(frame: Frozen, *, is_acting: bool) -> Iterator[Shape]:
     )
     middle = SERVER_X + SERVER_W / 2
     yield Label("server/name", middle, TOP + 44, "API server", size=36, weight=700)
-    words = Words(f"version {frame.revision}", f"版本 {frame.revision}")
-    yield Label("server/revision", middle, TOP + 88, words, size=28)
-    newest = sorted(frame.objects.items(), key=lambda each: -int(each[1].version))[:OBJECTS]
-    for place, (name, item) in enumerate(sorted(newest)):
-        box = SERVER_X + 18, TOP + 120 + place * (OBJECT_H + 28), SERVER_W - 36, OBJECT_H
-        yield from _object(f"server/{name}", name, item, box, is_stale=False)
+    revision = Words(f"version {frame.revision}", f"版本 {frame.revision}")
+    yield Label("server/revision", middle, TOP + 88, revision, size=28)
+    newest = sorted(frame.objects.items(), key=lambda entry: -int(entry[1].version))[:OBJECTS]
+    for index, (name, item) in enumerate(sorted(newest)):
+        box = SERVER_X + 18, TOP + 120 + index * (OBJECT_H + 28), SERVER_W - 36, OBJECT_H
+        yield from _draw_object(f"server/{name}", name, item, box, is_stale=False)
 
 
-def _request(step: Step, y: float) -> Iterator[Shape]:
+def _draw_request(step: Step, y: float) -> Iterator[Shape]:
     """Draw a request to the server or an event from the server, with a cross if the request is
     rejected.
     """
@@ -142,8 +149,8 @@ def _request(step: Step, y: float) -> Iterator[Shape]:
     is_away = step.kind == "away"
     yield Line("request", *ends, stroke=role, width=6, arrow=not is_away, dashed=is_away, layer=2)
     middle = (left + right) / 2
-    words = Words(*(each.get(step.kind, step.kind) for each in VERBS))
-    yield Label("request/verb", middle, y - 46, words, size=30, weight=700)
+    verb = Words(*(verbs.get(step.kind, step.kind) for verbs in VERBS))
+    yield Label("request/verb", middle, y - 46, verb, size=30, weight=700)
     if is_refused:
         yield Circle("request/ring", middle, y, 26, fill="paper", stroke="bad", width=3, layer=3)
         yield Icon("request/cross", middle, y, "cross", size=30, fill="bad", layer=4)
@@ -169,10 +176,10 @@ def caption(step: Step) -> Words:
     >>> caption(Step(0, 0, "conflict", "ben", Frozen(sent="9", code=409), None)).en
     '**Conflict:** version 9, which ben read, is no longer the latest.'
     """
-    words = {"actor": step.actor, "sent": "", "target": "", "version": "", **step.detail}
+    fields = {"actor": step.actor, "sent": "", "target": "", "version": "", **step.detail}
     kind = "bookmark" if step.detail.get("event") == "BOOKMARK" else step.kind
     english, chinese = SENTENCES[kind]
-    return Words(english.format(**words), chinese.format(**words))
+    return Words(english.format(**fields), chinese.format(**fields))
 
 
 SENTENCES = {

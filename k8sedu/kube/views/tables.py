@@ -16,7 +16,14 @@ def table(trace: Trace) -> pd.DataFrame:
     `because` Int64, the row of the step that caused it, or `<NA>`.
     """
     rows = [
-        (step.time_us / 1e6, step.actor, step.kind, _about(step), _said(trace, step), _cause(step))
+        (
+            step.time_us / 1e6,
+            step.actor,
+            step.kind,
+            _find_subject(step),
+            _describe_step(trace, step),
+            _find_cause(step),
+        )
         for step in trace
     ]
     return pd.DataFrame(
@@ -24,7 +31,7 @@ def table(trace: Trace) -> pd.DataFrame:
     ).astype({"because": "Int64"})
 
 
-def _about(step: Step) -> str:
+def _find_subject(step: Step) -> str:
     """Return the object, Service or Pod that a step is about, or an empty string if there is
     none.
     """
@@ -32,10 +39,10 @@ def _about(step: Step) -> str:
     return str(detail.get("object") or detail.get("service") or detail.get("pod") or "")
 
 
-def _said(trace: Trace, step: Step) -> str:
+def _describe_step(trace: Trace, step: Step) -> str:
     return sentence(trace, step).in_().replace("**", "")
 
 
-def _cause(step: Step) -> int | None:
+def _find_cause(step: Step) -> int | None:
     because = step.detail.get("because", -1)
     return because if because >= 0 else None

@@ -65,10 +65,10 @@ def node_timeline(
         RunError: the run has no frames, or no such DaemonSet.
     """
     key = object_key(trace, "daemons", "DaemonSet", daemon_set)
-    part = drawn_part(trace, start_s, end_s)
+    window = drawn_part(trace, start_s, end_s)
     daemon_spans = [span for span in spans(trace) if span.owner == f"DaemonSet/{key}" and span.node]
-    images = _images(trace, {span.key for span in daemon_spans})
-    there = _nodes(trace, part)
+    images = _collect_images(trace, {span.key for span in daemon_spans})
+    nodes = _find_registration_times(trace, window)
     title = Words(
         f"{label_object(key)}: daemon Pods by node, red where none is ready",
         f"{label_object(key)}：各节点的守护 Pod，红线处无就绪",
@@ -77,13 +77,13 @@ def node_timeline(
         ax,
         title=title.in_(language),
         theme=theme,
-        size=(7.6, max(2.0, NODE_LANE * len(there) + 1.1)),
+        size=(7.6, max(2.0, NODE_LANE * len(nodes) + 1.1)),
     )
     with charts.style(theme):
         roles = color_versions(images.values())
-        for lane, (node, since_us) in enumerate(there.items()):
-            here = [span for span in daemon_spans if span.node == node]
-            for span, row in _rows(here):
+        for lane, (node, since_us) in enumerate(nodes.items()):
+            node_spans = [span for span in daemon_spans if span.node == node]
+            for span, row in _assign_rows(node_spans):
                 look = pod_bar(span.state, colour(roles[images[span.key]], theme), theme)
                 look["height"] = min(look["height"], 0.3)
                 ax.barh(
@@ -92,7 +92,7 @@ def node_timeline(
                     left=span.start_us,
                     **look,
                 )
-            for start_us, end_us in _gaps(here, since_us, part):
+            for start_us, end_us in _find_unready_periods(node_spans, since_us, window):
                 ax.plot(
                     [start_us, end_us],
                     [lane + 0.4] * 2,
@@ -101,14 +101,16 @@ def node_timeline(
                     solid_capstyle="butt",
                 )
         write_key(ax, [(image, colour(f"text:{role}", theme)) for image, role in roles.items()])
-    ax.set_yticks(range(len(there)), list(label_objects(tuple(there), 100).values()))
-    ax.set_ylim(len(there) - 0.4, -0.5)
-    charts.time_axis(ax, start_us=part.start_us, end_us=part.end_us, unit="s", language=language)
+    ax.set_yticks(range(len(nodes)), list(label_objects(tuple(nodes), 100).values()))
+    ax.set_ylim(len(nodes) - 0.4, -0.5)
+    charts.time_axis(
+        ax, start_us=window.start_us, end_us=window.end_us, unit="s", language=language
+    )
     mark(ax, incidents_of(trace), theme=theme, language=language)
     return ax
 
 
-def _images(trace: Trace, keys: Iterable[str]) -> dict[str, str]:
+def _collect_images(trace: Trace, keys: Iterable[str]) -> dict[str, str]:
     """Return Pod → its images."""
     pods = {
         key: pod for step in changes(trace) for key, pod in (step.frame or Frozen()).pods.items()
@@ -116,39 +118,41 @@ def _images(trace: Trace, keys: Iterable[str]) -> dict[str, str]:
     return {key: ", ".join(pods[key].images) for key in pods if key in set(keys)}
 
 
-def _nodes(trace: Trace, part: Part) -> dict[str, int]:
+def _find_registration_times(trace: Trace, window: Part) -> dict[str, int]:
     """Return node → the time of its registration."""
-    lanes: dict[str, int] = {}
+    registered_us: dict[str, int] = {}
     for step in changes(trace):
         for name in (step.frame or Frozen()).nodes:
-            lanes.setdefault(name, step.time_us)
-    return {name: since_us for name, since_us in lanes.items() if since_us <= part.end_us}
+            registered_us.setdefault(name, step.time_us)
+    return {name: since_us for name, since_us in registered_us.items() if since_us <= window.end_us}
 
 
-def _rows(found: list[Span]) -> Iterator[tuple[Span, int]]:
+def _assign_rows(node_spans: list[Span]) -> Iterator[tuple[Span, int]]:
     """Yield each span with its row. If a node has two daemon Pods at the same time, they are drawn
     below each other: each Pod gets the first row that is free when it starts.
     """
     rows = dict[str, int]()
     free_us = [0, 0]
-    last_us = {span.key: span.end_us for span in sorted(found, key=lambda span: span.end_us)}
-    for span in sorted(found, key=lambda span: span.start_us):
+    last_us = {span.key: span.end_us for span in sorted(node_spans, key=lambda span: span.end_us)}
+    for span in sorted(node_spans, key=lambda span: span.start_us):
         if span.key not in rows:
             rows[span.key] = 0 if free_us[0] <= span.start_us else 1
             free_us[rows[span.key]] = last_us[span.key]
         yield span, rows[span.key]
 
 
-def _gaps(found: list[Span], since_us: int, part: Part) -> Iterator[tuple[int, int]]:
+def _find_unready_periods(
+    node_spans: list[Span], since_us: int, window: Part
+) -> Iterator[tuple[int, int]]:
     """Yield the periods in which no daemon Pod on a node was ready."""
-    at_us = max(since_us, part.start_us)
-    ready_spans = (span for span in found if span.state == "Ready")
+    covered_until_us = max(since_us, window.start_us)
+    ready_spans = (span for span in node_spans if span.state == "Ready")
     for span in sorted(ready_spans, key=lambda span: span.start_us):
-        if span.start_us > at_us:
-            yield at_us, span.start_us
-        at_us = max(at_us, span.end_us)
-    if at_us < part.end_us:
-        yield at_us, part.end_us
+        if span.start_us > covered_until_us:
+            yield covered_until_us, span.start_us
+        covered_until_us = max(covered_until_us, span.end_us)
+    if covered_until_us < window.end_us:
+        yield covered_until_us, window.end_us
 
 
 # -- Jobs ------------------------------------------------------------------------------------------
@@ -198,11 +202,11 @@ def job_timeline(
     `node_timeline`; by default, all Jobs of the run are drawn.
     """
     object_key(trace, "jobs", "Job", job)
-    part = drawn_part(trace, start_s, end_s)
-    tries = [
+    window = drawn_part(trace, start_s, end_s)
+    attempts = [
         attempt
-        for attempt in _tries(trace, job)
-        if attempt.spans[0].start_us < part.end_us and attempt.end_us > part.start_us
+        for attempt in _list_attempts(trace, job)
+        if attempt.spans[0].start_us < window.end_us and attempt.end_us > window.start_us
     ]
     title = Words(
         "Each Pod of a Job runs until it succeeds or fails", "Job 的每个 Pod 都运行到成功或失败"
@@ -211,36 +215,40 @@ def job_timeline(
         ax,
         title=title.in_(language),
         theme=theme,
-        size=(7.6, max(2.0, POD_LANE * len(tries) + 1.1)),
+        size=(7.6, max(2.0, POD_LANE * len(attempts) + 1.1)),
     )
     layout = layout_of(trace)
     with charts.style(theme):
-        for lane, shown in enumerate(tries):
-            _draw_try(ax, lane, shown, colour(layout.colour_of(f"Job/{shown.job}"), theme), theme)
-            _draw_wait(ax, lane, shown, tries[:lane], theme)
-        _results(ax, trace, tries, part, theme=theme, language=language)
+        for lane, attempt in enumerate(attempts):
+            _draw_attempt(
+                ax, lane, attempt, colour(layout.colour_of(f"Job/{attempt.job}"), theme), theme
+            )
+            _draw_back_off(ax, lane, attempt, attempts[:lane], theme)
+        _label_results(ax, trace, attempts, window, theme=theme, language=language)
     lanes = label_pods(trace)
-    ax.set_yticks(range(len(tries)), [lanes[attempt.key] for attempt in tries])
-    ax.set_ylim(max(len(tries), 1) - 0.4, -0.6)
-    charts.time_axis(ax, start_us=part.start_us, end_us=part.end_us, unit="s", language=language)
+    ax.set_yticks(range(len(attempts)), [lanes[attempt.key] for attempt in attempts])
+    ax.set_ylim(max(len(attempts), 1) - 0.4, -0.6)
+    charts.time_axis(
+        ax, start_us=window.start_us, end_us=window.end_us, unit="s", language=language
+    )
     mark(ax, incidents_of(trace), theme=theme, language=language)
     return ax
 
 
-def _tries(trace: Trace, job: str) -> list[Try]:
-    wanted = job if "/" in job or not job else f"default/{job}"
-    by_try: dict[str, list[Span]] = {}
+def _list_attempts(trace: Trace, job: str) -> list[Try]:
+    job_key = job if "/" in job or not job else f"default/{job}"
+    by_pod: dict[str, list[Span]] = {}
     for span in spans(trace):
-        if span.owner.startswith("Job/") and wanted in {"", span.owner.removeprefix("Job/")}:
-            by_try.setdefault(span.key, []).append(span)
+        if span.owner.startswith("Job/") and job_key in {"", span.owner.removeprefix("Job/")}:
+            by_pod.setdefault(span.key, []).append(span)
     return [
-        Try(key, try_spans[0].owner.removeprefix("Job/"), tuple(try_spans))
-        for key, try_spans in by_try.items()
+        Try(key, pod_spans[0].owner.removeprefix("Job/"), tuple(pod_spans))
+        for key, pod_spans in by_pod.items()
     ]
 
 
-def _draw_try(ax: Axes, lane: int, found: Try, shade: str, theme: Theme) -> None:
-    for span in found.spans:
+def _draw_attempt(ax: Axes, lane: int, attempt: Try, shade: str, theme: Theme) -> None:
+    for span in attempt.spans:
         if span.state not in OVER:
             ax.barh(
                 lane,
@@ -248,29 +256,31 @@ def _draw_try(ax: Axes, lane: int, found: Try, shade: str, theme: Theme) -> None
                 left=span.start_us,
                 **pod_bar(span.state, shade, theme),
             )
-    if found.end:
-        marker, role = (CHECK, "green") if found.end == "Completed" else ("x", "vermillion")
+    if attempt.end:
+        marker, role = (CHECK, "green") if attempt.end == "Completed" else ("x", "vermillion")
         look: dict[str, Any] = {
             "color": colour(role, theme),
             "markerfacecolor": "none",
             "markersize": 8,
             "markeredgewidth": 2.2,
         }
-        ax.plot(found.end_us, lane, marker=marker, **look, zorder=5, clip_on=False)
+        ax.plot(attempt.end_us, lane, marker=marker, **look, zorder=5, clip_on=False)
 
 
-def _draw_wait(ax: Axes, lane: int, found: Try, earlier: list[Try], theme: Theme) -> None:
+def _draw_back_off(ax: Axes, lane: int, retry: Try, earlier: list[Try], theme: Theme) -> None:
     """Draw the time between a failure and the next attempt of the same Job."""
-    start_us = found.spans[0].start_us
-    failed = [
+    start_us = retry.spans[0].start_us
+    failure_times = [
         attempt.end_us
         for attempt in earlier
-        if attempt.job == found.job and attempt.end in FAILED and attempt.end_us < start_us
+        if attempt.job == retry.job and attempt.end in FAILED and attempt.end_us < start_us
     ]
-    begun = {attempt.spans[0].start_us for attempt in earlier if attempt.job == found.job}
-    if failed and not any(max(failed) < other_us <= start_us for other_us in begun):
+    start_times = {attempt.spans[0].start_us for attempt in earlier if attempt.job == retry.job}
+    if failure_times and not any(
+        max(failure_times) < other_us <= start_us for other_us in start_times
+    ):
         ax.plot(
-            [max(failed), start_us],
+            [max(failure_times), start_us],
             [lane, lane],
             color=colour("vermillion", theme),
             linewidth=1.6,
@@ -278,20 +288,20 @@ def _draw_wait(ax: Axes, lane: int, found: Try, earlier: list[Try], theme: Theme
         )
 
 
-def _results(
-    ax: Axes, trace: Trace, tries: list[Try], part: Part, *, theme: Theme, language: str | None
+def _label_results(
+    ax: Axes, trace: Trace, attempts: list[Try], window: Part, *, theme: Theme, language: str | None
 ) -> None:
     """Write the result of each Job next to its first Pod, and mark its scheduled time."""
     jobs = {key: job for step in trace for key, job in (step.frame or Frozen()).jobs.items()}
-    for name in dict.fromkeys(attempt.job for attempt in tries):
-        lane = next(lane for lane, attempt in enumerate(tries) if attempt.job == name)
+    for name in dict.fromkeys(attempt.job for attempt in attempts):
+        lane = next(lane for lane, attempt in enumerate(attempts) if attempt.job == name)
         job = jobs[name]
         ink = colour("ink", theme)
         ends = {
             "Complete": Words("complete", "完成"),
             "Failed": Words(f"failed: {job.reason}", f"失败：{job.reason}"),
         }
-        words = ends.get(
+        result = ends.get(
             job.end,
             Words(
                 f"{job.succeeded} of {job.completions}",
@@ -301,14 +311,14 @@ def _results(
         ax.text(
             1.015,
             lane,
-            f"{label_object(name)}: {words.in_(language)}",
+            f"{label_object(name)}: {result.in_(language)}",
             transform=ax.get_yaxis_transform(),
             va="center",
             color=ink,
         )
-        if job.planned_us is not None and part.has(job.planned_us):
+        if job.planned_us is not None and window.has(job.planned_us):
             ax.plot(job.planned_us, lane, marker="v", color=ink, markersize=7)
-            start_us = tries[lane].spans[0].start_us
+            start_us = attempts[lane].spans[0].start_us
             ax.plot(
                 [job.planned_us, start_us],
                 [lane, lane],
