@@ -141,10 +141,10 @@ def parse(text: str) -> Schedule:
     Raises:
         ScheduleError: the text is not a valid schedule.
     """
-    if zoned := re.match(r"(?:CRON_)?TZ=(\S*) ", text):
-        if zoned[1] and zoned[1] not in time_zones():
-            raise ScheduleError(f"provided bad location {zoned[1]}: unknown time zone {zoned[1]}")
-        return parse(text[zoned.end() :].strip())._replace(zone=zoned[1])
+    if prefix := re.match(r"(?:CRON_)?TZ=(\S*) ", text):
+        if prefix[1] and prefix[1] not in time_zones():
+            raise ScheduleError(f"provided bad location {prefix[1]}: unknown time zone {prefix[1]}")
+        return parse(text[prefix.end() :].strip())._replace(zone=prefix[1])
     if text.startswith("@every "):
         return Schedule(every_ms=_parse_duration_ms(text.removeprefix("@every ")))
     if text.startswith("@") and text not in SPOKEN:

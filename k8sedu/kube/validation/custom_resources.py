@@ -60,8 +60,8 @@ def established(definition: Document, *, now_ms: int) -> Document:
             "message": "the initial names have been accepted",
         },
     ]
-    stored = _storage_versions(spec)
-    status = {"conditions": conditions, "acceptedNames": names, "storedVersions": stored}
+    stored_versions = _storage_versions(spec)
+    status = {"conditions": conditions, "acceptedNames": names, "storedVersions": stored_versions}
     return {
         **definition,
         "spec": {"conversion": {"strategy": "None"}, **spec, "names": names},
@@ -75,8 +75,10 @@ def redefined(definition: Document) -> Document:
     """
     spec = definition["spec"]
     status = definition.get("status") or {}
-    stored = dict.fromkeys((*(status.get("storedVersions") or ()), *_storage_versions(spec)))
-    changed = {"acceptedNames": _complete_names(spec), "storedVersions": list(stored)}
+    stored_versions = dict.fromkeys(
+        (*(status.get("storedVersions") or ()), *_storage_versions(spec))
+    )
+    changed = {"acceptedNames": _complete_names(spec), "storedVersions": list(stored_versions)}
     return {**definition, "status": {**status, **changed}}
 
 
@@ -217,13 +219,13 @@ def _validate_unique_items(
     if schema.get("x-kubernetes-list-type") not in {"set", "map"}:
         return
     keys = schema.get("x-kubernetes-list-map-keys")
-    seen = Counter[str]()
+    occurrences = Counter[str]()
     for index, item in enumerate(items):
         has_keys = keys and isinstance(item, dict)
         identity = {key: item[key] for key in item if key in (keys or ())} if has_keys else item
         text = json.dumps(identity, ensure_ascii=False, separators=(",", ":"), sort_keys=True)
-        seen[text] += 1
-        if seen[text] == 2:
+        occurrences[text] += 1
+        if occurrences[text] == 2:
             yield Problem(f"{path}[{index}]", f"Duplicate value: {text}", "FieldValueDuplicate")
 
 

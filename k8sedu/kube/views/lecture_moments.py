@@ -278,15 +278,15 @@ def _describe_fault(_: Trace, moment: Moment, __: Names) -> Said | None:
     faults = [step for step in moment.steps if step.kind == "fault"]
     is_node = any(step.actor in moment.after.nodes for step in faults)
     if is_whole_plane(moment):
-        lost = requests(moment.after)[1]
+        lost_count = requests(moment.after)[1]
         if faults[0].detail.text.startswith("stop"):
             return Words(
                 "**The control plane stops,** with all controllers.",
                 "**控制平面停止了，**包括所有控制器。",
             ), ()
         return Words(
-            f"**The control plane is back.** {describe_losses(lost).en}",
-            f"**控制平面回来了。**{describe_losses(lost).zh}",
+            f"**The control plane is back.** {describe_losses(lost_count).en}",
+            f"**控制平面回来了。**{describe_losses(lost_count).zh}",
         ), ()
     marks = [fault_mark(step)[1] for step in faults]
     en = " and ".join(mark.en for mark in marks)
@@ -349,9 +349,9 @@ def _describe_recovery(trace: Trace, moment: Moment, _: Names) -> Said | None:
         if service is None or not service.lost or not trace.where("traffic", service=key):
             continue
         name = key.rpartition("/")[2]
-        lost = describe_losses(service.lost)
+        lost_count = describe_losses(service.lost)
         return Words(
-            f"**{name} responds again.** {lost.en}", f"**{name} 又能应答了。**{lost.zh}"
+            f"**{name} responds again.** {lost_count.en}", f"**{name} 又能应答了。**{lost_count.zh}"
         ), ()
     return None
 
@@ -369,11 +369,11 @@ def _describe_finished_rollout(_: Trace, moment: Moment, names: Names) -> Said |
         pods_are = plural(count, "Pod is", "Pods are")
         return Words(f"**{pods_are} ready.**", f"**{count} 个 Pod 已就绪。**"), ()
     name = versions.pop()
-    answered, lost = requests(moment.after)
-    if not answered + lost:
+    answered_count, lost_count = requests(moment.after)
+    if not answered_count + lost_count:
         return Words(f"**All Pods run {name}.**", f"**所有 Pod 都运行 {name}。**"), ()
     pods_run = inflected(len(ready), "The Pod runs", f"All {plural(len(ready), 'Pod')} run")
-    losses = describe_losses(lost)
+    losses = describe_losses(lost_count)
     en = f"**{pods_run} {name}.** {losses.en}"
     zh = f"**{len(ready)} 个 Pod 都运行 {name}。**{losses.zh}"
     return Words(en, zh), ()
@@ -404,21 +404,21 @@ def _describe_replacement(trace: Trace, moment: Moment, names: Names) -> Said | 
     """Return the sentence for Pods of a lost node that are deleted and replaced."""
     states = states_of(moment.after)
     old = states_of(moment.before)
-    created = [key for key in states if key not in old]
-    deleted = [
+    new_pods = [key for key in states if key not in old]
+    evictions = [
         step
         for step in moment.steps
         if "evict" in f"{step.actor} {step.kind}" and object_of(step)[0] == "Pod"
     ]
-    dead = [key for _, key in map(object_of, deleted) if old.get(key) in GONE]
-    if not dead or not created:
+    dead = [key for _, key in map(object_of, evictions) if old.get(key) in GONE]
+    if not dead or not new_pods:
         return None
-    pods = names.some(moment.after, created)
-    verb = inflected(len(created), "replaces", "replace")
+    pods = names.some(moment.after, new_pods)
+    verb = inflected(len(new_pods), "replaces", "replace")
     seconds = _seconds_since_fault(trace, moment, moment.before.pods[dead[0]].node) or 0
     en = f"**{pods.en} {verb}** the lost ones after {seconds / 60:.0f} min."
     zh = f"**{pods.zh} 启动，**代替丢失的：已过 {seconds / 60:.0f} 分钟。"
-    return Words(en, zh), created
+    return Words(en, zh), new_pods
 
 
 def _describe_pod_changes(_: Trace, moment: Moment, names: Names) -> Said | None:

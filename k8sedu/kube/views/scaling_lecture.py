@@ -140,7 +140,7 @@ def _draw_pods(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
     responds.
     """
     serving = beat.moment.pods
-    desired = beat.wanted
+    replicas = beat.wanted
     utilization = beat.utilization
     target = beat.target
     count = Words(plural(serving, "Pod"), f"{serving} 个 Pod")
@@ -154,13 +154,13 @@ def _draw_pods(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
     pitch = min(140.0, (RIGHT - LEFT) / slots)
     is_busy = utilization is not None and target is not None and utilization > 1.1 * target
     scale = max(200, target or 0)
-    for index in range(max(serving, desired)):
+    for index in range(max(serving, replicas)):
         if index >= slots:
             break
         x = LEFT + pitch * index
         w = pitch - 10
         is_new = index >= serving
-        is_leaving = index >= desired
+        is_leaving = index >= replicas
         role = "orange" if is_busy else "blue"
         yield Rect(
             f"pod/{index}",
@@ -190,13 +190,13 @@ def _draw_pods(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
                 fill=role,
             )
     if beat.kind in {"up", "down"}:
-        first, last = sorted((min(serving, slots), min(desired, slots)))
+        first, last = sorted((min(serving, slots), min(replicas, slots)))
         if first < last:
             box = LEFT + pitch * first, PODS, pitch * (last - first) - 10, BOX
             yield halo_box("halo", box, "orange")
     if target is not None:
         y = round(PODS + BOX - 4 - (BOX - 8) * target / scale, 1)
-        end = LEFT + pitch * min(max(serving, desired), slots) - 10
+        end = LEFT + pitch * min(max(serving, replicas), slots) - 10
         yield Line("target", LEFT - 12, y, end, y, stroke="ink", width=3, dashed=True, layer=3)
 
 
@@ -207,7 +207,7 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
     """Return a short sentence that describes one moment of an autoscaler's run."""
     pods = beat.moment.pods
     rate = beat.moment.per_s
-    desired = beat.wanted
+    replicas = beat.wanted
     if beat.kind in LINES:
         return beat.words
     if beat.kind == "start":
@@ -223,13 +223,13 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
     detail = beat.decision.step.detail if beat.decision is not None else {}
     if beat.decision is None or detail["utilization"] is None or not detail["target"]:
         return Words(
-            f"**The autoscaler wants {plural(desired, 'Pod')}.**",
-            f"**自动扩缩器要 {desired} 个 Pod。**",
+            f"**The autoscaler wants {plural(replicas, 'Pod')}.**",
+            f"**自动扩缩器要 {replicas} 个 Pod。**",
         )
     before = beat.decision.before
-    needed = asked_pods(beat.decision)
+    needed_pods = asked_pods(beat.decision)
     if beat.kind == "held":
-        enough = max(needed, int(detail["least"]))
+        enough = max(needed_pods, int(detail["least"]))
         return Words(
             f"**{plural(enough, 'Pod')} would be enough,** but {before} stay, just in case.",
             f"**{enough} 个 Pod 就够了，**但仍保留 {before} 个，以防万一。",
@@ -242,21 +242,21 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
         )
     if beat.kind == "down":
         return _describe_scale_down(run, beat)
-    if needed == desired:
+    if needed_pods == replicas:
         utilization = detail["utilization"]
         target = detail["target"]
         formula = f"{before} × {utilization} / {target} = {before * utilization / target:.1f}"
         return Words(
-            f"**{formula}:** the autoscaler wants {plural(desired, 'Pod')}.",
-            f"**{formula}：**自动扩缩器要 {desired} 个 Pod。",
+            f"**{formula}:** the autoscaler wants {plural(replicas, 'Pod')}.",
+            f"**{formula}：**自动扩缩器要 {replicas} 个 Pod。",
         )
     reason = {
         "TooManyReplicas": Words("Capped at the maximum", "已到上限"),
         "ScaleUpLimit": Words("It can at most double", "每次最多翻一倍"),
     }.get(detail["reasons"][-1], Words("New Pods count as idle", "新 Pod 按空闲计算"))
     return Words(
-        f"**{reason.en}:** from {before} to {plural(desired, 'Pod')}.",
-        f"**{reason.zh}：**{before} → {desired} 个 Pod。",
+        f"**{reason.en}:** from {before} to {plural(replicas, 'Pod')}.",
+        f"**{reason.zh}：**{before} → {replicas} 个 Pod。",
     )
 
 

@@ -64,14 +64,14 @@ def beats(run: ScalingRun) -> tuple[Beat, ...]:
         )
         detail = latest_decision.step.detail if latest_decision is not None else {}
         instant_us = max(time_us, beat_list[-1].time_us + 1 if beat_list else 0)
-        desired = latest_decision.wanted if latest_decision is not None else moment.wanted
+        replicas = latest_decision.wanted if latest_decision is not None else moment.wanted
         beat_list.append(
             Beat(
                 time_us=instant_us,
                 kind=kind,
                 words=caption,
                 moment=moment,
-                wanted=desired,
+                wanted=replicas,
                 utilization=detail.get("utilization"),
                 target=detail.get("target") or first_target,
                 decision=latest_decision,
@@ -143,29 +143,29 @@ def _describe_start(run: ScalingRun) -> Words:
 def _describe_scaling(decision: Decision) -> Words:
     detail = decision.step.detail
     before = decision.before
-    desired = decision.wanted
+    replicas = decision.wanted
     if detail.utilization is None or not detail.target:
         return Words(
-            f"**The autoscaler asks for {plural(desired, 'Pod')}** instead of {before}.",
-            f"**自动扩缩器要 {desired} 个 Pod**，不再是 {before} 个。",
+            f"**The autoscaler asks for {plural(replicas, 'Pod')}** instead of {before}.",
+            f"**自动扩缩器要 {replicas} 个 Pod**，不再是 {before} 个。",
         )
     usage = detail.utilization
     target = detail.target
-    needed = asked_pods(decision)
+    needed_pods = asked_pods(decision)
     formula = f"{before} × {usage} / {target} = {before * usage / target:.1f}"
-    if desired < before:
+    if replicas < before:
         return Words(
-            f"**{plural(before - desired, 'Pod is', 'Pods are')} no longer needed.** In its"
-            f" stabilization window, the autoscaler never asked for more than {desired}.",
-            f"**不再需要 {before - desired} 个 Pod。** 在稳定窗口内，自动扩缩器从未要求超过"
-            f" {desired} 个。",
+            f"**{plural(before - replicas, 'Pod is', 'Pods are')} no longer needed.** In its"
+            f" stabilization window, the autoscaler never asked for more than {replicas}.",
+            f"**不再需要 {before - replicas} 个 Pod。** 在稳定窗口内，自动扩缩器从未要求超过"
+            f" {replicas} 个。",
         )
-    amount = plural(desired, "Pod")
-    if needed == desired:
+    amount = plural(replicas, "Pod")
+    if needed_pods == replicas:
         return Words(
             f"**The Pods use {usage} % of their CPU request; the target is {target} %:** {formula},"
             f" so {amount}.",
-            f"**Pod 用了 CPU 请求量的 {usage}%，目标是 {target}%：** {formula}，所以要 {desired} 个"
+            f"**Pod 用了 CPU 请求量的 {usage}%，目标是 {target}%：** {formula}，所以要 {replicas} 个"
             " Pod。",
         )
     reason = _explain_limit(decision)
@@ -173,7 +173,7 @@ def _describe_scaling(decision: Decision) -> Words:
         f"**The Pods use {usage} %; the target is {target} %.** The autoscaler asks for"
         f" {amount}: {reason.en}."
     )
-    zh = f"**Pod 用了 {usage}%，目标是 {target}%。** 自动扩缩器要 {desired} 个 Pod：{reason.zh}。"
+    zh = f"**Pod 用了 {usage}%，目标是 {target}%。** 自动扩缩器要 {replicas} 个 Pod：{reason.zh}。"
     return Words(en, zh)
 
 
@@ -188,12 +188,12 @@ def _explain_limit(decision: Decision) -> Words:
 
 
 def _describe_stabilization(decision: Decision) -> Words:
-    needed = max(asked_pods(decision), int(decision.step.detail.least))
+    needed_pods = max(asked_pods(decision), int(decision.step.detail.least))
     before = decision.before
     return Words(
-        f"**{plural(needed, 'Pod')} would be enough now, but {before} stay.** The highest"
+        f"**{plural(needed_pods, 'Pod')} would be enough now, but {before} stay.** The highest"
         " recent recommendation applies, in case the load returns.",
-        f"**现在 {needed} 个 Pod 就够了，却仍保留 {before} 个。** 以最近几分钟的最高值为准：高峰可能再来。",
+        f"**现在 {needed_pods} 个 Pod 就够了，却仍保留 {before} 个。** 以最近几分钟的最高值为准：高峰可能再来。",
     )
 
 

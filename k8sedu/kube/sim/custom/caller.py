@@ -77,10 +77,10 @@ class Caller(Worker):
         self.cls = cluster.kind(controller.kind)
         self.objects: Informer[Any] = Informer(self.server, self.cls)
         self.objects.handlers.append(self._on_change)
-        owned = [Informer(self.server, cluster.kind(kind)) for kind in controller.watches]
-        for informer in owned:
+        child_informers = [Informer(self.server, cluster.kind(kind)) for kind in controller.watches]
+        for informer in child_informers:
             informer.handlers.append(self._on_owned_change)
-        self.informers = {informer.cls: informer for informer in (self.objects, *owned)}
+        self.informers = {informer.cls: informer for informer in (self.objects, *child_informers)}
         self._limit = LineLimit()
         self.api = LimitedApi(Requests(self, connection), self, connection.name, self._limit)
         self.call: Call | None = None
@@ -337,8 +337,8 @@ class Caller(Worker):
             )
 
 
-def _has_same_version(ours: ApiObject, theirs: ApiObject) -> bool:
-    return ours.metadata.resource_version == theirs.metadata.resource_version
+def _has_same_version(first: ApiObject, second: ApiObject) -> bool:
+    return first.metadata.resource_version == second.metadata.resource_version
 
 
 def _no_sync(_key: str, _now_ms: int) -> Iterator[str]:

@@ -124,8 +124,8 @@ class KubeletObserver(Observer):
     def list_failed_calls(self, pod: Pod) -> tuple[list[str], list[str]]:
         """Return the names that a Pod cannot resolve, and where its last connection has failed."""
         notes = self._notes.get(pod.metadata.uid, _Notes())
-        closed = [target for target, is_open in notes.connections.items() if not is_open]
-        return list(_list_unknown_hosts(self.cluster, pod, notes)), closed
+        closed_targets = [target for target, is_open in notes.connections.items() if not is_open]
+        return list(_list_unknown_hosts(self.cluster, pod, notes)), closed_targets
 
     def list_assumed_commands(self, pod: Pod) -> Iterator[str]:
         """Yield the containers with a command that the run has not imitated, or only in part."""
@@ -242,24 +242,24 @@ class _Inspection:
             self.container
         )
         may_end = is_init_container or pod.spec.restart_policy != "Always"
-        ended = next((record for record in records if record.state == "exited"), None)
-        if ended and latest.state == "running" and self._has_recovered(latest, ended):
-            ended = None
-        if ended and (fatal := self._find_fatal_probe()):
+        exited_run = next((record for record in records if record.state == "exited"), None)
+        if exited_run and latest.state == "running" and self._has_recovered(latest, exited_run):
+            exited_run = None
+        if exited_run and (fatal := self._find_fatal_probe()):
             yield fatal
-        elif ended and (ended.exit_code or not may_end):
-            yield self._explain_exit(ended)
+        elif exited_run and (exited_run.exit_code or not may_end):
+            yield self._explain_exit(exited_run)
         elif latest.state == "running" and is_init_container:
             culprit = self._blame_field(find_program_field(self.container))
             yield self._add_lookup(Trouble("wait", "guess", culprit, container=latest.name))
         elif latest.state == "running":
             yield from self._list_failing_probes(latest)
 
-    def _has_recovered(self, latest: ContainerRecord, ended: ContainerRecord) -> bool:
-        lasted_ms = ended.finished_ms - ended.started_ms
+    def _has_recovered(self, latest: ContainerRecord, exited_run: ContainerRecord) -> bool:
+        lasted_ms = exited_run.finished_ms - exited_run.started_ms
         has_outlived = self.cluster.now_ms - latest.started_ms > lasted_ms + RECOVERED_MS
         # After a reboot of the node, the runtime does not know how a container has ended.
-        return has_outlived or ended.reason == "Unknown"
+        return has_outlived or exited_run.reason == "Unknown"
 
     def _find_fatal_probe(self) -> Trouble | None:
         if self.container.name not in self.notes.killed:
@@ -304,54 +304,56 @@ class _Inspection:
             container=container.name,
         )
 
-    def _explain_exit(self, ended: ContainerRecord) -> Trouble:
+    def _explain_exit(self, exited_run: ContainerRecord) -> Trouble:
         container = self.container
         commands = self.worker.runtime.commands
-        script = commands.scripts.get(ended.id)
+        script = commands.scripts.get(exited_run.id)
         path = find_program_field(container)
         basis: Basis = "imitation"
-        if ended.reason == "OOMKilled":
+        if exited_run.reason == "OOMKilled":
             path = "resources.limits.memory"
         elif mistake := find_mistake(self.worker.pod, container):
             path = mistake.field
-        elif ended.exit_code or not self._is_understood(container):
+        elif exited_run.exit_code or not self._is_understood(container):
             argv = (*container.command, *container.args)
             # Without a failing command, a script ends in the same way in every image.
             is_successful_script = (
-                script is not None and not ended.exit_code and bool(container.command)
+                script is not None and not exited_run.exit_code and bool(container.command)
             )
             is_image_independent = bool(argv) and knows_files(Container(), argv)
             is_known = is_imitated(container.image) or is_successful_script or is_image_independent
             is_unsure = commands.guesses.lacks_files() or (script and script.unknown.is_unsure)
             basis = self._find_basis(is_known=is_known and not is_unsure)
-        result = f"{ended.exit_code} ({ended.reason})"
+        result = f"{exited_run.exit_code} ({exited_run.reason})"
         trouble = Trouble(
-            kind="exit" if ended.exit_code else "completion",
+            kind="exit" if exited_run.exit_code else "completion",
             basis=basis,
             culprit=self._blame_field(path),
             message=result,
             container=container.name,
         )
-        return self._add_lookup(trouble) if script and ended.exit_code else trouble
+        return self._add_lookup(trouble) if script and exited_run.exit_code else trouble
 
     def _find_basis(self, *, is_known: bool) -> Basis:
         """Return whether a failure is imitated or only guessed. Even a known program may fail just
         because the simulation lacks another program's files or responses.
         """
-        described = self.cluster.scenario.behaviors
-        if self.container.name in described or self.container.image in described:
+        behaviors = self.cluster.scenario.behaviors
+        if self.container.name in behaviors or self.container.image in behaviors:
             return "imitation"
         pod = self.worker.pod
         unknown_containers = (
             other for _, other in list_containers(pod) if not self._is_understood(other)
         )
-        shared = {mount.name for other in unknown_containers for mount in other.volume_mounts}
+        shared_volumes = {
+            mount.name for other in unknown_containers for mount in other.volume_mounts
+        }
         opaque_volumes = {
             volume.name
             for volume in pod.spec.volumes
             if volume.host_path
             or volume.persistent_volume_claim
-            or (volume.empty_dir is not None and volume.name in shared)
+            or (volume.empty_dir is not None and volume.name in shared_volumes)
         }
         lacks_files = any(mount.name in opaque_volumes for mount in self.container.volume_mounts)
         return "imitation" if is_known and not lacks_files and not self.notes.lookups else "guess"

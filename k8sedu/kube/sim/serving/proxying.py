@@ -55,7 +55,7 @@ def proxied(request: Request, curl: Curl, check: Callable[[Request], None]) -> A
     if path is None and request.method in {"GET", "HEAD"}:
         return Answer(MOVED, headers=(("Location", f"{prefix}{target}"),))
     try:
-        reached = _resolve_target(curl, namespace, kind, name)
+        endpoint = _resolve_target(curl, namespace, kind, name)
     except ApiError as error:
         return refusal(error)
     headers = {key: value for key, value in request.headers.items() if key not in CREDENTIALS}
@@ -67,11 +67,17 @@ def proxied(request: Request, curl: Curl, check: Callable[[Request], None]) -> A
         headers=headers,
         body=request.body.decode(errors="replace"),
     )
-    response = None if reached.pod is None else curl.respond(reached.pod, reached.port, pod_request)
+    response = (
+        None if endpoint.pod is None else curl.respond(endpoint.pod, endpoint.port, pod_request)
+    )
     if response is None:
-        ip = reached.pod.status.pod_ip if reached.pod is not None else _split_name_and_port(name)[0]
-        reason = "i/o timeout" if reached.problem == SILENT else "connect: connection refused"
-        message = f"error trying to reach service: dial tcp {ip}:{reached.port}: {reason}"
+        ip = (
+            endpoint.pod.status.pod_ip
+            if endpoint.pod is not None
+            else _split_name_and_port(name)[0]
+        )
+        reason = "i/o timeout" if endpoint.problem == SILENT else "connect: connection refused"
+        message = f"error trying to reach service: dial tcp {ip}:{endpoint.port}: {reason}"
         return refusal(UnreachableError(message))
     is_page = response.kind.startswith(HTML)
     body = LINK.sub(rf"\1{prefix}\2", response.body) if is_page else response.body
@@ -96,8 +102,8 @@ def _resolve_target(curl: Curl, namespace: str, kind: str, name: str) -> Reached
     object_name, port = _split_name_and_port(name)
     if kind == "pods":
         pod = connection.get(Pod, object_name, namespace=namespace)
-        declared = [pod_port.container_port for pod_port in pod.spec.containers[0].ports]
-        number = int(port) if port.isdecimal() else next(iter(declared), 80)
+        container_ports = [pod_port.container_port for pod_port in pod.spec.containers[0].ports]
+        number = int(port) if port.isdecimal() else next(iter(container_ports), 80)
         return curl.reach(None, pod.status.pod_ip, number)
     service = connection.get(Service, object_name, namespace=namespace)
     ports = [
@@ -107,7 +113,7 @@ def _resolve_target(curl: Curl, namespace: str, kind: str, name: str) -> Reached
     ]
     if not ports or (not port and len(ports) > 1):
         raise BadRequestError(f'no service port "{port}" found for service "{object_name}"')
-    reached = curl.reach_endpoint(service.spec.cluster_ip, ports[0])
-    if reached.pod is None:
+    endpoint = curl.reach_endpoint(service.spec.cluster_ip, ports[0])
+    if endpoint.pod is None:
         raise UnreachableError(f'no endpoints available for service "{name}"')
-    return reached
+    return endpoint

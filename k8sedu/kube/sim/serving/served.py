@@ -417,10 +417,10 @@ class ServedCluster:
         with self.changed:
             self.catch_up()
             curl = self.live.cluster.curl
-            reached = curl.reach_node_port(port)
-            if reached.pod is None:
+            endpoint = curl.reach_node_port(port)
+            if endpoint.pod is None:
                 return None
-            return PodConnection(curl, reached.pod, reached.port, f"{OUTSIDE_IP}:{CLIENT_PORT}")
+            return PodConnection(curl, endpoint.pod, endpoint.port, f"{OUTSIDE_IP}:{CLIENT_PORT}")
 
     def send(self, connection: PodConnection, data: bytes) -> bytes | None:
         """Return a Pod's response, or None if no container listens on the port."""

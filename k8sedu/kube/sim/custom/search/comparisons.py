@@ -105,10 +105,12 @@ def _find_count_mismatches(outcome: Outcome, baseline: Outcome) -> Iterator[tupl
                     -1,
                 ),
             )
-    deleted = _count_user_deletions(baseline)
+    user_deletions = _count_user_deletions(baseline)
     for api_object in objects:
         group = group_of(api_object)
-        if counts[group] <= expected[group] or group in deleted:  # the object may be created again
+        if (
+            counts[group] <= expected[group] or group in user_deletions
+        ):  # the object may be created again
             continue
         if not is_new(outcome, api_object):
             extra_write = _find_extra_writes(outcome, baseline, "create").get(group)
@@ -288,11 +290,11 @@ def _find_extra_object(outcome: Outcome, other: Outcome) -> ApiObject | None:
     other one, or None. History does not count, nor do objects that were created shortly
     before the end.
     """
-    ours = list(filterfalse(is_history, outcome.made()))
-    theirs = list(filterfalse(is_history, other.made()))
-    our_counts = Counter(map(group_of, ours))
-    their_counts = Counter(map(group_of, theirs))
-    for api_object in ours:
+    objects = list(filterfalse(is_history, outcome.made()))
+    other_objects = list(filterfalse(is_history, other.made()))
+    our_counts = Counter(map(group_of, objects))
+    their_counts = Counter(map(group_of, other_objects))
+    for api_object in objects:
         if our_counts[group_of(api_object)] > their_counts[group_of(api_object)] and not is_new(
             outcome, api_object
         ):
@@ -331,11 +333,11 @@ def _find_extra_writes(outcome: Outcome, baseline: Outcome, verb: str) -> dict[s
     """
     writes = _group_writes(outcome, verb)
     expected = _group_writes(baseline, verb)
-    deleted = _count_user_deletions(outcome)
+    user_deletions = _count_user_deletions(outcome)
     surplus = {}
     for group, group_writes in writes.items():
         baseline_times = [write.time_us for write in expected.get(group, ())]
-        allowed_recreations = deleted[group] if verb == "create" else 0
+        allowed_recreations = user_deletions[group] if verb == "create" else 0
         if len(group_writes) > len(baseline_times) + allowed_recreations:
             early = (
                 write

@@ -178,8 +178,8 @@ def _collect_differing_values(
     """Return the values of a field in those runs in which it is not the same as in `fresh_run`."""
     api_object = by_name(fresh_run)[group]
     others = filter(None, (by_name(run).get(group) for run in runs))
-    changed = (differences(other, api_object) for other in others)
-    return [fields[path][0] for fields in changed if path in fields]
+    diffs = (differences(other, api_object) for other in others)
+    return [fields[path][0] for fields in diffs if path in fields]
 
 
 def _describe_value(value: Any) -> Words:
@@ -254,8 +254,8 @@ def kept_edit(outcome: Outcome, baselines: Baselines) -> Words | None:
     if not is_child or (child := by_name(outcome).get(group)) is None:
         return None
     unedited = by_name(baselines.without("patch")).get(group)
-    changed: Mapping[tuple[str, ...], Any] = differences(child, unedited) if unedited else {}
-    for path, (value, original) in changed.items():
+    diffs: Mapping[tuple[str, ...], Any] = differences(child, unedited) if unedited else {}
+    for path, (value, original) in diffs.items():
         if path[0] not in {"status", "metadata"} and _is_edit(
             outcome, user_writes[0].step, path, value
         ):
@@ -274,5 +274,5 @@ def _is_edit(outcome: Outcome, step: int, path: tuple[str, ...], value: Any) -> 
     writes = [write for write in outcome.writes if write.step <= step]
     uid = writes[-1].object.metadata.uid
     *_, before, after = (write.object for write in writes if write.object.metadata.uid == uid)
-    changed = differences(after, before)
-    return path in changed and bool(changed[path][0] == value)
+    diffs = differences(after, before)
+    return path in diffs and bool(diffs[path][0] == value)

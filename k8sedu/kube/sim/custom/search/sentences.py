@@ -118,10 +118,10 @@ def _explain_ignored_error(outcome: Outcome, breach: Breach) -> Words | None:
     for step in outcome.steps[:end]:
         if step.kind != "fault" or fault_of(step).kind not in {"fail request", "lose response"}:
             continue
-        for later in outcome.steps[step.index :]:
-            if later.kind == "failed" and later.actor == step.actor:
+        for next_step in outcome.steps[step.index :]:
+            if next_step.kind == "failed" and next_step.actor == step.actor:
                 return None  # the function noticed the error, and was called again
-            if later.kind == "call" and later.actor == step.actor:
+            if next_step.kind == "call" and next_step.actor == step.actor:
                 break
         count = fault_of(step).arguments.count
         return Words(
