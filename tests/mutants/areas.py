@@ -47,4 +47,30 @@ AREAS = {
             for name in ("marking_points", "tries", "results_sums", "late_penalty", "hands_marks")
         ),
     ),
+    "record": Area(
+        ("homework/record/*.py::*",),
+        (
+            "tests/homework/record",
+            "k8sedu/homework/record",
+            f"tests/{MARKING}/test_grade_again.py",
+            "--ignore=tests/homework/record/test_grades_laws.py",
+        ),
+    ),
+    "walkthroughs": Area(
+        ("stage/walkthroughs/*.py::*",),
+        (
+            "tests/stage/walkthroughs",
+            "k8sedu/stage/walkthroughs",
+            "--ignore-glob=*/test_drawing*.py",
+        ),
+    ),
+    "sweeps": Area(
+        ("stage/sweeps.py::*", "host/batches.py::*"),
+        (
+            "tests/stage/test_sweeps.py",
+            "tests/host/test_batches.py",
+            "-k",
+            "not dask and not script",
+        ),
+    ),
 }

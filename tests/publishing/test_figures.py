@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from itertools import filterfalse
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
@@ -11,9 +13,20 @@ from k8sedu.publishing import figures
 
 ROOT = Path(__file__).parent.parent.parent
 FIGURES = figures.figures()
+OF_THE_SIX_SUBJECTS = re.compile(
+    r"(six-.*|raft-(election|takeover)|etcd-(revision-and-key|two-trees|term-and-revision|lease)"
+    r"|borg-preemption|kube-(cycle|preemption)|service-(modes|request|endpoint-pod)"
+    r"|manual-(walkthrough|explained|slide)|guide-walkthrough)(-zh)?\.svg"
+)
 
 
-@pytest.mark.parametrize("name", FIGURES)
+@pytest.mark.parametrize("name", [*filter(OF_THE_SIX_SUBJECTS.fullmatch, FIGURES)])
+def test_the_six_pictures_look_like_their_committed_figures(name: str) -> None:
+    """These figures are cheap enough for `make test`. After a change, run `make figures`."""
+    assert figures.settle(ROOT / "figures" / name, FIGURES[name], check=True) == "same"
+
+
+@pytest.mark.parametrize("name", [*filterfalse(OF_THE_SIX_SUBJECTS.fullmatch, FIGURES)])
 def test_the_committed_figure_is_what_the_code_draws(name: str) -> None:
     """After a visible change, `make figures` must be run; the bytes are the same on every
     machine.

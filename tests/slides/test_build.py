@@ -1,12 +1,13 @@
 from __future__ import annotations
 
+import json
 from pathlib import Path
 
 import pytest
 
 from k8sedu.markup.browser import BrowserError
 from k8sedu.markup.notebook import Cell, Notebook
-from k8sedu.slides.build import Order, write
+from k8sedu.slides.build import Order, build_series, write
 
 NOTEBOOK = Notebook(
     Path("a.ipynb"),
@@ -54,3 +55,18 @@ def test_paper_needs_a_browser(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, 
             ),
         )
     assert list(tmp_path.iterdir()) == []
+
+
+def test_a_series_has_its_notebooks_in_order_with_distinct_addresses(tmp_path: Path) -> None:
+    """Both notebooks have a cell with the same id."""
+    paths = [tmp_path / "Votes.ipynb", tmp_path / "Logs.ipynb"]
+    for path in paths:
+        cell = {"id": "a", "cell_type": "markdown", "metadata": {}, "source": f"# {path.stem}"}
+        path.write_text(
+            json.dumps({"cells": [cell], "metadata": {}, "nbformat": 4, "nbformat_minor": 5})
+        )
+    order = Order(html=tmp_path / "deck.html", saved=True, measured=False, theme="dark")
+    deck = build_series(paths, order)
+    assert deck.title == "Votes · Logs"
+    assert [slide.cell for slide in deck.slides] == ["part1-a", "part2-a"]
+    assert '<html lang="en" data-theme="dark">' in order.html.read_text("utf-8")

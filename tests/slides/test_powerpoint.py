@@ -1,14 +1,18 @@
 from __future__ import annotations
 
+import json
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
+import pytest
 from support.documents import slide_texts, slides_of
+from support.tiny_film import draw_server, make_film, make_frame
 
 from k8sedu.markup.prose import html_of
 from k8sedu.slides import powerpoint
 from k8sedu.slides.structure import Deck, Slide
+from k8sedu.stage.browser.encoding import encode
 
 
 def words(text: str) -> dict[str, Any]:
@@ -70,3 +74,28 @@ def test_an_answer_waits_for_a_click(tmp_path: Path) -> None:
     powerpoint.save(DECK, page, tmp_path / "a.pptx", theme="light", notes=False)
     titles = [slide.shapes.title.text for slide in slides_of(tmp_path / "a.pptx")]
     assert titles == ["谁？", "谁？→ n1"]
+
+
+@pytest.mark.parametrize(("answer", "asking"), [(1, 1), (None, 3)])
+def test_each_sentence_is_a_slide_before_the_fragments(
+    tmp_path: Path, answer: int | None, asking: int
+) -> None:
+    """The heading asks until the marked sentence, or else until the last slide."""
+    shapes = draw_server("n1", 100, 100)
+    frames = (
+        make_frame(step, shapes=shapes, is_key=True, is_answer=step == answer) for step in range(3)
+    )
+    film = {
+        "kind": "film",
+        "film": json.dumps(encode(make_film(*frames, is_walkthrough=True))),
+        "box": [64, 100, 1152, 500],
+        "fragment": -1,
+        "is_short": False,
+        "still": None,
+        "caption_size": 24,
+    }
+    path = tmp_path / "a.pptx"
+    powerpoint.save(DECK, page_with([SURVEY[0], film, SURVEY[2]]), path, theme="light", notes=False)
+    texts = [list(slide_texts(slide).values()) for slide in slides_of(path)]
+    assert [slide[0] for slide in texts] == ["谁？"] * asking + ["谁？→ n1"] * (4 - asking)
+    assert [slide[-1] for slide in texts] == ["tick 0", "tick 1", "tick 2", "first"]

@@ -10,7 +10,7 @@ import time
 import warnings
 from concurrent.futures import ThreadPoolExecutor
 from functools import cache
-from itertools import count
+from itertools import count, product
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -252,3 +252,35 @@ def test_a_script_needs_no_guard_where_processes_cannot_fork(tmp_path: Path) -> 
     )
     rows = [[n, 3 * n, n > 0] for n in range(4)]
     assert (done.stdout, done.stderr) == (f"start\n{rows}\n2\n", "")
+
+
+def test_each_row_has_the_settings_of_its_call() -> None:
+    """The last setting varies fastest, and a call can return any number of rows."""
+    table = sweep(lambda a, b, c: [f"{a}{b}{c}"] * b, a=[7, 8], b=range(3), c=["x", "y"], workers=1)
+    calls = product([7, 8], range(3), "xy")
+    assert table.values.tolist() == [[a, b, c, f"{a}{b}{c}"] for a, b, c in calls for _ in range(b)]
+
+
+@pytest.mark.parametrize("value", ["xy", b"xy", {"x": 1, "y": 2}, np.array(5), None])
+def test_a_single_value_reaches_the_call_whole(value: Any) -> None:
+    """It is not a list of values, even if Python could iterate over it."""
+    assert sweep(lambda given: given is value, given=value).result.tolist() == [True]
+
+
+def test_arrays_and_sets_as_values_and_results() -> None:
+    """A set has its numbers first. The rows of a matrix are pairs, and a vector is several rows."""
+    assert sweep(dict, n={"b", 10, "a", 9}, workers=1).n.tolist() == [9, 10, "a", "b"]
+    table = sweep(lambda pair: 2 * pair, pair=np.array([[1, 2]]))
+    assert table.values.tolist() == [[(1, 2), 2], [(1, 2), 4]]
+    assert sweep(lambda: pd.Series([1, 2])).to_dict("list") == {"result": [1, 2]}
+    assert len(sweep(lambda: np.array(5))) == 1
+
+
+def test_wrong_arguments_are_refused_before_any_call() -> None:
+    """Each error says what is expected."""
+    with pytest.raises(SweepError, match="expected a function"):
+        sweep(7, n=[1])
+    with pytest.raises(SweepError, match="expected a Dask client"):
+        sweep(pytest.fail, executor=4)
+    with pytest.raises(ValueError, match="workers"):
+        sweep(pytest.fail, workers=0)

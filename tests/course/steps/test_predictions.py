@@ -153,3 +153,19 @@ def test_an_order_is_clicked(tmp_path: Path, controls: list[Widget]) -> None:
     again.click()
     assert repr(guess).endswith("nothing yet")
     assert not first.disabled
+
+
+def test_a_new_answer_replaces_only_its_own(tmp_path: Path) -> None:
+    """Zero is an answer, and None deletes one."""
+    for question, answer in (("A?", 5), ("A?", 0), ("B?", 1), ("B?", None)):
+        asked(tmp_path, question, kind="number").answer = answer
+    assert asked(tmp_path, "B?", kind="number").answer is None
+    guess = asked(tmp_path, "A?", kind="number", unit="ms")
+    assert repr(guess.compare(1200)) == "You predicted: 0 ms; What happened: 1,200 ms"
+
+
+@pytest.mark.parametrize("order", [("a",), ("a", "a"), ("a", "b", "a"), ("a", "c")])
+def test_an_order_has_each_choice_once(tmp_path: Path, order: tuple[str, ...]) -> None:
+    """Anything else is refused."""
+    with pytest.raises(PredictionError, match="all of a, b"):
+        asked(tmp_path, choices=["a", "b"], kind="order").answer = order

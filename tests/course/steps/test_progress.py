@@ -109,3 +109,33 @@ def test_a_task_in_a_cell_stays_solved_when_it_is_corrected(run):
     )
     assert run(code % "trhee" + "\nn = 3\ntask.look()")["task"].is_done
     assert run("n = 0\n" + code % "three")["task"].is_done
+
+
+def test_each_change_keeps_the_rest_and_moves_its_lesson_to_the_end(tmp_path):
+    """The first choice, 0, is an answer. Only None deletes one."""
+    first = Progress(tmp_path, "first")
+    for name, answer in (("a", 0), ("b", 1), ("b", None)):
+        first.keep_answer(name, answer)
+        first.keep_solved(name)
+    Progress(tmp_path, "second").finish()
+    assert not first.is_finished()
+    first.finish()
+    assert list(read(tmp_path)) == ["second", "first"]
+    assert read(tmp_path)["first"] == {
+        "answers": {"a": 0},
+        "asked": {},
+        "tasks": ["a", "b"],
+        "finished": True,
+    }
+
+
+def test_a_deck_neither_reads_nor_writes_progress(tmp_path, monkeypatch):
+    """It would otherwise show the lecturer's own answers."""
+    progress = Progress(tmp_path, "mine")
+    progress.keep_answer("a", 1)
+    progress.keep_solved("a")
+    progress.finish()
+    monkeypatch.setattr(Progress, "is_on", False)
+    progress.keep_answer("a", 2)
+    assert not any([progress.answer("a"), progress.is_solved("a"), progress.is_finished()])
+    assert read(tmp_path)["mine"]["answers"] == {"a": 1}

@@ -183,3 +183,16 @@ def test_a_task_has_its_picture_in_the_handout() -> None:
     for version, data in ((deck, "AQ=="), (without_answers(deck), "AA==")):
         (picture,) = (block for block in version.slides[-1].blocks if block.kind == "picture")
         assert data in picture.html
+
+
+@pytest.mark.parametrize(("lines", "per_slide"), [(3, [3]), (17, [0, 17]), (18, [0, 9, 9])])
+def test_a_solution_is_an_answer_on_as_few_slides_as_possible(
+    lines: int, per_slide: list[int]
+) -> None:
+    """A short one shares the task's slide. More than 17 lines are split evenly."""
+    task = {"kind": "task", "text": "**Count.**\ndone: It counts."}
+    solution = task | {"kind": "solution", "code": "```python\n" + "n += 1\n" * lines + "```"}
+    slides = slides_of("task", task=[{"metadata": {"part": part}} for part in (task, solution)])
+    answers = ["".join(cell.source for cell in slide if cell.says("answer")) for slide in slides]
+    assert [text.count("n += 1") for text in answers] == per_slide
+    assert "It counts." in answers[-1]

@@ -1,0 +1,120 @@
+"""A note takes the nearest free place, and an arrow the straightest free way."""
+
+from __future__ import annotations
+
+import pytest
+
+from k8sedu.stage import Label, Line, Rect
+from k8sedu.stage.scenes.box import Box
+from k8sedu.stage.scenes.footprints import list_footprints
+from k8sedu.stage.walkthroughs.room import Room, sample_line
+from k8sedu.stage.walkthroughs.routes import Anchor, find_route
+
+PAPER = Box(0, 0, 600, 400)
+TARGET = Box(280, 180, 40, 40)
+ABOVE = Box(275, 150, 50, 20)
+RIGHT = Box(330, 190, 50, 20)
+LEFT = Box(220, 190, 50, 20)
+BELOW = Box(275, 230, 50, 20)
+
+
+def make_room(*shapes, view=PAPER):
+    room = Room(view, PAPER)
+    room.take(list_footprints(shapes, 0))
+    return room
+
+
+def test_notes_go_above_right_left_and_below():
+    """Each is centered on its side, at a distance of 10 px."""
+    room = make_room()
+    for place in (ABOVE, RIGHT, LEFT, BELOW):
+        assert room.find_place(TARGET, 50, 20) == (10, place)
+        room.reserve(place)
+    assert room.view == PAPER
+
+
+@pytest.mark.parametrize(
+    ("shape", "place"),
+    [
+        (Label("text", 300, 160, "x"), RIGHT),
+        (Line("level", 200, 160, 400, 160), RIGHT),
+        (Line("slope", 200, 150, 400, 170), RIGHT),
+        (Rect("bar", 250, 110, 100, 60, fill="bad"), RIGHT),
+        (Rect("card", 200, 50, 200, 129, stroke="ink"), RIGHT),
+        (Rect("ground", 200, 50, 200, 125, fill="bad"), ABOVE),
+        (Rect("blank", *ABOVE, fill="paper"), ABOVE),
+        (Rect("own", 100, 50, 400, 300, stroke="ink"), ABOVE),
+    ],
+)
+def test_a_note_avoids_texts_lines_bars_and_other_cards(shape, place):
+    """It may stand on a ground, and on the card of its target."""
+    assert make_room(shape).find_place(TARGET, 50, 20) == (10, place)
+
+
+def test_a_note_on_a_moment_stays_above_or_below_it():
+    """Beside it, the note would seem to be about another time."""
+    room = make_room()
+    room.take_arrow(sample_line((200, 160), (400, 160)))
+    assert room.find_place(TARGET, 50, 20, is_moment=True)[1] == BELOW
+
+
+def test_a_full_picture_has_room_below_it():
+    """The view then grows."""
+    room = Room(Box(0, 0, 900, 900), PAPER)
+    room.reserve(room.view)
+    _, place = room.find_place(Box(450, 450, 0, 0), 50, 20)
+    assert place == (425, 906, 50, 20)
+    room.reserve(place)
+    assert room.view == (0, 0, 900, 928)
+
+
+def test_leaving_the_view_costs_little_until_the_picture_shrinks():
+    """Width and height count alike."""
+    room = make_room(view=Box(0, 0, 300, 200))
+    corners = [(300, 200), (600, 400), (1200, 0), (0, 800)]
+    assert [room.price_view(Box(*corner, 0, 0)) for corner in corners] == [0, 25, 2525, 2525]
+
+
+def test_a_line_pays_for_each_cell_that_it_crosses():
+    """Texts cost most, then other arrows, then ink. The line is interrupted only at texts."""
+    room = make_room(Rect("bar", 30, 30, 5, 5, fill="bad"))
+    room.reserve(Box(60, 30, 5, 5))
+    room.take_arrow([(91, 31)])
+    points = [(x, 31) for x in range(1, 120, 3)]
+    assert room.price_line(points) == 2 * 2 + 2 * 40 + 3 * 14
+    assert [x for x, y in points if not room.is_free((x, y))] == [31, 34, 61, 64]
+    assert [y for y in range(60) if not room.is_free((31, y))] == [*range(30, 36)]
+    assert room.cut_line(points[18:23]) == [points[18:20]]
+
+
+@pytest.mark.parametrize(("end", "lane"), [((480, 180), (0, -11)), ((280, 330), (11, 0))])
+@pytest.mark.parametrize("has_opposite", [False, True])
+def test_a_free_arrow_is_straight_and_ends_before_its_targets(end, lane, has_opposite):
+    """Each of two opposite arrows keeps to its left."""
+    goal = Box(*end, 40, 40)
+    route = find_route(make_room(), Anchor(TARGET), Anchor(goal), has_opposite=has_opposite)
+    right, down = lane if has_opposite else (0, 0)
+    for box, (x, y) in ((TARGET, route.points[0]), (goal, route.points[-1])):
+        across, along = sorted([abs(x - box.middle - right), abs(y - box.level - down)])
+        assert across == pytest.approx(0)
+        assert 23.5 < along <= 26.5
+    assert route.price == 0
+
+
+@pytest.mark.parametrize(("is_moment", "bend"), [(False, 16), (True, 0)])
+def test_an_arrow_bends_around_a_text_unless_it_is_a_message(is_moment, bend):
+    """On a time axis, a curve would seem to go back in time."""
+    ends = (Anchor(Box(300, y, 0, 0), is_moment=is_moment) for y in (100, 300))
+    route = find_route(make_room(Label("text", 300, 200, "x")), *ends, has_opposite=False)
+    assert max(x for x, _ in route.points) == pytest.approx(300 + bend, abs=0.1)
+
+
+def test_an_arrow_between_rows_of_a_table_goes_around_the_side():
+    """It would otherwise strike through the rows between them."""
+    room = make_room()
+    room.reserve(Box(270, 100, 60, 120))
+    ends = (Anchor(Box(270, y, 60, 20)) for y in (100, 200))
+    route = find_route(room, *ends, has_opposite=False)
+    assert (route.is_detour, route.price) == (True, 60)
+    assert all(map(room.is_free, route.points))
+    assert [route.points[0][1], route.points[-1][1]] == [110, 210]

@@ -1,0 +1,110 @@
+"""What each frame of a walkthrough says and shows, at its sentences and between them."""
+
+from __future__ import annotations
+
+import pytest
+from support.picture_laws import said
+from support.tiny_film import draw_server, make_film, make_frame
+
+from k8sedu import K8sEduError, Say
+from k8sedu.stage import Label, walk_through
+from k8sedu.stage.scenes.parts import Parts
+
+SHAPES = (
+    *draw_server("n1", 100, 100),
+    *draw_server("n2", 300, 100),
+    Label("value", 200, 200, "tea"),
+)
+PARTS = Parts({"servers": "node", "values": "value"})
+
+
+def walk(*sentences, pace="time"):
+    frames = (make_frame(time_ms, shapes=SHAPES) for time_ms in range(0, 200, 10))
+    return walk_through(make_film(*frames, parts=PARTS, pace=pace), sentences).frames
+
+
+def list_labels(frames):
+    return [" ".join(sorted(said(frame).values())) for frame in frames]
+
+
+def test_the_way_to_a_sentence_has_its_words_and_parts():
+    """Time moves on from the earlier sentence, and only the sentences are key frames."""
+    frames = walk(Say("A", at=5), Say("B", at=30, show="values", answer=True), Say("C"))
+    assert [frame.time_us // 1000 for frame in frames] == [5, 5, 10, 20, 30, 30]
+    assert [frame.scene.caption.en for frame in frames] == [*"ABBBBC"]
+    assert [step for step, frame in enumerate(frames) if frame.is_key] == [0, 4, 5]
+    assert [step for step, frame in enumerate(frames) if frame.is_answer] == [4]
+    assert list_labels(frames) == ["n1 n2", *["n1 n2 tea"] * 5]
+
+
+@pytest.mark.parametrize(("at", "way"), [(25, [10, 20]), (110, [10, 30, 50, 70, 90])])
+def test_a_long_way_of_single_steps_is_thinned_out(at, way):
+    """More than eight would only flicker."""
+    frames = walk("A", Say("B", at=at), pace="step")
+    assert [frame.time_us // 1000 for frame in frames] == [0, *way, at]
+
+
+@pytest.mark.parametrize(
+    ("directions", "labels"),
+    [
+        ([{"show": "values"}, {}, {"show": "all"}], ["tea", "tea", "n1 n2 tea"]),
+        ([{}, {"hide": "values"}, {"show": "values"}], ["n1 n2 tea", "n1 n2", "n1 n2 tea"]),
+        ([{}, {"show": "n2"}], ["n1 tea", "n1 n2 tea"]),
+        ([{"focus": "n2"}, {"show": "n2"}], ["n1 n2 tea", "n1 n2 tea"]),
+        (
+            [{"hide": "n1"}, {"hide": "n2"}, {"show": "n1"}, {"show": "all"}],
+            ["n2 tea", "tea", "n1 tea", "n1 n2 tea"],
+        ),
+    ],
+)
+def test_parts_and_labels_wait_for_their_sentence(directions, labels):
+    """They stay until one hides them."""
+    assert list_labels(walk(*(Say("So.", **options) for options in directions))) == labels
+
+
+@pytest.mark.parametrize(
+    ("options", "labels"),
+    [
+        ({}, "hot n1 n2 tea"),
+        ({"hide": "hot"}, "n1 n2 tea"),
+        ({"hide": "tea"}, "n1 n2"),
+        ({"note": {"tea": "cold"}}, "cold n1 n2 tea"),
+        ({"hide": "all", "show": "values"}, "tea"),
+    ],
+)
+def test_a_kept_note_stays_until_it_is_hidden_or_replaced(options, labels):
+    """It also leaves with its target."""
+    frames = walk(Say("A", show="all", note={"tea": "hot"}, keep=True), Say("B", **options))
+    assert list_labels(frames) == ["hot n1 n2 tea", labels]
+
+
+def test_the_way_has_only_the_notes_and_the_focus_that_stay():
+    """A new note appears with its sentence, and a hidden label leaves at once."""
+    frames = walk(
+        Say("A", note={"tea": "hot"}, keep=True, focus="n1"),
+        Say("B", at=10, note={"n1": "up"}, hide="n2", focus="n1"),
+        Say("C", at=20, focus="tea"),
+    )
+    assert list_labels(frames[1:]) == ["hot n1 tea", "hot n1 tea up", "hot n1 tea", "hot n1 tea"]
+    dimmed = [{shape.id for shape in frame.scene.shapes if shape.opacity != 1} for frame in frames]
+    assert dimmed[1:] == [{"value"}, {"value"}, set(), {"node/n1/box", "node/n1/name"}]
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        ({"show": "servers", "focus": "tea"}, "add show='values'$"),
+        ({"show": "servers, tea"}, "add show='values'$"),
+        ({"hide": "tea", "focus": "tea"}, "add show='tea'$"),
+        ({"focus": "coffee"}, "expected one of servers, values, n1, n2, tea$"),
+        ({"note": "n1"}, "expected names with texts"),
+        ({"note": {"n1 -> n1": ""}}, "two different ends"),
+        ({"note": {"n1 -> n2 -> tea": ""}}, "two different ends"),
+        ({"note": {"servers -> n1": ""}}, "has no direction"),
+        ({"note": {"5ms": "x"}}, "needs a time axis"),
+    ],
+)
+def test_a_wrong_direction_says_what_to_do(options, message):
+    """It is refused before anything is drawn."""
+    with pytest.raises(K8sEduError, match=message):
+        walk(Say("So.", **options))
