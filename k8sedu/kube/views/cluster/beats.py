@@ -74,27 +74,27 @@ def beats(trace: Trace, *, start: int = 0) -> tuple[Beat, ...]:
     """Problems that were already shown after the last change from outside."""
     for step in trace[start:]:
         cause = places.get(step.detail.get("because", -1), -1)
-        kind, problem = kind_of(trace, step), (step.kind, step.detail.get("message", ""))
+        kind = kind_of(trace, step)
+        message = step.detail.get("message", "")
+        problem = (step.kind, message)
         if step.kind in TURNS:
             problems.clear()
         if not kind or problem in problems:
             places[step.index] = cause
             continue
+        # A step can join only a beat that comes after the beat of its cause.
         recent = range(max(cause + 1, len(groups) - RECENT), len(groups))
-        place = next(
-            (
-                place
-                for place in recent
-                if kinds[place] == kind and _belongs(step, groups[place][-1])
-            ),
-            len(groups),
+        joinable = (
+            index for index in recent if kinds[index] == kind and _belongs(step, groups[index][-1])
         )
+        place = next(joinable, len(groups))
         if place == len(groups):
             groups.append([])
             kinds.append(kind)
         groups[place].append(step)
         places[step.index] = place
-        problems |= {problem} if problem[1] else set()
+        if message:
+            problems.add(problem)
     return tuple(_with_last(kinds, groups))
 
 
@@ -139,11 +139,12 @@ def kind_of(trace: Trace, step: Step) -> str:
     """
     if step.kind in CALLS or is_own(trace, step):
         return own_news(trace, step)
-    return _happening(trace, step) if not object_of(step)[0] else _write(trace, step)
+    object_kind, _ = object_of(step)
+    return _write(trace, step) if object_kind else _happening(trace, step)
 
 
 def _write(trace: Trace, step: Step) -> str:
-    """Return the kind of beat for a write of an object of Kubernetes."""
+    """Return the kind of beat for a write to a Kubernetes object."""
     kind, key = object_of(step)
     if is_silent(kind, step.kind) or step.actor in CHORES or kind == "APIService":
         return ""
@@ -151,37 +152,32 @@ def _write(trace: Trace, step: Step) -> str:
     if kind == "Job" and step.kind == "status":
         return work_state(trace, step)
     if step.kind == "status" and kind not in {"Pod", "VolumeAttachment"}:
-        return (
-            "rollout complete"
-            if is_complete(trace, step)
-            else "node state"
-            if kind == "Node" and before != after
-            else ""
-        )
+        if is_complete(trace, step):
+            return "rollout complete"
+        return "node state" if kind == "Node" and before != after else ""
     if kind == "ReplicaSet" and step.kind == "update":
         return f"scale {key}" if before and before.replicas != after.replicas else ""
     if kind == "Node" and before == after:
         return ""
-    if kind == "EndpointSlice" and _endpoints(trace, step.index - 1) == _endpoints(
-        trace, step.index
-    ):
+    if kind == "EndpointSlice" and not _changes_endpoints(trace, step):
         return ""
     if kind == "Pod" and step.kind == "update" and step.actor == "job-controller":
         return ""  # the Job's status shows that the Pod was counted
     if kind == "Pod" and step.kind == "status":
-        return _pod_state(
-            step,
-            is_same=bool(before and after)
-            and before.evolve(counts=after.counts, ip=after.ip) == after,
-        )
-    return f"{'end' if step.detail.get('gone') else step.kind} {kind}"
+        if before and after and before.evolve(counts=after.counts, ip=after.ip) == after:
+            return ""  # at most the Pod's counts and IP address have changed
+        return _pod_state(step)
+    verb = "end" if step.detail.get("gone") else step.kind
+    return f"{verb} {kind}"
+
+
+def _changes_endpoints(trace: Trace, step: Step) -> bool:
+    return _endpoints(trace, step.index - 1) != _endpoints(trace, step.index)
 
 
 def _endpoints(trace: Trace, index: int) -> list[tuple[str, ...]]:
-    return [
-        service.endpoints
-        for service in (trace[index].frame or Frozen()).get("services", Frozen()).values()
-    ]
+    frame = trace[index].frame or Frozen()
+    return [service.endpoints for service in frame.get("services", Frozen()).values()]
 
 
 def _happening(trace: Trace, step: Step) -> str:
@@ -193,24 +189,22 @@ def _happening(trace: Trace, step: Step) -> str:
     if step.kind == "traffic":
         return traffic_news(trace, step)
     because = step.detail.get("because", -1)
-    return (
-        step.kind if step.kind != "synced" or because < 0 or kind_of(trace, trace[because]) else ""
-    )
-
-
-def _pod_state(step: Step, *, is_same: bool) -> str:
-    if is_same:
+    if step.kind == "synced" and because >= 0 and not kind_of(trace, trace[because]):
         return ""
+    return step.kind
+
+
+def _pod_state(step: Step) -> str:
+    """Return the kind of beat for a Pod's new status, such as "Pod ready kubelet"."""
     after = pictured(step.frame, *object_of(step))
     if after.get("phase") == "Terminating":
         return ""  # the last report is about the deletion
-    return (
-        f"Pod {'ready' if after.get('ready') else after.get('phase', '')}"
-        f" {step.actor.partition('/')[0]}"
-    )
+    state = "ready" if after.get("ready") else after.get("phase", "")
+    component = step.actor.partition("/")[0]
+    return f"Pod {state} {component}"
 
 
-# -- what is said ----------------------------------------------------------------------------------
+# -- captions --------------------------------------------------------------------------------------
 
 
 def said(trace: Trace, beat: Beat) -> Words:
@@ -248,10 +242,11 @@ def _scaled(trace: Trace, beat: Beat) -> Words:
     name = label_object(object_of(beat.step)[1])
     old = before.replicas
     new = after.replicas
+    direction = Words("up", "扩") if new > old else Words("down", "缩")
     return does(
         sender_of(trace, beat.step),
-        f"scales the ReplicaSet {name} {'up' if new > old else 'down'} from {old} to {new}.",
-        f"把 ReplicaSet {name} 从 {old} 个{'扩' if new > old else '缩'}到 {new} 个。",
+        f"scales the ReplicaSet {name} {direction.en} from {old} to {new}.",
+        f"把 ReplicaSet {name} 从 {old} 个{direction.zh}到 {new} 个。",
     )
 
 

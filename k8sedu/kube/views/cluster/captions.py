@@ -53,13 +53,12 @@ def sentence(trace: Trace, step: SupportsIndex | Step) -> Words:
     '**The ReplicaSet controller** creates the Pod web…5lptw. It has no node yet.'
     """
     shown_step = trace.step(step)
-    if shown_step.actor == PLACEHOLDERS and object_of(shown_step)[0] == "Secret":
+    object_kind, _ = object_of(shown_step)
+    if shown_step.actor == PLACEHOLDERS and object_kind == "Secret":
         return _placeholder(shown_step)
-    say = (
-        WRITES.get((object_of(shown_step)[0], shown_step.kind))
-        or HAPPENINGS.get(shown_step.kind)
-        or (cluster_own.written if cluster_own.is_own(trace, shown_step) else any_write)
-    )
+    say = WRITES.get((object_kind, shown_step.kind)) or HAPPENINGS.get(shown_step.kind)
+    if say is None:
+        say = cluster_own.written if cluster_own.is_own(trace, shown_step) else any_write
     return say(trace, shown_step._replace(actor=sender_of(trace, shown_step)))
 
 
@@ -128,8 +127,9 @@ def is_complete(trace: Trace, step: Step) -> bool:
     """
     if step.kind != "status" or object_of(step)[0] not in ROLLED_OUT:
         return False
-    before, after = map(ROLLED_OUT[object_of(step)[0]], before_and_after(trace, step))
-    return after and not before
+    is_rolled_out = ROLLED_OUT[object_of(step)[0]]
+    was_done, is_done = map(is_rolled_out, before_and_after(trace, step))
+    return is_done and not was_done
 
 
 def _is_rolled_out(deployment: Frozen) -> bool:
@@ -204,10 +204,11 @@ def _scale_set(trace: Trace, step: Step) -> Words:
         return any_write(trace, step)
     old = before.replicas
     new = after.replicas
+    direction = Words("up", "扩") if new > old else Words("down", "缩")
     return does(
         step.actor,
-        f"scales the ReplicaSet {name} {'up' if new > old else 'down'} from {old} to {new}.",
-        f"把 ReplicaSet {name} 从 {old} 个{'扩' if new > old else '缩'}到 {new} 个。",
+        f"scales the ReplicaSet {name} {direction.en} from {old} to {new}.",
+        f"把 ReplicaSet {name} 从 {old} 个{direction.zh}到 {new} 个。",
     )
 
 
@@ -255,7 +256,9 @@ def _endpoints(trace: Trace, step: Step) -> Words:
 
 def _listed(keys: list[str], *, zh: bool = False) -> str:
     """Return the name of a single Pod, or the number of Pods."""
-    return label_object(keys[0]) if len(keys) == 1 else f"{len(keys)} {'个 Pod' if zh else 'Pods'}"
+    if len(keys) == 1:
+        return label_object(keys[0])
+    return f"{len(keys)} 个 Pod" if zh else f"{len(keys)} Pods"
 
 
 def _register(_: Trace, step: Step) -> Words:
@@ -292,13 +295,20 @@ def _node(trace: Trace, step: Step) -> Words:
         )
     if before and before.get("pressure", ()) != after.get("pressure", ()):
         return _pressure(step.actor, name, after.get("pressure", ()))
+    return _describe_taints(trace, step, before, after)
+
+
+def _describe_taints(trace: Trace, step: Step, before: Frozen, after: Frozen) -> Words:
+    """Describe a taint that a write adds to a node or removes from it, if there is one."""
+    name = object_of(step)[1]
     added = (
         [taint for taint in after.get("taints", ()) if taint not in before.get("taints", ())]
         if before
         else []
     )
     if added:
-        taint = max(added, key=lambda each: each.endswith("NoExecute")).rpartition("/")[2]
+        most_severe = max(added, key=lambda taint: taint.endswith("NoExecute"))
+        taint = most_severe.rpartition("/")[2]
         effect = (
             Words("Pods that do not tolerate it are evicted", "不容忍它的 Pod 被驱逐")
             if taint.endswith("NoExecute")
@@ -360,14 +370,12 @@ rest.
 
 def _start(_: Trace, step: Step) -> Words:
     count = len((step.frame or Frozen()).get("nodes", ()))
-    en, zh = (
-        (
-            f"**A cluster of {plural(count, 'node')} is ready.**",
-            f"**有 {count} 个节点的集群准备好了。**",
-        )
-        if count
-        else ("**A cluster is ready.**", "**集群准备好了。**")
-    )
+    if count:
+        en = f"**A cluster of {plural(count, 'node')} is ready.**"
+        zh = f"**有 {count} 个节点的集群准备好了。**"
+    else:
+        en = "**A cluster is ready.**"
+        zh = "**集群准备好了。**"
     return Words(f"{en} It has no workload yet.", f"{zh} 还没有工作负载。")
 
 
@@ -465,7 +473,8 @@ def _answered(trace: Trace, step: Step) -> Words:
 def _lost(_: Trace, step: Step) -> Words:
     name = label_object(step.detail.service)
     node = step.actor.partition("/")[2]
-    if not (step.frame or Frozen()).get("nodes", {}).get(node, {}).get("is_reachable", True):
+    nodes = (step.frame or Frozen()).get("nodes", {})
+    if not nodes.get(node, {}).get("is_reachable", True):
         why = Words(
             f"{node} is cut off, so its client can reach only the Pods on that node.",
             f"{node} 已失联，它上面的客户端只能访问本节点的 Pod。",

@@ -25,7 +25,8 @@ from k8sedu.trace import Frozen
 LEFT = 18.0
 RIGHT = 284.0
 COUNT = 170.0
-"""The most room for the text to the right of an owner's name."""
+"""The maximum width of the text to the right of an owner's name."""
+_HEADING_Y = 22
 BOLD = 1.06
 """The width of bold text, relative to normal text."""
 
@@ -35,12 +36,13 @@ def card(frame: Frozen, layout: Layout, *, is_reset: bool = False) -> Iterator[S
     earlier requests are not counted.
     """
     owners = _owners(frame)
-    yield bold_text("card/pods", LEFT, 22, _heading(frame, owners))
-    yield muted_right("card/ready", RIGHT, 22, Words("reported ready", "报告就绪"))
+    yield bold_text("card/pods", LEFT, _HEADING_Y, _heading(frame, owners))
+    yield muted_right("card/ready", RIGHT, _HEADING_Y, Words("reported ready", "报告就绪"))
     if not owners:
-        yield muted_text("card/none", LEFT, 22 + ROW, Words("none yet", "还没有"))
-    for row, (owner, (ready, wanted)) in enumerate([*owners.items()][: layout.owners], start=1):
-        y = 22 + ROW * row
+        yield muted_text("card/none", LEFT, _HEADING_Y + ROW, Words("none yet", "还没有"))
+    visible_owners = list(owners.items())[: layout.owners]
+    for row, (owner, (ready, wanted)) in enumerate(visible_owners, start=1):
+        y = _HEADING_Y + ROW * row
         kind, _, key = owner.partition("/")
         role = layout.colour_of(owner, pictured(frame, kind, key).get("images", ()))
         yield Rect(f"owner/{owner}/colour", LEFT, y - 6, 12, 12, r=3, fill=role)
@@ -55,7 +57,7 @@ def card(frame: Frozen, layout: Layout, *, is_reset: bool = False) -> Iterator[S
         name = fit(_name_owner(frame, owner, room), room, LETTERS)
         yield body_text(f"owner/{owner}", LEFT + 20, y, name, size=LETTERS)
         yield body_right(f"owner/{owner}/count", RIGHT, y, words, size=LETTERS)
-    yield from _services(frame, 22 + ROW * (layout.owners + 1), is_reset=is_reset)
+    yield from _services(frame, _HEADING_Y + ROW * (layout.owners + 1), is_reset=is_reset)
 
 
 def _heading(frame: Frozen, owners: Iterable[str]) -> str | Words:
@@ -117,11 +119,14 @@ def _wanted(frame: Frozen, owner: str, pods: list[Frozen]) -> int:
 
 def _is_alone(frame: Frozen, key: str, found: Frozen) -> bool:
     """Return whether a ReplicaSet has all Pods of its Deployment."""
-    return bool(found.get("owner")) and not any(
-        each.replicas
+    if not found.get("owner"):
+        return False
+    siblings = (
+        each
         for name, each in frame.sets.items()
         if name != key and each.get("owner") == found.owner
     )
+    return not any(sibling.replicas for sibling in siblings)
 
 
 def _name_owner(frame: Frozen, owner: str, room: float) -> str | Words:

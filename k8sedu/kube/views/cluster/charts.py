@@ -86,10 +86,9 @@ def rollout_timeline(
     ax = charts.axes(
         ax, title=title.in_(language), y=Words("Pods", "Pod 数").in_(language), theme=theme
     )
-    top = max(
-        [count.most for count in pod_counts]
-        + [sum((count.ready + count.others).values()) for count in pod_counts]
-    )
+    limits = [count.most for count in pod_counts]
+    totals = [sum((count.ready + count.others).values()) for count in pod_counts]
+    top = max(limits + totals)
     with charts.style(theme):
         _layers(ax, trace, pod_counts, part, theme)
         _limits(ax, pod_counts, part, theme, language)
@@ -151,14 +150,12 @@ def _layers(ax: Axes, trace: Trace, found: list[Count], part: Part, theme: Theme
             below = above
         if name == "ready":
             ax.step(times, below, where="post", color=colour("ink", theme), linewidth=2.4)
-    write_key(
-        ax,
-        [
-            (versions(trace).get(owner, owner), colour(f"text:{layout.colour_of(owner)}", theme))
-            for owner in owners
-        ],
-        top=0.22 + 0.24 * len(owners) / 3.8,  # above the lost requests and below the limits
-    )
+    entries = [
+        (versions(trace).get(owner, owner), colour(f"text:{layout.colour_of(owner)}", theme))
+        for owner in owners
+    ]
+    legend_top = 0.22 + 0.24 * len(owners) / 3.8  # above the lost requests and below the limits
+    write_key(ax, entries, top=legend_top)
 
 
 def versions(trace: Trace) -> dict[str, str]:
@@ -174,7 +171,7 @@ def versions(trace: Trace) -> dict[str, str]:
 
 
 def write_key(ax: Axes, lines: list[tuple[str, str]], *, top: float = 1) -> None:
-    """Draw the legend of the colors next to the chart, from a share of its height downward."""
+    """Draw a legend next to the chart. `top` is its upper edge, as a fraction of the height."""
     for number, (words, shade) in enumerate(lines):
         ax.annotate(
             words,
@@ -220,9 +217,8 @@ def _losses(
     """
     lost = 0
     red = colour("vermillion", theme)
-    for (before_us, before), (time_us, now) in pairwise(
-        (step.time_us, _lost(step.frame, key)) for step in trace
-    ):
+    totals = ((step.time_us, _lost(step.frame, key)) for step in trace)
+    for (before_us, before), (time_us, now) in pairwise(totals):
         if now > before and part.has(time_us):
             lost += now - before
             ax.barh(
@@ -279,13 +275,10 @@ def pod_timeline(
     """
     all_spans = spans(trace)
     part = drawn_part(trace, start_s, end_s)
-    keys = list(
-        dict.fromkeys(
-            span.key
-            for span in all_spans
-            if span.end_us > part.start_us and span.start_us < part.end_us
-        )
+    visible_spans = (
+        span for span in all_spans if span.end_us > part.start_us and span.start_us < part.end_us
     )
+    keys = list(dict.fromkeys(span.key for span in visible_spans))
     layout = layout_of(trace)
     title = Words(
         "Each Pod: starting (pale), ready, terminating (hatched)",
@@ -300,29 +293,7 @@ def pod_timeline(
                 continue
             lane = keys.index(span.key)
             role = layout.colour_of(span.owner, _images_of(trace, span))
-            shade = colour(role, theme)
-            width = span.end_us - span.start_us
-            if span.state == "Gone":
-                ax.plot(
-                    span.start_us,
-                    lane,
-                    "x",
-                    color=colour("ink", theme),
-                    markersize=7,
-                    markeredgewidth=2,
-                )
-            ax.barh(lane, width, left=span.start_us, **pod_bar(span.state, shade, theme))
-            if span.state == "Ready" and width > (part.end_us - part.start_us) / 10:
-                ink = colour(f"on:{role}", theme)
-                ax.text(
-                    max(span.start_us, part.start_us),
-                    lane,
-                    f" {span.node}",
-                    va="center",
-                    color=ink,
-                    fontsize=9,
-                    clip_on=True,
-                )
+            _draw_span(ax, span, lane, part, role=role, theme=theme)
         _lost_at(ax, trace, keys, part, theme)
         _evicted_at(ax, all_spans, keys, theme, language)
         shown = ((span.owner, _images_of(trace, span)) for span in all_spans if span.key in keys)
@@ -343,6 +314,21 @@ def pod_timeline(
     charts.time_axis(ax, start_us=part.start_us, end_us=part.end_us, unit="s", language=language)
     mark(ax, incidents_of(trace), theme=theme, language=language)
     return ax
+
+
+def _draw_span(ax: Axes, span: Span, lane: int, part: Part, *, role: str, theme: Theme) -> None:
+    """Draw one state of a Pod as a bar. A long bar of a ready Pod is labeled with its node."""
+    shade = colour(role, theme)
+    width = span.end_us - span.start_us
+    if span.state == "Gone":
+        ax.plot(
+            span.start_us, lane, "x", color=colour("ink", theme), markersize=7, markeredgewidth=2
+        )
+    ax.barh(lane, width, left=span.start_us, **pod_bar(span.state, shade, theme))
+    if span.state == "Ready" and width > (part.end_us - part.start_us) / 10:
+        ink = colour(f"on:{role}", theme)
+        left_us = max(span.start_us, part.start_us)
+        ax.text(left_us, lane, f" {span.node}", va="center", color=ink, fontsize=9, clip_on=True)
 
 
 def _images_of(trace: Trace, span: Span) -> tuple[str, ...]:

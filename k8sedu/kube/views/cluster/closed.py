@@ -67,9 +67,9 @@ def pods_said(trace: Trace, beat: Beat) -> Words:
     if texts is None:
         return said(trace, beat)
     pods = list(dict.fromkeys(object_of(step)[1] for step in beat.steps))
-    text, value = (
-        (texts[0], label_object(pods[0])) if len(pods) == 1 else (texts[1], str(len(pods)))
-    )
+    singular, plural = texts
+    text = singular if len(pods) == 1 else plural
+    value = label_object(pods[0]) if len(pods) == 1 else str(len(pods))
     return Words(text.en.format(value), text.zh.format(value))
 
 

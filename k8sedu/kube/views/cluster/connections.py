@@ -29,7 +29,9 @@ def part_of(step: Step) -> str:
     if part.endswith("-controller"):
         return "manager"
     name = {"kube-scheduler": "scheduler", "kube-proxy": "proxy", "client": "proxy"}.get(part, part)
-    return f"{name}/{node}" if node else "etcd" if part.startswith("etcd") else name
+    if node:
+        return f"{name}/{node}"
+    return "etcd" if part.startswith("etcd") else name
 
 
 def place_of(layout: Layout, part: str) -> Box | None:
@@ -39,7 +41,8 @@ def place_of(layout: Layout, part: str) -> Box | None:
         return layout.parts.get(name)
     if node not in layout.nodes:
         return None
-    return (layout.kubelet if name == "kubelet" else layout.proxy)(layout.nodes.index(node))
+    node_index = layout.nodes.index(node)
+    return layout.kubelet(node_index) if name == "kubelet" else layout.proxy(node_index)
 
 
 def ends_of(box: Box) -> tuple[float, float]:

@@ -74,8 +74,10 @@ def _stop(target: str, before: Frozen, after: Frozen) -> Words:
         return _lose_node(target, before.nodes[target])
     name = _name_of(target)
     part = target.partition("/")[0]
-    own = OWN if part in own_controllers(after) else None
-    more = own or PARTS.get(part) or _store(target, before, after)
+    if part in own_controllers(after):
+        more = OWN
+    else:
+        more = PARTS.get(part) or _store(target, before, after)
     return Words(f"**{name.en} stops.** {more.en}", f"**{name.zh} 停止。** {more.zh}")
 
 
@@ -145,9 +147,10 @@ def _store(target: str, before: Frozen, after: Frozen) -> Words:
     if target in members:
         left = sum(members.values())
         size = len(members)
-        if 2 * left > size and before.get("etcd", Frozen()).get("leader") == target:
+        has_majority = 2 * left > size
+        if has_majority and before.get("etcd", Frozen()).get("leader") == target:
             return LEADER_LOST
-        if 2 * left > size:
+        if has_majority:
             return Words(
                 f"{left} of {size} members are left, which is a majority.",
                 f"{size} 个成员还剩 {left} 个，仍是多数。",
@@ -187,11 +190,12 @@ def violation(trace: Trace, step: Step) -> Words:
     >>> violation(Trace("kube", 0, Frozen(), (step,)), step).en
     '**An invariant is violated, and the run ends:** A ReplicaSet never creates too many Pods.'
     """
-    if "zh" in step.detail:  # a search has found the mistake of a controller
+    if "zh" in step.detail:  # a search found a bug in a controller, and supplied the caption
         return Words(step.detail.message, step.detail.zh)
     promise = INVARIANTS[step.detail.invariant].says
     is_last = step.index == len(trace) - 1
+    ending = Words(", and the run ends", "，运行到此为止") if is_last else Words("", "")
     return Words(
-        f"**An invariant is violated{', and the run ends' * is_last}:** {promise.en}",
-        f"**违反了不变式{'，运行到此为止' * is_last}：** {promise.zh}",
+        f"**An invariant is violated{ending.en}:** {promise.en}",
+        f"**违反了不变式{ending.zh}：** {promise.zh}",
     )

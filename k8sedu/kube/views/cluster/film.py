@@ -133,16 +133,18 @@ def _document(board: Storyboard, first: int, frames: Sequence[Frame]) -> Documen
     told = board.told[first:]
     times = board.times[first:]
     chapters = tuple(number for number, beat in enumerate(told) if beat.kind in CHAPTERS)
+    marks = tuple(
+        Mark(times[number], _icon(told[number]), _label(told[number])) for number in chapters
+    )
+    next_chapter = Jump(Words("next chapter", "下一章"), chapters, Words("chapter", "一章"))
     return Document(
         title=TITLE,
         frames=frames,
         legend=LEGEND,
         spotlight=False,
         end_us=board.trace.duration_us,
-        marks=tuple(
-            Mark(times[number], _icon(told[number]), _label(told[number])) for number in chapters
-        ),
-        jumps=(Jump(Words("next chapter", "下一章"), chapters, Words("chapter", "一章")),),
+        marks=marks,
+        jumps=(next_chapter,),
     )
 
 

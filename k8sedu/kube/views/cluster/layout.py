@@ -8,6 +8,7 @@ counted.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 from functools import cache, lru_cache
 from typing import NamedTuple
@@ -22,6 +23,7 @@ from k8sedu.trace import Frozen, Trace
 
 WIDTH = 590.0
 LETTERS = 13.0
+"""The font size."""
 GAP = 8.0
 MOST_NODES = 6
 WAITING_WIDTH = 86.0
@@ -31,12 +33,15 @@ PLANE_HEIGHT = 36.0
 """The height of the control plane while it is closed."""
 SLOT_WIDTH = 84.0
 SLOT_HEIGHTS = (22.0, 44.0)
-FEWEST_ROWS, MOST_ROWS = 2, 9
+FEWEST_ROWS = 2
+MOST_ROWS = 9
 """The minimum and maximum number of rows of Pods on a node. Two rows of full height always fit.
 Pods that do not fit into nine rows are only counted.
 """
 ROW = 23.0
-MOST_OWNERS, MOST_SERVICES = 4, 2
+"""The height of a row on the card."""
+MOST_OWNERS = 4
+MOST_SERVICES = 2
 """The maximum numbers of rows for owners and for Services on the card."""
 PARTS = {
     "kubectl": Box(0, 4, 82, 44),
@@ -69,6 +74,7 @@ class Layout(NamedTuple):
     colours: Frozen
     """Owner of Pods → the number of its color."""
     owners: int
+    """The number of rows for owners of Pods on the card."""
     services: int
     """The maximum number of Services on the card at any time."""
     is_open: bool = True
@@ -94,7 +100,7 @@ class Layout(NamedTuple):
         """Return the box of a node. The place after the last one is for the nodes that are only
         counted.
         """
-        count = len(self.nodes) + bool(self.hidden)
+        count = len(self.nodes) + (1 if self.hidden else 0)
         return _node(count, place, self.node_top, self.height)
 
     def kubelet(self, place: int) -> Box:
@@ -150,23 +156,23 @@ class Layout(NamedTuple):
     @property
     def card_height(self) -> float:
         """The height of the card with all its rows."""
-        rows = self.services + self.has_load
+        rows = self.services + (1 if self.has_load else 0)
         return 36 + ROW * self.owners + (20 + ROW * rows if rows else 0)
 
 
 @cache
-def _parts(own: int) -> dict[str, Box]:
+def _parts(custom_count: int) -> dict[str, Box]:
     """Return the boxes of a control plane with this number of boxes for custom controllers. Several
     of them share the room of one: two side by side, and more in two staggered rows, so that each
     has its own line to the API server.
     """
-    if own < 2:
-        return PARTS_WITH_OWN if own else PARTS
+    if custom_count < 2:
+        return PARTS_WITH_OWN if custom_count else PARTS
     x, y, width, height = PARTS_WITH_OWN["own"]
-    if own == 2:
+    if custom_count == 2:
         boxes = [Box(x + (width / 2 + 2) * place, y, width / 2 - 2, height) for place in (0, 1)]
     else:
-        places = (divmod(place, 2) for place in range(own))
+        places = (divmod(place, 2) for place in range(custom_count))
         boxes = [Box(x + 70 * column + 12 * row, y + 24 * row, 66, 20) for row, column in places]
     return PARTS_WITH_OWN | dict(zip(BOXES, boxes, strict=False))
 
@@ -198,41 +204,47 @@ def _slot(ground: Box, top: float, rows: int, columns: int, number: int) -> Box:
 def layout_of(trace: Trace) -> Layout:
     """Return the layout of a run; O(steps). `cluster_storyboard` lists the facts that it reads."""
     frames = [step.frame for step in trace if step.frame is not None]
-    nodes, hidden = _shown(
-        trace, list(dict.fromkeys(name for frame in frames for name in frame.nodes))
-    )
+    all_nodes = list(dict.fromkeys(name for frame in frames for name in frame.nodes))
+    nodes, hidden = _shown(trace, all_nodes)
     empty = Layout(nodes, hidden, rows=1, columns=1, colours=Frozen(), owners=1, services=0)
     columns = max(1, int((empty.node(0).w - 12) // SLOT_WIDTH))
-    used = max(
-        (
-            last_used(frame.nodes[name].slots)
-            for frame in _changing(frames)
-            for name in nodes
-            if name in frame.nodes
-        ),
-        default=0,
-    )
+    needed_rows = math.ceil(_count_needed_slots(frames, nodes) / columns)
     owners = [
         dict.fromkeys([pod["owner"] for pod in frame.pods.values()] + [*frame.get("custom", ())])
         for frame in _changing(frames)
     ]
+    owner_rows = max(map(len, owners), default=1) or 1
     versions = _color_pods(frames)
     colours = {owner: 0 for entry in owners for owner in entry}
     for (owner, _), color in reversed(versions.items()):
         colours[owner] = VERSION_COLORS.index(color)
     services = max(len(frame.services) for frame in frames)
+    version_colors = {" ".join(version): color for version, color in versions.items()}
+    rows = min(max(needed_rows, FEWEST_ROWS), MOST_ROWS)
+    has_load = any(step.kind == "traffic" for step in trace)
     return Layout(
         nodes,
         hidden,
-        rows=min(max(-(-used // columns), FEWEST_ROWS), MOST_ROWS),
+        rows=rows,
         columns=columns,
         colours=Frozen(colours),
-        owners=min(max(map(len, owners), default=1) or 1, MOST_OWNERS),
+        owners=min(owner_rows, MOST_OWNERS),
         services=min(services, MOST_SERVICES),
         own=own_controllers(frames[-1]),
-        versions=Frozen({" ".join(version): color for version, color in versions.items()}),
-        has_load=any(step.kind == "traffic" for step in trace),
+        versions=Frozen(version_colors),
+        has_load=has_load,
     )
+
+
+def _count_needed_slots(frames: list[Frozen], nodes: tuple[str, ...]) -> int:
+    """Return the largest number of slots that any of these nodes ever needs."""
+    slot_counts = (
+        last_used(frame.nodes[name].slots)
+        for frame in _changing(frames)
+        for name in nodes
+        if name in frame.nodes
+    )
+    return max(slot_counts, default=0)
 
 
 def _color_pods(frames: list[Frozen]) -> dict[tuple[str, str], str]:
@@ -240,7 +252,8 @@ def _color_pods(frames: list[Frozen]) -> dict[tuple[str, str], str]:
     pods = (pod for frame in _changing(frames) for pod in frame.pods.values() if pod["images"])
     histories: dict[str, list[str]] = {}
     colors = {}
-    for (owner, image), pod in {(pod["owner"], pod["images"][0]): pod for pod in pods}.items():
+    pod_by_version = {(pod["owner"], pod["images"][0]): pod for pod in pods}
+    for (owner, image), pod in pod_by_version.items():
         history = histories.setdefault(workload(pod), [])
         # A new ReplicaSet is a new version even with the same image, as after `rollout restart`.
         history.append(image + "'" * len(history))
@@ -263,8 +276,8 @@ def last_used(slots: tuple[str, ...]) -> int:
 
 
 def _shown(trace: Trace, names: list[str]) -> tuple[tuple[str, ...], int]:
-    """Return the nodes to show, in their order. If there are too many, nodes with faults or changes
-    by a user take precedence over the others.
+    """Return the nodes to show, in their order, and the number of hidden ones. If there are too
+    many, nodes with faults or changes by a user take precedence over the others.
     """
     if len(names) <= MOST_NODES:
         return tuple(names), 0
@@ -274,7 +287,6 @@ def _shown(trace: Trace, names: list[str]) -> tuple[tuple[str, ...], int]:
         for step in trace
         if object_of(step)[0] == "Node" and step.actor == "kubectl"
     ]
-    chosen = list(dict.fromkeys(name for name in (*subjects, *names) if name in names))[
-        : MOST_NODES - 1
-    ]
+    by_precedence = list(dict.fromkeys(name for name in (*subjects, *names) if name in names))
+    chosen = by_precedence[: MOST_NODES - 1]  # the last box counts the hidden nodes
     return tuple(name for name in names if name in chosen), len(names) - len(chosen)

@@ -11,6 +11,7 @@ number of lost requests.
 
 from __future__ import annotations
 
+import math
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
@@ -67,7 +68,9 @@ RIGHT = 1240.0
 GAP = 20.0
 BOTTOM = 552.0
 BAR = Box(LEFT, 126, RIGHT - LEFT, 60)
+"""The row of the Services."""
 CLIENTS = (210.0, 540.0, 870.0)
+"""The x coordinates of the clients."""
 NOWHERE = ""
 """The key that is used instead of a node's name for Pods without a node."""
 MOST_ON_A_NODE = 5
@@ -96,7 +99,9 @@ class Hall(NamedTuple):
     @property
     def top(self) -> float:
         """The upper edge of the nodes."""
-        return 270.0 if self.services else 110.0 if self.has_plane or self.layout.own else 64.0
+        if self.services:
+            return 270.0
+        return 110.0 if self.has_plane or self.layout.own else 64.0
 
     def node(self, name: str) -> Box:
         """Return the box of a node."""
@@ -115,7 +120,8 @@ class Hall(NamedTuple):
         column = self.owners.index(pod.owner) if pod.owner in self.owners else 0
         state = pod_state(pod, frame.nodes.get(pod.node))
         is_new = state not in {"Ready", *GONE}
-        return self.place(pod.node, column + is_new * len(self.owners), 2 * len(self.owners))
+        slot = column + len(self.owners) if is_new else column
+        return self.place(pod.node, slot, 2 * len(self.owners))
 
     def place(self, name: str, seat: int, room: int) -> Box:
         """Return the box of a place on a node. All places are in one row if the boxes are wide
@@ -124,7 +130,7 @@ class Hall(NamedTuple):
         node = self.node(name)
         gap = 6.0 if self.owners else 12.0
         rows = 1 if (node.w - gap) / room >= 100 and not self.owners else 2
-        columns = -(-room // rows)
+        columns = math.ceil(room / rows)
         w = min(180.0, (node.w - gap) / columns - gap)
         above = 62.0 if rows == 1 and self.services else 40
         h = min(200.0, (node.h - above - 48 - 8 * (rows - 1)) / rows)
@@ -174,9 +180,8 @@ def cluster_lecture(
     return lecture(title, frames)
 
 
-def _hall(trace: Trace, names: Names, frames: Sequence[Frozen]) -> Hall:
-    """Return the layout of the film, in which each Pod has a fixed place."""
-    layout = layout_of(trace)
+def _assign_slots(frames: Sequence[Frozen]) -> tuple[dict[str, int], int]:
+    """Return Pod → its slot on its node, and the number of slots that the fullest node needs."""
     seats: dict[str, int] = {}
     homes: dict[str, str] = {}
     room = 1
@@ -189,7 +194,15 @@ def _hall(trace: Trace, names: Names, frames: Sequence[Frozen]) -> Hall:
                 }
                 seats[key] = next(n for n in range(len(pods) + 1) if n not in taken)
                 homes[key] = pod.node
-        room = max(room, *(seats[key] + 1 for key in pods), 1) if pods else room
+        if pods:
+            room = max(room, *(seats[key] + 1 for key in pods))
+    return seats, room
+
+
+def _hall(trace: Trace, names: Names, frames: Sequence[Frozen]) -> Hall:
+    """Return the layout of the film, in which each Pod has a fixed place."""
+    layout = layout_of(trace)
+    seats, room = _assign_slots(frames)
     is_waiting = any(not pod.node for frame in frames for pod in frame.get("pods", {}).values())
     services = [
         key
@@ -197,6 +210,9 @@ def _hall(trace: Trace, names: Names, frames: Sequence[Frozen]) -> Hall:
         if service.answered + service.lost
     ]
     parts = {*frames[-1].get("components", ())} - {*layout.own}
+    has_plane_fault = any(
+        step.actor in parts or step.actor.startswith("etcd") for step in trace.where("fault")
+    )
     return Hall(
         layout,
         names,
@@ -205,9 +221,7 @@ def _hall(trace: Trace, names: Names, frames: Sequence[Frozen]) -> Hall:
         seats=seats,
         room=room,
         owners=_owners(frames) if room > MOST_ON_A_NODE else (),
-        has_plane=any(
-            step.actor in parts or step.actor.startswith("etcd") for step in trace.where("fault")
-        ),
+        has_plane=has_plane_fault,
     )
 
 
@@ -283,8 +297,7 @@ def _services(hall: Hall, frame: Frozen) -> Iterator[Shape]:
                 label, box.middle, box.level, f"Service {name}", size=size, weight=700, layer=3
             )
         else:
-            at = box.x + 20, box.level
-            yield body_text(label, *at, name, size=size, weight=700, layer=3)
+            yield body_text(label, box.x + 20, box.level, name, size=size, weight=700, layer=3)
         if lost:
             text = Words(f"{lost:,} lost", f"丢失 {lost:,}")
             x = box.x + box.w - 20
@@ -299,13 +312,12 @@ def _plane(frame: Frozen) -> Iterator[Shape]:
     parts = [part.works for name, part in components if name.startswith("kube-")]
     parts += frame.etcd.members.values()
     works = all(parts)
-    state = (
-        Words("running", "运行中")
-        if works
-        else STOPPED
-        if not any(parts)
-        else Words("partly stopped", "部分停止")
-    )
+    if works:
+        state = Words("running", "运行中")
+    elif any(parts):
+        state = Words("partly stopped", "部分停止")
+    else:
+        state = STOPPED
     title = Words("control plane", "控制平面")
     yield from _program("plane", Box(980, 4, 260, 84), title, state, works=works)
 
@@ -397,33 +409,23 @@ def _pod(hall: Hall, frame: Frozen, key: str, box: Box, *, count: int) -> Group:
     role = "grey" if state in GONE else POD_LOOKS[state].choose_color(hall.layout.colour(pod))
     is_ready = state == "Ready"
     name = hall.names.pod(pod)
-    chosen = key.rpartition("/")[
-        2
-    ]  # a custom controller may choose names, and its lesson uses them
+    # A custom controller may choose its Pods' names, and its lesson uses them.
+    chosen = key.rpartition("/")[2]
     if pod.owner in frame.get("custom", ()) and count == 1 and text_width(chosen, 34) < box.w - 20:
         name = chosen
     sizes = (46, 40, 34, 28)
-    size = next(
-        (s for s in sizes if text_width(name, s) < box.w - 20 and s < box.h * 0.45), SMALLEST
-    )
+    fitting_sizes = (s for s in sizes if text_width(name, s) < box.w - 20 and s < box.h * 0.45)
+    size = next(fitting_sizes, SMALLEST)
     ink = f"on:{role}" if is_ready else "ink"
     words: str | Words = STATES.get(state, POD_LOOKS[state].words)
     if is_ready or (count > 1 and state not in GONE):
         words = f"×{count}" if count > 1 else _remark(pod, box)
     has_room = max(text_width(text, SMALLEST) for text in both(words)) < box.w - 4
     spread = min(28.0, box.h / 4.4)
-    rect = Rect(
-        f"{own}/box",
-        -box.w / 2,
-        -box.h / 2,
-        box.w,
-        box.h,
-        r=12,
-        fill=role if is_ready else "paper" if state in GONE else f"tint:{role}",
-        stroke=role,
-        width=4,
-        dashed=not is_ready,
-    )
+    pale_fill = "paper" if state in GONE else f"tint:{role}"
+    fill = role if is_ready else pale_fill
+    centered = Box(-box.w / 2, -box.h / 2, box.w, box.h)
+    rect = Rect(f"{own}/box", *centered, r=12, fill=fill, stroke=role, width=4, dashed=not is_ready)
     y = -spread if words else 0.0
     text = label_objects((name, *hall.names.labels), (box.w - 8) * 13 / size)[name]
     parts: list[Shape] = [rect, Label(f"{own}/name", 0, y, text, size=size, weight=700, fill=ink)]
@@ -487,14 +489,15 @@ def _ways(hall: Hall, frame: Frozen) -> Iterator[Way]:
 def _requests(hall: Hall, frame: Frozen, told: News | None, number: int) -> Iterator[Shape]:
     """Draw a request on its way to each Pod, and a cross where it is lost."""
     ways = list(_ways(hall, frame))
-    is_losing = requests(frame)[1] > 0 or (
-        told is not None and bool(told.moment.kinds & {"lost", "traffic lost"})
-    )
+    _, lost_count = requests(frame)
+    is_about_loss = told is not None and bool(told.moment.kinds & {"lost", "traffic lost"})
+    is_losing = lost_count > 0 or is_about_loss
     for place, (pod, (x1, y1), (x2, y2), is_dead) in enumerate(ways):
         # Several Services can select the same Pod.
         key = f"{pod}/{place}" if any(earlier == pod for earlier, *_ in ways[:place]) else pod
         yield Line(f"way/{key}", x1, y1, x2, y2, stroke="muted", width=2)
         is_lost = is_dead and is_losing
+        # How far along its path the request is. Neighbors are staggered.
         share = 0.7 if is_lost else (0.4, 0.62, 0.28)[place % 3]
         x = round(x1 + (x2 - x1) * share, 1)
         y = round(y1 + (y2 - y1) * share, 1)
@@ -513,26 +516,19 @@ def _unanswered(hall: Hall, frame: Frozen) -> list[str]:
 
 def _lost(name: str, x: float, y: float) -> Group:
     is_right = x > RIGHT - 110
-    return Group(
-        name,
-        x,
-        y,
-        (
-            Circle(f"{name}/ring", 0, 0, 22, fill="tint:bad"),
-            Icon(f"{name}/cross", 0, 0, "cross", size=32, fill="bad"),
-            Label(
-                f"{name}/word",
-                -30 if is_right else 30,
-                0,
-                Words("lost", "丢失"),
-                size=30,
-                weight=700,
-                anchor="end" if is_right else "start",
-                halo="paper",
-            ),
-        ),
-        layer=4,
+    ring = Circle(f"{name}/ring", 0, 0, 22, fill="tint:bad")
+    cross = Icon(f"{name}/cross", 0, 0, "cross", size=32, fill="bad")
+    label = Label(
+        f"{name}/word",
+        -30 if is_right else 30,
+        0,
+        Words("lost", "丢失"),
+        size=30,
+        weight=700,
+        anchor="end" if is_right else "start",
+        halo="paper",
     )
+    return Group(name, x, y, (ring, cross, label), layer=4)
 
 
 def _starts(hall: Hall, frame: Frozen, number: int) -> dict[str, Place]:

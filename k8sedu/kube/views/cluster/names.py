@@ -56,9 +56,8 @@ def sender_of(trace: Trace, step: Step) -> str:
 def does(actor: str, en: str, zh: str) -> Words:
     """Return a sentence that begins with its actor."""
     subject = actor_name(actor)
-    return Words(
-        f"**{subject.en}** {en}", f"**{subject.zh}**{' ' if subject.zh[-1].isascii() else ''}{zh}"
-    )
+    zh_space = " " if subject.zh[-1].isascii() else ""
+    return Words(f"**{subject.en}** {en}", f"**{subject.zh}**{zh_space}{zh}")
 
 
 def is_request(text: str) -> bool:
@@ -106,7 +105,8 @@ def label_objects(keys: tuple[str, ...], width: float) -> Labels:
     names = {key: key.rpartition("/")[2] for key in keys}
     uses = Counter(names.values())
     names |= {key: key.removeprefix("default/") for key in keys if uses[names[key]] > 1}
-    # The empty name shares nothing, so that the replicas of a workload keep its name.
+    # Labels drop a prefix that all names share. Adding an empty name prevents that, so that the
+    # replicas of a workload keep its name.
     labels = label_names(("", *names.values()), width)
     return Labels({key: labels[name] for key, name in names.items()})
 
@@ -160,7 +160,9 @@ def problem_of(step: Step) -> str:
 
 def frame_before(trace: Trace, step: Step) -> Frozen:
     """Return the frame before a step, or an empty one if there is none."""
-    return (trace[step.index - 1].frame if step.index else None) or Frozen()
+    if not step.index:
+        return Frozen()
+    return trace[step.index - 1].frame or Frozen()
 
 
 def pictured(frame: Frozen | None, kind: str, key: str) -> Frozen:

@@ -55,8 +55,10 @@ def by_box(names: Sequence[str]) -> dict[str, Sequence[str]]:
     >>> by_box(["a", "b"]), by_box("abcde")["own-4"]
     ({'own': ['a'], 'own-2': ['b']}, 'de')
     """
-    boxes = enumerate(BOXES[: len(names)])
-    return {box: names[place : None if box == BOXES[-1] else place + 1] for place, box in boxes}
+    return {
+        box: names[place:] if box == BOXES[-1] else names[place : place + 1]
+        for place, box in enumerate(BOXES[: len(names)])
+    }
 
 
 def box_of(name: str, frame: Frozen) -> str:
@@ -65,7 +67,7 @@ def box_of(name: str, frame: Frozen) -> str:
 
 
 def label_controllers(names: tuple[str, ...], width: float) -> Labels:
-    """Return the labels of custom controllers. Several of them go without the word "controller".
+    """Return the labels of custom controllers. If there are several, "-controller" is dropped.
 
     >>> list(label_controllers(("shop-controller", "shop-controller-2"), 60).values())
     ['shop', 'shop-2']
@@ -123,7 +125,8 @@ def _repeats(trace: Trace, step: Step) -> int:
         last = trace[cause]
         if last.actor != step.actor:
             break
-        count += last.kind == step.kind
+        if last.kind == step.kind:
+            count += 1
     return count
 
 
@@ -133,11 +136,12 @@ def loops(trace: Trace, step: Step) -> Words:
     since = [each for each in trace.where(step.kind, actor=step.actor) if each.index <= step.index]
     total = len(trace.where(step.kind, actor=step.actor))
     took = _duration(step.time_us - since[-LOOP].time_us)
+    subject = f"{kind} {label_object(key)}"
     return does(
         step.actor,
-        f"writes the {kind} {label_object(key)} again and again, {LOOP} times in {took.en}. Each write"
+        f"writes the {subject} again and again, {LOOP} times in {took.en}. Each write"
         f" notifies it, and it writes again: {total} times in this run.",
-        f"反复写入 {kind} {label_object(key)}，{took.zh}内写了 {LOOP} 次。每次写入都会通知它自己，"
+        f"反复写入 {subject}，{took.zh}内写了 {LOOP} 次。每次写入都会通知它自己，"
         f"于是它又写一次：这次运行中共 {total} 次。",
     )
 
@@ -150,7 +154,8 @@ def is_own(trace: Trace, step: Step) -> bool:
 
 def written(trace: Trace, step: Step) -> Words:
     """Describe a write of a custom resource, with the fields that change."""
-    (before, after), (kind, key) = before_and_after(trace, step), object_of(step)
+    before, after = before_and_after(trace, step)
+    kind, key = object_of(step)
     if own_news(trace, step) == "loop":
         return loops(trace, step)
     if not after or step.kind == "delete":
@@ -171,11 +176,8 @@ def written(trace: Trace, step: Step) -> Words:
         "create": Words("stores", "保存"),
         "status": Words("updates the status of", "更新状态："),
     }.get(step.kind, Words("changes", "修改"))
-    return does(
-        step.actor,
-        f"{verb.en} the {kind} {label_object(key)}: {en}.",
-        f"{verb.zh} {kind} {label_object(key)}：{zh}。",
-    )
+    subject = f"{kind} {label_object(key)}"
+    return does(step.actor, f"{verb.en} the {subject}: {en}.", f"{verb.zh} {subject}：{zh}。")
 
 
 def _effects(trace: Trace, step: Step) -> Iterator[Step]:
@@ -211,12 +213,9 @@ def in_short(trace: Trace, step: Step) -> Words:
     """
     seen = _reads(step) or Words("its object", "这个对象")
     lacks = _changes(trace, step)
-    return Words(
-        "; ".join((f"It saw {seen.en}", *(words.en for words in lacks))).replace(
-            "arrives", "arrived"
-        ),
-        "；".join((f"它看到{seen.zh}", *(words.zh for words in lacks))),
-    )
+    en = "; ".join((f"It saw {seen.en}", *(words.en for words in lacks)))
+    zh = "；".join((f"它看到{seen.zh}", *(words.zh for words in lacks)))
+    return Words(en.replace("arrives", "arrived"), zh)
 
 
 def _saw(step: Step) -> Words:
@@ -241,10 +240,11 @@ def what_was_read(kind: str, name: str, number: int) -> Words:
     """
     if name:
         shown = f"{kind} {label_object(name)}"
-        return Words(f"{'the' if number else 'no'} {shown}", f"{'' if number else '没有'} {shown}")
-    return Words(
-        f"{number or 'no'} {kind if number == 1 else plural(kind)}", f" {number} 个 {kind}"
-    )
+        if number:
+            return Words(f"the {shown}", f" {shown}")
+        return Words(f"no {shown}", f"没有 {shown}")
+    noun = kind if number == 1 else plural(kind)
+    return Words(f"{number or 'no'} {noun}", f" {number} 个 {kind}")
 
 
 def plural(kind: str) -> str:
@@ -255,7 +255,7 @@ def plural(kind: str) -> str:
     """
     if kind.endswith("y") and kind[-2:-1] not in "aeiou":
         return f"{kind[:-1]}ies"
-    return f"{kind}{'e' * kind.endswith('s')}s"
+    return f"{kind}es" if kind.endswith("s") else f"{kind}s"
 
 
 def _lacks(trace: Trace, step: Step) -> Words:
@@ -283,20 +283,19 @@ def _changes(trace: Trace, step: Step) -> list[Words]:
 
 
 def _changed(trace: Trace, step: Step, kind: str, steps: list[Step]) -> Words:
-    """Describe the changes to objects of one kind that were missing in the cache, and when the
+    """Describe the changes of one kind that were missing in the cache, and when the
     notification arrived.
     """
     names = [label_object(object_of(since)[1]) for since in steps]
-    one = len(names) == 1
-    many = len(names) > SHOWN
-    en, zh = (
-        (f"{len(names)} objects", f"{len(names)} 个对象")
-        if many
-        else (" and ".join(names), "、".join(names))
-    )
+    if len(names) > SHOWN:
+        en = f"{len(names)} objects"
+        zh = f"{len(names)} 个对象"
+    else:
+        en = " and ".join(names)
+        zh = "、".join(names)
     earlier = _duration(step.time_us - steps[0].time_us)
     verb = CHANGES[kind]
-    verb_en = verb.en.replace("was", "was" if one else "were")
+    verb_en = verb.en if len(names) == 1 else verb.en.replace("was", "were")
     words = Words(f"{en} {verb_en} {earlier.en} earlier", f"{zh} 在 {earlier.zh}前已{verb.zh}")
     arrival = next(iter(trace.where("notified", because=steps[0].index)), None)
     if arrival is None or arrival.time_us < step.time_us:
@@ -314,12 +313,14 @@ def failed(_: Trace, step: Step) -> Words:
     line = step.detail.line
     code = step.detail.code
     code = code if len(code) <= LONGEST_CODE else f"{code[:LONGEST_CODE]}…"
-    error, code = (text.replace("**", "*\u2060*") for text in (error, code))  # this is not bold
+    # An invisible word joiner keeps Python's `**` from being read as the markup for bold.
+    error, code = (text.replace("**", "*\u2060*") for text in (error, code))
     place = Words(f" in line {line}", f"在第 {line} 行") if line else Words("", "")
+    quote = Words(f" ({code})", f"（{code}）") if code else Words("", "")
     return does(
         step.actor,
-        f"fails{place.en}{f' ({code})' * bool(code)}: {error}. It will be called again.",
-        f"{place.zh}出错{f'（{code}）' * bool(code)}：{error}。稍后会再次调用。",
+        f"fails{place.en}{quote.en}: {error}. It will be called again.",
+        f"{place.zh}出错{quote.zh}：{error}。稍后会再次调用。",
     )
 
 

@@ -1,9 +1,12 @@
-"""The picture of a cluster on a telephone. All components stay in their rows, so each one keeps its
+"""The picture of a cluster on a phone. All components stay in their rows, so each one keeps its
 straight line to the API server. Boxes are narrower, and a node has fewer columns of Pods.
+
+Each `Panel` moves the shapes in a box of the wide picture into a box of the narrow one.
 """
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 from functools import lru_cache
 from itertools import pairwise
@@ -23,7 +26,7 @@ from k8sedu.stage.scenes.panels import LETTERS_ACROSS, Panel, left_out
 
 NARROW = LETTERS * LETTERS_ACROSS
 EDGES = ((0, 0), (86, 68), (104, 80), (233, 162), (381, 264), (WIDTH, NARROW))
-"""The edges between the columns of the control plane: in the wide picture, and on a telephone."""
+"""The edges between the columns of the control plane: in the wide picture, and on a phone."""
 EDGES_WITH_OWN = ((0, 0), (86, 62), (104, 72), (196, 136), (308, 218), (432, 306), (WIDTH, NARROW))
 GAP = 4.0
 API = PARTS["api"]
@@ -32,7 +35,7 @@ API = PARTS["api"]
 @lru_cache(maxsize=32)
 def panels(layout: Layout) -> tuple[Panel, ...]:
     """Return the panels of a run's pictures."""
-    count = len(layout.nodes) + bool(layout.hidden)
+    count = len(layout.nodes) + (1 if layout.hidden else 0)
     nodes = (panel for place in range(count) for panel in _node(layout, place, count))
     return (*_waiting(layout), *nodes, *_plane(layout))
 
@@ -63,7 +66,8 @@ def _node(layout: Layout, place: int, count: int) -> Iterator[Panel]:
     top = layout.slots_top
     columns = max(1, min(layout.columns, int((width - 12) // SLOT_WIDTH)))
     pitch = layout.slot(place, layout.columns).y - top
-    ground = Box(x, old.y, width, top - old.y + -(-layout.room // columns) * pitch + 4)
+    row_count = math.ceil(layout.room / columns)
+    ground = Box(x, old.y, width, top - old.y + row_count * pitch + 4)
     ground = ground._replace(h=max(ground.h, old.h))
     if place == len(layout.nodes):
         yield Panel(old, ground)
@@ -76,11 +80,9 @@ def _node(layout: Layout, place: int, count: int) -> Iterator[Panel]:
         yield left_out(f"{name}state")  # the icon shows the state, too
     yield Panel(row._replace(w=70), Box(x - 3, row.y, min(65, width - 12), row.h), (name,))
     room = min(old.w, width) - 60
-    yield Panel(
-        Box(old.x + old.w - room, row.y, room, row.h),
-        Box(x + width - room + 4, row.y, room - 2, row.h),
-        (name,),
-    )
+    state_source = Box(old.x + old.w - room, row.y, room, row.h)
+    state_target = Box(x + width - room + 4, row.y, room - 2, row.h)
+    yield Panel(state_source, state_target, (name,))
     for number in range(layout.room):
         line, column = divmod(number, columns)
         slot = layout.slot(place, number)

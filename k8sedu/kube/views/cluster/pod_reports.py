@@ -61,10 +61,9 @@ def _update_pod(trace: Trace, step: Step) -> Words:
 def _bind(_: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     node = pictured(step.frame, *object_of(step)).get("node", "")
+    target = Words(node, f" {node}") if node else Words("a node", "一个节点")
     return does(
-        step.actor,
-        f"assigns the Pod {name} to {node or 'a node'}.",
-        f"把 Pod {name} 分配给{f' {node}' if node else '一个节点'}。",
+        step.actor, f"assigns the Pod {name} to {target.en}.", f"把 Pod {name} 分配给{target.zh}。"
     )
 
 
@@ -178,16 +177,13 @@ def _delete_pod(_: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     is_kubelet = step.actor.startswith("kubelet")
     if step.detail.get("gone"):
-        en = (
-            f"has stopped the containers of {name}. The Pod is gone."
-            if is_kubelet
-            else f"removes the Pod {name}."
-        )
-        return does(
-            step.actor,
-            en,
-            f"停止了 {name} 的容器，这个 Pod 已消失。" if is_kubelet else f"移除 Pod {name}。",
-        )
+        if is_kubelet:
+            return does(
+                step.actor,
+                f"has stopped the containers of {name}. The Pod is gone.",
+                f"停止了 {name} 的容器，这个 Pod 已消失。",
+            )
+        return does(step.actor, f"removes the Pod {name}.", f"移除 Pod {name}。")
     return does(
         step.actor,
         f"deletes the Pod {name}. Its containers get a grace period to shut down.",
@@ -198,11 +194,8 @@ def _delete_pod(_: Trace, step: Step) -> Words:
 def _evict(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     node = before_and_after(trace, step)[0].get("node", "")
-    return does(
-        step.actor,
-        f"evicts the Pod {name}{f' from {node}' * bool(node)}.",
-        f"驱逐{f' {node} 上的' * bool(node)} Pod {name}。",
-    )
+    origin = Words(f" from {node}", f" {node} 上的") if node else Words("", "")
+    return does(step.actor, f"evicts the Pod {name}{origin.en}.", f"驱逐{origin.zh} Pod {name}。")
 
 
 WRITES = {

@@ -53,29 +53,31 @@ class PodBoxes:
         self.trace = trace
         self.layout = layout
         self.unknown = unknown
-        self._written: dict[str, int] = {}
+        self._last_writes: dict[str, int] = {}
         """Pod → the last step that wrote it."""
-        self._next = 0
+        self._next_step = 0
         self._labels = _label_pods(trace, layout)
         self._links: dict[int, Link] = {}
-        self._cards, self._boxes = Shared(self._card), Shared(_box)
+        self._cards = Shared(self._card)
+        self._boxes = Shared(_box)
 
     def follow(self, step: int) -> None:
         """Record which Pods were written up to a step."""
-        for own in self.trace[self._next : step + 1]:
+        for own in self.trace[self._next_step : step + 1]:
             kind, key = object_of(own)
             if kind == "Pod":
-                self._written[key] = own.index
-        self._next = step + 1
+                self._last_writes[key] = own.index
+        self._next_step = step + 1
 
     def skip_to(self, step: int, written: dict[str, int]) -> None:
         """Continue at a step, given Pod → the last earlier step that wrote it."""
-        self._written = written
-        self._next = step
+        self._last_writes = written
+        self._next_step = step
 
     def draw(self, key: str, pod: Frozen, node: Frozen | None, place: Box) -> Shape:
         """Return the box of a Pod at its place."""
-        card = self._cards.get(key, key, pod.images, self._written.get(key, self.unknown))
+        # `Shared.get` takes the cache key first, and then the arguments of its function.
+        card = self._cards.get(key, key, pod.images, self._last_writes.get(key, self.unknown))
         state = pod_state(pod, node)
         colour = self.layout.colour(pod)
         return self._boxes.get(key, key, self._labels[key], state, colour, place, card)
@@ -145,7 +147,8 @@ def pod_details(
     name = key.rpartition("/")[2]
     image = ", ".join(images)
     has_room = text_width(name + image, LETTERS) < ONE_LINE
-    return ((name, image) if has_room else ("", f"{name}, {image}"), *reasons(trace, last, known))
+    heading = (name, image) if has_room else ("", f"{name}, {image}")
+    return (heading, *reasons(trace, last, known))
 
 
 def reasons(trace: Trace, step: int, known: dict[int, Link] | None = None) -> tuple[Detail, ...]:
@@ -177,18 +180,15 @@ def reasons(trace: Trace, step: int, known: dict[int, Link] | None = None) -> tu
     if len(sentences) > LINKS:
         left = len(sentences) - LINKS + 1
         sentences[1 : left + 1] = [Words(plural(left, "more step"), f"还有 {left} 步")]
-    return tuple(
-        ("", Words(f"{'→ ' * bool(row)}{words.en}", f"{'→ ' * bool(row)}{words.zh}"))
-        for row, words in enumerate(sentences)
-    )
+    effects = [Words(f"→ {words.en}", f"→ {words.zh}") for words in sentences[1:]]
+    return tuple(("", words) for words in sentences[:1] + effects)
 
 
 def _first(words: Words) -> Words:
     """Return the first sentence, which is enough in a list."""
-    return Words(
-        *(_cut(text.replace("**", ""), end) for text, end in ((words.en, ". "), (words.zh, "。")))
-    )
+    return Words(_cut(words.en, ". "), _cut(words.zh, "。"))
 
 
 def _cut(text: str, end: str) -> str:
-    return label_long_names(text.partition(end)[0].rstrip("."))
+    first_sentence = text.replace("**", "").partition(end)[0]
+    return label_long_names(first_sentence.rstrip("."))

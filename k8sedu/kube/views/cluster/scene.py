@@ -90,10 +90,8 @@ def cluster_scene(trace: Trace, step: SupportsIndex | Step = -1) -> Scene:
     shown = trace.step(step)
     shown.expect_frame()
     last = shown.index
-    beat = next(
-        (beat for beat in beats(trace) if any(own.index == last for own in beat.steps)),
-        Beat("", (trace[last],), last),
-    )
+    containing = (beat for beat in beats(trace) if any(own.index == last for own in beat.steps))
+    beat = next(containing, Beat("", (trace[last],), last))
     layout = layout_of(trace)
     pods = PodBoxes(trace, layout, unknown=beat.last)
     pods.follow(beat.last)
@@ -114,16 +112,19 @@ def draw(view: View, coming: tuple[Shape, ...] = ()) -> Scene:
         *_nodes(view),
         *_pods(view),
     )
+    card_frame = since(view.frame, view.counted)
+    card_shapes = tuple(card(card_frame, view.layout, is_reset=bool(view.counted)))
+    last_step = view.beat.steps[-1]
     return Scene(
         shapes=shapes,
-        card=tuple(card(since(view.frame, view.counted), view.layout, is_reset=bool(view.counted))),
+        card=card_shapes,
         card_height=view.layout.card_height,
         caption=_caption(view),
         width=WIDTH,
         height=view.layout.height,
         panels=panels(view.layout),
         focus=_focus(view),
-        details=reasons(view.trace, view.beat.steps[-1].index),
+        details=reasons(view.trace, last_step.index),
     )
 
 
@@ -133,11 +134,12 @@ def _caption(view: View) -> Words:
         for step in view.beat.steps
     )
     beat = view.beat._replace(steps=steps) if view.counted else view.beat
-    words = (said if view.layout.is_open else pods_said)(view.trace, beat)
-    if beat.kind == "end" and (
-        why := next(find_obstacles(view.frame, Names.of([view.frame])), None)
-    ):
-        return Words(f"{words.en} {why.en}", f"{words.zh}{why.zh}")
+    describe = said if view.layout.is_open else pods_said
+    words = describe(view.trace, beat)
+    if beat.kind == "end":
+        obstacle = next(find_obstacles(view.frame, Names.of([view.frame])), None)
+        if obstacle:
+            return Words(f"{words.en} {obstacle.en}", f"{words.zh}{obstacle.zh}")
     if not view.is_again:
         return words
     en, zh = (text.replace("**", "") for text in words)
@@ -148,12 +150,8 @@ def _focus(view: View) -> str | None:
     """Return the Pod that a beat is about. The reason for its state is shown next to the
     picture.
     """
-    keys = [
-        key
-        for step in view.beat.steps
-        for kind, key in [object_of(step)]
-        if kind == "Pod" and key in view.frame.pods
-    ]
+    objects = map(object_of, view.beat.steps)
+    keys = [key for kind, key in objects if kind == "Pod" and key in view.frame.pods]
     return f"pod/{keys[0]}" if keys else None
 
 
@@ -164,9 +162,8 @@ def _roads(view: View) -> Iterator[Shape]:
     """Draw each connection as a thin line, and the one in use as a thick line."""
     acting = {part_of(step): step.kind for step in view.beat.steps}
     there = [node for node in view.layout.nodes if node in view.frame.nodes]
-    names = [name for name in view.layout.parts if name != "api"] + [
-        f"{part}/{node}" for node in there for part in ("kubelet", "proxy")
-    ]
+    names = [name for name in view.layout.parts if name != "api"]
+    names += [f"{part}/{node}" for node in there for part in ("kubelet", "proxy")]
     for name in names:
         box = place_of(view.layout, name)
         assert box is not None, "all these components are always shown"
@@ -200,17 +197,16 @@ def _messages(view: View, following: Beat, start_us: int, end_us: int) -> Iterat
     middle = (start_us + end_us) // 2
     if end_us - start_us >= LONG_WAIT_US:
         yield from _traffic(view, following, start_us, end_us)
-    for name, step in {part_of(step): step for step in following.steps}.items():
+    last_step_by_component = {part_of(step): step for step in following.steps}
+    for name, step in last_step_by_component.items():
         box = place_of(view.layout, name)
         if (
             box is not None
             and step.kind in {"answered", "lost"}
             and (pod := pod_place(view, step.detail.endpoint))
         ):
-            x, y = (
-                Ramp(start_us, end_us, *ends)
-                for ends in ((box.middle, pod.x + pod.w - 4), (box.y + 12, pod.y + pod.h - 4))
-            )
+            x = Ramp(start_us, end_us, box.middle, pod.x + pod.w - 4)
+            y = Ramp(start_us, end_us, box.y + 12, pod.y + pod.h - 4)
             fading = Ramp(start_us, end_us, 0.0, 1.0)
             yield message(f"asked/{step.index}", x, y, "request", opacity=fading, layer=8)
         if box is None or step.kind in {"command", "answered", "lost", "elected"}:
@@ -260,12 +256,13 @@ def _grounds(view: View) -> Iterator[Shape]:
         node_frame = view.frame.nodes.get(node)
         is_off = node_frame is None or not (node_frame.has_power and node_frame.is_reachable)
         is_hit = view.beat.kind == "fault" and view.beat.step.actor == node
+        usual_stroke = "grey" if is_off else "line"
         yield Rect(
             f"node/{node}",
             *box,
             r=10,
             fill="card",
-            stroke="ink" if is_hit else "grey" if is_off else "line",
+            stroke="ink" if is_hit else usual_stroke,
             width=2.5 if is_hit else 1.5,
             dashed=is_off,
         )
@@ -278,7 +275,9 @@ def _part(view: View, name: str, box: Box, words: Words, *, works: bool = True) 
     node = view.frame.nodes.get(name.partition("/")[2])
     is_off = node is not None and not node.has_power
     is_acting = works and any(part_of(step) == name for step in view.beat.steps)
-    stroke, width = ("ink", 2.5) if is_acting else ("muted" if works else "grey", 1.5)
+    idle_stroke = "muted" if works else "grey"
+    stroke = "ink" if is_acting else idle_stroke
+    width = 2.5 if is_acting else 1.5
     own = f"part/{name}"
     ink = "ink" if works else "muted"
     rect = Rect(
@@ -305,23 +304,19 @@ def _part(view: View, name: str, box: Box, words: Words, *, works: bool = True) 
         yield from _broken(own, box.x + box.w - 4, box.y + 3)
 
 
-def _broken(own: str, x: float, y: float) -> Iterator[Shape]:
+def _broken(shape_id: str, x: float, y: float) -> Iterator[Shape]:
     """Draw a cross on the corner of a stopped component."""
-    yield Circle(f"{own}/broken", x, y, 8, fill="paper", stroke="vermillion", layer=7)
-    yield Icon(f"{own}/broken/cross", x, y, "cross", size=9, fill="vermillion", layer=8)
+    yield Circle(f"{shape_id}/broken", x, y, 8, fill="paper", stroke="vermillion", layer=7)
+    yield Icon(f"{shape_id}/broken/cross", x, y, "cross", size=9, fill="vermillion", layer=8)
 
 
 def _note(view: View, name: str, words: Words, *, is_strong: bool = False) -> Label:
     """Return the second line of text in a component's box."""
     box = view.layout.parts[name]
+    note = Words(*(fit(text, box.w - 16, LETTERS) for text in words))
+    ink = "ink" if is_strong else "muted"
     return body_text(
-        f"part/{name}/note",
-        box.x + 10,
-        box.y + 32,
-        Words(*(fit(text, box.w - 16, LETTERS) for text in words)),
-        size=LETTERS,
-        fill="ink" if is_strong else "muted",
-        layer=5,
+        f"part/{name}/note", box.x + 10, box.y + 32, note, size=LETTERS, fill=ink, layer=5
     )
 
 
@@ -329,44 +324,38 @@ def _control_plane(view: View) -> Iterator[Shape]:
     frame = view.frame
     parts = view.layout.parts
     scheduler = frame.components["kube-scheduler"]
-    manager = frame.components["kube-controller-manager"]
     step = view.beat.step
     client = sender_of(view.trace, step) if step.actor == "kubectl" else "kubectl"
     yield from _part(view, "kubectl", parts["kubectl"], Words(client, client))
     yield _note(view, "kubectl", Words("you", "你"))
-    yield from _part(
-        view,
-        "etcd",
-        parts["etcd"],
-        Words("etcd", "etcd"),
-        works=bool(frame.etcd.leader) or not frame.etcd.members,
-    )
+    etcd_works = bool(frame.etcd.leader) or not frame.etcd.members
+    yield from _part(view, "etcd", parts["etcd"], Words("etcd", "etcd"), works=etcd_works)
     yield from _members(frame.etcd, parts["etcd"])
     yield from _part(
         view, "scheduler", parts["scheduler"], Words("scheduler", "调度器"), works=scheduler.works
     )
     yield _note(
-        view,
-        "scheduler",
-        Words("picks a node", "选择节点") if scheduler.works else STOPPED,
+        view, "scheduler", Words("picks a node", "选择节点") if scheduler.works else STOPPED
     )
-    yield from _part(
-        view,
-        "manager",
-        parts["manager"],
-        Words("controllers", "控制器")
-        if view.layout.own
-        else Words("controller manager", "控制器管理器"),
-        works=manager.works,
-    )
+    yield from _draw_controller_manager(view)
+    for part, names in by_box(view.layout.own).items():
+        yield from _own(view, part, names)
+    yield from _servers(view)
+
+
+def _draw_controller_manager(view: View) -> Iterator[Shape]:
+    """Draw the controller manager. Next to custom controllers, it has shorter texts."""
+    manager = view.frame.components["kube-controller-manager"]
+    if view.layout.own:
+        title = Words("controllers", "控制器")
+    else:
+        title = Words("controller manager", "控制器管理器")
+    yield from _part(view, "manager", view.layout.parts["manager"], title, works=manager.works)
     acting = next((step.actor for step in view.beat.steps if part_of(step) == "manager"), "")
     words = in_words(acting) if acting else Words("runs controllers", "运行各种控制器")
     if view.layout.own:
         words = _without_controller(words) if acting else Words("of Kubernetes", "自带的")
     yield _note(view, "manager", words if manager.works else STOPPED, is_strong=bool(acting))
-    for part, names in by_box(view.layout.own).items():
-        yield from _own(view, part, names)
-    yield from _servers(view)
 
 
 def _without_controller(words: Words) -> Words:
@@ -381,7 +370,8 @@ def _own(view: View, part: str, names: Sequence[str]) -> Iterator[Shape]:
     components = view.frame.components
     works = all(name in components and components[name].works for name in names)
     step = last_call(view.trace, view.beat.last, names)
-    name, is_narrow = names[0] if step is None else step.actor, len(view.layout.own) > 1
+    name = names[0] if step is None else step.actor
+    is_narrow = len(view.layout.own) > 1
     title = label_controllers(view.layout.own, (box.w - 18) / BOLD)[name]
     yield from _part(view, part, box, Words(title, title), works=works)
     note = view_of(step, is_narrow=is_narrow) if works else STOPPED
@@ -396,13 +386,14 @@ def _members(etcd: Frozen, box: Box) -> Iterator[Shape]:
     for place, (name, works) in enumerate(etcd.members.items()):
         x = box.x + 18 + gap * place
         leads = name == etcd.leader
+        follower_stroke = "muted" if works else "grey"
         yield Circle(
             f"etcd/{name}",
             x,
             box.y + 33,
             8,
             fill="ink" if leads else "paper",
-            stroke="ink" if leads else "muted" if works else "grey",
+            stroke="ink" if leads else follower_stroke,
             dashed=not works,
             layer=5,
         )
@@ -521,15 +512,15 @@ def _hidden(view: View) -> Iterator[Shape]:
     """Draw the number of nodes and Pods that are not shown."""
     box = view.layout.node(len(view.layout.nodes))
     others = [node for name, node in view.frame.nodes.items() if name not in view.layout.nodes]
-    pods = sum(map(bool, (key for node in others for key in node.slots)))
-    return named_box(
-        Rect("hidden", *box, r=10, stroke="line", dashed=True),
+    pods = sum(1 for node in others for key in node.slots if key)
+    outline = Rect("hidden", *box, r=10, stroke="line", dashed=True)
+    rows = (
         TextRow("0", f"+ {len(others)}", 30, weight=600),
         TextRow("1", Words("nodes", "个节点"), 50),
         TextRow("2", str(pods), 80, weight=600),
         TextRow("3", Words("Pods", "个 Pod"), 100),
-        size=LETTERS,
     )
+    return named_box(outline, *rows, size=LETTERS)
 
 
 def _pods(view: View) -> Iterator[Shape]:
@@ -539,6 +530,7 @@ def _pods(view: View) -> Iterator[Shape]:
     for place, name in enumerate(layout.nodes):
         slots = frame.nodes[name].slots if name in frame.nodes else ()
         used = [(number, key) for number, key in enumerate(slots) if key in frame.pods]
+        # On an overfull node, the last slot shows the number of remaining Pods.
         shown = layout.room - (1 if len(slots) > layout.room else 0)
         for number, key in used:
             if number < shown:

@@ -107,13 +107,9 @@ def attachment(trace: Trace, step: Step) -> Words:
 
 
 def _disk(trace: Trace, step: Step) -> tuple[str, str]:
-    """Return the PVC and the node of a VolumeAttachment. This is the disk that changed between the
-    frames, or the one with the attachment's name.
-    """
-    after, before = (
-        (frame or Frozen()).get("disks", Frozen())
-        for frame in (step.frame, frame_before(trace, step))
-    )
+    """Return the PVC and the node of a VolumeAttachment, from the frame after or before a step."""
+    after = (step.frame or Frozen()).get("disks", Frozen())
+    before = frame_before(trace, step).get("disks", Frozen())
     name = object_of(step)[1]
     for disks in (after, before):
         for key, disk in disks.items():

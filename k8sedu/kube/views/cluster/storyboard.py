@@ -29,6 +29,7 @@ class Storyboard(NamedTuple):
     trace: Trace
     """The run with its traffic in the frames."""
     told: tuple[Beat, ...] = ()
+    """The beats that the film shows."""
     times: tuple[int, ...] = ()
     """The time at which each beat is shown."""
     firsts: tuple[tuple[Hashable, Step], ...] = ()
@@ -36,7 +37,7 @@ class Storyboard(NamedTuple):
     pod_writes: tuple[tuple[str, int], ...] = ()
     """The Pod and the index of each step that writes one."""
     kept: int = 0
-    """The number of beats that the storyboard before had, too."""
+    """The number of beats that were reused from the previous storyboard."""
 
     @property
     def highlights(self) -> Trace:
@@ -46,7 +47,8 @@ class Storyboard(NamedTuple):
 
     def pods_written(self, step: int) -> dict[str, int]:
         """Return Pod → the last step before this one that wrote it."""
-        return dict(self.pod_writes[: bisect_left(self.pod_writes, step, key=itemgetter(1))])
+        count_before = bisect_left(self.pod_writes, step, key=itemgetter(1))
+        return dict(self.pod_writes[:count_before])
 
 
 def storyboard(
@@ -67,7 +69,8 @@ def storyboard(
     kept = bisect_left(before.told, start, key=lambda beat: beat.step.index)
     told = select(beats(trace, start=start))
     firsts = {fact: step for fact, step in before.firsts if step.index < start}
-    writes = [*before.pod_writes[: bisect_left(before.pod_writes, start, key=itemgetter(1))]]
+    reused_writes = bisect_left(before.pod_writes, start, key=itemgetter(1))
+    writes = list(before.pod_writes[:reused_writes])
     for step in trace[start:]:
         earlier = trace[step.index - 1].expect_frame() if step.index else Frozen()
         for fact in _facts(step, earlier):
@@ -76,11 +79,13 @@ def storyboard(
         if kind == "Pod":
             writes.append((key, step.index))
     times = shown_times(trace, told, after_us=before.times[kept - 1] if kept else -1)
+    all_beats = (*before.told[:kept], *told)
+    all_times = (*before.times[:kept], *times)
     return Storyboard(
         run,
         trace,
-        told=(*before.told[:kept], *told),
-        times=(*before.times[:kept], *times),
+        told=all_beats,
+        times=all_times,
         firsts=tuple(firsts.items()),
         pod_writes=tuple(writes),
         kept=kept,
@@ -98,16 +103,18 @@ def shown_times(trace: Trace, told: Sequence[Beat], *, after_us: int = -1) -> It
 
 
 def _shared_steps(old: Trace, new: Trace) -> int:
-    """Return a number of first steps that look the same in both runs, and after which no beat
-    continues.
+    """Return the length of a prefix that looks the same in both runs and does not end in the middle
+    of a beat.
     """
     last = min(len(old), len(new)) - 1
+    # A fork shares its step objects, so only steps that are not identical need to be compared.
     others = compress(count(), map(is_not, old.steps, new.steps))
     start = next((place for place in others if old[place] != new[place]), last)
     start = min(start, _waiting_for_report(new, start))
-    while start and min(old[start].time_us, new[start].time_us) <= (
-        new[start - 1].time_us + MOMENT_US
-    ):
+    while start:
+        next_us = min(old[start].time_us, new[start].time_us)
+        if next_us > new[start - 1].time_us + MOMENT_US:
+            break  # no beat spans a pause this long
         start -= 1
     return start
 

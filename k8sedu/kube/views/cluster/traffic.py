@@ -62,11 +62,12 @@ def since(frame: Frozen, old: Frozen) -> Frozen:
     """Return a frame that counts requests only from a given time onward, using the state of the
     Services at that time.
     """
-    services = {
-        key: each.evolve(answered=each.answered - old[key].answered, lost=each.lost - old[key].lost)
-        for key, each in frame.get("services", Frozen()).items()
-        if key in old
-    }
+    services = {}
+    for key, each in frame.get("services", Frozen()).items():
+        if key in old:
+            answered = each.answered - old[key].answered
+            lost = each.lost - old[key].lost
+            services[key] = each.evolve(answered=answered, lost=lost)
     return frame.evolve(services=Frozen(frame.services | services)) if services else frame
 
 
@@ -92,20 +93,17 @@ def traffic_news(trace: Trace, step: Step) -> str:
         return "traffic"
     if _is_losing(trace, step) != _is_losing(trace, before):
         return "traffic lost" if _is_losing(trace, step) else "traffic answered"
+    # The rate counts as doubled or halved when it crosses a power of two.
     return "traffic" if step.detail.per_s.bit_length() != before.detail.per_s.bit_length() else ""
 
 
 def _before(trace: Trace, step: Step) -> Step | None:
     """Return the previous report about the same Service."""
     earlier = (trace[place] for place in range(step.index - 1, -1, -1))
-    return next(
-        (
-            earlier_step
-            for earlier_step in earlier
-            if earlier_step.kind == "traffic" and earlier_step.detail.service == step.detail.service
-        ),
-        None,
-    )
+    for earlier_step in earlier:
+        if earlier_step.kind == "traffic" and earlier_step.detail.service == step.detail.service:
+            return earlier_step
+    return None
 
 
 def _is_losing(trace: Trace, step: Step) -> bool:
@@ -118,15 +116,18 @@ def traffic(trace: Trace, step: Step) -> Words:
     report = step.detail
     name = label_object(step.detail.service)
     if _is_losing(trace, step):
-        return silent(name, report.pods, report.get("dead", 0)) or Words(
+        if caption := silent(name, report.pods, report.get("dead", 0)):
+            return caption
+        return Words(
             f"**Requests to {name} are lost.** {report.per_s} arrive per second, more than"
             f" {pods(report.pods)} can handle.",
             f"**发给 {name} 的请求丢失。** 每秒 {report.per_s} 个，超过 {report.pods} 个 Pod 的能力。",
         )
     took = duration_text(report.latency_us)
+    requests = plural(report.per_s, "request")
+    pods_serve = f"{pods(report.pods)} {inflected(report.pods, 'serves', 'serve')}"
     return Words(
-        f"**{name} receives {plural(report.per_s, 'request')} a second.** {pods(report.pods)}"
-        f" {inflected(report.pods, 'serves', 'serve')} them, in {took} each.",
+        f"**{name} receives {requests} a second.** {pods_serve} them, in {took} each.",
         f"**每秒有 {report.per_s} 个请求发给 {name}。** {report.pods} 个 Pod 响应，每个请求用时"
         f" {took}。",
     )
@@ -144,12 +145,11 @@ def silent(service: str, working: int, dead: int) -> Words | None:
             f"**All requests to {service} are lost.** No Pod responds.",
             f"**发给 {service} 的请求全部丢失。** 没有 Pod 响应。",
         )
-    return (
-        Words(
-            f"**Requests to {service} are lost.** {dead} of {dead + working} Pods do not respond,"
-            " but still get their share.",
-            f"**发给 {service} 的请求丢失。** {dead + working} 个 Pod 中有 {dead} 个不响应，却仍分到请求。",
-        )
-        if dead
-        else None
+    if not dead:
+        return None
+    total = dead + working
+    return Words(
+        f"**Requests to {service} are lost.** {dead} of {total} Pods do not respond,"
+        " but still get their share.",
+        f"**发给 {service} 的请求丢失。** {total} 个 Pod 中有 {dead} 个不响应，却仍分到请求。",
     )

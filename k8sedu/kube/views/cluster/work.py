@@ -48,9 +48,8 @@ def count_daemons(trace: Trace, step: Step) -> Words:
         )
     if is_everywhere(after):
         count = after.replicas
-        every = {1: "the only matching node runs the", 2: "both matching nodes run the"}.get(
-            count, f"all {count} matching nodes run the"
-        )
+        special_forms = {1: "the only matching node runs the", 2: "both matching nodes run the"}
+        every = special_forms.get(count, f"all {count} matching nodes run the")
         return does(
             step.actor,
             f"reports that {every} daemon {name}.",
@@ -106,10 +105,10 @@ def count_job(trace: Trace, step: Step) -> Words:
     if before and after.failed > before.failed:
         en = f"records the {_ordinal(after.failed)} failure of {name}."
         return does(step.actor, en, f"报告：{name} 第 {after.failed} 次失败。")
+    verb = inflected(wanted, "has", "have")
     return does(
         step.actor,
-        f"reports that {done} of {plural(wanted, 'Pod')} of {name}"
-        f" {inflected(wanted, 'has', 'have')} succeeded.",
+        f"reports that {done} of {plural(wanted, 'Pod')} of {name} {verb} succeeded.",
         f"报告：{name} 需要 {wanted} 个成功，已有 {done} 个。",
     )
 
@@ -120,7 +119,7 @@ def _ordinal(number: int) -> str:
     >>> [_ordinal(number) for number in (1, 2, 3, 11, 21)]
     ['1st', '2nd', '3rd', '11th', '21st']
     """
-    ending = (
-        "th" if number % 100 in {11, 12, 13} else {1: "st", 2: "nd", 3: "rd"}.get(number % 10, "th")
-    )
+    if number % 100 in {11, 12, 13}:
+        return f"{number}th"
+    ending = {1: "st", 2: "nd", 3: "rd"}.get(number % 10, "th")
     return f"{number}{ending}"

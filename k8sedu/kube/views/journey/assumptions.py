@@ -50,7 +50,8 @@ def list_assumptions(
         assumed |= _assume_containers(facts)
     if facts.pod and "kubelet" in reached:
         assumed |= _assume_memory(facts)
-        assumed |= {} if facts.is_detailed else {"simple": SIMPLE}
+        if not facts.is_detailed:
+            assumed["simple"] = SIMPLE
     if "client" in passed and facts.service.spec.ports:
         assumed |= _assume_network(facts)
     if facts.pod and "scheduler" in reached:
@@ -86,11 +87,8 @@ def _assume_memory(facts: Facts) -> Iterator[tuple[str, Words]]:
 
 def _assume_containers(facts: Facts) -> Iterator[tuple[str, Words]]:
     spec = facts.pod.spec
-    images = ", ".join(
-        dict.fromkeys(
-            each.image.partition("@")[0] for each in (*spec.init_containers, *spec.containers)
-        )
-    )
+    containers = (*spec.init_containers, *spec.containers)
+    images = ", ".join(dict.fromkeys(each.image.partition("@")[0] for each in containers))
     yield "images", say("{x} can be pulled and run", "{x} 可以拉取并运行", x=images)
     if names := list(facts.witness.list_assumed_commands(facts.pod)):
         forms = (

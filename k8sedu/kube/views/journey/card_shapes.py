@@ -28,7 +28,7 @@ HANGING_INDENT = 14
 
 
 def measure_card(card: Card) -> float:
-    """Return the width at which a card's title and rows are whole."""
+    """Return the width that a card needs to show its title and rows in full."""
     lead = max((widest(row.lead) for row in card.rows), default=0) + LEAD_GAP
     rows = (lead + row.indent + widest(row.text) + _measure_note(row) for row in card.rows)
     return max([widest(card.title, weight=600), *rows]) + 2 * PAD
@@ -101,10 +101,9 @@ def draw_card(key: str, card: Card, box: Box, *, most_rows: int, names: frozense
         forms = "{title} ({k} of {n})", "{title}（{k}/{n}）"
         title = say(*forms, title=title, k=len(rows), n=len(card.rows))
     head = Box(box.x + PAD, box.y + PAD / 2, box.w - 2 * PAD, ROW)
-    shapes: list[Shape] = [
-        Rect(f"{key}/box", *box, r=6, stroke="line", width=1),
-        bold_text(f"{key}/title", head.x, head.level, shorten(title, names, head.w / BOLD)),
-    ]
+    outline = Rect(f"{key}/box", *box, r=6, stroke="line", width=1)
+    heading = bold_text(f"{key}/title", head.x, head.level, shorten(title, names, head.w / BOLD))
+    shapes: list[Shape] = [outline, heading]
     color = "bad" if key.startswith("verdict") else "orange"
     number = 1
     for is_marked, neighbors in groupby(rows, key=lambda row: row.is_marked):
@@ -121,15 +120,15 @@ def draw_card(key: str, card: Card, box: Box, *, most_rows: int, names: frozense
 
 
 def shorten(text: str | Words, names: frozenset[str], width: float) -> str | Words:
-    """Take the room from the names in a text, and only then from its end."""
+    """Fit a text into a width: first shorten the names in it, and only then cut its end."""
     fitted = fit(fit_sentence(both(text), names, width), width)
     return fitted.en if isinstance(text, str) else fitted
 
 
 def _draw_row(
-    key: str, row: Row, box: Box, lead: float, color: str, *, names: frozenset[str]
+    key: str, row: Row, box: Box, lead_width: float, color: str, *, names: frozenset[str]
 ) -> Iterator[Shape]:
-    x = box.x + lead + row.indent
+    x = box.x + lead_width + row.indent
     right = box.x + box.w
     room = right - x
     if row.note in names or not row.text:
@@ -139,7 +138,7 @@ def _draw_row(
     elif row.text and widest(row.text) + _measure_note(row) > room:
         row = row._replace(note="")
     if row.lead:
-        text = shorten(row.lead, names, lead - LEAD_GAP + 1)
+        text = shorten(row.lead, names, lead_width - LEAD_GAP + 1)
         yield muted_text(f"{key}/lead", box.x, box.level, text)
     if row.text:
         tooltip = row.text if widest(row.text) > room else None

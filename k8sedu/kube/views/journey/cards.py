@@ -23,12 +23,19 @@ NEW = Words("new", "新")
 NOT_YET = Words("not yet", "还没有")
 INDENT = 4.5
 """The width of a space at the beginning of a manifest's line, in px: half of that of "- "."""
+_DESIRED_STATES = {
+    "Deployment": Words("a ReplicaSet for this template", "与该模板对应的 ReplicaSet"),
+    "DaemonSet": Words("a Pod on each suitable node", "每个合适的节点一个 Pod"),
+    "CronJob": Words("a Job on schedule", "按时创建 Job"),
+    "Job": Words("Pods that complete", "运行完成的 Pod"),
+}
 
 
 class Row(NamedTuple):
     """A field or a line. If a card is too small, it keeps the marked rows."""
 
     lead: str | Words
+    """The first column, such as a field's name or a line number."""
     text: str | Words
     note: str | Words = ""
     is_marked: bool = False
@@ -50,7 +57,8 @@ def describe_object(facts: Facts, write: Version, before: Version | None) -> Car
     rows = []
     for field, text in _list_fields(item):
         is_new = old is not None and old.get(field) != text
-        rows.append(Row(field, text, NEW if is_new else "" if text else NOT_YET, is_new))
+        usual_note = "" if text else NOT_YET
+        rows.append(Row(field, text, NEW if is_new else usual_note, is_marked=is_new))
     name = f"Pod {facts.name}" if item.kind == "Pod" else item.kind
     title = say("{name} at revision {n}", "{name}，修订版本 {n}", name=name, n=write.revision)
     return Card(title, tuple(rows))
@@ -91,7 +99,8 @@ def explain_step(facts: Facts, station: Station) -> Card:
         return _explain_controller(facts, station.seen, station.write, station.trigger)
     known = facts.histories.by_kind.values()
     writes = [each for histories in known for history in histories.values() for each in history]
-    own = [e for e in writes if station.write and (e.time_us, e.writer) == station.write[:3:2]]
+    sent = station.write
+    own = [e for e in writes if sent and e.time_us == sent.time_us and e.writer == sent.writer]
     rows = [
         Row(str(each.revision), name_object(each.object), is_marked=each is station.write)
         for each in sorted(own, key=lambda each: each.revision)
@@ -108,14 +117,11 @@ def _explain_controller(
     for history in facts.histories.by_kind[kind].values():
         earlier = [each for each in history if each.revision < write.revision]
         parent = earlier[-1].object.controller if earlier and not earlier[-1].is_gone else None
-        count += parent is not None and parent.uid == owner.metadata.uid
+        if parent is not None and parent.uid == owner.metadata.uid:
+            count += 1
     replicas = owner.document().get("spec", {}).get("replicas")
-    desired = {
-        "Deployment": Words("a ReplicaSet for this template", "与该模板对应的 ReplicaSet"),
-        "DaemonSet": Words("a Pod on each suitable node", "每个合适的节点一个 Pod"),
-        "CronJob": Words("a Job on schedule", "按时创建 Job"),
-        "Job": Words("Pods that complete", "运行完成的 Pod"),
-    }.get(owner.kind, f"{replicas} × {kind}" if replicas is not None else kind)
+    desired_count = f"{replicas} × {kind}" if replicas is not None else kind
+    desired = _DESIRED_STATES.get(owner.kind, desired_count)
     news = describe_change(trigger) if trigger else owner.kind
     revision = say("revision {n}", "修订版本 {n}", n=(trigger or seen).revision)
     rows = (
@@ -151,9 +157,8 @@ def describe_nodes(facts: Facts) -> Card:
     attempt = facts.attempts[-1]
     result = attempt.explanation
     rows = []
-    for name in dict.fromkeys(
-        [result.node, *result.ranked, *result.nodes] if result.node else result.nodes
-    ):
+    node_order = [result.node, *result.ranked, *result.nodes] if result.node else result.nodes
+    for name in dict.fromkeys(node_order):
         status = result.verdicts.get(name)
         if status is not None and not status.is_success:
             rows.append(Row(name, find_cause(attempt, name)))
@@ -196,26 +201,27 @@ def _explain_routing(facts: Facts, station: Station) -> Card:
     address = f"{service.spec.cluster_ip}:{port.port}"
     if station.name == "kube-proxy":
         state = next(
-            each.state
-            for each in facts.snapshots
-            if each.step.time_us >= (station.time_us or 0)
-            and ip in list_targets(service, each.state)
+            snapshot.state
+            for snapshot in facts.snapshots
+            if snapshot.step.time_us >= (station.time_us or 0)
+            and ip in list_targets(service, snapshot.state)
         )
         target = find_port(facts.pod, port)
         rows = [
-            Row(
-                "DNAT",
-                f"{each}:{target}" if each == ip else each,
-                facts.name * (each == ip),
-                each == ip,
-            )
+            Row("DNAT", f"{each}:{target}", facts.name, is_marked=True)
+            if each == ip
+            else Row("DNAT", each)
             for each in list_targets(service, state)
         ]
         return Card(say("Rules for {x}", "{x} 的规则", x=address), tuple(rows))
-    own = (each for each in facts.requests if each.service == service.key and not each.failure)
-    counts = Counter(each.endpoint.rpartition(":")[0] for each in own)
+    own = (
+        request
+        for request in facts.requests
+        if request.service == service.key and not request.failure
+    )
+    counts = Counter(request.endpoint.rpartition(":")[0] for request in own)
     rows = [
-        Row(f"{counts[each]} ×", each, facts.name * (each == ip), each == ip)
+        Row(f"{counts[each]} ×", each, facts.name if each == ip else "", is_marked=each == ip)
         for each in sorted({*counts, ip})
     ]
     return Card(say("All connections to {x}", "发往 {x} 的全部连接", x=address), tuple(rows))

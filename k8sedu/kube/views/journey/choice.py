@@ -64,9 +64,11 @@ def _judge(facts: Facts, named: History, pods: Sequence[History]) -> Judgment:
         if not pod.latest.spec.node_name and not pod[-1].is_gone
     }
     placed = [pod for pod in pods if pod.latest.spec.node_name]
-    judgments = [judge(pod, None) for pod in [*placed, *waiting.values()] or pods]
+    candidates = [*placed, *waiting.values()] or pods
+    judgments = [judge(pod, None) for pod in candidates]
     if named.latest.kind == "CronJob":  # its latest Job may just have begun
-        judgments = [j for j in judgments if j.obstacle is None or j.obstacle.is_final] or judgments
+        decided = [j for j in judgments if j.obstacle is None or j.obstacle.is_final]
+        judgments = decided or judgments
     worst = max(judgments or [judge(None, None)], key=_rank)
     pod = worst.subject.pod
     if named.latest.kind == "Service":
@@ -109,6 +111,7 @@ def choose_rejection(
 ) -> Rejection | None:
     """Return the refused write to show instead of an obstacle: its cause, or else a worse fault."""
     if obstacle and obstacle.outcome != "unfinished":
+        # Compare only the kind and the name, not the namespace.
         missing = obstacle.missing[:2] if obstacle.missing else None
         rejections = [r for r in rejections if (r.key[0], r.key[2]) == missing]
     return min(rejections, key=is_outage, default=None)

@@ -33,7 +33,8 @@ def describe_moment(
         elif is_verdict and route.obstacle and route.obstacle.station == station.name:
             forms = "the journey stops here ({why})", "旅程停在这里（{why}）"
             stop = Fact(say(*forms, why=route.obstacle.mark), "verdict")
-            facts = [*(_describe_watch(route, number) if number == route.passed else ()), stop]
+            watch = _describe_watch(route, number) if number == route.passed else ()
+            facts = [*watch, stop]
         else:
             upcoming.append(Fact(_name(station)))
             continue
