@@ -66,36 +66,38 @@ def beats(trace: Trace, *, start: int = 0) -> tuple[Beat, ...]:
     """
     groups: list[list[Step]] = []
     kinds: list[str] = []
-    places: dict[int, int] = {}
+    beat_of_step: dict[int, int] = {}
     """Step → the beat that contains the step, or the beat of the step's cause if the step is not
     shown.
     """
     problems = _problems_before(trace, start)
     """Problems that were already shown after the last change from outside."""
     for step in trace[start:]:
-        cause = places.get(step.detail.get("because", -1), -1)
+        cause_beat = beat_of_step.get(step.detail.get("because", -1), -1)
         kind = kind_of(trace, step)
         message = step.detail.get("message", "")
         problem = (step.kind, message)
         if step.kind in TURNS:
             problems.clear()
         if not kind or problem in problems:
-            places[step.index] = cause
+            beat_of_step[step.index] = cause_beat
             continue
         # A step can join only a beat that comes after the beat of its cause.
-        recent = range(max(cause + 1, len(groups) - RECENT), len(groups))
+        recent = range(max(cause_beat + 1, len(groups) - RECENT), len(groups))
         joinable = (
-            index for index in recent if kinds[index] == kind and _belongs(step, groups[index][-1])
+            index
+            for index in recent
+            if kinds[index] == kind and _is_continuation(step, groups[index][-1])
         )
-        place = next(joinable, len(groups))
-        if place == len(groups):
+        beat_index = next(joinable, len(groups))
+        if beat_index == len(groups):
             groups.append([])
             kinds.append(kind)
-        groups[place].append(step)
-        places[step.index] = place
+        groups[beat_index].append(step)
+        beat_of_step[step.index] = beat_index
         if message:
             problems.add(problem)
-    return tuple(_with_last(kinds, groups))
+    return tuple(_build_beats(kinds, groups))
 
 
 def _problems_before(trace: Trace, start: int) -> set[tuple[str, str]]:
@@ -109,22 +111,22 @@ def _problems_before(trace: Trace, start: int) -> set[tuple[str, str]]:
     return problems
 
 
-def _belongs(step: Step, before: Step) -> bool:
+def _is_continuation(step: Step, previous: Step) -> bool:
     """Return whether a write continues the previous action of the same component. A command or a
     fault is always a separate beat.
     """
-    is_same = step.actor.partition("/")[0] == before.actor.partition("/")[0]
+    is_same_component = step.actor.partition("/")[0] == previous.actor.partition("/")[0]
     return (
-        is_same
+        is_same_component
         and ("object" in step.detail or step.kind == "synced")
-        and step.time_us - before.time_us <= MOMENT_US
+        and step.time_us - previous.time_us <= MOMENT_US
     )
 
 
-def _with_last(kinds: list[str], found: list[list[Step]]) -> Iterator[Beat]:
+def _build_beats(kinds: list[str], groups: list[list[Step]]) -> Iterator[Beat]:
     """Set each beat's last step, so that no picture goes back to an earlier step."""
     last = 0
-    for kind, steps in zip(kinds, found, strict=True):
+    for kind, steps in zip(kinds, groups, strict=True):
         last = max(last, steps[-1].index)
         yield Beat(kind, tuple(steps), last)
 
@@ -140,10 +142,10 @@ def kind_of(trace: Trace, step: Step) -> str:
     if step.kind in CALLS or is_own(trace, step):
         return own_news(trace, step)
     object_kind, _ = object_of(step)
-    return _write(trace, step) if object_kind else _happening(trace, step)
+    return _classify_write(trace, step) if object_kind else _classify_non_write(trace, step)
 
 
-def _write(trace: Trace, step: Step) -> str:
+def _classify_write(trace: Trace, step: Step) -> str:
     """Return the kind of beat for a write to a Kubernetes object."""
     kind, key = object_of(step)
     if is_silent(kind, step.kind) or step.actor in CHORES or kind == "APIService":
@@ -166,21 +168,21 @@ def _write(trace: Trace, step: Step) -> str:
     if kind == "Pod" and step.kind == "status":
         if before and after and before.evolve(counts=after.counts, ip=after.ip) == after:
             return ""  # at most the Pod's counts and IP address have changed
-        return _pod_state(step)
+        return _classify_pod_status(step)
     verb = "end" if step.detail.get("gone") else step.kind
     return f"{verb} {kind}"
 
 
 def _changes_endpoints(trace: Trace, step: Step) -> bool:
-    return _endpoints(trace, step.index - 1) != _endpoints(trace, step.index)
+    return _list_endpoints(trace, step.index - 1) != _list_endpoints(trace, step.index)
 
 
-def _endpoints(trace: Trace, index: int) -> list[tuple[str, ...]]:
+def _list_endpoints(trace: Trace, index: int) -> list[tuple[str, ...]]:
     frame = trace[index].frame or Frozen()
     return [service.endpoints for service in frame.get("services", Frozen()).values()]
 
 
-def _happening(trace: Trace, step: Step) -> str:
+def _classify_non_write(trace: Trace, step: Step) -> str:
     """Return the kind of a step that is not a write. Successful output of kubectl is left out,
     since the picture shows it, and so are rule updates without a visible cause.
     """
@@ -188,13 +190,13 @@ def _happening(trace: Trace, step: Step) -> str:
         return ""
     if step.kind == "traffic":
         return traffic_news(trace, step)
-    because = step.detail.get("because", -1)
-    if step.kind == "synced" and because >= 0 and not kind_of(trace, trace[because]):
+    cause_index = step.detail.get("because", -1)
+    if step.kind == "synced" and cause_index >= 0 and not kind_of(trace, trace[cause_index]):
         return ""
     return step.kind
 
 
-def _pod_state(step: Step) -> str:
+def _classify_pod_status(step: Step) -> str:
     """Return the kind of beat for a Pod's new status, such as "Pod ready kubelet"."""
     after = pictured(step.frame, *object_of(step))
     if after.get("phase") == "Terminating":
@@ -213,7 +215,7 @@ def said(trace: Trace, beat: Beat) -> Words:
     """
     names = list(dict.fromkeys(object_of(step)[1] for step in beat.steps))
     if beat.kind.startswith("scale "):
-        return _scaled(trace, beat)
+        return _describe_scaling(trace, beat)
     if len(beat.steps) == 1:
         return sentence(trace, beat.step)
     if beat.kind == "synced":
@@ -222,18 +224,18 @@ def said(trace: Trace, beat: Beat) -> Words:
             f"**kube-proxy on {count} nodes** updates its rules: requests go to ready Pods.",
             f"**{count} 个节点上的 kube-proxy** 更新规则：请求发给就绪的 Pod。",
         )
-    many = MANY.get(f"{beat.kind} {beat.step.actor}") or MANY.get(beat.kind)
-    if many is None or len(names) == 1:
+    template = MANY.get(f"{beat.kind} {beat.step.actor}") or MANY.get(beat.kind)
+    if template is None or len(names) == 1:
         return sentence(trace, beat.steps[-1])
     actors = list(dict.fromkeys(sender_of(trace, step) for step in beat.steps))
     is_plural = actors[0].startswith("kubelet") and len(actors) > 1
-    en, zh = (line.format(len(names), s="" if is_plural else "s") for line in many)
+    en, zh = (line.format(len(names), s="" if is_plural else "s") for line in template)
     if is_plural:
         return Words(f"**The kubelets** {en}", f"**各节点的 kubelet** {zh}")
     return does(actors[0], en, zh)
 
 
-def _scaled(trace: Trace, beat: Beat) -> Words:
+def _describe_scaling(trace: Trace, beat: Beat) -> Words:
     """Return a single caption for a ReplicaSet that is scaled several times in one beat."""
     before = before_and_after(trace, beat.step)[0]
     after = before_and_after(trace, beat.steps[-1])[1]

@@ -55,14 +55,14 @@ def sentence(trace: Trace, step: SupportsIndex | Step) -> Words:
     shown_step = trace.step(step)
     object_kind, _ = object_of(shown_step)
     if shown_step.actor == PLACEHOLDERS and object_kind == "Secret":
-        return _placeholder(shown_step)
-    say = WRITES.get((object_kind, shown_step.kind)) or HAPPENINGS.get(shown_step.kind)
-    if say is None:
-        say = cluster_own.written if cluster_own.is_own(trace, shown_step) else any_write
-    return say(trace, shown_step._replace(actor=sender_of(trace, shown_step)))
+        return _describe_placeholder(shown_step)
+    describe = WRITES.get((object_kind, shown_step.kind)) or HAPPENINGS.get(shown_step.kind)
+    if describe is None:
+        describe = cluster_own.written if cluster_own.is_own(trace, shown_step) else any_write
+    return describe(trace, shown_step._replace(actor=sender_of(trace, shown_step)))
 
 
-def _placeholder(step: Step) -> Words:
+def _describe_placeholder(step: Step) -> Words:
     """Describe a write that no component of Kubernetes makes."""
     name = label_object(object_of(step)[1])
     return Words(
@@ -75,23 +75,23 @@ def _placeholder(step: Step) -> Words:
 # -- writes: Deployments and ReplicaSets -----------------------------------------------------------
 
 
-def _create_deployment(trace: Trace, step: Step) -> Words:
+def _describe_new_deployment(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     after = before_and_after(trace, step)[1]
-    wanted = after.get("replicas", 0)
-    more = (
-        Words(f" It asks for {pods(wanted)}.", f"期望 {wanted} 个 Pod。")
+    desired = after.get("replicas", 0)
+    detail = (
+        Words(f" It asks for {pods(desired)}.", f"期望 {desired} 个 Pod。")
         if after
         else Words("", "")
     )
     return does(
         step.actor,
-        f"stores the Deployment {name} in the API server.{more.en}",
-        f"把 Deployment {name} 存到 API 服务器。{more.zh}",
+        f"stores the Deployment {name} in the API server.{detail.en}",
+        f"把 Deployment {name} 存到 API 服务器。{detail.zh}",
     )
 
 
-def _update_deployment(trace: Trace, step: Step) -> Words:
+def _describe_deployment_update(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     (before, after) = before_and_after(trace, step)
     changes = []
@@ -144,7 +144,7 @@ ROLLED_OUT = {"Deployment": _is_rolled_out, "DaemonSet": is_everywhere}
 """Kind → the function that returns whether all Pods of an object run the latest version."""
 
 
-def _count_deployment(trace: Trace, step: Step) -> Words:
+def _describe_deployment_status(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     (before, after) = before_and_after(trace, step)
     if not after:
@@ -152,52 +152,54 @@ def _count_deployment(trace: Trace, step: Step) -> Words:
     images = ", ".join(after.images)
     if is_complete(trace, step):
         return Words(
-            f"**The rollout of {name} is complete:** {_all_pods(after.replicas)} {images}.",
+            f"**The rollout of {name} is complete:** {_phrase_all_pods(after.replicas)} {images}.",
             f"**{name} 上线完成：** {after.replicas} 个 Pod 都在运行 {images}。",
         )
     if before and before.updated != after.updated and before.available == after.available:
-        return _counts(
+        return _describe_pod_count(
             step.actor, name, after.updated, after.replicas, Words("up to date", "是最新版本")
         )
-    return _counts(step.actor, name, after.available, after.replicas, Words("available", "可用"))
-
-
-def _counts(actor: str, name: str, count: int, wanted: int, state: Words) -> Words:
-    """Describe how many Pods are in a state. There may be more Pods than desired until the extra
-    ones are deleted.
-    """
-    en = f"{count} of the {wanted} Pods of {name} are {state.en}"
-    if count > wanted or not wanted:
-        en = (
-            f"{pods(count)} of {name} {inflected(count, 'is', 'are')} {state.en} ({wanted} desired)"
-        )
-    return does(
-        actor, f"reports that {en}.", f"报告：{name} 期望 {wanted} 个 Pod，{count} 个{state.zh}。"
+    return _describe_pod_count(
+        step.actor, name, after.available, after.replicas, Words("available", "可用")
     )
 
 
-def _all_pods(count: int) -> str:
+def _describe_pod_count(actor: str, name: str, count: int, desired: int, state: Words) -> Words:
+    """Describe how many Pods are in a state. There may be more Pods than desired until the extra
+    ones are deleted.
+    """
+    en = f"{count} of the {desired} Pods of {name} are {state.en}"
+    if count > desired or not desired:
+        en = f"{pods(count)} of {name} {inflected(count, 'is', 'are')} {state.en} ({desired} desired)"
+    return does(
+        actor, f"reports that {en}.", f"报告：{name} 期望 {desired} 个 Pod，{count} 个{state.zh}。"
+    )
+
+
+def _phrase_all_pods(count: int) -> str:
     return {1: "its Pod runs", 2: "both Pods run"}.get(count, f"all {count} Pods run")
 
 
-def _create_set(trace: Trace, step: Step) -> Words:
+def _describe_new_replica_set(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     after = before_and_after(trace, step)[1]
     images = ", ".join(after.get("images", ()))
-    wanted = after.get("replicas", 0)
-    more = (
+    desired = after.get("replicas", 0)
+    detail = (
         Words(
-            f" for {images}. It asks for {pods(wanted)}", f"，镜像 {images}，期望 {wanted} 个 Pod"
+            f" for {images}. It asks for {pods(desired)}", f"，镜像 {images}，期望 {desired} 个 Pod"
         )
         if after
         else Words("", "")
     )
     return does(
-        step.actor, f"creates the ReplicaSet {name}{more.en}.", f"创建 ReplicaSet {name}{more.zh}。"
+        step.actor,
+        f"creates the ReplicaSet {name}{detail.en}.",
+        f"创建 ReplicaSet {name}{detail.zh}。",
     )
 
 
-def _scale_set(trace: Trace, step: Step) -> Words:
+def _describe_scaling(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     (before, after) = before_and_after(trace, step)
     if not before or before.replicas == after.replicas:
@@ -212,18 +214,20 @@ def _scale_set(trace: Trace, step: Step) -> Words:
     )
 
 
-def _count_set(trace: Trace, step: Step) -> Words:
+def _describe_replica_set_status(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     after = before_and_after(trace, step)[1]
     if not after:
         return any_write(trace, step)
-    return _counts(step.actor, name, after.ready, after.replicas, POD_LOOKS["Ready"].words)
+    return _describe_pod_count(
+        step.actor, name, after.ready, after.replicas, POD_LOOKS["Ready"].words
+    )
 
 
 # -- writes: Services, nodes and the rest ----------------------------------------------------------
 
 
-def _endpoints(trace: Trace, step: Step) -> Words:
+def _describe_endpoints(trace: Trace, step: Step) -> Words:
     """Describe a change of an EndpointSlice, which lists the Pods behind a Service."""
     service = object_of(step)[1].rpartition("-")[0]
     old = pictured(frame_before(trace, step), "Service", service).get("endpoints", ())
@@ -234,13 +238,15 @@ def _endpoints(trace: Trace, step: Step) -> Words:
     changes = []
     if added:
         changes.append(
-            Words(f"adds {_listed(added)} to the endpoints", f"加入 {_listed(added, zh=True)}")
+            Words(
+                f"adds {_name_pods(added)} to the endpoints", f"加入 {_name_pods(added, zh=True)}"
+            )
         )
     if removed:
         changes.append(
             Words(
-                f"removes {_listed(removed)} from the endpoints",
-                f"移除 {_listed(removed, zh=True)}",
+                f"removes {_name_pods(removed)} from the endpoints",
+                f"移除 {_name_pods(removed, zh=True)}",
             )
         )
     if not changes and step.kind == "create":
@@ -254,14 +260,14 @@ def _endpoints(trace: Trace, step: Step) -> Words:
     )
 
 
-def _listed(keys: list[str], *, zh: bool = False) -> str:
+def _name_pods(keys: list[str], *, zh: bool = False) -> str:
     """Return the name of a single Pod, or the number of Pods."""
     if len(keys) == 1:
         return label_object(keys[0])
     return f"{len(keys)} 个 Pod" if zh else f"{len(keys)} Pods"
 
 
-def _register(_: Trace, step: Step) -> Words:
+def _describe_new_node(_: Trace, step: Step) -> Words:
     name = object_of(step)[1]
     return does(
         step.actor,
@@ -270,7 +276,7 @@ def _register(_: Trace, step: Step) -> Words:
     )
 
 
-def _node(trace: Trace, step: Step) -> Words:
+def _describe_node_update(trace: Trace, step: Step) -> Words:
     name = object_of(step)[1]
     (before, after) = before_and_after(trace, step)
     if before and before.unschedulable != after.unschedulable:
@@ -294,7 +300,7 @@ def _node(trace: Trace, step: Step) -> Words:
             f"一段时间没有收到 {name} 的上报，把它标为未就绪。",
         )
     if before and before.get("pressure", ()) != after.get("pressure", ()):
-        return _pressure(step.actor, name, after.get("pressure", ()))
+        return _describe_pressure(step.actor, name, after.get("pressure", ()))
     return _describe_taints(trace, step, before, after)
 
 
@@ -326,7 +332,7 @@ def _describe_taints(trace: Trace, step: Step, before: Frozen, after: Frozen) ->
     return any_write(trace, step)
 
 
-def _pressure(actor: str, name: str, conditions: tuple[str, ...]) -> Words:
+def _describe_pressure(actor: str, name: str, conditions: tuple[str, ...]) -> Words:
     """Describe a change of the node's pressure conditions, as reported by its kubelet."""
     if not conditions:
         return does(
@@ -343,20 +349,20 @@ def _pressure(actor: str, name: str, conditions: tuple[str, ...]) -> Words:
 
 
 WRITES: dict[tuple[str, str], Say] = {
-    ("Deployment", "create"): _create_deployment,
-    ("Deployment", "update"): _update_deployment,
-    ("Deployment", "status"): _count_deployment,
-    ("ReplicaSet", "create"): _create_set,
-    ("ReplicaSet", "update"): _scale_set,
-    ("ReplicaSet", "status"): _count_set,
+    ("Deployment", "create"): _describe_new_deployment,
+    ("Deployment", "update"): _describe_deployment_update,
+    ("Deployment", "status"): _describe_deployment_status,
+    ("ReplicaSet", "create"): _describe_new_replica_set,
+    ("ReplicaSet", "update"): _describe_scaling,
+    ("ReplicaSet", "status"): _describe_replica_set_status,
     ("DaemonSet", "status"): count_daemons,
     ("Job", "create"): create_job,
     ("Job", "status"): count_job,
-    ("EndpointSlice", "create"): _endpoints,
-    ("EndpointSlice", "update"): _endpoints,
-    ("Node", "create"): _register,
-    ("Node", "update"): _node,
-    ("Node", "status"): _node,
+    ("EndpointSlice", "create"): _describe_endpoints,
+    ("EndpointSlice", "update"): _describe_endpoints,
+    ("Node", "create"): _describe_new_node,
+    ("Node", "update"): _describe_node_update,
+    ("Node", "status"): _describe_node_update,
     **pod_reports.WRITES,
     **storage.WRITES,
 }
@@ -368,7 +374,7 @@ rest.
 # -- steps that are not writes ---------------------------------------------------------------------
 
 
-def _start(_: Trace, step: Step) -> Words:
+def _describe_start(_: Trace, step: Step) -> Words:
     count = len((step.frame or Frozen()).get("nodes", ()))
     if count:
         en = f"**A cluster of {plural(count, 'node')} is ready.**"
@@ -379,7 +385,7 @@ def _start(_: Trace, step: Step) -> Words:
     return Words(f"{en} It has no workload yet.", f"{zh} 还没有工作负载。")
 
 
-def _command(_: Trace, step: Step) -> Words:
+def _describe_command(_: Trace, step: Step) -> Words:
     if is_request(step.detail.text):
         return Words(
             f"**A client sends:** {step.detail.text}", f"**客户端发送：** {step.detail.text}"
@@ -390,7 +396,7 @@ def _command(_: Trace, step: Step) -> Words:
     )
 
 
-def _answer(_: Trace, step: Step) -> Words:
+def _describe_output(_: Trace, step: Step) -> Words:
     lines = step.detail.get("lines", ())
     problem = problem_of(step)
     lines = lines or tuple(step.detail.get("problem", "").splitlines())
@@ -398,16 +404,19 @@ def _answer(_: Trace, step: Step) -> Words:
         return Words(
             f"**kubectl reports a problem:** {problem}", f"**kubectl 报告问题：** {problem}"
         )
-    more = (
+    line_count = (
         Words(f" … ({len(lines)} lines)", f" …（共 {len(lines)} 行）")
         if len(lines) > 2
         else Words("", "")
     )
-    shown = "; ".join(lines[:2])
-    return Words(f"**kubectl prints:** {shown}{more.en}", f"**kubectl 输出：** {shown}{more.zh}")
+    first_lines = "; ".join(lines[:2])
+    return Words(
+        f"**kubectl prints:** {first_lines}{line_count.en}",
+        f"**kubectl 输出：** {first_lines}{line_count.zh}",
+    )
 
 
-def _refused(_: Trace, step: Step) -> Words:
+def _describe_rejection(_: Trace, step: Step) -> Words:
     actor = actor_name(step.actor)
     if step.kind == "conflict":
         return Words(
@@ -421,7 +430,7 @@ def _refused(_: Trace, step: Step) -> Words:
     )
 
 
-def _elected(_: Trace, step: Step) -> Words:
+def _describe_election(_: Trace, step: Step) -> Words:
     name = step.actor
     term = step.detail.term
     return Words(
@@ -430,7 +439,7 @@ def _elected(_: Trace, step: Step) -> Words:
     )
 
 
-def _unschedulable(_: Trace, step: Step) -> Words:
+def _describe_unschedulable(_: Trace, step: Step) -> Words:
     name = label_object(step.detail.pod)
     message = step.detail.message
     return Words(
@@ -439,7 +448,7 @@ def _unschedulable(_: Trace, step: Step) -> Words:
     )
 
 
-def _synced(_: Trace, step: Step) -> Words:
+def _describe_rule_sync(_: Trace, step: Step) -> Words:
     return does(
         step.actor,
         "updates its rules: requests go to ready Pods.",
@@ -447,53 +456,54 @@ def _synced(_: Trace, step: Step) -> Words:
     )
 
 
-def _answered(trace: Trace, step: Step) -> Words:
+def _describe_answered_request(trace: Trace, step: Step) -> Words:
     service = step.detail.service
     name = label_object(service)
     node = step.actor.partition("/")[2]
-    earlier = trace.where("answered", service=service)[0]
-    if earlier.index == step.index:
+    first_answer = trace.where("answered", service=service)[0]
+    if first_answer.index == step.index:
         return Words(
             f"**First answered request:** a client on {node} calls the Service {name}, and a Pod"
             " responds.",
             f"**第一个得到响应的请求：** {node} 上的客户端访问 Service {name}，有 Pod 响应。",
         )
     lost = pictured(step.frame, "Service", service).get("lost", 0)
-    count = (
+    losses = (
         Words(f" {plural(lost, 'was', 'were')} lost.", f"一共丢了 {lost} 个。")
         if lost
         else Words("", "")
     )
     return Words(
-        f"**All requests to {name} are answered again.**{count.en}",
-        f"**发给 {name} 的请求又都得到响应。** {count.zh}",
+        f"**All requests to {name} are answered again.**{losses.en}",
+        f"**发给 {name} 的请求又都得到响应。** {losses.zh}",
     )
 
 
-def _lost(_: Trace, step: Step) -> Words:
+def _describe_lost_request(_: Trace, step: Step) -> Words:
     name = label_object(step.detail.service)
     node = step.actor.partition("/")[2]
     nodes = (step.frame or Frozen()).get("nodes", {})
     if not nodes.get(node, {}).get("is_reachable", True):
-        why = Words(
+        reason = Words(
             f"{node} is cut off, so its client can reach only the Pods on that node.",
             f"{node} 已失联，它上面的客户端只能访问本节点的 Pod。",
         )
     elif not step.detail.endpoint:
-        why = Words(
+        reason = Words(
             f"The rules on {node} list no Pod for it.", f"{node} 上的规则里没有可用的 Pod。"
         )
     else:
-        why = Words(
+        reason = Words(
             f"The rules on {node} still list a Pod that no longer responds.",
             f"{node} 上的规则里还有一个已不响应的 Pod。",
         )
     return Words(
-        f"**A request to {name} is lost.** {why.en}", f"**发给 {name} 的一个请求丢了。** {why.zh}"
+        f"**A request to {name} is lost.** {reason.en}",
+        f"**发给 {name} 的一个请求丢了。** {reason.zh}",
     )
 
 
-def _end(_: Trace, step: Step) -> Words:
+def _describe_end(_: Trace, step: Step) -> Words:
     pods = (step.frame or Frozen()).get("pods", Frozen()).values()
     ready = sum(pod.ready and pod.phase == "Running" for pod in pods)
     verb = inflected(ready, "is", "are")
@@ -504,18 +514,18 @@ def _end(_: Trace, step: Step) -> Words:
 
 
 HAPPENINGS: dict[str, Say] = {
-    "start": _start,
-    "command": _command,
-    "answer": _answer,
-    "conflict": _refused,
-    "refused": _refused,
+    "start": _describe_start,
+    "command": _describe_command,
+    "answer": _describe_output,
+    "conflict": _describe_rejection,
+    "refused": _describe_rejection,
     "fault": fault,
-    "elected": _elected,
-    "unschedulable": _unschedulable,
-    "synced": _synced,
-    "answered": _answered,
-    "lost": _lost,
-    "end": _end,
+    "elected": _describe_election,
+    "unschedulable": _describe_unschedulable,
+    "synced": _describe_rule_sync,
+    "answered": _describe_answered_request,
+    "lost": _describe_lost_request,
+    "end": _describe_end,
     "violation": violation,
     "traffic": traffic,
     "call": cluster_own.called,

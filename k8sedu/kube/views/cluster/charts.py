@@ -73,11 +73,11 @@ def rollout_timeline(
     """
     trace = with_traffic(trace)
     key = deployment_key(trace, deployment)
-    part = drawn_part(trace, start_s, end_s)
-    pod_counts = [count for count in counts(trace, key) if count.time_us <= part.end_us]
+    time_range = drawn_part(trace, start_s, end_s)
+    pod_counts = [count for count in counts(trace, key) if count.time_us <= time_range.end_us]
     if not pod_counts:
         raise RunError(
-            f"{key} does not exist before {part.end_us / 1e6:g} s; choose a later time range"
+            f"{key} does not exist before {time_range.end_us / 1e6:g} s; choose a later time range"
         )
     title = Words(
         f"{label_object(key)}: Pods by version, ready up to the thick line",
@@ -90,12 +90,14 @@ def rollout_timeline(
     totals = [sum((count.ready + count.others).values()) for count in pod_counts]
     top = max(limits + totals)
     with charts.style(theme):
-        _layers(ax, trace, pod_counts, part, theme)
-        _limits(ax, pod_counts, part, theme, language)
-        _losses(ax, trace, key, part, theme=theme, language=language)
+        _draw_layers(ax, trace, pod_counts, time_range, theme)
+        _draw_limits(ax, pod_counts, time_range, theme, language)
+        _draw_losses(ax, trace, key, time_range, theme=theme, language=language)
     ax.set_ylim(-1.1, top + 0.6)
     ax.set_yticks(range(0, top + 1, max(1, top // 5)))
-    charts.time_axis(ax, start_us=part.start_us, end_us=part.end_us, unit="s", language=language)
+    charts.time_axis(
+        ax, start_us=time_range.start_us, end_us=time_range.end_us, unit="s", language=language
+    )
     mark(ax, incidents_of(trace, with_commands=True), theme=theme, language=language)
     return ax
 
@@ -124,19 +126,21 @@ def drawn_part(trace: Trace, start_s: float, end_s: float | None) -> Part:
     return Part(round(start_s * 1e6), end_us)
 
 
-def _layers(ax: Axes, trace: Trace, found: list[Count], part: Part, theme: Theme) -> None:
+def _draw_layers(
+    ax: Axes, trace: Trace, pod_counts: list[Count], time_range: Part, theme: Theme
+) -> None:
     """Draw a layer for the ready Pods of each version, and the other Pods above them."""
     layout = layout_of(trace)
     owners = [
         owner
         for owner in layout.colours
-        if any(count.ready[owner] or count.others[owner] for count in found)
+        if any(count.ready[owner] or count.others[owner] for count in pod_counts)
     ]
-    times = [*(count.time_us for count in found), part.end_us]
+    times = [*(count.time_us for count in pod_counts), time_range.end_us]
     below = [0] * len(times)
     for name, alpha in (("ready", 1.0), ("others", 0.28)):
         for owner in owners:
-            values = [getattr(count, name)[owner] for count in found]
+            values = [getattr(count, name)[owner] for count in pod_counts]
             above = [low + value for low, value in zip(below, [*values, values[-1]], strict=True)]
             ax.fill_between(
                 times,
@@ -172,9 +176,9 @@ def versions(trace: Trace) -> dict[str, str]:
 
 def write_key(ax: Axes, lines: list[tuple[str, str]], *, top: float = 1) -> None:
     """Draw a legend next to the chart. `top` is its upper edge, as a fraction of the height."""
-    for number, (words, shade) in enumerate(lines):
+    for number, (label, shade) in enumerate(lines):
         ax.annotate(
-            words,
+            label,
             (1.015, top),
             xycoords="axes fraction",
             xytext=(0, -14 * number),
@@ -185,12 +189,14 @@ def write_key(ax: Axes, lines: list[tuple[str, str]], *, top: float = 1) -> None
         )
 
 
-def _limits(ax: Axes, found: list[Count], part: Part, theme: Theme, language: str | None) -> None:
+def _draw_limits(
+    ax: Axes, pod_counts: list[Count], time_range: Part, theme: Theme, language: str | None
+) -> None:
     """Draw the maximum number of Pods and the minimum number of available ones."""
-    times = [*(count.time_us for count in found), part.end_us]
+    times = [*(count.time_us for count in pod_counts), time_range.end_us]
     ink = colour("ink", theme)
-    for name, words in (("most", Words("at most", "最多")), ("least", Words("at least", "最少"))):
-        values = [getattr(count, name) for count in found]
+    for name, label in (("most", Words("at most", "最多")), ("least", Words("at least", "最少"))):
+        values = [getattr(count, name) for count in pod_counts]
         ax.step(
             times,
             [*values, values[-1]],
@@ -202,25 +208,25 @@ def _limits(ax: Axes, found: list[Count], part: Part, theme: Theme, language: st
         ax.text(
             1.015,
             values[-1],
-            words.in_(language),
+            label.in_(language),
             transform=ax.get_yaxis_transform(),
             va="center",
             color=ink,
         )
 
 
-def _losses(
-    ax: Axes, trace: Trace, key: str, part: Part, *, theme: Theme, language: str | None
+def _draw_losses(
+    ax: Axes, trace: Trace, key: str, time_range: Part, *, theme: Theme, language: str | None
 ) -> None:
     """Draw marks below the Pods that show when requests to the Services of a Deployment were lost,
     and how many.
     """
     lost = 0
     red = colour("vermillion", theme)
-    totals = ((step.time_us, _lost(step.frame, key)) for step in trace)
-    for (before_us, before), (time_us, now) in pairwise(totals):
-        if now > before and part.has(time_us):
-            lost += now - before
+    totals = ((step.time_us, _count_lost_requests(step.frame, key)) for step in trace)
+    for (before_us, lost_before), (time_us, lost_now) in pairwise(totals):
+        if lost_now > lost_before and time_range.has(time_us):
+            lost += lost_now - lost_before
             ax.barh(
                 -0.6,
                 time_us - before_us,
@@ -230,7 +236,7 @@ def _losses(
                 edgecolor=red,
                 linewidth=1.5,
             )
-    words = (
+    label = (
         Words(f"{plural(lost, 'request')} lost", f"丢失 {lost} 个请求")
         if lost
         else Words("no requests lost", "没有丢失请求")
@@ -239,14 +245,14 @@ def _losses(
     ax.text(
         1.015,
         -0.6,
-        words.in_(language),
+        label.in_(language),
         transform=ax.get_yaxis_transform(),
         va="center",
         color=red if lost else colour("muted", theme),
     )
 
 
-def _lost(frame: Frozen | None, key: str) -> int:
+def _count_lost_requests(frame: Frozen | None, key: str) -> int:
     """Return how many requests to Services in the Deployment's namespace have been lost so far."""
     namespace = key.partition("/")[0]
     return sum(
@@ -274,9 +280,11 @@ def pod_timeline(
     that is lost. For arguments and errors, see `rollout_timeline`.
     """
     all_spans = spans(trace)
-    part = drawn_part(trace, start_s, end_s)
+    time_range = drawn_part(trace, start_s, end_s)
     visible_spans = (
-        span for span in all_spans if span.end_us > part.start_us and span.start_us < part.end_us
+        span
+        for span in all_spans
+        if span.end_us > time_range.start_us and span.start_us < time_range.end_us
     )
     keys = list(dict.fromkeys(span.key for span in visible_spans))
     layout = layout_of(trace)
@@ -293,30 +301,36 @@ def pod_timeline(
                 continue
             lane = keys.index(span.key)
             role = layout.colour_of(span.owner, _images_of(trace, span))
-            _draw_span(ax, span, lane, part, role=role, theme=theme)
-        _lost_at(ax, trace, keys, part, theme)
-        _evicted_at(ax, all_spans, keys, theme, language)
-        shown = ((span.owner, _images_of(trace, span)) for span in all_spans if span.key in keys)
+            _draw_span(ax, span, lane, time_range, role=role, theme=theme)
+        _mark_lost_requests(ax, trace, keys, time_range, theme)
+        _mark_evictions(ax, all_spans, keys, theme, language)
+        owners_and_images = (
+            (span.owner, _images_of(trace, span)) for span in all_spans if span.key in keys
+        )
         unowned = Words("no owner", "无属主").in_(language)
-        lines = [
+        legend_entries = [
             (
                 images[0] if owner else unowned,
                 colour(f"text:{layout.colour_of(owner, images)}", theme),
             )
-            for owner, images in shown
+            for owner, images in owners_and_images
             if images
         ]
-        labels = label_names((image for image, _ in lines), 90)
-        write_key(ax, [(labels[image], shade) for image, shade in dict.fromkeys(lines)])
-    lanes = label_pods(trace)
-    ax.set_yticks(range(len(keys)), [lanes[key] for key in keys])
+        labels = label_names((image for image, _ in legend_entries), 90)
+        write_key(ax, [(labels[image], shade) for image, shade in dict.fromkeys(legend_entries)])
+    pod_labels = label_pods(trace)
+    ax.set_yticks(range(len(keys)), [pod_labels[key] for key in keys])
     ax.set_ylim(max(len(keys), 1) - 0.4, -0.6)
-    charts.time_axis(ax, start_us=part.start_us, end_us=part.end_us, unit="s", language=language)
+    charts.time_axis(
+        ax, start_us=time_range.start_us, end_us=time_range.end_us, unit="s", language=language
+    )
     mark(ax, incidents_of(trace), theme=theme, language=language)
     return ax
 
 
-def _draw_span(ax: Axes, span: Span, lane: int, part: Part, *, role: str, theme: Theme) -> None:
+def _draw_span(
+    ax: Axes, span: Span, lane: int, time_range: Part, *, role: str, theme: Theme
+) -> None:
     """Draw one state of a Pod as a bar. A long bar of a ready Pod is labeled with its node."""
     shade = colour(role, theme)
     width = span.end_us - span.start_us
@@ -325,9 +339,9 @@ def _draw_span(ax: Axes, span: Span, lane: int, part: Part, *, role: str, theme:
             span.start_us, lane, "x", color=colour("ink", theme), markersize=7, markeredgewidth=2
         )
     ax.barh(lane, width, left=span.start_us, **pod_bar(span.state, shade, theme))
-    if span.state == "Ready" and width > (part.end_us - part.start_us) / 10:
+    if span.state == "Ready" and width > (time_range.end_us - time_range.start_us) / 10:
         ink = colour(f"on:{role}", theme)
-        left_us = max(span.start_us, part.start_us)
+        left_us = max(span.start_us, time_range.start_us)
         ax.text(left_us, lane, f" {span.node}", va="center", color=ink, fontsize=9, clip_on=True)
 
 
@@ -336,13 +350,13 @@ def _images_of(trace: Trace, span: Span) -> tuple[str, ...]:
     return tuple(pictured(trace.at(span.start_us).frame, "Pod", span.key).get("images", ()))
 
 
-def _evicted_at(
-    ax: Axes, found: list[Span], keys: list[str], theme: Theme, language: str | None
+def _mark_evictions(
+    ax: Axes, all_spans: list[Span], keys: list[str], theme: Theme, language: str | None
 ) -> None:
     """Label the time when the kubelet evicted a Pod. The Pod has no bar, because its containers
     have terminated.
     """
-    for span in found:
+    for span in all_spans:
         if span.state == "Evicted" and span.key in keys:
             ax.text(
                 span.start_us,
@@ -355,7 +369,9 @@ def _evicted_at(
             )
 
 
-def _lost_at(ax: Axes, trace: Trace, keys: list[str], part: Part, theme: Theme) -> None:
+def _mark_lost_requests(
+    ax: Axes, trace: Trace, keys: list[str], time_range: Part, theme: Theme
+) -> None:
     """Mark the Pods to which requests were lost."""
     for step in trace.where("lost"):
         address = step.detail.endpoint.rpartition(":")[0]
@@ -364,7 +380,7 @@ def _lost_at(ax: Axes, trace: Trace, keys: list[str], part: Part, theme: Theme) 
             for key, pod in (step.frame or Frozen()).pods.items()
             if address and pod.ip == address and key in keys
         ]
-        if part.has(step.time_us):
+        if time_range.has(step.time_us):
             ax.plot(
                 [step.time_us] * len(lanes),
                 [lane - 0.45 for lane in lanes],

@@ -63,14 +63,16 @@ def pod_beats(told: tuple[Beat, ...]) -> tuple[Beat, ...]:
 
 def pods_said(trace: Trace, beat: Beat) -> Words:
     """Return the caption of a beat without the components of the control plane."""
-    texts = next((each for kind, each in SAID.items() if beat.kind.startswith(kind)), None)
-    if texts is None:
+    templates = next(
+        (captions for kind, captions in SAID.items() if beat.kind.startswith(kind)), None
+    )
+    if templates is None:
         return said(trace, beat)
     pods = list(dict.fromkeys(object_of(step)[1] for step in beat.steps))
-    singular, plural = texts
-    text = singular if len(pods) == 1 else plural
-    value = label_object(pods[0]) if len(pods) == 1 else str(len(pods))
-    return Words(text.en.format(value), text.zh.format(value))
+    singular, plural = templates
+    template = singular if len(pods) == 1 else plural
+    subject = label_object(pods[0]) if len(pods) == 1 else str(len(pods))
+    return Words(template.en.format(subject), template.zh.format(subject))
 
 
 def closed_plane() -> Iterator[Shape]:

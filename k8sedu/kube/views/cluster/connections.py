@@ -21,17 +21,19 @@ def part_of(step: Step) -> str:
     ... ]
     ['manager', 'proxy/node-1']
     """
-    part, _, node = step.actor.partition("/")
+    component, _, node = step.actor.partition("/")
     if step.kind in {"fault", "failed"}:
         return ""
-    if step.frame is not None and (box := box_of(part, step.frame)):
+    if step.frame is not None and (box := box_of(component, step.frame)):
         return box
-    if part.endswith("-controller"):
+    if component.endswith("-controller"):
         return "manager"
-    name = {"kube-scheduler": "scheduler", "kube-proxy": "proxy", "client": "proxy"}.get(part, part)
+    name = {"kube-scheduler": "scheduler", "kube-proxy": "proxy", "client": "proxy"}.get(
+        component, component
+    )
     if node:
         return f"{name}/{node}"
-    return "etcd" if part.startswith("etcd") else name
+    return "etcd" if component.startswith("etcd") else name
 
 
 def place_of(layout: Layout, part: str) -> Box | None:

@@ -44,11 +44,15 @@ def fault(trace: Trace, step: Step) -> Words:
     >>> fault(Trace("kube", 0, Frozen(), (stop,)), stop).en
     '**kube-scheduler stops.** New Pods are not scheduled until it is back.'
     """
-    happened = fault_of(step)
-    say = SAID.get(happened.kind)
-    if say is not None:
-        return say(happened.arguments.target, frame_before(trace, step), step.frame or Frozen())
-    return FAULTS[happened.kind].explain(_name_of(happened.arguments.target), happened.arguments)
+    injected_fault = fault_of(step)
+    describe = SAID.get(injected_fault.kind)
+    if describe is not None:
+        return describe(
+            injected_fault.arguments.target, frame_before(trace, step), step.frame or Frozen()
+        )
+    return FAULTS[injected_fault.kind].explain(
+        _name_of(injected_fault.arguments.target), injected_fault.arguments
+    )
 
 
 def fault_mark(step: Step) -> tuple[str, Words]:
@@ -57,40 +61,44 @@ def fault_mark(step: Step) -> tuple[str, Words]:
     >>> fault_mark(Step(0, 0, "fault", "kubelet/a", Frozen(text="stop kubelet/a"), None))
     ('bolt', Words(en='kubelet on a stops', zh='a 上的 kubelet 停止'))
     """
-    happened = fault_of(step)
-    kind = FAULTS[happened.kind]
-    name = _name_of(happened.arguments.target)
-    return kind.icon, fill_caption(kind.caption, name, happened.arguments)
+    injected_fault = fault_of(step)
+    kind = FAULTS[injected_fault.kind]
+    name = _name_of(injected_fault.arguments.target)
+    return kind.icon, fill_caption(kind.caption, name, injected_fault.arguments)
 
 
 def _name_of(target: str) -> Words:
     """Return the name of a machine or process for a sentence."""
-    part, _, node = target.partition("/")
-    return Words(f"{part} on {node}", f"{node} 上的 {part}") if node else Words(target, target)
+    component, _, node = target.partition("/")
+    return (
+        Words(f"{component} on {node}", f"{node} 上的 {component}")
+        if node
+        else Words(target, target)
+    )
 
 
-def _stop(target: str, before: Frozen, after: Frozen) -> Words:
+def _describe_stop(target: str, before: Frozen, after: Frozen) -> Words:
     if target in before.get("nodes", ()):
-        return _lose_node(target, before.nodes[target])
+        return _describe_node_crash(target, before.nodes[target])
     name = _name_of(target)
-    part = target.partition("/")[0]
-    if part in own_controllers(after):
-        more = OWN
+    component = target.partition("/")[0]
+    if component in own_controllers(after):
+        effect = OWN
     else:
-        more = PARTS.get(part) or _store(target, before, after)
-    return Words(f"**{name.en} stops.** {more.en}", f"**{name.zh} 停止。** {more.zh}")
+        effect = PARTS.get(component) or _describe_etcd_or_api_loss(target, before, after)
+    return Words(f"**{name.en} stops.** {effect.en}", f"**{name.zh} 停止。** {effect.zh}")
 
 
-def _lose_node(name: str, node: Frozen) -> Words:
+def _describe_node_crash(name: str, node: Frozen) -> Words:
     count = sum(map(bool, node.slots))
     if not count:
         return Words(
             f"**{name} crashes.** This has not been detected yet.",
             f"**{name} 崩溃。** 尚未被发现。",
         )
-    gone = f"Its {count} Pods are gone" if count > 1 else "Its only Pod is gone"
+    loss = f"Its {count} Pods are gone" if count > 1 else "Its only Pod is gone"
     return Words(
-        f"**{name} crashes.** {gone}; this has not been detected yet.",
+        f"**{name} crashes.** {loss}; this has not been detected yet.",
         f"**{name} 崩溃。** 上面的 {count} 个 Pod 丢失，尚未被发现。",
     )
 
@@ -106,7 +114,7 @@ RETURNS = {
 """Prefix of a component's name → what the component does after a restart."""
 
 
-def _start(target: str, _: Frozen, after: Frozen) -> Words:
+def _describe_restart(target: str, _: Frozen, after: Frozen) -> Words:
     name = _name_of(target)
     members = after.get("etcd", Frozen()).get("members", ())
     if target.startswith("etcd") and len(members) == 1:
@@ -114,22 +122,24 @@ def _start(target: str, _: Frozen, after: Frozen) -> Words:
             f"**{target} is back.** All its data is still on disk.",
             f"**{target} 回来了。** 数据都还在磁盘上。",
         )
-    usual = Words(
+    default_effect = Words(
         "It compares the desired state with the actual state.", "它比较期望状态和当前状态。"
     )
-    more = next((words for begin, words in RETURNS.items() if target.startswith(begin)), usual)
-    return Words(f"**{name.en} is back.** {more.en}", f"**{name.zh} 回来了。** {more.zh}")
+    effect = next(
+        (text for prefix, text in RETURNS.items() if target.startswith(prefix)), default_effect
+    )
+    return Words(f"**{name.en} is back.** {effect.en}", f"**{name.zh} 回来了。** {effect.zh}")
 
 
-def _reconnect(target: str, *_: Frozen) -> Words:
+def _describe_reconnection(target: str, *_: Frozen) -> Words:
     is_member = target.startswith("etcd")
-    more = (
+    effect = (
         RETURNS["etcd"]
         if is_member
         else Words("Its kubelet reports its current status.", "它的 kubelet 上报当前状态。")
     )
     return Words(
-        f"**{target} is reachable again.** {more.en}", f"**{target} 恢复连接。** {more.zh}"
+        f"**{target} is reachable again.** {effect.en}", f"**{target} 恢复连接。** {effect.zh}"
     )
 
 
@@ -139,33 +149,35 @@ LEADER_LOST = Words(
 )
 
 
-def _store(target: str, before: Frozen, after: Frozen) -> Words:
+def _describe_etcd_or_api_loss(target: str, before: Frozen, after: Frozen) -> Words:
     """Describe the consequences of losing an etcd member or API server, which depend on how many
     are left.
     """
     members = after.get("etcd", Frozen()).get("members", Frozen())
     if target in members:
-        left = sum(members.values())
+        running = sum(members.values())
         size = len(members)
-        has_majority = 2 * left > size
+        has_majority = 2 * running > size
         if has_majority and before.get("etcd", Frozen()).get("leader") == target:
             return LEADER_LOST
         if has_majority:
             return Words(
-                f"{left} of {size} members are left, which is a majority.",
-                f"{size} 个成员还剩 {left} 个，仍是多数。",
+                f"{running} of {size} members are left, which is a majority.",
+                f"{size} 个成员还剩 {running} 个，仍是多数。",
             )
         return Words(
-            f"{left} of {size} members are left, not a majority: nothing can be written.",
-            f"{size} 个成员只剩 {left} 个，不是多数：什么也写不了。",
+            f"{running} of {size} members are left, not a majority: nothing can be written.",
+            f"{size} 个成员只剩 {running} 个，不是多数：什么也写不了。",
         )
-    others = [
+    api_servers = [
         name
-        for name, part in after.get("components", Frozen()).items()
-        if name.startswith("kube-apiserver") and part.works
+        for name, component in after.get("components", Frozen()).items()
+        if name.startswith("kube-apiserver") and component.works
     ]
-    if others:
-        return Words(f"All clients connect to {others[0]} instead.", f"客户端改连 {others[0]}。")
+    if api_servers:
+        return Words(
+            f"All clients connect to {api_servers[0]} instead.", f"客户端改连 {api_servers[0]}。"
+        )
     return Words(
         "Objects cannot be read or written. Running Pods keep running.",
         "对象无法读写。运行中的 Pod 继续运行。",
@@ -173,9 +185,9 @@ def _store(target: str, before: Frozen, after: Frozen) -> Words:
 
 
 SAID: Mapping[str, Callable[[str, Frozen, Frozen], Words]] = {
-    "stop": _stop,
-    "start": _start,
-    "reconnect": _reconnect,
+    "stop": _describe_stop,
+    "start": _describe_restart,
+    "reconnect": _describe_reconnection,
 }
 """Kind of fault whose caption depends on the cluster → the function that returns the caption. Its
 arguments are the target and the frames before and after the fault.
@@ -192,10 +204,10 @@ def violation(trace: Trace, step: Step) -> Words:
     """
     if "zh" in step.detail:  # a search found a bug in a controller, and supplied the caption
         return Words(step.detail.message, step.detail.zh)
-    promise = INVARIANTS[step.detail.invariant].says
+    statement = INVARIANTS[step.detail.invariant].says
     is_last = step.index == len(trace) - 1
     ending = Words(", and the run ends", "，运行到此为止") if is_last else Words("", "")
     return Words(
-        f"**An invariant is violated{ending.en}:** {promise.en}",
-        f"**违反了不变式{ending.zh}：** {promise.zh}",
+        f"**An invariant is violated{ending.en}:** {statement.en}",
+        f"**违反了不变式{ending.zh}：** {statement.zh}",
     )

@@ -87,23 +87,23 @@ def film(
             " kube.simulate with frames"
         )
     trace = with_traffic(trace)
-    told = shown_beats(trace, shows)
-    board = Storyboard(trace, trace, told, tuple(shown_times(trace, told)))
+    film_beats = shown_beats(trace, shows)
+    board = Storyboard(trace, trace, film_beats, tuple(shown_times(trace, film_beats)))
     first = beat_at(board, since_s)
     start_us = round(start_s * 1e6)
 
     def draw_all() -> Iterator[Frame]:
         pods = PodBoxes(trace, layout_of(trace)._replace(is_open=shows == "all"))
-        return _frames(board, pods, first, start_us)
+        return _draw_frames(board, pods, first, start_us)
 
-    total = len(told) - first
+    total = len(film_beats) - first
     frames = (
         LazyFrames(total, draw_all, board.times[-1])
         if is_live
         else with_progress(draw_all(), total)
     )
     return replace(
-        _document(board, first, frames),
+        _build_document(board, first, frames),
         start=max(0, beat_at(board, start_s) - first) if start_s else None,
         language=language,
         theme=theme,
@@ -117,9 +117,11 @@ def film_from(board: Storyboard, layout: Layout, first: int) -> Document:
         pods = PodBoxes(board.trace, layout)
         step = board.told[first].last
         pods.skip_to(step, board.pods_written(step))
-        return _frames(board, pods, first, 0)
+        return _draw_frames(board, pods, first, 0)
 
-    return _document(board, first, LazyFrames(len(board.told) - first, draw_all, board.times[-1]))
+    return _build_document(
+        board, first, LazyFrames(len(board.told) - first, draw_all, board.times[-1])
+    )
 
 
 def beat_at(board: Storyboard, time_s: float) -> int:
@@ -128,13 +130,18 @@ def beat_at(board: Storyboard, time_s: float) -> int:
     return min(number, len(board.times) - 1)
 
 
-def _document(board: Storyboard, first: int, frames: Sequence[Frame]) -> Document:
+def _build_document(board: Storyboard, first: int, frames: Sequence[Frame]) -> Document:
     """Return the film that has these frames for the beats from `first` on."""
-    told = board.told[first:]
+    film_beats = board.told[first:]
     times = board.times[first:]
-    chapters = tuple(number for number, beat in enumerate(told) if beat.kind in CHAPTERS)
+    chapters = tuple(number for number, beat in enumerate(film_beats) if beat.kind in CHAPTERS)
     marks = tuple(
-        Mark(times[number], _icon(told[number]), _label(told[number])) for number in chapters
+        Mark(
+            times[number],
+            _choose_chapter_icon(film_beats[number]),
+            _label_chapter(film_beats[number]),
+        )
+        for number in chapters
     )
     next_chapter = Jump(Words("next chapter", "下一章"), chapters, Words("chapter", "一章"))
     return Document(
@@ -153,50 +160,50 @@ def shown_beats(trace: Trace, shows: Shows) -> tuple[Beat, ...]:
     return pod_beats(beats(trace)) if shows == "pods" else beats(trace)
 
 
-def _frames(board: Storyboard, pods: PodBoxes, first: int, start_us: int) -> Iterator[Frame]:
+def _draw_frames(board: Storyboard, pods: PodBoxes, first: int, start_us: int) -> Iterator[Frame]:
     """Yield one frame for each beat from `first` on; requests are counted from `start_us`."""
     trace = board.trace
-    told = board.told
+    film_beats = board.told
     times = board.times
     layout = pods.layout
-    again = _repeats(told, first)
+    repeats = _find_repeats(film_beats, first)
     services = (trace.at(start_us).frame or Frozen()).services
-    for number, beat in enumerate(told[first:], start=first):
+    for number, beat in enumerate(film_beats[first:], start=first):
         pods.follow(beat.last)
         view = View(
             trace,
             layout,
             beat,
             pods,
-            is_again=number in again,
+            is_again=number in repeats,
             counted=services if times[number] >= start_us > 0 else NONE,
         )
-        coming = (
-            messages(view, told[number + 1], times[number], times[number + 1])
-            if number + 1 < len(told)
+        next_messages = (
+            messages(view, film_beats[number + 1], times[number], times[number + 1])
+            if number + 1 < len(film_beats)
             else ()
         )
         kind = "scale" if beat.kind.startswith("scale ") else beat.kind
-        kind = "again" if number in again else kind
+        kind = "again" if number in repeats else kind
         yield Frame(
             time_us=times[number],
             kind=kind,
             actor=beat.step.actor,
-            scene=draw(view, coming),
+            scene=draw(view, next_messages),
             reached=beat.last + 1,
         )
 
 
-def _repeats(told: tuple[Beat, ...], first: int) -> frozenset[int]:
+def _find_repeats(film_beats: tuple[Beat, ...], first: int) -> frozenset[int]:
     """Return the beats at which a rollout begins to repeat itself, because a ReplicaSet is scaled
     again after the first new Pod has become ready. Those before `first` may be missing.
     """
     repeats = set[int]()
     scaled = set[str]()
     is_ready = False
-    while first and told[first].kind not in NEW_ROLLOUT:
+    while first and film_beats[first].kind not in NEW_ROLLOUT:
         first -= 1
-    for number, beat in enumerate(told[first:], start=first):
+    for number, beat in enumerate(film_beats[first:], start=first):
         if beat.kind in NEW_ROLLOUT:
             scaled = set()
             is_ready = False
@@ -208,12 +215,12 @@ def _repeats(told: tuple[Beat, ...], first: int) -> frozenset[int]:
     return frozenset(repeats)
 
 
-def _icon(beat: Beat) -> str:
+def _choose_chapter_icon(beat: Beat) -> str:
     """Return the icon of a chapter."""
     return fault_mark(beat.step)[0] if beat.kind == "fault" else CHAPTERS[beat.kind]
 
 
-def _label(beat: Beat) -> Words:
+def _label_chapter(beat: Beat) -> Words:
     """Return the label of a chapter."""
     if beat.kind == "fault":
         return fault_mark(beat.step)[1]

@@ -94,29 +94,34 @@ class Layout(NamedTuple):
     @property
     def parts(self) -> dict[str, Box]:
         """The boxes of the control plane."""
-        return _parts(min(len(self.own), len(BOXES)))
+        return _place_components(min(len(self.own), len(BOXES)))
 
     def node(self, place: int) -> Box:
         """Return the box of a node. The place after the last one is for the nodes that are only
         counted.
         """
         count = len(self.nodes) + (1 if self.hidden else 0)
-        return _node(count, place, self.node_top, self.height)
+        return _place_node(count, place, self.node_top, self.height)
 
     def kubelet(self, place: int) -> Box:
         """Return the box of a node's kubelet, on the node's upper edge."""
-        ground = self.node(place)
-        return Box(ground.x + 7, PARTS_TOP, 74 if ground.w > 180 else 58, 22)
+        node_box = self.node(place)
+        return Box(node_box.x + 7, PARTS_TOP, 74 if node_box.w > 180 else 58, 22)
 
     def proxy(self, place: int) -> Box:
         """Return the box of a node's kube-proxy, next to its kubelet."""
-        ground = self.node(place)
-        left = self.kubelet(place)
-        return Box(left.x + left.w + 5, PARTS_TOP, min(ground.w - left.w - 19, 98), 22)
+        node_box = self.node(place)
+        kubelet_box = self.kubelet(place)
+        return Box(
+            kubelet_box.x + kubelet_box.w + 5,
+            PARTS_TOP,
+            min(node_box.w - kubelet_box.w - 19, 98),
+            22,
+        )
 
     def slot(self, place: int, number: int) -> Box:
         """Return the box of a Pod's slot on a node."""
-        return _slot(self.node(place), self.slots_top, self.rows, self.columns, number)
+        return _place_slot(self.node(place), self.slots_top, self.rows, self.columns, number)
 
     @property
     def slots_top(self) -> float:
@@ -136,8 +141,8 @@ class Layout(NamedTuple):
     @property
     def height(self) -> float:
         """The height of the picture."""
-        low, high = SLOT_HEIGHTS
-        return self.slots_top + max(FEWEST_ROWS * high, self.rows * low) + 4
+        min_height, max_height = SLOT_HEIGHTS
+        return self.slots_top + max(FEWEST_ROWS * max_height, self.rows * min_height) + 4
 
     @property
     def room(self) -> int:
@@ -150,8 +155,8 @@ class Layout(NamedTuple):
 
     def colour_of(self, owner: str, images: tuple[str, ...] = ()) -> str:
         """Return the color role of an owner's Pods with these images, or else of its first Pods."""
-        first = VERSION_COLORS[self.colours.get(owner, 0) % len(VERSION_COLORS)]
-        return str(self.versions.get(" ".join((owner, *images[:1])), first))
+        first_color = VERSION_COLORS[self.colours.get(owner, 0) % len(VERSION_COLORS)]
+        return str(self.versions.get(" ".join((owner, *images[:1])), first_color))
 
     @property
     def card_height(self) -> float:
@@ -161,7 +166,7 @@ class Layout(NamedTuple):
 
 
 @cache
-def _parts(custom_count: int) -> dict[str, Box]:
+def _place_components(custom_count: int) -> dict[str, Box]:
     """Return the boxes of a control plane with this number of boxes for custom controllers. Several
     of them share the room of one: two side by side, and more in two staggered rows, so that each
     has its own line to the API server.
@@ -172,13 +177,13 @@ def _parts(custom_count: int) -> dict[str, Box]:
     if custom_count == 2:
         boxes = [Box(x + (width / 2 + 2) * place, y, width / 2 - 2, height) for place in (0, 1)]
     else:
-        places = (divmod(place, 2) for place in range(custom_count))
-        boxes = [Box(x + 70 * column + 12 * row, y + 24 * row, 66, 20) for row, column in places]
+        cells = (divmod(place, 2) for place in range(custom_count))
+        boxes = [Box(x + 70 * column + 12 * row, y + 24 * row, 66, 20) for row, column in cells]
     return PARTS_WITH_OWN | dict(zip(BOXES, boxes, strict=False))
 
 
 @lru_cache(maxsize=1024)
-def _node(count: int, place: int, top: float, height: float) -> Box:
+def _place_node(count: int, place: int, top: float, height: float) -> Box:
     """Return the box of one of `count` nodes. The result is cached, because every picture of a film
     needs the box.
     """
@@ -187,14 +192,14 @@ def _node(count: int, place: int, top: float, height: float) -> Box:
 
 
 @lru_cache(maxsize=4096)
-def _slot(ground: Box, top: float, rows: int, columns: int, number: int) -> Box:
+def _place_slot(node_box: Box, top: float, rows: int, columns: int, number: int) -> Box:
     """Return the box of a slot on a node. The result is cached, like the box of the node."""
-    low, high = SLOT_HEIGHTS
-    height = min(high, max(low, FEWEST_ROWS * high / rows))
-    width = (ground.w - 12) / columns
+    min_height, max_height = SLOT_HEIGHTS
+    height = min(max_height, max(min_height, FEWEST_ROWS * max_height / rows))
+    width = (node_box.w - 12) / columns
     row, column = divmod(number, columns)
     return Box(
-        ground.x + 8.5 + width * column,
+        node_box.x + 8.5 + width * column,
         top + height * row,
         width - 5,
         height - 5 if height > 40 else height - 3,
@@ -205,19 +210,19 @@ def layout_of(trace: Trace) -> Layout:
     """Return the layout of a run; O(steps). `cluster_storyboard` lists the facts that it reads."""
     frames = [step.frame for step in trace if step.frame is not None]
     all_nodes = list(dict.fromkeys(name for frame in frames for name in frame.nodes))
-    nodes, hidden = _shown(trace, all_nodes)
+    nodes, hidden = _choose_nodes(trace, all_nodes)
     empty = Layout(nodes, hidden, rows=1, columns=1, colours=Frozen(), owners=1, services=0)
     columns = max(1, int((empty.node(0).w - 12) // SLOT_WIDTH))
     needed_rows = math.ceil(_count_needed_slots(frames, nodes) / columns)
-    owners = [
+    owners_per_frame = [
         dict.fromkeys([pod["owner"] for pod in frame.pods.values()] + [*frame.get("custom", ())])
-        for frame in _changing(frames)
+        for frame in _select_pod_changes(frames)
     ]
-    owner_rows = max(map(len, owners), default=1) or 1
+    owner_rows = max(map(len, owners_per_frame), default=1) or 1
     versions = _color_pods(frames)
-    colours = {owner: 0 for entry in owners for owner in entry}
+    colors = {owner: 0 for frame_owners in owners_per_frame for owner in frame_owners}
     for (owner, _), color in reversed(versions.items()):
-        colours[owner] = VERSION_COLORS.index(color)
+        colors[owner] = VERSION_COLORS.index(color)
     services = max(len(frame.services) for frame in frames)
     version_colors = {" ".join(version): color for version, color in versions.items()}
     rows = min(max(needed_rows, FEWEST_ROWS), MOST_ROWS)
@@ -227,7 +232,7 @@ def layout_of(trace: Trace) -> Layout:
         hidden,
         rows=rows,
         columns=columns,
-        colours=Frozen(colours),
+        colours=Frozen(colors),
         owners=min(owner_rows, MOST_OWNERS),
         services=min(services, MOST_SERVICES),
         own=own_controllers(frames[-1]),
@@ -240,7 +245,7 @@ def _count_needed_slots(frames: list[Frozen], nodes: tuple[str, ...]) -> int:
     """Return the largest number of slots that any of these nodes ever needs."""
     slot_counts = (
         last_used(frame.nodes[name].slots)
-        for frame in _changing(frames)
+        for frame in _select_pod_changes(frames)
         for name in nodes
         if name in frame.nodes
     )
@@ -249,7 +254,9 @@ def _count_needed_slots(frames: list[Frozen], nodes: tuple[str, ...]) -> int:
 
 def _color_pods(frames: list[Frozen]) -> dict[tuple[str, str], str]:
     """Return owner and image → color, in the order of their first use."""
-    pods = (pod for frame in _changing(frames) for pod in frame.pods.values() if pod["images"])
+    pods = (
+        pod for frame in _select_pod_changes(frames) for pod in frame.pods.values() if pod["images"]
+    )
     histories: dict[str, list[str]] = {}
     colors = {}
     pod_by_version = {(pod["owner"], pod["images"][0]): pod for pod in pods}
@@ -261,13 +268,13 @@ def _color_pods(frames: list[Frozen]) -> dict[tuple[str, str], str]:
     return colors
 
 
-def _changing(frames: list[Frozen]) -> Iterator[Frozen]:
+def _select_pod_changes(frames: list[Frozen]) -> Iterator[Frozen]:
     """Yield the frames in which Pods have changed."""
-    pods = None
+    previous = None
     for frame in frames:
-        if (frame.pods, frame.get("custom")) != pods:
+        if (frame.pods, frame.get("custom")) != previous:
             yield frame
-        pods = frame.pods, frame.get("custom")
+        previous = frame.pods, frame.get("custom")
 
 
 def last_used(slots: tuple[str, ...]) -> int:
@@ -275,18 +282,18 @@ def last_used(slots: tuple[str, ...]) -> int:
     return max((number for number, key in enumerate(slots, start=1) if key), default=0)
 
 
-def _shown(trace: Trace, names: list[str]) -> tuple[tuple[str, ...], int]:
+def _choose_nodes(trace: Trace, names: list[str]) -> tuple[tuple[str, ...], int]:
     """Return the nodes to show, in their order, and the number of hidden ones. If there are too
     many, nodes with faults or changes by a user take precedence over the others.
     """
     if len(names) <= MOST_NODES:
         return tuple(names), 0
-    subjects = [step.actor.rpartition("/")[2] for step in trace.where("fault")]
-    subjects += [
+    affected_nodes = [step.actor.rpartition("/")[2] for step in trace.where("fault")]
+    affected_nodes += [
         object_of(step)[1]
         for step in trace
         if object_of(step)[0] == "Node" and step.actor == "kubectl"
     ]
-    by_precedence = list(dict.fromkeys(name for name in (*subjects, *names) if name in names))
+    by_precedence = list(dict.fromkeys(name for name in (*affected_nodes, *names) if name in names))
     chosen = by_precedence[: MOST_NODES - 1]  # the last box counts the hidden nodes
     return tuple(name for name in names if name in chosen), len(names) - len(chosen)

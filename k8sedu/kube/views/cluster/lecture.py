@@ -152,214 +152,226 @@ def cluster_lecture(
     if not is_closed and not start_us and is_first_command(trace):
         return program_lecture(trace, title)
     first = frame_at(trace, start_us)
-    counted = first.get("services", Frozen())
-    found = (*find_unrecorded_lines(trace, start_us), *moments(trace, beats(trace), start_us))
-    shown = [
-        each._replace(before=since(each.before, counted), after=since(each.after, counted))
-        for each in sorted(found, key=lambda moment: moment.time_us)
+    baseline = first.get("services", Frozen())
+    all_moments = (*find_unrecorded_lines(trace, start_us), *moments(trace, beats(trace), start_us))
+    rebased_moments = [
+        moment._replace(before=since(moment.before, baseline), after=since(moment.after, baseline))
+        for moment in sorted(all_moments, key=lambda moment: moment.time_us)
     ]
-    names = Names.of([first, *(moment.after for moment in shown)])
-    last = since(trace[-1].frame or Frozen(), counted)
-    first = since(first, counted)
-    news = find_news(trace, shown, names)
+    names = Names.of([first, *(moment.after for moment in rebased_moments)])
+    last = since(trace[-1].frame or Frozen(), baseline)
+    first = since(first, baseline)
+    news = find_news(trace, rebased_moments, names)
     chosen = choose_news([*news, *find_ending(trace, news, last, names)])
-    pictures = [first, *(told.moment.after for told in chosen[:-1]), last]
-    hall = _hall(trace, names, pictures)
-    scene = picture((*_picture(hall, first, None, 0), *_clock(hall, 0)), opening(first))
+    pictures = [first, *(news_item.moment.after for news_item in chosen[:-1]), last]
+    slide = _lay_out_slide(trace, names, pictures)
+    scene = picture((*_draw_cluster(slide, first, None, 0), *_draw_clock(slide, 0)), opening(first))
     frames = [Frame(start_us, "start", "", scene)]
-    for number, (told, frame) in enumerate(zip(chosen, pictures[1:], strict=True), start=1):
-        time_us = max(told.moment.time_us, frames[-1].time_us)
-        shapes = (*_picture(hall, frame, told, number), *_clock(hall, time_us - start_us))
-        scene = picture(shapes, hall.layout.labels.rewrite(told.caption))
-        step = told.moment.steps[0]
-        between = arriving(frames[-1].scene, scene, _starts(hall, frame, number))
+    for number, (news_item, frame) in enumerate(zip(chosen, pictures[1:], strict=True), start=1):
+        time_us = max(news_item.moment.time_us, frames[-1].time_us)
+        shapes = (
+            *_draw_cluster(slide, frame, news_item, number),
+            *_draw_clock(slide, time_us - start_us),
+        )
+        scene = picture(shapes, slide.layout.labels.rewrite(news_item.caption))
+        step = news_item.moment.steps[0]
+        transition = arriving(frames[-1].scene, scene, _find_request_origins(slide, frame, number))
         frames += [
-            Frame(time_us, step.kind, step.actor, each, is_key=each is scene)
-            for each in (between, scene)
+            Frame(time_us, step.kind, step.actor, picture_scene, is_key=picture_scene is scene)
+            for picture_scene in (transition, scene)
         ]
     return lecture(title, frames)
 
 
 def _assign_slots(frames: Sequence[Frozen]) -> tuple[dict[str, int], int]:
     """Return Pod → its slot on its node, and the number of slots that the fullest node needs."""
-    seats: dict[str, int] = {}
-    homes: dict[str, str] = {}
-    room = 1
+    slots: dict[str, int] = {}
+    node_of_pod: dict[str, str] = {}
+    slot_count = 1
     for frame in frames:
         pods = frame.get("pods", Frozen())
         for key, pod in pods.items():
-            if homes.get(key) != pod.node:
+            if node_of_pod.get(key) != pod.node:
                 taken = {
-                    seats[each] for each in pods if each in seats and pods[each].node == pod.node
+                    slots[other_key]
+                    for other_key in pods
+                    if other_key in slots and pods[other_key].node == pod.node
                 }
-                seats[key] = next(n for n in range(len(pods) + 1) if n not in taken)
-                homes[key] = pod.node
+                slots[key] = next(n for n in range(len(pods) + 1) if n not in taken)
+                node_of_pod[key] = pod.node
         if pods:
-            room = max(room, *(seats[key] + 1 for key in pods))
-    return seats, room
+            slot_count = max(slot_count, *(slots[key] + 1 for key in pods))
+    return slots, slot_count
 
 
-def _hall(trace: Trace, names: Names, frames: Sequence[Frozen]) -> Hall:
+def _lay_out_slide(trace: Trace, names: Names, frames: Sequence[Frozen]) -> Hall:
     """Return the layout of the film, in which each Pod has a fixed place."""
     layout = layout_of(trace)
-    seats, room = _assign_slots(frames)
-    is_waiting = any(not pod.node for frame in frames for pod in frame.get("pods", {}).values())
+    slots, slot_count = _assign_slots(frames)
+    has_pending_pods = any(
+        not pod.node for frame in frames for pod in frame.get("pods", {}).values()
+    )
     services = [
         key
         for key, service in frames[-1].get("services", Frozen()).items()
         if service.answered + service.lost
     ]
-    parts = {*frames[-1].get("components", ())} - {*layout.own}
+    built_in_components = {*frames[-1].get("components", ())} - {*layout.own}
     has_plane_fault = any(
-        step.actor in parts or step.actor.startswith("etcd") for step in trace.where("fault")
+        step.actor in built_in_components or step.actor.startswith("etcd")
+        for step in trace.where("fault")
     )
     return Hall(
         layout,
         names,
-        (*layout.nodes, NOWHERE) if is_waiting else layout.nodes,
+        (*layout.nodes, NOWHERE) if has_pending_pods else layout.nodes,
         services=tuple(services),
-        seats=seats,
-        room=room,
-        owners=_owners(frames) if room > MOST_ON_A_NODE else (),
+        seats=slots,
+        room=slot_count,
+        owners=_find_largest_owners(frames) if slot_count > MOST_ON_A_NODE else (),
         has_plane=has_plane_fault,
     )
 
 
-def _owners(frames: Sequence[Frozen]) -> tuple[str, ...]:
+def _find_largest_owners(frames: Sequence[Frozen]) -> tuple[str, ...]:
     """Return the owners with the most Pods, in the order in which they appear."""
     counts = Counter(pod.owner for frame in frames for pod in frame.get("pods", {}).values())
-    most = {owner for owner, _ in counts.most_common(MOST_WORKLOADS)}
-    return tuple(owner for owner in counts if owner in most)
+    largest = {owner for owner, _ in counts.most_common(MOST_WORKLOADS)}
+    return tuple(owner for owner in counts if owner in largest)
 
 
 # -- the picture -----------------------------------------------------------------------------------
 
 
-def _picture(hall: Hall, frame: Frozen, told: News | None, number: int) -> Iterator[Shape]:
-    subject = told.subject if told is not None else ()
-    if any(key in frame.get("services", ()) for key in hall.services):
-        yield from _clients(number)
-        yield from _services(hall, frame)
-        yield from _requests(hall, frame, told, number)
-    if hall.has_plane:
-        yield from _plane(frame)
-    elif hall.services and told is not None and "command" in told.moment.kinds:
+def _draw_cluster(slide: Hall, frame: Frozen, news: News | None, number: int) -> Iterator[Shape]:
+    subject = news.subject if news is not None else ()
+    if any(key in frame.get("services", ()) for key in slide.services):
+        yield from _draw_clients(number)
+        yield from _draw_services(slide, frame)
+        yield from _draw_requests(slide, frame, news, number)
+    if slide.has_plane:
+        yield from _draw_control_plane(frame)
+    elif slide.services and news is not None and "command" in news.moment.kinds:
         yield halo("halo", 1110, 46, 28, "orange")
         yield Icon("you", 1110, 44, "person", size=62)
         yield body_text("you/name", 1164, 46, Words("you", "你"), size=28)
-    if hall.layout.own and not hall.services:
-        yield from _own(hall.layout.own, frame, told)
-    for name in hall.nodes:
-        yield from _node(hall, name, frame, is_acting=name in subject)
-    yield from _pods(hall, frame, subject)
+    if slide.layout.own and not slide.services:
+        yield from _draw_custom_controllers(slide.layout.own, frame, news)
+    for name in slide.nodes:
+        yield from _draw_node(slide, name, frame, is_acting=name in subject)
+    yield from _draw_pods(slide, frame, subject)
 
 
-def _clock(hall: Hall, passed_us: int) -> Iterator[Shape]:
+def _draw_clock(slide: Hall, elapsed_us: int) -> Iterator[Shape]:
     """Draw the clock where the row above the nodes has room for it."""
-    if hall.services:
-        yield clock((620, 42), passed_us)
-    elif not hall.layout.own:
-        yield clock((LEFT + 16, 30), passed_us)
-    elif not hall.has_plane:
-        yield clock((1020, 46), passed_us)
+    if slide.services:
+        yield clock((620, 42), elapsed_us)
+    elif not slide.layout.own:
+        yield clock((LEFT + 16, 30), elapsed_us)
+    elif not slide.has_plane:
+        yield clock((1020, 46), elapsed_us)
 
 
-def _clients(number: int) -> Iterator[Shape]:
+def _draw_clients(number: int) -> Iterator[Shape]:
     yield body_right("clients", 150, 42, Words("clients", "客户端"), size=28)
     for place, x in enumerate(CLIENTS):
         yield Icon(f"client/{place}", x, 34, "person", size=62)
         yield Line(f"client/{place}/line", x, 66, x, BAR.y, stroke="muted", width=2)
-        yield _dot(f"asks/{number}/{place}", x, 100)
+        yield _draw_request_dot(f"asks/{number}/{place}", x, 100)
 
 
-def _dot(name: str, x: float, y: float) -> Group:
+def _draw_request_dot(name: str, x: float, y: float) -> Group:
     tail = Line(f"{name}/tail", 0, -26, 0, -8, stroke="muted", width=8)
     return Group(name, x, y, (tail, Circle(f"{name}/dot", 0, 0, 12, fill="ink")), layer=3)
 
 
-def _bar(hall: Hall, service: str) -> Box:
-    count = len(hall.services)
+def _place_service(slide: Hall, service: str) -> Box:
+    count = len(slide.services)
     w = (BAR.w - GAP * (count - 1)) / count
-    return Box(BAR.x + hall.services.index(service) * (w + GAP), BAR.y, w, BAR.h)
+    return Box(BAR.x + slide.services.index(service) * (w + GAP), BAR.y, w, BAR.h)
 
 
-def _services(hall: Hall, frame: Frozen) -> Iterator[Shape]:
-    for key in hall.services:
-        box = _bar(hall, key)
+def _draw_services(slide: Hall, frame: Frozen) -> Iterator[Shape]:
+    for key in slide.services:
+        box = _place_service(slide, key)
         service = frame.get("services", Frozen()).get(key)
         name = key.rpartition("/")[2]
         lost = service.lost if service is not None else 0
         yield Rect(f"service/{key}", *box, r=14, fill="paper", stroke="ink", width=3, layer=2)
-        label = f"service/{key}/name"
+        label_id = f"service/{key}/name"
         size = 32
-        if len(hall.services) == 1:
+        if len(slide.services) == 1:
             yield Label(
-                label, box.middle, box.level, f"Service {name}", size=size, weight=700, layer=3
+                label_id, box.middle, box.level, f"Service {name}", size=size, weight=700, layer=3
             )
         else:
-            yield body_text(label, box.x + 20, box.level, name, size=size, weight=700, layer=3)
+            yield body_text(label_id, box.x + 20, box.level, name, size=size, weight=700, layer=3)
         if lost:
             text = Words(f"{lost:,} lost", f"丢失 {lost:,}")
             x = box.x + box.w - 20
             yield body_right(f"service/{key}/lost", x, box.level, text, size=28, layer=3)
-            x -= max(text_width(each, 28) for each in text) + 22
+            x -= max(text_width(translation, 28) for translation in text) + 22
             yield Icon(f"service/{key}/sign", x, box.level, "cross", size=26, fill="bad", layer=3)
 
 
-def _plane(frame: Frozen) -> Iterator[Shape]:
+def _draw_control_plane(frame: Frozen) -> Iterator[Shape]:
     """Draw the control plane, and show whether it is working."""
     components = frame.get("components", Frozen()).items()
-    parts = [part.works for name, part in components if name.startswith("kube-")]
-    parts += frame.etcd.members.values()
-    works = all(parts)
+    running_flags = [component.works for name, component in components if name.startswith("kube-")]
+    running_flags += frame.etcd.members.values()
+    works = all(running_flags)
     if works:
         state = Words("running", "运行中")
-    elif any(parts):
+    elif any(running_flags):
         state = Words("partly stopped", "部分停止")
     else:
         state = STOPPED
     title = Words("control plane", "控制平面")
-    yield from _program("plane", Box(980, 4, 260, 84), title, state, works=works)
+    yield from _draw_component("plane", Box(980, 4, 260, 84), title, state, works=works)
 
 
-def _own(names: Sequence[str], frame: Frozen, told: News | None) -> Iterator[Shape]:
+def _draw_custom_controllers(
+    names: Sequence[str], frame: Frozen, news: News | None
+) -> Iterator[Shape]:
     """Draw each custom controller, with what its function sees when it is called."""
-    steps = () if told is None else told.moment.steps
+    steps = () if news is None else news.moment.steps
     boxes = by_box(names)
     width = min(420, (940 - LEFT + GAP) / len(boxes) - GAP)
-    for place, (part, shown) in enumerate(boxes.items()):
-        call = next((step for step in steps if step.kind == "call" and step.actor in shown), None)
-        name = call.actor if call else shown[0]
+    for place, (box_id, controllers) in enumerate(boxes.items()):
+        call = next(
+            (step for step in steps if step.kind == "call" and step.actor in controllers), None
+        )
+        name = call.actor if call else controllers[0]
         box = Box(LEFT + (width + GAP) * place, 4, width, 84)
         works = name in frame.components and frame.components[name].works
-        words = view_of(call) if works else STOPPED
+        status = view_of(call) if works else STOPPED
         if call is not None:
-            yield halo_box(f"{part}/halo", box, "orange")
+            yield halo_box(f"{box_id}/halo", box, "orange")
         title = label_controllers(tuple(names), (box.w - 40) * 13 / 28)[name]
-        words = Words(*(fit(text, box.w - 16, SMALLEST) for text in words))
-        yield from _program(part, box, title, words, works=works)
+        status = Words(*(fit(text, box.w - 16, SMALLEST) for text in status))
+        yield from _draw_component(box_id, box, title, status, works=works)
 
 
-def _program(
-    own: str, box: Box, title: str | Words, state: Words, *, works: bool
+def _draw_component(
+    shape_id: str, box: Box, title: str | Words, state: Words, *, works: bool
 ) -> Iterator[Shape]:
     """Draw the box of a program, with its name and its state."""
     stroke = "ink" if works else "grey"
-    yield Rect(own, *box, r=12, fill="card", stroke=stroke, width=3, dashed=not works)
-    yield Label(f"{own}/name", box.middle, 30, title, size=28, weight=600)
-    yield Label(f"{own}/state", box.middle, 64, state, size=SMALLEST)
+    yield Rect(shape_id, *box, r=12, fill="card", stroke=stroke, width=3, dashed=not works)
+    yield Label(f"{shape_id}/name", box.middle, 30, title, size=28, weight=600)
+    yield Label(f"{shape_id}/state", box.middle, 64, state, size=SMALLEST)
 
 
-def _node(hall: Hall, name: str, frame: Frozen, *, is_acting: bool) -> Iterator[Shape]:
-    box = hall.node(name)
+def _draw_node(slide: Hall, name: str, frame: Frozen, *, is_acting: bool) -> Iterator[Shape]:
+    box = slide.node(name)
     node = frame.get("nodes", Frozen()).get(name)
     if node is None and name:
         return
     state = node_state(node) if node is not None else "Ready"
     is_off = node is None or not (node.has_power and node.is_reachable)
     if is_acting:
-        around = Box(box.x - 10, box.y - 10, box.w + 20, box.h + 16)
-        yield Rect("halo", *around, r=26, fill="tint:orange", layer=-2)
+        halo_bounds = Box(box.x - 10, box.y - 10, box.w + 20, box.h + 16)
+        yield Rect("halo", *halo_bounds, r=26, fill="tint:orange", layer=-2)
     yield Rect(
         f"node/{name}",
         *box,
@@ -370,15 +382,17 @@ def _node(hall: Hall, name: str, frame: Frozen, *, is_acting: bool) -> Iterator[
         dashed=is_off,
         layer=-1,
     )
-    words = {
+    status = {
         "off": NODE_LOOKS["off"].words,
         "off, NotReady": Words("lost", "失联"),
         "cut off": NODE_LOOKS["cut off"].words,
         "NotReady": CONTAINER_LOOKS["unready"].words,
         "cordoned": NODE_LOOKS["cordoned"].words,
     }.get(state)
-    label = hall.layout.labels[name]
-    text = Words(f"{label}: {words.en}", f"{label}：{words.zh}") if words else Words(label, label)
+    label = slide.layout.labels[name]
+    text = (
+        Words(f"{label}: {status.en}", f"{label}：{status.zh}") if status else Words(label, label)
+    )
     if not name:
         text = Words("no node", "没有节点")
     yield Label(
@@ -386,67 +400,78 @@ def _node(hall: Hall, name: str, frame: Frozen, *, is_acting: bool) -> Iterator[
     )
 
 
-def _pods(hall: Hall, frame: Frozen, subject: Sequence[str]) -> Iterator[Shape]:
+def _draw_pods(slide: Hall, frame: Frozen, subject: Sequence[str]) -> Iterator[Shape]:
     pods = frame.get("pods", Frozen())
     groups = dict[Box, list[str]]()
     for key, pod in pods.items():
-        if pod.node in hall.nodes and (not hall.owners or pod.owner in hall.owners):
-            groups.setdefault(hall.seat(key, frame), []).append(key)
+        if pod.node in slide.nodes and (not slide.owners or pod.owner in slide.owners):
+            groups.setdefault(slide.seat(key, frame), []).append(key)
     for box, (key, *others) in groups.items():
         if [key, *others] == list(subject):
-            around = Box(box.x - 10, box.y - 10, box.w + 20, box.h + 20)
-            yield Rect("halo", *around, r=22, fill=f"tint:{hall.layout.colour(pods[key])}")
-        yield _pod(hall, frame, key, box, count=1 + len(others))
+            halo_bounds = Box(box.x - 10, box.y - 10, box.w + 20, box.h + 20)
+            yield Rect("halo", *halo_bounds, r=22, fill=f"tint:{slide.layout.colour(pods[key])}")
+        yield _draw_pod(slide, frame, key, box, count=1 + len(others))
 
 
-def _pod(hall: Hall, frame: Frozen, key: str, box: Box, *, count: int) -> Group:
+def _draw_pod(slide: Hall, frame: Frozen, key: str, box: Box, *, count: int) -> Group:
     """Draw a Pod as a box with its version, in full color while it is ready, and pale while it
     starts or stops.
     """
     pod = frame.pods[key]
     state = pod_state(pod, frame.nodes.get(pod.node))
-    own = f"pod/{key}"
-    role = "grey" if state in GONE else POD_LOOKS[state].choose_color(hall.layout.colour(pod))
+    shape_id = f"pod/{key}"
+    role = "grey" if state in GONE else POD_LOOKS[state].choose_color(slide.layout.colour(pod))
     is_ready = state == "Ready"
-    name = hall.names.pod(pod)
+    name = slide.names.pod(pod)
     # A custom controller may choose its Pods' names, and its lesson uses them.
-    chosen = key.rpartition("/")[2]
-    if pod.owner in frame.get("custom", ()) and count == 1 and text_width(chosen, 34) < box.w - 20:
-        name = chosen
+    full_name = key.rpartition("/")[2]
+    if (
+        pod.owner in frame.get("custom", ())
+        and count == 1
+        and text_width(full_name, 34) < box.w - 20
+    ):
+        name = full_name
     sizes = (46, 40, 34, 28)
     fitting_sizes = (s for s in sizes if text_width(name, s) < box.w - 20 and s < box.h * 0.45)
     size = next(fitting_sizes, SMALLEST)
     ink = f"on:{role}" if is_ready else "ink"
-    words: str | Words = STATES.get(state, POD_LOOKS[state].words)
+    status: str | Words = STATES.get(state, POD_LOOKS[state].words)
     if is_ready or (count > 1 and state not in GONE):
-        words = f"×{count}" if count > 1 else _remark(pod, box)
-    has_room = max(text_width(text, SMALLEST) for text in both(words)) < box.w - 4
-    spread = min(28.0, box.h / 4.4)
+        status = f"×{count}" if count > 1 else _choose_remark(pod, box)
+    has_room = max(text_width(text, SMALLEST) for text in both(status)) < box.w - 4
+    line_offset = min(28.0, box.h / 4.4)
     pale_fill = "paper" if state in GONE else f"tint:{role}"
     fill = role if is_ready else pale_fill
     centered = Box(-box.w / 2, -box.h / 2, box.w, box.h)
-    rect = Rect(f"{own}/box", *centered, r=12, fill=fill, stroke=role, width=4, dashed=not is_ready)
-    y = -spread if words else 0.0
-    text = label_objects((name, *hall.names.labels), (box.w - 8) * 13 / size)[name]
-    parts: list[Shape] = [rect, Label(f"{own}/name", 0, y, text, size=size, weight=700, fill=ink)]
-    if words and has_room:
-        parts.append(Label(f"{own}/state", 0, spread, words, size=SMALLEST, fill=ink))
+    rect = Rect(
+        f"{shape_id}/box", *centered, r=12, fill=fill, stroke=role, width=4, dashed=not is_ready
+    )
+    y = -line_offset if status else 0.0
+    text = label_objects((name, *slide.names.labels), (box.w - 8) * 13 / size)[name]
+    parts: list[Shape] = [
+        rect,
+        Label(f"{shape_id}/name", 0, y, text, size=size, weight=700, fill=ink),
+    ]
+    if status and has_room:
+        parts.append(Label(f"{shape_id}/state", 0, line_offset, status, size=SMALLEST, fill=ink))
         if state in FAILED and box.h > 150:
-            parts.append(Icon(f"{own}/icon", 0, spread + 32, "cross", size=24, fill="bad"))
-    elif words:
+            parts.append(
+                Icon(f"{shape_id}/icon", 0, line_offset + 32, "cross", size=24, fill="bad")
+            )
+    elif status:
         icon = POD_LOOKS[state].icon
-        parts.append(Icon(f"{own}/state", 0, spread, icon, size=28, fill=ink))
-    return Group(own, round(box.middle, 1), round(box.level, 1), tuple(parts), layer=1)
+        parts.append(Icon(f"{shape_id}/state", 0, line_offset, icon, size=28, fill=ink))
+    return Group(shape_id, round(box.middle, 1), round(box.level, 1), tuple(parts), layer=1)
 
 
-def _remark(pod: Frozen, box: Box) -> str | Words:
+def _choose_remark(pod: Frozen, box: Box) -> str | Words:
     """Return what sets a ready Pod apart from a new one, if its box has room for it."""
-    words: str | Words = ""
+    remark: str | Words = ""
     if pod.restarts:
-        words = Words(f"restart {pod.restarts}", f"重启 {pod.restarts} 次")
+        remark = Words(f"restart {pod.restarts}", f"重启 {pod.restarts} 次")
     elif not pod.owner:
-        words = Words("no owner", "无属主")
-    return words if widest(words, SMALLEST) < box.w - 4 else ""
+        remark = Words("no owner", "无属主")
+    return remark if widest(remark, SMALLEST) < box.w - 4 else ""
 
 
 STATES = {"Terminating": Words("stopping", "停止中")}
@@ -467,17 +492,17 @@ class Way(NamedTuple):
     is_dead: bool
 
 
-def _ways(hall: Hall, frame: Frozen) -> Iterator[Way]:
+def _find_request_paths(slide: Hall, frame: Frozen) -> Iterator[Way]:
     """Yield one path to each box whose Pods receive requests from a Service."""
     pods = frame.get("pods", Frozen())
     seen = set[tuple[str, Box]]()
-    for service in hall.services:
-        found = frame.get("services", Frozen()).get(service)
-        for key in found.endpoints if found is not None else ():
-            if key not in pods or pods[key].node not in hall.nodes:
+    for service in slide.services:
+        service_state = frame.get("services", Frozen()).get(service)
+        for key in service_state.endpoints if service_state is not None else ():
+            if key not in pods or pods[key].node not in slide.nodes:
                 continue
-            box = hall.seat(key, frame)
-            bar = _bar(hall, service)
+            box = slide.seat(key, frame)
+            bar = _place_service(slide, service)
             if (service, box) in seen:
                 continue
             seen.add((service, box))
@@ -486,58 +511,63 @@ def _ways(hall: Hall, frame: Frozen) -> Iterator[Way]:
             yield Way(key, (x, bar.y + bar.h), (box.middle, box.y), is_dead)
 
 
-def _requests(hall: Hall, frame: Frozen, told: News | None, number: int) -> Iterator[Shape]:
+def _draw_requests(slide: Hall, frame: Frozen, news: News | None, number: int) -> Iterator[Shape]:
     """Draw a request on its way to each Pod, and a cross where it is lost."""
-    ways = list(_ways(hall, frame))
+    paths = list(_find_request_paths(slide, frame))
     _, lost_count = requests(frame)
-    is_about_loss = told is not None and bool(told.moment.kinds & {"lost", "traffic lost"})
+    is_about_loss = news is not None and bool(news.moment.kinds & {"lost", "traffic lost"})
     is_losing = lost_count > 0 or is_about_loss
-    for place, (pod, (x1, y1), (x2, y2), is_dead) in enumerate(ways):
+    for place, (pod, (x1, y1), (x2, y2), is_dead) in enumerate(paths):
         # Several Services can select the same Pod.
-        key = f"{pod}/{place}" if any(earlier == pod for earlier, *_ in ways[:place]) else pod
+        key = f"{pod}/{place}" if any(earlier == pod for earlier, *_ in paths[:place]) else pod
         yield Line(f"way/{key}", x1, y1, x2, y2, stroke="muted", width=2)
         is_lost = is_dead and is_losing
         # How far along its path the request is. Neighbors are staggered.
-        share = 0.7 if is_lost else (0.4, 0.62, 0.28)[place % 3]
-        x = round(x1 + (x2 - x1) * share, 1)
-        y = round(y1 + (y2 - y1) * share, 1)
+        progress = 0.7 if is_lost else (0.4, 0.62, 0.28)[place % 3]
+        x = round(x1 + (x2 - x1) * progress, 1)
+        y = round(y1 + (y2 - y1) * progress, 1)
         name = f"request/{number}/{key}"
-        yield _lost(name, x, y) if is_lost else _dot(name, x, y)
-    for service in _unanswered(hall, frame):
-        yield _lost(f"request/{number}/{service}", _bar(hall, service).middle, 228)
+        yield _draw_lost_request(name, x, y) if is_lost else _draw_request_dot(name, x, y)
+    for service in _find_unanswered_services(slide, frame):
+        yield _draw_lost_request(
+            f"request/{number}/{service}", _place_service(slide, service).middle, 228
+        )
 
 
-def _unanswered(hall: Hall, frame: Frozen) -> list[str]:
+def _find_unanswered_services(slide: Hall, frame: Frozen) -> list[str]:
     """Return the Services that lose all requests, because they have no Pods."""
     services = frame.get("services", Frozen())
-    asked = {key for key, service in services.items() if service.answered + service.lost}
-    return [key for key in hall.services if key in asked and not services[key].endpoints]
+    with_requests = {key for key, service in services.items() if service.answered + service.lost}
+    return [key for key in slide.services if key in with_requests and not services[key].endpoints]
 
 
-def _lost(name: str, x: float, y: float) -> Group:
-    is_right = x > RIGHT - 110
+def _draw_lost_request(name: str, x: float, y: float) -> Group:
+    is_near_right_edge = x > RIGHT - 110
     ring = Circle(f"{name}/ring", 0, 0, 22, fill="tint:bad")
     cross = Icon(f"{name}/cross", 0, 0, "cross", size=32, fill="bad")
     label = Label(
         f"{name}/word",
-        -30 if is_right else 30,
+        -30 if is_near_right_edge else 30,
         0,
         Words("lost", "丢失"),
         size=30,
         weight=700,
-        anchor="end" if is_right else "start",
+        anchor="end" if is_near_right_edge else "start",
         halo="paper",
     )
     return Group(name, x, y, (ring, cross, label), layer=4)
 
 
-def _starts(hall: Hall, frame: Frozen, number: int) -> dict[str, Place]:
+def _find_request_origins(slide: Hall, frame: Frozen, number: int) -> dict[str, Place]:
     """Return where the requests of a step come from."""
-    if not hall.services:
+    if not slide.services:
         return {}
-    starts: dict[str, Place] = {f"asks/{number}/{n}": (x, 76) for n, x in enumerate(CLIENTS)}
-    for way in _ways(hall, frame):
-        starts[f"request/{number}/{way.pod}"] = way.start
-    for service in _unanswered(hall, frame):
-        starts[f"request/{number}/{service}"] = (_bar(hall, service).middle, BAR.y + BAR.h)
-    return starts
+    origins: dict[str, Place] = {f"asks/{number}/{n}": (x, 76) for n, x in enumerate(CLIENTS)}
+    for path in _find_request_paths(slide, frame):
+        origins[f"request/{number}/{path.pod}"] = path.start
+    for service in _find_unanswered_services(slide, frame):
+        origins[f"request/{number}/{service}"] = (
+            _place_service(slide, service).middle,
+            BAR.y + BAR.h,
+        )
+    return origins

@@ -28,17 +28,17 @@ def actor_name(actor: str) -> Words:
     ... )
     ('The Deployment controller', 'The kubelet on node-2', 'node-2 上的 kubelet')
     """
-    part, _, node = actor.partition("/")
+    component, _, node = actor.partition("/")
     if node:
         return Words(
-            f"The {part} on {node}" if part != "kube-proxy" else f"kube-proxy on {node}",
-            f"{node} 上的 {part}",
+            f"The {component} on {node}" if component != "kube-proxy" else f"kube-proxy on {node}",
+            f"{node} 上的 {component}",
         )
-    if part == "kube-scheduler":
+    if component == "kube-scheduler":
         return Words("The scheduler", "调度器")
-    if part in CONTROLLERS or part.endswith("-controller"):
-        words = in_words(part)
-        return Words(f"The {words.en}", words.zh)
+    if component in CONTROLLERS or component.endswith("-controller"):
+        controller_name = in_words(component)
+        return Words(f"The {controller_name.en}", controller_name.zh)
     return Words(actor, actor)
 
 
@@ -114,8 +114,10 @@ def label_objects(keys: tuple[str, ...], width: float) -> Labels:
 def label_pods(trace: Trace, width: float = POD_ROOM) -> Labels:
     """Return the labels of all Pods of a run, for its film and its charts."""
     keys = [key for kind, key in map(object_of, trace.where("create")) if kind == "Pod"]
-    ends = (key for step in (trace[0], trace[-1]) for key in step.expect_frame().pods)
-    return label_objects((*keys, *ends), width)
+    first_and_last_keys = (
+        key for step in (trace[0], trace[-1]) for key in step.expect_frame().pods
+    )
+    return label_objects((*keys, *first_and_last_keys), width)
 
 
 def label_long_names(text: str) -> str:
@@ -170,12 +172,12 @@ def pictured(frame: Frozen | None, kind: str, key: str) -> Frozen:
     not need a special case.
     """
     groups = frame or Frozen()
-    picture = (
+    state = (
         groups.get(GROUPS[kind], Frozen()).get(key)
         if kind in GROUPS
         else groups.get("custom", Frozen()).get(f"{kind}/{key}")
     )
-    return picture if picture is not None else Frozen()
+    return state if state is not None else Frozen()
 
 
 def before_and_after(trace: Trace, step: Step) -> tuple[Frozen, Frozen]:

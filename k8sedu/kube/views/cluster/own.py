@@ -44,8 +44,8 @@ NO_EFFECT = ("status", "refused", "conflict")
 
 def own_controllers(frame: Frozen) -> tuple[str, ...]:
     """Return the names of the custom controllers in a frame."""
-    parts = frame.get("components", Frozen())
-    return tuple(name for name, part in parts.items() if part.get("is_custom"))
+    components = frame.get("components", Frozen())
+    return tuple(name for name, component in components.items() if component.get("is_custom"))
 
 
 def by_box(names: Sequence[str]) -> dict[str, Sequence[str]]:
@@ -87,10 +87,10 @@ def view_of(step: Step | None, *, is_narrow: bool = False) -> Words:
     """Describe in a few words what the function saw during a call."""
     if step is None or not step.detail.saw:
         return Words("your function", "你的函数")
-    words = what_was_read(*step.detail.saw[0])
+    first_read = what_was_read(*step.detail.saw[0])
     if is_narrow:
-        return Words(words.en, words.zh.strip())
-    return Words(f"sees {words.en}", f"看到{words.zh}")
+        return Words(first_read.en, first_read.zh.strip())
+    return Words(f"sees {first_read.en}", f"看到{first_read.zh}")
 
 
 def own_news(trace: Trace, step: Step) -> str:
@@ -102,30 +102,34 @@ def own_news(trace: Trace, step: Step) -> str:
         before, after = before_and_after(trace, step)
         verb = "end" if step.detail.get("gone") else step.kind
         if before == after and step.kind != "delete":
-            return "loop" if _repeats(trace, step) == LOOP else ""
+            return "loop" if _count_self_triggered_writes(trace, step) == LOOP else ""
         return f"{verb} {object_of(step)[0]}"
     if step.kind == "failed":
         earlier = reversed(trace.steps[: step.index])
-        refused = next((each for each in earlier if each.actor == step.actor), None)
-        is_named = refused is not None and refused.detail.get("message", "\n") in step.detail.error
-        return "" if is_named else "failed"
+        previous = next(
+            (earlier_step for earlier_step in earlier if earlier_step.actor == step.actor), None
+        )
+        is_reported = (
+            previous is not None and previous.detail.get("message", "\n") in step.detail.error
+        )
+        return "" if is_reported else "failed"
     if step.kind == "notified":
         return "notified"
-    has_effect = any(effect.kind not in NO_EFFECT for effect in _effects(trace, step))
+    has_effect = any(effect.kind not in NO_EFFECT for effect in _find_effects(trace, step))
     return "call" if has_effect else ""
 
 
-def _repeats(trace: Trace, step: Step) -> int:
+def _count_self_triggered_writes(trace: Trace, step: Step) -> int:
     """Return how many earlier writes of the same controller led to this one, because each write
     notified the controller itself.
     """
     count = 0
-    last = step
-    while count <= LOOP and (cause := last.detail.get("because", -1)) >= 0:
-        last = trace[cause]
-        if last.actor != step.actor:
+    ancestor = step
+    while count <= LOOP and (cause := ancestor.detail.get("because", -1)) >= 0:
+        ancestor = trace[cause]
+        if ancestor.actor != step.actor:
             break
-        if last.kind == step.kind:
+        if ancestor.kind == step.kind:
             count += 1
     return count
 
@@ -133,15 +137,17 @@ def _repeats(trace: Trace, step: Step) -> int:
 def loops(trace: Trace, step: Step) -> Words:
     """Describe a controller that reacts to its own writes."""
     kind, key = object_of(step)
-    since = [each for each in trace.where(step.kind, actor=step.actor) if each.index <= step.index]
+    writes_so_far = [
+        write for write in trace.where(step.kind, actor=step.actor) if write.index <= step.index
+    ]
     total = len(trace.where(step.kind, actor=step.actor))
-    took = _duration(step.time_us - since[-LOOP].time_us)
+    elapsed = _format_duration(step.time_us - writes_so_far[-LOOP].time_us)
     subject = f"{kind} {label_object(key)}"
     return does(
         step.actor,
-        f"writes the {subject} again and again, {LOOP} times in {took.en}. Each write"
+        f"writes the {subject} again and again, {LOOP} times in {elapsed.en}. Each write"
         f" notifies it, and it writes again: {total} times in this run.",
-        f"反复写入 {subject}，{took.zh}内写了 {LOOP} 次。每次写入都会通知它自己，"
+        f"反复写入 {subject}，{elapsed.zh}内写了 {LOOP} 次。每次写入都会通知它自己，"
         f"于是它又写一次：这次运行中共 {total} 次。",
     )
 
@@ -180,7 +186,7 @@ def written(trace: Trace, step: Step) -> Words:
     return does(step.actor, f"{verb.en} the {subject}: {en}.", f"{verb.zh} {subject}：{zh}。")
 
 
-def _effects(trace: Trace, step: Step) -> Iterator[Step]:
+def _find_effects(trace: Trace, step: Step) -> Iterator[Step]:
     """Yield the requests that follow a read at the same moment."""
     for later in trace.steps[step.index + 1 :]:
         if later.time_us > step.time_us:
@@ -195,15 +201,17 @@ def called(trace: Trace, step: Step) -> Words:
     """
     kind, key = object_of(step)
     name = label_object(key)
-    saw = _saw(step)
-    lacks = _lacks(trace, step)
+    reads = _describe_reads(step)
+    staleness = _describe_stale_cache(trace, step)
     if step.kind == "read" and own_news(trace, trace[step.detail.because]):
-        start = does(step.actor, "reads its cache again.", "再次读取缓存。")
+        opening = does(step.actor, "reads its cache again.", "再次读取缓存。")
     else:
-        start = does(step.actor, f"is called for the {kind} {name}.", f"因 {kind} {name} 被调用。")
+        opening = does(
+            step.actor, f"is called for the {kind} {name}.", f"因 {kind} {name} 被调用。"
+        )
     return Words(
-        " ".join(filter(None, (start.en, saw.en, lacks.en))),
-        start.zh + saw.zh + lacks.zh,
+        " ".join(filter(None, (opening.en, reads.en, staleness.en))),
+        opening.zh + reads.zh + staleness.zh,
     )
 
 
@@ -211,20 +219,20 @@ def in_short(trace: Trace, step: Step) -> Words:
     """Describe a call in one sentence for a list of causes: what the function saw, and which
     changes were missing in its cache.
     """
-    seen = _reads(step) or Words("its object", "这个对象")
-    lacks = _changes(trace, step)
-    en = "; ".join((f"It saw {seen.en}", *(words.en for words in lacks)))
-    zh = "；".join((f"它看到{seen.zh}", *(words.zh for words in lacks)))
+    reads = _join_reads(step) or Words("its object", "这个对象")
+    missed_changes = _list_missed_changes(trace, step)
+    en = "; ".join((f"It saw {reads.en}", *(change.en for change in missed_changes)))
+    zh = "；".join((f"它看到{reads.zh}", *(change.zh for change in missed_changes)))
     return Words(en.replace("arrives", "arrived"), zh)
 
 
-def _saw(step: Step) -> Words:
+def _describe_reads(step: Step) -> Words:
     """Describe what the function has read from its cache."""
-    seen = _reads(step)
-    return Words("", "") if seen is None else Words(f"It sees {seen.en}.", f"它看到{seen.zh}。")
+    reads = _join_reads(step)
+    return Words("", "") if reads is None else Words(f"It sees {reads.en}.", f"它看到{reads.zh}。")
 
 
-def _reads(step: Step) -> Words | None:
+def _join_reads(step: Step) -> Words | None:
     """Join everything that a call has read, or return None if it has read nothing."""
     reads = [what_was_read(*read) for read in step.detail.saw]
     if not reads:
@@ -239,10 +247,10 @@ def what_was_read(kind: str, name: str, number: int) -> Words:
     (Words(en='no Pods', zh=' 0 个 Pod'), Words(en='the Secret web', zh=' Secret web'))
     """
     if name:
-        shown = f"{kind} {label_object(name)}"
+        subject = f"{kind} {label_object(name)}"
         if number:
-            return Words(f"the {shown}", f" {shown}")
-        return Words(f"no {shown}", f"没有 {shown}")
+            return Words(f"the {subject}", f" {subject}")
+        return Words(f"no {subject}", f"没有 {subject}")
     noun = kind if number == 1 else plural(kind)
     return Words(f"{number or 'no'} {noun}", f" {number} 个 {kind}")
 
@@ -258,52 +266,52 @@ def plural(kind: str) -> str:
     return f"{kind}es" if kind.endswith("s") else f"{kind}s"
 
 
-def _lacks(trace: Trace, step: Step) -> Words:
+def _describe_stale_cache(trace: Trace, step: Step) -> Words:
     """Describe what was missing in the cache during a call, if the cache was outdated."""
-    changes = _changes(trace, step)
+    changes = _list_missed_changes(trace, step)
     if not changes:
         return Words("", "")
     return Words(
-        f"**But its cache is old:** {'; '.join(words.en for words in changes)}.",
-        f"**但它的缓存是旧的：**{'；'.join(words.zh for words in changes)}。",
+        f"**But its cache is old:** {'; '.join(change.en for change in changes)}.",
+        f"**但它的缓存是旧的：**{'；'.join(change.zh for change in changes)}。",
     )
 
 
-def _changes(trace: Trace, step: Step) -> list[Words]:
+def _list_missed_changes(trace: Trace, step: Step) -> list[Words]:
     """Say which objects had been created, changed or deleted by then, and when the notification
     arrived.
     """
     changes: dict[str, list[Step]] = {}
     for name, index in step.detail.newer:
-        since = trace[max(index, 0)]
-        kind = since.kind if since.kind in CHANGES else "update"
+        write = trace[max(index, 0)]
+        kind = write.kind if write.kind in CHANGES else "update"
         if index >= 0 and (kind != "update" or name == step.detail.object):
-            changes.setdefault(kind, []).append(since)
-    return [_changed(trace, step, kind, steps) for kind, steps in changes.items()]
+            changes.setdefault(kind, []).append(write)
+    return [_describe_missed_changes(trace, step, kind, steps) for kind, steps in changes.items()]
 
 
-def _changed(trace: Trace, step: Step, kind: str, steps: list[Step]) -> Words:
+def _describe_missed_changes(trace: Trace, step: Step, kind: str, writes: list[Step]) -> Words:
     """Describe the changes of one kind that were missing in the cache, and when the
     notification arrived.
     """
-    names = [label_object(object_of(since)[1]) for since in steps]
+    names = [label_object(object_of(write)[1]) for write in writes]
     if len(names) > SHOWN:
         en = f"{len(names)} objects"
         zh = f"{len(names)} 个对象"
     else:
         en = " and ".join(names)
         zh = "、".join(names)
-    earlier = _duration(step.time_us - steps[0].time_us)
+    age = _format_duration(step.time_us - writes[0].time_us)
     verb = CHANGES[kind]
     verb_en = verb.en if len(names) == 1 else verb.en.replace("was", "were")
-    words = Words(f"{en} {verb_en} {earlier.en} earlier", f"{zh} 在 {earlier.zh}前已{verb.zh}")
-    arrival = next(iter(trace.where("notified", because=steps[0].index)), None)
+    description = Words(f"{en} {verb_en} {age.en} earlier", f"{zh} 在 {age.zh}前已{verb.zh}")
+    arrival = next(iter(trace.where("notified", because=writes[0].index)), None)
     if arrival is None or arrival.time_us < step.time_us:
-        return words
-    later = _duration(arrival.time_us - step.time_us)
+        return description
+    delay = _format_duration(arrival.time_us - step.time_us)
     return Words(
-        f"{words.en}, and the notification arrives {later.en} later",
-        f"{words.zh}，通知 {later.zh}后才到",
+        f"{description.en}, and the notification arrives {delay.en} later",
+        f"{description.zh}，通知 {delay.zh}后才到",
     )
 
 
@@ -315,12 +323,12 @@ def failed(_: Trace, step: Step) -> Words:
     code = code if len(code) <= LONGEST_CODE else f"{code[:LONGEST_CODE]}…"
     # An invisible word joiner keeps Python's `**` from being read as the markup for bold.
     error, code = (text.replace("**", "*\u2060*") for text in (error, code))
-    place = Words(f" in line {line}", f"在第 {line} 行") if line else Words("", "")
+    location = Words(f" in line {line}", f"在第 {line} 行") if line else Words("", "")
     quote = Words(f" ({code})", f"（{code}）") if code else Words("", "")
     return does(
         step.actor,
-        f"fails{place.en}{quote.en}: {error}. It will be called again.",
-        f"{place.zh}出错{quote.zh}：{error}。稍后会再次调用。",
+        f"fails{location.en}{quote.en}: {error}. It will be called again.",
+        f"{location.zh}出错{quote.zh}：{error}。稍后会再次调用。",
     )
 
 
@@ -328,15 +336,15 @@ def notified(trace: Trace, step: Step) -> Words:
     """Describe a notification that arrived too late for an earlier call."""
     kind, key = object_of(step)
     name = label_object(key)
-    since = trace[max(step.detail.because, 0)]
-    late = _duration(step.time_us - since.time_us)
+    write = trace[max(step.detail.because, 0)]
+    delay = _format_duration(step.time_us - write.time_us)
     return does(
         step.actor,
-        f"is notified of the {kind} {name}, {late.en} after its change.",
-        f"收到 {kind} {name} 的通知，距离变化已有 {late.zh}。",
+        f"is notified of the {kind} {name}, {delay.en} after its change.",
+        f"收到 {kind} {name} 的通知，距离变化已有 {delay.zh}。",
     )
 
 
-def _duration(time_us: int) -> Words:
+def _format_duration(time_us: int) -> Words:
     """Return a duration that is not broken across two lines."""
     return Words(*(text.replace(" ", SPACE) for text in duration(time_us)))

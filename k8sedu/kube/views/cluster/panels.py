@@ -36,11 +36,11 @@ API = PARTS["api"]
 def panels(layout: Layout) -> tuple[Panel, ...]:
     """Return the panels of a run's pictures."""
     count = len(layout.nodes) + (1 if layout.hidden else 0)
-    nodes = (panel for place in range(count) for panel in _node(layout, place, count))
-    return (*_waiting(layout), *nodes, *_plane(layout))
+    nodes = (panel for place in range(count) for panel in _fit_node(layout, place, count))
+    return (*_fit_pending_pods(layout), *nodes, *_fit_control_plane(layout))
 
 
-def _waiting(layout: Layout) -> Iterator[Panel]:
+def _fit_pending_pods(layout: Layout) -> Iterator[Panel]:
     """Yield the row of the Pods without a node."""
     first = layout.waiting(0)
     left = 12 if layout.is_open else 110
@@ -48,7 +48,7 @@ def _waiting(layout: Layout) -> Iterator[Panel]:
     yield Panel(source, Box(left, first.y, NARROW - left - 8, first.h), ("pod/", "waiting/"))
 
 
-def _plane(layout: Layout) -> Iterator[Panel]:
+def _fit_control_plane(layout: Layout) -> Iterator[Panel]:
     if not layout.is_open:
         yield Panel(Box(0, 0, WIDTH, PLANE_HEIGHT), Box(0, 0, NARROW, PLANE_HEIGHT))
         return
@@ -58,48 +58,57 @@ def _plane(layout: Layout) -> Iterator[Panel]:
         yield Panel(source, source._replace(x=new_left, w=new_right - new_left))
 
 
-def _node(layout: Layout, place: int, count: int) -> Iterator[Panel]:
+def _fit_node(layout: Layout, place: int, count: int) -> Iterator[Panel]:
     """Yield the panels of a node: its kubelet and kube-proxy, its name, its Pods and its box."""
-    old = layout.node(place)
+    wide_box = layout.node(place)
     width = (NARROW - GAP * (count - 1)) / count
     x = (width + GAP) * place
     top = layout.slots_top
     columns = max(1, min(layout.columns, int((width - 12) // SLOT_WIDTH)))
-    pitch = layout.slot(place, layout.columns).y - top
+    row_height = layout.slot(place, layout.columns).y - top
     row_count = math.ceil(layout.room / columns)
-    ground = Box(x, old.y, width, top - old.y + row_count * pitch + 4)
-    ground = ground._replace(h=max(ground.h, old.h))
+    narrow_box = Box(x, wide_box.y, width, top - wide_box.y + row_count * row_height + 4)
+    narrow_box = narrow_box._replace(h=max(narrow_box.h, wide_box.h))
     if place == len(layout.nodes):
-        yield Panel(old, ground)
+        yield Panel(wide_box, narrow_box)
         return
     if layout.is_open:
-        yield from _parts(layout, place, ground)
-    name = f"node/{layout.nodes[place]}/"
-    row = Box(old.x, top - 24, old.w, 23)
+        yield from _fit_node_components(layout, place, narrow_box)
+    id_prefix = f"node/{layout.nodes[place]}/"
+    name_row = Box(wide_box.x, top - 24, wide_box.w, 23)
     if width < 130:
-        yield left_out(f"{name}state")  # the icon shows the state, too
-    yield Panel(row._replace(w=70), Box(x - 3, row.y, min(65, width - 12), row.h), (name,))
-    room = min(old.w, width) - 60
-    state_source = Box(old.x + old.w - room, row.y, room, row.h)
-    state_target = Box(x + width - room + 4, row.y, room - 2, row.h)
-    yield Panel(state_source, state_target, (name,))
+        yield left_out(f"{id_prefix}state")  # the icon shows the state, too
+    yield Panel(
+        name_row._replace(w=70),
+        Box(x - 3, name_row.y, min(65, width - 12), name_row.h),
+        (id_prefix,),
+    )
+    state_width = min(wide_box.w, width) - 60
+    state_source = Box(wide_box.x + wide_box.w - state_width, name_row.y, state_width, name_row.h)
+    state_target = Box(x + width - state_width + 4, name_row.y, state_width - 2, name_row.h)
+    yield Panel(state_source, state_target, (id_prefix,))
     for number in range(layout.room):
-        line, column = divmod(number, columns)
+        slot_row, column = divmod(number, columns)
         slot = layout.slot(place, number)
-        each = (width - 6) / columns
-        target = Box(x + 5 + each * column, top + pitch * line, each - 4, slot.h)
-        yield Panel(slot, target, ("pod/", "asked/", name))
-    yield Panel(old, ground)
+        column_width = (width - 6) / columns
+        target = Box(
+            x + 5 + column_width * column, top + row_height * slot_row, column_width - 4, slot.h
+        )
+        yield Panel(slot, target, ("pod/", "asked/", id_prefix))
+    yield Panel(wide_box, narrow_box)
 
 
-def _parts(layout: Layout, place: int, ground: Box) -> Iterator[Panel]:
+def _fit_node_components(layout: Layout, place: int, node_box: Box) -> Iterator[Panel]:
     """Yield a node's kubelet and kube-proxy, each with its line to the API server."""
     kubelet = layout.kubelet(place)
     proxy = layout.proxy(place)
-    room = min(ground.w - 8, kubelet.w + proxy.w)
-    first = min(max(room * kubelet.w / (kubelet.w + proxy.w), 50), room - 14)
+    total_width = min(node_box.w - 8, kubelet.w + proxy.w)
+    kubelet_width = min(max(total_width * kubelet.w / (kubelet.w + proxy.w), 50), total_width - 14)
     top = API.y + API.h - 13  # messages begin inside the API server
-    for box, x, width in ((kubelet, 3, first), (proxy, first + 5, room - first)):
+    for box, x, width in (
+        (kubelet, 3, kubelet_width),
+        (proxy, kubelet_width + 5, total_width - kubelet_width),
+    ):
         source = Box(box.x, top, box.w, box.y + box.h - top)
         ids = ("part/kubelet/", "part/proxy/", "road/", "way/", "event/", "request/", "asked/")
-        yield Panel(source, source._replace(x=ground.x + x, w=width), ids)
+        yield Panel(source, source._replace(x=node_box.x + x, w=width), ids)

@@ -17,7 +17,7 @@ from k8sedu.language import Words
 from k8sedu.trace import Frozen, Step, Trace
 
 
-def _create_pod(_: Trace, step: Step) -> Words:
+def _describe_creation(_: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     node = pictured(step.frame, *object_of(step)).get("only_for", "")
     if node:
@@ -33,7 +33,7 @@ def _create_pod(_: Trace, step: Step) -> Words:
     )
 
 
-def _update_pod(trace: Trace, step: Step) -> Words:
+def _describe_update(trace: Trace, step: Step) -> Words:
     """Describe how a controller adopts or releases a Pod."""
     name = label_object(object_of(step)[1])
     (before, after) = before_and_after(trace, step)
@@ -58,7 +58,7 @@ def _update_pod(trace: Trace, step: Step) -> Words:
     )
 
 
-def _bind(_: Trace, step: Step) -> Words:
+def _describe_binding(_: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     node = pictured(step.frame, *object_of(step)).get("node", "")
     target = Words(node, f" {node}") if node else Words("a node", "一个节点")
@@ -92,40 +92,42 @@ PHASES = {
 """State of a Pod → what its kubelet reports."""
 
 
-def _report_pod(trace: Trace, step: Step) -> Words:
+def _describe_status(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     (before, after) = before_and_after(trace, step)
     if not after:
         return any_write(trace, step)
     if not step.actor.startswith("kubelet"):
-        return _mark_pod(name, before, after, step)
+        return _describe_controller_status(name, before, after, step)
     if after.phase == "Running" and before.get("ready") and not after.ready:
         return does(step.actor, f"reports that {name} is not ready.", f"报告 {name} 未就绪。")
     if after.phase == "Evicted":
-        return _evicted(step, name, after.node)
-    if after.phase == "ContainerCreating" and (waits := held_up(step)) is not None:
-        return waits
-    return does(step.actor, *_reported(name, after))
+        return _describe_kubelet_eviction(step, name, after.node)
+    if after.phase == "ContainerCreating" and (disk_caption := held_up(step)) is not None:
+        return disk_caption
+    return does(step.actor, *_describe_report(name, after))
 
 
-def _evicted(step: Step, name: str, node: str) -> Words:
+def _describe_kubelet_eviction(step: Step, name: str, node: str) -> Words:
     """Describe an eviction by the kubelet, which happens because its node is short of resources or
     because the Pod exceeds a limit.
     """
     conditions = ", ".join(pictured(step.frame, "Node", node).get("pressure", ()))
-    why = (
+    reason = (
         Words(f": {node} is under {conditions}", f"：{node} 处于 {conditions}")
         if conditions
         else Words("", "")
     )
-    return does(step.actor, f"has evicted the Pod {name}{why.en}.", f"已驱逐 Pod {name}{why.zh}。")
+    return does(
+        step.actor, f"has evicted the Pod {name}{reason.en}.", f"已驱逐 Pod {name}{reason.zh}。"
+    )
 
 
-def _reported(name: str, pod: Frozen) -> Words:
+def _describe_report(name: str, pod: Frozen) -> Words:
     """Describe a kubelet's report from the status that `kubectl get pods` shows.
 
     >>> [
-    ...     _reported("web", Frozen(phase=phase, ready=False)).en
+    ...     _describe_report("web", Frozen(phase=phase, ready=False)).en
     ...     for phase in ("Init:1/2", "Init:Error")
     ... ]
     ['runs the init containers of web: 1 of 2 have finished.', 'cannot continue the init
@@ -133,17 +135,17 @@ def _reported(name: str, pod: Frozen) -> Words:
     """
     if pod.phase in PHASES:
         return Words(*(sentence.format(name) for sentence in PHASES[pod.phase]))
-    group, _, rest = pod.phase.partition(":")
-    if group == "Init" and "/" in rest:
-        done, total = rest.split("/")
+    prefix, _, detail = pod.phase.partition(":")
+    if prefix == "Init" and "/" in detail:
+        done, total = detail.split("/")
         return Words(
             f"runs the init containers of {name}: {done} of {total} have finished.",
             f"运行 {name} 的初始化容器：{total} 个中 {done} 个已完成。",
         )
-    if group == "Init":
+    if prefix == "Init":
         return Words(
-            f"cannot continue the init containers of {name}: {rest}.",
-            f"报告 {name} 的初始化容器无法继续：{rest}。",
+            f"cannot continue the init containers of {name}: {detail}.",
+            f"报告 {name} 的初始化容器无法继续：{detail}。",
         )
     if pod.phase != "Running":
         return Words(f"reports {pod.phase} for {name}.", f"报告 {name} 的状态：{pod.phase}。")
@@ -154,7 +156,7 @@ def _reported(name: str, pod: Frozen) -> Words:
     )
 
 
-def _mark_pod(name: str, before: Frozen, after: Frozen, step: Step) -> Words:
+def _describe_controller_status(name: str, before: Frozen, after: Frozen, step: Step) -> Words:
     """Describe a status update by a component other than the kubelet, such as after the kubelet has
     stopped reporting.
     """
@@ -173,7 +175,7 @@ def _mark_pod(name: str, before: Frozen, after: Frozen, step: Step) -> Words:
     return does(step.actor, f"updates the status of the Pod {name}.", f"更新 Pod {name} 的状态。")
 
 
-def _delete_pod(_: Trace, step: Step) -> Words:
+def _describe_deletion(_: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     is_kubelet = step.actor.startswith("kubelet")
     if step.detail.get("gone"):
@@ -191,7 +193,7 @@ def _delete_pod(_: Trace, step: Step) -> Words:
     )
 
 
-def _evict(trace: Trace, step: Step) -> Words:
+def _describe_api_eviction(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     node = before_and_after(trace, step)[0].get("node", "")
     origin = Words(f" from {node}", f" {node} 上的") if node else Words("", "")
@@ -199,11 +201,11 @@ def _evict(trace: Trace, step: Step) -> Words:
 
 
 WRITES = {
-    ("Pod", "create"): _create_pod,
-    ("Pod", "update"): _update_pod,
-    ("Pod", "bind"): _bind,
-    ("Pod", "status"): _report_pod,
-    ("Pod", "delete"): _delete_pod,
-    ("Pod", "evict"): _evict,
+    ("Pod", "create"): _describe_creation,
+    ("Pod", "update"): _describe_update,
+    ("Pod", "bind"): _describe_binding,
+    ("Pod", "status"): _describe_status,
+    ("Pod", "delete"): _describe_deletion,
+    ("Pod", "evict"): _describe_api_eviction,
 }
 """Kind of object and of step → the function that returns its caption."""

@@ -58,15 +58,15 @@ class PodBoxes:
         self._next_step = 0
         self._labels = _label_pods(trace, layout)
         self._links: dict[int, Link] = {}
-        self._cards = Shared(self._card)
-        self._boxes = Shared(_box)
+        self._cards = Shared(self._build_card)
+        self._boxes = Shared(_draw_box)
 
     def follow(self, step: int) -> None:
         """Record which Pods were written up to a step."""
-        for own in self.trace[self._next_step : step + 1]:
-            kind, key = object_of(own)
+        for new_step in self.trace[self._next_step : step + 1]:
+            kind, key = object_of(new_step)
             if kind == "Pod":
-                self._last_writes[key] = own.index
+                self._last_writes[key] = new_step.index
         self._next_step = step + 1
 
     def skip_to(self, step: int, written: dict[str, int]) -> None:
@@ -79,22 +79,22 @@ class PodBoxes:
         # `Shared.get` takes the cache key first, and then the arguments of its function.
         card = self._cards.get(key, key, pod.images, self._last_writes.get(key, self.unknown))
         state = pod_state(pod, node)
-        colour = self.layout.colour(pod)
-        return self._boxes.get(key, key, self._labels[key], state, colour, place, card)
+        color = self.layout.colour(pod)
+        return self._boxes.get(key, key, self._labels[key], state, color, place, card)
 
-    def _card(self, key: str, images: tuple[str, ...], last: int) -> tuple[Detail, ...]:
+    def _build_card(self, key: str, images: tuple[str, ...], last: int) -> tuple[Detail, ...]:
         return pod_details(self.trace, key, images, last, self._links)
 
 
-def _box(  # noqa: PLR0917 (the values of `Shared.get`)
-    key: str, label: str, state: str, colour: str, place: Box, card: tuple[Detail, ...]
+def _draw_box(  # noqa: PLR0917 (the values of `Shared.get`)
+    key: str, label: str, state: str, color: str, place: Box, card: tuple[Detail, ...]
 ) -> Shape:
     return pod_box(
         f"pod/{key}",
         place,
         label,
         state,
-        owner=colour,
+        owner=color,
         is_narrow=True,
         layer=6,
         label=key.removeprefix("default/"),
@@ -170,25 +170,25 @@ def reasons(trace: Trace, step: int, known: dict[int, Link] | None = None) -> tu
         link = known.get(cause.index)
         if link is None:
             kind = kind_of(trace, cause)
-            told = _first(sentence(trace, cause)) if kind else Words("", "")
-            told = in_short(trace, cause) if kind == "call" else told
-            link = known[cause.index] = Link(kind, told)
+            summary = _keep_first_sentence(sentence(trace, cause)) if kind else Words("", "")
+            summary = in_short(trace, cause) if kind == "call" else summary
+            link = known[cause.index] = Link(kind, summary)
         if link.kind and (cause.index == step or "Creating" not in link.kind):
             sentences.append(link.sentence)
     if len(sentences) == 1:
         return ()
     if len(sentences) > LINKS:
-        left = len(sentences) - LINKS + 1
-        sentences[1 : left + 1] = [Words(plural(left, "more step"), f"还有 {left} 步")]
-    effects = [Words(f"→ {words.en}", f"→ {words.zh}") for words in sentences[1:]]
-    return tuple(("", words) for words in sentences[:1] + effects)
+        omitted = len(sentences) - LINKS + 1
+        sentences[1 : omitted + 1] = [Words(plural(omitted, "more step"), f"还有 {omitted} 步")]
+    effects = [Words(f"→ {line.en}", f"→ {line.zh}") for line in sentences[1:]]
+    return tuple(("", line) for line in sentences[:1] + effects)
 
 
-def _first(words: Words) -> Words:
+def _keep_first_sentence(caption: Words) -> Words:
     """Return the first sentence, which is enough in a list."""
-    return Words(_cut(words.en, ". "), _cut(words.zh, "。"))
+    return Words(_cut_at_period(caption.en, ". "), _cut_at_period(caption.zh, "。"))
 
 
-def _cut(text: str, end: str) -> str:
-    first_sentence = text.replace("**", "").partition(end)[0]
+def _cut_at_period(text: str, period: str) -> str:
+    first_sentence = text.replace("**", "").partition(period)[0]
     return label_long_names(first_sentence.rstrip("."))

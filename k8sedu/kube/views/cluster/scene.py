@@ -87,10 +87,12 @@ def cluster_scene(trace: Trace, step: SupportsIndex | Step = -1) -> Scene:
     Raises:
         NoFramesError: the run was recorded without frames.
     """
-    shown = trace.step(step)
-    shown.expect_frame()
-    last = shown.index
-    containing = (beat for beat in beats(trace) if any(own.index == last for own in beat.steps))
+    chosen_step = trace.step(step)
+    chosen_step.expect_frame()
+    last = chosen_step.index
+    containing = (
+        beat for beat in beats(trace) if any(beat_step.index == last for beat_step in beat.steps)
+    )
     beat = next(containing, Beat("", (trace[last],), last))
     layout = layout_of(trace)
     pods = PodBoxes(trace, layout, unknown=beat.last)
@@ -101,16 +103,20 @@ def cluster_scene(trace: Trace, step: SupportsIndex | Step = -1) -> Scene:
 def draw(view: View, coming: tuple[Shape, ...] = ()) -> Scene:
     """Return the picture of a beat, with the messages that move until the next one."""
     plane = (
-        (Path("plane", PLANE, fill="card", stroke="line"), *_roads(view), *_control_plane(view))
+        (
+            Path("plane", PLANE, fill="card", stroke="line"),
+            *_draw_connections(view),
+            *_draw_control_plane(view),
+        )
         if view.layout.is_open
         else closed_plane()
     )
     shapes = (
-        *_grounds(view),
+        *_draw_node_boxes(view),
         *plane,
         *coming,
-        *_nodes(view),
-        *_pods(view),
+        *_draw_nodes(view),
+        *_draw_pods(view),
     )
     card_frame = since(view.frame, view.counted)
     card_shapes = tuple(card(card_frame, view.layout, is_reset=bool(view.counted)))
@@ -119,34 +125,34 @@ def draw(view: View, coming: tuple[Shape, ...] = ()) -> Scene:
         shapes=shapes,
         card=card_shapes,
         card_height=view.layout.card_height,
-        caption=_caption(view),
+        caption=_write_caption(view),
         width=WIDTH,
         height=view.layout.height,
         panels=panels(view.layout),
-        focus=_focus(view),
+        focus=_find_focus(view),
         details=reasons(view.trace, last_step.index),
     )
 
 
-def _caption(view: View) -> Words:
+def _write_caption(view: View) -> Words:
     steps = tuple(
         step._replace(frame=since(step.frame, view.counted)) if step.frame is not None else step
         for step in view.beat.steps
     )
     beat = view.beat._replace(steps=steps) if view.counted else view.beat
     describe = said if view.layout.is_open else pods_said
-    words = describe(view.trace, beat)
+    caption = describe(view.trace, beat)
     if beat.kind == "end":
         obstacle = next(find_obstacles(view.frame, Names.of([view.frame])), None)
         if obstacle:
-            return Words(f"{words.en} {obstacle.en}", f"{words.zh}{obstacle.zh}")
+            return Words(f"{caption.en} {obstacle.en}", f"{caption.zh}{obstacle.zh}")
     if not view.is_again:
-        return words
-    en, zh = (text.replace("**", "") for text in words)
+        return caption
+    en, zh = (text.replace("**", "") for text in caption)
     return Words(f"**And so on, Pod by Pod.** {en}", f"**就这样一个接一个。** {zh}")
 
 
-def _focus(view: View) -> str | None:
+def _find_focus(view: View) -> str | None:
     """Return the Pod that a beat is about. The reason for its state is shown next to the
     picture.
     """
@@ -158,21 +164,23 @@ def _focus(view: View) -> str | None:
 # -- the actor, and the path of its write -------------------------------------------------------
 
 
-def _roads(view: View) -> Iterator[Shape]:
+def _draw_connections(view: View) -> Iterator[Shape]:
     """Draw each connection as a thin line, and the one in use as a thick line."""
     acting = {part_of(step): step.kind for step in view.beat.steps}
-    there = [node for node in view.layout.nodes if node in view.frame.nodes]
+    existing_nodes = [node for node in view.layout.nodes if node in view.frame.nodes]
     names = [name for name in view.layout.parts if name != "api"]
-    names += [f"{part}/{node}" for node in there for part in ("kubelet", "proxy")]
+    names += [
+        f"{component}/{node}" for node in existing_nodes for component in ("kubelet", "proxy")
+    ]
     for name in names:
         box = place_of(view.layout, name)
         assert box is not None, "all these components are always shown"
-        near, far = ends_of(box)
+        component_y, api_y = ends_of(box)
         kind = acting.get(name)
         if kind in {None, "command", "answered", "lost", "elected"}:
-            yield Line(f"road/{name}", box.middle, near, box.middle, far, layer=1)
+            yield Line(f"road/{name}", box.middle, component_y, box.middle, api_y, layer=1)
         else:
-            start, end = (far, near) if kind in INWARD else (near, far)
+            start, end = (api_y, component_y) if kind in INWARD else (component_y, api_y)
             yield Line(
                 f"way/{name}",
                 box.middle,
@@ -190,50 +198,50 @@ def messages(view: View, following: Beat, start_us: int, end_us: int) -> tuple[S
     """Return the messages that move until the next beat: first its cause from the API server, then
     the write to the API server. Both begin and end behind a box.
     """
-    return tuple(_messages(view, following, start_us, end_us)) if view.layout.is_open else ()
+    return tuple(_draw_messages(view, following, start_us, end_us)) if view.layout.is_open else ()
 
 
-def _messages(view: View, following: Beat, start_us: int, end_us: int) -> Iterator[Shape]:
-    middle = (start_us + end_us) // 2
+def _draw_messages(view: View, following: Beat, start_us: int, end_us: int) -> Iterator[Shape]:
+    middle_us = (start_us + end_us) // 2
     if end_us - start_us >= LONG_WAIT_US:
-        yield from _traffic(view, following, start_us, end_us)
+        yield from _draw_idle_traffic(view, following, start_us, end_us)
     last_step_by_component = {part_of(step): step for step in following.steps}
     for name, step in last_step_by_component.items():
         box = place_of(view.layout, name)
         if (
             box is not None
             and step.kind in {"answered", "lost"}
-            and (pod := pod_place(view, step.detail.endpoint))
+            and (pod_box := pod_place(view, step.detail.endpoint))
         ):
-            x = Ramp(start_us, end_us, box.middle, pod.x + pod.w - 4)
-            y = Ramp(start_us, end_us, box.y + 12, pod.y + pod.h - 4)
+            x = Ramp(start_us, end_us, box.middle, pod_box.x + pod_box.w - 4)
+            y = Ramp(start_us, end_us, box.y + 12, pod_box.y + pod_box.h - 4)
             fading = Ramp(start_us, end_us, 0.0, 1.0)
             yield message(f"asked/{step.index}", x, y, "request", opacity=fading, layer=8)
         if box is None or step.kind in {"command", "answered", "lost", "elected"}:
             continue
-        near, far = ends_of(box)
-        inside = 12 if far > near else -12
-        near = near - inside
-        far = far + inside
+        component_y, api_y = ends_of(box)
+        inset = 12 if api_y > component_y else -12
+        component_y = component_y - inset
+        api_y = api_y + inset
         if name != "kubectl":
-            until = end_us if step.kind in INWARD else middle
-            down = Ramp(start_us, until, far, near)
-            yield message(f"event/{name}", box.middle, down, "event")
+            arrival_us = end_us if step.kind in INWARD else middle_us
+            event_y = Ramp(start_us, arrival_us, api_y, component_y)
+            yield message(f"event/{name}", box.middle, event_y, "event")
         if step.kind not in INWARD:
-            begin = start_us if name == "kubectl" else middle
-            up = Ramp(begin, end_us, near, far)
-            yield message(f"request/{name}", box.middle, up, "request")
+            departure_us = start_us if name == "kubectl" else middle_us
+            request_y = Ramp(departure_us, end_us, component_y, api_y)
+            yield message(f"request/{name}", box.middle, request_y, "request")
 
 
-def _traffic(view: View, following: Beat, start_us: int, end_us: int) -> Iterator[Shape]:
+def _draw_idle_traffic(view: View, following: Beat, start_us: int, end_us: int) -> Iterator[Shape]:
     """Draw a request to each Pod of the Services that keep answering while nothing else happens."""
-    later = view.trace[following.last].expect_frame().services
-    busy = (
+    next_services = view.trace[following.last].expect_frame().services
+    busy_services = (
         old
         for key, old in view.frame.services.items()
-        if later.get(key, old).answered > old.answered
+        if next_services.get(key, old).answered > old.answered
     )
-    for key in dict.fromkeys(key for service in busy for key in service.endpoints):
+    for key in dict.fromkeys(key for service in busy_services for key in service.endpoints):
         pod = view.frame.pods.get(key)
         if (
             pod is not None
@@ -250,7 +258,7 @@ def _traffic(view: View, following: Beat, start_us: int, end_us: int) -> Iterato
 # -- the control plane -----------------------------------------------------------------------------
 
 
-def _grounds(view: View) -> Iterator[Shape]:
+def _draw_node_boxes(view: View) -> Iterator[Shape]:
     for place, node in enumerate(view.layout.nodes):
         box = view.layout.node(place)
         node_frame = view.frame.nodes.get(node)
@@ -268,7 +276,9 @@ def _grounds(view: View) -> Iterator[Shape]:
         )
 
 
-def _part(view: View, name: str, box: Box, words: Words, *, works: bool = True) -> Iterator[Shape]:
+def _draw_component(
+    view: View, name: str, box: Box, title: Words, *, works: bool = True
+) -> Iterator[Shape]:
     """Draw the box of a component. It is outlined while the component acts, and dashed with a cross
     while the component is stopped. A node that is off has its own cross.
     """
@@ -278,10 +288,10 @@ def _part(view: View, name: str, box: Box, words: Words, *, works: bool = True) 
     idle_stroke = "muted" if works else "grey"
     stroke = "ink" if is_acting else idle_stroke
     width = 2.5 if is_acting else 1.5
-    own = f"part/{name}"
+    shape_id = f"part/{name}"
     ink = "ink" if works else "muted"
     rect = Rect(
-        own,
+        shape_id,
         *box,
         r=7,
         fill="paper",
@@ -289,58 +299,60 @@ def _part(view: View, name: str, box: Box, words: Words, *, works: bool = True) 
         width=width,
         dashed=not works,
         layer=4,
-        label=words,
+        label=title,
         details=DETAILS.get("own" if name in BOXES else name.partition("/")[0], ()),
     )
-    if max(text_width(text, LETTERS) for text in words) >= box.w - 6:
+    if max(text_width(text, LETTERS) for text in title) >= box.w - 6:
         yield rect
-        yield Icon(f"{own}/icon", box.middle, box.level, "swap", size=12, fill="muted", layer=5)
+        yield Icon(
+            f"{shape_id}/icon", box.middle, box.level, "swap", size=12, fill="muted", layer=5
+        )
     elif box.h < 30:
-        yield from named_box(rect, TextRow("name", words, fill=ink), size=LETTERS)
+        yield from named_box(rect, TextRow("name", title, fill=ink), size=LETTERS)
     else:
-        row = TextRow("name", words, 15, left=10, weight=600, fill=ink)
+        row = TextRow("name", title, 15, left=10, weight=600, fill=ink)
         yield from named_box(rect, row, size=LETTERS)
     if not works and not is_off:
-        yield from _broken(own, box.x + box.w - 4, box.y + 3)
+        yield from _draw_stopped_mark(shape_id, box.x + box.w - 4, box.y + 3)
 
 
-def _broken(shape_id: str, x: float, y: float) -> Iterator[Shape]:
+def _draw_stopped_mark(shape_id: str, x: float, y: float) -> Iterator[Shape]:
     """Draw a cross on the corner of a stopped component."""
     yield Circle(f"{shape_id}/broken", x, y, 8, fill="paper", stroke="vermillion", layer=7)
     yield Icon(f"{shape_id}/broken/cross", x, y, "cross", size=9, fill="vermillion", layer=8)
 
 
-def _note(view: View, name: str, words: Words, *, is_strong: bool = False) -> Label:
+def _draw_note(view: View, name: str, content: Words, *, is_strong: bool = False) -> Label:
     """Return the second line of text in a component's box."""
     box = view.layout.parts[name]
-    note = Words(*(fit(text, box.w - 16, LETTERS) for text in words))
+    note = Words(*(fit(text, box.w - 16, LETTERS) for text in content))
     ink = "ink" if is_strong else "muted"
     return body_text(
         f"part/{name}/note", box.x + 10, box.y + 32, note, size=LETTERS, fill=ink, layer=5
     )
 
 
-def _control_plane(view: View) -> Iterator[Shape]:
+def _draw_control_plane(view: View) -> Iterator[Shape]:
     frame = view.frame
-    parts = view.layout.parts
+    boxes = view.layout.parts
     scheduler = frame.components["kube-scheduler"]
     step = view.beat.step
     client = sender_of(view.trace, step) if step.actor == "kubectl" else "kubectl"
-    yield from _part(view, "kubectl", parts["kubectl"], Words(client, client))
-    yield _note(view, "kubectl", Words("you", "你"))
+    yield from _draw_component(view, "kubectl", boxes["kubectl"], Words(client, client))
+    yield _draw_note(view, "kubectl", Words("you", "你"))
     etcd_works = bool(frame.etcd.leader) or not frame.etcd.members
-    yield from _part(view, "etcd", parts["etcd"], Words("etcd", "etcd"), works=etcd_works)
-    yield from _members(frame.etcd, parts["etcd"])
-    yield from _part(
-        view, "scheduler", parts["scheduler"], Words("scheduler", "调度器"), works=scheduler.works
+    yield from _draw_component(view, "etcd", boxes["etcd"], Words("etcd", "etcd"), works=etcd_works)
+    yield from _draw_etcd_members(frame.etcd, boxes["etcd"])
+    yield from _draw_component(
+        view, "scheduler", boxes["scheduler"], Words("scheduler", "调度器"), works=scheduler.works
     )
-    yield _note(
+    yield _draw_note(
         view, "scheduler", Words("picks a node", "选择节点") if scheduler.works else STOPPED
     )
     yield from _draw_controller_manager(view)
-    for part, names in by_box(view.layout.own).items():
-        yield from _own(view, part, names)
-    yield from _servers(view)
+    for box_id, names in by_box(view.layout.own).items():
+        yield from _draw_custom_controller(view, box_id, names)
+    yield from _draw_api_servers(view)
 
 
 def _draw_controller_manager(view: View) -> Iterator[Shape]:
@@ -350,66 +362,68 @@ def _draw_controller_manager(view: View) -> Iterator[Shape]:
         title = Words("controllers", "控制器")
     else:
         title = Words("controller manager", "控制器管理器")
-    yield from _part(view, "manager", view.layout.parts["manager"], title, works=manager.works)
+    yield from _draw_component(
+        view, "manager", view.layout.parts["manager"], title, works=manager.works
+    )
     acting = next((step.actor for step in view.beat.steps if part_of(step) == "manager"), "")
-    words = in_words(acting) if acting else Words("runs controllers", "运行各种控制器")
+    note = in_words(acting) if acting else Words("runs controllers", "运行各种控制器")
     if view.layout.own:
-        words = _without_controller(words) if acting else Words("of Kubernetes", "自带的")
-    yield _note(view, "manager", words if manager.works else STOPPED, is_strong=bool(acting))
+        note = _strip_controller_suffix(note) if acting else Words("of Kubernetes", "自带的")
+    yield _draw_note(view, "manager", note if manager.works else STOPPED, is_strong=bool(acting))
 
 
-def _without_controller(words: Words) -> Words:
-    return Words(words.en.removesuffix(" controller"), words.zh.removesuffix("控制器").strip())
+def _strip_controller_suffix(name: Words) -> Words:
+    return Words(name.en.removesuffix(" controller"), name.zh.removesuffix("控制器").strip())
 
 
-def _own(view: View, part: str, names: Sequence[str]) -> Iterator[Shape]:
+def _draw_custom_controller(view: View, box_id: str, names: Sequence[str]) -> Iterator[Shape]:
     """Draw the box of a custom controller, with what its function saw in its last call if there is
     room. A box for several controllers shows the one that was called last.
     """
-    box = view.layout.parts[part]
+    box = view.layout.parts[box_id]
     components = view.frame.components
     works = all(name in components and components[name].works for name in names)
     step = last_call(view.trace, view.beat.last, names)
     name = names[0] if step is None else step.actor
     is_narrow = len(view.layout.own) > 1
     title = label_controllers(view.layout.own, (box.w - 18) / BOLD)[name]
-    yield from _part(view, part, box, Words(title, title), works=works)
+    yield from _draw_component(view, box_id, box, Words(title, title), works=works)
     note = view_of(step, is_narrow=is_narrow) if works else STOPPED
     fits = box.h > 30 and max(text_width(text, LETTERS) for text in note) <= box.w - 16
     if fits or not is_narrow:
-        yield _note(view, part, note, is_strong=step is not None and step in view.beat.steps)
+        yield _draw_note(view, box_id, note, is_strong=step is not None and step in view.beat.steps)
 
 
-def _members(etcd: Frozen, box: Box) -> Iterator[Shape]:
+def _draw_etcd_members(etcd: Frozen, box: Box) -> Iterator[Shape]:
     """Draw the members of etcd and mark the leader."""
     gap = min(22.0, (box.w - 26) / max(1, len(etcd.members) - 1))
     for place, (name, works) in enumerate(etcd.members.items()):
         x = box.x + 18 + gap * place
-        leads = name == etcd.leader
+        is_leader = name == etcd.leader
         follower_stroke = "muted" if works else "grey"
         yield Circle(
             f"etcd/{name}",
             x,
             box.y + 33,
             8,
-            fill="ink" if leads else "paper",
-            stroke="ink" if leads else follower_stroke,
+            fill="ink" if is_leader else "paper",
+            stroke="ink" if is_leader else follower_stroke,
             dashed=not works,
             layer=5,
         )
-        if leads or not works:
+        if is_leader or not works:
             yield Icon(
                 f"etcd/{name}/sign",
                 x,
                 box.y + 34,
-                "crown" if leads else "cross",
+                "crown" if is_leader else "cross",
                 size=9,
-                fill="paper" if leads else "vermillion",
+                fill="paper" if is_leader else "vermillion",
                 layer=6,
             )
 
 
-def _servers(view: View) -> Iterator[Shape]:
+def _draw_api_servers(view: View) -> Iterator[Shape]:
     """Draw the API servers in one bar, because a client can connect to any of them that is
     running.
     """
@@ -433,18 +447,18 @@ def _servers(view: View) -> Iterator[Shape]:
         details=DETAILS["api"],
     )
     if len(servers) == 1:
-        words = Words("all others talk only to it", "其他组件只与它通信")
+        note = Words("all others talk only to it", "其他组件只与它通信")
         yield muted_right(
-            "part/api/note", box.x + box.w - 12, box.y + 15, words, size=LETTERS, layer=5
+            "part/api/note", box.x + box.w - 12, box.y + 15, note, size=LETTERS, layer=5
         )
     for place, (name, works) in enumerate(servers.items()):
         x = box.x + 10 + (box.w - 10) / len(servers) * place
-        shown = name if len(servers) < 4 else name.removeprefix("kube-")
+        label = name if len(servers) < 4 else name.removeprefix("kube-")
         yield bold_text(
             f"server/{name}",
             x,
             box.y + 15,
-            shown,
+            label,
             size=LETTERS,
             fill="ink" if works else "muted",
             layer=5,
@@ -452,7 +466,7 @@ def _servers(view: View) -> Iterator[Shape]:
         if not works:
             yield Icon(
                 f"server/{name}/cross",
-                x + text_width(shown, LETTERS) + 18,
+                x + text_width(label, LETTERS) + 18,
                 box.y + 15,
                 "cross",
                 size=11,
@@ -464,31 +478,35 @@ def _servers(view: View) -> Iterator[Shape]:
 # -- nodes and Pods --------------------------------------------------------------------------------
 
 
-def _nodes(view: View) -> Iterator[Shape]:
+def _draw_nodes(view: View) -> Iterator[Shape]:
     for place, name in enumerate(view.layout.nodes):
         node = view.frame.nodes.get(name)
         if node is not None:
             if view.layout.is_open:
-                yield from _node_parts(view, place, name, node)
-            yield from _node_state(
+                yield from _draw_node_components(view, place, name, node)
+            yield from _draw_node_state(
                 name, node, view.layout.node(place), view.layout.slots_top - 13, view.layout.labels
             )
     if view.layout.hidden:
-        yield from _hidden(view)
+        yield from _draw_hidden_counts(view)
 
 
-def _node_parts(view: View, place: int, name: str, node: Frozen) -> Iterator[Shape]:
+def _draw_node_components(view: View, place: int, name: str, node: Frozen) -> Iterator[Shape]:
     """Draw the kubelet and the kube-proxy of a node."""
     proxy = view.layout.proxy(place)
-    known = "kube-proxy" if proxy.w > 80 else "proxy"
-    for part, box, words, works in (
+    proxy_label = "kube-proxy" if proxy.w > 80 else "proxy"
+    for component, box, label, works in (
         (f"kubelet/{name}", view.layout.kubelet(place), "kubelet", node.kubelet),
-        (f"proxy/{name}", proxy, known, node.proxy),
+        (f"proxy/{name}", proxy, proxy_label, node.proxy),
     ):
-        yield from _part(view, part, box, Words(words, words), works=works and node.has_power)
+        yield from _draw_component(
+            view, component, box, Words(label, label), works=works and node.has_power
+        )
 
 
-def _node_state(name: str, node: Frozen, box: Box, y: float, labels: Labels) -> Iterator[Shape]:
+def _draw_node_state(
+    name: str, node: Frozen, box: Box, y: float, labels: Labels
+) -> Iterator[Shape]:
     yield bold_text(
         f"node/{name}/name",
         box.x + 10,
@@ -501,53 +519,55 @@ def _node_state(name: str, node: Frozen, box: Box, y: float, labels: Labels) -> 
     state = node_state(node)
     if state == "Ready":
         return
-    words, icon, role, *_ = NODE_LOOKS[state]
+    status, icon, role, *_ = NODE_LOOKS[state]
     room = box.w - 20 - text_width(labels[name], LETTERS) - 24
-    if max(text_width(text, LETTERS) for text in words) < room:
-        yield body_right(f"node/{name}/state", box.x + box.w - 26, y, words, size=LETTERS, layer=3)
+    if max(text_width(text, LETTERS) for text in status) < room:
+        yield body_right(f"node/{name}/state", box.x + box.w - 26, y, status, size=LETTERS, layer=3)
     yield Icon(f"node/{name}/icon", box.x + box.w - 15, y, icon, size=12, fill=role, layer=3)
 
 
-def _hidden(view: View) -> Iterator[Shape]:
+def _draw_hidden_counts(view: View) -> Iterator[Shape]:
     """Draw the number of nodes and Pods that are not shown."""
     box = view.layout.node(len(view.layout.nodes))
-    others = [node for name, node in view.frame.nodes.items() if name not in view.layout.nodes]
-    pods = sum(1 for node in others for key in node.slots if key)
+    hidden_nodes = [
+        node for name, node in view.frame.nodes.items() if name not in view.layout.nodes
+    ]
+    pod_count = sum(1 for node in hidden_nodes for key in node.slots if key)
     outline = Rect("hidden", *box, r=10, stroke="line", dashed=True)
     rows = (
-        TextRow("0", f"+ {len(others)}", 30, weight=600),
+        TextRow("0", f"+ {len(hidden_nodes)}", 30, weight=600),
         TextRow("1", Words("nodes", "个节点"), 50),
-        TextRow("2", str(pods), 80, weight=600),
+        TextRow("2", str(pod_count), 80, weight=600),
         TextRow("3", Words("Pods", "个 Pod"), 100),
     )
     return named_box(outline, *rows, size=LETTERS)
 
 
-def _pods(view: View) -> Iterator[Shape]:
+def _draw_pods(view: View) -> Iterator[Shape]:
     """Draw each Pod in its slot. Pods without a node are next to the API server."""
     frame = view.frame
     layout = view.layout
     for place, name in enumerate(layout.nodes):
         slots = frame.nodes[name].slots if name in frame.nodes else ()
-        used = [(number, key) for number, key in enumerate(slots) if key in frame.pods]
+        used_slots = [(number, key) for number, key in enumerate(slots) if key in frame.pods]
         # On an overfull node, the last slot shows the number of remaining Pods.
-        shown = layout.room - (1 if len(slots) > layout.room else 0)
-        for number, key in used:
-            if number < shown:
-                yield _pod(view, key, layout.slot(place, number))
-        more = sum(number >= shown for number, _ in used)
-        if more:
-            box = layout.slot(place, shown)
+        visible_slots = layout.room - (1 if len(slots) > layout.room else 0)
+        for number, key in used_slots:
+            if number < visible_slots:
+                yield _draw_pod(view, key, layout.slot(place, number))
+        hidden_count = sum(number >= visible_slots for number, _ in used_slots)
+        if hidden_count:
+            box = layout.slot(place, visible_slots)
             yield Label(
                 f"node/{name}/more",
                 box.middle,
                 box.y + box.h / 2,
-                f"+ {more}",
+                f"+ {hidden_count}",
                 size=LETTERS,
                 layer=6,
             )
-    yield from _waiting(view)
-    yield from _requests(view)
+    yield from _draw_pending_pods(view)
+    yield from _mark_request(view)
 
 
 def pod_place(view: View, endpoint: str) -> Box | None:
@@ -561,7 +581,7 @@ def pod_place(view: View, endpoint: str) -> Box | None:
     return None
 
 
-def _requests(view: View) -> Iterator[Shape]:
+def _mark_request(view: View) -> Iterator[Shape]:
     """Mark the Pod that received the request of this beat."""
     step = view.beat.step
     box = pod_place(view, step.detail.endpoint) if step.kind in {"answered", "lost"} else None
@@ -575,22 +595,22 @@ WAITING = 5
 """The maximum number of Pods without a node that are shown."""
 
 
-def _waiting(view: View) -> Iterator[Shape]:
+def _draw_pending_pods(view: View) -> Iterator[Shape]:
     keys = [key for key, pod in view.frame.pods.items() if not pod["node"]]
     if not keys and view.layout.is_open:
-        place = view.layout.waiting(0)
-        words = Words("no Pods waiting for a node", "没有 Pod 在等节点")
-        yield muted_text("waiting/none", place.x, place.y + 10, words, size=LETTERS, layer=5)
+        box = view.layout.waiting(0)
+        note = Words("no Pods waiting for a node", "没有 Pod 在等节点")
+        yield muted_text("waiting/none", box.x, box.y + 10, note, size=LETTERS, layer=5)
     for number, key in enumerate(keys[:WAITING]):
-        yield _pod(view, key, view.layout.waiting(number))
+        yield _draw_pod(view, key, view.layout.waiting(number))
     if len(keys) > WAITING:
-        place = view.layout.waiting(WAITING)
+        box = view.layout.waiting(WAITING)
         yield body_text(
-            "waiting/more", place.x, place.y + 11, f"+ {len(keys) - WAITING}", size=LETTERS, layer=6
+            "waiting/more", box.x, box.y + 11, f"+ {len(keys) - WAITING}", size=LETTERS, layer=6
         )
 
 
-def _pod(view: View, key: str, box: Box) -> Shape:
+def _draw_pod(view: View, key: str, box: Box) -> Shape:
     frame = view.frame
     pod = frame.pods[key]
     return view.pods.draw(key, pod, frame.nodes.get(pod.node), box)

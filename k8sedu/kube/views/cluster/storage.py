@@ -31,11 +31,11 @@ def create_stateful_set(trace: Trace, step: Step) -> Words:
     """Describe the creation of a StatefulSet."""
     name = label_object(object_of(step)[1])
     after = before_and_after(trace, step)[1]
-    wanted = after.get("replicas", 0)
+    desired = after.get("replicas", 0)
     return does(
         step.actor,
-        f"stores the StatefulSet {name} in the API server. It asks for {pods(wanted)}.",
-        f"把 StatefulSet {name} 存到 API 服务器。期望 {wanted} 个 Pod。",
+        f"stores the StatefulSet {name} in the API server. It asks for {pods(desired)}.",
+        f"把 StatefulSet {name} 存到 API 服务器。期望 {desired} 个 Pod。",
     )
 
 
@@ -82,7 +82,7 @@ def delete_claim(_: Trace, step: Step) -> Words:
 
 def attachment(trace: Trace, step: Step) -> Words:
     """Describe how a disk is attached to a node or detached from it."""
-    claim, node = _disk(trace, step)
+    claim, node = _find_attached_disk(trace, step)
     if step.kind == "create":
         return does(
             step.actor,
@@ -106,7 +106,7 @@ def attachment(trace: Trace, step: Step) -> Words:
     )
 
 
-def _disk(trace: Trace, step: Step) -> tuple[str, str]:
+def _find_attached_disk(trace: Trace, step: Step) -> tuple[str, str]:
     """Return the PVC and the node of a VolumeAttachment, from the frame after or before a step."""
     after = (step.frame or Frozen()).get("disks", Frozen())
     before = frame_before(trace, step).get("disks", Frozen())
@@ -126,11 +126,11 @@ def held_up(step: Step) -> Words | None:
         disk = frame.get("disks", Frozen()).get(name.partition("/")[2])
         if disk is not None and disk.node not in {"", pod.node}:
             claim = label_object(name.partition("/")[2])
-            plain = label_object(object_of(step)[1])
+            pod_name = label_object(object_of(step)[1])
             return does(
                 step.actor,
-                f"cannot start {plain} yet: the disk {claim} is still attached to {disk.node}.",
-                f"还不能启动 {plain}：磁盘 {claim} 仍挂接在 {disk.node} 上。",
+                f"cannot start {pod_name} yet: the disk {claim} is still attached to {disk.node}.",
+                f"还不能启动 {pod_name}：磁盘 {claim} 仍挂接在 {disk.node} 上。",
             )
     return None
 

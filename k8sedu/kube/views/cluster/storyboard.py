@@ -63,32 +63,34 @@ def storyboard(
         select: returns those of the given beats that the film shows.
         before: the storyboard, with the same selection, of a run that begins like this one.
     """
-    start = 0 if before is None else _shared_steps(before.run, run)
+    start = 0 if before is None else _count_shared_steps(before.run, run)
     before = before or Storyboard(run, run)
     trace = with_traffic(run, kept=before.trace[:start])
-    kept = bisect_left(before.told, start, key=lambda beat: beat.step.index)
-    told = select(beats(trace, start=start))
-    firsts = {fact: step for fact, step in before.firsts if step.index < start}
+    reused_beats = bisect_left(before.told, start, key=lambda beat: beat.step.index)
+    new_beats = select(beats(trace, start=start))
+    first_steps = {fact: step for fact, step in before.firsts if step.index < start}
     reused_writes = bisect_left(before.pod_writes, start, key=itemgetter(1))
     writes = list(before.pod_writes[:reused_writes])
     for step in trace[start:]:
-        earlier = trace[step.index - 1].expect_frame() if step.index else Frozen()
-        for fact in _facts(step, earlier):
-            firsts.setdefault(fact, step)
+        previous_frame = trace[step.index - 1].expect_frame() if step.index else Frozen()
+        for fact in _list_layout_facts(step, previous_frame):
+            first_steps.setdefault(fact, step)
         kind, key = object_of(step)
         if kind == "Pod":
             writes.append((key, step.index))
-    times = shown_times(trace, told, after_us=before.times[kept - 1] if kept else -1)
-    all_beats = (*before.told[:kept], *told)
-    all_times = (*before.times[:kept], *times)
+    times = shown_times(
+        trace, new_beats, after_us=before.times[reused_beats - 1] if reused_beats else -1
+    )
+    all_beats = (*before.told[:reused_beats], *new_beats)
+    all_times = (*before.times[:reused_beats], *times)
     return Storyboard(
         run,
         trace,
         told=all_beats,
         times=all_times,
-        firsts=tuple(firsts.items()),
+        firsts=tuple(first_steps.items()),
         pod_writes=tuple(writes),
-        kept=kept,
+        kept=reused_beats,
     )
 
 
@@ -102,15 +104,15 @@ def shown_times(trace: Trace, told: Sequence[Beat], *, after_us: int = -1) -> It
         yield time_us
 
 
-def _shared_steps(old: Trace, new: Trace) -> int:
+def _count_shared_steps(old: Trace, new: Trace) -> int:
     """Return the length of a prefix that looks the same in both runs and does not end in the middle
     of a beat.
     """
     last = min(len(old), len(new)) - 1
     # A fork shares its step objects, so only steps that are not identical need to be compared.
-    others = compress(count(), map(is_not, old.steps, new.steps))
-    start = next((place for place in others if old[place] != new[place]), last)
-    start = min(start, _waiting_for_report(new, start))
+    unshared_indexes = compress(count(), map(is_not, old.steps, new.steps))
+    start = next((index for index in unshared_indexes if old[index] != new[index]), last)
+    start = min(start, _find_step_awaiting_report(new, start))
     while start:
         next_us = min(old[start].time_us, new[start].time_us)
         if next_us > new[start - 1].time_us + MOMENT_US:
@@ -119,7 +121,7 @@ def _shared_steps(old: Trace, new: Trace) -> int:
     return start
 
 
-def _waiting_for_report(trace: Trace, end: int) -> int:
+def _find_step_awaiting_report(trace: Trace, end: int) -> int:
     """Return the first step before `end` whose frame takes its numbers from a later report about
     traffic, or `end`.
     """
@@ -131,7 +133,7 @@ def _waiting_for_report(trace: Trace, end: int) -> int:
     return next(waiting, end)
 
 
-def _facts(step: Step, earlier: Frozen) -> Iterator[Hashable]:
+def _list_layout_facts(step: Step, previous_frame: Frozen) -> Iterator[Hashable]:
     """Yield what `cluster_layout.layout_of` and `ordinals.plan_of` read in a step, unless the frame
     before has it too.
     """
@@ -143,13 +145,22 @@ def _facts(step: Step, earlier: Frozen) -> Iterator[Hashable]:
     if step.kind == "traffic":
         yield "traffic"
     yield "services", len(frame.services)
-    if frame.nodes is not earlier.get("nodes"):
+    if frame.nodes is not previous_frame.get("nodes"):
         for name, node in frame.nodes.items():
             yield "slots", name, last_used(node.slots)
-    if frame.pods is not earlier.get("pods") or frame.get("custom") is not earlier.get("custom"):
+    if frame.pods is not previous_frame.get("pods") or frame.get(
+        "custom"
+    ) is not previous_frame.get("custom"):
         owners = dict.fromkeys(pod.owner for pod in frame.pods.values())
         yield "owners", len(owners), tuple(frame.get("custom", ()))
         for pod in frame.pods.values():
             yield "pod", pod.owner, pod.node, pod.images
-    for key, each in frame.get("stateful", Frozen()).items():
-        yield "stateful", key, each.start, each.replicas, each.images, each.claims
+    for key, stateful_set in frame.get("stateful", Frozen()).items():
+        yield (
+            "stateful",
+            key,
+            stateful_set.start,
+            stateful_set.replicas,
+            stateful_set.images,
+            stateful_set.claims,
+        )

@@ -24,19 +24,22 @@ def with_traffic(trace: Trace, *, kept: Sequence[Step] = ()) -> Trace:
     if not trace.where("traffic"):
         return trace
     steps = list(kept)
-    coming = list(reversed(trace.where("traffic")))
-    counted: dict[str, Frozen] = {}
+    future_reports = list(reversed(trace.where("traffic")))
+    latest_reports: dict[str, Frozen] = {}
     for step in trace[len(kept) :]:
-        while coming and coming[-1].index <= step.index:
-            detail = coming.pop().detail
-            counted[detail.service] = detail
-        shown = counted
-        if step.kind == "answered" and step.detail.service in counted:
+        while future_reports and future_reports[-1].index <= step.index:
+            detail = future_reports.pop().detail
+            latest_reports[detail.service] = detail
+        counts = latest_reports
+        if step.kind == "answered" and step.detail.service in latest_reports:
             name = step.detail.service
-            later = next((each for each in reversed(coming) if each.detail.service == name), None)
-            if later is not None:
-                shown = counted | {name: later.detail}
-        steps.append(step._replace(frame=_with_counts(step.frame, shown)))
+            next_report = next(
+                (report for report in reversed(future_reports) if report.detail.service == name),
+                None,
+            )
+            if next_report is not None:
+                counts = latest_reports | {name: next_report.detail}
+        steps.append(step._replace(frame=_apply_reports(step.frame, counts)))
     return replace(trace, steps=tuple(steps))
 
 
@@ -63,23 +66,23 @@ def since(frame: Frozen, old: Frozen) -> Frozen:
     Services at that time.
     """
     services = {}
-    for key, each in frame.get("services", Frozen()).items():
+    for key, service in frame.get("services", Frozen()).items():
         if key in old:
-            answered = each.answered - old[key].answered
-            lost = each.lost - old[key].lost
-            services[key] = each.evolve(answered=answered, lost=lost)
+            answered = service.answered - old[key].answered
+            lost = service.lost - old[key].lost
+            services[key] = service.evolve(answered=answered, lost=lost)
     return frame.evolve(services=Frozen(frame.services | services)) if services else frame
 
 
-def _with_counts(frame: Frozen | None, counted: dict[str, Frozen]) -> Frozen | None:
-    if frame is None or not counted:
+def _apply_reports(frame: Frozen | None, reports: dict[str, Frozen]) -> Frozen | None:
+    if frame is None or not reports:
         return frame
     services = {
-        name: each.evolve(
-            **{field: counted[name][field] for field in ("answered", "lost", "per_s", "waiting")}
+        name: service.evolve(
+            **{field: reports[name][field] for field in ("answered", "lost", "per_s", "waiting")}
         )
-        for name, each in frame.services.items()
-        if name in counted
+        for name, service in frame.services.items()
+        if name in reports
     }
     return frame.evolve(services=Frozen(frame.services | services))
 
@@ -88,18 +91,18 @@ def traffic_news(trace: Trace, step: Step) -> str:
     """Return the kind of news in a report about requests, or an empty string if there is none. Such
     reports are recorded every five seconds.
     """
-    before = _before(trace, step)
-    if before is None:
+    previous = _find_previous_report(trace, step)
+    if previous is None:
         return "traffic"
-    if _is_losing(trace, step) != _is_losing(trace, before):
+    if _is_losing(trace, step) != _is_losing(trace, previous):
         return "traffic lost" if _is_losing(trace, step) else "traffic answered"
     # The rate counts as doubled or halved when it crosses a power of two.
-    return "traffic" if step.detail.per_s.bit_length() != before.detail.per_s.bit_length() else ""
+    return "traffic" if step.detail.per_s.bit_length() != previous.detail.per_s.bit_length() else ""
 
 
-def _before(trace: Trace, step: Step) -> Step | None:
+def _find_previous_report(trace: Trace, step: Step) -> Step | None:
     """Return the previous report about the same Service."""
-    earlier = (trace[place] for place in range(step.index - 1, -1, -1))
+    earlier = (trace[index] for index in range(step.index - 1, -1, -1))
     for earlier_step in earlier:
         if earlier_step.kind == "traffic" and earlier_step.detail.service == step.detail.service:
             return earlier_step
@@ -107,8 +110,8 @@ def _before(trace: Trace, step: Step) -> Step | None:
 
 
 def _is_losing(trace: Trace, step: Step) -> bool:
-    before = _before(trace, step)
-    return bool(step.detail.lost > (before.detail.lost if before is not None else 0))
+    previous = _find_previous_report(trace, step)
+    return bool(step.detail.lost > (previous.detail.lost if previous is not None else 0))
 
 
 def traffic(trace: Trace, step: Step) -> Words:
@@ -123,13 +126,13 @@ def traffic(trace: Trace, step: Step) -> Words:
             f" {pods(report.pods)} can handle.",
             f"**发给 {name} 的请求丢失。** 每秒 {report.per_s} 个，超过 {report.pods} 个 Pod 的能力。",
         )
-    took = duration_text(report.latency_us)
+    latency = duration_text(report.latency_us)
     requests = plural(report.per_s, "request")
     pods_serve = f"{pods(report.pods)} {inflected(report.pods, 'serves', 'serve')}"
     return Words(
-        f"**{name} receives {requests} a second.** {pods_serve} them, in {took} each.",
+        f"**{name} receives {requests} a second.** {pods_serve} them, in {latency} each.",
         f"**每秒有 {report.per_s} 个请求发给 {name}。** {report.pods} 个 Pod 响应，每个请求用时"
-        f" {took}。",
+        f" {latency}。",
     )
 
 

@@ -23,10 +23,14 @@ def work_state(trace: Trace, step: Step) -> str:
     before, after = before_and_after(trace, step)
     if before and after and before.end != after.end:
         return "Job ended"
-    return "Job counts" if before and after and _ends(before) != _ends(after) else ""
+    return (
+        "Job counts"
+        if before and after and _count_finished_pods(before) != _count_finished_pods(after)
+        else ""
+    )
 
 
-def _ends(job: Frozen) -> tuple[int, int]:
+def _count_finished_pods(job: Frozen) -> tuple[int, int]:
     return job.succeeded, job.failed
 
 
@@ -49,10 +53,10 @@ def count_daemons(trace: Trace, step: Step) -> Words:
     if is_everywhere(after):
         count = after.replicas
         special_forms = {1: "the only matching node runs the", 2: "both matching nodes run the"}
-        every = special_forms.get(count, f"all {count} matching nodes run the")
+        nodes_phrase = special_forms.get(count, f"all {count} matching nodes run the")
         return does(
             step.actor,
-            f"reports that {every} daemon {name}.",
+            f"reports that {nodes_phrase} daemon {name}.",
             f"报告：匹配的 {count} 个节点上都有 {name}。",
         )
     en = (
@@ -73,13 +77,13 @@ def create_job(trace: Trace, step: Step) -> Words:
             f"creates the Job {name}, which was due at {due}.",
             f"创建 Job {name}，计划时间是 {due}。",
         )
-    wanted = after.get("completions", 0)
-    more = (
-        Words(f": {pods(wanted)} must succeed", f"：要有 {wanted} 个 Pod 成功")
+    completions = after.get("completions", 0)
+    detail = (
+        Words(f": {pods(completions)} must succeed", f"：要有 {completions} 个 Pod 成功")
         if after
         else Words("", "")
     )
-    return does(step.actor, f"creates the Job {name}{more.en}.", f"创建 Job {name}{more.zh}。")
+    return does(step.actor, f"creates the Job {name}{detail.en}.", f"创建 Job {name}{detail.zh}。")
 
 
 def count_job(trace: Trace, step: Step) -> Words:
@@ -88,8 +92,8 @@ def count_job(trace: Trace, step: Step) -> Words:
     (before, after) = before_and_after(trace, step)
     if not after:
         return does(step.actor, f"counts the Pods of {name}.", f"清点 {name} 的 Pod。")
-    done = after.succeeded
-    wanted = after.completions
+    succeeded = after.succeeded
+    completions = after.completions
     if after.end == "Failed":
         return does(
             step.actor,
@@ -99,24 +103,24 @@ def count_job(trace: Trace, step: Step) -> Words:
     if after.end:
         return does(
             step.actor,
-            f"marks {name} as complete: {done} of {wanted} succeeded.",
-            f"把 {name} 标为完成：{wanted} 个中 {done} 个成功。",
+            f"marks {name} as complete: {succeeded} of {completions} succeeded.",
+            f"把 {name} 标为完成：{completions} 个中 {succeeded} 个成功。",
         )
     if before and after.failed > before.failed:
-        en = f"records the {_ordinal(after.failed)} failure of {name}."
+        en = f"records the {_format_ordinal(after.failed)} failure of {name}."
         return does(step.actor, en, f"报告：{name} 第 {after.failed} 次失败。")
-    verb = inflected(wanted, "has", "have")
+    verb = inflected(completions, "has", "have")
     return does(
         step.actor,
-        f"reports that {done} of {plural(wanted, 'Pod')} of {name} {verb} succeeded.",
-        f"报告：{name} 需要 {wanted} 个成功，已有 {done} 个。",
+        f"reports that {succeeded} of {plural(completions, 'Pod')} of {name} {verb} succeeded.",
+        f"报告：{name} 需要 {completions} 个成功，已有 {succeeded} 个。",
     )
 
 
-def _ordinal(number: int) -> str:
+def _format_ordinal(number: int) -> str:
     """Return an ordinal number in English.
 
-    >>> [_ordinal(number) for number in (1, 2, 3, 11, 21)]
+    >>> [_format_ordinal(number) for number in (1, 2, 3, 11, 21)]
     ['1st', '2nd', '3rd', '11th', '21st']
     """
     if number % 100 in {11, 12, 13}:

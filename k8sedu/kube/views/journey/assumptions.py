@@ -61,34 +61,45 @@ def list_assumptions(
 
 def _assume_cluster(facts: Facts) -> Iterator[tuple[str, Words]]:
     manifests = facts.manifests
-    objects = [each.object for each in manifests.applied]
-    names = [n for n in find_missing_namespaces(objects) if not manifests.defines("Namespace", n)]
-    if names and manifests.is_prepared:
-        yield "namespace", say("the namespace {x} exists", "命名空间 {x} 存在", x=", ".join(names))
-    dumped = {key_of(each) for each in objects if is_exported(each) and manifests.is_prepared}
-    lacking = NEEDED - {each.object.kind for each in manifests.found}
-    if lacking and facts.lineage and key_of(facts.lineage[0].latest) in dumped:
+    objects = [document.object for document in manifests.applied]
+    namespaces = [
+        n for n in find_missing_namespaces(objects) if not manifests.defines("Namespace", n)
+    ]
+    if namespaces and manifests.is_prepared:
+        yield (
+            "namespace",
+            say("the namespace {x} exists", "命名空间 {x} 存在", x=", ".join(namespaces)),
+        )
+    dumped = {
+        key_of(api_object)
+        for api_object in objects
+        if is_exported(api_object) and manifests.is_prepared
+    }
+    missing_kinds = NEEDED - {document.object.kind for document in manifests.found}
+    if missing_kinds and facts.lineage and key_of(facts.lineage[0].latest) in dumped:
         forms = "each {x} that it needs exists", "它需要的 {x} 都存在"
-        yield "dump", say(*forms, x=joined(sorted(lacking)))
+        yield "dump", say(*forms, x=joined(sorted(missing_kinds)))
     elif objects:
         yield "complete", Words("the cluster has only your objects", "集群中只有你的对象")
 
 
 def _assume_memory(facts: Facts) -> Iterator[tuple[str, Words]]:
     statuses = facts.pod.status.container_statuses
-    ends = [each.last_state.terminated or each.state.terminated for each in statuses]
-    if not any(ends) and not any(status.state.running for status in statuses):
+    terminations = [status.last_state.terminated or status.state.terminated for status in statuses]
+    if not any(terminations) and not any(status.state.running for status in statuses):
         return  # nothing has run, perhaps because of this very limit
-    limits = (each.resources.limits.get("memory") for each in facts.pod.spec.containers)
-    sizes = ", ".join(str(each) for each in limits if each)
-    if sizes and not any(each and each.reason == "OOMKilled" for each in ends):
+    limits = (container.resources.limits.get("memory") for container in facts.pod.spec.containers)
+    sizes = ", ".join(str(limit) for limit in limits if limit)
+    if sizes and not any(
+        termination and termination.reason == "OOMKilled" for termination in terminations
+    ):
         yield "memory", say("its memory limit ({x}) is enough", "内存限制（{x}）够用", x=sizes)
 
 
 def _assume_containers(facts: Facts) -> Iterator[tuple[str, Words]]:
     spec = facts.pod.spec
     containers = (*spec.init_containers, *spec.containers)
-    images = ", ".join(dict.fromkeys(each.image.partition("@")[0] for each in containers))
+    images = ", ".join(dict.fromkeys(container.image.partition("@")[0] for container in containers))
     yield "images", say("{x} can be pulled and run", "{x} 可以拉取并运行", x=images)
     if names := list(facts.witness.list_assumed_commands(facts.pod)):
         forms = (
@@ -97,29 +108,33 @@ def _assume_containers(facts: Facts) -> Iterator[tuple[str, Words]]:
         )
         yield "commands", say(*forms, x=joined(names))
     fields = list_fields(facts.pod.document()["spec"])
-    targets = [str(v) for path, v in fields if "Probe." in path and path.endswith(PROBE_TARGETS)]
+    targets = [
+        str(value) for path, value in fields if "Probe." in path and path.endswith(PROBE_TARGETS)
+    ]
     if any(
-        each.readiness_probe or each.liveness_probe or each.startup_probe
-        for each in spec.containers
+        container.readiness_probe or container.liveness_probe or container.startup_probe
+        for container in spec.containers
     ):
-        where = f" ({', '.join(dict.fromkeys(targets))})" if targets else ""
-        yield "probes", say("its probes{x} succeed", "探针{x}成功", x=where)
+        target_list = f" ({', '.join(dict.fromkeys(targets))})" if targets else ""
+        yield "probes", say("its probes{x} succeed", "探针{x}成功", x=target_list)
     account = spec.service_account_name
     if account not in {"", "default"} and not facts.manifests.defines("ServiceAccount", account):
         yield "account", say("the ServiceAccount {x} exists", "ServiceAccount {x} 存在", x=account)
 
 
 def _assume_network(facts: Facts) -> Iterator[tuple[str, Words]]:
-    ports = dict.fromkeys(str(find_port(facts.pod, each)) for each in facts.service.spec.ports)
+    ports = dict.fromkeys(str(find_port(facts.pod, port)) for port in facts.service.spec.ports)
     yield "listens", say("a container listens on {x}", "有容器监听端口 {x}", x=", ".join(ports))
     if policies := facts.histories.read_policies().selecting(facts.pod, "Ingress"):
         forms = "the NetworkPolicy {x} admits your clients", "NetworkPolicy {x} 放行你的客户端"
-        yield "clients", say(*forms, x=", ".join(each.name for each in policies))
+        yield "clients", say(*forms, x=", ".join(policy.name for policy in policies))
 
 
 def _assume_storage(facts: Facts) -> Iterator[tuple[str, Words]]:
     claims = facts.histories.by_kind.get("PersistentVolumeClaim", {})
-    for source in filter(None, (each.persistent_volume_claim for each in facts.pod.spec.volumes)):
+    for source in filter(
+        None, (volume.persistent_volume_claim for volume in facts.pod.spec.volumes)
+    ):
         history = claims.get(f"{facts.pod.namespace}/{source.claim_name}")
         claim = history.latest.spec if history else None
         if not claim or not claim.volume_name:
@@ -133,7 +148,7 @@ def _assume_storage(facts: Facts) -> Iterator[tuple[str, Words]]:
 
 def list_unchecked(facts: Facts) -> tuple[Words, ...]:
     """Return what can still be wrong although the journey does not show it."""
-    kinds = (each.object.kind for each in facts.manifests.applied)
+    kinds = (document.object.kind for document in facts.manifests.applied)
     unchecked = [CODE, *(UNCHECKED[kind] for kind in kinds if kind in UNCHECKED)]
     if facts.pod and (policies := facts.histories.read_policies().selecting(facts.pod, "Egress")):
         forms = (
@@ -154,14 +169,14 @@ def list_notes(facts: Facts) -> Iterator[Words]:
             or (facts.rejection and facts.rejection.key == rejection.key)
         ):
             continue
-        place = f"{document.source}:{document.part.line(rejection.problem.field)}"
+        location = f"{document.source}:{document.part.line(rejection.problem.field)}"
         forms = "{name} ({place}) is rejected: {why}", "{name}（{place}）被拒绝：{why}"
         if not rejection.is_real:
             forms = (
                 "{name} ({place}) is skipped: {why} is not simulated",
                 "已跳过 {name}（{place}）：不模拟 {why}",
             )
-        yield say(*forms, name=rejection.title, place=place, why=rejection.problem.message)
+        yield say(*forms, name=rejection.title, place=location, why=rejection.problem.message)
     manifests = facts.manifests
     if manifests.is_prepared and len(manifests.applied) < len(manifests.found):
         yield say(

@@ -36,25 +36,25 @@ def measure_card(card: Card) -> float:
 
 def wrap_rows(card: Card, width: float) -> list[Row]:
     """Return one row for each line that a card of this width needs."""
-    room = width - 2 * PAD - _measure_lead(card, width)
+    text_width = width - 2 * PAD - _measure_lead(card, width)
     deepest = max((row.indent for row in card.rows), default=0)
     # Deep indentation shrinks in all lines alike, so that it still shows the structure.
-    scale = min(room / 3 / deepest, 1) if deepest else 1
+    scale = min(text_width / 3 / deepest, 1) if deepest else 1
     lines: list[Row] = []
     for row in card.rows:
         indented = row._replace(indent=row.indent * scale)
-        lines += _wrap_row(indented, room - indented.indent) if row.wraps else [indented]
+        lines += _wrap_row(indented, text_width - indented.indent) if row.wraps else [indented]
     return lines
 
 
-def _wrap_row(row: Row, room: float) -> list[Row]:
+def _wrap_row(row: Row, width: float) -> list[Row]:
     text = both(row.text).en
-    texts = [text] if widest(text) <= room else list(_break_text(text, room - HANGING_INDENT))
+    texts = [text] if widest(text) <= width else list(_break_text(text, width - HANGING_INDENT))
     continued = row._replace(lead="", text="", note="", indent=row.indent + HANGING_INDENT)
     lines = [row._replace(text=texts[0], note="")]
-    lines += [continued._replace(text=rest) for rest in texts[1:]]
-    used = lines[-1].indent - row.indent + widest(texts[-1])
-    if row.note and used + _measure_note(row) > room:
+    lines += [continued._replace(text=continuation) for continuation in texts[1:]]
+    used_width = lines[-1].indent - row.indent + widest(texts[-1])
+    if row.note and used_width + _measure_note(row) > width:
         lines.append(continued._replace(indent=0))
     lines[-1] = lines[-1]._replace(note=row.note)
     return lines
@@ -100,22 +100,29 @@ def draw_card(key: str, card: Card, box: Box, *, most_rows: int, names: frozense
     if is_reason and len(rows) < len(card.rows):
         forms = "{title} ({k} of {n})", "{title}（{k}/{n}）"
         title = say(*forms, title=title, k=len(rows), n=len(card.rows))
-    head = Box(box.x + PAD, box.y + PAD / 2, box.w - 2 * PAD, ROW)
+    title_box = Box(box.x + PAD, box.y + PAD / 2, box.w - 2 * PAD, ROW)
     outline = Rect(f"{key}/box", *box, r=6, stroke="line", width=1)
-    heading = bold_text(f"{key}/title", head.x, head.level, shorten(title, names, head.w / BOLD))
+    heading = bold_text(
+        f"{key}/title", title_box.x, title_box.level, shorten(title, names, title_box.w / BOLD)
+    )
     shapes: list[Shape] = [outline, heading]
     color = "bad" if key.startswith("verdict") else "orange"
     number = 1
     for is_marked, neighbors in groupby(rows, key=lambda row: row.is_marked):
         count = len(list(neighbors))
         if is_marked:
-            band = Box(head.x - PAD / 2, head.y + ROW * number + 1, head.w + PAD, ROW * count - 2)
+            band = Box(
+                title_box.x - PAD / 2,
+                title_box.y + ROW * number + 1,
+                title_box.w + PAD,
+                ROW * count - 2,
+            )
             shapes.append(Rect(f"{key}/{number}/mark", *band, r=4, fill=f"wash:{color}"))
         number += count
-    lead = _measure_lead(card, box.w)
+    lead_width = _measure_lead(card, box.w)
     for number, row in enumerate(rows, start=1):
-        place = head._replace(y=head.y + ROW * number)
-        shapes += _draw_row(f"{key}/{number}", row, place, lead, color, names=names)
+        row_box = title_box._replace(y=title_box.y + ROW * number)
+        shapes += _draw_row(f"{key}/{number}", row, row_box, lead_width, color, names=names)
     return Group(key, 0, 0, tuple(shapes))
 
 
@@ -130,35 +137,39 @@ def _draw_row(
 ) -> Iterator[Shape]:
     x = box.x + lead_width + row.indent
     right = box.x + box.w
-    room = right - x
+    text_width = right - x
     if row.note in names or not row.text:
-        row = row._replace(note=shorten(row.note, names, (room - widest(row.text) - PAD) / BOLD))
+        row = row._replace(
+            note=shorten(row.note, names, (text_width - widest(row.text) - PAD) / BOLD)
+        )
     if key.startswith("reasons"):
-        room -= _measure_note(row)  # a score or a match is the reason itself
-    elif row.text and widest(row.text) + _measure_note(row) > room:
+        text_width -= _measure_note(row)  # a score or a match is the reason itself
+    elif row.text and widest(row.text) + _measure_note(row) > text_width:
         row = row._replace(note="")
     if row.lead:
         text = shorten(row.lead, names, lead_width - LEAD_GAP + 1)
         yield muted_text(f"{key}/lead", box.x, box.level, text)
     if row.text:
-        tooltip = row.text if widest(row.text) > room else None
-        yield body_text(f"{key}/text", x, box.level, shorten(row.text, names, room), label=tooltip)
+        tooltip = row.text if widest(row.text) > text_width else None
+        yield body_text(
+            f"{key}/text", x, box.level, shorten(row.text, names, text_width), label=tooltip
+        )
     if row.note and row.is_marked:
         yield bold_right(f"{key}/note", right, box.level, row.note, fill=f"text:{color}")
     elif row.note:
         yield muted_right(f"{key}/note", right, box.level, row.note)
 
 
-def _choose_rows(rows: Sequence[Row], most: int, *, keeps_end: bool) -> list[Row]:
+def _choose_rows(rows: Sequence[Row], max_rows: int, *, keeps_end: bool) -> list[Row]:
     """Keep the rows nearest to the marked ones. Without any, an object and a log keep their end,
     and a list keeps its beginning.
     """
     anchors = [number for number, row in enumerate(rows) if row.is_marked]
     if not anchors:
         anchors = [len(rows) if keeps_end else 0]
-    order = sorted(range(len(rows)), key=lambda n: min(abs(n - anchor) for anchor in anchors))
-    kept = sorted(order[:most])
-    chosen = [rows[number] for number in kept]
-    if kept and any(row.wraps and row.text for row in rows[kept[-1] + 1 :]):
+    by_distance = sorted(range(len(rows)), key=lambda n: min(abs(n - anchor) for anchor in anchors))
+    indexes = sorted(by_distance[:max_rows])
+    chosen = [rows[number] for number in indexes]
+    if indexes and any(row.wraps and row.text for row in rows[indexes[-1] + 1 :]):
         chosen[-1] = chosen[-1]._replace(text=f"{chosen[-1].text}…")
     return chosen

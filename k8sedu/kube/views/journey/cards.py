@@ -52,38 +52,47 @@ class Card(NamedTuple):
 
 def describe_object(facts: Facts, write: Version, before: Version | None) -> Card:
     """Return the fields of an object after a write, with those marked that differ from `before`."""
-    item = write.object
-    old = dict(_list_fields(before.object)) if before and before.object.kind == item.kind else None
+    api_object = write.object
+    old_fields = (
+        dict(_list_fields(before.object))
+        if before and before.object.kind == api_object.kind
+        else None
+    )
     rows = []
-    for field, text in _list_fields(item):
-        is_new = old is not None and old.get(field) != text
+    for field, text in _list_fields(api_object):
+        is_new = old_fields is not None and old_fields.get(field) != text
         usual_note = "" if text else NOT_YET
         rows.append(Row(field, text, NEW if is_new else usual_note, is_marked=is_new))
-    name = f"Pod {facts.name}" if item.kind == "Pod" else item.kind
+    name = f"Pod {facts.name}" if api_object.kind == "Pod" else api_object.kind
     title = say("{name} at revision {n}", "{name}，修订版本 {n}", name=name, n=write.revision)
     return Card(title, tuple(rows))
 
 
-def _list_fields(item: Any) -> Iterator[tuple[str, str]]:
-    if item.kind == "Pod":
-        yield "labels", write_labels(item.labels) or "–"
+def _list_fields(api_object: Any) -> Iterator[tuple[str, str]]:
+    if api_object.kind == "Pod":
+        yield "labels", write_labels(api_object.labels) or "–"
         requests = (
-            pair for each in item.spec.containers for pair in each.resources.requests.items()
+            pair
+            for container in api_object.spec.containers
+            for pair in container.resources.requests.items()
         )
         yield "requests", ", ".join(f"{name}={size}" for name, size in requests) or "–"
-        yield "nodeName", item.spec.node_name
-        yield "status", "Ready" if is_ready(item) else pod_cells(item, 0).status
-        yield "podIP", item.status.pod_ip
+        yield "nodeName", api_object.spec.node_name
+        yield "status", "Ready" if is_ready(api_object) else pod_cells(api_object, 0).status
+        yield "podIP", api_object.status.pod_ip
         return
-    yield "name", item.name
-    spec = item.document().get("spec", {})
+    yield "name", api_object.name
+    spec = api_object.document().get("spec", {})
     yield from (
         (key, str(spec[key])) for key in ("replicas", "completions", "schedule") if key in spec
     )
     template = spec.get("jobTemplate", {}).get("spec", spec).get("template")
     if template:
         yield "labels", write_labels(template.get("metadata", {}).get("labels", {})) or "–"
-        yield "image", ", ".join(each.get("image", "") for each in template["spec"]["containers"])
+        yield (
+            "image",
+            ", ".join(container.get("image", "") for container in template["spec"]["containers"]),
+        )
 
 
 def explain_step(facts: Facts, station: Station) -> Card:
@@ -91,41 +100,50 @@ def explain_step(facts: Facts, station: Station) -> Card:
     if station.name == "scheduler":
         return describe_nodes(facts)
     if station.name == "kubelet":
-        rows = [Row(each.name, each.image) for each in facts.pod.spec.containers]
+        rows = [Row(container.name, container.image) for container in facts.pod.spec.containers]
         return Card(Words("Its containers", "它的容器"), tuple(rows))
     if station.name in {CONTROLLER, "kube-proxy", "client"}:
         return _explain_routing(facts, station)
     if station.seen and station.write:
         return _explain_controller(facts, station.seen, station.write, station.trigger)
-    known = facts.histories.by_kind.values()
-    writes = [each for histories in known for history in histories.values() for each in history]
+    histories_by_kind = facts.histories.by_kind.values()
+    writes = [
+        version
+        for histories in histories_by_kind
+        for history in histories.values()
+        for version in history
+    ]
     sent = station.write
-    own = [e for e in writes if sent and e.time_us == sent.time_us and e.writer == sent.writer]
+    sent_together = [
+        version
+        for version in writes
+        if sent and version.time_us == sent.time_us and version.writer == sent.writer
+    ]
     rows = [
-        Row(str(each.revision), name_object(each.object), is_marked=each is station.write)
-        for each in sorted(own, key=lambda each: each.revision)
+        Row(str(version.revision), name_object(version.object), is_marked=version is station.write)
+        for version in sorted(sent_together, key=lambda version: version.revision)
     ]
     return Card(Words("What is sent, by revision", "发送的对象及其修订版本"), tuple(rows))
 
 
 def _explain_controller(
-    facts: Facts, seen: Version, write: Version, trigger: Version | None
+    facts: Facts, owner_version: Version, write: Version, trigger: Version | None
 ) -> Card:
-    owner = seen.object
+    owner = owner_version.object
     kind = write.object.kind
     count = 0
     for history in facts.histories.by_kind[kind].values():
-        earlier = [each for each in history if each.revision < write.revision]
+        earlier = [version for version in history if version.revision < write.revision]
         parent = earlier[-1].object.controller if earlier and not earlier[-1].is_gone else None
         if parent is not None and parent.uid == owner.metadata.uid:
             count += 1
     replicas = owner.document().get("spec", {}).get("replicas")
     desired_count = f"{replicas} × {kind}" if replicas is not None else kind
     desired = _DESIRED_STATES.get(owner.kind, desired_count)
-    news = describe_change(trigger) if trigger else owner.kind
-    revision = say("revision {n}", "修订版本 {n}", n=(trigger or seen).revision)
+    event = describe_change(trigger) if trigger else owner.kind
+    revision = say("revision {n}", "修订版本 {n}", n=(trigger or owner_version).revision)
     rows = (
-        Row(Words("watch", "监视"), news, revision),
+        Row(Words("watch", "监视"), event, revision),
         Row(Words("desired", "期望"), desired),
         Row(Words("actual", "当前"), f"{count} × {kind}", is_marked=True),
     )
@@ -146,7 +164,7 @@ def explain_rejection(facts: Facts, rejection: Rejection) -> Iterator[Card]:
     rows = (Row(name, states[works], is_marked=not works) for name, works in change.members.items())
     yield Card(command, tuple(rows))
     if requests := facts.list_requests(since_us=change.time_us):
-        lost = sum(bool(each.failure) for each in requests)
+        lost = sum(bool(request.failure) for request in requests)
         answered = Row(Words("answered", "已响应"), str(len(requests) - lost))
         title = say("Requests to {x} since then", "此后发往 {x} 的请求", x=facts.service.name)
         yield Card(title, (answered, Row(Words("lost", "丢失"), str(lost))))
@@ -206,23 +224,28 @@ def _explain_routing(facts: Facts, station: Station) -> Card:
             if snapshot.step.time_us >= (station.time_us or 0)
             and ip in list_targets(service, snapshot.state)
         )
-        target = find_port(facts.pod, port)
+        target_port = find_port(facts.pod, port)
         rows = [
-            Row("DNAT", f"{each}:{target}", facts.name, is_marked=True)
-            if each == ip
-            else Row("DNAT", each)
-            for each in list_targets(service, state)
+            Row("DNAT", f"{endpoint_ip}:{target_port}", facts.name, is_marked=True)
+            if endpoint_ip == ip
+            else Row("DNAT", endpoint_ip)
+            for endpoint_ip in list_targets(service, state)
         ]
         return Card(say("Rules for {x}", "{x} 的规则", x=address), tuple(rows))
-    own = (
+    answered = (
         request
         for request in facts.requests
         if request.service == service.key and not request.failure
     )
-    counts = Counter(request.endpoint.rpartition(":")[0] for request in own)
+    counts = Counter(request.endpoint.rpartition(":")[0] for request in answered)
     rows = [
-        Row(f"{counts[each]} ×", each, facts.name if each == ip else "", is_marked=each == ip)
-        for each in sorted({*counts, ip})
+        Row(
+            f"{counts[endpoint_ip]} ×",
+            endpoint_ip,
+            facts.name if endpoint_ip == ip else "",
+            is_marked=endpoint_ip == ip,
+        )
+        for endpoint_ip in sorted({*counts, ip})
     ]
     return Card(say("All connections to {x}", "发往 {x} 的全部连接", x=address), tuple(rows))
 

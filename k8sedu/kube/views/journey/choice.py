@@ -39,42 +39,51 @@ def choose_subject(facts: Facts, only: str | Iterable[str] | None, kind: str = "
     histories = facts.histories
     if only is not None:
         named = histories.find(only, kind)
-        return _judge(facts, named, histories.list_pods(named))
-    services = [_judge(facts, s, histories.list_pods(s)) for s in histories.list_services()]
+        return _judge_worst_pod(facts, named, histories.list_pods(named))
+    services = [
+        _judge_worst_pod(facts, service, histories.list_pods(service))
+        for service in histories.list_services()
+    ]
     if services and kind == "Service":
         return max(services, key=_rank_service)
-    workloads = [_judge(facts, *group) for group in histories.group_pods()]
+    workloads = [_judge_worst_pod(facts, *group) for group in histories.group_pods()]
     failing = [service for service in services if service.obstacle or not workloads]
     if not workloads and not failing:
         raise SubjectError(
             "this run has no Pod to follow; add the manifest of a workload, such as a Deployment"
         )
-    return max([*workloads, *failing], key=_rank)
+    return max([*workloads, *failing], key=_rank_judgment)
 
 
-def _judge(facts: Facts, named: History, pods: Sequence[History]) -> Judgment:
+def _judge_worst_pod(facts: Facts, named: History, pods: Sequence[History]) -> Judgment:
     def judge(pod: History | None, service: History | None) -> Judgment:
         subject = Subject(named, pod, service)
         return Judgment(subject, find_obstacle(replace(facts, subject=subject, rejection=None)))
 
     # Replicas that wait for a node differ only in their names.
-    waiting = {
+    pending = {
         _name_owner(pod): pod
         for pod in pods
         if not pod.latest.spec.node_name and not pod[-1].is_gone
     }
-    placed = [pod for pod in pods if pod.latest.spec.node_name]
-    candidates = [*placed, *waiting.values()] or pods
+    scheduled = [pod for pod in pods if pod.latest.spec.node_name]
+    candidates = [*scheduled, *pending.values()] or pods
     judgments = [judge(pod, None) for pod in candidates]
     if named.latest.kind == "CronJob":  # its latest Job may just have begun
-        decided = [j for j in judgments if j.obstacle is None or j.obstacle.is_final]
+        decided = [
+            judgment
+            for judgment in judgments
+            if judgment.obstacle is None or judgment.obstacle.is_final
+        ]
         judgments = decided or judgments
-    worst = max(judgments or [judge(None, None)], key=_rank)
+    worst = max(judgments or [judge(None, None)], key=_rank_judgment)
     pod = worst.subject.pod
     if named.latest.kind == "Service":
         return judge(pod, named)
     services = [
-        s for s in facts.histories.list_services() if pod and facts.histories.is_for(s, pod)
+        service
+        for service in facts.histories.list_services()
+        if pod and facts.histories.is_for(service, pod)
     ]
     return max((judge(pod, service) for service in services), key=_rank_service, default=worst)
 
@@ -83,15 +92,15 @@ def _name_owner(pod: History) -> str:
     return str((pod.latest.controller or pod.latest).name)
 
 
-def _rank(judgment: Judgment) -> tuple[Any, ...]:
+def _rank_judgment(judgment: Judgment) -> tuple[Any, ...]:
     """Among equals, prefer the newest Pod, which the last command has caused."""
     history = judgment.subject.in_etcd
-    is_own = history.latest.namespace != SYSTEM
+    is_user_object = history.latest.namespace != SYSTEM
     is_workload = judgment.subject.named.latest.kind != "Service"
     return (
         rank_obstacle(judgment.obstacle),
         is_workload,
-        is_own,
+        is_user_object,
         not history[-1].is_gone,
         history[0].revision,
     )
@@ -113,7 +122,9 @@ def choose_rejection(
     if obstacle and obstacle.outcome != "unfinished":
         # Compare only the kind and the name, not the namespace.
         missing = obstacle.missing[:2] if obstacle.missing else None
-        rejections = [r for r in rejections if (r.key[0], r.key[2]) == missing]
+        rejections = [
+            rejection for rejection in rejections if (rejection.key[0], rejection.key[2]) == missing
+        ]
     return min(rejections, key=is_outage, default=None)
 
 
@@ -123,13 +134,13 @@ def count_others(facts: Facts) -> Iterator[Words]:
     for root, pods in facts.histories.group_pods():
         if root[-1].is_gone or any(root is history for history in facts.lineage):
             continue
-        obstacle = _judge(facts, root, pods).obstacle
+        obstacle = _judge_worst_pod(facts, root, pods).obstacle
         outcome = obstacle.outcome if obstacle else "works"
         groups["idle" if obstacle and obstacle.is_idle else outcome].append(root.latest.name)
     counts = []
     for group, names in groups.items():
         if names:
-            listed = [*names[:MOST_NAMED], "…"] if len(names) > MOST_NAMED else names
-            counts.append(say(*GROUPS[group], n=len(names), x=", ".join(listed)))
+            first_names = [*names[:MOST_NAMED], "…"] if len(names) > MOST_NAMED else names
+            counts.append(say(*GROUPS[group], n=len(names), x=", ".join(first_names)))
     if counts:
         yield say("Other workloads: {x}", "其他工作负载：{x}", x=separated(counts))

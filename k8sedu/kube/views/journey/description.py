@@ -36,9 +36,9 @@ def describe_moment(
             watch = _describe_watch(route, number) if number == route.passed else ()
             facts = [*watch, stop]
         else:
-            upcoming.append(Fact(_name(station)))
+            upcoming.append(Fact(_label_station(station)))
             continue
-        yield StateRow(_name(station), tuple(facts), "stations")
+        yield StateRow(_label_station(station), tuple(facts), "stations")
     if upcoming:
         yield StateRow(Words("Not reached", "尚未到达"), tuple(upcoming), "upcoming")
     yield describe_machines(moment.machines)
@@ -50,7 +50,7 @@ def describe_moment(
         yield from (StateRow(sentence, parts="verdict") for sentence in small_print)
 
 
-def _name(station: Station) -> Words:
+def _label_station(station: Station) -> Words:
     name, role = name_station(station)
     return separated([name, role], Words(" ", " ")) if role.en else name
 
@@ -80,10 +80,10 @@ def _describe_records(passed: Sequence[Station], service: Version | None) -> Sta
 
 
 def _describe_card(card: Card, part: str) -> StateRow:
-    rows = [row for place, row in enumerate(card.rows) if place < MOST_CARD_ROWS or row.is_marked]
+    rows = [row for index, row in enumerate(card.rows) if index < MOST_CARD_ROWS or row.is_marked]
     facts = [_describe_row(row, is_quoted=part == "verdict") for row in rows]
-    if more := len(card.rows) - len(rows):
-        facts.append(Fact(say("and {k} more", "另有 {k} 项", k=more)))
+    if omitted := len(card.rows) - len(rows):
+        facts.append(Fact(say("and {k} more", "另有 {k} 项", k=omitted)))
     return StateRow(card.title, tuple(facts), part)
 
 
