@@ -135,7 +135,9 @@ def _neighbors(module: ModuleType) -> Iterator[ModuleType]:
     parent = sys.modules.get(module.__name__.rpartition(".")[0])
     if parent is not None:
         yield parent
-    sources = vars(module).get("_sources", dict)()
+    # Only a package that has called `lazy.attach` has this function.
+    list_sources = vars(module).get("_sources")
+    sources = list_sources() if list_sources else {}
     inner = [name for name, (source, _) in sources.items() if source == module.__name__]
     for name in sorted(inner, key=lambda name: name not in {"views", "raft"}):
         try:

@@ -120,7 +120,7 @@ def _reading_order(name: str) -> tuple[bool, bool, str]:
 
 
 class _Importable(ModuleType):
-    """A module that a function can take to a worker. cloudpickle knows only `ModuleType` itself."""
+    """A module that is pickled by name. cloudpickle does that only for `ModuleType` itself."""
 
     def __reduce__(self) -> tuple[object, ...]:
         return importlib.import_module, (self.__name__,)
@@ -165,5 +165,6 @@ class _PictureFolder(_Importable):
 
     def __setattr__(self, name: str, value: object) -> None:
         if isinstance(value, ModuleType) and value.__name__ == f"{self.__name__}.{name}":
-            sys.modules[self.__name__.rpartition(".")[0]]._present(name, value)
+            parent = sys.modules[self.__name__.rpartition(".")[0]]
+            parent._present(name, value)
         super().__setattr__(name, value)

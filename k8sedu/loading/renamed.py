@@ -156,9 +156,8 @@ def _finding(module: str, own: Callable[[str], object] | None) -> Callable[[str]
 def warn_about(old: str, new: str) -> None:
     """Warn developers about the line that uses an older name."""
     frame = sys._getframe(1)
-    while frame.f_back is not None and frame.f_globals.get("__name__", "").startswith(
-        (__name__, "k8sedu.loading.renamed_calls", "importlib", "_frozen_importlib")
-    ):
+    machinery = (__name__, "k8sedu.loading.renamed_calls", "importlib", "_frozen_importlib")
+    while frame.f_back is not None and frame.f_globals.get("__name__", "").startswith(machinery):
         frame = frame.f_back
     message = f"{old} is called {new}"
     warnings.warn_explicit(

@@ -69,7 +69,7 @@ def _with_keywords(function: Function, keywords: Mapping[str, str]) -> Function:
 
 
 def _member(cls: type, old: str, new: str) -> Function | property:
-    """Return a method or a property that leads to today's member."""
+    """Return a property that forwards to today's member, or a method if `new` ends in "()"."""
     path = new.removesuffix("()")
     holder, _, last = path.rpartition(".")
 

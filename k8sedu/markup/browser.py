@@ -110,9 +110,8 @@ def chromium() -> Iterator[Browser]:
         ) from error
     try:
         engine = sync_playwright().start()
-    except (
-        Error
-    ) as error:  # Playwright needs a process without a running event loop; a notebook has one
+    except Error as error:
+        # Playwright needs a process without a running event loop; a notebook has one.
         raise BrowserError(
             "the browser cannot be started from a notebook: run k8sedu slides in a terminal"
         ) from error
@@ -137,6 +136,7 @@ class Visit:
         """Record the page's network requests and errors."""
         self.page = page
         self.outside: list[str] = []
+        """The URLs that the page has requested from the network."""
         self.errors: list[str] = []
         page.on("request", lambda request: self._asked(request.url))
         page.on("pageerror", lambda error: self.errors.append(str(error)))

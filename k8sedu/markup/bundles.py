@@ -54,6 +54,8 @@ def license_comment(file: Path) -> str:
 
 def _inside(package: str, name: str) -> Path | None:
     spec = find_spec(package)
-    places = (spec.submodule_search_locations or []) if spec else []
+    if spec is None:
+        return None
+    places = spec.submodule_search_locations or []
     files = (Path(place, name) for place in places)
     return next((file for file in files if file.is_file()), None)

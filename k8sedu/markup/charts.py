@@ -60,9 +60,9 @@ def html_of(figure: Mapping[str, Any], alt: str | None = None) -> str:
     if why := why_not(figure):
         return missing(why, escape(name))
     data = json.dumps(figure, ensure_ascii=False, separators=(",", ":"))
+    attribute = escape(data, quote=False).replace('"', "&#34;")
     return (
-        f'<div {CHART} role="figure" aria-label="{escape(name)}"'
-        f' data-figure="{escape(data, quote=False).replace(chr(34), "&#34;")}"></div>'
+        f'<div {CHART} role="figure" aria-label="{escape(name)}" data-figure="{attribute}"></div>'
     )
 
 

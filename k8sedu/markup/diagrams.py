@@ -42,14 +42,12 @@ def _html(diagram: str, result: dict[str, Any], theme: str) -> str:
         return missing(
             f"the Mermaid diagram is not drawn: {result['error']}", source(unescape(diagram))
         )
-    pictures = {
-        paper: (
-            f'<img src="{data_uri(result[paper].encode(), "image/svg+xml")}" class="diagram"'
-            f' alt="{escape(result["title"]) or diagram}"'
-            f' style="width: {result["width"] / LETTERS_PX:.1f}em">'
-        )
-        for paper in ("light", "dark")
-    }
+    alt = escape(result["title"]) or diagram
+    style = f"width: {result['width'] / LETTERS_PX:.1f}em"
+    pictures = {}
+    for paper in ("light", "dark"):
+        address = data_uri(result[paper].encode(), "image/svg+xml")
+        pictures[paper] = f'<img src="{address}" class="diagram" alt="{alt}" style="{style}">'
     if theme in pictures:
         return pictures[theme]
     return "".join(f'<div class="on-{paper}">{html}</div>' for paper, html in pictures.items())

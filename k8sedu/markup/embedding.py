@@ -95,7 +95,7 @@ class Files:
         # The code of a script has no attributes, but a video has those of its sources.
         end = found[0].index(">") if name == "script" else len(found[0])
         try:
-            tag = ATTRIBUTE.sub(lambda pair: self._attribute(name, pair), found[0][:end])
+            tag = ATTRIBUTE.sub(lambda attribute: self._attribute(name, attribute), found[0][:end])
         except OutOfReachError as error:
             why = f"the {KINDS.get(name, name)} {error}"
             if name == "link":
@@ -107,9 +107,9 @@ class Files:
             self.unnamed.append(_value("src", found[0]))
         return tag + found[0][end:]
 
-    def _attribute(self, element: str, pair: re.Match[str]) -> str:
-        name = pair[1].lower()
-        value = unescape(pair[2].strip("\"'"))
+    def _attribute(self, element: str, attribute: re.Match[str]) -> str:
+        name = attribute[1].lower()
+        value = unescape(attribute[2].strip("\"'"))
         if name == "srcset":
             return ""  # further sizes of the picture in `src`
         if name == "style" and "url(" in value:
@@ -123,18 +123,19 @@ class Files:
                     value[:80], "has a format that browsers do not show; use SVG or PNG"
                 )
             return f'{name}="{escape(content)}"'
-        return pair[0]
+        return attribute[0]
 
     def _styled(self, sheet: str) -> str:
         remarks = []
 
         def one(found: re.Match[str]) -> str:
+            imported, url = found.groups()
             try:
-                content = f"url({self._content(found[1] or found[2])})"
+                content = f"url({self._content(imported or url)})"
             except OutOfReachError as error:
                 remarks.append(remark(f"the style's file {error}"))
-                return "" if found[1] else "none"
-            return f"@import {content};" if found[1] else content
+                return "" if imported else "none"
+            return f"@import {content};" if imported else content
 
         return IN_STYLE.sub(one, sheet) + "".join(remarks)
 

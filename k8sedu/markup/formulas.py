@@ -78,7 +78,8 @@ def replaced(markdown: str, by: Callable[..., str]) -> str:
         tex = tex or found["reference"] or _unless_words(found["in_line"])
         if not tex:
             return found[0]
-        if markdown[: found.start()].rpartition("\n")[2].lstrip().startswith(">"):
+        line_start = markdown[: found.start()].rpartition("\n")[2]
+        if line_start.lstrip().startswith(">"):
             tex = re.sub(r"\n *>", "\n", tex)  # the formula is in a quotation
         return by(found[0], tex, is_displayed=bool(displayed))
 
@@ -86,7 +87,7 @@ def replaced(markdown: str, by: Callable[..., str]) -> str:
 
 
 def _unless_words(inside: str | None) -> str | None:
-    """Return what is between escaped brackets, unless it is a remark or the number of a source."""
+    """Return the text between escaped brackets, or None if it looks like prose or a citation."""
     if inside is None or re.search(r"\\[A-Za-z]|[=^]", inside):
         return inside
     return None if re.search(r"[A-Za-z]{3}|[\u4e00-\u9fff]|^\d+$", inside) else inside

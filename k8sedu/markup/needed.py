@@ -45,12 +45,8 @@ def lines_for(wanted: set[str], lesson: Iterable[str]) -> tuple[list[ast.stmt], 
     ['nodes = []', 'nodes.append(1)']
     """
     lines = [line for cell in lesson for line in _parsed(cell) if not _shows_card(line)]
-    modules = {"lessons"} | {
-        name
-        for line in lines
-        if isinstance(line, ast.Import | ast.ImportFrom)
-        for name in _defined(line)
-    }
+    imports = (line for line in lines if isinstance(line, ast.Import | ast.ImportFrom))
+    modules = {"lessons"} | {name for line in imports for name in _defined(line)}
     chosen, missing = _slice(wanted, lines, modules)
     # A function may use a name that is defined only below it.
     while late := (missing - wanted) & _read_by_functions(chosen):
@@ -75,9 +71,11 @@ def _shows_card(line: ast.stmt) -> bool:
 def _slice(
     wanted: set[str], lines: Sequence[ast.stmt], modules: set[str]
 ) -> tuple[list[ast.stmt], set[str]]:
+    """Return the lines that some names depend on, and the names that remain undefined."""
     chosen = []
     for line in reversed(lines):
-        if wanted & (_bound(line) | _changed(line) - modules):
+        modified = _changed(line) - modules  # calling a module's function does not modify it
+        if wanted & (_bound(line) | modified):
             chosen.append(line)
             wanted = (wanted - _defined(line)) | _read(line)
     return chosen[::-1], wanted
@@ -124,13 +122,12 @@ def _defined(line: ast.stmt) -> set[str]:
         return {alias.asname or alias.name.partition(".")[0] for alias in line.names}
     if isinstance(line, ast.FunctionDef | ast.ClassDef):
         return {line.name}
-    targets = (
-        line.targets
-        if isinstance(line, ast.Assign)
-        else [line.target]
-        if isinstance(line, ast.AnnAssign) and line.value
-        else []
-    )
+    if isinstance(line, ast.Assign):
+        targets = line.targets
+    elif isinstance(line, ast.AnnAssign) and line.value:
+        targets = [line.target]
+    else:
+        return set()
     return {
         node.id
         for target in targets

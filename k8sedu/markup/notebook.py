@@ -107,14 +107,16 @@ def of_json(found: Any, path: Path) -> Notebook:
 
 
 def _cell(number: int, cell: Mapping[str, Any]) -> Cell:
+    cell_id = str(cell.get("id", f"cell-{number}"))
+    has_run = bool(cell.get("outputs")) or cell.get("execution_count", 0) is not None
     return Cell(
-        id=str(cell.get("id", f"cell-{number}")),
+        id=cell_id,
         kind=str(cell.get("cell_type", "raw")),
         source=joined(cell.get("source", "")),
         metadata=cell.get("metadata", {}),
         outputs=tuple(cell.get("outputs", ())),
         attachments=cell.get("attachments", {}),
-        has_run=bool(cell.get("outputs")) or cell.get("execution_count", 0) is not None,
+        has_run=has_run,
     )
 
 

@@ -80,6 +80,7 @@ class Prose(mistune.HTMLRenderer):
         self.unnamed: list[str] = []
         """Pictures without alternative text."""
         self._formulas: list[tuple[str, str]] = []
+        """The source text and the HTML of each formula that a placeholder has replaced."""
 
     def html(self, markdown: str) -> str:
         """Return the HTML of one cell."""
@@ -107,7 +108,8 @@ class Prose(mistune.HTMLRenderer):
     def block_code(self, code: str, info: str | None = None) -> str:
         """Return a code block, highlighted if it names its language, or a diagram or a formula."""
         code = self._as_written(code).replace(LETTER, "")
-        language = ((info or "").split() or ["text"])[0].strip("{}")
+        info_words = (info or "").split()
+        language = info_words[0].strip("{}") if info_words else "text"
         if language == "mermaid":
             return diagrams.marked(code)
         if language in {"text", "console"}:  # pasted output
@@ -125,8 +127,10 @@ class Prose(mistune.HTMLRenderer):
         return f"\ue000{len(self._formulas) - 1}\ue001"
 
     def _put_back(self, found: re.Match[str]) -> str:
+        """Replace a placeholder with its formula's HTML, or inside a tag with its source text."""
         if found[1]:
-            return self._formulas[int(found[1])][1]
+            _, html = self._formulas[int(found[1])]
+            return html
         return re.sub(PLACE, lambda place: escape(self._as_written(place[0])), found[0])
 
     def _as_written(self, text: str) -> str:
@@ -186,7 +190,8 @@ def closed(html: str) -> str:
         if name and not found["end"]:
             opened.append(name)
         elif name in opened:
-            del opened[len(opened) - 1 - opened[::-1].index(name)]
+            innermost = len(opened) - 1 - opened[::-1].index(name)
+            del opened[innermost]
         elif name:
             return ""
         return found[0]
@@ -241,10 +246,8 @@ def coloured(code: str, language: str = "python") -> str:
         lexer = get_lexer_by_name(language, stripall=False)
     except ClassNotFound:
         return f'<pre class="code"><code>{escape(code.rstrip())}</code></pre>'
-    return (
-        "<pre"
-        f' class="code"><code>{highlight(code, lexer, HtmlFormatter(nowrap=True)).rstrip()}</code></pre>'
-    )
+    html = highlight(code, lexer, HtmlFormatter(nowrap=True)).rstrip()
+    return f'<pre class="code"><code>{html}</code></pre>'
 
 
 def heading_of(markdown: str) -> tuple[int, str, str]:
@@ -255,11 +258,11 @@ def heading_of(markdown: str) -> tuple[int, str, str]:
     (2, 'Why a majority?', '')
     """
     match = re.match(r"(#{1,6}) +(.+?) *#* *(?:\n|$)", markdown.lstrip())
-    return (
-        (len(match[1]), match[2], markdown.lstrip()[match.end() :].lstrip("\n"))
-        if match
-        else (0, "", markdown)
-    )
+    if not match:
+        return 0, "", markdown
+    hashes, heading = match.groups()
+    body = markdown.lstrip()[match.end() :].lstrip("\n")
+    return len(hashes), heading, body
 
 
 def without_network(html: str) -> str:

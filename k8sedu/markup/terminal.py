@@ -54,6 +54,7 @@ def column_attributes(text: str) -> str:
 
 
 def _lines(text: str) -> list[Line]:
+    """Apply the control characters in a text, and return the lines that remain on the screen."""
     lines: list[Line] = [[]]
     styles: frozenset[str] = frozenset()
     row = 0
@@ -66,7 +67,7 @@ def _lines(text: str) -> list[Line]:
             line.append((piece, styles))
             is_at_start = False
         elif piece in {"\n", "\r", "\x1b[G", "\x1b[1G"}:
-            row += piece == "\n"
+            row += 1 if piece == "\n" else 0
             is_at_start = True
             if row == len(lines):
                 lines.append([])
@@ -97,7 +98,8 @@ def _styles_after(sequence: str, styles: frozenset[str]) -> frozenset[str]:
         elif code in END_OF_EMPHASIS:
             styles -= {END_OF_EMPHASIS[code]}
         elif code in {38, 48}:  # text or background: either 5 and an index, or 2 and RGB
-            color = _nearest_color(list(islice(codes, 1 if next(codes, 0) == 5 else 3)))
+            value_count = 1 if next(codes, 0) == 5 else 3
+            color = _nearest_color(list(islice(codes, value_count)))
             if code == 38:
                 styles = styles.difference(HUES) | {color}
         elif code // 10 in {3, 9}:  # 39 restores the default, which is treated like white

@@ -20,14 +20,14 @@ class DelayRule:
     """The rule of one job: decline machines without the data until `wait_ms` after the first
     refusal.
 
-    >>> patience = DelayRule(wait_ms=1_000)
+    >>> rule = DelayRule(wait_ms=1_000)
     >>> (
-    ...     patience.takes(local=False, now_ms=0),
-    ...     patience.takes(local=False, now_ms=999),
-    ...     patience.takes(local=False, now_ms=1_000),
+    ...     rule.takes(local=False, now_ms=0),
+    ...     rule.takes(local=False, now_ms=999),
+    ...     rule.takes(local=False, now_ms=1_000),
     ... )
     (False, False, True)
-    >>> patience.takes(local=True, now_ms=1_001), patience.takes(local=False, now_ms=1_002)
+    >>> rule.takes(local=True, now_ms=1_001), rule.takes(local=False, now_ms=1_002)
     (True, False)
     """
 

@@ -48,18 +48,16 @@ def asset_fairness(capacity: Vector, demands: Mapping[str, Vector]) -> dict[str,
     {'A': Fraction(63, 25), 'B': Fraction(54, 25)}
     """
     check_demands(capacity, demands)
-    sums = {
-        user: sum(
-            (
-                Fraction(amount) / Fraction(capacity[name])
-                for name, amount in demand.items()
-                if amount
-            ),
-            Fraction(0),
-        )
-        for user, demand in demands.items()
-    }
-    return _grow(capacity, demands, {user: 1 / total for user, total in sums.items()})
+    mix = {user: 1 / _sum_shares(capacity, demand) for user, demand in demands.items()}
+    return _grow(capacity, demands, mix)
+
+
+def _sum_shares(capacity: Vector, demand: Vector) -> Fraction:
+    """Return the sum of one task's shares of all resources."""
+    shares = (
+        Fraction(amount) / Fraction(capacity[name]) for name, amount in demand.items() if amount
+    )
+    return sum(shares, Fraction(0))
 
 
 def ceei(capacity: Vector, demands: Mapping[str, Vector]) -> dict[str, float]:

@@ -87,9 +87,10 @@ class Laboratory(Explorer):
         return replace(film, controls=tuple(self._slider(name) for name in START))
 
     def _slider(self, name: str) -> Control:
-        whose, _, owner = name.partition("/")
-        high, low = (40, 4) if whose == "cluster" else (8, 1)
-        label = Words(f"{whose}: {owner}", f"{'集群' if whose == 'cluster' else whose}：{owner}")
+        owner, _, resource = name.partition("/")
+        low, high = (4, 40) if owner == "cluster" else (1, 8)
+        owner_zh = "集群" if owner == "cluster" else owner
+        label = Words(f"{owner}: {resource}", f"{owner_zh}：{resource}")
         return Slider(name, label, low=low, high=high, step=1, value=self.amounts[name])
 
     def _move(self, event: Event) -> Document | None:

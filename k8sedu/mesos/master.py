@@ -93,6 +93,7 @@ class Master:
         self.running: dict[str, Running] = {}
         self.outstanding: dict[int, Offer] = {}
         self.filters: dict[tuple[str, str], int] = {}
+        """Framework and agent → the time in ms until which the agent is not offered to it."""
         self._next_id = 1
 
     def register(self, framework: str) -> None:
@@ -151,6 +152,7 @@ class Master:
         return held.dominant_share(self.total)
 
     def _poorest(self, agent: str, now_ms: int) -> str | None:
+        """Return the framework with the lowest share among those without a filter on the agent."""
         willing = [
             name for name in self.frameworks if self.filters.get((name, agent), -1) <= now_ms
         ]

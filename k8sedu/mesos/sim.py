@@ -99,6 +99,7 @@ def simulate(
         workload = make_default(seed)
     planned = read_faults(lines) + read_faults(faults)
     _check(workload, planned)
+    fault_lines = tuple(fault.format() for fault in planned)
     settings: dict[str, Any] = {
         "duration_ms": duration_ms,
         "offer_every_ms": offer_every_ms,
@@ -109,19 +110,19 @@ def simulate(
         "patience_ms": patience_ms,
         "sleeping": tuple(sleeping),
         "frameworks": frameworks,
-        "faults": tuple(fault.format() for fault in planned),
+        "faults": fault_lines,
     }
     recorder = Recorder(
         "mesos", seed=seed, parameters=parameters_of(workload, **settings), frames=frames
     )
     run = _Run(workload, recorder, settings)
     run.env.process(run.allocate())
-    run.env.process(run.arrive())
+    run.env.process(run.submit_jobs())
     for fault in planned:
-        run.env.process(run.happen(fault))
+        run.env.process(run.apply_fault(fault))
     with recorder.running(duration_ms * 1_000, lambda: run.env.now):
         run.env.run(until=duration_ms * 1_000)
-    run.scribe.note(duration_ms * 1_000, "end", "", {})
+    run.writer.note(duration_ms * 1_000, "end", "", {})
     return recorder.trace()
 
 
@@ -148,12 +149,12 @@ class _Run:
             refuse_ms=settings["refuse_ms"],
             offer_timeout_ms=settings["offer_timeout_ms"],
         )
-        self.scribe = Scribe(recorder, Cluster(workload.machines), actor=MASTER)
+        self.writer = Scribe(recorder, Cluster(workload.machines), actor=MASTER)
         self.machines = {machine.name: machine for machine in workload.machines}
         self.jobs = {job.name: job for job in workload.jobs}
         self.queues: dict[str, list[str]] = {}
-        self.patience: dict[str, DelayRule] = {}
-        self.leads = True
+        self.delay_rules: dict[str, DelayRule] = {}
+        self.has_master = True
         self.failures = 0
         for framework in dict.fromkeys(map(self._framework, workload.jobs)):
             self.queues[framework] = []
@@ -167,24 +168,23 @@ class _Run:
 
     # -- processes ---------------------------------------------------------------------------------
 
-    def arrive(self) -> Any:
+    def submit_jobs(self) -> Any:
         """Add jobs to the queues of their frameworks when they arrive."""
         for job in self.workload.jobs:
             yield self.env.timeout(max(0, job.arrival_ms * 1_000 - int(self.env.now)))
             self.queues[self._framework(job)].extend(job.task_names)
-            self.patience[job.name] = DelayRule(wait_ms=self.settings["patience_ms"])
-            if self.leads:
-                self.master.revive(
-                    self._framework(job)
-                )  # the framework has new work, so it needs offers again
+            self.delay_rules[job.name] = DelayRule(wait_ms=self.settings["patience_ms"])
+            if self.has_master:
+                # The framework has new work, so it needs offers again.
+                self.master.revive(self._framework(job))
             self._redraw()
-            self.scribe.submit(int(self.env.now), job)
+            self.writer.submit(int(self.env.now), job)
 
     def allocate(self) -> Any:
         """Run the master's loop: rescind unanswered offers, then offer free resources."""
         while True:
             yield self.env.timeout(self.settings["offer_every_ms"] * 1_000)
-            if not self.leads:
+            if not self.has_master:
                 continue
             for offer in self.master.rescind(now_ms=self.now_ms):
                 self._tell("rescind", offer)
@@ -192,19 +192,19 @@ class _Run:
                 self._tell("offer", offer, share=float(self.master.share(offer.framework)))
                 self.env.process(self._answer(offer))
 
-    def happen(self, fault: Fault) -> Any:
+    def apply_fault(self, fault: Fault) -> Any:
         """Apply a planned fault."""
         yield self.env.timeout(fault.at_us)
         node = fault.arguments.node
         if node == MASTER:
             if fault.kind == "crash":
                 self.env.process(self._fail_over())
-        elif fault.kind == "crash" and self.scribe.cluster.is_up(node):
+        elif fault.kind == "crash" and self.writer.cluster.is_up(node):
             self._lose(node)
-        elif fault.kind == "restart" and not self.scribe.cluster.is_up(node):
+        elif fault.kind == "restart" and not self.writer.cluster.is_up(node):
             self.master.agents[node] = self.machines[node].capacity
             self._redraw()
-            self.scribe.machine_up(int(self.env.now), node)
+            self.writer.machine_up(int(self.env.now), node)
 
     # -- answers to offers -------------------------------------------------------------------------
 
@@ -212,7 +212,7 @@ class _Run:
         if offer.framework in self.settings["sleeping"]:
             return
         yield self.env.timeout(self.settings["think_ms"] * 1_000)
-        if not self.leads or offer.offer_id not in self.master.outstanding:
+        if not self.has_master or offer.offer_id not in self.master.outstanding:
             return
         wanted = self._choose(offer)
         if not wanted:
@@ -226,7 +226,7 @@ class _Run:
         for task in wanted:
             self.queues[offer.framework].remove(task)
             self._redraw()
-            placed = self.scribe.place(int(self.env.now), task, self._job(task), offer.agent)
+            placed = self.writer.place(int(self.env.now), task, self._job(task), offer.agent)
             self.env.process(self._live(placed))
 
     def _choose(self, offer: Offer) -> list[str]:
@@ -243,13 +243,14 @@ class _Run:
         return wanted
 
     def _likes(self, job: Job, agent: str) -> bool:
+        """Return whether a job accepts an agent now. Its `data` constraint is only a preference."""
         others = Frozen({key: value for key, value in job.constraints.items() if key != "data"})
         if not job._replace(constraints=others).may_run_on(self.machines[agent]):
             return False
         if "data" not in job.constraints:
             return True
         local = self.machines[agent].attributes.get("data") == job.constraints["data"]
-        return self.patience[job.name].takes(local=local, now_ms=self.now_ms)
+        return self.delay_rules[job.name].takes(local=local, now_ms=self.now_ms)
 
     def _live(self, placed: Placed) -> Any:
         if placed.job.duration_ms is None:
@@ -259,35 +260,35 @@ class _Run:
         if self.master.running.get(placed.task) is lives:  # neither lost nor launched again
             self.master.finish(placed.task)
             self._redraw()
-            self.scribe.finish(int(self.env.now), placed.task)
+            self.writer.finish(int(self.env.now), placed.task)
 
     # -- failures ----------------------------------------------------------------------------------
 
     def _lose(self, agent: str) -> None:
         self.master.lose(agent)
-        for placed in self.scribe.cluster.on(agent):
+        for placed in self.writer.cluster.on(agent):
             self.queues[self._framework(placed.job)].append(placed.task)
             self.master.revive(self._framework(placed.job))
         self._redraw()
-        self.scribe.machine_down(int(self.env.now), agent)
+        self.writer.machine_down(int(self.env.now), agent)
 
     def _fail_over(self) -> Any:
         """Replace the failed master. The new one rebuilds its state from agents and frameworks."""
         self.failures += 1
         mine = self.failures
-        self.leads = False
+        self.has_master = False
         self.master.outstanding.clear()
         self.master.filters.clear()
         self._redraw()
-        self.scribe.note(
+        self.writer.note(
             int(self.env.now), "master_down", MASTER, {"running": len(self.master.running)}
         )
         yield self.env.timeout(self.settings["failover_ms"] * 1_000)
-        if mine == self.failures:
-            self.leads = True
+        if mine == self.failures:  # otherwise a later crash has restarted the failover
+            self.has_master = True
             self._redraw()
             detail = {"agents": len(self.master.agents), "running": len(self.master.running)}
-            self.scribe.note(int(self.env.now), "master_elected", MASTER, detail)
+            self.writer.note(int(self.env.now), "master_elected", MASTER, detail)
 
     # -- the trace ---------------------------------------------------------------------------------
 
@@ -309,26 +310,15 @@ class _Run:
             "resources": _named(offer.resources),
             **more,
         }
-        self.scribe.note(int(self.env.now), kind, actor, detail)
+        self.writer.note(int(self.env.now), kind, actor, detail)
 
     def _redraw(self) -> None:
         """Update the parts of the frame that are specific to Mesos: whether there is a master, each
         framework's share and queue, and the open offers.
         """
-        if not self.scribe.recorder.frames:
+        if not self.writer.recorder.frames:
             return
-        frameworks = {
-            name: {
-                "share": round(float(self.master.share(name)), 4),
-                "waiting": len(self.queues[name]),
-                "refused": [
-                    agent
-                    for (framework, agent), until in self.master.filters.items()
-                    if framework == name and until > self.now_ms
-                ],
-            }
-            for name in self.master.frameworks
-        }
+        frameworks = {name: self._describe_framework(name) for name in self.master.frameworks}
         offers = {
             str(offer.offer_id): {
                 "framework": offer.framework,
@@ -337,7 +327,18 @@ class _Run:
             }
             for offer in self.master.outstanding.values()
         }
-        self.scribe.more = freeze({"leads": self.leads, "frameworks": frameworks, "offers": offers})
+        self.writer.more = freeze(
+            {"leads": self.has_master, "frameworks": frameworks, "offers": offers}
+        )
+
+    def _describe_framework(self, name: str) -> dict[str, Any]:
+        share = round(float(self.master.share(name)), 4)
+        refused_agents = [
+            agent
+            for (framework, agent), until_ms in self.master.filters.items()
+            if framework == name and until_ms > self.now_ms
+        ]
+        return {"share": share, "waiting": len(self.queues[name]), "refused": refused_agents}
 
 
 def _named(resources: Resources) -> Frozen:

@@ -95,12 +95,13 @@ class Rejection(NamedTuple):
     @property
     def title(self) -> str:
         """The kind and the name."""
-        return f"{self.key[0]} {self.key[2]}".strip()
+        kind, _, name = self.key
+        return f"{kind} {name}".strip()
 
 
 @dataclass(frozen=True)
 class Facts:
-    """The subject is None if the API server has rejected it."""
+    """Everything observed about one journey. `subject` is None if the API server rejected it."""
 
     run: Trace
     manifests: Manifests
@@ -118,7 +119,8 @@ class Facts:
     @property
     def is_detailed(self) -> bool:
         """Whether the run has detailed kubelets and images."""
-        return any(map(self.run.parameters.get, ("detailed_nodes", "system_objects")))
+        parameters = self.run.parameters
+        return bool(parameters.get("detailed_nodes") or parameters.get("system_objects"))
 
     @property
     def state(self) -> ClusterState:
@@ -150,7 +152,8 @@ class Facts:
     def name(self) -> str:
         """The one name by which all sentences call the Pod, or else the subject."""
         if self.rejection:
-            return self.rejection.key[2] or self.rejection.title
+            _, _, name = self.rejection.key
+            return name or self.rejection.title
         if self.pod:
             return str(self.pod.name)
         return str(self.lineage[0].latest.name)
@@ -182,7 +185,7 @@ class Facts:
     def quote(
         self, note: Words, *culprits: Culprit, missing: Missing | None = None
     ) -> tuple[Excerpt, ...]:
-        """Return the user's lines for some fields, and the line that nearly has a missing name."""
+        """Return the user's lines for some fields, and any with a name like the missing one."""
         excerpts = [self.manifests.find(self._trace_back(culprit), note) for culprit in culprits]
         if missing:
             excerpts.append(self.manifests.find_similar(missing, self.pod.namespace))
@@ -222,7 +225,7 @@ class Facts:
         return output
 
     def doubt(self, obstacle: Obstacle, unknown: str | Words) -> Obstacle:
-        """Return an obstacle as one that depends on a program that the simulation does not run."""
+        """Mark an obstacle as uncertain, because it depends on something that is not simulated."""
         headline = self.say(
             "The simulation cannot tell whether {pod} works", "模拟无法判断 {pod} 能否正常工作"
         )
@@ -238,7 +241,7 @@ class Facts:
         )
 
     def ask_for(self, obstacle: Obstacle, kind: str) -> Obstacle:
-        """Return an obstacle that a cluster's own Node or StorageClass may remove."""
+        """Suggest adding the user's own Node or StorageClass, which may remove the obstacle."""
         if kind == "Node" and self.manifests.has_nodes:
             return obstacle
         headline = say("{x} in the simulated cluster", "在模拟集群中，{x}", x=obstacle.headline)
@@ -251,7 +254,7 @@ class Facts:
         )
 
     def doubt_absence(self, obstacle: Obstacle, kind: str, names: Collection[str]) -> Obstacle:
-        """Return an obstacle about an absent object, in doubt if some program may provide it."""
+        """Mark an obstacle about a missing object as uncertain if some program may create it."""
         namespace = self.lineage[0].latest.namespace
         unknown = self.manifests.find_custom(names) or self.witness.find_writer(kind, namespace)
         if namespace == SYSTEM or "kube-root-ca.crt" in names:  # every real cluster has more

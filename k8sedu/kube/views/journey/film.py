@@ -56,9 +56,9 @@ def journey_film(facts: Facts, close_ups: Sequence[str]) -> Document:
     """Return the animation. `close_ups` names the views that open from its stations."""
     route, verdict = judge_journey(facts)
     passed = route.stations[: route.passed]
-    times_us = list(
-        accumulate([*(each.time_us or 0 for each in passed), facts.run.duration_us], max)
-    )
+    station_times_us = [each.time_us or 0 for each in passed]
+    # The running maximum keeps the film from going back in time.
+    times_us = list(accumulate([*station_times_us, facts.run.duration_us], max))
     cards = [*_list_cards(facts, route), _choose_last_cards(facts, route, verdict)]
     texts = [
         *((each.headline, each.sentence) for each in passed),
@@ -66,11 +66,9 @@ def journey_film(facts: Facts, close_ups: Sequence[str]) -> Document:
     ]
     kinds = [*(each.name.partition(" ")[0] for each in passed), "verdict"]
     has_service = facts.service and facts.service is not facts.lineage[0].latest
-    service = (
-        facts.subject.service[0]
-        if facts.subject and facts.subject.service and has_service
-        else None
-    )
+    service = None
+    if facts.subject and facts.subject.service and has_service:
+        service = facts.subject.service[0]
 
     events = sorted(_list_script(facts), key=lambda event: event.time_us)
     script = describe_script(events, "reasons")

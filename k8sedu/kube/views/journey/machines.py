@@ -32,6 +32,7 @@ class Machines(NamedTuple):
     names: tuple[str, ...]
     """The nodes that are drawn, including the one that gets the Pod."""
     others: int
+    """The number of nodes that are not drawn."""
     host: str
     """The Pod's node, or empty while it has none."""
     has_started: bool

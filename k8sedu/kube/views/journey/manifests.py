@@ -27,7 +27,7 @@ BLOCK_START = re.compile(r"\s*- +[|>]")
 PUBLIC_FIELDS = {"apiVersion", "kind", "type", "metadata.name", "metadata.namespace"}
 """The fields of a Secret whose values an excerpt shows."""
 SIMILAR = 0.8
-"""The share of their letters in which two names agree if one is a typo."""
+"""The minimum similarity of two names for one to count as a typo of the other."""
 
 
 class Excerpt(NamedTuple):
@@ -44,7 +44,7 @@ class Manifests:
     """The objects of the files that the lines of a run use."""
 
     def __init__(self, files: Mapping[str, str], lines: Sequence[str]) -> None:
-        """Both are parameters of the run."""
+        """`files` (name → text) and the scenario's `lines` are parameters of the run."""
         self.is_prepared = any(name.startswith(GENERATED) for name in files)
         self._texts = {
             name: text
@@ -53,10 +53,14 @@ class Manifests:
             if self.is_prepared or any(name in line for line in lines)
         }
         reader = Reader(is_lenient=True)
-        self.found = [each for pair in self._texts.items() for each in reader.read(*pair)]
+        self.found = [
+            each for name, text in self._texts.items() for each in reader.read(name, text)
+        ]
+        """All documents in the files."""
         objects = [each.object for each in self.found]
         reduced = reduce_dump(objects) if self.is_prepared else objects
         self.applied = [each for each, item in zip(self.found, reduced, strict=True) if item]
+        """The documents that the run applies, which excludes the generated objects of a dump."""
 
     @property
     def has_nodes(self) -> bool:
@@ -71,7 +75,7 @@ class Manifests:
 
     @cached_property
     def failing(self) -> dict[tuple[str, str], Found]:
-        """The namespace and name of what was applied → a Pod of it that a dump has as not ready."""
+        """Namespace and name of an applied object → one of its Pods that is unready in a dump."""
         applied = {(each.object.namespace, each.object.name) for each in self.applied}
         failing = {}
         for found in self.found if self.is_prepared else ():
@@ -83,7 +87,8 @@ class Manifests:
         return failing
 
     def _find_root(self, pod: ApiObject) -> tuple[str, str]:
-        """A ReplicaSet and a CronJob's Job have the name of their owner, with a suffix."""
+        """Return the namespace and name of the applied object that a dumped Pod belongs to."""
+        # A ReplicaSet and a CronJob's Job have the name of their owner, with a suffix.
         owner = pod.controller.name if pod.controller else pod.name
         applied = {each.object.name for each in self.applied if each.object.kind != "Service"}
         names = (name for name in (pod.name, owner, owner.rpartition("-")[0]) if name in applied)
@@ -113,13 +118,13 @@ class Manifests:
         document = same_kind[names[0]]
         note = Words("a similar name", "名称相近")
         if missing.key:
-            keys = get_close_matches(
-                missing.key, list(map(str, document.document.get("data") or ())), cutoff=SIMILAR
-            )
+            data_keys = [str(key) for key in document.document.get("data") or ()]
+            keys = get_close_matches(missing.key, data_keys, cutoff=SIMILAR)
             return self.quote(document, f"data.{keys[0]}", note) if keys else None
         if names[0] != missing.name:
             return self.quote(document, "metadata.name", note)
-        is_elsewhere = key_of(document.object)[1] != namespace
+        _, its_namespace, _ = key_of(document.object)
+        is_elsewhere = its_namespace != namespace
         return self.quote(document, "metadata.namespace", ELSEWHERE) if is_elsewhere else None
 
     def find_custom(self, names: Collection[str]) -> str:
@@ -137,7 +142,8 @@ class Manifests:
         if found.object.kind == "Secret":
             return _quote_secret(found, path, note)
         parents = [path[: gap.start()] for gap in re.finditer(r"[.\[]", path)]
-        numbers = sorted({found.part.line(each) for each in (*parents, path)})[-PARENTS - 1 :]
+        all_numbers = sorted({found.part.line(each) for each in (*parents, path)})
+        numbers = all_numbers[-(PARENTS + 1) :]
         texts = self._texts[found.source].split("\n")
         lines = [(n, texts[n - 1].rstrip()[:LONGEST_LINE]) for n in numbers if n <= len(texts)]
         if len(lines) > 1 and BLOCK_START.match(lines[-1][1]):
@@ -146,7 +152,7 @@ class Manifests:
 
 
 def _quote_secret(document: Found, path: str, note: Words) -> Excerpt:
-    """A picture is often shared, and any line may hold a value. So the line is written anew."""
+    """Rebuild the line instead of quoting it: pictures get shared, and it may hold a secret."""
     fields = dict(list_fields(document.document))
     value = fields.get(path, "") if path in PUBLIC_FIELDS else "•••"
     line = document.part.line(path), f"{path.partition('.')[2] or path}: {value}"
@@ -155,7 +161,8 @@ def _quote_secret(document: Found, path: str, note: Words) -> Excerpt:
 
 def key_of(item: ApiObject) -> tuple[str, str, str]:
     """Return what identifies an object, both in a file and in the cluster."""
-    return item.kind, item.namespace if item.NAMESPACED and item.namespace else "default", item.name
+    namespace = item.namespace if item.NAMESPACED and item.namespace else "default"
+    return item.kind, namespace, item.name
 
 
 def name_object(item: ApiObject) -> str:
@@ -170,7 +177,7 @@ def read_below(document: Any, path: str) -> dict[str, Any]:
 
 
 def list_fields(value: Any, path: str = "") -> Iterator[tuple[str, Any]]:
-    """Yield the path and the value of each field that holds no further ones.
+    """Yield the path and the value of each leaf field.
 
     >>> list(list_fields({"ports": [{"port": 80}], "selector": {}}))
     [('ports[0].port', 80), ('selector', {})]

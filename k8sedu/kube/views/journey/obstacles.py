@@ -75,6 +75,7 @@ def _diagnose_controller(facts: Facts) -> Obstacle | None:
 
 
 def _find_refusal(facts: Facts) -> ApiError | None:
+    """Return the error with which the API server has refused a controller's write, if any."""
     histories = facts.histories
     if not histories.refusals or facts.lineage[0][-1].is_gone:
         return None
@@ -117,7 +118,8 @@ def _explain_no_pod(facts: Facts, root: Any, station: str) -> Obstacle:
         misses = (
             [*blame_labels(facts.template, n), *blame_taint(facts.template, n)] for n in nodes
         )
-        evidence = facts.quote(Words("no node", "无节点"), *min(misses, key=len, default=[]))
+        closest_miss = min(misses, key=len, default=[])
+        evidence = facts.quote(Words("no node", "无节点"), *closest_miss)
         obstacle = Obstacle(
             station,
             mark=NO_POD,

@@ -67,13 +67,14 @@ def diagnose_scheduling(facts: Facts) -> Obstacle | None:
         return None
     headline = facts.say("{pod} stays Pending", "{pod} 保持 Pending")
     attempt = facts.witness.find_attempt(pod)
-    if not attempt.repeats and facts.run.duration_us - facts.lineage[-1][0].time_us > PATIENCE_US:
+    age_us = facts.run.duration_us - facts.lineage[-1][0].time_us
+    if not attempt.repeats and age_us > PATIENCE_US:
         why, consequence = explain_no_attempt(pod)
         cause = sentences(say("Cause: {x}.", "原因：{x}。", x=why), consequence)
         evidence = facts.quote(
             PENDING, Culprit(pod, "spec.schedulingGates[0]", "spec.schedulerName")
         )
-        rests_on = ("complete",) * (pod.spec.scheduler_name != "default-scheduler")
+        rests_on = () if pod.spec.scheduler_name == "default-scheduler" else ("complete",)
         return Obstacle(
             station="scheduler",
             mark=PENDING,
@@ -96,22 +97,23 @@ def diagnose_scheduling(facts: Facts) -> Obstacle | None:
     nodes = [next(name for name in causes if causes[name] == why) for why, _ in counts]
     # Most control planes have a taint, and it is seldom the line to change.
     nodes.sort(key=lambda name: verdicts[name].plugin == "TaintToleration")
-    awaits = reasons.AFFINITY_UNMET in verdicts[nodes[0]].reasons
+    main_verdict = verdicts[nodes[0]]
+    awaits = reasons.AFFINITY_UNMET in main_verdict.reasons
     obstacle = Obstacle(
         "scheduler", PENDING, headline, cause, rests_on=("nodes",), awaits_others=awaits
     )
-    if verdicts[nodes[0]].plugin.startswith("Volume") and (claim := find_unbound_claim(attempt)):
+    if main_verdict.plugin.startswith("Volume") and (claim := find_unbound_claim(attempt)):
         return _describe_claim(facts, obstacle, claim)
-    if verdicts[nodes[0]].plugin == "NodeAffinity" and len(counts) == 1:
+    if main_verdict.plugin == "NodeAffinity" and len(counts) == 1:
         obstacle = facts.ask_for(obstacle, "Node")
     known = filter(None, map(attempt.objects["Node"].get, nodes))
     culprits = [
         culprit for node in known for culprit in list_culprits(attempt, node, facts.state.pods)
     ]
-    evidence = facts.quote(UNMET, *(c for c in culprits if c.object.KIND == "Pod"))
-    evidence += facts.quote(
-        Words("on this node", "该节点的设置"), *(c for c in culprits if c.object.KIND == "Node")
-    )
+    pod_culprits = [culprit for culprit in culprits if culprit.object.KIND == "Pod"]
+    node_culprits = [culprit for culprit in culprits if culprit.object.KIND == "Node"]
+    evidence = facts.quote(UNMET, *pod_culprits)
+    evidence += facts.quote(Words("on this node", "该节点的设置"), *node_culprits)
     return obstacle._replace(evidence=(evidence + quote_replicas(facts))[:2])
 
 
@@ -148,11 +150,8 @@ def diagnose_kubelet(facts: Facts) -> Obstacle | None:
     if pod is None or pod.status.phase == "Succeeded":
         return None
     job = facts.lineage[-2].latest if len(facts.lineage) > 1 else pod
-    ends = (
-        {c.type: c for c in job.status.conditions if c.status == "True"}
-        if job.kind == "Job"
-        else {}
-    )
+    conditions = job.status.conditions if job.kind == "Job" else ()
+    ends = {c.type: c for c in conditions if c.status == "True"}
     if "Failed" in ends and ends["Failed"].reason == "DeadlineExceeded":
         return _describe_deadline(facts, ends["Failed"].message)
     if "Complete" in ends or (is_deleted(facts) and "Failed" not in ends):
@@ -249,10 +248,9 @@ def _describe_trouble(facts: Facts, trouble: Trouble, headline: Words) -> Obstac
         unknown = say("how {x} behaves in your cluster", "{x} 在你的集群中的行为", x=image)
         return facts.doubt(obstacle, unknown)
     if trouble.basis == "imitation":
-        is_pull = trouble.kind in {"refusal", "forecast"} and trouble.culprit.field.endswith(
-            ".image"
-        )
-        rests_on = "registry" if is_pull else "imitation", "simple"
+        is_before_start = trouble.kind in {"refusal", "forecast"}
+        is_pull = is_before_start and trouble.culprit.field.endswith(".image")
+        rests_on = ("registry", "simple") if is_pull else ("imitation", "simple")
         obstacle = obstacle._replace(rests_on=rests_on, outcome="likely fails")
     elif trouble.culprit.field.endswith(".imagePullPolicy"):
         obstacle = obstacle._replace(rests_on=("empty",))

@@ -29,7 +29,7 @@ def list_rejections(facts: Facts) -> Iterator[Rejection]:
     written = {key_of(each.object): each for each in facts.manifests.applied}
     for key, change in failed.items():
         document = written.get(key)
-        problem = document and _find_misspelling(document)
+        problem = _find_misspelling(document) if document else None
         yield Rejection(key, document, problem or find_problem(change.error), change)
     if not any(step.detail.problem for step in facts.run.where("answer")):
         return
@@ -66,7 +66,7 @@ def _explain_unsent(document: Found) -> Iterator[Rejection]:
 
 
 def is_outage(rejection: Rejection) -> bool:
-    """Return whether the control plane has failed, whatever the object is like."""
+    """Return whether the write failed because of the control plane rather than the object."""
     change = rejection.change
     return change is not None and change.error.code >= HTTPStatus.SERVICE_UNAVAILABLE
 

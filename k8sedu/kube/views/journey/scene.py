@@ -137,9 +137,8 @@ class Painter:
                 if part == "verdict":
                     needed = min(len(wrap_rows(card, box.w)), MOST_WRAPPED_ROWS)
                     self.card_rows = max(self.card_rows, needed)
-        self.script_top = (
-            self.cards_top + (self.card_height + GAP) * (2 if self.is_phone else 1) + 10
-        )
+        stacked_cards = 2 if self.is_phone else 1
+        self.script_top = self.cards_top + (self.card_height + GAP) * stacked_cards + 10
         self.foot = self.script_top + LINE * len(self.script)
         self.height = self.foot + LINE * len(self.small_print) + ROW / 2
         if form is SLIDE:
@@ -156,7 +155,8 @@ class Painter:
             top += NODE_HEIGHT + LANE[self.form.name]
         self.lane_y = top - LANE[self.form.name] / 3
         # kube-proxy and the client write nothing, so the bands have room for their names there.
-        room = self.form.width - 2 * MARGIN - BAND_LABEL * (stations[-1].name != "client")
+        label_width = 0 if stations[-1].name == "client" else BAND_LABEL
+        room = self.form.width - 2 * MARGIN - label_width
         room -= GAP * (len(stations) - 1)
         needs = [need * min(room / sum(needs), 1) for need in needs]
         spare = (room - sum(needs)) / len(stations)
@@ -169,12 +169,13 @@ class Painter:
         top = self.api.y + self.api.h + (6 if is_slide else 14)
         record_height = BOX_HEIGHT if is_slide else BOX_HEIGHT + ROW
         self.records = [Box(each.x, top + GAP, each.w, record_height) for each in self.boxes]
-        self.etcd = Box(0, top, width, record_height + 2 * GAP + (ROW + 2) * bool(self.service))
+        service_height = ROW + 2 if self.service else 0
+        self.etcd = Box(0, top, width, record_height + 2 * GAP + service_height)
         self.service_box = Box(MARGIN, top + record_height + GAP + 3, 0, ROW)
         self.cards_top = self.etcd.y + self.etcd.h + PAD
 
     def _measure_station(self, station: Station) -> float:
-        """Return the width at which the texts of a station and of its record are whole."""
+        """Return the width that a station and its record need to show their texts in full."""
         name, role = name_station(station)
         widths = [widest(name, weight=600), widest(role)]
         if station.write:
@@ -194,7 +195,8 @@ class Painter:
         ]
         bottom = tops[-1] + BOX_HEIGHT + GAP
         self.service_box = Box(PHONE_ETCD + GAP, bottom, self.records[0].w, ROW)
-        bottom += (ROW + GAP) * bool(self.service)
+        if self.service:
+            bottom += ROW + GAP
         self.api = Box(PHONE_API, ROW, ROW, bottom - ROW)
         self.etcd = Box(PHONE_ETCD, 0, width - PHONE_ETCD, bottom)
         self.lane_y = bottom + LANE["phone"] / 3
@@ -240,20 +242,23 @@ class Painter:
         else:
             yield muted_right("etcd/revisions", label.x, etcd.y + 12 + LINE, heading)
         if self.service and (moment.number or self.route.passed):
-            ends = [
-                box.x + box.w
-                for box, each in zip(self.boxes, self.route.stations, strict=True)
-                if "Slice" in each.name
-            ]
-            box = self.service_box._replace(
-                w=self.service_box.w or (ends or [2 * WIDEST_BOX])[0] - MARGIN
-            )
-            writer = "" if self.is_phone else f" {self.service.object.name}"
-            revision = self.service.revision if self.is_phone else _name_revision(self.service)
-            text = say("{n}  Service{x}", "{n}  Service{x}", n=revision, x=writer)
-            text = fit(text, box.w - PAD)
-            yield Rect("record/service/box", *box, r=5, fill="paper", stroke="line", width=1)
-            yield body_text("record/service/text", box.x + PAD, box.level, text)
+            yield from self._draw_service_record(self.service)
+
+    def _draw_service_record(self, service: Version) -> Iterator[Shape]:
+        """Except on a phone, the record extends to the EndpointSlice controller, which reads it."""
+        right_edges = (
+            box.x + box.w
+            for box, station in zip(self.boxes, self.route.stations, strict=True)
+            if "Slice" in station.name
+        )
+        right = next(right_edges, 2 * WIDEST_BOX)
+        box = self.service_box._replace(w=self.service_box.w or right - MARGIN)
+        name = "" if self.is_phone else f" {service.object.name}"
+        revision = service.revision if self.is_phone else _name_revision(service)
+        text = say("{n}  Service{x}", "{n}  Service{x}", n=revision, x=name)
+        text = fit(text, box.w - PAD)
+        yield Rect("record/service/box", *box, r=5, fill="paper", stroke="line", width=1)
+        yield body_text("record/service/text", box.x + PAD, box.level, text)
 
     def _link(self, view: str, name: str | Words, time_us: int | None = None) -> dict[str, Any]:
         """Return the fields of a shape that opens another picture, at its end by default."""
@@ -303,10 +308,13 @@ class Painter:
         station = self.route.stations[number]
         box = self.records[number]
         key = f"record/{_key(station)}"
-        look = _look(is_now=is_now, is_done=True) | ({} if is_now else {"stroke": "line"})
-        texts: Sequence[str | Words] = [_name_revision(write), *summarize_write(station)[1:]]
+        look = _look(is_now=is_now, is_done=True)
+        if not is_now:
+            look["stroke"] = "line"
+        _, kind, change = summarize_write(station)
+        texts: Sequence[str | Words] = [_name_revision(write), kind, change]
         if self.is_phone:
-            texts = [f"{write.revision} {write.object.kind}", texts[2]]
+            texts = [f"{write.revision} {write.object.kind}", change]
         texts = texts[: round(box.h / LINE)]
         shapes: list[Shape] = [Rect(f"{key}/box", *box, r=6, **look)]
         for row, text in enumerate(texts):
@@ -369,9 +377,9 @@ class Painter:
             )
             yield self._draw_record(number, station.write, is_now=is_now)
             if not number:
-                x, y = (
-                    (way[0] + 46, way[1] - 10) if self.is_phone else (way[0] - 4, self.api.y - 10)
-                )
+                start_x, start_y, *_ = way
+                x = start_x + 46 if self.is_phone else start_x - 4
+                y = start_y - 10 if self.is_phone else self.api.y - 10
                 yield bold_right(f"write/{key}/name", x, y, Words("write", "写入"))
 
     def _draw_refusal(self) -> Iterator[Shape]:
@@ -400,14 +408,9 @@ class Painter:
         if number >= self.route.passed or middle_us <= moment.time_us + 1:
             return
         station = self.route.stations[number]
+        previous = self.route.stations[number - 1]
         legs = (
-            (
-                "watch",
-                self.route.stations[number - 1].write,
-                self._way_up,
-                moment.time_us,
-                middle_us,
-            ),
+            ("watch", previous.write, self._way_up, moment.time_us, middle_us),
             ("write", station.write, self._way_down, middle_us, moment.next_us),
         )
         for part, exists, find_way, start_us, end_us in legs:

@@ -133,13 +133,7 @@ def _describe_port(facts: Facts, place: int, cause: Cause) -> Obstacle:
     path = f"spec.ports[{place}]"
     wanted = service.spec.ports[place]
     part = "name" if isinstance(wanted.target_port, str) else "containerPort"
-    used = {port.target_port for port in service.spec.ports}
-    unused = [
-        Culprit(facts.pod, f"{own}.ports[{index}].{part}", f"{own}.ports[{index}]")
-        for own, container in list_containers(facts.pod)
-        for index, port in enumerate(container.ports)
-        if not used & {port.name, port.container_port}
-    ]
+    unused = _list_unused_ports(facts, part)
     field = "protocol" if cause.title == OTHER_PROTOCOL else "targetPort"
     evidence = facts.quote(Words("the Pod’s port", "Pod 的端口"), *unused[:1])
     wrong = Words("not the Pod’s port", "不是 Pod 的端口")
@@ -154,6 +148,18 @@ def _describe_port(facts: Facts, place: int, cause: Cause) -> Obstacle:
     obstacle = obstacle._replace(rests_on=("declared", "simple"), outcome="likely fails")
     is_unknown = facts.is_detailed and not facts.witness.list_ports(facts.pod)
     return _doubt_ports(facts, obstacle) if is_unknown else obstacle
+
+
+def _list_unused_ports(facts: Facts, field: str) -> list[Culprit]:
+    """Return this field of each of the Pod's ports that the Service does not target."""
+    targets = {port.target_port for port in facts.service.spec.ports}
+    culprits = []
+    for container_path, container in list_containers(facts.pod):
+        for index, port in enumerate(container.ports):
+            if port.name not in targets and port.container_port not in targets:
+                path = f"{container_path}.ports[{index}]"
+                culprits.append(Culprit(facts.pod, f"{path}.{field}", path))
+    return culprits
 
 
 def _doubt_ports(facts: Facts, obstacle: Obstacle) -> Obstacle:

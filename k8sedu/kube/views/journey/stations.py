@@ -189,7 +189,7 @@ def _list_placers(facts: Facts) -> Iterator[Station]:
         )
         yield Station(
             name="scheduler",
-            time_us=binding and binding.time_us,
+            time_us=binding.time_us if binding else None,
             write=binding,
             headline=headline,
             sentence=sentence,
@@ -202,7 +202,7 @@ def _list_placers(facts: Facts) -> Iterator[Station]:
     )
     yield Station(
         name="kubelet",
-        time_us=started and started.time_us,
+        time_us=started.time_us if started else None,
         write=started,
         headline=headline,
         sentence=sentence,
@@ -233,7 +233,7 @@ def _list_routers(facts: Facts) -> Iterator[Station]:
     )
     yield Station(
         name=CONTROLLER,
-        time_us=listing and listing.time_us,
+        time_us=listing.time_us if listing else None,
         write=listing,
         headline=headline,
         sentence=sentence,
@@ -255,6 +255,11 @@ def _list_routers(facts: Facts) -> Iterator[Station]:
     yield Station(
         name="kube-proxy", time_us=synced_us, write=None, headline=headline, sentence=sentence
     )
+    yield _describe_client(facts, ip, synced_us)
+
+
+def _describe_client(facts: Facts, ip: str, synced_us: int | None) -> Station:
+    """Return the last station. `synced_us` is when kube-proxy added the Pod's IP to its rules."""
     own = (e for e in facts.requests if e.endpoint.startswith(f"{ip}:") and not e.failure)
     # Among many Pods, or without clients, no connection may have chosen this one.
     answered_us = next((each.time_us for each in own), None)
@@ -265,9 +270,9 @@ def _list_routers(facts: Facts) -> Iterator[Station]:
         "The client calls the Service’s address, and the rules pick a Pod. The API server has no part.",
         "客户端访问 Service 的地址，由规则选出 Pod。这与 API 服务器无关。",
     )
-    yield Station(
+    return Station(
         name="client",
-        time_us=synced_us and (answered_us or synced_us),
+        time_us=answered_us if synced_us and answered_us else synced_us,
         write=None,
         headline=facts.say(*forms),
         sentence=sentence,
@@ -277,16 +282,19 @@ def _list_routers(facts: Facts) -> Iterator[Station]:
 def _find_listing(facts: Facts) -> Version | None:
     """Return the first write of an EndpointSlice that lists the Pod as ready."""
     slices = facts.histories.by_kind.get("EndpointSlice", {}).values()
-    listings = (
-        version
-        for history in slices
-        for version in history
-        if version.object.labels.get(SERVICE_NAME) == facts.service.name
-        for endpoint in version.object.endpoints
+    versions = (version for history in slices for version in history)
+    listings = (version for version in versions if _lists_pod_as_ready(facts, version.object))
+    return min(listings, key=lambda version: version.revision, default=None)
+
+
+def _lists_pod_as_ready(facts: Facts, endpoint_slice: Any) -> bool:
+    if endpoint_slice.labels.get(SERVICE_NAME) != facts.service.name:
+        return False
+    return any(
+        endpoint.conditions.ready
+        for endpoint in endpoint_slice.endpoints
         if endpoint.target_ref and endpoint.target_ref.uid == facts.pod.metadata.uid
-        if endpoint.conditions.ready
     )
-    return min(listings, key=lambda each: each.revision, default=None)
 
 
 def list_targets(service: Any, state: Any) -> list[str]:

@@ -131,26 +131,33 @@ def write_verdict(facts: Facts, obstacle: Obstacle | None, passed: Sequence[str]
         )
     trouble = obstacle.trouble if obstacle else None
     is_final = obstacle is None or obstacle.is_final
+    pod_key = facts.pod.key if facts.pod and not facts.rejection else ""
+    premise_keys = obstacle.rests_on if obstacle else ()
+    premises = tuple(assumed[key] for key in premise_keys if key in assumed)
+    duration_hint = () if is_final else (LONGER,)
+    notes = (*facts.others, *duration_hint, *list_notes(facts))
+    container = trouble.container if trouble else ""
+    log = _quote_log(facts, trouble) if trouble else ()
     return Verdict(
-        pod=facts.pod.key if facts.pod and not facts.rejection else "",
+        pod=pod_key,
         outcome=obstacle.outcome if obstacle else "works",
         passed=tuple(passed),
         stopped_at=_name_stop(obstacle),
         headline=headline,
         cause=cause,
         evidence=obstacle.evidence if obstacle else (),
-        rests_on=tuple(assumed[k] for k in obstacle.rests_on if k in assumed) if obstacle else (),
+        rests_on=premises,
         assumptions=tuple(assumed.values()),
         unchecked=list_unchecked(facts),
-        notes=(*facts.others, *(() if is_final else (LONGER,)), *list_notes(facts)),
-        container=trouble.container if trouble else "",
-        log=_quote_log(facts, trouble) if trouble else (),
+        notes=notes,
+        container=container,
+        log=log,
         is_final=is_final,
     )
 
 
 def _describe_failed_call(facts: Facts) -> Words | None:
-    """Return a failed call of any Pod. It stops no Pod, and a policy may even be meant to do so."""
+    """Describe a failed call of any Pod. It is not an obstacle: a policy may intend it."""
     for pod in filter(None, (facts.pod, *facts.state.pods)):
         hosts, targets = facts.witness.list_failed_calls(pod)
         if hosts:
@@ -171,10 +178,10 @@ def _describe_failed_call(facts: Facts) -> Words | None:
 
 
 def _quote_log(facts: Facts, trouble: Trouble) -> tuple[str, ...]:
-    """Return the last different lines. A verdict is often shared, so they show no Secret."""
+    """Return the last distinct lines. Secrets are hidden, because a verdict is often shared."""
     text = "\n".join(trouble.log or facts.witness.read_log(facts.pod, trouble.container))
-    lines = filter(None, map(str.strip, facts.hide_secrets(text).splitlines()))
-    latest = list(dict.fromkeys(reversed(list(lines))))[:LOG_LINES]
+    lines = [line.strip() for line in facts.hide_secrets(text).splitlines() if line.strip()]
+    latest = list(dict.fromkeys(reversed(lines)))[:LOG_LINES]
     return tuple(line[:LONGEST_LINE] for line in reversed(latest))
 
 

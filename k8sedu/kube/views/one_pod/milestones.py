@@ -101,6 +101,7 @@ def replica_failure(workload: Any) -> str:
 
 
 def _classify(old: Any, version: Version) -> str:
+    """Return the kind of change from `old` to this version. The first test that holds decides."""
     new = version.object
     tests = {
         "delete": version.is_gone,
@@ -108,12 +109,10 @@ def _classify(old: Any, version: Version) -> str:
         "terminate": new.metadata.deletion_timestamp and not old.metadata.deletion_timestamp,
     }
     if new.kind == "Pod":
-        tests |= {
-            "bind": new.spec.node_name != old.spec.node_name,
-            "unschedulable": version.writer == "kube-scheduler" and not new.spec.node_name,
-            "address": new.status.pod_ip not in {"", old.status.pod_ip},
-            "ready": is_ready(new) and not is_ready(old),
-            "unready": is_ready(old) and not is_ready(new) and new.status.phase == "Running",
-            "status": new.status != old.status,
-        }
+        tests["bind"] = new.spec.node_name != old.spec.node_name
+        tests["unschedulable"] = version.writer == "kube-scheduler" and not new.spec.node_name
+        tests["address"] = new.status.pod_ip not in {"", old.status.pod_ip}
+        tests["ready"] = is_ready(new) and not is_ready(old)
+        tests["unready"] = is_ready(old) and not is_ready(new) and new.status.phase == "Running"
+        tests["status"] = new.status != old.status
     return next((kind for kind, holds in tests.items() if holds), "update")

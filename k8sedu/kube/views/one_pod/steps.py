@@ -52,9 +52,11 @@ def film_of(
         scene = candidates[story[step].place].draw(staging.form)
         return page[step]._replace(scene=replace(scene, title=story[step].caption))
 
+    times_us = [frame.time_us for frame in page]
+    page_frames = FramesOnDemand(times_us, page.__getitem__, redraw)
     return Document(
         title=title,
-        frames=FramesOnDemand([frame.time_us for frame in page], page.__getitem__, redraw),
+        frames=page_frames,
         phone=LazyFrames(len(story), lambda: frames(PHONE)),
         lecture=lecture(title, list(frames(SLIDE))),
         legend=legend,

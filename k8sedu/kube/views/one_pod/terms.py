@@ -102,7 +102,8 @@ def _candidates(
     whole = start_us, end_us
     own = {each.version.revision: each for each in milestones}
     leaders = [reign.leader for reign, _ in course.leaders.spans(*whole)]
-    on_slide = sorted(sorted(course.names, key=lambda name: name not in leaders)[:SLIDE_LANES])
+    leaders_first = sorted(course.names, key=lambda name: name not in leaders)
+    on_slide = sorted(leaders_first[:SLIDE_LANES])
 
     @cache
     def window(period: tuple[int, int], form: Form) -> Drawing:
@@ -167,12 +168,10 @@ def _mark(own: dict[int, Milestone], stairs: Staircase) -> None:
         sheet.over.append(dot)
         # Labels in one column keep the order of their dots.
         near = [(revision, level) for revision, at, level in placed if abs(at - x) < COLUMN]
-        spots = [
-            spot
-            for dy in sorted(range(-14, 41, 2), key=abs)
-            if all((y + dy < level) == (entry.revision > revision) for revision, level in near)
-            for spot in (Spot(x - 11, y + dy, "end"), Spot(x + 11, y + dy))
-        ]
+        spots: list[Spot] = []
+        for dy in sorted(range(-14, 41, 2), key=abs):  # the nearest places first
+            if all((y + dy < level) == (entry.revision > revision) for revision, level in near):
+                spots += [Spot(x - 11, y + dy, "end"), Spot(x + 11, y + dy)]
         lines = [milestone.label]
         box = sheet.write(
             f"{name}/text", lines, spots, entry.time_us, weight=700, fill="text:orange"

@@ -68,15 +68,16 @@ def label_objects(keys: Iterable[str]) -> Labels:
     >>> list(label_objects(["/registry/events/a/web.1886", "/registry/minions/node-1"]).values())
     ['event #1', 'node/node-1']
     """
-    words = {
-        registry_key(kind, "", ""): KIND_WORDS.get(kind.KIND) or (*kind.SHORT, kind.KIND.lower())[0]
-        for kind in KINDS.values()
-    }
+    words = {}
+    for kind in KINDS.values():
+        short_name = kind.SHORT[0] if kind.SHORT else kind.KIND.lower()
+        words[registry_key(kind, "", "")] = KIND_WORDS.get(kind.KIND) or short_name
     by_kind: dict[str, dict[str, str]] = {}
     for key in sorted(keys):
         folder = printable(key.removeprefix("/registry/").partition("/")[0])
         word = next((words[prefix] for prefix in words if key.startswith(prefix)), folder)
-        by_kind.setdefault(fit(word, 0.6 * KEY_ROOM), {})[key] = printable(key.rpartition("/")[2])
+        names = by_kind.setdefault(fit(word, 0.6 * KEY_ROOM), {})
+        names[key] = printable(key.rpartition("/")[2])
     labels = Labels()
     for word, names in by_kind.items():
         room = KEY_ROOM - text_width(f"{word}/")
