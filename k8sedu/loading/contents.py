@@ -65,19 +65,22 @@ def list_own_names(module: ModuleType) -> None:
     """
     name = module.__name__
     vars(module).setdefault(
-        "__dir__", lambda: sorted({*special_names(name), *_own_names(module)} - unlisted_in(name))
+        "__dir__",
+        lambda: sorted({*special_names(name), *_find_own_names(module)} - unlisted_in(name)),
     )
 
 
-def _own_names(module: ModuleType) -> list[str]:
+def _find_own_names(module: ModuleType) -> list[str]:
     names = vars(module)
     if "__all__" in names:
         return list(names["__all__"])
     if source := source_of(module):
         imported = set(imported_names(source))
     else:  # a live page has bytecode, but classes and functions know where they were defined
-        here = module.__name__
-        imported = {name for name in names if getattr(names[name], "__module__", here) != here}
+        module_name = module.__name__
+        imported = {
+            name for name in names if getattr(names[name], "__module__", module_name) != module_name
+        }
     return [
         name
         for name, value in names.items()
@@ -114,21 +117,25 @@ def missing(module: str, name: str) -> AttributeError:
     >>> print(missing("k8sedu.raft", "play"))
     module 'k8sedu.raft' has no attribute 'play'; did you mean raft.views.play?
     """
-    return no_attribute(f"module {module!r}", name, lambda: _advice(import_module(module), name))
+    return no_attribute(
+        f"module {module!r}", name, lambda: _suggest_fix(import_module(module), name)
+    )
 
 
-def _advice(module: ModuleType, name: str) -> str:
+def _suggest_fix(module: ModuleType, name: str) -> str:
     """Return where the name is, if it is in a neighboring module, or else a similar name."""
-    places = [place for place in _neighbors(module) if name in _listed(place)]
-    paths = [f"{place.__name__.removeprefix('k8sedu.')}.{name}" for place in places[:3]]
+    owners = [
+        neighbor for neighbor in _list_neighbors(module) if name in _list_public_names(neighbor)
+    ]
+    paths = [f"{neighbor.__name__.removeprefix('k8sedu.')}.{name}" for neighbor in owners[:3]]
     if paths:
         return f"; did you mean {' or '.join(paths)}?"
     if _is_submodule(module, name):
         return f"; import {module.__name__}.{name} first"
-    return did_you_mean(name, _listed(module))
+    return did_you_mean(name, _list_public_names(module))
 
 
-def _neighbors(module: ModuleType) -> Iterator[ModuleType]:
+def _list_neighbors(module: ModuleType) -> Iterator[ModuleType]:
     """Yield the modules in which a user may have seen a name: the system's package, its public
     modules, and the shared faults.
     """
@@ -138,8 +145,8 @@ def _neighbors(module: ModuleType) -> Iterator[ModuleType]:
     # Only a package that has called `lazy.attach` has this function.
     list_sources = vars(module).get("_sources")
     sources = list_sources() if list_sources else {}
-    inner = [name for name, (source, _) in sources.items() if source == module.__name__]
-    for name in sorted(inner, key=lambda name: name not in {"views", "raft"}):
+    submodules = [name for name, (source, _) in sources.items() if source == module.__name__]
+    for name in sorted(submodules, key=lambda name: name not in {"views", "raft"}):
         try:
             yield getattr(module, name)
         except ImportError:  # in a browser, matplotlib may be missing
@@ -151,9 +158,11 @@ def _neighbors(module: ModuleType) -> Iterator[ModuleType]:
 def _is_submodule(module: ModuleType, name: str) -> bool:
     from pkgutil import iter_modules
 
-    return any(found.name == name for found in iter_modules(vars(module).get("__path__", [])))
+    return any(
+        submodule.name == name for submodule in iter_modules(vars(module).get("__path__", []))
+    )
 
 
-def _listed(module: ModuleType) -> list[str]:
+def _list_public_names(module: ModuleType) -> list[str]:
     names = sorted({*dir(module), *unlisted_in(module.__name__)})
     return [name for name in names if not name.startswith("_")]

@@ -55,14 +55,14 @@ def attach(package: str, *own: str) -> None:
     AttributeError: module 'k8sedu.raft' has no attribute 'simulat'; did you mean 'simulate'?
     """
     module = sys.modules[package]
-    present = frozenset(vars(module))
+    defined_names = frozenset(vars(module))
 
     @cache
     def sources() -> dict[str, tuple[str, str]]:
         return {
             name: source
-            for name, source in _table_of_contents(module).items()
-            if name not in present and not name.startswith("_")
+            for name, source in _read_table_of_contents(module).items()
+            if name not in defined_names and not name.startswith("_")
         }
 
     def load(name: str) -> object:
@@ -70,7 +70,7 @@ def attach(package: str, *own: str) -> None:
             return sorted([*sources(), *own], key=_reading_order)
         path = f"{package}.{name}"
         if name in sources():
-            value = _imported(package, *sources()[name])
+            value = _import_name(package, *sources()[name])
             if isinstance(value, ModuleType):
                 contents.list_own_names(value)
         elif path in {source for source, _ in sources().values()}:
@@ -80,10 +80,10 @@ def attach(package: str, *own: str) -> None:
         setattr(module, name, value)
         return value
 
-    def listed() -> list[str]:
+    def list_names() -> list[str]:
         return sorted({*contents.special_names(package), *sources(), *own} - unlisted_in(package))
 
-    vars(module).update(__getattr__=load, __dir__=listed, _sources=sources)
+    vars(module).update(__getattr__=load, __dir__=list_names, _sources=sources)
     module.__class__ = _Package
 
 
@@ -97,7 +97,7 @@ def public_names(package: ModuleType) -> list[str]:
     return list(package.__all__)
 
 
-def _table_of_contents(package: ModuleType) -> dict[str, tuple[str, str]]:
+def _read_table_of_contents(package: ModuleType) -> dict[str, tuple[str, str]]:
     """Return the names that the `__init__.py` of a package imports, each with its origin."""
     source = contents.source_of(package)
     if source is None:
@@ -105,7 +105,7 @@ def _table_of_contents(package: ModuleType) -> dict[str, tuple[str, str]]:
     return contents.imported_names(source)
 
 
-def _imported(package: str, module: str, name: str) -> object:
+def _import_name(package: str, module: str, name: str) -> object:
     """Return the object that `from module import name` imports. The module may be the package
     itself.
     """
@@ -138,26 +138,26 @@ class _Package(_Importable):
         # After the import of an older path, the module's own name differs from `path`.
         if isinstance(value, ModuleType) and value is sys.modules.get(path):
             if value.__name__ == path:
-                self._present(name, value)
+                self._prepare_submodule(name, value)
             module, original = self._sources().get(name, (self.__name__, name))
             if f"{module}.{original}" != path:
                 return
         super().__setattr__(name, value)
 
-    def _present(self, name: str, loaded: ModuleType) -> None:
+    def _prepare_submodule(self, name: str, submodule: ModuleType) -> None:
         """Prepare the public parts of a module that has just been loaded. The importer has not yet
         taken names from the module, so all paths to a function lead to the same object.
         """
         sources = self._sources()
-        names = [original for source, original in sources.values() if source == loaded.__name__]
-        if sources.get(name) == (loaded.__name__.rpartition(".")[0], name):
-            contents.list_own_names(loaded)
-            contents.suggest_names(loaded)
-            names += vars(loaded).get("__all__", ())
-        contents.suggest_keywords(loaded, names)
-        is_plain_folder = type(loaded) is ModuleType and "__path__" in vars(loaded)
-        if is_plain_folder and loaded.__name__.endswith((f".views.{name}", f".stage.{name}")):
-            loaded.__class__ = _PictureFolder
+        names = [original for source, original in sources.values() if source == submodule.__name__]
+        if sources.get(name) == (submodule.__name__.rpartition(".")[0], name):
+            contents.list_own_names(submodule)
+            contents.suggest_names(submodule)
+            names += vars(submodule).get("__all__", ())
+        contents.suggest_keywords(submodule, names)
+        is_plain_folder = type(submodule) is ModuleType and "__path__" in vars(submodule)
+        if is_plain_folder and submodule.__name__.endswith((f".views.{name}", f".stage.{name}")):
+            submodule.__class__ = _PictureFolder
 
 
 class _PictureFolder(_Importable):
@@ -166,5 +166,5 @@ class _PictureFolder(_Importable):
     def __setattr__(self, name: str, value: object) -> None:
         if isinstance(value, ModuleType) and value.__name__ == f"{self.__name__}.{name}":
             parent = sys.modules[self.__name__.rpartition(".")[0]]
-            parent._present(name, value)
+            parent._prepare_submodule(name, value)
         super().__setattr__(name, value)

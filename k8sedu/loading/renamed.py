@@ -44,31 +44,31 @@ def current(path: str) -> str:
     >>> current("k8sedu.raft.algorithm.node")
     'k8sedu.raft.algorithm.node'
     """
-    head = path
-    rest = ""
-    while head:
-        if head in RENAMED:
-            return current(RENAMED[head] + rest)
-        head, dot, last = head.rpartition(".")
-        rest = dot + last + rest
+    prefix = path
+    suffix = ""
+    while prefix:
+        if prefix in RENAMED:
+            return current(RENAMED[prefix] + suffix)
+        prefix, dot, last = prefix.rpartition(".")
+        suffix = dot + last + suffix
     return path
 
 
-def _older_names() -> dict[str, dict[str, str]]:
+def _group_older_names() -> dict[str, dict[str, str]]:
     """Return a mapping from each module to the names that have moved out of the module, each with
     the path to which it has moved.
     """
-    by_holder: dict[str, dict[str, str]] = {}
+    by_module: dict[str, dict[str, str]] = {}
     for old, new in RENAMED.items():
-        holder, _, name = old.rpartition(".")
-        by_holder.setdefault(holder, {})[name] = new
+        module, _, name = old.rpartition(".")
+        by_module.setdefault(module, {})[name] = new
     names: dict[str, dict[str, str]] = {}
-    for holder, moved in by_holder.items():
-        names.setdefault(current(holder), {}).update(moved)
+    for module, moved_names in by_module.items():
+        names.setdefault(current(module), {}).update(moved_names)
     return names
 
 
-OLDER_NAMES = _older_names()
+OLDER_NAMES = _group_older_names()
 _WITH_OLDER_CALLS = {*KEYWORDS, *MEMBERS, *REWRITTEN}
 
 
@@ -85,7 +85,7 @@ class Finder:
         if not name.startswith("k8sedu."):
             return None
         if (new := current(name)) != name:
-            return _alias(name, new)
+            return _make_alias_spec(name, new)
         if name not in OLDER_NAMES and name not in _WITH_OLDER_CALLS:
             return None
         spec = PathFinder.find_spec(name, path, target)
@@ -94,7 +94,7 @@ class Finder:
         return spec
 
 
-def _alias(name: str, new: str) -> ModuleSpec | None:
+def _make_alias_spec(name: str, new: str) -> ModuleSpec | None:
     """Return a spec for an older path with the file of today's module, so that `python -m` works,
     too.
     """
@@ -104,10 +104,12 @@ def _alias(name: str, new: str) -> ModuleSpec | None:
     if spec is None or spec.origin is None:
         return None
     is_package = spec.submodule_search_locations is not None
-    return ModuleSpec(name, _Alias(name, spec.origin), origin=spec.origin, is_package=is_package)
+    return ModuleSpec(
+        name, _AliasLoader(name, spec.origin), origin=spec.origin, is_package=is_package
+    )
 
 
-class _Alias(SourceFileLoader):
+class _AliasLoader(SourceFileLoader):
     """Loads an older path: replaces the empty module that Python has created with today's
     module.
     """
@@ -127,18 +129,20 @@ def _add_older_names(loader: Loader) -> None:
         if module.__name__ in _WITH_OLDER_CALLS:
             importlib.import_module("k8sedu.loading.renamed_calls").adapt(module)
         if module.__name__ in OLDER_NAMES:
-            module.__getattr__ = _finding(module.__name__, vars(module).get("__getattr__"))  # type: ignore[method-assign] # PEP 562
+            module.__getattr__ = _make_getattr(module.__name__, vars(module).get("__getattr__"))  # type: ignore[method-assign] # PEP 562
 
     loader.exec_module = exec_module  # type: ignore[method-assign] # a loader belongs to one module
 
 
-def _finding(module: str, own: Callable[[str], object] | None) -> Callable[[str], object]:
+def _make_getattr(
+    module: str, original_getattr: Callable[[str], object] | None
+) -> Callable[[str], object]:
     """Return a `__getattr__` that first calls the module's own, then looks up older names."""
 
     def find(name: str) -> object:
         try:
-            if own is not None:
-                return own(name)
+            if original_getattr is not None:
+                return original_getattr(name)
         except AttributeError:
             if name not in OLDER_NAMES[module]:
                 raise

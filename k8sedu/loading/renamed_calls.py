@@ -25,24 +25,24 @@ Function = Callable[..., Any]
 def adapt(module: ModuleType) -> None:
     """Add the older keywords, members and forms of calls to a module that has just been loaded."""
     for name, keywords in KEYWORDS.get(module.__name__, {}).items():
-        holder, _, last = name.rpartition(".")
-        owner = getattr(module, holder) if holder else module
-        _add_keywords(owner, last, keywords)
+        class_name, _, attribute = name.rpartition(".")
+        owner = getattr(module, class_name) if class_name else module
+        _add_keywords(owner, attribute, keywords)
     for name, members in MEMBERS.get(module.__name__, {}).items():
         cls = getattr(module, name)
         for old, new in members.items():
-            setattr(cls, old, _member(cls, old, new))
+            setattr(cls, old, _make_member_alias(cls, old, new))
     for name, path in REWRITTEN.get(module.__name__, {}).items():
-        setattr(module, name, _with_older_form(getattr(module, name), path))
+        setattr(module, name, _accept_older_form(getattr(module, name), path))
 
 
 def _add_keywords(owner: Any, name: str, keywords: Mapping[str, str]) -> None:
     """Wrap a function, a method, or the constructor of a class, which stays the same object."""
     value = vars(owner)[name]
     if isinstance(value, classmethod | staticmethod):
-        setattr(owner, name, type(value)(_with_keywords(value.__func__, keywords)))
+        setattr(owner, name, type(value)(_accept_older_keywords(value.__func__, keywords)))
     elif not isinstance(value, type):
-        setattr(owner, name, _with_keywords(value, keywords))
+        setattr(owner, name, _accept_older_keywords(value, keywords))
     elif issubclass(value, tuple):
         _add_keywords(value, "__new__", keywords)
         _add_keywords(value, "_replace", keywords)
@@ -50,7 +50,7 @@ def _add_keywords(owner: Any, name: str, keywords: Mapping[str, str]) -> None:
         _add_keywords(value, "__init__", keywords)
 
 
-def _with_keywords(function: Function, keywords: Mapping[str, str]) -> Function:
+def _accept_older_keywords(function: Function, keywords: Mapping[str, str]) -> Function:
     older = frozenset(keywords)
 
     @wraps(function)
@@ -68,10 +68,10 @@ def _with_keywords(function: Function, keywords: Mapping[str, str]) -> Function:
     return call
 
 
-def _member(cls: type, old: str, new: str) -> Function | property:
+def _make_member_alias(cls: type, old: str, new: str) -> Function | property:
     """Return a property that forwards to today's member, or a method if `new` ends in "()"."""
     path = new.removesuffix("()")
-    holder, _, last = path.rpartition(".")
+    owner_path, _, attribute = path.rpartition(".")
 
     def get(self: object) -> Any:
         warn_about(f"{cls.__name__}.{old}", path)
@@ -79,7 +79,7 @@ def _member(cls: type, old: str, new: str) -> Function | property:
 
     def put(self: object, value: object) -> None:
         warn_about(f"{cls.__name__}.{old}", path)
-        setattr(attrgetter(holder)(self) if holder else self, last, value)
+        setattr(attrgetter(owner_path)(self) if owner_path else self, attribute, value)
 
     def call(self: object, /, *args: Any, **kwargs: Any) -> Any:
         return get(self)(*args, **kwargs)
@@ -93,19 +93,21 @@ def _member(cls: type, old: str, new: str) -> Function | property:
     return call
 
 
-def _with_older_form(function: Function, path: str) -> Function:
+def _accept_older_form(function: Function, path: str) -> Function:
     """Return a function that passes the calls that do not fit today's signature to an adapter."""
 
     def adapter() -> Function:
-        found: Function = importlib.import_module("pkgutil").resolve_name(path)
-        return found
+        resolved: Function = importlib.import_module("pkgutil").resolve_name(path)
+        return resolved
 
     @wraps(function)
     def call(*args: Any, **kwargs: Any) -> Any:
         try:
             return function(*args, **kwargs)
         except TypeError:
-            if _fits(function, args, kwargs) or not _fits(adapter(), args, kwargs):
+            if _fits_signature(function, args, kwargs) or not _fits_signature(
+                adapter(), args, kwargs
+            ):
                 raise
         warn_about(f"this form of {function.__qualname__}()", "with other arguments now")
         return adapter()(*args, **kwargs)
@@ -114,7 +116,7 @@ def _with_older_form(function: Function, path: str) -> Function:
     return call
 
 
-def _fits(function: Function, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> bool:
+def _fits_signature(function: Function, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> bool:
     from inspect import signature  # slow to import, and needed only after a failed call
 
     try:

@@ -99,7 +99,7 @@ def suggests_keywords(function: CallableT) -> CallableT:
         try:
             return function(*args, **kwargs)
         except TypeError as error:
-            _add_keyword(error, function, kwargs)
+            _add_keyword_hint(error, function, kwargs)
             if str(error).startswith(f"{function.__qualname__}() "):  # the call itself is wrong
                 _shorten_report(error)
             raise
@@ -108,30 +108,34 @@ def suggests_keywords(function: CallableT) -> CallableT:
     return function if is_wrapped else cast(CallableT, call)
 
 
-def _add_keyword(error: TypeError, function: Callable[..., Any], given: Iterable[str]) -> None:
+def _add_keyword_hint(
+    error: TypeError, function: Callable[..., Any], passed_keywords: Iterable[str]
+) -> None:
     """Add a suggestion or the valid keywords to an error, if it is about a keyword of this call."""
-    callee, _, rest = str(error).partition(UNEXPECTED)
-    rest = rest.partition(". Did you mean")[0]  # Python 3.13 finds some typos itself
-    keyword = next((name for name in given if repr(name) == rest), None)
+    callee, _, quoted_keyword = str(error).partition(UNEXPECTED)
+    quoted_keyword = quoted_keyword.partition(". Did you mean")[
+        0
+    ]  # Python 3.13 finds some typos itself
+    keyword = next((name for name in passed_keywords if repr(name) == quoted_keyword), None)
     if keyword is None:
         return
     _shorten_report(error)
-    known = dict.fromkeys(keywords(function))
+    valid_keywords = dict.fromkeys(keywords(function))
     if callee != function.__qualname__:
-        known |= dict.fromkeys(keywords(_callee(error, callee)))
-    known.pop(keyword, None)
-    if known:
-        error.args = (f"{callee}{UNEXPECTED}{rest}{expected(keyword, known)}",)
+        valid_keywords |= dict.fromkeys(keywords(_find_callee(error, callee)))
+    valid_keywords.pop(keyword, None)
+    if valid_keywords:
+        error.args = (f"{callee}{UNEXPECTED}{quoted_keyword}{expected(keyword, valid_keywords)}",)
 
 
-def _callee(error: TypeError, name: str) -> object:
+def _find_callee(error: TypeError, name: str) -> object:
     """Return the function or class to which `**settings` were passed on, or None if the module
     that made the call has no such name.
     """
-    last = error.__traceback__
-    while last is not None and last.tb_next is not None:
-        last = last.tb_next
-    return last.tb_frame.f_globals.get(name.partition(".")[0]) if last else None
+    innermost = error.__traceback__
+    while innermost is not None and innermost.tb_next is not None:
+        innermost = innermost.tb_next
+    return innermost.tb_frame.f_globals.get(name.partition(".")[0]) if innermost else None
 
 
 def keywords(function: object) -> Iterator[str]:

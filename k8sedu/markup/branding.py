@@ -32,13 +32,13 @@ def branding_of(
     Raises:
         NotebookError: the logo is missing, or is not a picture.
     """
-    own = notebook.metadata.get("k8sedu")
-    settings = own if isinstance(own, dict) else {}
+    section = notebook.metadata.get("k8sedu")
+    settings = section if isinstance(section, dict) else {}
     if logo is None and settings.get("logo"):
         logo = notebook.path.parent / str(settings["logo"])
     if logo and logo.suffix.lower() not in PICTURES:
         raise NotebookError(f"the logo {logo} is not a picture, expected {', '.join(PICTURES)}")
     if logo and not logo.is_file():
         raise NotebookError(f"the logo {logo} does not exist")
-    words = str(settings.get("footer") or "") if footer is None else footer
-    return Branding(of_file(logo) if logo else "", words)
+    footer_text = str(settings.get("footer") or "") if footer is None else footer
+    return Branding(of_file(logo) if logo else "", footer_text)

@@ -68,22 +68,22 @@ def executable() -> str:
         BrowserError: no browser was found.
     """
     path = os.environ.get("K8SEDU_CHROMIUM") or next(filter(None, map(shutil.which, NAMES)), None)
-    path = path or next((place for place in PLACES if Path(place).exists()), None)
+    path = path or next((problem for problem in PLACES if Path(problem).exists()), None)
     if path is None or not Path(path).exists():
-        place = f"no Chromium at {path}" if path else "no Chromium or Chrome was found"
+        candidate = f"no Chromium at {path}" if path else "no Chromium or Chrome was found"
         remedy = f"install one ({for_program('chromium')}), or set K8SEDU_CHROMIUM to its path"
-        raise BrowserError(f"{place}; it is needed to measure and print slides: {remedy}")
+        raise BrowserError(f"{candidate}; it is needed to measure and print slides: {remedy}")
     return path
 
 
 def in_reach(file: Path) -> bool:
     """Return whether every browser on this machine can open the file."""
-    place = file.resolve()
+    path = file.resolve()
     home = Path.home()
-    visible = place.is_relative_to(home) and not any(
-        part.startswith(".") for part in place.relative_to(home).parts
+    is_visible = path.is_relative_to(home) and not any(
+        part.startswith(".") for part in path.relative_to(home).parts
     )
-    return visible or not SNAPS.is_dir()
+    return is_visible or not SNAPS.is_dir()
 
 
 @contextmanager
@@ -138,10 +138,10 @@ class Visit:
         self.outside: list[str] = []
         """The URLs that the page has requested from the network."""
         self.errors: list[str] = []
-        page.on("request", lambda request: self._asked(request.url))
+        page.on("request", lambda request: self._record_request(request.url))
         page.on("pageerror", lambda error: self.errors.append(str(error)))
 
-    def _asked(self, url: str) -> None:
+    def _record_request(self, url: str) -> None:
         if not url.startswith(("file:", "blob:", "data:", "about:")):
             self.outside.append(url)
 

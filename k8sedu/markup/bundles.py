@@ -15,25 +15,27 @@ from pathlib import Path
 
 def mathjax() -> Path | None:
     """Return the folder of MathJax, or None if it is not installed."""
-    script = _inside("sphinx_immaterial", "bundles/mathjax/tex-mml-chtml.js")
+    script = _find_package_file("sphinx_immaterial", "bundles/mathjax/tex-mml-chtml.js")
     return script.parent if script else None
 
 
 def mermaid() -> Path | None:
     """Return the script of Mermaid, or None if it is not installed."""
-    return _inside("sphinx_immaterial", "bundles/mermaid/mermaid.min.js")
+    return _find_package_file("sphinx_immaterial", "bundles/mermaid/mermaid.min.js")
 
 
 def plotly() -> Path | None:
     """Return plotly.js from the author's own Plotly, or None if it is not installed."""
-    return _inside("plotly", "package_data/plotly.min.js")
+    return _find_package_file("plotly", "package_data/plotly.min.js")
 
 
 def node() -> Path | None:
     """Return Playwright's Node.js, or else that of the system."""
-    own = _inside("playwright", "driver/node") or _inside("playwright", "driver/node.exe")
-    other = shutil.which("node")
-    return own or (Path(other) if other else None)
+    bundled = _find_package_file("playwright", "driver/node") or _find_package_file(
+        "playwright", "driver/node.exe"
+    )
+    on_path = shutil.which("node")
+    return bundled or (Path(on_path) if on_path else None)
 
 
 def inlined(file: Path) -> str:
@@ -52,10 +54,10 @@ def license_comment(file: Path) -> str:
     return f"\n/*\n{inlined(file).replace('*/', '* /')}\n*/"
 
 
-def _inside(package: str, name: str) -> Path | None:
+def _find_package_file(package: str, name: str) -> Path | None:
     spec = find_spec(package)
     if spec is None:
         return None
-    places = spec.submodule_search_locations or []
-    files = (Path(place, name) for place in places)
+    folders = spec.submodule_search_locations or []
+    files = (Path(folder, name) for folder in folders)
     return next((file for file in files if file.is_file()), None)

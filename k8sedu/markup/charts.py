@@ -57,8 +57,8 @@ def html_of(figure: Mapping[str, Any], alt: str | None = None) -> str:
     """Return the element in which `script` draws a figure, or a notice."""
     title = figure.get("layout", {}).get("title") or {}
     name = alt or (title if isinstance(title, str) else title.get("text")) or "Plotly"
-    if why := why_not(figure):
-        return missing(why, escape(name))
+    if problem := why_not(figure):
+        return missing(problem, escape(name))
     data = json.dumps(figure, ensure_ascii=False, separators=(",", ":"))
     attribute = escape(data, quote=False).replace('"', "&#34;")
     return (

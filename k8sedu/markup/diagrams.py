@@ -33,11 +33,14 @@ def marked(diagram: str) -> str:
 def drawn(parts: Sequence[str], theme: str) -> list[str]:
     """Replace the marked diagrams in all parts. With the theme `auto`, each is drawn twice."""
     diagrams = tuple(unescape(text) for part in parts for text in MARKED.findall(part))
-    results = iter(_pictures(diagrams) if diagrams else ())
-    return [MARKED.sub(lambda found: _html(found[1], next(results), theme), part) for part in parts]
+    results = iter(_render_diagrams(diagrams) if diagrams else ())
+    return [
+        MARKED.sub(lambda match: _format_diagram(match[1], next(results), theme), part)
+        for part in parts
+    ]
 
 
-def _html(diagram: str, result: dict[str, Any], theme: str) -> str:
+def _format_diagram(diagram: str, result: dict[str, Any], theme: str) -> str:
     if "error" in result:
         return missing(
             f"the Mermaid diagram is not drawn: {result['error']}", source(unescape(diagram))
@@ -45,28 +48,28 @@ def _html(diagram: str, result: dict[str, Any], theme: str) -> str:
     alt = escape(result["title"]) or diagram
     style = f"width: {result['width'] / LETTERS_PX:.1f}em"
     pictures = {}
-    for paper in ("light", "dark"):
-        address = data_uri(result[paper].encode(), "image/svg+xml")
-        pictures[paper] = f'<img src="{address}" class="diagram" alt="{alt}" style="{style}">'
+    for variant in ("light", "dark"):
+        address = data_uri(result[variant].encode(), "image/svg+xml")
+        pictures[variant] = f'<img src="{address}" class="diagram" alt="{alt}" style="{style}">'
     if theme in pictures:
         return pictures[theme]
-    return "".join(f'<div class="on-{paper}">{html}</div>' for paper, html in pictures.items())
+    return "".join(f'<div class="on-{variant}">{html}</div>' for variant, html in pictures.items())
 
 
 @lru_cache(maxsize=8)  # a site makes a page and a deck of each notebook
-def _pictures(diagrams: tuple[str, ...]) -> list[dict[str, Any]]:
+def _render_diagrams(diagrams: tuple[str, ...]) -> list[dict[str, Any]]:
     script = bundles.mermaid()
     if script is None:
         return [{"error": f"Mermaid is not installed: {for_extra('slides')}"}] * len(diagrams)
     # A thread can control only one browser, and the caller's may already do so.
     with ThreadPoolExecutor(1) as thread:
         try:
-            return thread.submit(_in_browser, script, diagrams).result()
+            return thread.submit(_run_mermaid, script, diagrams).result()
         except BrowserError as error:
             return [{"error": str(error)}] * len(diagrams)
 
 
-def _in_browser(script: Path, diagrams: Sequence[str]) -> list[dict[str, Any]]:
+def _run_mermaid(script: Path, diagrams: Sequence[str]) -> list[dict[str, Any]]:
     with chromium() as browser:
         page = browser.new_context(offline=True).new_page()
         page.add_script_tag(content=bundles.inlined(script))

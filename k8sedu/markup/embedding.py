@@ -59,8 +59,8 @@ def data_uri(content: bytes, kind: str) -> str:
 
 def of_file(file: Path) -> str:
     """Return a `data:` address with the content of a file."""
-    kind = TYPES.get(file.suffix.lower()) or mimetypes.guess_type(file.name)[0]
-    return data_uri(file.read_bytes(), kind or "application/octet-stream")
+    media_type = TYPES.get(file.suffix.lower()) or mimetypes.guess_type(file.name)[0]
+    return data_uri(file.read_bytes(), media_type or "application/octet-stream")
 
 
 def script_on_server(html: str) -> str | None:
@@ -68,8 +68,8 @@ def script_on_server(html: str) -> str | None:
     if "script" not in html:
         return None
     for script in re.findall(r"<script\b.*?</script>", unescape(html), re.DOTALL):
-        if found := LOADS_SCRIPT.search(script):
-            return found["tag"] or found["code"]
+        if match := LOADS_SCRIPT.search(script):
+            return match["tag"] or match["code"]
     return None
 
 
@@ -84,40 +84,44 @@ class Files:
 
     def embedded(self, html: str) -> str:
         """Return HTML that contains everything it shows, or a notice in its place."""
-        return ELEMENT.sub(self._element, html)
+        return ELEMENT.sub(self._embed_in_element, html)
 
-    def _element(self, found: re.Match[str]) -> str:
-        name = (found["pair"] or found["single"] or "").lower()
+    def _embed_in_element(self, match: re.Match[str]) -> str:
+        name = (match["pair"] or match["single"] or "").lower()
         if not name:
-            return found[0]
+            return match[0]
         if name == "style":
-            return self._styled(found[0])
+            return self._embed_in_style_sheet(match[0])
         # The code of a script has no attributes, but a video has those of its sources.
-        end = found[0].index(">") if name == "script" else len(found[0])
+        end = match[0].index(">") if name == "script" else len(match[0])
         try:
-            tag = ATTRIBUTE.sub(lambda attribute: self._attribute(name, attribute), found[0][:end])
+            tag = ATTRIBUTE.sub(
+                lambda attribute: self._embed_in_attribute(name, attribute), match[0][:end]
+            )
         except OutOfReachError as error:
-            why = f"the {KINDS.get(name, name)} {error}"
+            problem = f"the {KINDS.get(name, name)} {error}"
             if name == "link":
-                return remark(why)
-            before = found.string[: found.start()]
+                return remark(problem)
+            before = match.string[: match.start()]
             is_linked = before.rfind("<a ") > before.rfind("</a>")  # such as a badge
-            return missing(why, _instead(error, found[0], is_linked=is_linked))
-        if name == "img" and not _value("alt", tag):
-            self.unnamed.append(_value("src", found[0]))
-        return tag + found[0][end:]
+            return missing(problem, _make_fallback(error, match[0], is_linked=is_linked))
+        if name == "img" and not _read_attribute("alt", tag):
+            self.unnamed.append(_read_attribute("src", match[0]))
+        return tag + match[0][end:]
 
-    def _attribute(self, element: str, attribute: re.Match[str]) -> str:
+    def _embed_in_attribute(self, element: str, attribute: re.Match[str]) -> str:
         name = attribute[1].lower()
         value = unescape(attribute[2].strip("\"'"))
         if name == "srcset":
             return ""  # further sizes of the picture in `src`
         if name == "style" and "url(" in value:
-            style = IN_STYLE.sub(lambda found: f"url({self._content(found[2] or '')})", value)
+            style = IN_STYLE.sub(
+                lambda match: f"url({self._load_as_data_uri(match[2] or '')})", value
+            )
             return f'style="{escape(style)}"'
         is_loaded = element in {"link", "image"} and name.endswith("href")
         if is_loaded or name in {"src", "poster"} or (element, name) == ("object", "data"):
-            content = self._content(value)
+            content = self._load_as_data_uri(value)
             if element == "img" and content.startswith(NOT_FOR_BROWSERS):
                 raise OutOfReachError(
                     value[:80], "has a format that browsers do not show; use SVG or PNG"
@@ -125,32 +129,35 @@ class Files:
             return f'{name}="{escape(content)}"'
         return attribute[0]
 
-    def _styled(self, sheet: str) -> str:
+    def _embed_in_style_sheet(self, sheet: str) -> str:
         remarks = []
 
-        def one(found: re.Match[str]) -> str:
-            imported, url = found.groups()
+        def embed_reference(match: re.Match[str]) -> str:
+            imported, url = match.groups()
             try:
-                content = f"url({self._content(imported or url)})"
+                content = f"url({self._load_as_data_uri(imported or url)})"
             except OutOfReachError as error:
                 remarks.append(remark(f"the style's file {error}"))
                 return "" if imported else "none"
             return f"@import {content};" if imported else content
 
-        return IN_STYLE.sub(one, sheet) + "".join(remarks)
+        return IN_STYLE.sub(embed_reference, sheet) + "".join(remarks)
 
-    def _content(self, address: str) -> str:
+    def _load_as_data_uri(self, address: str) -> str:
         if not address or address.startswith(("data:", "#", "about:")):
             return address
         if re.match(r"(?:https?:)?//", address, re.IGNORECASE):
-            why = (
+            problem = (
                 "is on a server; put it in the notebook's folder, because a deck must work offline"
             )
-            raise OutOfReachError(address, why)
+            raise OutOfReachError(address, problem)
         if address.startswith("attachment:"):
-            return self._attached(address)
-        bare = unquote(re.split(r"[?#]", address)[0])
-        file = next((it for it in (self.folder / bare, self.folder / address) if _exists(it)), None)
+            return self._load_attachment(address)
+        file_name = unquote(re.split(r"[?#]", address)[0])
+        file = next(
+            (path for path in (self.folder / file_name, self.folder / address) if _is_file(path)),
+            None,
+        )
         if file is None:
             raise OutOfReachError(unquote(address), f"is not in {self.folder}")
         is_page = file.suffix in {".html", ".htm"}
@@ -158,33 +165,33 @@ class Files:
             raise OutOfReachError(address, f"loads {script} from the network")
         return of_file(file)
 
-    def _attached(self, address: str) -> str:
+    def _load_attachment(self, address: str) -> str:
         name = address.removeprefix("attachment:")
         formats = self.attachments.get(name) or self.attachments.get(unquote(name))
         if not formats:
             raise OutOfReachError(unquote(address), "is not attached to this cell")
-        kind, data = next(iter(formats.items()))
+        media_type, data = next(iter(formats.items()))
         text = joined(data)
         if text.lstrip().startswith("<"):  # an SVG may be stored as text
-            return data_uri(text.encode(), kind)
-        return f"data:{kind};base64,{''.join(text.split())}"
+            return data_uri(text.encode(), media_type)
+        return f"data:{media_type};base64,{''.join(text.split())}"
 
 
-def _exists(file: Path) -> bool:
+def _is_file(file: Path) -> bool:
     try:
         return file.is_file()
     except OSError:  # the name is too long, or not allowed on this system
         return False
 
 
-def _value(name: str, tag: str) -> str:
+def _read_attribute(name: str, tag: str) -> str:
     values = {key.lower(): value for key, value in ATTRIBUTE.findall(tag)}
     return unescape(values.get(name, "").strip("\"'"))
 
 
-def _instead(error: OutOfReachError, element: str, *, is_linked: bool) -> str:
+def _make_fallback(error: OutOfReachError, element: str, *, is_linked: bool) -> str:
     """Return what readers see of an element: a link if it is on a server, or else its name."""
-    words = _value("alt", element) or error.address
+    label = _read_attribute("alt", element) or error.address
     if "//" in error.address and not is_linked:
-        return f'<a href="{escape(error.address)}">{escape(words)}</a>'
-    return source(words)
+        return f'<a href="{escape(error.address)}">{escape(label)}</a>'
+    return source(label)

@@ -71,50 +71,50 @@ def replaced(markdown: str, by: Callable[..., str]) -> str:
     '[a_1] costs $5 or $6, and `$b$` is code'
     """
 
-    def one(found: re.Match[str]) -> str:
-        displayed = found["dollars"] or found["environment"] or found["brackets"]
-        displayed = displayed or _unless_words(found["own_lines"])
-        tex = displayed or found["parentheses"] or found["dollar"]
-        tex = tex or found["reference"] or _unless_words(found["in_line"])
+    def replace_match(match: re.Match[str]) -> str:
+        displayed = match["dollars"] or match["environment"] or match["brackets"]
+        displayed = displayed or _keep_if_math(match["own_lines"])
+        tex = displayed or match["parentheses"] or match["dollar"]
+        tex = tex or match["reference"] or _keep_if_math(match["in_line"])
         if not tex:
-            return found[0]
-        line_start = markdown[: found.start()].rpartition("\n")[2]
+            return match[0]
+        line_start = markdown[: match.start()].rpartition("\n")[2]
         if line_start.lstrip().startswith(">"):
             tex = re.sub(r"\n *>", "\n", tex)  # the formula is in a quotation
-        return by(found[0], tex, is_displayed=bool(displayed))
+        return by(match[0], tex, is_displayed=bool(displayed))
 
-    return IN_MARKDOWN.sub(one, markdown)
+    return IN_MARKDOWN.sub(replace_match, markdown)
 
 
-def _unless_words(inside: str | None) -> str | None:
+def _keep_if_math(text: str | None) -> str | None:
     """Return the text between escaped brackets, or None if it looks like prose or a citation."""
-    if inside is None or re.search(r"\\[A-Za-z]|[=^]", inside):
-        return inside
-    return None if re.search(r"[A-Za-z]{3}|[\u4e00-\u9fff]|^\d+$", inside) else inside
+    if text is None or re.search(r"\\[A-Za-z]|[=^]", text):
+        return text
+    return None if re.search(r"[A-Za-z]{3}|[\u4e00-\u9fff]|^\d+$", text) else text
 
 
 def in_output(html: str) -> str:
     """Mark the formulas in an HTML output, such as those in the cells of a table."""
 
-    def one(found: re.Match[str]) -> str:
-        tex = found["tex"] or found["inline"]
-        return marked(unescape(tex), is_displayed=found["signs"] == "$$") if tex else found[0]
+    def mark_match(match: re.Match[str]) -> str:
+        tex = match["tex"] or match["inline"]
+        return marked(unescape(tex), is_displayed=match["signs"] == "$$") if tex else match[0]
 
-    return IN_HTML.sub(one, html)
+    return IN_HTML.sub(mark_match, html)
 
 
 def of_latex(latex: str) -> str:
     """Return a LaTeX output as HTML. It is one formula, or text with formulas in it."""
     text = latex.strip()
-    if alone := re.fullmatch(r"\$+([^$]*)\$+|\\\[(.*)\\\]", text, re.DOTALL):
-        return marked(alone[1] or alone[2] or "", is_displayed=True)
+    if single_formula := re.fullmatch(r"\$+([^$]*)\$+|\\\[(.*)\\\]", text, re.DOTALL):
+        return marked(single_formula[1] or single_formula[2] or "", is_displayed=True)
     parts = []
     end = 0
-    for found in re.finditer(FORMULA, text, re.VERBOSE | re.DOTALL):
-        displayed = found["dollars"] or found["environment"] or found["brackets"]
-        tex = displayed or found["parentheses"] or found["dollar"]
-        parts += [escape(text[end : found.start()]), marked(tex, is_displayed=bool(displayed))]
-        end = found.end()
+    for match in re.finditer(FORMULA, text, re.VERBOSE | re.DOTALL):
+        displayed = match["dollars"] or match["environment"] or match["brackets"]
+        tex = displayed or match["parentheses"] or match["dollar"]
+        parts += [escape(text[end : match.start()]), marked(tex, is_displayed=bool(displayed))]
+        end = match.end()
     if not parts and "\\" in text:
         return marked(text, is_displayed=True)
     return "".join([*parts, escape(text[end:])])
@@ -122,7 +122,7 @@ def of_latex(latex: str) -> str:
 
 def definitions(html: str) -> str:
     """Return only the marked formulas that define something for later formulas."""
-    return "".join(found[0] for found in MARKED.finditer(html) if DEFINES.search(found[2]))
+    return "".join(match[0] for match in MARKED.finditer(html) if DEFINES.search(match[2]))
 
 
 def typeset(parts: Sequence[str]) -> list[str]:
@@ -134,36 +134,38 @@ def typeset(parts: Sequence[str]) -> list[str]:
     formulas = tuple(
         (unescape(tex), bool(display)) for part in parts for display, tex in MARKED.findall(part)
     )
-    results = iter(_drawn(formulas) if formulas else ())
+    results = iter(_run_mathjax(formulas) if formulas else ())
     return [MARKED.sub(lambda _: next(results), part) for part in parts]
 
 
 @lru_cache(maxsize=8)  # a site makes a page and a deck of each notebook
-def _drawn(formulas: tuple[tuple[str, bool], ...]) -> tuple[str, ...]:
+def _run_mathjax(formulas: tuple[tuple[str, bool], ...]) -> tuple[str, ...]:
     node = bundles.node()
     folder = bundles.mathjax()
     if node is None or folder is None:
         raise NotebookError(
             f"MathJax, which typesets formulas, is not installed: {for_extra('slides')}"
         )
-    done = subprocess.run(
+    process = subprocess.run(
         [node, Path(__file__).with_name("mathjax.cjs"), folder],
         input=json.dumps(formulas),
         capture_output=True,
         encoding="utf-8",
         check=False,
     )
-    if done.returncode or not done.stdout:
-        cause = re.search(r"^\w*Error: .*", done.stderr, re.MULTILINE)
+    if process.returncode or not process.stdout:
+        cause = re.search(r"^\w*Error: .*", process.stderr, re.MULTILINE)
         raise NotebookError(
             f"MathJax in {folder} failed ({cause[0] if cause else 'no result'}), expected MathJax"
             f" 3: {for_extra('slides')}"
         )
-    results = zip(formulas, json.loads(done.stdout), strict=True)
-    return tuple(_html(tex, result, is_displayed=display) for (tex, display), result in results)
+    results = zip(formulas, json.loads(process.stdout), strict=True)
+    return tuple(
+        _format_formula(tex, result, is_displayed=display) for (tex, display), result in results
+    )
 
 
-def _html(tex: str, result: dict[str, str], *, is_displayed: bool) -> str:
+def _format_formula(tex: str, result: dict[str, str], *, is_displayed: bool) -> str:
     if "error" in result:
         line = " ".join(tex.split())
         return missing(f"the formula ${line}$ cannot be read: {result['error']}", source(tex))

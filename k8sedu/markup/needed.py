@@ -25,10 +25,10 @@ def free_names(body: Sequence[ast.stmt]) -> set[str]:
     >>> sorted(free_names(ast.parse("run = raft.simulate(size=size)\nprint(run.seed)").body))
     ['print', 'raft', 'size']
     """
-    wanted: set[str] = set()
+    required: set[str] = set()
     for line in reversed(body):
-        wanted = (wanted - _defined(line)) | _read(line)
-    return wanted
+        required = (required - _find_definite_bindings(line)) | _find_reads(line)
+    return required
 
 
 def lines_for(wanted: set[str], lesson: Iterable[str]) -> tuple[list[ast.stmt], set[str]]:
@@ -44,20 +44,23 @@ def lines_for(wanted: set[str], lesson: Iterable[str]) -> tuple[list[ast.stmt], 
     >>> [ast.unparse(line) for line in lines_for({"nodes", "len"}, lesson)[0]]
     ['nodes = []', 'nodes.append(1)']
     """
-    lines = [line for cell in lesson for line in _parsed(cell) if not _shows_card(line)]
+    lines = [line for cell in lesson for line in _parse_cell(cell) if not _shows_card(line)]
     imports = (line for line in lines if isinstance(line, ast.Import | ast.ImportFrom))
-    modules = {"lessons"} | {name for line in imports for name in _defined(line)}
-    chosen, missing = _slice(wanted, lines, modules)
+    modules = {"lessons"} | {name for line in imports for name in _find_definite_bindings(line)}
+    needed_lines, missing = _slice_backward(wanted, lines, modules)
     # A function may use a name that is defined only below it.
-    while late := (missing - wanted) & _read_by_functions(chosen):
-        wanted = wanted | late
-        chosen, missing = _slice(wanted, lines, modules)
-    return chosen, missing
+    while late_names := (missing - wanted) & _find_reads_in_functions(needed_lines):
+        wanted = wanted | late_names
+        needed_lines, missing = _slice_backward(wanted, lines, modules)
+    return needed_lines, missing
 
 
-def _read_by_functions(lines: Iterable[ast.stmt]) -> set[str]:
+def _find_reads_in_functions(lines: Iterable[ast.stmt]) -> set[str]:
     definitions = (line for line in lines if isinstance(line, ast.FunctionDef | ast.ClassDef))
-    return {name for line in definitions for name in _read(line)} - {"lessons", *dir(builtins)}
+    return {name for line in definitions for name in _find_reads(line)} - {
+        "lessons",
+        *dir(builtins),
+    }
 
 
 def _shows_card(line: ast.stmt) -> bool:
@@ -68,17 +71,17 @@ def _shows_card(line: ast.stmt) -> bool:
     return False
 
 
-def _slice(
-    wanted: set[str], lines: Sequence[ast.stmt], modules: set[str]
+def _slice_backward(
+    required: set[str], lines: Sequence[ast.stmt], modules: set[str]
 ) -> tuple[list[ast.stmt], set[str]]:
     """Return the lines that some names depend on, and the names that remain undefined."""
-    chosen = []
+    needed_lines = []
     for line in reversed(lines):
-        modified = _changed(line) - modules  # calling a module's function does not modify it
-        if wanted & (_bound(line) | modified):
-            chosen.append(line)
-            wanted = (wanted - _defined(line)) | _read(line)
-    return chosen[::-1], wanted
+        modified = _find_mutations(line) - modules  # calling a module's function does not modify it
+        if required & (_find_possible_bindings(line) | modified):
+            needed_lines.append(line)
+            required = (required - _find_definite_bindings(line)) | _find_reads(line)
+    return needed_lines[::-1], required
 
 
 def assigned_names(cell: str) -> set[str]:
@@ -87,7 +90,11 @@ def assigned_names(cell: str) -> set[str]:
     >>> sorted(assigned_names("def twice(n):\n    m = 2 * n\nnodes.append(size)"))
     ['nodes', 'twice']
     """
-    return {name for line in _parsed(cell) for name in _bound(line) | _changed(line)}
+    return {
+        name
+        for line in _parse_cell(cell)
+        for name in _find_possible_bindings(line) | _find_mutations(line)
+    }
 
 
 def task_arguments(cell: str, number: int = 0) -> dict[str, ast.expr]:
@@ -98,17 +105,17 @@ def task_arguments(cell: str, number: int = 0) -> dict[str, ast.expr]:
     """
     calls = [
         node
-        for line in _parsed(cell)
-        for node in _in_scope(line)
+        for line in _parse_cell(cell)
+        for node in _walk_scope(line)
         if isinstance(node, ast.Call) and ast.unparse(node.func) in {"lessons.task", "task"}
     ]
     if number >= len(calls):
         return {}
-    named = {str(keyword.arg): keyword.value for keyword in calls[number].keywords}
-    return dict(zip(("text", "check"), calls[number].args, strict=False)) | named
+    keywords = {str(keyword.arg): keyword.value for keyword in calls[number].keywords}
+    return dict(zip(("text", "check"), calls[number].args, strict=False)) | keywords
 
 
-def _parsed(cell: str) -> list[ast.stmt]:
+def _parse_cell(cell: str) -> list[ast.stmt]:
     """Return the statements of a cell. A cell with Jupyter commands has none."""
     try:
         return ast.parse(cell).body
@@ -116,7 +123,7 @@ def _parsed(cell: str) -> list[ast.stmt]:
         return []
 
 
-def _defined(line: ast.stmt) -> set[str]:
+def _find_definite_bindings(line: ast.stmt) -> set[str]:
     """Return the names that this line always defines."""
     if isinstance(line, ast.Import | ast.ImportFrom):
         return {alias.asname or alias.name.partition(".")[0] for alias in line.names}
@@ -136,53 +143,59 @@ def _defined(line: ast.stmt) -> set[str]:
     }
 
 
-def _in_scope(node: ast.AST) -> Iterator[ast.AST]:
+def _walk_scope(node: ast.AST) -> Iterator[ast.AST]:
     """Yield a node and its parts, but not the inside of a function, a class or a comprehension."""
     yield node
     if not isinstance(node, (*FUNCTIONS, ast.ClassDef, ast.comprehension)):
         for child in ast.iter_child_nodes(node):
-            yield from _in_scope(child)
+            yield from _walk_scope(child)
 
 
-def _bound(line: ast.AST) -> set[str]:
+def _find_possible_bindings(line: ast.AST) -> set[str]:
     """Return the names that this line may define."""
     names = set()
-    for node in _in_scope(line):
+    for node in _walk_scope(line):
         if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store):
             names.add(node.id)
         elif isinstance(node, ast.stmt):
-            names |= _defined(node)
+            names |= _find_definite_bindings(node)
     return names
 
 
-def _read(node: ast.AST) -> set[str]:
+def _find_reads(node: ast.AST) -> set[str]:
     """Return the names that a piece of code reads, without its parameters and local variables."""
     if isinstance(node, ast.Name):
         return {node.id} if isinstance(node.ctx, ast.Load) else set()
     children = list(ast.iter_child_nodes(node))
-    names = {name for child in children for name in _read(child)}
+    names = {name for child in children for name in _find_reads(child)}
     if isinstance(node, ast.AugAssign):
-        return names | _bound(node.target)
+        return names | _find_possible_bindings(node.target)
     if isinstance(node, COMPREHENSIONS):
-        local = {name for loop in node.generators for name in _bound(loop.target)}
-        return (names - local) | _read(node.generators[0].iter)
-    if isinstance(node, FUNCTIONS) and not any(isinstance(one, ast.Global) for one in children):
-        local = {one.arg for one in ast.walk(node.args) if isinstance(one, ast.arg)}
-        return names.difference(local, *map(_bound, children)) | _read(node.args)
+        local = {name for loop in node.generators for name in _find_possible_bindings(loop.target)}
+        return (names - local) | _find_reads(node.generators[0].iter)
+    if isinstance(node, FUNCTIONS) and not any(isinstance(child, ast.Global) for child in children):
+        local = {part.arg for part in ast.walk(node.args) if isinstance(part, ast.arg)}
+        return names.difference(local, *map(_find_possible_bindings, children)) | _find_reads(
+            node.args
+        )
     return names
 
 
-def _changed(line: ast.stmt) -> set[str]:
+def _find_mutations(line: ast.stmt) -> set[str]:
     """Return the names whose values this line may modify in place: `nodes.append(…)`,
     `nodes[0] = …`, `pod.name = …`.
     """
-    called = (
+    callees = (
         [node.func for node in ast.walk(line) if isinstance(node, ast.Call)]
         if isinstance(line, ast.Expr | ast.For | ast.With)
         else []
     )
-    stored = [node for node in _in_scope(line) if isinstance(getattr(node, "ctx", None), ast.Store)]
-    of = (
-        node.value for node in (*called, *stored) if isinstance(node, ast.Attribute | ast.Subscript)
+    targets = [
+        node for node in _walk_scope(line) if isinstance(getattr(node, "ctx", None), ast.Store)
+    ]
+    receivers = (
+        node.value
+        for node in (*callees, *targets)
+        if isinstance(node, ast.Attribute | ast.Subscript)
     )
-    return {value.id for value in of if isinstance(value, ast.Name)}
+    return {value.id for value in receivers if isinstance(value, ast.Name)}

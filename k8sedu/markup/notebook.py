@@ -102,11 +102,11 @@ def of_json(found: Any, path: Path) -> Notebook:
         or not isinstance(found.get("cells"), list)
     ):
         raise NotebookError(f"{path}: not in notebook format 4; open it in JupyterLab and save it")
-    cells = tuple(_cell(number, cell) for number, cell in enumerate(found["cells"]))
+    cells = tuple(_read_cell(number, cell) for number, cell in enumerate(found["cells"]))
     return Notebook(path, cells, found.get("metadata") or {})
 
 
-def _cell(number: int, cell: Mapping[str, Any]) -> Cell:
+def _read_cell(number: int, cell: Mapping[str, Any]) -> Cell:
     cell_id = str(cell.get("id", f"cell-{number}"))
     has_run = bool(cell.get("outputs")) or cell.get("execution_count", 0) is not None
     return Cell(

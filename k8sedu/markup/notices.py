@@ -39,5 +39,8 @@ def collected(html: str, language: str = "en") -> tuple[str, list[str]]:
     ('<span class="k8sedu-missing">Not shown here: a slider</span>', ['it needs a kernel'])
     """
     label = f'<span class="k8sedu-missing">{LABEL.in_(language)} '
-    reasons = [unescape(seen or unseen) for seen, unseen in NOTICE.findall(html)]
-    return NOTICE.sub(lambda found: label if found[1] else "", html), reasons
+    reasons = [
+        unescape(notice_reason or remark_reason)
+        for notice_reason, remark_reason in NOTICE.findall(html)
+    ]
+    return NOTICE.sub(lambda match: label if match[1] else "", html), reasons

@@ -85,14 +85,14 @@ class Prose(mistune.HTMLRenderer):
     def html(self, markdown: str) -> str:
         """Return the HTML of one cell."""
         text = SPACED_PICTURE.sub(
-            lambda found: f"{found['start']}<{found['name']}>" if found["name"] else found[0],
-            formulas.replaced(markdown, self._taken_out),
+            lambda match: f"{match['start']}<{match['name']}>" if match["name"] else match[0],
+            formulas.replaced(markdown, self._stash_formula),
         )
         text = TABLE.sub(_complete_rows, text)
         render = mistune.create_markdown(renderer=self, plugins=[*PLUGINS, *NESTED_TABLES])
         html = str(render(BOLD.sub(bold_in_chinese, text))).replace(LETTER, "")
-        html = _with_placeholders(_with_pipes(html))
-        html = closed(re.sub(rf"<[^<>]*>|{PLACE}", self._put_back, html))
+        html = _escape_unknown_tags(_unescape_table_pipes(html))
+        html = closed(re.sub(rf"<[^<>]*>|{PLACE}", self._restore_formulas, html))
         if self.folder is None:
             return html
         return Files(self.folder, self.attachments, self.unnamed).embedded(html)
@@ -107,7 +107,7 @@ class Prose(mistune.HTMLRenderer):
 
     def block_code(self, code: str, info: str | None = None) -> str:
         """Return a code block, highlighted if it names its language, or a diagram or a formula."""
-        code = self._as_written(code).replace(LETTER, "")
+        code = self._restore_source(code).replace(LETTER, "")
         info_words = (info or "").split()
         language = info_words[0].strip("{}") if info_words else "text"
         if language == "mermaid":
@@ -121,20 +121,22 @@ class Prose(mistune.HTMLRenderer):
         caption = f' title="{escape(title)}"' if title else ""
         return f'<img src="{escape(url)}" alt="{escape(plain(text))}"{caption}>'
 
-    def _taken_out(self, written: str, tex: str, *, is_displayed: bool) -> str:
+    def _stash_formula(self, source: str, tex: str, *, is_displayed: bool) -> str:
         html = self.block_math(tex) if is_displayed else self.inline_math(tex)
-        self._formulas.append((written, html))
+        self._formulas.append((source, html))
         return f"\ue000{len(self._formulas) - 1}\ue001"
 
-    def _put_back(self, found: re.Match[str]) -> str:
+    def _restore_formulas(self, match: re.Match[str]) -> str:
         """Replace a placeholder with its formula's HTML, or inside a tag with its source text."""
-        if found[1]:
-            _, html = self._formulas[int(found[1])]
+        if match[1]:
+            _, html = self._formulas[int(match[1])]
             return html
-        return re.sub(PLACE, lambda place: escape(self._as_written(place[0])), found[0])
+        return re.sub(
+            PLACE, lambda placeholder: escape(self._restore_source(placeholder[0])), match[0]
+        )
 
-    def _as_written(self, text: str) -> str:
-        return re.sub(PLACE, lambda place: self._formulas[int(place[1])][0], text)
+    def _restore_source(self, text: str) -> str:
+        return re.sub(PLACE, lambda placeholder: self._formulas[int(placeholder[1])][0], text)
 
 
 def bold_in_chinese(found: re.Match[str]) -> str:
@@ -144,7 +146,7 @@ def bold_in_chinese(found: re.Match[str]) -> str:
     return found[0]
 
 
-def _with_pipes(html: str) -> str:
+def _unescape_table_pipes(html: str) -> str:
     """In a table, a pipe must be escaped even in code, where mistune keeps the backslash."""
     return re.sub(r"<t[dh]\b.*?</t[dh]>", lambda cell: cell[0].replace("\\|", "|"), html)
 
@@ -158,22 +160,24 @@ def _complete_rows(match: re.Match[str]) -> str:
     return "\n".join(row + " |" * (pipes - len(PIPE.findall(row))) for row in rows)
 
 
-def _with_placeholders(html: str) -> str:
+def _escape_unknown_tags(html: str) -> str:
     """Keep `<pod-name>` and `List<String>` as text. A browser would hide them as unknown tags."""
-    ended = {name.lower() for name in re.findall(r"</([\w:-]+)", html)}
-    if "style" not in ended and re.search(r"(?m)^<style>[^<]*\{", html):
+    closed_tags = {name.lower() for name in re.findall(r"</([\w:-]+)", html)}
+    if "style" not in closed_tags and re.search(r"(?m)^<style>[^<]*\{", html):
         html += "</style>"  # a style sheet that its author left open
 
-    def tag(found: re.Match[str]) -> str:
-        if not found["name"] or LEFT_OPEN.fullmatch(found["inside"].strip()):
-            return found[0]
+    def escape_if_unknown(match: re.Match[str]) -> str:
+        if not match["name"] or LEFT_OPEN.fullmatch(match["inside"].strip()):
+            return match[0]
         # A single letter with words after it is a comparison, as in "a <b and c> d".
-        is_comparison = len(found["name"]) == 1 and found["name"] != found["inside"].strip()
-        is_html = found["name"].lower() in ended and not is_comparison
-        return found[0] if is_html else escape(found[0])
+        is_comparison = len(match["name"]) == 1 and match["name"] != match["inside"].strip()
+        is_html = match["name"].lower() in closed_tags and not is_comparison
+        return match[0] if is_html else escape(match[0])
 
-    kept = r"<(?P<raw>script|style|svg)\b.*?</(?P=raw)>|<!--.*?-->|<[^<>]*=[^<>]*>"
-    return re.sub(rf"(?is){kept}|<(?P<inside>(?P<name>[a-z][\w:-]*)[^<>/]*)>", tag, html)
+    verbatim = r"<(?P<raw>script|style|svg)\b.*?</(?P=raw)>|<!--.*?-->|<[^<>]*=[^<>]*>"
+    return re.sub(
+        rf"(?is){verbatim}|<(?P<inside>(?P<name>[a-z][\w:-]*)[^<>/]*)>", escape_if_unknown, html
+    )
 
 
 def closed(html: str) -> str:
@@ -183,24 +187,24 @@ def closed(html: str) -> str:
     >>> closed("</div><div><font>a")
     '<div><font>a</font></div>'
     """
-    opened: list[str] = []
+    open_tags: list[str] = []
 
-    def tag(found: re.Match[str]) -> str:
-        name = (found["name"] or "").lower()
-        if name and not found["end"]:
-            opened.append(name)
-        elif name in opened:
-            innermost = len(opened) - 1 - opened[::-1].index(name)
-            del opened[innermost]
+    def track_tag(match: re.Match[str]) -> str:
+        name = (match["name"] or "").lower()
+        if name and not match["end"]:
+            open_tags.append(name)
+        elif name in open_tags:
+            innermost = len(open_tags) - 1 - open_tags[::-1].index(name)
+            del open_tags[innermost]
         elif name:
             return ""
-        return found[0]
+        return match[0]
 
     html = re.sub(r"(?i)<(/?)section\b", r"<\1div", html)  # in a deck, a section is a slide
     names = "div|center|font|details|table|[abisu]|strong|em|small|big|strike|tt|code"
     tags = rf"<(?P<end>/?)(?P<name>{names})(?:\s[^>]*)?>"
-    html = re.sub(rf"(?is)<script\b.*?</script>|<!--.*?-->|{tags}", tag, html)
-    return html + "".join(f"</{name}>" for name in reversed(opened))
+    html = re.sub(rf"(?is)<script\b.*?</script>|<!--.*?-->|{tags}", track_tag, html)
+    return html + "".join(f"</{name}>" for name in reversed(open_tags))
 
 
 def finished(html: str) -> str:

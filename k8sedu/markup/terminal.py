@@ -38,22 +38,24 @@ def html_of(text: str) -> str:
     >>> html_of("1%\r\x1b[32mdone")
     '<pre class="text"><span class="ansi-green">done</span></pre>'
     """
-    lines = _lines(text)
-    bare = "\n".join("".join(piece for piece, _ in line) for line in lines)
-    html = "\n".join(map(_line_html, lines))
-    return f'<pre class="text"{column_attributes(bare)}>{html}</pre>'
+    lines = _emulate_screen(text)
+    plain_text = "\n".join("".join(piece for piece, _ in line) for line in lines)
+    html = "\n".join(map(_format_line, lines))
+    return f'<pre class="text"{column_attributes(plain_text)}>{html}</pre>'
 
 
 def column_attributes(text: str) -> str:
     """Return the attributes of a `<pre>` whose lines must not wrap, if the text is a table."""
     lines = text.splitlines()
-    rows = [len(line) for line in lines if len(COLUMN_GAP.findall(line)) > 1]
+    row_lengths = [len(line) for line in lines if len(COLUMN_GAP.findall(line)) > 1]
     # A long sentence next to a small table must still wrap.
-    is_table = len(rows) > 1 and max(map(len, lines)) <= min(1.5 * max(rows), WIDEST_TABLE)
+    is_table = len(row_lengths) > 1 and max(map(len, lines)) <= min(
+        1.5 * max(row_lengths), WIDEST_TABLE
+    )
     return ' data-columns tabindex="0"' if is_table else ""
 
 
-def _lines(text: str) -> list[Line]:
+def _emulate_screen(text: str) -> list[Line]:
     """Apply the control characters in a text, and return the lines that remain on the screen."""
     lines: list[Line] = [[]]
     styles: frozenset[str] = frozenset()
@@ -75,10 +77,10 @@ def _lines(text: str) -> list[Line]:
             _erase_last_character(line)
         elif piece == "\x1b[2K" or (is_at_start and piece in {"\x1b[K", "\x1b[0K"}):
             line.clear()
-        elif up := re.fullmatch(r"\x1b\[(\d{0,4})[AF]", piece):
-            row = max(0, row - int(up[1] or 1))
+        elif cursor_up := re.fullmatch(r"\x1b\[(\d{0,4})[AF]", piece):
+            row = max(0, row - int(cursor_up[1] or 1))
         elif re.fullmatch(r"\x1b\[\d{0,3}(;\d{0,3})*m", piece):
-            styles = _styles_after(piece, styles)
+            styles = _apply_style_codes(piece, styles)
     return lines
 
 
@@ -88,7 +90,7 @@ def _erase_last_character(line: Line) -> None:
         line.append((piece[:-1], styles))
 
 
-def _styles_after(sequence: str, styles: frozenset[str]) -> frozenset[str]:
+def _apply_style_codes(sequence: str, styles: frozenset[str]) -> frozenset[str]:
     codes = (int(code or 0) for code in sequence[2:-1].split(";"))
     for code in codes:
         if code == 0:
@@ -99,7 +101,7 @@ def _styles_after(sequence: str, styles: frozenset[str]) -> frozenset[str]:
             styles -= {END_OF_EMPHASIS[code]}
         elif code in {38, 48}:  # text or background: either 5 and an index, or 2 and RGB
             value_count = 1 if next(codes, 0) == 5 else 3
-            color = _nearest_color(list(islice(codes, value_count)))
+            color = _find_nearest_color(list(islice(codes, value_count)))
             if code == 38:
                 styles = styles.difference(HUES) | {color}
         elif code // 10 in {3, 9}:  # 39 restores the default, which is treated like white
@@ -107,7 +109,7 @@ def _styles_after(sequence: str, styles: frozenset[str]) -> frozenset[str]:
     return styles - {""}
 
 
-def _nearest_color(values: list[int]) -> str:
+def _find_nearest_color(values: list[int]) -> str:
     """Return the name for RGB values, or for an index into the 256 colors; nothing for gray."""
     if len(values) == 1 and values[0] < 16:
         return COLORS[values[0] % 8]
@@ -119,7 +121,7 @@ def _nearest_color(values: list[int]) -> str:
     return HUES[round(hue * 6) % 6] if saturation > 0.2 else ""
 
 
-def _line_html(line: Line) -> str:
+def _format_line(line: Line) -> str:
     html = ""
     for styles, pieces in groupby(line, key=lambda piece: piece[1]):
         text = escape("".join(piece for piece, _ in pieces))

@@ -72,5 +72,5 @@ def locality(local: Iterable[bool]) -> float:
     >>> locality([True, False, True, True])
     0.75
     """
-    local_agents = list(local)
-    return sum(local_agents) / len(local_agents) if local_agents else 0.0
+    flags = list(local)
+    return sum(flags) / len(flags) if flags else 0.0

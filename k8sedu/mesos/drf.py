@@ -69,11 +69,11 @@ def fill(
     steps: list[Allocation] = []
     while True:
         used = consumed(demands, tasks)
-        fitting = [user for user in order if _fits(used, demands[user], capacity)]
+        fitting = [user for user in order if _has_room(used, demands[user], capacity)]
         if not fitting:
             return steps
         shares = dominant_shares(capacity, demands, tasks)
-        user = min(fitting, key=lambda each: (shares[each], order.index(each)))
+        user = min(fitting, key=lambda candidate: (shares[candidate], order.index(candidate)))
         tasks[user] += 1
         steps.append(
             Allocation(user, dominant_shares(capacity, demands, tasks), consumed(demands, tasks))
@@ -102,13 +102,13 @@ def dominant(capacity: Vector, demand: Vector) -> tuple[str, Fraction]:
     >>> dominant({"cpu": 9, "mem_gb": 18}, {"cpu": 1, "mem_gb": 4})
     ('mem_gb', Fraction(2, 9))
     """
-    parts = {
+    shares = {
         name: Fraction(amount) / Fraction(capacity[name])
         for name, amount in demand.items()
         if amount
     }
-    name = max(parts, key=lambda each: parts[each])
-    return name, parts[name]
+    name = max(shares, key=lambda resource: shares[resource])
+    return name, shares[name]
 
 
 def consumed(
@@ -144,7 +144,7 @@ def check_demands(capacity: Vector, demands: Mapping[str, Vector]) -> None:
             )
 
 
-def _fits(used: Mapping[str, Fraction], demand: Vector, capacity: Vector) -> bool:
+def _has_room(used: Mapping[str, Fraction], demand: Vector, capacity: Vector) -> bool:
     return all(
         used.get(name, Fraction(0)) + amount <= capacity.get(name, 0)
         for name, amount in demand.items()

@@ -31,7 +31,7 @@ def drf(capacity: Vector, demands: Mapping[str, Vector]) -> dict[str, Fraction]:
     {'A': Fraction(3, 1), 'B': Fraction(2, 1)}
     """
     check_demands(capacity, demands)
-    return _grow(
+    return _scale_to_capacity(
         capacity,
         demands,
         {user: 1 / dominant(capacity, demand)[1] for user, demand in demands.items()},
@@ -49,7 +49,7 @@ def asset_fairness(capacity: Vector, demands: Mapping[str, Vector]) -> dict[str,
     """
     check_demands(capacity, demands)
     mix = {user: 1 / _sum_shares(capacity, demand) for user, demand in demands.items()}
-    return _grow(capacity, demands, mix)
+    return _scale_to_capacity(capacity, demands, mix)
 
 
 def _sum_shares(capacity: Vector, demand: Vector) -> Fraction:
@@ -73,23 +73,23 @@ def ceei(capacity: Vector, demands: Mapping[str, Vector]) -> dict[str, float]:
     {'A': 4.0909, 'B': 1.6364}
     """
     check_demands(capacity, demands)
-    whole = {name: float(amount) for name, amount in capacity.items() if amount}
-    prices = {name: len(demands) / len(whole) / amount for name, amount in whole.items()}
+    supply = {name: float(amount) for name, amount in capacity.items() if amount}
+    prices = {name: len(demands) / len(supply) / amount for name, amount in supply.items()}
     tasks = dict.fromkeys(demands, 0.0)
     for _ in range(ROUNDS):
         tasks = {
             user: 1 / sum(prices[name] * float(amount) for name, amount in demand.items() if amount)
             for user, demand in demands.items()
         }
-        for name, amount in whole.items():
-            asked = sum(
+        for name, amount in supply.items():
+            total_demand = sum(
                 tasks[user] * float(demand.get(name, 0)) for user, demand in demands.items()
             )
-            prices[name] = max(prices[name] * asked / amount, 1e-300)
+            prices[name] = max(prices[name] * total_demand / amount, 1e-300)
     return tasks
 
 
-def _grow(
+def _scale_to_capacity(
     capacity: Vector, demands: Mapping[str, Vector], mix: Mapping[str, Fraction]
 ) -> dict[str, Fraction]:
     """Multiply the numbers of tasks by the factor at which one resource is used up."""

@@ -38,7 +38,7 @@ class Laboratory(Explorer):
     def __init__(self, *, language: str | None = None) -> None:
         self.amounts = dict(START)
         self.language = language
-        super().__init__(self.ledger(), self._move)
+        super().__init__(self.ledger(), self._handle_slider)
 
     @property
     def capacity(self) -> Vector:
@@ -84,16 +84,16 @@ class Laboratory(Explorer):
     def ledger(self) -> Document:
         """Return the ledger for the current positions of the sliders, with the sliders."""
         film = ledger_film(self.capacity, self.demands, language=self.language)
-        return replace(film, controls=tuple(self._slider(name) for name in START))
+        return replace(film, controls=tuple(self._make_slider(name) for name in START))
 
-    def _slider(self, name: str) -> Control:
+    def _make_slider(self, name: str) -> Control:
         owner, _, resource = name.partition("/")
         low, high = (4, 40) if owner == "cluster" else (1, 8)
         owner_zh = "集群" if owner == "cluster" else owner
         label = Words(f"{owner}: {resource}", f"{owner_zh}：{resource}")
         return Slider(name, label, low=low, high=high, step=1, value=self.amounts[name])
 
-    def _move(self, event: Event) -> Document | None:
+    def _handle_slider(self, event: Event) -> Document | None:
         if event.control not in self.amounts or not isinstance(event.value, int | float):
             return None
         self.amounts[event.control] = round(event.value)

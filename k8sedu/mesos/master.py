@@ -102,7 +102,7 @@ class Master:
 
     def unregister(self, framework: str) -> list[Running]:
         """Remove a framework with its tasks, offers and filters."""
-        self._known(framework)
+        self._require_framework(framework)
         ended = [task for task in self.running.values() if task.framework == framework]
         for task in ended:
             del self.running[task.task]
@@ -124,12 +124,12 @@ class Master:
         Until the framework answers, offered resources count toward its share, so the next agent
         may be offered to another framework.
         """
-        made = []
+        new_offers = []
         for agent in self.agents:
             free = self.free(agent)
             if not any(free):
                 continue
-            framework = self._poorest(agent, now_ms)
+            framework = self._choose_framework(agent, now_ms)
             if framework is not None:
                 offer = Offer(
                     offer_id=self._next_id,
@@ -141,23 +141,23 @@ class Master:
                 self._next_id += 1
                 self.outstanding[offer.offer_id] = offer
                 self.frameworks[framework] += 1
-                made.append(offer)
-        return made
+                new_offers.append(offer)
+        return new_offers
 
     def share(self, framework: str) -> Fraction:
         """Return the dominant share of a framework, including its open offers."""
         held = Resources()
-        for held_resources in self._held_by(framework):
+        for held_resources in self._list_allocations_of(framework):
             held = held.plus(held_resources)
         return held.dominant_share(self.total)
 
-    def _poorest(self, agent: str, now_ms: int) -> str | None:
+    def _choose_framework(self, agent: str, now_ms: int) -> str | None:
         """Return the framework with the lowest share among those without a filter on the agent."""
-        willing = [
+        eligible = [
             name for name in self.frameworks if self.filters.get((name, agent), -1) <= now_ms
         ]
         return min(
-            willing, key=lambda name: (self.share(name), self.frameworks[name]), default=None
+            eligible, key=lambda name: (self.share(name), self.frameworks[name]), default=None
         )
 
     # -- answers to offers -------------------------------------------------------------------------
@@ -170,7 +170,7 @@ class Master:
             MesosError: the offer is no longer open, the tasks need more than it contains, or a task
                 is already running. Then no task is launched.
         """
-        offer = self._answered(offer_id)
+        offer = self._find_open_offer(offer_id)
         needed = Resources()
         for name, request in tasks.items():
             if name in self.running:
@@ -178,10 +178,10 @@ class Master:
             needed = needed.plus(request)
         lacking = needed.lacking(offer.resources)
         if lacking:
-            held = offer.resources.named
+            offered = offer.resources.named
             raise MesosError(
                 f"the tasks need more {' and '.join(lacking)} than offer {offer_id} of"
-                f" {offer.agent} contains: {held}"
+                f" {offer.agent} contains: {offered}"
             )
         del self.outstanding[offer_id]
         launched = [
@@ -196,28 +196,28 @@ class Master:
         """Refuse an offer. The agent is not offered to this framework again until the filter
         expires.
         """
-        offer = self._answered(offer_id)
+        offer = self._find_open_offer(offer_id)
         del self.outstanding[offer_id]
         self.filters[offer.framework, offer.agent] = now_ms + self.refuse_ms
         return offer
 
     def revive(self, framework: str) -> None:
         """Remove all filters of a framework, so that it gets all offers again."""
-        self._known(framework)
+        self._require_framework(framework)
         self.filters = {pair: until for pair, until in self.filters.items() if pair[0] != framework}
 
     def rescind(self, *, now_ms: int) -> list[Offer]:
         """Rescind the offers that were not answered in time."""
         if self.offer_timeout_ms is None:
             return []
-        late = [
+        expired = [
             offer
             for offer in self.outstanding.values()
             if now_ms - offer.made_ms >= self.offer_timeout_ms
         ]
-        for offer in late:
+        for offer in expired:
             del self.outstanding[offer.offer_id]
-        return late
+        return expired
 
     # -- ended tasks and lost agents ---------------------------------------------------------------
 
@@ -247,36 +247,36 @@ class Master:
     @property
     def total(self) -> Resources:
         """The total resources of all agents."""
-        whole = Resources()
+        total = Resources()
         for resources in self.agents.values():
-            whole = whole.plus(resources)
-        return whole
+            total = total.plus(resources)
+        return total
 
     def free(self, agent: str) -> Resources:
         """Return the resources of an agent that are neither used nor offered."""
-        left = self.agents[agent]
-        for used in self._on(agent):
-            left = left.minus(used)
-        return left
+        remaining = self.agents[agent]
+        for used in self._list_allocations_on(agent):
+            remaining = remaining.minus(used)
+        return remaining
 
-    def _on(self, agent: str) -> Iterator[Resources]:
+    def _list_allocations_on(self, agent: str) -> Iterator[Resources]:
         yield from (task.resources for task in self.running.values() if task.agent == agent)
         yield from (offer.resources for offer in self.outstanding.values() if offer.agent == agent)
 
-    def _held_by(self, framework: str) -> Iterable[Resources]:
+    def _list_allocations_of(self, framework: str) -> Iterable[Resources]:
         yield from (task.resources for task in self.running.values() if task.framework == framework)
         yield from (
             offer.resources for offer in self.outstanding.values() if offer.framework == framework
         )
 
-    def _answered(self, offer_id: int) -> Offer:
+    def _find_open_offer(self, offer_id: int) -> Offer:
         if offer_id not in self.outstanding:
             raise MesosError(
                 f"offer {offer_id} is not open: it was answered, rescinded, or its agent is gone"
             )
         return self.outstanding[offer_id]
 
-    def _known(self, framework: str) -> None:
+    def _require_framework(self, framework: str) -> None:
         if framework not in self.frameworks:
             raise MesosError(
                 f"unknown framework {framework!r}"

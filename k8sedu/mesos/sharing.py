@@ -56,14 +56,14 @@ def four_frameworks(random: Random, *, agents: int = 16, jobs: int = 20) -> Shar
         Machine(f"m{number:02d}", NODE, Frozen(owner=names[number % len(names)]))
         for number in range(agents)
     ]
-    free = list[Job]()
+    unconstrained = list[Job]()
     arrival_ms = 0
     for number in range(jobs):
         arrival_ms += random.randrange(200, 1_800)
         user = random.choice(names)
         tasks = random.randrange(agents // 3, 5 * agents // 2)
         duration_ms = random.randrange(2_000, 7_000)
-        free.append(
+        unconstrained.append(
             Job(
                 f"{user}-{number}",
                 user,
@@ -73,5 +73,5 @@ def four_frameworks(random: Random, *, agents: int = 16, jobs: int = 20) -> Shar
                 duration_ms=duration_ms,
             )
         )
-    kept = [job._replace(constraints=Frozen(owner=job.user)) for job in free]
-    return Sharing(Workload.of(machines, kept), Workload.of(machines, free))
+    constrained = [job._replace(constraints=Frozen(owner=job.user)) for job in unconstrained]
+    return Sharing(Workload.of(machines, constrained), Workload.of(machines, unconstrained))

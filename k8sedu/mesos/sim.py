@@ -98,7 +98,7 @@ def simulate(
     if workload is None:
         workload = make_default(seed)
     planned = read_faults(lines) + read_faults(faults)
-    _check(workload, planned)
+    _check_faults(workload, planned)
     fault_lines = tuple(fault.format() for fault in planned)
     settings: dict[str, Any] = {
         "duration_ms": duration_ms,
@@ -126,11 +126,11 @@ def simulate(
     return recorder.trace()
 
 
-def _check(workload: Workload, faults: tuple[Fault, ...]) -> None:
-    known = {MASTER, *(machine.name for machine in workload.machines)}
+def _check_faults(workload: Workload, faults: tuple[Fault, ...]) -> None:
+    targets = {MASTER, *(machine.name for machine in workload.machines)}
     for fault in faults:
         node = fault.arguments.get("node")
-        if fault.kind not in {"crash", "restart"} or node not in known:
+        if fault.kind not in {"crash", "restart"} or node not in targets:
             raise MesosRunError(
                 f"invalid fault {fault.format()!r}, expected 'crash' or 'restart' of an agent"
                 " or of 'master'"
@@ -156,10 +156,10 @@ class _Run:
         self.delay_rules: dict[str, DelayRule] = {}
         self.has_master = True
         self.failures = 0
-        for framework in dict.fromkeys(map(self._framework, workload.jobs)):
+        for framework in dict.fromkeys(map(self._find_framework, workload.jobs)):
             self.queues[framework] = []
             self.master.register(framework)
-        self._redraw()
+        self._update_frame()
 
     @property
     def now_ms(self) -> int:
@@ -172,12 +172,12 @@ class _Run:
         """Add jobs to the queues of their frameworks when they arrive."""
         for job in self.workload.jobs:
             yield self.env.timeout(max(0, job.arrival_ms * 1_000 - int(self.env.now)))
-            self.queues[self._framework(job)].extend(job.task_names)
+            self.queues[self._find_framework(job)].extend(job.task_names)
             self.delay_rules[job.name] = DelayRule(wait_ms=self.settings["patience_ms"])
             if self.has_master:
                 # The framework has new work, so it needs offers again.
-                self.master.revive(self._framework(job))
-            self._redraw()
+                self.master.revive(self._find_framework(job))
+            self._update_frame()
             self.writer.submit(int(self.env.now), job)
 
     def allocate(self) -> Any:
@@ -187,10 +187,12 @@ class _Run:
             if not self.has_master:
                 continue
             for offer in self.master.rescind(now_ms=self.now_ms):
-                self._tell("rescind", offer)
+                self._record_offer_step("rescind", offer)
             for offer in self.master.offers(now_ms=self.now_ms):
-                self._tell("offer", offer, share=float(self.master.share(offer.framework)))
-                self.env.process(self._answer(offer))
+                self._record_offer_step(
+                    "offer", offer, share=float(self.master.share(offer.framework))
+                )
+                self.env.process(self._answer_offer(offer))
 
     def apply_fault(self, fault: Fault) -> Any:
         """Apply a planned fault."""
@@ -200,119 +202,123 @@ class _Run:
             if fault.kind == "crash":
                 self.env.process(self._fail_over())
         elif fault.kind == "crash" and self.writer.cluster.is_up(node):
-            self._lose(node)
+            self._lose_agent(node)
         elif fault.kind == "restart" and not self.writer.cluster.is_up(node):
             self.master.agents[node] = self.machines[node].capacity
-            self._redraw()
+            self._update_frame()
             self.writer.machine_up(int(self.env.now), node)
 
     # -- answers to offers -------------------------------------------------------------------------
 
-    def _answer(self, offer: Offer) -> Any:
+    def _answer_offer(self, offer: Offer) -> Any:
         if offer.framework in self.settings["sleeping"]:
             return
         yield self.env.timeout(self.settings["think_ms"] * 1_000)
         if not self.has_master or offer.offer_id not in self.master.outstanding:
             return
-        wanted = self._choose(offer)
-        if not wanted:
+        tasks = self._choose_tasks(offer)
+        if not tasks:
             self.master.decline(offer.offer_id, now_ms=self.now_ms)
-            self._tell("decline", offer)
+            self._record_offer_step("decline", offer)
             return
         self.master.accept(
-            offer.offer_id, {task: self._job(task).request for task in wanted}, now_ms=self.now_ms
+            offer.offer_id,
+            {task: self._find_job(task).request for task in tasks},
+            now_ms=self.now_ms,
         )
-        self._tell("accept", offer, tasks=tuple(wanted))
-        for task in wanted:
+        self._record_offer_step("accept", offer, tasks=tuple(tasks))
+        for task in tasks:
             self.queues[offer.framework].remove(task)
-            self._redraw()
-            placed = self.writer.place(int(self.env.now), task, self._job(task), offer.agent)
-            self.env.process(self._live(placed))
+            self._update_frame()
+            placed = self.writer.place(int(self.env.now), task, self._find_job(task), offer.agent)
+            self.env.process(self._run_task(placed))
 
-    def _choose(self, offer: Offer) -> list[str]:
+    def _choose_tasks(self, offer: Offer) -> list[str]:
         """Return the tasks that a framework launches on an offer: those that fit and whose
         constraints are met, in the order of its queue.
         """
-        left = offer.resources
-        wanted = list[str]()
+        remaining = offer.resources
+        tasks = list[str]()
         for task in self.queues[offer.framework]:
-            job = self._job(task)
-            if job.request.fits_in(left) and self._likes(job, offer.agent):
-                wanted.append(task)
-                left = left.minus(job.request)
-        return wanted
+            job = self._find_job(task)
+            if job.request.fits_in(remaining) and self._accepts_agent(job, offer.agent):
+                tasks.append(task)
+                remaining = remaining.minus(job.request)
+        return tasks
 
-    def _likes(self, job: Job, agent: str) -> bool:
+    def _accepts_agent(self, job: Job, agent: str) -> bool:
         """Return whether a job accepts an agent now. Its `data` constraint is only a preference."""
-        others = Frozen({key: value for key, value in job.constraints.items() if key != "data"})
-        if not job._replace(constraints=others).may_run_on(self.machines[agent]):
+        hard_constraints = Frozen(
+            {key: value for key, value in job.constraints.items() if key != "data"}
+        )
+        if not job._replace(constraints=hard_constraints).may_run_on(self.machines[agent]):
             return False
         if "data" not in job.constraints:
             return True
-        local = self.machines[agent].attributes.get("data") == job.constraints["data"]
-        return self.delay_rules[job.name].takes(local=local, now_ms=self.now_ms)
+        is_local = self.machines[agent].attributes.get("data") == job.constraints["data"]
+        return self.delay_rules[job.name].takes(local=is_local, now_ms=self.now_ms)
 
-    def _live(self, placed: Placed) -> Any:
+    def _run_task(self, placed: Placed) -> Any:
         if placed.job.duration_ms is None:
             return
-        lives = self.master.running[placed.task]
+        launch = self.master.running[placed.task]
         yield self.env.timeout(placed.job.duration_ms * 1_000)
-        if self.master.running.get(placed.task) is lives:  # neither lost nor launched again
+        if self.master.running.get(placed.task) is launch:  # neither lost nor launched again
             self.master.finish(placed.task)
-            self._redraw()
+            self._update_frame()
             self.writer.finish(int(self.env.now), placed.task)
 
     # -- failures ----------------------------------------------------------------------------------
 
-    def _lose(self, agent: str) -> None:
+    def _lose_agent(self, agent: str) -> None:
         self.master.lose(agent)
         for placed in self.writer.cluster.on(agent):
-            self.queues[self._framework(placed.job)].append(placed.task)
-            self.master.revive(self._framework(placed.job))
-        self._redraw()
+            self.queues[self._find_framework(placed.job)].append(placed.task)
+            self.master.revive(self._find_framework(placed.job))
+        self._update_frame()
         self.writer.machine_down(int(self.env.now), agent)
 
     def _fail_over(self) -> Any:
         """Replace the failed master. The new one rebuilds its state from agents and frameworks."""
         self.failures += 1
-        mine = self.failures
+        failure_number = self.failures
         self.has_master = False
         self.master.outstanding.clear()
         self.master.filters.clear()
-        self._redraw()
+        self._update_frame()
         self.writer.note(
             int(self.env.now), "master_down", MASTER, {"running": len(self.master.running)}
         )
         yield self.env.timeout(self.settings["failover_ms"] * 1_000)
-        if mine == self.failures:  # otherwise a later crash has restarted the failover
+        if failure_number == self.failures:  # otherwise a later crash has restarted the failover
             self.has_master = True
-            self._redraw()
+            self._update_frame()
             detail = {"agents": len(self.master.agents), "running": len(self.master.running)}
             self.writer.note(int(self.env.now), "master_elected", MASTER, detail)
 
     # -- the trace ---------------------------------------------------------------------------------
 
-    def _framework(self, job: Job) -> str:
+    def _find_framework(self, job: Job) -> str:
         if self.settings["frameworks"] == "users":
             return job.user
         return "services" if job.duration_ms is None else "batch"
 
-    def _job(self, task: str) -> Job:
+    def _find_job(self, task: str) -> Job:
         return self.jobs[task.rpartition("/")[0]]
 
-    def _tell(self, kind: str, offer: Offer, **more: Any) -> None:
-        self._redraw()
+    def _record_offer_step(self, kind: str, offer: Offer, **extra_detail: Any) -> None:
+        self._update_frame()
         actor = offer.framework if kind in {"accept", "decline"} else MASTER
         detail = {
             "offer": offer.offer_id,
             "framework": offer.framework,
             "agent": offer.agent,
-            "resources": _named(offer.resources),
-            **more,
+            "resources": _freeze_resources(offer.resources),
+            **extra_detail,
         }
         self.writer.note(int(self.env.now), kind, actor, detail)
 
-    def _redraw(self) -> None:
+    def _update_frame(self) -> None:
         """Update the parts of the frame that are specific to Mesos: whether there is a master, each
         framework's share and queue, and the open offers.
         """
@@ -323,7 +329,7 @@ class _Run:
             str(offer.offer_id): {
                 "framework": offer.framework,
                 "agent": offer.agent,
-                "resources": _named(offer.resources),
+                "resources": _freeze_resources(offer.resources),
             }
             for offer in self.master.outstanding.values()
         }
@@ -341,5 +347,5 @@ class _Run:
         return {"share": share, "waiting": len(self.queues[name]), "refused": refused_agents}
 
 
-def _named(resources: Resources) -> Frozen:
+def _freeze_resources(resources: Resources) -> Frozen:
     return Frozen(resources.named)

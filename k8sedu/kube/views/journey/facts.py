@@ -132,10 +132,10 @@ class Facts:
         """The object that the user has written, and those created for it, down to the Pod."""
         if self.subject is None:
             return []
-        last = self.subject.pod or self.histories.find_last_child(self.subject.named)
-        first, *owners = self.histories.list_lineage(last)
+        descendant = self.subject.pod or self.histories.find_last_child(self.subject.named)
+        leaf, *owners = self.histories.list_lineage(descendant)
         # A static Pod is owned by its Node, which has not created it.
-        return [*(each for each in reversed(owners) if each.latest.kind != "Node"), first]
+        return [*(owner for owner in reversed(owners) if owner.latest.kind != "Node"), leaf]
 
     @property
     def pod(self) -> Any:
@@ -175,7 +175,11 @@ class Facts:
     def list_requests(self, *, since_us: int) -> list[Request]:
         """Return the built-in clients' requests to the Service."""
         key = self.service.key if self.service else None
-        return [each for each in self.requests if each.service == key and each.time_us >= since_us]
+        return [
+            request
+            for request in self.requests
+            if request.service == key and request.time_us >= since_us
+        ]
 
     @property
     def template(self) -> Pod:
@@ -193,24 +197,24 @@ class Facts:
 
     def _trace_back(self, culprit: Culprit) -> Culprit:
         """Return the field of the workload from which a controller has copied a field."""
-        item: Any = culprit.object
-        root = self.lineage[0].latest if self.lineage else item
+        api_object: Any = culprit.object
+        root = self.lineage[0].latest if self.lineage else api_object
         paths = culprit.field, culprit.otherwise
-        if item.KIND == "PersistentVolumeClaim" and root.kind == "StatefulSet":
+        if api_object.KIND == "PersistentVolumeClaim" and root.kind == "StatefulSet":
             for index, claim in enumerate(root.spec.volume_claim_templates):
-                if item.name.rpartition("-")[0] == f"{claim.name}-{root.name}":
+                if api_object.name.rpartition("-")[0] == f"{claim.name}-{root.name}":
                     return Culprit(
-                        root, *(f"spec.volumeClaimTemplates[{index}].{p}" for p in paths)
+                        root, *(f"spec.volumeClaimTemplates[{index}].{path}" for path in paths)
                     )
-        if item.KIND != "Pod" or root.kind not in WORKLOADS - {"Pod"}:
+        if api_object.KIND != "Pod" or root.kind not in WORKLOADS - {"Pod"}:
             return culprit
         # A StatefulSet puts the volumes of its claims first.
         names = [volume.name for volume in self.template.spec.volumes]
         field = culprit.field
-        for index, volume in enumerate(item.spec.volumes):
+        for index, volume in enumerate(api_object.spec.volumes):
             if culprit.field.startswith(f"spec.volumes[{index}]"):
-                own = names.index(volume.name) if volume.name in names else len(names)
-                field = field.replace(f"[{index}]", f"[{own}]", 1)
+                template_index = names.index(volume.name) if volume.name in names else len(names)
+                field = field.replace(f"[{index}]", f"[{template_index}]", 1)
         prefix = "spec.jobTemplate.spec.template" if root.kind == "CronJob" else "spec.template"
         return Culprit(root, f"{prefix}.{field}", f"{prefix}.{culprit.otherwise}")
 
@@ -229,13 +233,14 @@ class Facts:
         headline = self.say(
             "The simulation cannot tell whether {pod} works", "模拟无法判断 {pod} 能否正常工作"
         )
-        why = say("That depends on {x}.", "这取决于 {x}。", x=unknown)
+        dependency = say("That depends on {x}.", "这取决于 {x}。", x=unknown)
         return obstacle._replace(
             mark=Words("unclear", "不确定"),
             headline=headline,
-            cause=sentences(why, obstacle.cause),
+            cause=sentences(dependency, obstacle.cause),
             evidence=tuple(
-                line._replace(note=Words("check this", "请检查")) for line in obstacle.evidence
+                excerpt._replace(note=Words("check this", "请检查"))
+                for excerpt in obstacle.evidence
             ),
             outcome="unfinished",
         )
@@ -277,5 +282,7 @@ def write_labels(labels: Any) -> str:
     >>> write_labels({"app": "web", "pod-template-hash": "7d69448768"})
     'app=web'
     """
-    added = ("-hash", "-uid", "/pod-name", "/pod-index", "job-name", "-generation")
-    return ", ".join(f"{key}={value}" for key, value in labels.items() if not key.endswith(added))
+    generated_suffixes = ("-hash", "-uid", "/pod-name", "/pod-index", "job-name", "-generation")
+    return ", ".join(
+        f"{key}={value}" for key, value in labels.items() if not key.endswith(generated_suffixes)
+    )

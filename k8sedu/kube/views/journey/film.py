@@ -48,7 +48,7 @@ CAPTION_WIDTH = {"page": 1700, "slide": 780, "phone": 1700}
 def judge_journey(facts: Facts) -> tuple[Route, Verdict]:
     """Return the stations of a journey and the verdict on it."""
     route = plan_route(facts, find_obstacle(facts))
-    passed = [each.name for each in route.stations[: route.passed]]
+    passed = [station.name for station in route.stations[: route.passed]]
     return route, write_verdict(facts, route.obstacle, passed)
 
 
@@ -56,15 +56,15 @@ def journey_film(facts: Facts, close_ups: Sequence[str]) -> Document:
     """Return the animation. `close_ups` names the views that open from its stations."""
     route, verdict = judge_journey(facts)
     passed = route.stations[: route.passed]
-    station_times_us = [each.time_us or 0 for each in passed]
+    station_times_us = [station.time_us or 0 for station in passed]
     # The running maximum keeps the film from going back in time.
     times_us = list(accumulate([*station_times_us, facts.run.duration_us], max))
     cards = [*_list_cards(facts, route), _choose_last_cards(facts, route, verdict)]
     texts = [
-        *((each.headline, each.sentence) for each in passed),
+        *((station.headline, station.sentence) for station in passed),
         (verdict.headline, verdict.cause),
     ]
-    kinds = [*(each.name.partition(" ")[0] for each in passed), "verdict"]
+    kinds = [*(station.name.partition(" ")[0] for station in passed), "verdict"]
     has_service = facts.service and facts.service is not facts.lineage[0].latest
     service = None
     if facts.subject and facts.subject.service and has_service:
@@ -103,9 +103,9 @@ def journey_film(facts: Facts, close_ups: Sequence[str]) -> Document:
                 ),
             )
             if form is SLIDE:
-                rest = caption if number == len(passed) else ""
-                whole = say("**{title}.** {rest}", "**{title}。** {rest}", title=title, rest=rest)
-                scene = replace(scene, title="", caption=_fit_caption(whole, facts, form))
+                body = caption if number == len(passed) else ""
+                merged = say("**{title}.** {rest}", "**{title}。** {rest}", title=title, rest=body)
+                scene = replace(scene, title="", caption=_fit_caption(merged, facts, form))
             yield Frame(time_us, kinds[number], facts.name, scene, is_key=True)
 
     list_frames = cache(lambda form, **options: tuple(draw(form, **options)))
@@ -149,11 +149,11 @@ def _fold_small_print(verdict: Verdict) -> tuple[tuple[Words, ...], Fold | None]
 
 def _list_script(facts: Facts) -> Iterator[ScriptEvent]:
     """Yield the faults and commands. What `apply` sends is shown at the first station."""
-    for order in read_faults(facts.run.parameters.lines, facts.run.system):
+    for fault in read_faults(facts.run.parameters.lines, facts.run.system):
         # The behavior of an image leaves no step in the run.
-        if order.kind == "image" and order.at_us <= facts.run.duration_us:
-            line = f"image {order.arguments.image} {order.arguments.behavior}"
-            yield ScriptEvent(order.at_us, order.kind, f"“{line}”")
+        if fault.kind == "image" and fault.at_us <= facts.run.duration_us:
+            line = f"image {fault.arguments.image} {fault.arguments.behavior}"
+            yield ScriptEvent(fault.at_us, fault.kind, f"“{line}”")
     for step in facts.run:
         if step.kind == "fault":
             yield ScriptEvent(step.time_us, fault_of(step).kind, fault_mark(step)[1])
@@ -186,7 +186,7 @@ def _choose_last_cards(
     facts: Facts, route: Route, verdict: Verdict
 ) -> tuple[tuple[str, Card], ...]:
     """The user's own lines come first. The remaining room shows the nodes, or else the object."""
-    cards = [("verdict", quote_excerpt(each)) for each in verdict.evidence if each.lines]
+    cards = [("verdict", quote_excerpt(excerpt)) for excerpt in verdict.evidence if excerpt.lines]
     if verdict.log:
         title = say("The end of the log of {x}", "{x} 的日志结尾", x=verdict.container)
         cards.append(

@@ -45,20 +45,23 @@ def find_machines(facts: Facts, route: Route, number: int) -> Machines:
     passed = route.stations[: min(number + 1, route.passed)]
     stations = {station.name for station in passed}
     names = list(facts.histories.by_kind.get("Node", {}))
-    drawn = names[:MOST_NODES]
+    visible_nodes = names[:MOST_NODES]
     host = facts.pod.spec.node_name if facts.pod else ""
     if host in names[MOST_NODES:]:
-        drawn[-1] = host
-    written = (station.write.object for station in passed if station.write)
-    is_bound = any(item.kind == "Pod" and item.spec.node_name in drawn for item in written)
+        visible_nodes[-1] = host
+    written_objects = (station.write.object for station in passed if station.write)
+    is_bound = any(
+        api_object.kind == "Pod" and api_object.spec.node_name in visible_nodes
+        for api_object in written_objects
+    )
     if not is_bound or (number == route.passed and facts.lineage[-1][-1].is_gone):
         host = ""
     address = ""
     if host and "client" in stations:
         address = f"{facts.service.spec.cluster_ip}:{facts.service.spec.ports[0].port}"
     return Machines(
-        names=tuple(drawn),
-        others=len(names) - len(drawn),
+        names=tuple(visible_nodes),
+        others=len(names) - len(visible_nodes),
         host=host,
         has_started="kubelet" in stations,
         address=address,
@@ -86,16 +89,16 @@ def draw_machines(machines: Machines, area: Box) -> Iterator[Shape]:
     for name in machines.names:
         box = _place_node(machines, area, name)
         yield Rect(f"node/{name}/box", *box, r=4, fill="wash:grey", stroke="muted", width=1)
-        room = box.w - 2 * GAP
-        level = box.y + box.h - INSET - CHIP_HEIGHT / 2
+        name_width = box.w - 2 * GAP
+        name_y = box.y + box.h - INSET - CHIP_HEIGHT / 2
         if box.h < 2 * CHIP_HEIGHT:  # the name is beside the Pod, not below it
-            room -= CHIP_WIDTH
-            level = box.level
+            name_width -= CHIP_WIDTH
+            name_y = box.level
         text = name
-        if widest(name) > room:
-            end = name[-NAME_END:]
-            text = fit(name[:-NAME_END], room - widest(end)) + end
-        yield body_text(f"node/{name}/name", box.x + GAP, level, text)
+        if widest(name) > name_width:
+            suffix = name[-NAME_END:]
+            text = fit(name[:-NAME_END], name_width - widest(suffix)) + suffix
+        yield body_text(f"node/{name}/name", box.x + GAP, name_y, text)
     if machines.others:
         x = area.x + area.w - REST_WIDTH + GAP
         yield muted_text("node/others", x, area.level, f"+{machines.others}")

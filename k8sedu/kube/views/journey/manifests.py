@@ -54,54 +54,66 @@ class Manifests:
         }
         reader = Reader(is_lenient=True)
         self.found = [
-            each for name, text in self._texts.items() for each in reader.read(name, text)
+            document for name, text in self._texts.items() for document in reader.read(name, text)
         ]
         """All documents in the files."""
-        objects = [each.object for each in self.found]
+        objects = [document.object for document in self.found]
         reduced = reduce_dump(objects) if self.is_prepared else objects
-        self.applied = [each for each, item in zip(self.found, reduced, strict=True) if item]
+        self.applied = [
+            document
+            for document, reduced_object in zip(self.found, reduced, strict=True)
+            if reduced_object
+        ]
         """The documents that the run applies, which excludes the generated objects of a dump."""
 
     @property
     def has_nodes(self) -> bool:
         """Whether the run's nodes are those of the files."""
-        return self.is_prepared and any(each.object.kind == "Node" for each in self.found)
+        return self.is_prepared and any(document.object.kind == "Node" for document in self.found)
 
     @cached_property
     def dumped(self) -> dict[str, str]:
         """The name of each Pod in a dump → NAMESPACE/NAME of what was applied for it."""
-        pods = (each.object for each in self.found if each.object.kind == "Pod")
+        pods = (document.object for document in self.found if document.object.kind == "Pod")
         return {pod.name: "/".join(self._find_root(pod)) for pod in pods if is_exported(pod)}
 
     @cached_property
     def failing(self) -> dict[tuple[str, str], Found]:
         """Namespace and name of an applied object → one of its Pods that is unready in a dump."""
-        applied = {(each.object.namespace, each.object.name) for each in self.applied}
+        applied = {(document.object.namespace, document.object.name) for document in self.applied}
         failing = {}
-        for found in self.found if self.is_prepared else ():
-            pod = found.object
+        for pod_document in self.found if self.is_prepared else ():
+            pod = pod_document.object
             if isinstance(pod, Pod) and is_exported(pod) and self._find_root(pod) in applied:
                 is_over = pod.status.phase in {"", "Succeeded"} or pod.metadata.deletion_timestamp
                 if not is_over and not is_ready(pod):
-                    failing[self._find_root(pod)] = found
+                    failing[self._find_root(pod)] = pod_document
         return failing
 
     def _find_root(self, pod: ApiObject) -> tuple[str, str]:
         """Return the namespace and name of the applied object that a dumped Pod belongs to."""
         # A ReplicaSet and a CronJob's Job have the name of their owner, with a suffix.
         owner = pod.controller.name if pod.controller else pod.name
-        applied = {each.object.name for each in self.applied if each.object.kind != "Service"}
+        applied = {
+            document.object.name for document in self.applied if document.object.kind != "Service"
+        }
         names = (name for name in (pod.name, owner, owner.rpartition("-")[0]) if name in applied)
         return pod.namespace, next(names, pod.name)
 
     def defines(self, kind: str, name: str) -> bool:
         """Return whether the files have such an object."""
-        return any((each.object.kind, each.object.name) == (kind, name) for each in self.found)
+        return any(
+            (document.object.kind, document.object.name) == (kind, name) for document in self.found
+        )
 
     def find(self, culprit: Culprit, note: Words) -> Excerpt | None:
         """Return the line of a field, unless the manifest omits it or a command has changed it."""
         current = dict(list_fields(culprit.object.document()))
-        documents = [d for d in reversed(self.found) if key_of(d.object) == key_of(culprit.object)]
+        documents = [
+            candidate
+            for candidate in reversed(self.found)
+            if key_of(candidate.object) == key_of(culprit.object)
+        ]
         for document, path in product(documents, (culprit.field, culprit.otherwise)):
             if read_below(document.document, path):
                 values = read_below(document.object.document(), path)
@@ -111,7 +123,11 @@ class Manifests:
 
     def find_similar(self, missing: Missing, namespace: str) -> Excerpt | None:
         """Return the line with nearly the missing name or key. The typo can be on either side."""
-        same_kind = {d.object.name: d for d in self.applied if d.object.kind == missing.kind}
+        same_kind = {
+            candidate.object.name: candidate
+            for candidate in self.applied
+            if candidate.object.kind == missing.kind
+        }
         names = get_close_matches(missing.name, same_kind, n=1, cutoff=SIMILAR)
         if not names:
             return None
@@ -130,9 +146,9 @@ class Manifests:
     def find_custom(self, names: Collection[str]) -> str:
         """Return a custom resource from which an operator may create something with such a name."""
         for document in (document for document in self.applied if document.is_custom):
-            own = document.object.name
+            resource_name = document.object.name
             values = [value for _, value in list_fields(document.document)]
-            if any(name in values or name.startswith(f"{own}-") for name in names):
+            if any(name in values or name.startswith(f"{resource_name}-") for name in names):
                 return name_object(document.object)
         return ""
 
@@ -141,11 +157,13 @@ class Manifests:
         path = path or "kind"
         if found.object.kind == "Secret":
             return _quote_secret(found, path, note)
-        parents = [path[: gap.start()] for gap in re.finditer(r"[.\[]", path)]
-        all_numbers = sorted({found.part.line(each) for each in (*parents, path)})
+        parents = [path[: separator.start()] for separator in re.finditer(r"[.\[]", path)]
+        all_numbers = sorted({found.part.line(field) for field in (*parents, path)})
         numbers = all_numbers[-(PARENTS + 1) :]
-        texts = self._texts[found.source].split("\n")
-        lines = [(n, texts[n - 1].rstrip()[:LONGEST_LINE]) for n in numbers if n <= len(texts)]
+        file_lines = self._texts[found.source].split("\n")
+        lines = [
+            (n, file_lines[n - 1].rstrip()[:LONGEST_LINE]) for n in numbers if n <= len(file_lines)
+        ]
         if len(lines) > 1 and BLOCK_START.match(lines[-1][1]):
             lines.pop()
         return Excerpt(found.source, name_object(found.object), tuple(lines), note)
@@ -173,7 +191,9 @@ def name_object(item: ApiObject) -> str:
 def read_below(document: Any, path: str) -> dict[str, Any]:
     """Return the fields at or below a path, with their values."""
     fields = list_fields(document)
-    return {f: value for f, value in fields if f"{f}.".startswith((f"{path}.", f"{path}["))}
+    return {
+        field: value for field, value in fields if f"{field}.".startswith((f"{path}.", f"{path}["))
+    }
 
 
 def list_fields(value: Any, path: str = "") -> Iterator[tuple[str, Any]]:
@@ -183,10 +203,10 @@ def list_fields(value: Any, path: str = "") -> Iterator[tuple[str, Any]]:
     [('ports[0].port', 80), ('selector', {})]
     """
     if value and isinstance(value, Mapping):
-        for key, each in value.items():
-            yield from list_fields(each, f"{path}.{key}" if path else key)
+        for key, child in value.items():
+            yield from list_fields(child, f"{path}.{key}" if path else key)
     elif value and isinstance(value, list | tuple):
-        for place, each in enumerate(value):
-            yield from list_fields(each, f"{path}[{place}]")
+        for index, child in enumerate(value):
+            yield from list_fields(child, f"{path}[{index}]")
     else:
         yield path, value

@@ -32,11 +32,13 @@ def find_obstacle(facts: Facts) -> Obstacle | None:
     """Return what the user should repair first, or None if nothing fails."""
     if facts.rejection:
         return describe_rejection(facts, facts.rejection)
-    own = _diagnose_controller(facts) or diagnose_scheduling(facts) or diagnose_kubelet(facts)
-    if own is not None and own.outcome != "unfinished":
-        return own
+    pod_obstacle = (
+        _diagnose_controller(facts) or diagnose_scheduling(facts) or diagnose_kubelet(facts)
+    )
+    if pod_obstacle is not None and pod_obstacle.outcome != "unfinished":
+        return pod_obstacle
     # A Pod that is merely slow must not hide a wrong selector.
-    obstacles = filter(None, (own, recall_dump(facts), diagnose_service(facts)))
+    obstacles = filter(None, (pod_obstacle, recall_dump(facts), diagnose_service(facts)))
     return max(obstacles, key=rank_obstacle, default=None)
 
 
@@ -50,7 +52,9 @@ def rank_obstacle(obstacle: Obstacle | None) -> tuple[int, bool]:
 
 
 def _diagnose_controller(facts: Facts) -> Obstacle | None:
-    owners = [each.latest for each in facts.lineage if each.latest.kind in WORKLOADS - {"Pod"}]
+    owners = [
+        history.latest for history in facts.lineage if history.latest.kind in WORKLOADS - {"Pod"}
+    ]
     if not owners:
         return None
     root = owners[0]
@@ -99,8 +103,12 @@ def _explain_no_pod(facts: Facts, root: Any, station: str) -> Obstacle:
             cause = say("It has {x}.", "它设置了 {x}。", x=f"{field}: {str(value).lower()}")
             evidence = facts.quote(WANTS_NONE, Culprit(root, f"spec.{field}"))
             services = facts.state.services.values()
-            empty = (s for s in services if not any(selects(s, pod) for pod in facts.state.pods))
-            is_needed = any(selects(service, facts.template) for service in empty)
+            empty_services = (
+                service
+                for service in services
+                if not any(selects(service, pod) for pod in facts.state.pods)
+            )
+            is_needed = any(selects(service, facts.template) for service in empty_services)
             return Obstacle(
                 station,
                 mark=NO_POD,
@@ -115,10 +123,11 @@ def _explain_no_pod(facts: Facts, root: Any, station: str) -> Obstacle:
             "没有哪个节点既带有它选择的标签，又没有它不能容忍的污点。",
         )
         nodes = facts.histories.list_objects("Node")
-        misses = (
-            [*blame_labels(facts.template, n), *blame_taint(facts.template, n)] for n in nodes
+        culprits_per_node = (
+            [*blame_labels(facts.template, node), *blame_taint(facts.template, node)]
+            for node in nodes
         )
-        closest_miss = min(misses, key=len, default=[])
+        closest_miss = min(culprits_per_node, key=len, default=[])
         evidence = facts.quote(Words("no node", "无节点"), *closest_miss)
         obstacle = Obstacle(
             station,

@@ -69,8 +69,8 @@ def diagnose_scheduling(facts: Facts) -> Obstacle | None:
     attempt = facts.witness.find_attempt(pod)
     age_us = facts.run.duration_us - facts.lineage[-1][0].time_us
     if not attempt.repeats and age_us > PATIENCE_US:
-        why, consequence = explain_no_attempt(pod)
-        cause = sentences(say("Cause: {x}.", "原因：{x}。", x=why), consequence)
+        reason, consequence = explain_no_attempt(pod)
+        cause = sentences(say("Cause: {x}.", "原因：{x}。", x=reason), consequence)
         evidence = facts.quote(
             PENDING, Culprit(pod, "spec.schedulingGates[0]", "spec.schedulerName")
         )
@@ -89,26 +89,28 @@ def diagnose_scheduling(facts: Facts) -> Obstacle | None:
     if is_on_its_way or not (attempt.repeats and causes):
         return describe_unfinished(facts, "scheduler", headline)
     counts = Counter(causes.values()).most_common()
-    parts = (
-        say("{why} ({nodes})", "{why}（{n} 个节点）", why=why, nodes=plural(n, "node"), n=n)
-        for why, n in counts
+    phrases = (
+        say("{why} ({nodes})", "{why}（{n} 个节点）", why=reason, nodes=plural(n, "node"), n=n)
+        for reason, n in counts
     )
-    cause = say("No node fits: {x}.", "没有合适的节点：{x}。", x=separated(parts))
-    nodes = [next(name for name in causes if causes[name] == why) for why, _ in counts]
+    cause = say("No node fits: {x}.", "没有合适的节点：{x}。", x=separated(phrases))
+    sample_nodes = [next(name for name in causes if causes[name] == reason) for reason, _ in counts]
     # Most control planes have a taint, and it is seldom the line to change.
-    nodes.sort(key=lambda name: verdicts[name].plugin == "TaintToleration")
-    main_verdict = verdicts[nodes[0]]
-    awaits = reasons.AFFINITY_UNMET in main_verdict.reasons
+    sample_nodes.sort(key=lambda name: verdicts[name].plugin == "TaintToleration")
+    main_verdict = verdicts[sample_nodes[0]]
+    awaits_others = reasons.AFFINITY_UNMET in main_verdict.reasons
     obstacle = Obstacle(
-        "scheduler", PENDING, headline, cause, rests_on=("nodes",), awaits_others=awaits
+        "scheduler", PENDING, headline, cause, rests_on=("nodes",), awaits_others=awaits_others
     )
     if main_verdict.plugin.startswith("Volume") and (claim := find_unbound_claim(attempt)):
         return _describe_claim(facts, obstacle, claim)
     if main_verdict.plugin == "NodeAffinity" and len(counts) == 1:
         obstacle = facts.ask_for(obstacle, "Node")
-    known = filter(None, map(attempt.objects["Node"].get, nodes))
+    node_objects = filter(None, map(attempt.objects["Node"].get, sample_nodes))
     culprits = [
-        culprit for node in known for culprit in list_culprits(attempt, node, facts.state.pods)
+        culprit
+        for node in node_objects
+        for culprit in list_culprits(attempt, node, facts.state.pods)
     ]
     pod_culprits = [culprit for culprit in culprits if culprit.object.KIND == "Pod"]
     node_culprits = [culprit for culprit in culprits if culprit.object.KIND == "Node"]
@@ -123,10 +125,12 @@ def _describe_claim(facts: Facts, obstacle: Obstacle, claim: UnboundClaim) -> Ob
     obstacle = obstacle._replace(evidence=evidence, rests_on=("complete",), missing=claim.missing)
     if claim.missing and claim.missing.kind == "StorageClass":
         return facts.ask_for(obstacle, "StorageClass")
-    asked = claim.culprits[0]
-    if claim.volume and asked.field == "spec.storageClassName" and not evidence:
+    claim_field = claim.culprits[0]
+    if claim.volume and claim_field.field == "spec.storageClassName" and not evidence:
         # Neither side names a class, so they differ only because this cluster has a default.
-        evidence = facts.quote(note, Culprit(asked.object, "spec.volumeName", "spec.selector"))
+        evidence = facts.quote(
+            note, Culprit(claim_field.object, "spec.volumeName", "spec.selector")
+        )
         unknown = Words("whether you have a default StorageClass", "StorageClass 是否有默认值")
         return facts.doubt(obstacle._replace(evidence=evidence), unknown)
     return facts.doubt(obstacle, claim.provisioner) if claim.provisioner else obstacle
@@ -151,10 +155,12 @@ def diagnose_kubelet(facts: Facts) -> Obstacle | None:
         return None
     job = facts.lineage[-2].latest if len(facts.lineage) > 1 else pod
     conditions = job.status.conditions if job.kind == "Job" else ()
-    ends = {c.type: c for c in conditions if c.status == "True"}
-    if "Failed" in ends and ends["Failed"].reason == "DeadlineExceeded":
-        return _describe_deadline(facts, ends["Failed"].message)
-    if "Complete" in ends or (is_deleted(facts) and "Failed" not in ends):
+    job_conditions = {
+        condition.type: condition for condition in conditions if condition.status == "True"
+    }
+    if "Failed" in job_conditions and job_conditions["Failed"].reason == "DeadlineExceeded":
+        return _describe_deadline(facts, job_conditions["Failed"].message)
+    if "Complete" in job_conditions or (is_deleted(facts) and "Failed" not in job_conditions):
         return None
     node = facts.state.nodes.get(pod.spec.node_name)
     if node is None or node.failure:
@@ -286,12 +292,12 @@ def is_deleted(facts: Facts) -> bool:
 def recall_dump(facts: Facts) -> Obstacle | None:
     """Return the failure that the user's dump records, if this run does not repeat it."""
     root = facts.lineage[0].latest
-    found = facts.manifests.failing.get((root.namespace, root.name))
-    if found is None or facts.pod is None:
+    pod_document = facts.manifests.failing.get((root.namespace, root.name))
+    if pod_document is None or facts.pod is None:
         return None
-    pod: Any = found.object
+    pod: Any = pod_document.object
     status = pod_cells(pod, 0).status
-    fields = [path for path, _ in list_fields(found.document) if path.startswith("status.")]
+    fields = [path for path, _ in list_fields(pod_document.document) if path.startswith("status.")]
     path = next((path for path in fields if path.endswith(".reason")), "status.phase")
     mark = POD_LOOKS["Running"].words
     return Obstacle(
@@ -305,5 +311,5 @@ def recall_dump(facts: Facts) -> Obstacle | None:
             "它的状态是 {x}。模拟运行没有失败，请检查下面的假设。",
             x=status,
         ),
-        evidence=(facts.manifests.quote(found, path, mark),),
+        evidence=(facts.manifests.quote(pod_document, path, mark),),
     )

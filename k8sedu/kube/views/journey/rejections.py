@@ -26,16 +26,18 @@ INVALID = Words("invalid", "无效")
 def list_rejections(facts: Facts) -> Iterator[Rejection]:
     """Yield the objects that the cluster has not stored or changed, each with the reason."""
     failed = facts.histories.failed_changes
-    written = {key_of(each.object): each for each in facts.manifests.applied}
+    documents = {key_of(document.object): document for document in facts.manifests.applied}
     for key, change in failed.items():
-        document = written.get(key)
+        document = documents.get(key)
         problem = _find_misspelling(document) if document else None
         yield Rejection(key, document, problem or find_problem(change.error), change)
     if not any(step.detail.problem for step in facts.run.where("answer")):
         return
-    known = facts.histories.by_kind.values()
-    stored = {key_of(each.latest) for histories in known for each in histories.values()}
-    for key, document in written.items():
+    histories_by_kind = facts.histories.by_kind.values()
+    stored = {
+        key_of(history.latest) for histories in histories_by_kind for history in histories.values()
+    }
+    for key, document in documents.items():
         if key not in stored and key not in failed:
             yield from _explain_unsent(document)
 
@@ -48,21 +50,25 @@ def find_problem(error: ApiError) -> Problem:
 
 
 def _find_misspelling(document: Found) -> Problem | None:
-    wrong, unknown = ([], []) if document.is_exported else document.faults(is_strict=False)
-    error = document.not_served() or next(iter([*wrong, *unknown]), None)
+    wrong_fields, unknown_fields = (
+        ([], []) if document.is_exported else document.faults(is_strict=False)
+    )
+    error = document.not_served() or next(iter([*wrong_fields, *unknown_fields]), None)
     return Problem(error.path, error.problem) if error else None
 
 
 def _explain_unsent(document: Found) -> Iterator[Rejection]:
     """Nothing is sent if kubectl cannot read the metadata, or does not find the kind."""
-    item = document.object
+    api_object = document.object
     if problem := _find_misspelling(document):
-        yield Rejection(key_of(item), document, problem)
-    elif not item.KIND:
-        problem = Problem("", f"{item.kind} {document.document['apiVersion']}")
-        yield Rejection(key_of(item), document, problem, is_real=False)
-    elif problems := problems_of(with_defaults(item)):
-        yield Rejection(key_of(item), document, Problem(problems[0].field, problems[0].sentence))
+        yield Rejection(key_of(api_object), document, problem)
+    elif not api_object.KIND:
+        problem = Problem("", f"{api_object.kind} {document.document['apiVersion']}")
+        yield Rejection(key_of(api_object), document, problem, is_real=False)
+    elif problems := problems_of(with_defaults(api_object)):
+        yield Rejection(
+            key_of(api_object), document, Problem(problems[0].field, problems[0].sentence)
+        )
 
 
 def is_outage(rejection: Rejection) -> bool:
@@ -78,7 +84,7 @@ def describe_rejection(facts: Facts, rejection: Rejection) -> Obstacle:
     headline = say("The API server rejects {x}", "API 服务器拒绝了 {x}", x=rejection.title)
     evidence = facts.quote(INVALID, *rejection.change.error.culprits) if rejection.change else ()
     if not evidence and (document := rejection.document):
-        paths = _narrow_down(document, rejection.problem)
+        paths = _find_invalid_paths(document, rejection.problem)
         evidence = tuple(facts.manifests.quote(document, path, INVALID) for path in paths)
     cause = both(rejection.problem.message)
     return Obstacle(
@@ -91,14 +97,16 @@ def describe_rejection(facts: Facts, rejection: Rejection) -> Obstacle:
     )
 
 
-def _narrow_down(document: Found, problem: Problem) -> list[str]:
+def _find_invalid_paths(document: Found, problem: Problem) -> list[str]:
     """Return the entries that are meant if validation names a whole mapping."""
-    item: Any = document.object
-    entries = read_below(item.document(), problem.field)
+    api_object: Any = document.object
+    entries = read_below(api_object.document(), problem.field)
     paths = [path for path, value in entries.items() if value == problem.value]
     is_labels = problem.field == "spec.template.metadata.labels"
-    if is_labels and not paths and isinstance(item.spec.selector, LabelSelector):
-        for field, key in find_unmet(item.spec.selector, read_template(item).labels).items():
+    if is_labels and not paths and isinstance(api_object.spec.selector, LabelSelector):
+        for field, key in find_unmet(
+            api_object.spec.selector, read_template(api_object).labels
+        ).items():
             return [f"spec.selector.{field}", f"{problem.field}.{key}"]
     # Validation writes the key of a mapping in brackets, like an index.
     return paths[:1] or [re.sub(r"\[(\D[^]]*)]", r".\1", problem.field)]

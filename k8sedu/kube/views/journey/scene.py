@@ -119,9 +119,9 @@ class Painter:
         self.is_phone = form is PHONE
         self.form = form
         self.has_nodes = has_nodes
-        most_lines = MOST_SMALL_LINES[form.name]
-        self.small_print = _wrap_all(ending.small_print, form.width - 2 * MARGIN, most_lines)
-        is_full = form is SLIDE and len(self.small_print) == most_lines
+        max_lines = MOST_SMALL_LINES[form.name]
+        self.small_print = _wrap_all(ending.small_print, form.width - 2 * MARGIN, max_lines)
+        is_full = form is SLIDE and len(self.small_print) == max_lines
         self.fold = None if is_full else ending.fold
         if self.is_phone:
             self._arrange_downward()
@@ -147,7 +147,7 @@ class Painter:
     def _arrange_across(self) -> None:
         stations = self.route.stations
         is_slide = self.form is SLIDE
-        needs = [self._measure_station(station) for station in stations]
+        min_widths = [self._measure_station(station) for station in stations]
         width = self.form.width
         self.nodes = Box(MARGIN, MARGIN, width - 2 * MARGIN - REQUEST_LABEL, NODE_HEIGHT)
         top: float = MARGIN
@@ -156,19 +156,21 @@ class Painter:
         self.lane_y = top - LANE[self.form.name] / 3
         # kube-proxy and the client write nothing, so the bands have room for their names there.
         label_width = 0 if stations[-1].name == "client" else BAND_LABEL
-        room = self.form.width - 2 * MARGIN - label_width
-        room -= GAP * (len(stations) - 1)
-        needs = [need * min(room / sum(needs), 1) for need in needs]
-        spare = (room - sum(needs)) / len(stations)
+        total_width = self.form.width - 2 * MARGIN - label_width
+        total_width -= GAP * (len(stations) - 1)
+        min_widths = [min_width * min(total_width / sum(min_widths), 1) for min_width in min_widths]
+        spare = (total_width - sum(min_widths)) / len(stations)
         self.boxes = []
         x = float(MARGIN)
-        for need in needs:
-            self.boxes.append(Box(x, top, max(need, min(need + spare, WIDEST_BOX)), BOX_HEIGHT))
-            x += need + spare + GAP
+        for min_width in min_widths:
+            self.boxes.append(
+                Box(x, top, max(min_width, min(min_width + spare, WIDEST_BOX)), BOX_HEIGHT)
+            )
+            x += min_width + spare + GAP
         self.api = Box(0, top + BOX_HEIGHT + (18 if is_slide else 26), width, 20)
         top = self.api.y + self.api.h + (6 if is_slide else 14)
         record_height = BOX_HEIGHT if is_slide else BOX_HEIGHT + ROW
-        self.records = [Box(each.x, top + GAP, each.w, record_height) for each in self.boxes]
+        self.records = [Box(box.x, top + GAP, box.w, record_height) for box in self.boxes]
         service_height = ROW + 2 if self.service else 0
         self.etcd = Box(0, top, width, record_height + 2 * GAP + service_height)
         self.service_box = Box(MARGIN, top + record_height + GAP + 3, 0, ROW)
@@ -235,7 +237,7 @@ class Painter:
             yield bold_right("api/name", api.w - GAP, api.level, name, fill="text:blue")
         yield Rect("etcd/band", *etcd, r=6, fill="wash:grey", layer=-1)
         label = bold_right("etcd/name", etcd.x + etcd.w - GAP, etcd.y + 12, "etcd")
-        yield Group("etcd/open", 0, 0, (label,), **self._link("terms", "etcd"))
+        yield Group("etcd/open", 0, 0, (label,), **self._link_to_view("terms", "etcd"))
         heading = Words("revisions", "修订版本")
         if self.is_phone:
             yield muted_text("etcd/revisions", etcd.x + PAD, label.y, heading)
@@ -260,7 +262,9 @@ class Painter:
         yield Rect("record/service/box", *box, r=5, fill="paper", stroke="line", width=1)
         yield body_text("record/service/text", box.x + PAD, box.level, text)
 
-    def _link(self, view: str, name: str | Words, time_us: int | None = None) -> dict[str, Any]:
+    def _link_to_view(
+        self, view: str, name: str | Words, time_us: int | None = None
+    ) -> dict[str, Any]:
         """Return the fields of a shape that opens another picture, at its end by default."""
         if view not in self.close_ups:
             return {}
@@ -273,12 +277,12 @@ class Painter:
         obstacle = self.route.obstacle if moment.number == self.route.passed else None
         is_stop = obstacle is not None and obstacle.station == station.name
         is_done = number <= moment.number and number < self.route.passed
-        key = f"{'station' if is_done or is_stop else 'upcoming'}/{_key(station)}"
+        key = f"{'station' if is_done or is_stop else 'upcoming'}/{_make_station_key(station)}"
         name, role = name_station(station)
-        look = _look(is_now=is_done and number == moment.number, is_done=is_done)
-        shapes: list[Shape] = [Rect(f"{key}/box", *box, r=6, **look)]
+        box_style = _choose_box_style(is_now=is_done and number == moment.number, is_done=is_done)
+        shapes: list[Shape] = [Rect(f"{key}/box", *box, r=6, **box_style)]
         ink = "ink" if is_done or is_stop else "muted"
-        rise = LINE / 2 if role.en or is_stop else 0
+        line_offset = LINE / 2 if role.en or is_stop else 0
         name = fit(name, (box.w - 4) / BOLD)
         if obstacle and is_stop:
             color = "orange" if obstacle.outcome == "unfinished" else "bad"
@@ -290,54 +294,72 @@ class Painter:
                 Label(
                     f"{key}/mark/text",
                     box.middle,
-                    box.level + rise,
+                    box.level + line_offset,
                     fit(role, box.w - 2),
                     fill=f"text:{color}",
                 )
             )
         elif role.en:
             shapes.append(
-                Label(f"{key}/role", box.middle, box.level + rise, fit(role, box.w - 2), fill=ink)
+                Label(
+                    f"{key}/role",
+                    box.middle,
+                    box.level + line_offset,
+                    fit(role, box.w - 2),
+                    fill=ink,
+                )
             )
         shapes.append(
-            Label(f"{key}/name", box.middle, box.level - rise, name, weight=600, fill=ink)
+            Label(f"{key}/name", box.middle, box.level - line_offset, name, weight=600, fill=ink)
         )
-        return Group(key, 0, 0, tuple(shapes), **self._link(PICTURES.get(_key(station), ""), name))
+        return Group(
+            key,
+            0,
+            0,
+            tuple(shapes),
+            **self._link_to_view(PICTURES.get(_make_station_key(station), ""), name),
+        )
 
     def _draw_record(self, number: int, write: Version, *, is_now: bool) -> Group:
         station = self.route.stations[number]
         box = self.records[number]
-        key = f"record/{_key(station)}"
-        look = _look(is_now=is_now, is_done=True)
+        key = f"record/{_make_station_key(station)}"
+        box_style = _choose_box_style(is_now=is_now, is_done=True)
         if not is_now:
-            look["stroke"] = "line"
+            box_style["stroke"] = "line"
         _, kind, change = summarize_write(station)
         texts: Sequence[str | Words] = [_name_revision(write), kind, change]
         if self.is_phone:
             texts = [f"{write.revision} {write.object.kind}", change]
         texts = texts[: round(box.h / LINE)]
-        shapes: list[Shape] = [Rect(f"{key}/box", *box, r=6, **look)]
+        shapes: list[Shape] = [Rect(f"{key}/box", *box, r=6, **box_style)]
         for row, text in enumerate(texts):
             y = box.level + LINE * (row - (len(texts) - 1) / 2)
-            style: dict[str, Any] = {
+            text_style: dict[str, Any] = {
                 "weight": 400 if row else 600,
                 "fill": "muted" if row > 1 else "ink",
             }
             shapes.append(
-                Label(f"{key}/{row}", box.middle, y, shorten(text, self.names, box.w - 2), **style)
+                Label(
+                    f"{key}/{row}",
+                    box.middle,
+                    y,
+                    shorten(text, self.names, box.w - 2),
+                    **text_style,
+                )
             )
         view = "trees" if write.object.kind == "Pod" else "terms"
         name = say("Revision {n}", "修订版本 {n}", n=write.revision)
-        return Group(key, 0, 0, tuple(shapes), **self._link(view, name, write.time_us))
+        return Group(key, 0, 0, tuple(shapes), **self._link_to_view(view, name, write.time_us))
 
-    def _way_down(self, number: int) -> tuple[float, float, float, float]:
+    def _place_write_arrow(self, number: int) -> tuple[float, float, float, float]:
         box = self.boxes[number]
         record = self.records[number]
         if self.is_phone:
             return box.x + box.w, box.level, record.x - 1, record.level
         return box.middle, box.y + box.h, record.middle, record.y - 1
 
-    def _way_up(self, number: int) -> tuple[float, float, float, float]:
+    def _place_watch_arrow(self, number: int) -> tuple[float, float, float, float]:
         box = self.boxes[number]
         record = self.records[number - 1]
         if self.is_phone:
@@ -346,7 +368,7 @@ class Painter:
 
     def _draw_arrows(self, number: int, moment: Moment) -> Iterator[Shape]:
         station = self.route.stations[number]
-        key = _key(station)
+        key = _make_station_key(station)
         # A station that stops the Pod has still received its watch event.
         has_watched = number <= moment.number and (
             number < self.route.passed or bool(self.route.obstacle)
@@ -356,12 +378,12 @@ class Painter:
         is_now = number == moment.number and number < self.route.passed
         width = 2.5 if is_now else 1.5
         if number and self.route.stations[number - 1].write and station.name != "client":
-            way = self._way_up(number)
+            ends = self._place_watch_arrow(number)
             color = "orange" if is_now else "blue"
-            yield Line(f"watch/{key}", *way, stroke=color, width=width, dashed=True, arrow=True)
+            yield Line(f"watch/{key}", *ends, stroke=color, width=width, dashed=True, arrow=True)
             if number == 1 and not self.is_phone:
                 # The word ends where the slanted arrow leaves the API server's band.
-                x1, y1, x2, y2 = way
+                x1, y1, x2, y2 = ends
                 x = x1 + (x2 - x1) * (y1 - self.api.y) / (y1 - y2) - MARGIN
                 yield bold_right(
                     f"watch/{key}/name",
@@ -371,13 +393,13 @@ class Painter:
                     fill="text:blue",
                 )
         if station.write and number < self.route.passed:
-            way = self._way_down(number)
+            ends = self._place_write_arrow(number)
             yield Line(
-                f"write/{key}", *way, stroke="orange" if is_now else "ink", width=width, arrow=True
+                f"write/{key}", *ends, stroke="orange" if is_now else "ink", width=width, arrow=True
             )
             yield self._draw_record(number, station.write, is_now=is_now)
             if not number:
-                start_x, start_y, *_ = way
+                start_x, start_y, *_ = ends
                 x = start_x + 46 if self.is_phone else start_x - 4
                 y = start_y - 10 if self.is_phone else self.api.y - 10
                 yield bold_right(f"write/{key}/name", x, y, Words("write", "写入"))
@@ -387,7 +409,7 @@ class Painter:
         refuser = self.route.obstacle.refuser if self.route.obstacle else ""
         if not refuser:
             return
-        x1, y1, x2, y2 = self._way_down(0)
+        x1, y1, x2, y2 = self._place_write_arrow(0)
         box = self.records[0]
         if refuser == "etcd":
             yield Rect("verdict/write/box", *box, r=6, fill="wash:bad", stroke="bad", dashed=True)
@@ -410,28 +432,35 @@ class Painter:
         station = self.route.stations[number]
         previous = self.route.stations[number - 1]
         legs = (
-            ("watch", previous.write, self._way_up, moment.time_us, middle_us),
-            ("write", station.write, self._way_down, middle_us, moment.next_us),
+            ("watch", previous.write, self._place_watch_arrow, moment.time_us, middle_us),
+            ("write", station.write, self._place_write_arrow, middle_us, moment.next_us),
         )
-        for part, exists, find_way, start_us, end_us in legs:
-            if exists:
-                x1, y1, x2, y2 = find_way(number)
+        for part, write, place_arrow, start_us, end_us in legs:
+            if write:
+                x1, y1, x2, y2 = place_arrow(number)
                 x = Ramp(start_us, end_us, x1, x2)
                 y = Ramp(start_us, end_us, y1, y2)
                 opacity = Ramp(start_us, start_us + 1, 0, 1)
-                yield Circle(f"{part}/{_key(station)}/dot", x, y, 5, fill="orange", opacity=opacity)
+                yield Circle(
+                    f"{part}/{_make_station_key(station)}/dot",
+                    x,
+                    y,
+                    5,
+                    fill="orange",
+                    opacity=opacity,
+                )
 
     def _place_cards(self, cards: Cards) -> list[Box]:
         """Return the boxes of the cards, or only one if the first card needs the whole width."""
-        whole = Box(MARGIN, self.cards_top, self.form.width - 2 * MARGIN, self.card_height)
+        full = Box(MARGIN, self.cards_top, self.form.width - 2 * MARGIN, self.card_height)
         if self.is_phone:
-            return [whole, whole._replace(y=whole.y + whole.h + GAP)]
-        half = whole._replace(w=(whole.w - PAD) / 2)
+            return [full, full._replace(y=full.y + full.h + GAP)]
+        half = full._replace(w=(full.w - PAD) / 2)
         # A slide has no room for more lines, so the user's own line displaces our second card.
         is_evidence = [part == "verdict" for part, _ in cards]
         may_widen = len(cards) == 1 or (self.form is SLIDE and is_evidence == [True, False])
         if may_widen and measure_card(cards[0][1]) > half.w:
-            return [whole]
+            return [full]
         return [half, half._replace(x=half.x + half.w + PAD)]
 
     @property
@@ -476,51 +505,51 @@ class Painter:
             yield from draw_way("start", self.boxes[moment.number], pod, self.lane_y, "orange")
 
 
-def _wrap_all(sentences: Sequence[Words], width: float, most: int) -> list[Words]:
+def _wrap_all(sentences: Sequence[Words], width: float, max_lines: int) -> list[Words]:
     """Return lines for both languages. If there are too many, the last one ends in an ellipsis."""
-    columns = []
+    lines_by_language = []
     for texts in zip(*sentences, strict=True):
         lines = [fit(line, width) for text in texts for line in wrap(text, width)]
-        if len(lines) > most:
+        if len(lines) > max_lines:
             lines = [fit(line, width) for line in wrap(" ".join(texts), width)]
-        if len(lines) > most:
-            lines[most - 1 :] = [fit(" ".join(lines[most - 1 :]), width)]
-        columns.append(lines)
-    return [Words(*pair) for pair in zip_longest(*columns, fillvalue=" ")]
+        if len(lines) > max_lines:
+            lines[max_lines - 1 :] = [fit(" ".join(lines[max_lines - 1 :]), width)]
+        lines_by_language.append(lines)
+    return [Words(*pair) for pair in zip_longest(*lines_by_language, fillvalue=" ")]
 
 
 def _name_revision(write: Version) -> Words:
     return say("rev. {n}", "版本 {n}", n=write.revision)
 
 
-def _key(station: Station) -> str:
+def _make_station_key(station: Station) -> str:
     return station.name.partition(" ")[0]
 
 
 def name_station(station: Station) -> tuple[Words, Words]:
     """Return the two lines in a station's box."""
     role = CONTROLLER if station.name.endswith(" controller") else both("")
-    return NAMES.get(station.name) or both(_key(station)), role
+    return NAMES.get(station.name) or both(_make_station_key(station)), role
 
 
 def summarize_write(station: Station) -> tuple[str, str, str | Words]:
     """Return the revision of a station's write, its kind, and what is new about it."""
     assert station.write is not None
-    item = station.write.object
-    news: str | Words = item.name
-    if item.kind == "Pod":
-        news = item.spec.node_name or Words("no node", "无节点")
+    api_object = station.write.object
+    change: str | Words = api_object.name
+    if api_object.kind == "Pod":
+        change = api_object.spec.node_name or Words("no node", "无节点")
         if station.name == "kubelet":
-            news = "Ready" if is_ready(item) else Words("done", "完成")
-    elif item.kind == "EndpointSlice":
-        count = sum(bool(each.conditions.ready) for each in item.endpoints)
-        news = say("{n} ready", "{n} 个就绪", n=count)
-    elif (replicas := item.document().get("spec", {}).get("replicas")) is not None:
-        news = f"replicas: {replicas}"
-    return str(station.write.revision), item.kind, news
+            change = "Ready" if is_ready(api_object) else Words("done", "完成")
+    elif api_object.kind == "EndpointSlice":
+        count = sum(bool(endpoint.conditions.ready) for endpoint in api_object.endpoints)
+        change = say("{n} ready", "{n} 个就绪", n=count)
+    elif (replicas := api_object.document().get("spec", {}).get("replicas")) is not None:
+        change = f"replicas: {replicas}"
+    return str(station.write.revision), api_object.kind, change
 
 
-def _look(*, is_now: bool, is_done: bool) -> dict[str, Any]:
+def _choose_box_style(*, is_now: bool, is_done: bool) -> dict[str, Any]:
     if is_now:
         return {"fill": "wash:orange", "stroke": "orange", "width": 2}
     return {

@@ -49,8 +49,12 @@ def diagnose_service(facts: Facts) -> Obstacle | None:
 def _awaits_workload(facts: Facts) -> bool:
     """Return whether the selector is right for a workload that has no Pod at present."""
     groups = facts.histories.group_pods()
-    empty = (root for root, pods in groups if all(pod[-1].is_gone for pod in pods))
-    return any(selects(facts.service, read_template(r.latest)) for r in empty if not r[-1].is_gone)
+    without_pods = (root for root, pods in groups if all(pod[-1].is_gone for pod in pods))
+    return any(
+        selects(facts.service, read_template(root.latest))
+        for root in without_pods
+        if not root[-1].is_gone
+    )
 
 
 def _describe_empty(facts: Facts) -> Obstacle:
@@ -77,23 +81,25 @@ def _describe_selector(facts: Facts, cause: Cause) -> Obstacle:
     headline = facts.say(
         "Service {x} does not select {pod}", "Service {x} 没有选中 {pod}", x=service.name
     )
-    own = Words("the Pod’s label", "Pod 的标签")
+    label_note = Words("the Pod’s label", "Pod 的标签")
     if unmet := dict(service.spec.selector.items() - facts.pod.labels.items()):
         key = min(unmet)
         similar = get_close_matches(key, facts.template.labels, n=1, cutoff=0)
-        evidence = facts.quote(own, *(Culprit(facts.pod, f"metadata.labels.{k}") for k in similar))
+        evidence = facts.quote(
+            label_note, *(Culprit(facts.pod, f"metadata.labels.{label}") for label in similar)
+        )
         evidence += facts.quote(NO_MATCH, Culprit(service, f"spec.selector.{key}"))
     else:
         sides = facts.lineage[0].latest, service
         evidence = facts.quote(ELSEWHERE, *(Culprit(side, "metadata.namespace") for side in sides))
     # A selector that matches other Pods can be what its author wants.
-    is_certain = not any(selects(service, each) for each in facts.state.pods)
+    is_certain = not any(selects(service, pod) for pod in facts.state.pods)
     outcome: Outcome = "fails" if is_certain else "likely fails"
     obstacle = Obstacle(
         station=CONTROLLER,
         mark=NO_MATCH,
         headline=headline,
-        cause=_write(facts, cause),
+        cause=_write_cause(facts, cause),
         evidence=evidence,
         rests_on=(),
         outcome=outcome,
@@ -104,25 +110,25 @@ def _describe_selector(facts: Facts, cause: Cause) -> Obstacle:
 def _diagnose_ports(facts: Facts) -> Obstacle | None:
     pod = facts.pod
     spec = facts.service.spec
-    imitated = facts.witness.list_ports(pod) if is_ready(pod) else ()
-    listening = facts.state.ports.get(pod.metadata.uid) or imitated
+    imitated_ports = facts.witness.list_ports(pod) if is_ready(pod) else ()
+    listening = facts.state.ports.get(pod.metadata.uid) or imitated_ports
     targets = [find_port(pod, port) for port in spec.ports]
-    is_reached = any(target in imitated for target in targets)
-    for place, target in enumerate(targets):
+    is_reached = any(target in imitated_ports for target in targets)
+    for port_index, target in enumerate(targets):
         # A headless Service forwards nothing, and our imitations open only a server's main port.
         if target and (
             spec.cluster_ip == "None" or (is_reached and is_listening(pod, target) is not False)
         ):
             continue
-        if cause := diagnose_port(pod, spec.ports[place], listening):
-            obstacle = _describe_port(facts, place, cause)
-            if target and imitated:
+        if cause := diagnose_port(pod, spec.ports[port_index], listening):
+            obstacle = _describe_port(facts, port_index, cause)
+            if target and imitated_ports:
                 return obstacle._replace(rests_on=("imitation",), outcome="likely fails")
             return obstacle
     return None
 
 
-def _describe_port(facts: Facts, place: int, cause: Cause) -> Obstacle:
+def _describe_port(facts: Facts, port_index: int, cause: Cause) -> Obstacle:
     service = facts.service
     headline = facts.say(
         "Service {x} sends to a port that {pod} lacks",
@@ -130,17 +136,21 @@ def _describe_port(facts: Facts, place: int, cause: Cause) -> Obstacle:
         x=service.name,
     )
     mark = Words("wrong port", "端口不符")
-    path = f"spec.ports[{place}]"
-    wanted = service.spec.ports[place]
-    part = "name" if isinstance(wanted.target_port, str) else "containerPort"
-    unused = _list_unused_ports(facts, part)
-    field = "protocol" if cause.title == OTHER_PROTOCOL else "targetPort"
+    path = f"spec.ports[{port_index}]"
+    service_port = service.spec.ports[port_index]
+    pod_field = "name" if isinstance(service_port.target_port, str) else "containerPort"
+    unused = _list_unused_ports(facts, pod_field)
+    service_field = "protocol" if cause.title == OTHER_PROTOCOL else "targetPort"
     evidence = facts.quote(Words("the Pod’s port", "Pod 的端口"), *unused[:1])
-    wrong = Words("not the Pod’s port", "不是 Pod 的端口")
-    evidence += facts.quote(wrong, Culprit(service, f"{path}.{field}", f"{path}.port"))
+    mismatch_note = Words("not the Pod’s port", "不是 Pod 的端口")
+    evidence += facts.quote(
+        mismatch_note, Culprit(service, f"{path}.{service_field}", f"{path}.port")
+    )
     # A name that no container has keeps the Pod's port out of the EndpointSlice.
-    station = "client" if find_port(facts.pod, service.spec.ports[place]) else CONTROLLER
-    obstacle = Obstacle(station, mark, headline, cause=_write(facts, cause), evidence=evidence)
+    station = "client" if find_port(facts.pod, service.spec.ports[port_index]) else CONTROLLER
+    obstacle = Obstacle(
+        station, mark, headline, cause=_write_cause(facts, cause), evidence=evidence
+    )
     if station == "client":  # the port is the Service's mistake, and the client only suffers it
         obstacle = obstacle._replace(mark=Words("refused", "被拒绝"))
     if station == CONTROLLER or cause.title not in {UNDECLARED, OTHER_PROTOCOL}:
@@ -197,20 +207,20 @@ def _diagnose_policies(facts: Facts) -> Obstacle | None:
 
 def _diagnose_connections(facts: Facts) -> Obstacle | None:
     since_us = facts.run.duration_us - RECENT_US
-    last = {request.node: request for request in facts.list_requests(since_us=since_us)}
-    failed = next((each for each in last.values() if each.failure), None)
+    last_by_node = {request.node: request for request in facts.list_requests(since_us=since_us)}
+    failed = next((request for request in last_by_node.values() if request.failure), None)
     # Until the Pod has been ready for a while, its Service is still starting.
     if failed is None or not is_ready(facts.pod) or facts.lineage[-1][-1].time_us > since_us:
         return None
     mark = Words("fails", "失败")
     name = facts.service.name
     headline = say("Connections to Service {x} fail", "访问 Service {x} 的连接失败", x=name)
-    why = FAILURES[failed.failure]
+    reason = FAILURES[failed.failure]
     if not facts.state.nodes[failed.node].has_proxy:
-        why = Words(
+        reason = Words(
             "kube-proxy has stopped, so the rules are stale", "kube-proxy 已停止，规则已经过时"
         )
-    cause = say("On {node}, {why}.", "在 {node} 上，{why}。", node=failed.node, why=why)
+    cause = say("On {node}, {why}.", "在 {node} 上，{why}。", node=failed.node, why=reason)
     obstacle = Obstacle("kube-proxy", mark, headline, cause)
     if failed.failure == "no local endpoints":
         evidence = facts.quote(mark, Culprit(facts.service, "spec.internalTrafficPolicy"))
@@ -223,5 +233,5 @@ def _diagnose_connections(facts: Facts) -> Obstacle | None:
     return obstacle
 
 
-def _write(facts: Facts, cause: Cause) -> Words:
+def _write_cause(facts: Facts, cause: Cause) -> Words:
     return facts.say("{title}: {why}.", "{title}：{why}。", title=cause.title, why=cause.evidence)

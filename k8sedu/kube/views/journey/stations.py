@@ -49,21 +49,25 @@ def plan_route(facts: Facts, obstacle: Obstacle | None) -> Route:
     """Return the stations of this Pod, which depend on its owners and its Service."""
     if facts.rejection:
         return Route(tuple(map(Station, _list_unreached(facts, facts.rejection))), 0, obstacle)
-    stations = [*_list_creators(facts), *_list_placers(facts)]
+    stations = [*_list_creation_stations(facts), *_list_placement_stations(facts)]
     # A Service may select other Pods on purpose, as after a blue-green switch.
     if obstacle or not (facts.pod and facts.service) or selects(facts.service, facts.pod):
-        stations += _list_routers(facts)
-    done = next((n for n, each in enumerate(stations) if each.time_us is None), len(stations))
+        stations += _list_routing_stations(facts)
+    passed = next(
+        (n for n, station in enumerate(stations) if station.time_us is None), len(stations)
+    )
     if obstacle is not None:
-        names = [each.name for each in stations]
+        names = [station.name for station in stations]
         # Without a cluster IP, there is no station after the EndpointSlice.
-        place = names.index(obstacle.station) if obstacle.station in names else len(names) - 1
-        return Route(tuple(stations), min(done, place), obstacle._replace(station=names[place]))
-    if done < len(stations) and not (facts.pod and is_deleted(facts)):
-        name = stations[done].name
+        stop_index = names.index(obstacle.station) if obstacle.station in names else len(names) - 1
+        return Route(
+            tuple(stations), min(passed, stop_index), obstacle._replace(station=names[stop_index])
+        )
+    if passed < len(stations) and not (facts.pod and is_deleted(facts)):
+        name = stations[passed].name
         headline = facts.say("{pod} has not passed the {x} yet", "{pod} 还没有通过 {x}", x=name)
-        return Route(tuple(stations), done, describe_unfinished(facts, name, headline))
-    return Route(tuple(stations[:done]), done, None)
+        return Route(tuple(stations), passed, describe_unfinished(facts, name, headline))
+    return Route(tuple(stations[:passed]), passed, None)
 
 
 def _list_unreached(facts: Facts, rejection: Rejection) -> Iterator[str]:
@@ -83,16 +87,25 @@ def _list_unreached(facts: Facts, rejection: Rejection) -> Iterator[str]:
 
 def list_versions(history: History) -> list[Version]:
     """Return the versions of the last object under a key."""
-    return [each for each in history if each.object.metadata.uid == history.latest.metadata.uid]
+    return [
+        version for version in history if version.object.metadata.uid == history.latest.metadata.uid
+    ]
 
 
-def _list_creators(facts: Facts) -> Iterator[Station]:
+def _list_creation_stations(facts: Facts) -> Iterator[Station]:
     # From the Pod upward: the last change of each owner's spec before its controller wrote.
     writes = [list_versions(facts.lineage[-1])[0]]
     for history in reversed(facts.lineage[:-1]):
-        earlier = [each for each in history if each.revision < writes[0].revision] or history[:1]
+        earlier = [
+            version for version in history if version.revision < writes[0].revision
+        ] or history[:1]
         generation = earlier[-1].object.metadata.generation
-        writes.insert(0, next(e for e in earlier if e.object.metadata.generation == generation))
+        writes.insert(
+            0,
+            next(
+                version for version in earlier if version.object.metadata.generation == generation
+            ),
+        )
     first = writes[0]
     headline = facts.say(
         "{who} sends {x} to the API server",
@@ -108,14 +121,14 @@ def _list_creators(facts: Facts) -> Iterator[Station]:
     yield Station(
         name="kubectl", time_us=first.time_us, write=first, headline=headline, sentence=sentence
     )
-    for seen, write in pairwise(writes):
-        yield _describe_controller(facts, seen, write)
+    for owner_version, write in pairwise(writes):
+        yield _describe_controller(facts, owner_version, write)
     last = facts.lineage[-1].latest
     if last.kind in WORKLOADS - {"Pod"}:
         yield Station(f"{last.kind} controller")
 
 
-def _describe_controller(facts: Facts, seen: Version, write: Version) -> Station:
+def _describe_controller(facts: Facts, owner_version: Version, write: Version) -> Station:
     forms = "The {kind} controller creates a {child}", "{kind} 控制器创建 {child}"
     sentence = WATCH
     trigger = None
@@ -125,7 +138,7 @@ def _describe_controller(facts: Facts, seen: Version, write: Version) -> Station
             "A **watch** reports an owner that lacks a Pod. So far, the Pod is only a record.",
             "控制器通过**监视**得知属主缺少 Pod。这时 Pod 还只是一条记录。",
         )
-        if trigger := _find_trigger(facts, seen, write):
+        if trigger := _find_trigger(facts, owner_version, write):
             sentence = say(
                 "A **watch** reports that {x}, so the controller creates the next Pod.",
                 "控制器通过**监视**得知 {x}，于是创建下一个 Pod。",
@@ -133,14 +146,14 @@ def _describe_controller(facts: Facts, seen: Version, write: Version) -> Station
             )
     elif write.verb != "create":
         forms = "The {kind} controller scales a {child}", "{kind} 控制器调整 {child} 的副本数"
-    headline = facts.say(*forms, kind=seen.object.kind, child=write.object.kind)
-    name = f"{seen.object.kind} controller"
-    return Station(name, write.time_us, write, headline, sentence, seen, trigger)
+    headline = facts.say(*forms, kind=owner_version.object.kind, child=write.object.kind)
+    name = f"{owner_version.object.kind} controller"
+    return Station(name, write.time_us, write, headline, sentence, owner_version, trigger)
 
 
-def _find_trigger(facts: Facts, seen: Version, write: Version) -> Version | None:
+def _find_trigger(facts: Facts, owner_version: Version, write: Version) -> Version | None:
     """Return the last change of a sibling between the owner's write and the Pod's creation."""
-    owner = seen.object
+    owner = owner_version.object
     # Only an ordered StatefulSet waits for one Pod to be ready before it creates the next.
     is_ordered = owner.kind == "StatefulSet" and owner.spec.pod_management_policy != "Parallel"
     changes = []
@@ -148,7 +161,7 @@ def _find_trigger(facts: Facts, seen: Version, write: Version) -> Version | None
         for before, after in pairwise(history):
             parent = after.object.controller
             is_sibling = parent is not None and parent.uid == owner.metadata.uid
-            if not is_sibling or not seen.revision < after.revision < write.revision:
+            if not is_sibling or not owner_version.revision < after.revision < write.revision:
                 continue
             has_left = after.is_gone or (_is_over(after.object) and not _is_over(before.object))
             became_ready = is_ready(after.object) and not is_ready(before.object)
@@ -171,14 +184,14 @@ def describe_change(trigger: Version) -> Words:
     return say("{x} is ready", "{x} 已就绪", x=pod.name)
 
 
-def _list_placers(facts: Facts) -> Iterator[Station]:
+def _list_placement_stations(facts: Facts) -> Iterator[Station]:
     if facts.pod is None:
         if facts.lineage[0].latest.kind in WORKLOADS:
             yield from (Station("scheduler"), Station("kubelet"))
         return
     versions = list_versions(facts.lineage[-1])
     node = facts.pod.spec.node_name
-    binding = next((each for each in versions if each.object.spec.node_name), None)
+    binding = next((version for version in versions if version.object.spec.node_name), None)
     if binding is not versions[0]:  # a Pod that is created with a node bypasses the scheduler
         headline = facts.say(
             "The scheduler binds {pod} to {x}", "调度器把 {pod} 绑定到 {x}", x=node
@@ -194,7 +207,7 @@ def _list_placers(facts: Facts) -> Iterator[Station]:
             headline=headline,
             sentence=sentence,
         )
-    started = next((each for each in versions if _has_started(each.object)), None)
+    started = next((version for version in versions if _has_started(version.object)), None)
     headline = facts.say("The kubelet on {x} starts {pod}", "{x} 上的 kubelet 启动 {pod}", x=node)
     sentence = Words(
         "A kubelet watches for the Pods of its node, starts them, and reports their status.",
@@ -213,7 +226,7 @@ def _has_started(pod: Any) -> bool:
     return is_ready(pod) or pod.status.phase == "Succeeded"
 
 
-def _list_routers(facts: Facts) -> Iterator[Station]:
+def _list_routing_stations(facts: Facts) -> Iterator[Station]:
     service = facts.service
     if (
         service is None
@@ -241,12 +254,12 @@ def _list_routers(facts: Facts) -> Iterator[Station]:
     if service.spec.cluster_ip in {"", "None"} or not service.spec.ports:
         return
     ip = facts.pod.status.pod_ip if listing else ""
-    synced = (
+    sync_times_us = (
         step.time_us
         for step, state, _ in facts.snapshots
         if listing and step.time_us >= listing.time_us and ip in list_targets(service, state)
     )
-    synced_us = next(synced, None)
+    synced_us = next(sync_times_us, None)
     headline = facts.say("kube-proxy adds {ip} to its rules", "kube-proxy 把 {ip} 写入规则", ip=ip)
     sentence = Words(
         "On every node, kube-proxy watches the EndpointSlices. It writes to the kernel, not to etcd.",
@@ -260,9 +273,13 @@ def _list_routers(facts: Facts) -> Iterator[Station]:
 
 def _describe_client(facts: Facts, ip: str, synced_us: int | None) -> Station:
     """Return the last station. `synced_us` is when kube-proxy added the Pod's IP to its rules."""
-    own = (e for e in facts.requests if e.endpoint.startswith(f"{ip}:") and not e.failure)
+    answered = (
+        request
+        for request in facts.requests
+        if request.endpoint.startswith(f"{ip}:") and not request.failure
+    )
     # Among many Pods, or without clients, no connection may have chosen this one.
-    answered_us = next((each.time_us for each in own), None)
+    answered_us = next((request.time_us for request in answered), None)
     forms = "A client’s connection reaches {pod}", "客户端的连接到达 {pod}"
     if answered_us is None:
         forms = "A client’s connection can reach {pod}", "客户端的连接可以到达 {pod}"

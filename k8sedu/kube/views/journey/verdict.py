@@ -63,14 +63,16 @@ class Verdict:
     @property
     def small_print(self) -> tuple[Words, ...]:
         """The assumptions and the notes as sentences, the most important one first."""
-        others = [each for each in self.assumptions if each not in self.rests_on]
-        lists = (
+        others = [assumption for assumption in self.assumptions if assumption not in self.rests_on]
+        sections = (
             ("This cause assumes: {x}.", "这个原因的前提：{x}。", self.rests_on),
             *(("{x}.", "{x}。", [note]) for note in self.notes),
             ("Assumed: {x}.", "假设：{x}。", others),
             ("Not checked: {x}.", "未检查：{x}。", self.unchecked),
         )
-        return tuple(say(en, zh, x=separated(items, SEMICOLON)) for en, zh, items in lists if items)
+        return tuple(
+            say(en, zh, x=separated(items, SEMICOLON)) for en, zh, items in sections if items
+        )
 
     def text(self, language: str | None = None) -> str:
         """Return the verdict for a terminal."""
@@ -104,8 +106,8 @@ class Verdict:
                 return in_language(value, language)
             if isinstance(value, Excerpt):
                 number, text = value.lines[-1]
-                place = {"file": value.file, "object": value.object, "line": number}
-                return place | {"text": text.strip(), "note": convert(value.note)}
+                location = {"file": value.file, "object": value.object, "line": number}
+                return location | {"text": text.strip(), "note": convert(value.note)}
             return list(map(convert, value)) if isinstance(value, tuple) else value
 
         return {name: convert(value) for name, value in vars(self).items()}

@@ -43,11 +43,15 @@ class Milestone(NamedTuple):
     @property
     def title(self) -> Words:
         """The headline of its step."""
-        item = self.version.object
-        values = {"n": self.version.revision, "name": label_name(item.name, 130)}
-        if item.kind == "Pod":
-            status = pod_cells(item, 0).status
-            values |= {"node": item.spec.node_name, "ip": item.status.pod_ip, "status": status}
+        api_object = self.version.object
+        values = {"n": self.version.revision, "name": label_name(api_object.name, 130)}
+        if api_object.kind == "Pod":
+            status = pod_cells(api_object, 0).status
+            values |= {
+                "node": api_object.spec.node_name,
+                "ip": api_object.status.pod_ip,
+                "status": status,
+            }
         en, zh = CHANGES[self.kind][1]
         return say("Revision {n}: {name} " + en, "修订版本 {n}：{name} " + zh, **values)
 
@@ -60,31 +64,33 @@ class Milestone(NamedTuple):
 def milestones_of(versions: Sequence[Version]) -> list[Milestone]:
     """Return a milestone for each version."""
     pairs = zip([None, *versions], versions, strict=False)
-    return [Milestone(new, _classify(old.object, new) if old else "create") for old, new in pairs]
+    return [
+        Milestone(new, _classify_change(old.object, new) if old else "create") for old, new in pairs
+    ]
 
 
 def summarize(milestones: Sequence[Milestone]) -> tuple[Words, Words]:
     """Return the headline and the sentence that say how an object ends up, and why."""
     last = milestones[-1].version
-    item = last.object
-    state = both(item.kind)
+    api_object = last.object
+    state = both(api_object.kind)
     if last.is_gone:
         state = CHANGES["delete"][0]
-    elif item.kind == "Pod":
-        state = both(pod_cells(item, 0).status)
-        if state.en == "Running" and not is_ready(item):
+    elif api_object.kind == "Pod":
+        state = both(pod_cells(api_object, 0).status)
+        if state.en == "Running" and not is_ready(api_object):
             state = CHANGES["unready"][0]
     title = say(
         "{name} ({state}) has {revisions} in etcd",
         "{name}（{state}）在 etcd 中有 {count} 个修订版本",
-        name=label_name(item.name, 130),
+        name=label_name(api_object.name, 130),
         state=state,
         revisions=plural(len(milestones), "revision"),
         count=len(milestones),
     )
-    if failure := replica_failure(item):
+    if failure := replica_failure(api_object):
         return title, both(failure)
-    labels = [each.label for each in milestones]
+    labels = [milestone.label for milestone in milestones]
     if len(labels) > MOST_LISTED:
         labels[2:-2] = [say("{n} more", "另外 {n} 个", n=len(labels[2:-2]))]
     return title, say(
@@ -97,10 +103,12 @@ def summarize(milestones: Sequence[Milestone]) -> tuple[Words, Words]:
 def replica_failure(workload: Any) -> str:
     """Return why a workload cannot create Pods, if its status says so."""
     conditions = workload.status.conditions if workload.kind in {"Deployment", "ReplicaSet"} else ()
-    return next((each.message for each in conditions if each.type == "ReplicaFailure"), "")
+    return next(
+        (condition.message for condition in conditions if condition.type == "ReplicaFailure"), ""
+    )
 
 
-def _classify(old: Any, version: Version) -> str:
+def _classify_change(old: Any, version: Version) -> str:
     """Return the kind of change from `old` to this version. The first test that holds decides."""
     new = version.object
     tests = {

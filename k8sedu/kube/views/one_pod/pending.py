@@ -35,8 +35,8 @@ def find_cause(attempt: ObservedAttempt, name: str) -> Words:
     cause = None
     if len(status.reasons) == 1 and (scarce := list_scarce(attempt, name)):
         resource = scarce[0]
-        asked = _spell_request(resource, attempt.explanation.pod.requests[resource])
-        cause = say("no room for {x}", "放不下 {x}", x=asked)
+        request = _spell_request(resource, attempt.explanation.pod.requests[resource])
+        cause = say("no room for {x}", "放不下 {x}", x=request)
         if _requests_its_limit(pod, resource):
             cause = say(
                 "{x} (request = limits.{name})",
@@ -45,7 +45,7 @@ def find_cause(attempt: ObservedAttempt, name: str) -> Words:
                 name=resource,
             )
     elif node and reason == reasons.OTHER_LABELS:
-        cause = _missing_label(pod.spec, node)
+        cause = _describe_missing_label(pod.spec, node)
     elif node and status.plugin == "TaintToleration":
         taint = first_untolerated(pod.spec.tolerations, node.spec.taints)
         text = f"{taint.key}={taint.value}".rstrip("=") if taint else ""
@@ -53,8 +53,8 @@ def find_cause(attempt: ObservedAttempt, name: str) -> Words:
             "untolerated taint {x}", "未容忍污点 {x}", x=text.removeprefix("node.kubernetes.io/")
         )
     elif status.plugin.startswith("Volume"):
-        cause = _unbound_claim(attempt, reason)
-    return cause or _conflict(pod.spec, reason) or said(status.reasons)
+        cause = _describe_unbound_claim(attempt, reason)
+    return cause or _describe_pod_conflict(pod.spec, reason) or said(status.reasons)
 
 
 def _spell_request(resource: str, value: int) -> Words:
@@ -90,12 +90,14 @@ def explain_no_attempt(pod: Any) -> tuple[Words, Words]:
 
 def _requests_its_limit(pod: Any, resource: str) -> bool:
     """A missing request defaults to the limit, but the stored Pod does not record that."""
-    own = [each.resources for each in (*pod.spec.containers, *pod.spec.init_containers)]
-    own = [each for each in own if resource in each.requests]
-    return bool(own) and all(each.requests[resource] == each.limits.get(resource) for each in own)
+    specs = [container.resources for container in (*pod.spec.containers, *pod.spec.init_containers)]
+    specs = [spec for spec in specs if resource in spec.requests]
+    return bool(specs) and all(
+        spec.requests[resource] == spec.limits.get(resource) for spec in specs
+    )
 
 
-def _missing_label(spec: Any, node: Any) -> Words | None:
+def _describe_missing_label(spec: Any, node: Any) -> Words | None:
     for key, value in spec.node_selector.items():
         if node.labels.get(key) != value:
             return say("nodeSelector needs {x}", "nodeSelector 要求 {x}", x=f"{key}={value}")
@@ -103,26 +105,28 @@ def _missing_label(spec: Any, node: Any) -> Words | None:
     required = affinity and affinity.required_during_scheduling_ignored_during_execution
     if not required:
         return None
-    terms = [(*each.match_expressions, *each.match_fields) for each in required.node_selector_terms]
-    text = " | ".join(", ".join(_expressions(term)) for term in terms)
+    terms = [(*term.match_expressions, *term.match_fields) for term in required.node_selector_terms]
+    text = " | ".join(", ".join(_format_expressions(term)) for term in terms)
     return say("node affinity needs {x}", "节点亲和性要求 {x}", x=text)
 
 
-def _conflict(spec: Any, reason: str) -> Words | None:
+def _describe_pod_conflict(spec: Any, reason: str) -> Words | None:
     """Return the Pod's rule about other Pods. Of several such rules, any can be the broken one."""
     if reason == reasons.PORT_TAKEN:
-        ports = (port.host_port for each in spec.containers for port in each.ports)
+        ports = (port.host_port for container in spec.containers for port in container.ports)
         text = " | ".join(dict.fromkeys(str(port) for port in ports if port))
         return say("hostPort {x} is taken", "hostPort {x} 已被占用", x=text)
     if reason in AFFINITIES:
         field, en, zh = AFFINITIES[reason]
         terms = getattr(spec.affinity, field).required_during_scheduling_ignored_during_execution
-        selectors = (each.label_selector for each in terms if each.label_selector)
-        return say(en, zh, x=" | ".join(map(_selector_text, selectors)))
+        selectors = (term.label_selector for term in terms if term.label_selector)
+        return say(en, zh, x=" | ".join(map(_format_selector, selectors)))
     strict = (
-        c for c in spec.topology_spread_constraints if c.when_unsatisfiable == "DoNotSchedule"
+        constraint
+        for constraint in spec.topology_spread_constraints
+        if constraint.when_unsatisfiable == "DoNotSchedule"
     )
-    keys = " | ".join(each.topology_key for each in strict)
+    keys = " | ".join(constraint.topology_key for constraint in strict)
     if reason == reasons.LABEL_MISSING:
         return say("spread needs the label {x}", "分布约束要求标签 {x}", x=keys)
     if reason == reasons.UNEVEN:
@@ -130,7 +134,7 @@ def _conflict(spec: Any, reason: str) -> Words | None:
     return None
 
 
-def _unbound_claim(attempt: ObservedAttempt, reason: str) -> Words | None:
+def _describe_unbound_claim(attempt: ObservedAttempt, reason: str) -> Words | None:
     claim = find_unbound_claim(attempt)
     if claim and claim.missing and claim.missing.kind == "PersistentVolumeClaim":
         return say("PVC {x} does not exist", "PVC {x} 不存在", x=claim.name)
@@ -146,10 +150,10 @@ def _unbound_claim(attempt: ObservedAttempt, reason: str) -> Words | None:
     return say("PVC {x} has no volume", "PVC {x} 没有卷", x=claim.name)
 
 
-def _selector_text(selector: Any) -> str:
+def _format_selector(selector: Any) -> str:
     labels = [f"{key}={value}" for key, value in selector.match_labels.items()]
-    return ", ".join([*labels, *_expressions(selector.match_expressions)]) or "{}"
+    return ", ".join([*labels, *_format_expressions(selector.match_expressions)]) or "{}"
 
 
-def _expressions(requirements: Iterable[Any]) -> list[str]:
-    return [" ".join((each.key, each.operator, *each.values)) for each in requirements]
+def _format_expressions(requirements: Iterable[Any]) -> list[str]:
+    return [" ".join((rule.key, rule.operator, *rule.values)) for rule in requirements]

@@ -36,26 +36,30 @@ def scheduling_film(
     """Return the animation of a Pod's attempts. `is_node_lost` says that the kubelet of its node
     is down or cut off.
     """
-    moments = [_moments_of(each, pod, is_last=False)[-1] for each in attempts[:-1]]
-    moments += _moments_of(attempts[-1], pod, is_last=True)
+    moments = [_build_moments(attempt, pod, is_last=False)[-1] for attempt in attempts[:-1]]
+    moments += _build_moments(attempts[-1], pod, is_last=True)
     if is_node_lost and not pod.latest.status.start_time:
         cause = say("{x} does not respond", "{x} 没有响应", x=pod.latest.spec.node_name)
-        moments.append(moments[-1]._replace(title=_pending(pod.latest.name, cause), caption=LOST))
+        moments.append(
+            moments[-1]._replace(title=_write_pending_title(pod.latest.name, cause), caption=LOST)
+        )
     return draw_film(moments, title=say("Scheduling {pod}", "调度 {pod}", pod=pod.title))
 
 
-def _moments_of(attempt: ObservedAttempt, pod: History, *, is_last: bool) -> list[Moment]:
+def _build_moments(attempt: ObservedAttempt, pod: History, *, is_last: bool) -> list[Moment]:
     cycle = cycle_moments(CycleBoards(attempt.explanation, attempt.preemption))
     if not attempt.repeats:
-        return [_without_attempt(cycle[0], pod.latest)._replace(time_us=pod[-1].time_us)]
+        return [_explain_untried_pod(cycle[0], pod.latest)._replace(time_us=pod[-1].time_us)]
     verdicts = attempt.explanation.verdicts
     causes = {name: find_cause(attempt, name) for name in verdicts if not verdicts[name].is_success}
-    *moments, last = (_in_cluster(moment, attempt, causes) for moment in cycle)
+    *moments, last = (_add_cluster_context(moment, attempt, causes) for moment in cycle)
     if last.kind == "nominate":
         return [*moments, last]
     if last.kind != "bind":
-        return [*moments, _with_causes(last, attempt, causes) if causes else last]
-    bindings = [each for each in pod if each.verb == "bind" and each.time_us >= attempt.time_us]
+        return [*moments, _add_causes(last, attempt, causes) if causes else last]
+    bindings = [
+        version for version in pod if version.verb == "bind" and version.time_us >= attempt.time_us
+    ]
     if not is_last or not bindings:
         caption = Words("But this binding has not reached etcd.", "但这次绑定没有写入 etcd。")
         return [*moments[:-1], moments[-1]._replace(caption=caption)]
@@ -70,7 +74,9 @@ def _moments_of(attempt: ObservedAttempt, pod: History, *, is_last: bool) -> lis
     return [*moments, last._replace(time_us=binding.time_us, title=title)]
 
 
-def _in_cluster(moment: Moment, attempt: ObservedAttempt, causes: dict[str, Words]) -> Moment:
+def _add_cluster_context(
+    moment: Moment, attempt: ObservedAttempt, causes: dict[str, Words]
+) -> Moment:
     """Give a moment its time, the rest of the queue, and the manifest's words for rejections."""
     rows = []
     for row in moment.board.rows:
@@ -80,8 +86,8 @@ def _in_cluster(moment: Moment, attempt: ObservedAttempt, causes: dict[str, Word
         if verdict and verdict.sign == "cross" and not verdict.asks and not is_uneven:
             verdict = verdict._replace(reasons=(causes[row.name],))
         rows.append(row._replace(verdict=verdict))
-    own = {part.title: part.tasks for part in moment.board.queue}
-    tasks = {name: list(own.get(title, ())) for name, (title, _) in QUEUES.items()}
+    tasks_by_title = {part.title: part.tasks for part in moment.board.queue}
+    tasks = {name: list(tasks_by_title.get(title, ())) for name, (title, _) in QUEUES.items()}
     for name, key, priority in attempt.waiting:
         tag = "" if priority == attempt.explanation.pod.priority else str(priority)
         tasks[name].append(Task(key.removeprefix("default/"), role="grey", tag=tag))
@@ -90,7 +96,7 @@ def _in_cluster(moment: Moment, attempt: ObservedAttempt, causes: dict[str, Word
     return moment._replace(time_us=attempt.time_us, board=board)
 
 
-def _with_causes(moment: Moment, attempt: ObservedAttempt, causes: dict[str, Words]) -> Moment:
+def _add_causes(moment: Moment, attempt: ObservedAttempt, causes: dict[str, Words]) -> Moment:
     counts = Counter(causes.values()).most_common()
     cause = counts[0][0]
     caption = say(
@@ -102,22 +108,24 @@ def _with_causes(moment: Moment, attempt: ObservedAttempt, causes: dict[str, Wor
     if len(counts) > 1:
         cause = say("{n} different causes", "有 {n} 种原因", n=len(counts))
         caption = separated(
-            say("{why} ({nodes})", "{why}（{n} 个节点）", why=why, nodes=plural(n, "node"), n=n)
-            for why, n in counts[:3]
+            say("{why} ({nodes})", "{why}（{n} 个节点）", why=reason, nodes=plural(n, "node"), n=n)
+            for reason, n in counts[:3]
         )
     forms = (
         "The nodes are shown at {time}, the last attempt. {rest}",
         "图为 {time} 时的最近一次尝试。{rest}",
     )
     caption = say(*forms, time=duration(attempt.time_us), rest=caption)
-    return moment._replace(title=_pending(attempt.explanation.pod.name, cause), caption=caption)
+    return moment._replace(
+        title=_write_pending_title(attempt.explanation.pod.name, cause), caption=caption
+    )
 
 
-def _without_attempt(moment: Moment, pod: Any) -> Moment:
+def _explain_untried_pod(moment: Moment, pod: Any) -> Moment:
     """Say why the scheduler has never tried a Pod."""
     spec = pod.spec
     cause, caption = explain_no_attempt(pod)
-    title = _pending(pod.name, cause)
+    title = _write_pending_title(pod.name, cause)
     if spec.node_name:
         title = say(
             "nodeName: {x} bypasses the scheduler", "nodeName: {x} 绕过了调度器", x=spec.node_name
@@ -133,7 +141,7 @@ def _without_attempt(moment: Moment, pod: Any) -> Moment:
     return moment._replace(board=board, title=title, caption=caption)
 
 
-def _pending(name: str, cause: Words) -> Words:
+def _write_pending_title(name: str, cause: Words) -> Words:
     """Return a headline. In little room, the cause matters more than the Pod's name."""
     forms = "{pod} is Pending: {why}", "{pod} 保持 Pending：{why}"
     for label in (name, label_name(name), label_name(name, NARROWEST_NAME)):

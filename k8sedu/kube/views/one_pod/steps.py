@@ -31,9 +31,11 @@ def film_of(
     parts: Parts = NO_PARTS,
 ) -> Document:
     """Return the animation of the steps that `choose_steps` keeps."""
-    story = choose_steps([each.point._replace(place=n) for n, each in enumerate(candidates)])
+    story = choose_steps(
+        [candidate.point._replace(place=n) for n, candidate in enumerate(candidates)]
+    )
 
-    def frames(form: Form) -> Iterator[Frame]:
+    def draw_frames(form: Form) -> Iterator[Frame]:
         for point in story:
             time_us, _, sentence, draw = candidates[point.place]
             if point.skipped:
@@ -46,7 +48,7 @@ def film_of(
                 scene = replace(scene, title="", caption=caption)
             yield Frame(time_us, point.topic, "", scene, is_key=True)
 
-    page = tuple(frames(PAGE))
+    page = tuple(draw_frames(PAGE))
 
     def redraw(staging: Staging, step: int) -> Frame:
         scene = candidates[story[step].place].draw(staging.form)
@@ -57,8 +59,8 @@ def film_of(
     return Document(
         title=title,
         frames=page_frames,
-        phone=LazyFrames(len(story), lambda: frames(PHONE)),
-        lecture=lecture(title, list(frames(SLIDE))),
+        phone=LazyFrames(len(story), lambda: draw_frames(PHONE)),
+        lecture=lecture(title, list(draw_frames(SLIDE))),
         legend=legend,
         parts=parts,
         pace="step",

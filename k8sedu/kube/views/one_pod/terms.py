@@ -75,10 +75,17 @@ def terms_film(
         end_us = now_us if end_ms is None else min(round(end_ms * 1000), now_us)
     if start_us >= end_us:
         raise PeriodError(f"the period is empty, expected a part of the {now_us / 1e6:g} s run")
-    milestones = [each for each in milestones_of(history) if each.version.time_us <= end_us]
-    steps = list(_candidates(_read_course(log, (start_us, end_us)), milestones, start_us))
+    milestones = [
+        milestone for milestone in milestones_of(history) if milestone.version.time_us <= end_us
+    ]
+    steps = list(_list_candidates(_read_course(log, (start_us, end_us)), milestones, start_us))
     title = say("{name} among all revisions", "{name} 在所有修订版本中的位置", name=history.title)
-    return film_of(title, steps, (OWN, *(each for each in LEGEND if each.role != OWN.role)), PARTS)
+    return film_of(
+        title,
+        steps,
+        (OWN, *(legend_entry for legend_entry in LEGEND if legend_entry.role != OWN.role)),
+        PARTS,
+    )
 
 
 def _read_course(log: EtcdLog, period: tuple[int, int]) -> Course:
@@ -89,64 +96,73 @@ def _read_course(log: EtcdLog, period: tuple[int, int]) -> Course:
         if moment.kind == "entry" and moment.entry.is_change:
             detail = moment.entry.detail
             resource = detail.key.removeprefix("/registry/").partition("/")[0]
-            words = ("put", resource, "…") if detail.verb == "put" else ("delete", resource)
-            write = Write(moment.step, moment.time_us, "", words_of(*words))
+            command = ("put", resource, "…") if detail.verb == "put" else ("delete", resource)
+            write = Write(moment.step, moment.time_us, "", words_of(*command))
         moments.append(moment._replace(write=write))
     return Course(Leadership.of(trace), tuple(moments))
 
 
-def _candidates(
+def _list_candidates(
     course: Course, milestones: Sequence[Milestone], start_us: int
 ) -> Iterator[Candidate]:
     end_us = course.leaders.end_us
-    whole = start_us, end_us
-    own = {each.version.revision: each for each in milestones}
-    leaders = [reign.leader for reign, _ in course.leaders.spans(*whole)]
+    whole_period = start_us, end_us
+    by_revision = {milestone.version.revision: milestone for milestone in milestones}
+    leaders = [reign.leader for reign, _ in course.leaders.spans(*whole_period)]
     leaders_first = sorted(course.names, key=lambda name: name not in leaders)
     on_slide = sorted(leaders_first[:SLIDE_LANES])
 
     @cache
-    def window(period: tuple[int, int], form: Form) -> Drawing:
+    def draw_window(period: tuple[int, int], form: Form) -> Drawing:
         lanes = on_slide if form is SLIDE else None
-        return Drawing(course, form, period, lanes=lanes, annotate=partial(_mark, own))
+        return Drawing(
+            course, form, period, lanes=lanes, annotate=partial(_mark_revisions, by_revision)
+        )
 
     def draw(period: tuple[int, int], beat: Beat, form: Form) -> Scene:
-        return window(period, form).scene(beat)
+        return draw_window(period, form).scene(beat)
 
-    for beat in course.beats(*whole):
+    for beat in course.beats(*whole_period):
         if beat.kind != "entry" and beat.time_us:
             headline, sentence = said(beat)
             role: Role = "leader" if beat.kind == "become_leader" else "outcome"
             point = Point(0, "line" if beat.incident else role, headline, beat.kind)
-            yield Candidate(beat.time_us, point, sentence, partial(draw, whole, beat))
+            yield Candidate(beat.time_us, point, sentence, partial(draw, whole_period, beat))
         for moment in beat.entries:
             entry = moment.entry
-            if entry.is_change and entry.revision in own:
-                times = (each.version.time_us for each in milestones)
-                near = [time_us for time_us in times if abs(time_us - entry.time_us) < BURST_US]
-                period = max(near[0] - MARGIN_US, start_us), min(near[-1] + MARGIN_US, end_us)
-                settled = _after_followers(course, moment)
-                alone = beat._replace(time_us=entry.time_us, moment=settled, entries=(moment,))
+            if entry.is_change and entry.revision in by_revision:
+                times = (milestone.version.time_us for milestone in milestones)
+                burst_times = [
+                    time_us for time_us in times if abs(time_us - entry.time_us) < BURST_US
+                ]
+                period = (
+                    max(burst_times[0] - MARGIN_US, start_us),
+                    min(burst_times[-1] + MARGIN_US, end_us),
+                )
+                settled = _advance_followers(course, moment)
+                entry_beat = beat._replace(time_us=entry.time_us, moment=settled, entries=(moment,))
                 sentence = say(
                     *ENTRY, leader=beat.reign.leader, index=entry.number, term=entry.term
                 )
-                point = own[entry.revision].point
-                yield Candidate(entry.time_us, point, sentence, partial(draw, period, alone))
-    last = course.ending(*whole)
+                point = by_revision[entry.revision].point
+                yield Candidate(entry.time_us, point, sentence, partial(draw, period, entry_beat))
+    last = course.ending(*whole_period)
     headline, sentence = summarize(milestones) if milestones else said(last)
     yield Candidate(
-        end_us, Point(0, "ending", headline, "end"), sentence, partial(draw, whole, last)
+        end_us, Point(0, "ending", headline, "end"), sentence, partial(draw, whole_period, last)
     )
 
 
-def _after_followers(course: Course, moment: Moment) -> Moment:
+def _advance_followers(course: Course, moment: Moment) -> Moment:
     """Return the moment of an entry when the followers have it, but no later entry."""
-    instant = course.between(moment.time_us, moment.time_us)
-    last = [each for each in instant if each.entry.number == moment.entry.number][-1]
+    simultaneous = course.between(moment.time_us, moment.time_us)
+    last = [
+        candidate for candidate in simultaneous if candidate.entry.number == moment.entry.number
+    ][-1]
     return moment._replace(members=last.members)
 
 
-def _mark(own: dict[int, Milestone], stairs: Staircase) -> None:
+def _mark_revisions(by_revision: dict[int, Milestone], stairs: Staircase) -> None:
     """Give the object's revisions a dot, and a label where there is room."""
     sheet = stairs.sheet
     for reign, end_us in sheet.course.leaders.spans(sheet.axis.start_us, sheet.end_us):
@@ -154,23 +170,29 @@ def _mark(own: dict[int, Milestone], stairs: Staircase) -> None:
             left = sheet.axis.x(reign.start_us)
             level = stairs.point(sheet.course.at(reign.start_us).entry)[1]
             sheet.notes.keep_clear(Box(left, level + 8, sheet.axis.x(end_us) - left, 6))
-    entries = [each for each in stairs.entries if each.is_change and each.revision in own]
+    entries = [
+        entry for entry in stairs.entries if entry.is_change and entry.revision in by_revision
+    ]
     placed: list[tuple[int, float, float]] = []
     entries.reverse()  # labels stack downward, because one above a step would seem to number it
     if len(entries) > MOST_LISTED:
-        entries.sort(key=lambda each: own[each.revision].kind in DETAILS)
+        entries.sort(key=lambda entry: by_revision[entry.revision].kind in DETAILS)
     for entry in entries:
-        milestone = own[entry.revision]
+        milestone = by_revision[entry.revision]
         x, y = stairs.point(entry)
         name = f"own/{entry.revision}"
-        shown = since(entry.time_us)
-        dot = Circle(name, x, y, 5.5, fill="orange", opacity=shown, label=milestone.title)
+        opacity = since(entry.time_us)
+        dot = Circle(name, x, y, 5.5, fill="orange", opacity=opacity, label=milestone.title)
         sheet.over.append(dot)
         # Labels in one column keep the order of their dots.
-        near = [(revision, level) for revision, at, level in placed if abs(at - x) < COLUMN]
+        neighbors = [
+            (revision, level) for revision, label_x, level in placed if abs(label_x - x) < COLUMN
+        ]
         spots: list[Spot] = []
         for dy in sorted(range(-14, 41, 2), key=abs):  # the nearest places first
-            if all((y + dy < level) == (entry.revision > revision) for revision, level in near):
+            if all(
+                (y + dy < level) == (entry.revision > revision) for revision, level in neighbors
+            ):
                 spots += [Spot(x - 11, y + dy, "end"), Spot(x + 11, y + dy)]
         lines = [milestone.label]
         box = sheet.write(

@@ -54,8 +54,10 @@ def trees_film(log: EtcdLog, history: History) -> Document:
     steps = []
     for before, milestone in zip([None, *history], milestones, strict=False):
         version = milestone.version
-        draw = partial(_draw, painters, log, labels, version.revision)
-        steps.append(Candidate(version.time_us, milestone.point, _describe(version, before), draw))
+        draw = partial(_draw_revision, painters, log, labels, version.revision)
+        steps.append(
+            Candidate(version.time_us, milestone.point, _describe_write(version, before), draw)
+        )
     headline, sentence = summarize(milestones)
     steps.append(steps[-1]._replace(point=Point(0, "ending", headline, "end"), sentence=sentence))
     title = say("{name} in etcd’s two trees", "etcd 两棵树中的 {name}", name=history.title)
@@ -68,22 +70,24 @@ def label_objects(keys: Iterable[str]) -> Labels:
     >>> list(label_objects(["/registry/events/a/web.1886", "/registry/minions/node-1"]).values())
     ['event #1', 'node/node-1']
     """
-    words = {}
+    word_by_prefix = {}
     for kind in KINDS.values():
         short_name = kind.SHORT[0] if kind.SHORT else kind.KIND.lower()
-        words[registry_key(kind, "", "")] = KIND_WORDS.get(kind.KIND) or short_name
+        word_by_prefix[registry_key(kind, "", "")] = KIND_WORDS.get(kind.KIND) or short_name
     by_kind: dict[str, dict[str, str]] = {}
     for key in sorted(keys):
         folder = printable(key.removeprefix("/registry/").partition("/")[0])
-        word = next((words[prefix] for prefix in words if key.startswith(prefix)), folder)
+        word = next(
+            (word_by_prefix[prefix] for prefix in word_by_prefix if key.startswith(prefix)), folder
+        )
         names = by_kind.setdefault(fit(word, 0.6 * KEY_ROOM), {})
         names[key] = printable(key.rpartition("/")[2])
     labels = Labels()
     for word, names in by_kind.items():
-        room = KEY_ROOM - text_width(f"{word}/")
+        name_width = KEY_ROOM - text_width(f"{word}/")
         # With the kind among them, the names keep the first words that they share.
-        cuts = label_names([*names.values(), word], room) if word == "pod" else Labels()
-        texts = {key: fit(cuts[name], room) for key, name in names.items()}
+        shortened = label_names([*names.values(), word], name_width) if word == "pod" else Labels()
+        texts = {key: fit(shortened[name], name_width) for key, name in names.items()}
         counts = Counter(texts.values())
         for number, (key, text) in enumerate(texts.items(), 1):
             is_unclear = word == "event" or counts[text] > 1
@@ -91,7 +95,7 @@ def label_objects(keys: Iterable[str]) -> Labels:
     return labels
 
 
-def _describe(version: Version, before: Version | None) -> Words:
+def _describe_write(version: Version, before: Version | None) -> Words:
     forms = (
         "{who} sends it to the API server, and etcd appends a record.",
         "{who} 把它发给 API 服务器，etcd 追加一条记录。",
@@ -107,21 +111,23 @@ def _describe(version: Version, before: Version | None) -> Words:
         "Since revision {n}: {writes} to other keys.",
         "修订版本 {n} 之后对其他键有 {count} 次写入。",
     )
-    others = say(*forms, writes=plural(count, "write"), count=count, n=version.revision - count - 1)
-    return sentences(sentence, others) if count else sentence
+    other_writes = say(
+        *forms, writes=plural(count, "write"), count=count, n=version.revision - count - 1
+    )
+    return sentences(sentence, other_writes) if count else sentence
 
 
-def _draw(
+def _draw_revision(
     painters: Callable[[Form], Painter], log: EtcdLog, labels: Labels, revision: int, form: Form
 ) -> Scene:
     frame = cast("ReplayFrame", log.stores[revision].evolve(walk=NO_WALK))
     record = record_at(frame, Revision(revision, 0))
-    words = ("put", record.key, record.value) if record.value else ("delete", record.key)
+    command = ("put", record.key, record.value) if record.value else ("delete", record.key)
     moment = Moment(
         frame,
         frame,
         kind="pages_append",
-        command=words_of(*words),
+        command=words_of(*command),
         key=record.key,
         anchor=record.revision,
         reached=RECORD,
