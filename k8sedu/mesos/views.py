@@ -45,11 +45,15 @@ if TYPE_CHECKING:
 
 STEP_US = 1_000_000
 COLUMN = 140
+"""The width of a user's column in the ledger."""
 NAMES = 74
+"""The width of the names to the left of the bars."""
 HEIGHT = 330.0
 ROWS = 8
-MOST_BARS, LARGE = 8, 34.0
-"""Maximum number of users and resources on a slide, and the size of its letters."""
+MOST_BARS = 8
+"""The maximum number of users and resources on a slide."""
+LARGE = 34.0
+"""The font size on a slide."""
 BAR_X = 330.0
 BAR_W = 650.0
 
@@ -286,27 +290,23 @@ def ledger_film(
         FairnessError: see `k8sedu.mesos.drf.fill`.
     """
     steps = fill(capacity, demands, first=first)
-    frames = tuple(
-        Frame(
-            number * STEP_US,
-            "start" if number == 0 else "give",
-            steps[number - 1].user if number else "",
-            ledger_scene(capacity, demands, steps[:number], is_last=number == len(steps)),
-            reached=number,
-        )
-        for number in range(len(steps) + 1)
-    )
+    frames = []
+    for number in range(len(steps) + 1):
+        kind = "give" if number else "start"
+        user = steps[number - 1].user if number else ""
+        scene = ledger_scene(capacity, demands, steps[:number], is_last=number == len(steps))
+        frames.append(Frame(number * STEP_US, kind, user, scene, reached=number))
     title = Words("Dominant resource fairness, task by task", "主导资源公平（DRF），逐个任务")
+    fits_on_slide = len(demands) + len(capacity) <= MOST_BARS
+    slides = lecture(title, list(_slides(capacity, demands, steps))) if fits_on_slide else None
     return Document(
         title=title,
-        frames=frames,
+        frames=tuple(frames),
         pace="step",
         end_us=(len(steps) + 1) * STEP_US,
         language=language,
         theme=theme,
-        lecture=lecture(title, list(_slides(capacity, demands, steps)))
-        if len(demands) + len(capacity) <= MOST_BARS
-        else None,
+        lecture=slides,
     )
 
 
@@ -502,7 +502,7 @@ def _why(
     )
 
 
-# -- the ledger on a slide and on a telephone ------------------------------------------------------
+# -- the ledger on a slide and on a phone ----------------------------------------------------------
 
 
 def _slides(
@@ -542,7 +542,10 @@ def _slides(
 
 def _was_smallest(steps: Sequence[Allocation]) -> bool:
     """Return whether no share was smaller than that of the user who got the last task."""
-    return len(steps) < 2 or steps[-2].shares[steps[-1].user] == min(steps[-2].shares.values())
+    if len(steps) < 2:
+        return True
+    shares_before = steps[-2].shares
+    return shares_before[steps[-1].user] == min(shares_before.values())
 
 
 def _large_bars(

@@ -67,9 +67,11 @@ class Outputs:
     ) -> None:
         self.force = force
         self._origin = tuple(origin)
-        self._kept: dict[tuple[int, int] | str, str] = {}
+        self._protected: dict[tuple[int, int] | str, str] = {}
+        """The identity or SHA-256 of each file that must not be replaced → its description."""
         self._updated: set[str] = set()
         self._displaced: dict[tuple[str, ...], list[str]] = {}
+        """Another command → its outputs that this command has replaced."""
         self._inputs: dict[tuple[int, int], Path] = {}
         self._replaced: dict[tuple[int, int], Path] = {}
         self._claims: dict[str, _Claim] = {}
@@ -111,10 +113,10 @@ class Outputs:
         """Add files that the command does not read but must not replace, by path or by SHA-256,
         each with its description.
         """
-        self._kept.update(digests.items())
+        self._protected.update(digests.items())
         for path, what in paths.items():
             if (identity := _identity(path)) is not None:
-                self._kept[identity] = what
+                self._protected[identity] = what
 
     def reads(self, *paths: Path) -> None:
         """Add inputs.
@@ -178,9 +180,9 @@ class Outputs:
             return
         what = "a course's secret" if _is_secret(path) else ""
         # An output may have taken the name of a file that was moved away.
-        if self._kept and not what and not is_unchanged(path, kind):
+        if self._protected and not what and not is_unchanged(path, kind):
             digest = hashlib.sha256(path.read_bytes()).hexdigest()
-            what = self._kept.get(identity) or self._kept.get(digest, "")
+            what = self._protected.get(identity) or self._protected.get(digest, "")
         if what:
             raise OutputError(
                 f"{path} is {what} and is never replaced; choose another name for the output"
@@ -242,7 +244,7 @@ def _input_error(output: Path, source: Path) -> OutputError:
 
 
 def _identity(path: Path) -> tuple[int, int] | None:
-    """Return what all names of a regular file have in common: links, and other letter cases."""
+    """Return a regular file's device and inode, which are the same under all of its names."""
     try:
         if not path.is_file():
             return None

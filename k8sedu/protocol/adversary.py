@@ -46,7 +46,7 @@ _CHOICES = (
 )
 """The values from which each field of a mixture is drawn."""
 _BURSTS = (2, 60, 60, 60)
-"""The most ticks that follow the first one. A short burst leaves a counter halfway."""
+"""The choices for how many ticks may follow the first. A short burst leaves a counter halfway."""
 _GAP = 0.3
 """The probability that an unreliable FIFO link loses the messages ahead of the chosen one."""
 
@@ -62,7 +62,7 @@ class Adversary:
 
     def __init__(self, run: Run, dice: Random, earlier: Adversary | None = None) -> None:
         self.run = run
-        self._dice = dice
+        self._random = dice
         self._mixture = Mixture(*map(dice.choice, _CHOICES))
         if run.system.reliable or run.system.fifo:
             self._mixture = self._mixture._replace(duplicate=0)
@@ -84,16 +84,16 @@ class Adversary:
         run = self.run
         end = self.moves + count
         self._new_group()
-        self._route(self._take_waiting())
+        self._queue_messages(self._take_waiting())
         while self.moves < end:
-            has_moved = self._move()
+            has_moved = self._play_move()
             if not has_moved and not any(run.timers.values()):
                 return
-            if not has_moved or self._dice.random() < self._mixture.new_round:
+            if not has_moved or self._random.random() < self._mixture.new_round:
                 self._held += self._take_waiting()
                 self._new_group()
 
-    def _move(self) -> bool:
+    def _play_move(self) -> bool:
         """Play one move, and return whether any was possible in this group."""
         event = self._choose(len(self.run.events))
         if event is None:
@@ -105,15 +105,15 @@ class Adversary:
         self.moves += 1
         if isinstance(event, Timeout):
             self._burst(event)
-        self._route(self.run.news)
+        self._queue_messages(self.run.news)
         return True
 
     def _deliver_in_order(self, message: Message) -> None:
         """Deliver the oldest message of this message's link, or lose all that are ahead of it."""
         run = self.run
         ahead = run.ahead_of(message)
-        if ahead and (run.system.reliable or self._dice.random() >= _GAP):
-            self._route([message])
+        if ahead and (run.system.reliable or self._random.random() >= _GAP):
+            self._queue_messages([message])
             message = ahead[0]
         run.play(Deliver(message))
         self._held = [one for one in self._held if one in run.in_flight]
@@ -124,33 +124,35 @@ class Adversary:
         run = self.run
 
         def is_tick() -> bool:
-            # Not the variables: the stand-ins of a transcript must get the same events.
+            # This must not read variables: a transcript's stand-ins have to get the same events.
             return not run.news and run.timers[timeout.node].keys() == {timeout.timer}
 
-        left = self._dice.choice(_BURSTS) if is_tick() else 0
+        left = self._random.choice(_BURSTS) if is_tick() else 0
         while left and is_tick():
             run.play(timeout._replace(label=len(run.events)))
             left -= 1
 
     def _new_group(self) -> None:
         half = len(self._servers) // 2
-        size = self._dice.choice((half or 1, half + 1, half + 1, half + 1, len(self._servers)))
+        majority = half + 1
+        size = self._random.choice((half or 1, majority, majority, majority, len(self._servers)))
         clients = [name for name in self.run.nodes if name not in self._servers]
-        self._group = self._dice.sample(self._servers, size)
-        self._group += [name for name in clients if self._dice.random() < 0.6]
+        self._group = self._random.sample(self._servers, size)
+        self._group += [name for name in clients if self._random.random() < 0.6]
 
     def _take_waiting(self) -> list[Message]:
         waiting = self._waiting
         self._waiting = []
         return waiting
 
-    def _route(self, messages: list[Message]) -> None:
+    def _queue_messages(self, messages: list[Message]) -> None:
         for message in messages:
-            (self._waiting if message.to in self._group else self._held).append(message)
+            queue = self._waiting if message.to in self._group else self._held
+            queue.append(message)
 
     def _choose(self, label: int) -> Event | None:
         """Return the next event, or None if nothing can happen in this group."""
-        dice = self._dice
+        dice = self._random
         if self.run.system.may_restart and dice.random() < self._mixture.crash:
             servers = [name for name in self._group if name in self._servers]
             return Crash(dice.choice(servers), label)
@@ -166,18 +168,19 @@ class Adversary:
 
     def _late_message(self) -> Message:
         # The kind is chosen first, or the heartbeats would drown the one vote that matters.
-        kind = self._dice.choice(list(dict.fromkeys(message.kind for message in self._held)))
-        message = self._dice.choice([message for message in self._held if message.kind == kind])
+        kind = self._random.choice(list(dict.fromkeys(message.kind for message in self._held)))
+        message = self._random.choice([message for message in self._held if message.kind == kind])
         if not self._mixture.duplicate:
             self._held.remove(message)
         return message
 
     def _next_message(self) -> Message:
-        dice = self._dice
+        dice = self._random
         is_reordered = dice.random() < self._mixture.reorder
         message = self._waiting.pop(dice.randrange(len(self._waiting)) if is_reordered else 0)
         if dice.random() < 3 * self._mixture.duplicate:
-            (self._waiting if dice.random() < 0.3 else self._held).append(message)
+            queue = self._waiting if dice.random() < 0.3 else self._held
+            queue.append(message)
         return message
 
     def _timeout(self, label: int) -> Timeout | None:
@@ -187,4 +190,5 @@ class Adversary:
         if not running:
             return None
         weights = [1 / (1 + timers[name][timer][0]) for name, timer in running]
-        return Timeout(*self._dice.choices(running, weights)[0], label)
+        node, chosen_timer = self._random.choices(running, weights)[0]
+        return Timeout(node, chosen_timer, label)

@@ -38,14 +38,17 @@ class CalmPhase:
     def __init__(self, calm: Calm, servers: Sequence[str], events_max: int | None = None) -> None:
         self.now_ms = 0.0
         self._down = calm.down
-        self._dice = Random(calm.seed)
-        self._ranking = [name for name in servers if name not in calm.down and calm.seed % 2]
-        self._dice.shuffle(self._ranking)
+        self._random = Random(calm.seed)
+        is_unkind = calm.seed % 2 == 1
+        self._ranking = [name for name in servers if name not in calm.down] if is_unkind else []
+        """With unkind timeouts, the order in which the nodes time out."""
+        self._random.shuffle(self._ranking)
         self._agenda: list[tuple[float, int, Message | tuple[str, str]]] = []
-        self._scheduled = 0
-        self._latest: dict[tuple[str, str], int] = {}
+        """A heap of the due time, a serial number, and a message or a node with its timer."""
+        self._last_serial = 0
+        self._timer_serials: dict[tuple[str, str], int] = {}
         """For each running timer, the number of its valid entry in the agenda."""
-        self._events = 0
+        self._event_count = 0
         self._events_max = events_max or EVENTS_MAX
         self._traffic: Counter[tuple[str, str, str]] = Counter()
         self._within_ms: float = WITHIN_MS
@@ -57,20 +60,20 @@ class CalmPhase:
         for message in messages:
             if message.to not in self._down:
                 self._schedule(DELAY_MS, message)
-                self._traffic[message[:3]] += 1
+                self._traffic[message.sender, message.to, message.kind] += 1
 
     def set_timers(self, node: str, timers: Iterable[tuple[str, Range | None]]) -> None:
         """Schedule or cancel timers of a node."""
         for timer, times in timers:
-            self._latest.pop((node, timer), None)
+            self._timer_serials.pop((node, timer), None)
             if times is None or node in self._down:
                 continue
-            share = self._dice.random()
+            share = self._random.random()
             if node in self._ranking:
                 share = (self._ranking.index(node) + share) / len(self._ranking)
             shortest, longest = times
             self._schedule(shortest + (longest - shortest) * share, (node, timer))
-            self._latest[node, timer] = self._scheduled
+            self._timer_serials[node, timer] = self._last_serial
             self._within_ms = max(self._within_ms, WITHIN_TIMEOUTS * longest)
 
     def note_progress(self, unmet: BrokenError | None) -> None:
@@ -92,27 +95,29 @@ class CalmPhase:
                 return None
         elif not self._agenda or self._is_too_late():
             raise self._unmet
-        if self._events == self._events_max:
+        if self._event_count == self._events_max:
             raise self._storm()
-        self._events += 1
-        label = FIRST_LABEL + self._events
+        self._event_count += 1
+        label = FIRST_LABEL + self._event_count
         self.now_ms, _, what = heapq.heappop(self._agenda)
         return Deliver(what, label) if isinstance(what, Message) else Timeout(*what, label)
 
     def _schedule(self, after_ms: float, what: Message | tuple[str, str]) -> None:
-        self._scheduled += 1
-        heapq.heappush(self._agenda, (self.now_ms + after_ms, self._scheduled, what))
+        self._last_serial += 1
+        heapq.heappush(self._agenda, (self.now_ms + after_ms, self._last_serial, what))
 
     def _is_canceled(self, number: int, what: Message | tuple[str, str]) -> bool:
-        return not isinstance(what, Message) and self._latest.get(what) != number
+        return not isinstance(what, Message) and self._timer_serials.get(what) != number
 
     def _is_too_late(self) -> bool:
-        return self.now_ms > (WITHIN_MS if self._events == self._events_max else self._within_ms)
+        # Once the events are used up, slow timers no longer extend the deadline.
+        deadline_ms = WITHIN_MS if self._event_count == self._events_max else self._within_ms
+        return self.now_ms > deadline_ms
 
     def _most_frequent(self) -> Words:
-        if 2 * self._traffic.total() < self._events:
+        if 2 * self._traffic.total() < self._event_count:
             return Words("; most of them are timers", "；其中大多数是计时器事件")
-        (((sender, to, kind), count),) = self._traffic.most_common(1)
+        (sender, to, kind), count = self._traffic.most_common(1)[0]
         return say(
             "; {sender} sends {kind} to {to} {count:,} times",
             "；{sender} 向 {to} 发送了 {count:,} 次 {kind}",
@@ -127,7 +132,7 @@ class CalmPhase:
             "The network is calm, but the nodes handle {count:,} messages and timers in {ms:,.0f} "
             "ms{most}",
             "网络已经平稳，节点却在 {ms:,.0f} 毫秒内处理了 {count:,} 条消息和计时器事件{most}",
-            count=self._events,
+            count=self._event_count,
             most=self._most_frequent(),
             ms=self.now_ms,
         )

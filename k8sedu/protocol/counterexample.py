@@ -57,7 +57,8 @@ class Counterexample:
     @property
     def calm(self) -> Calm | None:
         """The calm phase with which the run ends, if any."""
-        return next((event for event in self.events[-1:] if isinstance(event, Calm)), None)
+        last = self.events[-1] if self.events else None
+        return last if isinstance(last, Calm) else None
 
     @property
     def is_unkind(self) -> bool:

@@ -122,7 +122,7 @@ class _Search:
         return Result(system, None, states=len(parents), is_complete=not level)
 
     def _counterexample(self, last: int) -> Counterexample:
-        """Play the way to a state on real nodes, and find the event that then violates a rule."""
+        """Play the path to a state on real nodes, and find the event that then violates a rule."""
         path = [last]
         while (parent := self._parents[path[-1]]) is not None:
             path.append(parent)

@@ -75,8 +75,9 @@ def plain(value: Any, depth: int = 0) -> Any:
         value = sorted(value, key=text_of)
     if isinstance(value, _SEQUENCES) and not hasattr(value, "_fields"):
         return tuple(plain(one, depth + 1) for one in value)
-    parts = value if isinstance(value, Mapping) else _fields(value) or None
-    if parts is None:
+    is_mapping = isinstance(value, Mapping)
+    parts = value if is_mapping else _fields(value)
+    if not is_mapping and not parts:
         return text_of(value)
     return Frozen({_key(key): plain(one, depth + 1) for key, one in parts.items()})
 
@@ -102,11 +103,13 @@ def flattened(variables: Mapping[str, Any]) -> dict[str, Any]:
         elif not parts:
             flat[name] = value
         for inner, part in parts.items():
-            flat[f"{name}.{inner}" if inner in variables or inner in flat else inner] = part
+            is_taken = inner in variables or inner in flat
+            flat[f"{name}.{inner}" if is_taken else inner] = part
     return flat
 
 
 def _is_role(name: str, value: object) -> bool:
+    """Return whether a variable holds an object whose class names a role, such as `Leader`."""
     kind = type(value)
     is_own = kind.__module__ not in ("builtins", "types") and not isinstance(value, str | int)
     return name in ("state", "role") and is_own and name not in kind.__name__.lower()

@@ -47,11 +47,11 @@ class Pauser(Adversary):
         return self.run
 
     def _play_all(self) -> None:
-        for _ in range(self._dice.randint(*MOVES_BEFORE)):
-            self._move()
+        for _ in range(self._random.randint(*MOVES_BEFORE)):
+            self._play_move()
         sleeper = self._busy_server()
         self._group.remove(sleeper)
-        self._route(self._take_waiting())
+        self._queue_messages(self._take_waiting())
         for _ in range(ANSWERS):
             if not self._play_to_answer():
                 return
@@ -63,13 +63,13 @@ class Pauser(Adversary):
     def _busy_server(self) -> str:
         """Choose a server; one that has recently sent much, such as a leader, is more likely."""
         senders = [message.sender for message in self.run.sent if message.sender in self._servers]
-        return self._dice.choice(senders[-RECENT:] or self._servers)
+        return self._random.choice(senders[-RECENT:] or self._servers)
 
     def _play_to_answer(self) -> bool:
         """Play until a client gets an answer, and return whether one does."""
         before = _answers(self.run)
         for _ in range(MOVES_PER_ANSWER):
-            if not self._move():
+            if not self._play_move():
                 break
             if _answers(self.run) > before:
                 return True

@@ -212,7 +212,9 @@ class _Search:
 
     def _calm(self, run: Run, dice: Random) -> None:
         system = run.system
-        down = dice.sample(system.may_crash, system.may_stay_down if dice.random() < 0.75 else 0)
+        down_count = system.may_stay_down if dice.random() < 0.75 else 0
+        down = dice.sample(system.may_crash, down_count)
+        # An odd seed means unkind timeouts, so doubling it rules them out.
         seed = dice.randrange(1_000) * (1 if self._is_unkind else 2)
         before = self._guard.steps
         run.play(Calm(tuple(sorted(down)), seed))

@@ -149,7 +149,7 @@ def _check_function(function: object, seen: set[FunctionType]) -> None:
                 "{function} 在第 {line} 行使用了 {name}，{why}",
                 function=function.__name__,
                 name=instruction.argval,
-                line=instruction.positions and instruction.positions.lineno,
+                line=instruction.positions.lineno if instruction.positions else None,
                 why=why,
             )
         if isinstance(value, FunctionType) and value.__globals__ is function.__globals__:

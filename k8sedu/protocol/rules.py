@@ -62,7 +62,9 @@ def in_chinese(sentence: str) -> Callable[[RuleT], RuleT]:
 
 def wording(rule: Rule) -> Words:
     """Return what a rule demands: the first paragraph of its docstring, or else its name."""
-    english = " ".join((rule.__doc__ or _name(rule)).strip().split("\n\n")[0].split())
+    text = rule.__doc__ or _name(rule)
+    first_paragraph = text.strip().split("\n\n")[0]
+    english = " ".join(first_paragraph.split())
     return Words(english, getattr(rule, "chinese", english))
 
 

@@ -65,7 +65,7 @@ class Run(World):
         self._has_changed = True
         """Whether a variable or the history has changed since the invariants were checked."""
         self._phase: CalmPhase | None = None
-        self._idle: dict[Hashable, Effects] = {}
+        self._idle_effects: dict[Hashable, Effects] = {}
         """The effects of the calm phase's steps that have changed no variable."""
 
     def start(self) -> None:
@@ -127,7 +127,9 @@ class Run(World):
         if not self.system.fifo or message not in self.in_flight:
             return []
         older = takewhile(lambda other: other != message, self.in_flight)
-        return [other for other in older if other[:2] == message[:2]]
+        return [
+            other for other in older if other.sender == message.sender and other.to == message.to
+        ]
 
     def values(self, message: Message) -> tuple[Any, ...]:
         """Return a copy of the values of a message."""
@@ -181,14 +183,15 @@ class Run(World):
         are deterministic, so such a step just has the same effects again.
         """
         before = self._packed[name]
-        key = name, before, method, message and (message.sender, self.sent[message])
-        if key in self._idle:
+        content = (message.sender, self.sent[message]) if message else None
+        key = (name, before, method, content)
+        if key in self._idle_effects:
             self._guard.steps += 1
-            self._carry_out(name, self._idle[key], label)
+            self._carry_out(name, self._idle_effects[key], label)
             return
         effects = self._call(name, method, label, message)
         if self._packed[name] == before and not effects.calls:
-            self._idle[key] = effects
+            self._idle_effects[key] = effects
 
     def _recorded_step(
         self, kind: Any, name: str, method: str, label: int, message: Message | None
@@ -267,7 +270,7 @@ class Run(World):
                 phase.send(self.news)
         finally:
             self._phase = None
-            self._idle = {}
+            self._idle_effects = {}
         self.down = ()
 
     def _unmet_condition(self) -> BrokenError | None:
@@ -281,12 +284,16 @@ class Run(World):
 
     def _record(self, step: Step, effects: Effects, printed: str) -> None:
         sent = self.news[len(self.news) - len(effects.messages) :]
+        variables = unpack(pack(vars(self.nodes[step.node]), step.node))
+        sent_with_values = tuple((message, self.values(message)) for message in sent)
+        timer_changes = tuple(sorted(effects.timers.items()))
+        calls = tuple((what, unpack(value)) for what, value in effects.calls)
         step = step._replace(
-            variables=unpack(pack(vars(self.nodes[step.node]), step.node)),
-            sent=tuple((message, self.values(message)) for message in sent),
-            timer_changes=tuple(sorted(effects.timers.items())),
+            variables=variables,
+            sent=sent_with_values,
+            timer_changes=timer_changes,
             timers=dict(self.timers[step.node]),
-            calls=tuple((what, unpack(value)) for what, value in effects.calls),
+            calls=calls,
             printed=printed,
             time_ms=None if self._phase is None else self._phase.now_ms,
             down=self.down,
@@ -326,5 +333,6 @@ def replay(
 
 
 def _similar(run: Run, missing: Message) -> Message | None:
+    """Return the newest message with the same sender, receiver and kind that can arrive now."""
     similar = (message for message in reversed(run.sent) if message[:3] == missing[:3])
     return next(filter(run.keeps_order, similar), None)

@@ -49,9 +49,9 @@ def _shrunk(found: Counterexample, guard: Guard, steps: int) -> Counterexample:
 
 class _Shrinker:
     def __init__(
-        self, found: Counterexample, guard: Guard, steps: int, calm_max: int | None
+        self, counterexample: Counterexample, guard: Guard, steps: int, calm_max: int | None
     ) -> None:
-        self._best = found
+        self._best = counterexample
         self._guard = guard
         self._steps = steps
         self._calm_max = calm_max
@@ -85,15 +85,18 @@ class _Shrinker:
         return self._best is not before
 
     def _attempt(self, events: tuple[Event, ...]) -> tuple[Event, ...] | None:
+        """Keep these events as the best run if they violate the same rule; else return None."""
         if self._guard.steps > self._steps:
             return None
         run = replay(self._best.system, events, guard=self._guard, calm_events_max=self._calm_max)
-        if run.violation is None or run.violation[:2] != self._best.violation[:2]:
+        violation = run.violation
+        original = self._best.violation
+        if violation is None or violation.name != original.name or violation.rule != original.rule:
             return None
         # A message that replaces a missing one may have arrived already.
         if run.system.reliable and _duplicates(run.events) > _duplicates(self._best.events):
             return None
-        self._best = replace(self._best, events=tuple(run.events), violation=run.violation)
+        self._best = replace(self._best, events=tuple(run.events), violation=violation)
         return self._best.events
 
 

@@ -33,6 +33,7 @@ ValueT = TypeVar("ValueT")
 
 BITS = 28
 FIELD = (1 << BITS) - 1
+"""The mask of one field."""
 SLOT = (1 << 2 * BITS) - 1
 """The mask of a node and its inbox."""
 REPEATED_CALLS = 100
@@ -103,9 +104,11 @@ class StateSpace:
         self._shifts = {name: 2 * BITS * index for index, name in enumerate(system.names)}
         self._history_shift = 2 * BITS * len(system.names)
         self._crash = 1 << (self._history_shift + BITS)
+        """What a crash adds to a state."""
         self._crashes_end = crashes * self._crash
         """A state below this number has a crash left."""
         self._world_mask = sum(FIELD << at for at in (*self._shifts.values(), self._history_shift))
+        """The fields that the invariants can see: the nodes and the history."""
         self.messages: Numbering[Content] = Numbering()
         self._nodes: dict[str, Numbering[tuple[Node, list[str]]]] = Table(lambda _: Numbering())
         self._node_fields = [(n, at, self._nodes[n].values) for n, at in self._shifts.items()]
@@ -166,12 +169,8 @@ class StateSpace:
         return self._inboxes[name].number(key, inbox)
 
     def _history_number(self, history: tuple[Call, ...], past: dict[Any, Any]) -> int:
-        order = frozenset(
-            (call.client, call.returned is None, frozen((call.request, call.answer)), *before)
-            for call in history
-            for before in [sorted(one.client for one in history if _precedes(one, call))]
-        )
-        key = (order, len(history), frozen(past))
+        calls = frozenset(_make_call_key(call, history) for call in history)
+        key = (calls, len(history), frozen(past))
         return self._histories.number(key, (history, pack(past, "world.past")))
 
     def _encode(self, run: Run) -> int:
@@ -221,7 +220,8 @@ class StateSpace:
     # -- the entries of the tables -----------------------------------------------------------------
 
     def _moves_of(self, name: str, slot: int) -> list[Move]:
-        self._guard.steps += 1  # a sign of life
+        """Return the deliveries and timeouts that are possible for a node and its inbox."""
+        self._guard.steps += 1  # shows the watchdog that the search is alive
         inbox_number, node_number = divmod(slot, 1 << BITS)
         deliveries = self._deliveries(self._inboxes[name].values[inbox_number])
         is_blocking = self._system.fifo and self._system.reliable
@@ -243,10 +243,11 @@ class StateSpace:
         return [Move(change + self._crash, updates, name, None)] if change or updates else []
 
     def _outcome(self, key: tuple[str, int, Trigger]) -> tuple[int, tuple[Update, ...]]:
+        """Return what a handler adds to its node's field, and its updates of other fields."""
         name, old, _ = key
-        new, messages, calls = outcome = self._call(*key)
+        new, messages, calls = self._call(*key)
         self._calls += 1
-        if self._calls <= REPEATED_CALLS and self._call(*key)[:2] != outcome[:2]:
+        if self._calls <= REPEATED_CALLS and self._call(*key)[:2] != (new, messages):
             raise unrepeatable()
         updates = [self._arrivals[message] for message in messages]
         if calls:
@@ -290,6 +291,7 @@ class StateSpace:
         return shift, Table(add)
 
     def _note(self, client: str, calls: list[tuple[str, bytes]], old: int) -> int:
+        """Return what a client's calls add to a state whose history has the number `old`."""
         history, past = self._histories.values[old]
         for what, value in calls:
             history = noted(history, client, what, value)
@@ -306,6 +308,13 @@ class StateSpace:
         if past == _NO_NOTES and not world.past:
             return 0
         return (self._history_number(history, world.past) - old) << self._history_shift
+
+
+def _make_call_key(call: Call, history: tuple[Call, ...]) -> Hashable:
+    """Identify a call by its content and the clients whose calls precede it, not by its times."""
+    earlier_clients = sorted(other.client for other in history if _precedes(other, call))
+    content = frozen((call.request, call.answer))
+    return (call.client, call.returned is None, content, *earlier_clients)
 
 
 def _precedes(first: Call, second: Call) -> bool:

@@ -109,7 +109,8 @@ def value_text(value: Any) -> str:
     if type(value) is list:
         return f"[{', '.join(map(value_text, value))}]"
     if type(value) is tuple:
-        return f"({', '.join(map(value_text, value))}{',' * (len(value) == 1)})"
+        trailing_comma = "," if len(value) == 1 else ""
+        return f"({', '.join(map(value_text, value))}{trailing_comma})"
     text = repr(value)
     if text == object.__repr__(value):  # which shows an address
         return type(value).__name__ + value_text(getattr(value, "__dict__", ()))

@@ -161,14 +161,14 @@ def _check_nodes(nodes: object) -> None:
         check_node(name, node)
 
 
-def _rules(name: str, given: Any) -> tuple[Rule, ...]:
-    rules = tuple(given) if isinstance(given, Iterable) else (given,)
+def _rules(name: str, setting: Any) -> tuple[Rule, ...]:
+    rules = tuple(setting) if isinstance(setting, Iterable) else (setting,)
     if not all(map(callable, rules)):
         raise refusal(
             "{name} is {given!r:.60}, expected a list of functions",
             "{name} 是 {given!r:.60}，应为函数的列表",
             name=name,
-            given=given,
+            given=setting,
         )
     if rules and not __debug__:
         raise refusal(

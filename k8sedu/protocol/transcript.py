@@ -192,7 +192,8 @@ class _StandIn(Node):
         vars(self).update(step.variables, _past=step.past)
         for nth, (to, kind, values) in enumerate(step.messages):
             # Only the student's code reads these values, so the message just names its origin.
-            self.send(to, kind, *((step.past, nth) if to in self.table.names else values))
+            payload = (step.past, nth) if to in self.table.names else values
+            self.send(to, kind, *payload)
         for timer, times in step.timers:
             if times is None:
                 self.cancel_timer(timer)
@@ -231,7 +232,8 @@ class _Table:
 
     def step(self, past: int, method: str, arguments: tuple[Any, ...]) -> _Step:
         is_plain = not arguments or arguments[0] in self.names
-        key = past, method, arguments if is_plain else frozen(arguments)
+        hashable_arguments = arguments if is_plain else frozen(arguments)
+        key = (past, method, hashable_arguments)
         if key not in self._steps:
             new = self.new_past()
             variables, effects = self._row(past, new, method, arguments)
@@ -278,28 +280,30 @@ class _Recorder(_Table):
         self.parts: dict[str, int] = {}
         """Each distinct set of variables or of effects, as JSON → its number."""
         self.rows: list[int] = []
-        self._known: dict[bytes, tuple[int, Any]] = {}
-        self._real = {
-            vars(system.node(name))["_past"]: _Real(original, name)
-            for system, original in zip(self.systems, real, strict=True)
-            for name in self.names.intersection(system.names)
-        }
+        self._part_cache: dict[bytes, tuple[int, Any]] = {}
+        self._real_nodes: dict[int, _Real] = {}
+        """The past of a stand-in → the student's node with that past."""
+        for system, original in zip(self.systems, real, strict=True):
+            for name in self.names.intersection(system.names):
+                initial_past = vars(system.node(name))["_past"]
+                self._real_nodes[initial_past] = _Real(original, name)
 
     def _row(self, past: int, new: int, method: str, arguments: tuple[Any, ...]) -> Any:
-        system, name, first, packed, _ = self._real[past]
+        system, name, first, packed, _ = self._real_nodes[past]
         node = system.node(name, packed)
         if method == "start":
             node = system.restarted(node)
         elif arguments and arguments[0] in self.names:
             sender, origin, nth = arguments
-            arguments = (sender, *unpack(self._real[origin].sent[nth]))
+            arguments = (sender, *unpack(self._real_nodes[origin].sent[nth]))
         effects = handle(node, method, arguments, system.names, Guard())
         first = first or node
         sent = [values for _, _, values in effects.messages]
-        self._real[new] = _Real(system, name, first, packed=pack(vars(node), name), sent=sent)
-        parts = self._part(dict(self.task.observe(node, first))), self._part(self._plain(effects))
-        self.rows += [number for number, _ in parts]
-        return [value for _, value in parts]
+        self._real_nodes[new] = _Real(system, name, first, packed=pack(vars(node), name), sent=sent)
+        variables_number, variables = self._part(dict(self.task.observe(node, first)))
+        effects_number, plain_effects = self._part(self._plain(effects))
+        self.rows += [variables_number, effects_number]
+        return variables, plain_effects
 
     def _plain(self, effects: Effects) -> tuple[Any, ...]:
         messages = tuple(
@@ -312,11 +316,11 @@ class _Recorder(_Table):
     def _part(self, value: Any) -> tuple[int, Any]:
         """Return the number of a value in the transcript, and the value as the reader gets it."""
         packed = pack(value, "the transcript")
-        if packed not in self._known:
+        if packed not in self._part_cache:
             encoded = _encoded(value)
             number = self.parts.setdefault(json.dumps(encoded), len(self.parts))
-            self._known[packed] = number, _decoded(encoded)
-        return self._known[packed]
+            self._part_cache[packed] = number, _decoded(encoded)
+        return self._part_cache[packed]
 
 
 # -- values as JSON --------------------------------------------------------------------------------

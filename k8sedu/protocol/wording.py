@@ -67,7 +67,8 @@ def format_value(cls: type, name: str, value: object) -> str:
             return "–" if value in (None, ()) else cut(str(formats[name](value)))
     if isinstance(value, tuple) and hasattr(value, "_fields"):
         pairs = zip(value._fields, map(text_of, value), strict=True)
-        return cut(f"({', '.join(map('='.join, pairs))})")
+        listing = ", ".join(f"{field}={text}" for field, text in pairs)
+        return cut(f"({listing})")
     return text_of(value)
 
 
