@@ -79,24 +79,31 @@ def film(
     title = Words(
         "Mesos: the master offers, frameworks choose", "Mesos：主控提供资源，框架自行选择"
     )
-    whole = schedule_film(trace, title=title, language=language, theme=theme, say=caption, **more)
-    named = roles(trace.parameters.jobs, "user")
-    users = {job.user: named[name] for name, job in trace.parameters.jobs.items()}
-    labels = label_names(users, 84, LETTERS)
-    offers = Jump(
+    base_film = schedule_film(
+        trace, title=title, language=language, theme=theme, say=caption, **more
+    )
+    job_roles = roles(trace.parameters.jobs, "user")
+    user_roles = {job.user: job_roles[name] for name, job in trace.parameters.jobs.items()}
+    labels = label_names(user_roles, 84, LETTERS)
+    offer_jump = Jump(
         Words("offer", "邀约"),
-        tuple(n for n, each in enumerate(whole.frames) if each.kind == "offer"),
+        tuple(n for n, frame in enumerate(base_film.frames) if frame.kind == "offer"),
     )
-    shown = drawn_upon(
-        whole, trace, lambda frame: (*_offers(frame, users, labels), *_shares(frame, users, labels))
+    overlaid = drawn_upon(
+        base_film,
+        trace,
+        lambda frame: (
+            *_draw_offers(frame, user_roles, labels),
+            *_draw_shares(frame, user_roles, labels),
+        ),
     )
-    return replace(shown, jumps=(offers, *whole.jumps))
+    return replace(overlaid, jumps=(offer_jump, *base_film.jumps))
 
 
 play = player_of(film, "play")
 
 
-def _offers(frame: Frozen, users: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
+def _draw_offers(frame: Frozen, user_roles: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
     """Yield each offer as a dashed frame inside the box of the machine, with the name of the
     framework.
 
@@ -104,34 +111,34 @@ def _offers(frame: Frozen, users: Mapping[str, str], labels: Labels) -> Iterator
     framework. Then the second frame is drawn inside the first.
     """
     boxes = machine_boxes(list(frame.machines)[:MACHINES])
-    open_on = dict.fromkeys(boxes, 0)
+    offer_counts = dict.fromkeys(boxes, 0)
     for offer in frame.more.offers.values():
         box = boxes.get(offer.agent)
         if box is None:
             continue
-        place = open_on[offer.agent]
-        open_on[offer.agent] += 1
-        yield from _offer(
-            f"offer/{offer.agent}/{place}",
+        depth = offer_counts[offer.agent]
+        offer_counts[offer.agent] += 1
+        yield from _draw_offer(
+            f"offer/{offer.agent}/{depth}",
             labels[offer.framework],
             box,
-            users.get(offer.framework, "grey"),
-            place,
+            user_roles.get(offer.framework, "grey"),
+            depth,
         )
 
 
-def _offer(id_: str, framework: str, box: Box, role: str, place: int) -> Iterator[Shape]:
-    inset = 4.0 + 4 * place
-    y = box.y + box.h - 22 - 20 * place
-    frame = box.x + inset, box.y + inset, box.w - 2 * inset, box.h - 2 * inset
-    yield Rect(id_, *frame, r=6, stroke=role, width=2.5, dashed=True, layer=5)
+def _draw_offer(id_: str, framework: str, box: Box, role: str, depth: int) -> Iterator[Shape]:
+    inset = 4.0 + 4 * depth
+    y = box.y + box.h - 22 - 20 * depth
+    bounds = box.x + inset, box.y + inset, box.w - 2 * inset, box.h - 2 * inset
+    yield Rect(id_, *bounds, r=6, stroke=role, width=2.5, dashed=True, layer=5)
     yield Rect(f"{id_}/tag", box.x + 8, y, box.w - 16, 18, r=9, fill=role, layer=6)
     text = fit(f"→ {framework}", box.w - 24, LETTERS)
-    at = (box.middle, y + 9)
-    yield Label(f"{id_}/text", *at, text, size=LETTERS, fill=f"on:{role}", weight=600, layer=7)
+    center = (box.middle, y + 9)
+    yield Label(f"{id_}/text", *center, text, size=LETTERS, fill=f"on:{role}", weight=600, layer=7)
 
 
-def _shares(frame: Frozen, users: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
+def _draw_shares(frame: Frozen, user_roles: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
     """Yield each framework's dominant share as a bar. The framework with the lowest share gets the
     next offer.
     """
@@ -140,15 +147,15 @@ def _shares(frame: Frozen, users: Mapping[str, str], labels: Labels) -> Iterator
     )
     if not frame.more.leads:
         yield Icon("shares/down", QUEUE_WIDTH - 4, FOOT - 14, "cross", size=14, fill="vermillion")
-    lowest = min((entry.share for entry in frame.more.frameworks.values()), default=0)
-    for place, (name, entry) in enumerate(list(frame.more.frameworks.items())[:4]):
-        y = FOOT + 30 * place
-        role = users.get(name, "grey")
+    lowest = min((framework.share for framework in frame.more.frameworks.values()), default=0)
+    for row, (name, framework) in enumerate(list(frame.more.frameworks.items())[:4]):
+        y = FOOT + 30 * row
+        role = user_roles.get(name, "grey")
         yield body_text(
             f"shares/{name}/name", 8, y + 6, labels[name], size=LETTERS, label=labels.tooltip(name)
         )
-        text = f"{100 * entry.share:.0f} %" + (" ←" if entry.share == lowest else "")
-        weight = 600 if entry.share == lowest else 400
+        text = f"{100 * framework.share:.0f} %" + (" ←" if framework.share == lowest else "")
+        weight = 600 if framework.share == lowest else 400
         yield body_right(
             f"shares/{name}/value", QUEUE_WIDTH + 8, y + 6, text, size=LETTERS, weight=weight
         )
@@ -167,7 +174,7 @@ def _shares(frame: Frozen, users: Mapping[str, str], labels: Labels) -> Iterator
             f"shares/{name}/bar",
             8,
             y + 15,
-            QUEUE_WIDTH * min(entry.share, 1),
+            QUEUE_WIDTH * min(framework.share, 1),
             6,
             r=3,
             fill=role,
@@ -190,14 +197,14 @@ def caption(step: Step) -> Words:
         share = f"{100 * detail.share:.0f} %" if "share" in detail else ""
         tasks = ", ".join(detail.get("tasks", ()))
         english, chinese = OFFERS[step.kind]
-        words = {
+        values = {
             "framework": detail.framework,
             "agent": detail.agent,
             "free": free,
             "share": share,
             "tasks": tasks,
         }
-        return Words(english.format(**words), chinese.format(**words))
+        return Words(english.format(**values), chinese.format(**values))
     if step.kind in MASTER:
         return MASTER[step.kind]
     return common(step)
@@ -254,18 +261,25 @@ def share_timeline(
         y=Words("dominant share (%)", "主导份额（%）").in_(language),
         theme=theme,
     )
-    pictured = [(step.time_us, step.frame.more.frameworks) for step in trace if step.frame]
+    samples = [(step.time_us, step.frame.more.frameworks) for step in trace if step.frame]
     with charts.style(theme):
-        names = list(pictured[0][1] if pictured else ())
-        top = max((each.share for _, row in pictured for each in row.values()), default=0)
-        last = [100 * pictured[-1][1][name].share for name in names]
-        ends = charts.apart(last, gap=8 * top or 1)
+        names = list(samples[0][1] if samples else ())
+        max_share = max(
+            (framework.share for _, row in samples for framework in row.values()), default=0
+        )
+        final_percents = [100 * samples[-1][1][name].share for name in names]
+        label_ys = charts.apart(final_percents, gap=8 * max_share or 1)
         for number, name in enumerate(names):
             shade = colour(ROLES[number % len(ROLES)], theme)
-            values = [100 * frameworks[name].share for _, frameworks in pictured]
-            ax.step([time_us for time_us, _ in pictured], values, where="post", color=shade)
+            values = [100 * frameworks[name].share for _, frameworks in samples]
+            ax.step([time_us for time_us, _ in samples], values, where="post", color=shade)
             ax.text(
-                trace.duration_us * 1.01, ends[number], name, color=shade, va="center", fontsize=10
+                trace.duration_us * 1.01,
+                label_ys[number],
+                name,
+                color=shade,
+                va="center",
+                fontsize=10,
             )
     charts.time_axis(ax, start_us=0, end_us=trace.duration_us * 1.12)
     mark(ax, incidents_of(trace), theme=theme, language=language)
@@ -298,7 +312,7 @@ def ledger_film(
         frames.append(Frame(number * STEP_US, kind, user, scene, reached=number))
     title = Words("Dominant resource fairness, task by task", "主导资源公平（DRF），逐个任务")
     fits_on_slide = len(demands) + len(capacity) <= MOST_BARS
-    slides = lecture(title, list(_slides(capacity, demands, steps))) if fits_on_slide else None
+    slides = lecture(title, list(_draw_slides(capacity, demands, steps))) if fits_on_slide else None
     return Document(
         title=title,
         frames=tuple(frames),
@@ -336,27 +350,30 @@ def ledger_scene(
     """Return the ledger after these steps: a row for each task on the left, and bars for the shares
     and the used resources on the right.
     """
-    role = {user: ROLES[number % len(ROLES)] for number, user in enumerate(demands)}
-    zero = dominant_shares(capacity, demands, dict.fromkeys(demands, 0))
-    shares = steps[-1].shares if steps else zero
-    shapes = [*_rows(demands, steps, role), *_bars(capacity, demands, steps, shares, role)]
+    user_roles = {user: ROLES[number % len(ROLES)] for number, user in enumerate(demands)}
+    zero_shares = dominant_shares(capacity, demands, dict.fromkeys(demands, 0))
+    shares = steps[-1].shares if steps else zero_shares
+    shapes = [
+        *_draw_rows(demands, steps, user_roles),
+        *_draw_bars(capacity, demands, steps, shares, user_roles),
+    ]
     return Scene(
         shapes=tuple(shapes),
-        caption=_why(capacity, demands, steps, is_last=is_last),
+        caption=_explain_allocation(capacity, demands, steps, is_last=is_last),
         width=904,
         height=HEIGHT,
         card_width=0,
     )
 
 
-def _rows(
-    demands: Mapping[str, Vector], steps: Sequence[Allocation], role: Mapping[str, str]
+def _draw_rows(
+    demands: Mapping[str, Vector], steps: Sequence[Allocation], user_roles: Mapping[str, str]
 ) -> Iterator[Shape]:
     """Yield one row per task: the user who got the task, and the shares of all users after it."""
     columns = {user: 90 + COLUMN * number for number, user in enumerate(demands)}
     yield Label("head/turn", 40, 24, Words("turn", "轮次"), weight=600)
     for user, x in columns.items():
-        need = " · ".join(f"{amount} {name}" for name, amount in demands[user].items())
+        demand_text = " · ".join(f"{amount} {name}" for name, amount in demands[user].items())
         yield Label(
             f"head/{user}", x + 40, 16, _label_users(demands)[user], label=user, weight=600, size=15
         )
@@ -364,18 +381,18 @@ def _rows(
             f"head/{user}/need",
             x + 40,
             34,
-            fit(need, COLUMN - 6, LETTERS),
+            fit(demand_text, COLUMN - 6, LETTERS),
             size=LETTERS,
             fill="muted",
         )
     yield Line("head/line", 8, 48, 60 + COLUMN * len(demands), 48)
-    before = max(0, len(steps) - ROWS)
-    for number, step in enumerate(steps[before:], start=before + 1):
-        y = 68 + 32 * (number - before - 1)
+    hidden_rows = max(0, len(steps) - ROWS)
+    for number, step in enumerate(steps[hidden_rows:], start=hidden_rows + 1):
+        y = 68 + 32 * (number - hidden_rows - 1)
         yield Label(f"row/{number}", 40, y, str(number), fill="muted")
         for user, x in columns.items():
-            mine = user == step.user
-            if mine:
+            is_chosen = user == step.user
+            if is_chosen:
                 yield Rect(
                     f"row/{number}/mark",
                     x,
@@ -383,27 +400,27 @@ def _rows(
                     80,
                     26,
                     r=6,
-                    fill=f"tint:{role[user]}",
-                    stroke=role[user],
+                    fill=f"tint:{user_roles[user]}",
+                    stroke=user_roles[user],
                 )
-            text = _fraction(step.shares[user])
+            text = _format_fraction(step.shares[user])
             yield Label(
                 f"row/{number}/{user}",
                 x + 40,
                 y,
                 text,
-                weight=600 if mine else 400,
-                fill="ink" if mine else "muted",
+                weight=600 if is_chosen else 400,
+                fill="ink" if is_chosen else "muted",
                 layer=1,
             )
 
 
-def _bars(
+def _draw_bars(
     capacity: Vector,
     demands: Mapping[str, Vector],
     steps: Sequence[Allocation],
     shares: Mapping[str, Fraction],
-    role: Mapping[str, str],
+    user_roles: Mapping[str, str],
 ) -> Iterator[Shape]:
     """Yield the bars on the right: the users' dominant shares, and below them the resources in
     use.
@@ -415,129 +432,143 @@ def _bars(
     for user, share in shares.items():
         top += 34
         resource, _ = dominant(capacity, demands[user])
-        yield from _share_bar(
-            user, share, resource, role[user], (left, top), label=_label_users(demands)[user]
+        yield from _draw_share_bar(
+            user, share, resource, user_roles[user], (left, top), label=_label_users(demands)[user]
         )
     top += 44
     title = Words("cluster resources in use", "集群已用")
     yield bold_text("used", left, top, title)
-    for name, whole in capacity.items():
+    for name, total in capacity.items():
         top += 34
         held = {
             user: Fraction(demand.get(name, 0)) * sum(step.user == user for step in steps)
             for user, demand in demands.items()
         }
-        parts = [(user, amount / Fraction(whole), role[user]) for user, amount in held.items()]
+        parts = [
+            (user, amount / Fraction(total), user_roles[user]) for user, amount in held.items()
+        ]
         used = steps[-1].used.get(name, Fraction(0)) if steps else Fraction(0)
-        yield from _used_bar(name, parts, f"{_fraction(used)}/{whole}", left, top)
+        yield from _draw_usage_bar(name, parts, f"{_format_fraction(used)}/{total}", left, top)
 
 
-def _share_bar(
-    user: str, share: Fraction, resource: str, role: str, at: tuple[float, float], *, label: str
+def _draw_share_bar(
+    user: str,
+    share: Fraction,
+    resource: str,
+    role: str,
+    position: tuple[float, float],
+    *,
+    label: str,
 ) -> Iterator[Shape]:
     """Yield a user's dominant share as a bar that names its resource."""
-    left, y = at
-    bar = left + NAMES
-    width = _bar_width(left)
+    left, y = position
+    bar_x = left + NAMES
+    width = _measure_bar(left)
     yield bold_text(f"share/{user}", left, y, label, label=user, size=LETTERS)
-    yield Rect(f"share/{user}/track", bar, y - 10, width, 20, r=4, fill="card", stroke="line")
-    yield Rect(f"share/{user}/bar", bar, y - 10, width * float(share), 20, r=4, fill=role)
-    text = _fraction(share)
-    yield body_text(f"share/{user}/text", bar + 6 + width, y, text, size=LETTERS)
+    yield Rect(f"share/{user}/track", bar_x, y - 10, width, 20, r=4, fill="card", stroke="line")
+    yield Rect(f"share/{user}/bar", bar_x, y - 10, width * float(share), 20, r=4, fill=role)
+    text = _format_fraction(share)
+    yield body_text(f"share/{user}/text", bar_x + 6 + width, y, text, size=LETTERS)
     text = fit(resource, width - 12, LETTERS)
-    yield body_text(f"share/{user}/of", bar + 6, y, text, size=LETTERS, halo="card", layer=1)
+    yield body_text(f"share/{user}/of", bar_x + 6, y, text, size=LETTERS, halo="card", layer=1)
 
 
-def _used_bar(
+def _draw_usage_bar(
     name: str, parts: Sequence[tuple[str, Fraction, str]], text: str, left: float, y: float
 ) -> Iterator[Shape]:
     """Yield a resource as a bar with a part for each user. `parts` contains the users' names,
     shares and color roles.
     """
-    bar = left + NAMES
-    width = _bar_width(left)
+    bar_x = left + NAMES
+    width = _measure_bar(left)
     title = fit(name, NAMES - 6, LETTERS)
     yield body_text(f"used/{name}", left, y, title, size=LETTERS)
-    yield Rect(f"used/{name}/track", bar, y - 10, width, 20, r=4, fill="card", stroke="line")
-    x = bar
+    yield Rect(f"used/{name}/track", bar_x, y - 10, width, 20, r=4, fill="card", stroke="line")
+    x = bar_x
     for user, share, role in parts:
         yield Rect(f"used/{name}/{user}", x, y - 10, width * float(share), 20, r=0, fill=role)
         x += width * float(share)
-    yield body_text(f"used/{name}/text", bar + 6 + width, y, text, size=LETTERS)
+    yield body_text(f"used/{name}/text", bar_x + 6 + width, y, text, size=LETTERS)
 
 
 def _label_users(demands: Mapping[str, Vector]) -> Labels:
     return label_names(demands, NAMES - 4, LETTERS, weight=600)
 
 
-def _bar_width(left: float) -> float:
+def _measure_bar(left: float) -> float:
     return 904 - left - NAMES - 56
 
 
-def _fraction(value: Fraction) -> str:
+def _format_fraction(value: Fraction) -> str:
     return (
         f"{value.numerator}/{value.denominator}" if value.denominator != 1 else str(value.numerator)
     )
 
 
-def _why(
+def _explain_allocation(
     capacity: Vector, demands: Mapping[str, Vector], steps: Sequence[Allocation], *, is_last: bool
 ) -> Words:
     """Return the caption that explains why this user was next."""
     if not steps:
         parts = [(user, *dominant(capacity, demand)) for user, demand in demands.items()]
-        shares = "; ".join(f"{user}: {_fraction(share)} of {name}" for user, name, share in parts)
+        shares = "; ".join(
+            f"{user}: {_format_fraction(share)} of {name}" for user, name, share in parts
+        )
         return Words(
             f"**Dominant share of one task:** {shares}. No user has a task yet.",
             f"**每个任务占其主导资源的份额：** {shares}。目前谁都没有任务。",
         )
     step = steps[-1]
     before = steps[-2].shares if len(steps) > 1 else dict.fromkeys(demands, Fraction(0))
-    others = ", ".join(f"{user} {_fraction(share)}" for user, share in before.items())
+    previous_shares = ", ".join(
+        f"{user} {_format_fraction(share)}" for user, share in before.items()
+    )
     end_en, end_zh = (" No more tasks fit.", "之后再也放不下任何任务。") if is_last else ("", "")
     return Words(
-        f"**{step.user} gets a task:** the shares were {others}, and among the users whose task"
+        f"**{step.user} gets a task:** the shares were {previous_shares}, and among the users whose task"
         f" fits, it had the smallest.{end_en}",
-        f"**{step.user} 得到一个任务：** 之前的份额为 {others}，在放得下的用户中它最少。{end_zh}",
+        f"**{step.user} 得到一个任务：** 之前的份额为 {previous_shares}，在放得下的用户中它最少。{end_zh}",
     )
 
 
 # -- the ledger on a slide and on a phone ----------------------------------------------------------
 
 
-def _slides(
+def _draw_slides(
     capacity: Vector, demands: Mapping[str, Vector], steps: Sequence[Allocation]
 ) -> Iterator[Frame]:
     """Yield the tasks, with only the bars."""
     points = []
     for number in range(len(steps) + 1):
-        done = steps[:number]
+        steps_so_far = steps[:number]
         user = steps[number - 1].user if number else ""
-        said = Words(
+        sentence = Words(
             f"**{user} gets a task:** its share was the smallest.",
             f"**{user} 得到一个任务：** 它的份额最小。",
         )
         if number == len(steps):
-            said = Words(
+            sentence = Words(
                 f"**After {plural(number, 'task')}, no more fit.**",
                 f"**{number} 个任务之后，再也放不下了。**",
             )
         elif not number:
-            said = Words("**No user has a task yet.**", "**目前谁都没有任务。**")
-        elif not _was_smallest(done):
-            said = Words(
+            sentence = Words("**No user has a task yet.**", "**目前谁都没有任务。**")
+        elif not _was_smallest(steps_so_far):
+            sentence = Words(
                 f"**{user} gets a task:** tasks of users with less do not fit.",
                 f"**{user} 得到一个任务：** 份额更小的用户放不下任务。",
             )
         role: Role = "outcome" if number else "opening"
-        topic = "smallest" if _was_smallest(done) else "fits"
-        points.append(Point(number, "ending" if number == len(steps) else role, said, topic))
+        topic = "smallest" if _was_smallest(steps_so_far) else "fits"
+        points.append(Point(number, "ending" if number == len(steps) else role, sentence, topic))
     for point in choose_steps(points):
-        done = steps[: point.place]
-        words = _label_users(demands).rewrite(point.full_caption)
-        scene = picture(list(_large_bars(capacity, demands, done)), words)
-        user = done[-1].user if done else ""
-        yield Frame(point.place * STEP_US, "give" if done else "start", user, scene, is_key=True)
+        steps_so_far = steps[: point.place]
+        full_caption = _label_users(demands).rewrite(point.full_caption)
+        scene = picture(list(_draw_large_bars(capacity, demands, steps_so_far)), full_caption)
+        user = steps_so_far[-1].user if steps_so_far else ""
+        yield Frame(
+            point.place * STEP_US, "give" if steps_so_far else "start", user, scene, is_key=True
+        )
 
 
 def _was_smallest(steps: Sequence[Allocation]) -> bool:
@@ -548,31 +579,41 @@ def _was_smallest(steps: Sequence[Allocation]) -> bool:
     return shares_before[steps[-1].user] == min(shares_before.values())
 
 
-def _large_bars(
+def _draw_large_bars(
     capacity: Vector, demands: Mapping[str, Vector], steps: Sequence[Allocation]
 ) -> Iterator[Shape]:
     """Yield a bar for each user's dominant share, and one for each resource."""
-    role = {user: ROLES[number % len(ROLES)] for number, user in enumerate(demands)}
+    user_roles = {user: ROLES[number % len(ROLES)] for number, user in enumerate(demands)}
     tasks = {user: sum(step.user == user for step in steps) for user in demands}
     pitch = 540 / (len(demands) + len(capacity) + 2)
-    rows = count(10 + pitch / 2, pitch)
-    large: dict[str, Any] = {"size": LARGE, "weight": 600, "anchor": "start"}
-    yield Label("shares", BAR_X, next(rows), Words("dominant shares", "主导份额"), **large)
-    for (user, share), y in zip(dominant_shares(capacity, demands, tasks).items(), rows):  # noqa: B905 (rows has no end)
+    row_ys = count(10 + pitch / 2, pitch)
+    heading_style: dict[str, Any] = {"size": LARGE, "weight": 600, "anchor": "start"}
+    yield Label(
+        "shares", BAR_X, next(row_ys), Words("dominant shares", "主导份额"), **heading_style
+    )
+    for (user, share), y in zip(dominant_shares(capacity, demands, tasks).items(), row_ys):  # noqa: B905 (rows has no end)
         if steps and user == steps[-1].user:
-            yield halo_box("halo", (BAR_X, y - 20, BAR_W, 40), role[user])
-        yield from _large_bar(
-            f"share/{user}", _label_users(demands)[user], {role[user]: share}, _fraction(share), y
+            yield halo_box("halo", (BAR_X, y - 20, BAR_W, 40), user_roles[user])
+        yield from _draw_large_bar(
+            f"share/{user}",
+            _label_users(demands)[user],
+            {user_roles[user]: share},
+            _format_fraction(share),
+            y,
         )
-    yield Label("used", BAR_X, next(rows), Words("cluster resources in use", "集群已用"), **large)
-    for (name, whole), y in zip(capacity.items(), rows):  # noqa: B905 (rows has no end)
-        held = {role[user]: Fraction(demands[user].get(name, 0)) * tasks[user] for user in demands}
-        parts = {colour: amount / Fraction(whole) for colour, amount in held.items()}
-        text = f"{_fraction(sum(held.values(), Fraction(0)))}/{whole}"
-        yield from _large_bar(f"used/{name}", name, parts, text, y)
+    yield Label(
+        "used", BAR_X, next(row_ys), Words("cluster resources in use", "集群已用"), **heading_style
+    )
+    for (name, total), y in zip(capacity.items(), row_ys):  # noqa: B905 (rows has no end)
+        held = {
+            user_roles[user]: Fraction(demands[user].get(name, 0)) * tasks[user] for user in demands
+        }
+        parts = {color: amount / Fraction(total) for color, amount in held.items()}
+        text = f"{_format_fraction(sum(held.values(), Fraction(0)))}/{total}"
+        yield from _draw_large_bar(f"used/{name}", name, parts, text, y)
 
 
-def _large_bar(
+def _draw_large_bar(
     key: str, name: str, parts: Mapping[str, Fraction], text: str, y: float
 ) -> Iterator[Shape]:
     """Yield a bar between its name and its value. `parts` has a share for each color role."""

@@ -86,14 +86,16 @@ class Outputs:
         for name, (path, kind, version, checksum, origin) in self._claims.items():
             # Without a home folder to write to, files are recognized by their form.
             with suppress(OSError, RuntimeError):
-                if _version(path) == version:
-                    _store(path, checksum, origin)
+                if _read_version(path) == version:
+                    _store_record(path, checksum, origin)
                     continue
-                new = _checksum(kind, path.read_bytes())
-                is_lost = version is not None and new != checksum and name not in self._updated
+                new_checksum = _compute_checksum(kind, path.read_bytes())
+                is_lost = (
+                    version is not None and new_checksum != checksum and name not in self._updated
+                )
                 if is_lost and origin not in ((), self._origin):
                     self._displaced.setdefault(origin, []).append(str(path))
-                _store(path, new, self._origin)
+                _store_record(path, new_checksum, self._origin)
 
     def notes(self) -> list[str]:
         """After the `with` block, return a sentence for each other command or input whose outputs
@@ -101,10 +103,10 @@ class Outputs:
         """
         notes = []
         for origin, (first, *others) in self._displaced.items():
-            more = f" and {len(others)} more" if others else ""
-            made = shlex.join(map(_short, origin))
+            others_text = f" and {len(others)} more" if others else ""
+            command = shlex.join(map(_shorten_path, origin))
             notes.append(
-                f"replaced {_short(first)}{more}, made by `k8sedu {made}`; to keep both, give each"
+                f"replaced {_shorten_path(first)}{others_text}, made by `k8sedu {command}`; to keep both, give each"
                 " output its own name"
             )
         return notes
@@ -114,9 +116,9 @@ class Outputs:
         each with its description.
         """
         self._protected.update(digests.items())
-        for path, what in paths.items():
-            if (identity := _identity(path)) is not None:
-                self._protected[identity] = what
+        for path, description in paths.items():
+            if (identity := _identify_file(path)) is not None:
+                self._protected[identity] = description
 
     def reads(self, *paths: Path) -> None:
         """Add inputs.
@@ -125,16 +127,16 @@ class Outputs:
             OutputError: one of them is about to be replaced.
         """
         for path in paths:
-            if (identity := _identity(path)) is None:
+            if (identity := _identify_file(path)) is None:
                 continue
             if identity in self._replaced:
-                raise _input_error(self._replaced[identity], path)
+                raise _make_input_error(self._replaced[identity], path)
             self._inputs.setdefault(identity, path)
 
     def updates(self, path: Path) -> None:
         """Declare that the command reads this file only to write a newer version of it."""
-        self._updated.add(_name(path))
-        if (identity := _identity(path)) is not None:
+        self._updated.add(_normalize_path(path))
+        if (identity := _identify_file(path)) is not None:
             self._inputs.pop(identity, None)
             self._replaced.pop(identity, None)
 
@@ -148,77 +150,83 @@ class Outputs:
         """
         if files.is_stream(path):
             return path
-        name = _name(path)
-        identity = _identity(path)
+        name = _normalize_path(path)
+        identity = _identify_file(path)
         if identity is not None and identity in self._inputs:
-            raise _input_error(path, self._inputs[identity])
+            raise _make_input_error(path, self._inputs[identity])
         if name in self._claims:
             raise OutputError(f"{path} is named for two outputs; give each its own file")
         if identity is None and path.exists():
-            what = "a folder" if path.is_dir() else "a special file"
-            raise OutputError(f"{path} is {what}, expected the name of a file to write")
-        checksum, origin = _record(path)
+            description = "a folder" if path.is_dir() else "a special file"
+            raise OutputError(f"{path} is {description}, expected the name of a file to write")
+        checksum, origin = _load_record(path)
         if identity is not None:
             self._expect_replaceable(path, identity, kind)
         if kind.suffixes:
             suffix_for(kind.name, path, kind.suffixes)
         if identity is not None:
-            self._expect_own(path, kind, checksum, content)
+            self._expect_unedited_output(path, kind, checksum, content)
             if is_held_open(path):
                 raise OutputError(f"{path} is open in another program; close it, and try again")
             self._replaced[identity] = path
         self._claims[name] = _Claim(
-            path=Path(name), kind=kind, version=_version(path), checksum=checksum, origin=origin
+            path=Path(name),
+            kind=kind,
+            version=_read_version(path),
+            checksum=checksum,
+            origin=origin,
         )
         # If the command is killed after writing, the old checksum would make its file look edited.
         with suppress(OSError, RuntimeError):
-            _store(path, "")
+            _store_record(path, "")
         return path.resolve() if path.is_symlink() else path
 
     def _expect_replaceable(self, path: Path, identity: tuple[int, int], kind: Kind) -> None:
         if not path.stat().st_size:
             return
-        what = "a course's secret" if _is_secret(path) else ""
+        description = "a course's secret" if _is_secret(path) else ""
         # An output may have taken the name of a file that was moved away.
-        if self._protected and not what and not is_unchanged(path, kind):
+        if self._protected and not description and not is_unchanged(path, kind):
             digest = hashlib.sha256(path.read_bytes()).hexdigest()
-            what = self._protected.get(identity) or self._protected.get(digest, "")
-        if what:
+            description = self._protected.get(identity) or self._protected.get(digest, "")
+        if description:
             raise OutputError(
-                f"{path} is {what} and is never replaced; choose another name for the output"
+                f"{path} is {description} and is never replaced; choose another name for the output"
             )
 
-    def _expect_own(self, path: Path, kind: Kind, checksum: str, content: bytes | None) -> None:
+    def _expect_unedited_output(
+        self, path: Path, kind: Kind, checksum: str, content: bytes | None
+    ) -> None:
         if self.force:
             return
-        old = path.read_bytes()
-        if old in (b"", content) or checksum == _checksum(kind, old):
+        old_content = path.read_bytes()
+        if old_content in (b"", content) or checksum == _compute_checksum(kind, old_content):
             return
         if kind.guards_edits and checksum.startswith(f"{kind.name} "):
-            met = "was changed after k8sedu wrote it"
-        elif kind.has_form(old):
+            problem = "was changed after k8sedu wrote it"
+        elif kind.has_form(old_content):
             return
         else:
-            met = f"exists and is not {kind.name} that k8sedu wrote"
-        raise OutputError(f"{path} {met}; choose another name, or replace it with --force")
+            problem = f"exists and is not {kind.name} that k8sedu wrote"
+        raise OutputError(f"{path} {problem}; choose another name, or replace it with --force")
 
 
 def user_folder() -> Path:
     """Return k8sedu's folder for user data on this operating system, or `K8SEDU_HOME`."""
-    if chosen := os.environ.get("K8SEDU_HOME"):
-        return Path(chosen)
+    if home := os.environ.get("K8SEDU_HOME"):
+        return Path(home)
     return data_folder(os.environ) / "k8sedu"
 
 
 def is_edited(path: Path, kind: Kind) -> bool:
     """Return whether a file has changed since k8sedu wrote it. Ask before you claim the file."""
-    is_known = path.is_file() and _stored(path).startswith(f"{kind.name} ")
+    is_known = path.is_file() and _load_checksum(path).startswith(f"{kind.name} ")
     return is_known and not is_unchanged(path, kind)
 
 
 def is_unchanged(path: Path, kind: Kind) -> bool:
     """Return whether a file is known to be as k8sedu wrote it. Ask before you claim the file."""
-    return path.is_file() and _stored(path) == _checksum(kind, path.read_bytes())
+    return path.is_file() and _load_checksum(path) == _compute_checksum(kind, path.read_bytes())
 
 
 def _is_secret(path: Path) -> bool:
@@ -230,20 +238,20 @@ def _is_secret(path: Path) -> bool:
         return False
 
 
-def _short(word: str) -> str:
+def _shorten_path(word: str) -> str:
     """Return a path inside the current folder as a relative one."""
-    return word.removeprefix(_name(Path()) + os.sep)
+    return word.removeprefix(_normalize_path(Path()) + os.sep)
 
 
-def _input_error(output: Path, source: Path) -> OutputError:
-    what = "an input" if output == source else f"the same file as {source}, an input"
+def _make_input_error(output: Path, source: Path) -> OutputError:
+    description = "an input" if output == source else f"the same file as {source}, an input"
     return OutputError(
-        f"{output} is {what} of this command and is never replaced; choose another name for the"
+        f"{output} is {description} of this command and is never replaced; choose another name for the"
         " output"
     )
 
 
-def _identity(path: Path) -> tuple[int, int] | None:
+def _identify_file(path: Path) -> tuple[int, int] | None:
     """Return a regular file's device and inode, which are the same under all of its names."""
     try:
         if not path.is_file():
@@ -252,10 +260,10 @@ def _identity(path: Path) -> tuple[int, int] | None:
     except OSError:
         return None
     # Some network drives have no file numbers.
-    return status.st_dev, status.st_ino or int(_key(path), 16)
+    return status.st_dev, status.st_ino or int(_hash_path(path), 16)
 
 
-def _version(path: Path) -> tuple[int, int, int] | None:
+def _read_version(path: Path) -> tuple[int, int, int] | None:
     """Return numbers that change when the file is written."""
     if not path.is_file():
         return None
@@ -263,36 +271,36 @@ def _version(path: Path) -> tuple[int, int, int] | None:
     return status.st_ino, status.st_mtime_ns, status.st_size
 
 
-def _name(path: Path) -> str:
+def _normalize_path(path: Path) -> str:
     return os.path.normcase(os.path.realpath(path))
 
 
-def _key(path: Path) -> str:
-    return hashlib.sha256(os.fsencode(_name(path))).hexdigest()[:32]
+def _hash_path(path: Path) -> str:
+    return hashlib.sha256(os.fsencode(_normalize_path(path))).hexdigest()[:32]
 
 
-def _checksum(kind: Kind, content: bytes) -> str:
+def _compute_checksum(kind: Kind, content: bytes) -> str:
     return f"{kind.name} {hashlib.sha256(content).hexdigest()}"
 
 
-def _stored(path: Path) -> str:
-    return _record(path)[0]
+def _load_checksum(path: Path) -> str:
+    return _load_record(path)[0]
 
 
-def _record(path: Path) -> tuple[str, tuple[str, ...]]:
+def _load_record(path: Path) -> tuple[str, tuple[str, ...]]:
     """Return the checksum of an output, and the command that made it."""
     try:
-        text = (user_folder() / CHECKSUMS / _key(path)).read_text(encoding="utf-8")
+        text = (user_folder() / CHECKSUMS / _hash_path(path)).read_text(encoding="utf-8")
         checksum, _, origin = text.partition("\n")
         return checksum, tuple(map(str, json.loads(origin or "[]")))
     except (OSError, RuntimeError, ValueError, TypeError):
         return "", ()
 
 
-def _store(path: Path, checksum: str, origin: Sequence[str] = ()) -> None:
-    place = user_folder() / CHECKSUMS / _key(path)
+def _store_record(path: Path, checksum: str, origin: Sequence[str] = ()) -> None:
+    record_file = user_folder() / CHECKSUMS / _hash_path(path)
     if checksum:
-        place.parent.mkdir(parents=True, exist_ok=True)
-        files.write_whole(place, f"{checksum}\n{json.dumps(origin)}", private=True)
+        record_file.parent.mkdir(parents=True, exist_ok=True)
+        files.write_whole(record_file, f"{checksum}\n{json.dumps(origin)}", private=True)
     else:
-        place.unlink(missing_ok=True)
+        record_file.unlink(missing_ok=True)

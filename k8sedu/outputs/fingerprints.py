@@ -12,15 +12,17 @@ from pathlib import Path
 @cache
 def tools() -> str:
     """Return a digest of this package's files and of the versions of all installed packages."""
-    total = sha256()
-    for package in sorted({f"{one.name} {one.version}" for one in distributions()}):
-        total.update(package.encode())
-    home = Path(str(files("k8sedu")))
-    for path in sorted(home.rglob("*")):
-        name = path.relative_to(home).as_posix()
+    hasher = sha256()
+    for package in sorted(
+        {f"{distribution.name} {distribution.version}" for distribution in distributions()}
+    ):
+        hasher.update(package.encode())
+    package_folder = Path(str(files("k8sedu")))
+    for path in sorted(package_folder.rglob("*")):
+        name = path.relative_to(package_folder).as_posix()
         if path.is_file() and path.suffix != ".pyc" and not name.startswith("notebooks/"):
-            total.update(f"{name} {digest(path)}".encode())
-    return total.hexdigest()
+            hasher.update(f"{name} {digest(path)}".encode())
+    return hasher.hexdigest()
 
 
 def digest(path: Path) -> str:

@@ -32,7 +32,9 @@ class Kind(NamedTuple):
 
 def form(start: bytes, *inside: bytes) -> Callable[[bytes], bool]:
     """Return a test for files that begin with one regular expression and contain the others."""
-    return lambda data: bool(re.match(start, data)) and all(re.search(it, data) for it in inside)
+    return lambda data: (
+        bool(re.match(start, data)) and all(re.search(pattern, data) for pattern in inside)
+    )
 
 
 def compressed(kind: Kind) -> Kind:
@@ -77,11 +79,11 @@ def _is_deck(data: bytes) -> bool:
 
 
 def _is_export(data: bytes) -> bool:
-    signed = form(
+    has_signature = form(
         rb"(?s)\x89PNG.{,99}Software\0k8sedu|GIF89a.{,999}!\xfe\x06k8sedu"
         rb"|.{4}ftyp.*\xa9cmt.{16}k8sedu|%PDF.*/Creator \(k8sedu\)"
     )
-    return signed(data) or CHART.has_form(data) or _is_deck(data)
+    return has_signature(data) or CHART.has_form(data) or _is_deck(data)
 
 
 def _has_one_cluster(data: bytes) -> bool:

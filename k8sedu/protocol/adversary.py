@@ -36,7 +36,7 @@ class Mixture(NamedTuple):
     new_round: float
 
 
-_CHOICES = (
+_MIXTURE_CHOICES = (
     (0, 0, 0.02, 0.08),
     (0, 0.05, 0.15, 0.3),
     (0, 0, 0.1),
@@ -47,7 +47,7 @@ _CHOICES = (
 """The values from which each field of a mixture is drawn."""
 _BURSTS = (2, 60, 60, 60)
 """The choices for how many ticks may follow the first. A short burst leaves a counter halfway."""
-_GAP = 0.3
+_FIFO_LOSS_PROBABILITY = 0.3
 """The probability that an unreliable FIFO link loses the messages ahead of the chosen one."""
 
 
@@ -63,7 +63,7 @@ class Adversary:
     def __init__(self, run: Run, dice: Random, earlier: Adversary | None = None) -> None:
         self.run = run
         self._random = dice
-        self._mixture = Mixture(*map(dice.choice, _CHOICES))
+        self._mixture = Mixture(*map(dice.choice, _MIXTURE_CHOICES))
         if run.system.reliable or run.system.fifo:
             self._mixture = self._mixture._replace(duplicate=0)
         self._servers = run.system.may_crash or run.system.names
@@ -83,7 +83,7 @@ class Adversary:
         """
         run = self.run
         end = self.moves + count
-        self._new_group()
+        self._choose_group()
         self._queue_messages(self._take_waiting())
         while self.moves < end:
             has_moved = self._play_move()
@@ -91,11 +91,11 @@ class Adversary:
                 return
             if not has_moved or self._random.random() < self._mixture.new_round:
                 self._held += self._take_waiting()
-                self._new_group()
+                self._choose_group()
 
     def _play_move(self) -> bool:
         """Play one move, and return whether any was possible in this group."""
-        event = self._choose(len(self.run.events))
+        event = self._choose_event(len(self.run.events))
         if event is None:
             return False
         if isinstance(event, Deliver) and self.run.system.fifo:
@@ -104,7 +104,7 @@ class Adversary:
             self.run.play(event)
         self.moves += 1
         if isinstance(event, Timeout):
-            self._burst(event)
+            self._fire_burst(event)
         self._queue_messages(self.run.news)
         return True
 
@@ -112,14 +112,14 @@ class Adversary:
         """Deliver the oldest message of this message's link, or lose all that are ahead of it."""
         run = self.run
         ahead = run.ahead_of(message)
-        if ahead and (run.system.reliable or self._random.random() >= _GAP):
+        if ahead and (run.system.reliable or self._random.random() >= _FIFO_LOSS_PROBABILITY):
             self._queue_messages([message])
             message = ahead[0]
         run.play(Deliver(message))
-        self._held = [one for one in self._held if one in run.in_flight]
-        self._waiting = [one for one in self._waiting if one in run.in_flight]
+        self._held = [pending for pending in self._held if pending in run.in_flight]
+        self._waiting = [pending for pending in self._waiting if pending in run.in_flight]
 
-    def _burst(self, timeout: Timeout) -> None:
+    def _fire_burst(self, timeout: Timeout) -> None:
         """Fire a node's only timer again while it sends nothing."""
         run = self.run
 
@@ -127,12 +127,12 @@ class Adversary:
             # This must not read variables: a transcript's stand-ins have to get the same events.
             return not run.news and run.timers[timeout.node].keys() == {timeout.timer}
 
-        left = self._random.choice(_BURSTS) if is_tick() else 0
-        while left and is_tick():
+        ticks_left = self._random.choice(_BURSTS) if is_tick() else 0
+        while ticks_left and is_tick():
             run.play(timeout._replace(label=len(run.events)))
-            left -= 1
+            ticks_left -= 1
 
-    def _new_group(self) -> None:
+    def _choose_group(self) -> None:
         half = len(self._servers) // 2
         majority = half + 1
         size = self._random.choice((half or 1, majority, majority, majority, len(self._servers)))
@@ -150,23 +150,23 @@ class Adversary:
             queue = self._waiting if message.to in self._group else self._held
             queue.append(message)
 
-    def _choose(self, label: int) -> Event | None:
+    def _choose_event(self, label: int) -> Event | None:
         """Return the next event, or None if nothing can happen in this group."""
-        dice = self._random
-        if self.run.system.may_restart and dice.random() < self._mixture.crash:
+        random = self._random
+        if self.run.system.may_restart and random.random() < self._mixture.crash:
             servers = [name for name in self._group if name in self._servers]
-            return Crash(dice.choice(servers), label)
-        if self._held and dice.random() < self._mixture.late:
-            return Deliver(self._late_message(), label)
-        if self._waiting and dice.random() >= self._mixture.hasty:
-            return Deliver(self._next_message(), label)
-        if timeout := self._timeout(label):
+            return Crash(random.choice(servers), label)
+        if self._held and random.random() < self._mixture.late:
+            return Deliver(self._take_late_message(), label)
+        if self._waiting and random.random() >= self._mixture.hasty:
+            return Deliver(self._take_next_message(), label)
+        if timeout := self._choose_timeout(label):
             return timeout
         if self._held:  # a protocol that never sends a message again would otherwise end here
-            return Deliver(self._held.pop(dice.randrange(len(self._held))), label)
-        return Deliver(self._next_message(), label) if self._waiting else None
+            return Deliver(self._held.pop(random.randrange(len(self._held))), label)
+        return Deliver(self._take_next_message(), label) if self._waiting else None
 
-    def _late_message(self) -> Message:
+    def _take_late_message(self) -> Message:
         # The kind is chosen first, or the heartbeats would drown the one vote that matters.
         kind = self._random.choice(list(dict.fromkeys(message.kind for message in self._held)))
         message = self._random.choice([message for message in self._held if message.kind == kind])
@@ -174,16 +174,16 @@ class Adversary:
             self._held.remove(message)
         return message
 
-    def _next_message(self) -> Message:
-        dice = self._random
-        is_reordered = dice.random() < self._mixture.reorder
-        message = self._waiting.pop(dice.randrange(len(self._waiting)) if is_reordered else 0)
-        if dice.random() < 3 * self._mixture.duplicate:
-            queue = self._waiting if dice.random() < 0.3 else self._held
+    def _take_next_message(self) -> Message:
+        random = self._random
+        is_reordered = random.random() < self._mixture.reorder
+        message = self._waiting.pop(random.randrange(len(self._waiting)) if is_reordered else 0)
+        if random.random() < 3 * self._mixture.duplicate:
+            queue = self._waiting if random.random() < 0.3 else self._held
             queue.append(message)
         return message
 
-    def _timeout(self, label: int) -> Timeout | None:
+    def _choose_timeout(self, label: int) -> Timeout | None:
         """Choose a timer of the group; a short one is more likely."""
         timers = self.run.timers
         running = [(name, timer) for name in self._group for timer in timers[name]]

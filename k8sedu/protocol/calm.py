@@ -59,7 +59,7 @@ class CalmPhase:
         """Schedule the arrival of messages."""
         for message in messages:
             if message.to not in self._down:
-                self._schedule(DELAY_MS, message)
+                self._add_to_agenda(DELAY_MS, message)
                 self._traffic[message.sender, message.to, message.kind] += 1
 
     def set_timers(self, node: str, timers: Iterable[tuple[str, Range | None]]) -> None:
@@ -72,7 +72,7 @@ class CalmPhase:
             if node in self._ranking:
                 share = (self._ranking.index(node) + share) / len(self._ranking)
             shortest, longest = times
-            self._schedule(shortest + (longest - shortest) * share, (node, timer))
+            self._add_to_agenda(shortest + (longest - shortest) * share, (node, timer))
             self._timer_serials[node, timer] = self._last_serial
             self._within_ms = max(self._within_ms, WITHIN_TIMEOUTS * longest)
 
@@ -96,25 +96,25 @@ class CalmPhase:
         elif not self._agenda or self._is_too_late():
             raise self._unmet
         if self._event_count == self._events_max:
-            raise self._storm()
+            raise self._make_storm_error()
         self._event_count += 1
         label = FIRST_LABEL + self._event_count
-        self.now_ms, _, what = heapq.heappop(self._agenda)
-        return Deliver(what, label) if isinstance(what, Message) else Timeout(*what, label)
+        self.now_ms, _, trigger = heapq.heappop(self._agenda)
+        return Deliver(trigger, label) if isinstance(trigger, Message) else Timeout(*trigger, label)
 
-    def _schedule(self, after_ms: float, what: Message | tuple[str, str]) -> None:
+    def _add_to_agenda(self, after_ms: float, trigger: Message | tuple[str, str]) -> None:
         self._last_serial += 1
-        heapq.heappush(self._agenda, (self.now_ms + after_ms, self._last_serial, what))
+        heapq.heappush(self._agenda, (self.now_ms + after_ms, self._last_serial, trigger))
 
-    def _is_canceled(self, number: int, what: Message | tuple[str, str]) -> bool:
-        return not isinstance(what, Message) and self._timer_serials.get(what) != number
+    def _is_canceled(self, serial: int, trigger: Message | tuple[str, str]) -> bool:
+        return not isinstance(trigger, Message) and self._timer_serials.get(trigger) != serial
 
     def _is_too_late(self) -> bool:
         # Once the events are used up, slow timers no longer extend the deadline.
         deadline_ms = WITHIN_MS if self._event_count == self._events_max else self._within_ms
         return self.now_ms > deadline_ms
 
-    def _most_frequent(self) -> Words:
+    def _describe_most_frequent(self) -> Words:
         if 2 * self._traffic.total() < self._event_count:
             return Words("; most of them are timers", "；其中大多数是计时器事件")
         (sender, to, kind), count = self._traffic.most_common(1)[0]
@@ -127,13 +127,13 @@ class CalmPhase:
             count=count,
         )
 
-    def _storm(self) -> BrokenError:
+    def _make_storm_error(self) -> BrokenError:
         detail = say(
             "The network is calm, but the nodes handle {count:,} messages and timers in {ms:,.0f} "
             "ms{most}",
             "网络已经平稳，节点却在 {ms:,.0f} 毫秒内处理了 {count:,} 条消息和计时器事件{most}",
             count=self._event_count,
-            most=self._most_frequent(),
+            most=self._describe_most_frequent(),
             ms=self.now_ms,
         )
         return BrokenError(Violation("storm", NO_STORM, detail, "storm"))

@@ -67,7 +67,7 @@ class Counterexample:
 
     def replay(self) -> Run:
         """Play the events again, and return the run with its recorded `steps`."""
-        return self._replay(self.events)
+        return self._replay_events(self.events)
 
     def play(self, **options: Any) -> Any:
         """Return the animation of the run; the options are those of `k8sedu.protocol.play`."""
@@ -76,30 +76,30 @@ class Counterexample:
         return protocol.play(self, **options)
 
     def __repr__(self) -> str:
-        return "\n".join(map(escaped, [*self._lines(), self.sentence.in_()]))
+        return "\n".join(map(escaped, [*self._format_lines(), self.sentence.in_()]))
 
     def _ipython_display_(self) -> None:
         self.play()._ipython_display_()
 
-    def _replay(self, events: tuple[Event, ...]) -> Run:
+    def _replay_events(self, events: tuple[Event, ...]) -> Run:
         return guarded(
             lambda guard: replay(self.system, events, record=True, guard=guard),
             guard_for(self.violation),
         )
 
-    def _lines(self) -> Iterator[str]:
+    def _format_lines(self) -> Iterator[str]:
         # A calm phase at the end gets one line: recording its thousands of steps would be slow.
         calm = self.calm
-        steps = self._replay(self.events[:-1] if calm else self.events).steps
+        steps = self._replay_events(self.events[:-1] if calm else self.events).steps
         if calm:
             steps.append(Step("calm", down=calm.down))
         number = 0
-        for step, times in _with_ticks_joined(steps):
+        for step, repeats in _merge_ticks(steps):
             if step.kind == "start" and step.printed:
-                yield from _step_lines("   ", step)
+                yield from _format_step("   ", step)
             elif step.kind == "calm" or (step.kind != "start" and step.time_ms is None):
                 number += 1
-                yield from _step_lines(f"{number:2}.", step, times)
+                yield from _format_step(f"{number:2}.", step, repeats)
         if self.is_unkind:
             yield f"    {_UNKIND.in_()}"
 
@@ -109,20 +109,20 @@ def guard_for(violation: Violation) -> Guard:
     return Guard(count_from=0) if violation.kind == "endless" else Guard()
 
 
-def _with_ticks_joined(steps: list[Step]) -> Iterator[tuple[Step, int]]:
+def _merge_ticks(steps: list[Step]) -> Iterator[tuple[Step, int]]:
     """Yield each step and how often it happens. A timer that fires silently joins its next tick."""
-    times = 1
+    repeats = 1
     for step, following in pairwise([*steps, Step("calm")]):
         is_same = step.timer and (step.node, step.timer) == (following.node, following.timer)
         if is_same and not (step.sent or step.calls or step.printed):
-            times += 1
+            repeats += 1
         else:
-            yield step, times
-            times = 1
+            yield step, repeats
+            repeats = 1
 
 
-def _step_lines(prefix: str, step: Step, times: int = 1) -> Iterator[str]:
-    count = _TIMES.in_().format(times) if times > 1 else ""
+def _format_step(prefix: str, step: Step, repeats: int = 1) -> Iterator[str]:
+    count = _TIMES.in_().format(repeats) if repeats > 1 else ""
     yield f"{prefix} {step.caption.in_()}{count}"
     for line in step.printed.splitlines()[:PRINTED_LINES]:
         yield f"      {_PRINTED.in_()}{line}"
@@ -193,7 +193,10 @@ class Result:
         return "\n".join(line.in_() for line in (self.sentence, *self._notes()))
 
     def _notes(self) -> list[Words]:
-        return [say("Not checked: {what}.", "未检查：{what}。", what=one) for one in self.unchecked]
+        return [
+            say("Not checked: {what}.", "未检查：{what}。", what=omission)
+            for omission in self.unchecked
+        ]
 
     @property
     def _ipython_display_(self) -> Callable[[], None] | None:

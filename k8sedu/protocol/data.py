@@ -96,7 +96,7 @@ def frozen(value: object) -> Hashable:
         CodeError: the value contains itself.
     """
     try:
-        return _freeze(value)
+        return _make_hashable(value)
     except RecursionError:
         raise refusal(
             "a variable or a message contains itself, so states cannot be compared; use an index "
@@ -105,18 +105,22 @@ def frozen(value: object) -> Hashable:
         ) from None
 
 
-def _freeze(value: Any) -> Hashable:
+def _make_hashable(value: Any) -> Hashable:
     kind = type(value)
     if kind in _ATOMS:
         return value  # type: ignore[no-any-return]  # every atom is hashable
     if isinstance(value, list | tuple):
-        return kind, *map(_freeze, value)
+        return kind, *map(_make_hashable, value)
     if isinstance(value, dict):
-        return dict, frozenset((_freeze(key), _freeze(item)) for key, item in value.items())
+        return dict, frozenset(
+            (_make_hashable(key), _make_hashable(item)) for key, item in value.items()
+        )
     if isinstance(value, set | frozenset):
-        return frozenset(map(_freeze, value))
+        return frozenset(map(_make_hashable, value))
     if isinstance(value, Enum | type) or hasattr(value, "__qualname__"):
         return value  # type: ignore[no-any-return]  # so are members, classes and functions
     # Any other object consists of the parts that a copy of it would get.
     parts = value.__reduce_ex__(2)[1:]
-    return kind, *(_freeze(list(part) if isinstance(part, Iterator) else part) for part in parts)
+    return kind, *(
+        _make_hashable(list(part) if isinstance(part, Iterator) else part) for part in parts
+    )

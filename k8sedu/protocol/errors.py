@@ -16,7 +16,7 @@ _OPENINGS = {
         "网络已经平稳，但活性条件“{rule}”仍未满足",
     ),
 }
-_DETAIL_LETTERS = 300
+_MAX_DETAIL_LENGTH = 300
 
 
 class Violation(NamedTuple):
@@ -38,10 +38,10 @@ class Violation(NamedTuple):
     @property
     def sentence(self) -> Words:
         """One sentence on what broke."""
-        detail = _clause(self.detail)
+        detail = _make_clause(self.detail)
         if self.kind not in _OPENINGS:
             return say("{detail}.", "{detail}。", detail=detail)
-        opening = say(*_OPENINGS[self.kind], rule=_clause(self.rule))
+        opening = say(*_OPENINGS[self.kind], rule=_make_clause(self.rule))
         if not detail.en:
             return say("{opening}.", "{opening}。", opening=opening)
         return say("{opening}: {detail}.", "{opening}：{detail}。", opening=opening, detail=detail)
@@ -83,7 +83,7 @@ def shortened(text: str, letters: int) -> str:
     return text if len(text) <= letters else text[: letters - 1] + "…"
 
 
-def _clause(words: Words) -> Words:
+def _make_clause(sentence: Words) -> Words:
     """Return a text as part of a sentence: on one line, and without its period."""
-    lines = (" ".join(text.split()).rstrip(".。") for text in words)
-    return Words(*(shortened(line, _DETAIL_LETTERS) for line in lines))
+    lines = (" ".join(text.split()).rstrip(".。") for text in sentence)
+    return Words(*(shortened(line, _MAX_DETAIL_LENGTH) for line in lines))

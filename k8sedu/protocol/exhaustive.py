@@ -71,7 +71,7 @@ def explore(
             "duplicates is True, but fifo delivers a message at most once; omit one of the two",
             "duplicates 是 True，但 FIFO 链路上的消息最多送达一次；请去掉 duplicates 或 fifo",
         )
-    gaps = {
+    omissions = {
         _PROGRESS: bool(system.eventually),
         _CRASHES: bool(system.may_restart) and not crashes,
         _DUPLICATES: not (duplicates or system.reliable or system.fifo),
@@ -84,7 +84,9 @@ def explore(
         return _Search(run, guard, duplicates=duplicates, crashes=crashes).run(states_max)
 
     with doing(_EXPLORING):
-        return replace(guarded(work), unchecked=tuple(note for note in gaps if gaps[note]))
+        return replace(
+            guarded(work), unchecked=tuple(note for note in omissions if omissions[note])
+        )
 
 
 class _Search:
@@ -103,60 +105,63 @@ class _Search:
         parents = self._parents
         level = [space.first]
         for _ in range(EVENTS_MAX):
-            following = []
+            next_level = []
             for state in level:
                 if len(parents) > states_max:
                     return Result(system, None, states=len(parents))
                 self._guard.steps += 1
                 try:
-                    for new in space.successors(state):
+                    for successor in space.successors(state):
                         # Most successors are known, and need no second check.
-                        if new not in parents and (noted := space.checked(new)) not in parents:
-                            parents[noted] = state
-                            following.append(noted)
+                        if (
+                            successor not in parents
+                            and (checked_state := space.checked(successor)) not in parents
+                        ):
+                            parents[checked_state] = state
+                            next_level.append(checked_state)
                 except BrokenError:
-                    return Result(system, self._counterexample(state), states=len(parents))
-            level = following
+                    return Result(system, self._build_counterexample(state), states=len(parents))
+            level = next_level
             if not level:
                 break
         return Result(system, None, states=len(parents), is_complete=not level)
 
-    def _counterexample(self, last: int) -> Counterexample:
+    def _build_counterexample(self, last: int) -> Counterexample:
         """Play the path to a state on real nodes, and find the event that then violates a rule."""
         path = [last]
         while (parent := self._parents[path[-1]]) is not None:
             path.append(parent)
         run = self._start.copy()
         with suppress(BrokenError):
-            for state, new in pairwise(reversed(path)):
+            for state, successor in pairwise(reversed(path)):
                 moves = list(self._space.moves(state))
                 successors = list(map(self._space.checked, self._space.successors(state)))
-                run.play(self._event(run, moves[successors.index(new)]))
+                run.play(self._convert_to_event(run, moves[successors.index(successor)]))
             before = run
-            for event in self._possible_events(before):
+            for event in self._list_possible_events(before):
                 run = before.copy()
                 run.play(event)
         if run.violation is None:
             raise unrepeatable()
         return Counterexample(run.system, tuple(run.events), run.violation)
 
-    def _event(self, run: Run, move: Move) -> Event:
+    def _convert_to_event(self, run: Run, move: Move) -> Event:
         if move.trigger is None:
             return Crash(move.node)
         if isinstance(move.trigger, str):
             return Timeout(move.node, move.trigger)
-        for message in self._deliverable(run):
+        for message in self._list_deliverable(run):
             number = self._space.message_number(message.sender, message.kind, run.sent[message])
             if (message.to, number) == (move.node, move.trigger):
                 return Deliver(message)
         raise unrepeatable()
 
-    def _deliverable(self, run: Run) -> list[Message]:
+    def _list_deliverable(self, run: Run) -> list[Message]:
         copies = run.sent if self._has_duplicates else ()
         return [*filter(run.keeps_order, run.in_flight), *copies]
 
-    def _possible_events(self, run: Run) -> Iterator[Event]:
-        yield from map(Deliver, self._deliverable(run))
+    def _list_possible_events(self, run: Run) -> Iterator[Event]:
+        yield from map(Deliver, self._list_deliverable(run))
         for name, timers in run.timers.items():
             yield from (Timeout(name, timer) for timer in timers)
         if sum(isinstance(event, Crash) for event in run.events) < self._crashes:

@@ -96,12 +96,15 @@ def guarded(work: Callable[[Guard], ResultT], guard: Guard | None = None) -> Res
     guard = guard or Guard()
     with redirect_stdout(Printed()):
         if guard.count_from == math.inf:
-            with suppress(StoppedError), _watchdog(guard, SUSPECT_S) as is_watching:
+            with suppress(StoppedError), _start_watchdog(guard, SUSPECT_S) as is_watching:
                 if is_watching:
                     return work(guard)
             guard.count_from = guard.steps
             guard.steps = 0
-        with suppress(StoppedError, EndlessLoopError), _watchdog(guard, MOST_S) as is_watching:
+        with (
+            suppress(StoppedError, EndlessLoopError),
+            _start_watchdog(guard, MOST_S) as is_watching,
+        ):
             guard.counts_rules = not is_watching
             return work(guard)
     raise refusal(
@@ -110,14 +113,14 @@ def guarded(work: Callable[[Guard], ResultT], guard: Guard | None = None) -> Res
     )
 
 
-def _watchdog(guard: Guard, seconds: float) -> AbstractContextManager[bool]:
+def _start_watchdog(guard: Guard, seconds: float) -> AbstractContextManager[bool]:
     """Raise `StoppedError` in the block whenever one step has used this much processor time. Yield
     whether there is a watchdog.
     """
-    return watching(partial(_watch, guard, seconds, threading.get_ident()))
+    return watching(partial(_watch_steps, guard, seconds, threading.get_ident()))
 
 
-def _watch(guard: Guard, seconds: float, thread: int, is_over: threading.Event) -> None:
+def _watch_steps(guard: Guard, seconds: float, thread: int, is_over: threading.Event) -> None:
     step = -1
     deadline_s = math.inf
     while not is_over.wait(LOOK_S):

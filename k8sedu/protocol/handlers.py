@@ -40,15 +40,15 @@ def handle(
     node._effects = effects = Effects()
     handler = getattr(node, method, None)
     if handler is None:
-        raise _missing(node, method)
+        raise _make_missing_handler_error(node, method)
     try:
         guard.call_handler(handler, arguments)
     except CodeError:
         raise
     except (Exception, SystemExit) as error:
-        raise _failure(node, method, error) from None
+        raise _wrap_exception(node, method, error) from None
     except EndlessLoopError:
-        raise _endless(node, method) from None
+        raise _make_endless_loop_error(node, method) from None
     if effects.messages:
         effects.messages.sort(key=itemgetter(0))
         _check_messages(node, method, effects, names)
@@ -77,7 +77,7 @@ def _check_messages(node: Node, method: str, effects: Effects, names: Container[
             raise BrokenError(Violation("unknown receiver", HANDLED, detail, "exception"))
 
 
-def _missing(node: Node, method: str) -> BrokenError:
+def _make_missing_handler_error(node: Node, method: str) -> BrokenError:
     detail = say(
         "{node} receives {kind}, but {cls} has no method {method}",
         "{node} 收到 {kind}，但 {cls} 没有 {method} 方法",
@@ -89,7 +89,7 @@ def _missing(node: Node, method: str) -> BrokenError:
     return BrokenError(Violation(f"missing {method}", HANDLED, detail, "exception"))
 
 
-def _endless(node: Node, method: str) -> BrokenError:
+def _make_endless_loop_error(node: Node, method: str) -> BrokenError:
     detail = say(
         "{node} never returns from {method}: it is still running after {lines:,} lines",
         "{node} 的 {method} 一直没有返回：执行 {lines:,} 行之后仍在运行",
@@ -100,21 +100,21 @@ def _endless(node: Node, method: str) -> BrokenError:
     return BrokenError(Violation(f"endless {method}", RETURNS, detail, "endless"))
 
 
-def _failure(node: Node, method: str, error: BaseException) -> BrokenError:
+def _wrap_exception(node: Node, method: str, error: BaseException) -> BrokenError:
     kind = type(error).__name__
     detail = say(
         "{node} raises {kind} in {place}",
         "{node} 在 {place} 抛出 {kind}",
         node=node.name,
         kind=kind,
-        place=_place(node, method, error),
+        place=_locate_exception(node, method, error),
     )
     if str(error):
         detail = say("{detail}: {error}", "{detail}：{error}", detail=detail, error=error)
     return BrokenError(Violation(f"{kind} in {method}", NO_EXCEPTION, detail, "exception"))
 
 
-def _place(node: Node, method: str, error: BaseException) -> Words:
+def _locate_exception(node: Node, method: str, error: BaseException) -> Words:
     """Return the last line of the node's own methods that ran before an exception."""
     methods = [getattr(member, "__code__", None) for _, member in own_members(type(node))]
     for frame, line in reversed(list(traceback.walk_tb(error.__traceback__))):

@@ -66,13 +66,13 @@ class Laboratory(Explorer):
 
     def __init__(self, system: System, lines: Iterable[str], title: str | Words = "") -> None:
         """Open the lab after these moves."""
-        hand = Hand(system)
+        manual_run = Hand(system)
         for line in lines:
-            hand.do(line)
+            manual_run.do(line)
         self.history: History[tuple[Move, ...], Hand] = History(
-            tuple(hand.moves), lambda moves: Hand(system, moves, title)
+            tuple(manual_run.moves), lambda moves: Hand(system, moves, title)
         )
-        super().__init__(self._film(), self._react)
+        super().__init__(self._build_film(), self._handle_event)
 
     @property
     def trace(self) -> Trace:
@@ -104,7 +104,7 @@ class Laboratory(Explorer):
         Raises:
             MoveError: a line is not a move, or the move is not possible.
         """
-        self.show(self._after(self.step, lines))
+        self.show(self._replace_moves_after(self.step, lines))
 
     def draw_slides(self, start_us: int, end_us: int) -> Document:
         """Return a period of the run without the tray of moves, in its form for slides."""
@@ -112,26 +112,26 @@ class Laboratory(Explorer):
         film = views.film(run, every_step=True)
         return cut_film(film.lecture or film, start_ms=start_us / 1000, end_ms=end_us / 1000)
 
-    def _react(self, event: Event) -> Document:
+    def _handle_event(self, event: Event) -> Document:
         if event.control == UNDO.id:
             self.history.undo()
-            return self._film()
+            return self._build_film()
         kind, _, target = (event.shape or "").partition("/")
         if kind == "timer":
             target = target.replace("/", " ", 1)
         step = len(self.history.done) if event.is_playing else event.step
-        return self._after(step, [event.control or f"{event.action} {target}"])
+        return self._replace_moves_after(step, [event.control or f"{event.action} {target}"])
 
-    def _after(self, step: int, lines: Iterable[str]) -> Document:
+    def _replace_moves_after(self, step: int, lines: Iterable[str]) -> Document:
         """Replace the moves after a step by new ones, and return the film."""
-        old = self.history.done
-        hand = Hand(self.history.run.recording.system, old[:step])
+        old_moves = self.history.done
+        manual_run = Hand(self.history.run.recording.system, old_moves[:step])
         for line in lines:
-            hand.do(line)
-        self.history.change(tuple(hand.moves))
-        return replace(self._film(), notice=dropped(len(old) - step))
+            manual_run.do(line)
+        self.history.change(tuple(manual_run.moves))
+        return replace(self._build_film(), notice=dropped(len(old_moves) - step))
 
-    def _film(self) -> Document:
+    def _build_film(self) -> Document:
         film = views.film(self.trace)
         source = "\n".join(self.moves)
         last = len(film.frames) - 1

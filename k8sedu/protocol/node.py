@@ -66,7 +66,7 @@ class Node(NotData):
 
     def send(self, to: str | Iterable[str], kind: str, *values: object) -> None:
         """Send a copy of the values to one node, or to each of several."""
-        messages = self._pending().messages
+        messages = self._require_effects().messages
         receivers = [to] if isinstance(to, str) or not isinstance(to, Iterable) else list(to)
         if not isinstance(kind, str):
             raise TypeError(f"the kind of a message is {kind!r}, expected a string")
@@ -87,21 +87,21 @@ class Node(NotData):
             )
         if not hasattr(self, f"on_{name}"):
             raise ValueError(f"the timer {name} has no handler, expected a method on_{name}")
-        self._pending().timers[f"{name}"] = (ms, longest)
+        self._require_effects().timers[f"{name}"] = (ms, longest)
 
     def cancel_timer(self, name: str) -> None:
         """Stop a timer, if it is running."""
-        self._pending().timers[f"{name}"] = None
+        self._require_effects().timers[f"{name}"] = None
 
     def called(self, *request: object) -> None:
         """Note in the history that this client begins a request."""
-        self._pending().calls.append(("called", pack(request, self.name)))
+        self._require_effects().calls.append(("called", pack(request, self.name)))
 
     def returned(self, answer: object) -> None:
         """Note in the history that this client's latest request has its answer."""
-        self._pending().calls.append(("returned", pack(answer, self.name)))
+        self._require_effects().calls.append(("returned", pack(answer, self.name)))
 
-    def _pending(self) -> Effects:
+    def _require_effects(self) -> Effects:
         try:
             return self._effects
         except AttributeError:

@@ -40,22 +40,28 @@ def text_of(value: object, depth: int = 0) -> str:
         return "…"  # Python refuses to print very long numbers
     if value is None or isinstance(value, int | float | bytes):
         return cut(repr(value))
-    return "…" if depth > DEEPEST else _composite(value, depth + 1)
+    return "…" if depth > DEEPEST else _format_composite(value, depth + 1)
 
 
-def _composite(value: object, depth: int) -> str:
+def _format_composite(value: object, depth: int) -> str:
     if isinstance(value, Mapping):
-        pairs = (f"{text_of(key, depth)}: {text_of(one, depth)}" for key, one in value.items())
-        return _listed("{", pairs, "}")
+        pairs = (
+            f"{text_of(key, depth)}: {text_of(element, depth)}" for key, element in value.items()
+        )
+        return _join_in_brackets("{", pairs, "}")
     if isinstance(value, set | frozenset):
-        return _listed("{", sorted(text_of(one, depth) for one in value), "}")
+        return _join_in_brackets("{", sorted(text_of(element, depth) for element in value), "}")
     if isinstance(value, _SEQUENCES):
         opening, closing = "()" if isinstance(value, tuple) else "[]"
-        return _listed(opening, (text_of(one, depth) for one in value), closing)
-    parts = _fields(value)
-    if not parts:
-        return _opaque(value)
-    return _listed(f"{type(value).__name__}(", (text_of(one, depth) for one in parts.values()), ")")
+        return _join_in_brackets(opening, (text_of(element, depth) for element in value), closing)
+    attributes = _fields(value)
+    if not attributes:
+        return _format_opaque(value)
+    return _join_in_brackets(
+        f"{type(value).__name__}(",
+        (text_of(element, depth) for element in attributes.values()),
+        ")",
+    )
 
 
 def plain(value: Any, depth: int = 0) -> Any:
@@ -69,17 +75,17 @@ def plain(value: Any, depth: int = 0) -> Any:
     if value is None or isinstance(value, str | bool):
         return value
     if isinstance(value, int | float):
-        is_usual = abs(value) < 2**LONGEST and math.isfinite(value)
-        return value if is_usual else text_of(value)
+        is_storable = abs(value) < 2**LONGEST and math.isfinite(value)
+        return value if is_storable else text_of(value)
     if isinstance(value, set | frozenset):
         value = sorted(value, key=text_of)
     if isinstance(value, _SEQUENCES) and not hasattr(value, "_fields"):
-        return tuple(plain(one, depth + 1) for one in value)
+        return tuple(plain(element, depth + 1) for element in value)
     is_mapping = isinstance(value, Mapping)
     parts = value if is_mapping else _fields(value)
     if not is_mapping and not parts:
         return text_of(value)
-    return Frozen({_key(key): plain(one, depth + 1) for key, one in parts.items()})
+    return Frozen({_format_key(key): plain(element, depth + 1) for key, element in parts.items()})
 
 
 def flattened(variables: Mapping[str, Any]) -> dict[str, Any]:
@@ -97,22 +103,24 @@ def flattened(variables: Mapping[str, Any]) -> dict[str, Any]:
     flat: dict[str, Any] = {}
     for name, value in variables.items():
         is_plain = isinstance(value, (*_SEQUENCES, Enum, Mapping, set))
-        parts = {} if is_plain else _fields(value)
+        attributes = {} if is_plain else _fields(value)
         if not is_plain and _is_role(name, value):
             flat[name] = type(value).__name__
-        elif not parts:
+        elif not attributes:
             flat[name] = value
-        for inner, part in parts.items():
-            is_taken = inner in variables or inner in flat
-            flat[f"{name}.{inner}" if is_taken else inner] = part
+        for field_name, field_value in attributes.items():
+            is_taken = field_name in variables or field_name in flat
+            flat[f"{name}.{field_name}" if is_taken else field_name] = field_value
     return flat
 
 
 def _is_role(name: str, value: object) -> bool:
     """Return whether a variable holds an object whose class names a role, such as `Leader`."""
     kind = type(value)
-    is_own = kind.__module__ not in ("builtins", "types") and not isinstance(value, str | int)
-    return name in ("state", "role") and is_own and name not in kind.__name__.lower()
+    is_user_class = kind.__module__ not in ("builtins", "types") and not isinstance(
+        value, str | int
+    )
+    return name in ("state", "role") and is_user_class and name not in kind.__name__.lower()
 
 
 def spread(kind: str, value: object) -> tuple[tuple[str, str], ...]:
@@ -129,15 +137,15 @@ def spread(kind: str, value: object) -> tuple[tuple[str, str], ...]:
     """
     if isinstance(value, Mapping):
         is_record = all(isinstance(key, str) and key.isidentifier() for key in value)
-        pairs = ((key, text_of(one)) for key, one in value.items() if is_record)
+        pairs = ((key, text_of(field_value)) for key, field_value in value.items() if is_record)
         return tuple(pair for pair in pairs if pair not in (("type", kind), ("kind", kind)))
-    parts = {} if isinstance(value, Enum) else _fields(value)
+    attributes = {} if isinstance(value, Enum) else _fields(value)
     name = type(value).__name__
-    own = {word.lower() for word in re.findall(r"[A-Z]?[a-z0-9]+|[A-Z]+", name)}
-    words = set(kind.lower().split("_"))
-    is_repeated = own <= words or (words <= own and len(words) > 1)
-    head = (("", name),) if parts and not is_repeated else ()
-    return (*head, *((key, text_of(one)) for key, one in parts.items()))
+    class_words = {word.lower() for word in re.findall(r"[A-Z]?[a-z0-9]+|[A-Z]+", name)}
+    kind_words = set(kind.lower().split("_"))
+    is_repeated = class_words <= kind_words or (kind_words <= class_words and len(kind_words) > 1)
+    head = (("", name),) if attributes and not is_repeated else ()
+    return (*head, *((key, text_of(field_value)) for key, field_value in attributes.items()))
 
 
 def cut(text: str, most: int = LONGEST) -> str:
@@ -145,7 +153,7 @@ def cut(text: str, most: int = LONGEST) -> str:
     return text if len(text) <= most else text[: most - 1] + "…"
 
 
-def _listed(opening: str, items: Iterable[str], closing: str) -> str:
+def _join_in_brackets(opening: str, items: Iterable[str], closing: str) -> str:
     text = ""
     for item in items:
         text += f", {item}" if text else item
@@ -164,11 +172,11 @@ def _fields(value: Any) -> dict[str, Any]:
     return getattr(value, "__dict__", None) or {name: getattr(value, name, None) for name in slots}
 
 
-def _opaque(value: object) -> str:
+def _format_opaque(value: object) -> str:
     """Return the text of an object without fields. Python's default would contain its address."""
-    has_own = type(value).__repr__ is not object.__repr__
-    return cut(repr(value)) if has_own else f"{type(value).__name__}()"
+    has_custom_repr = type(value).__repr__ is not object.__repr__
+    return cut(repr(value)) if has_custom_repr else f"{type(value).__name__}()"
 
 
-def _key(key: object) -> str:
+def _format_key(key: object) -> str:
     return key if type(key) is str else text_of(key)

@@ -49,36 +49,38 @@ class Pauser(Adversary):
     def _play_all(self) -> None:
         for _ in range(self._random.randint(*MOVES_BEFORE)):
             self._play_move()
-        sleeper = self._busy_server()
-        self._group.remove(sleeper)
+        paused_server = self._choose_busy_server()
+        self._group.remove(paused_server)
         self._queue_messages(self._take_waiting())
         for _ in range(ANSWERS):
             if not self._play_to_answer():
                 return
-            asleep = self.run
-            self.run = asleep.copy()
-            self._wake(sleeper)
-            self.run = asleep
+            paused_run = self.run
+            self.run = paused_run.copy()
+            self._wake_server(paused_server)
+            self.run = paused_run
 
-    def _busy_server(self) -> str:
+    def _choose_busy_server(self) -> str:
         """Choose a server; one that has recently sent much, such as a leader, is more likely."""
         senders = [message.sender for message in self.run.sent if message.sender in self._servers]
         return self._random.choice(senders[-RECENT:] or self._servers)
 
     def _play_to_answer(self) -> bool:
         """Play until a client gets an answer, and return whether one does."""
-        before = _answers(self.run)
+        before = _count_answers(self.run)
         for _ in range(MOVES_PER_ANSWER):
             if not self._play_move():
                 break
-            if _answers(self.run) > before:
+            if _count_answers(self.run) > before:
                 return True
         return False
 
-    def _wake(self, sleeper: str) -> None:
+    def _wake_server(self, server: str) -> None:
         """Deliver each client's newest message, and then the servers' messages, oldest first."""
-        held = [message for message in self._held if message.to == sleeper]
-        newest = {one.sender: one for one in held if one.sender not in self._servers}
+        held = [message for message in self._held if message.to == server]
+        newest = {
+            request.sender: request for request in held if request.sender not in self._servers
+        }
         backlog = [message for message in held if message.sender in self._servers]
         # The request that follows the answer goes first: it must see what the server has missed.
         requests = sorted(newest.values(), key=lambda message: -message.cause)
@@ -87,7 +89,7 @@ class Pauser(Adversary):
 
     def _deliver_and_answer(self, message: Message) -> None:
         self._flush_link(message)
-        for answer in [one for one in self.run.news if one.to not in self._servers]:
+        for answer in [reply for reply in self.run.news if reply.to not in self._servers]:
             self._flush_link(answer)
 
     def _flush_link(self, last: Message) -> None:
@@ -95,5 +97,5 @@ class Pauser(Adversary):
             self.run.play(Deliver(message))
 
 
-def _answers(run: Run) -> int:
+def _count_answers(run: Run) -> int:
     return sum(call.returned is not None for call in run.history)

@@ -69,18 +69,18 @@ def search(*systems: System, steps: int = STEPS, seed: int = 0, unkind: bool = T
     Raises:
         CodeError: the code cannot be searched.
     """
-    found = find_violation(*systems, steps=steps, seed=seed, unkind=unkind)
-    if found is None:
+    counterexample = find_violation(*systems, steps=steps, seed=seed, unkind=unkind)
+    if counterexample is None:
         return Result(systems[0], None, steps=steps)
-    best = shrink(found)
+    best = shrink(counterexample)
     smallest = min(systems, key=lambda system: len(system.names))
     if len(smallest.names) < len(best.system.names):
         budget = max(1, int(steps * SMALLEST_SHARE))
-        again = find_violation(smallest, steps=budget, seed=seed, unkind=unkind)
-        if again is not None and again.violation.name == best.violation.name:
-            again = replace(shrink(again), steps=found.steps)
-            best = min(again, best, key=lambda one: len(one.events))
-    return Result(best.system, best, steps=found.steps)
+        smaller = find_violation(smallest, steps=budget, seed=seed, unkind=unkind)
+        if smaller is not None and smaller.violation.name == best.violation.name:
+            smaller = replace(shrink(smaller), steps=counterexample.steps)
+            best = min(smaller, best, key=lambda candidate: len(candidate.events))
+    return Result(best.system, best, steps=counterexample.steps)
 
 
 def find_violation(
@@ -119,7 +119,7 @@ class _Archive:
 
     def visit_rare(self, dice: Random) -> Adversary:
         """Return the adversary of a situation with few visits."""
-        situation = min(dice.choices(self.situations, k=4), key=lambda one: one.visits)
+        situation = min(dice.choices(self.situations, k=4), key=lambda candidate: candidate.visits)
         situation.visits += 1
         return situation.adversary
 
@@ -129,14 +129,14 @@ class _Archive:
         if run.system.sketch is None or adversary.moves > KEPT_MOVES_MAX:
             return True
         sketch = run.system.sketch(run)
-        known = self._by_sketch.get(sketch)
-        if known is None:
+        situation = self._by_sketch.get(sketch)
+        if situation is None:
             self._by_sketch[sketch] = _Situation(adversary)
             self.situations.append(self._by_sketch[sketch])
             return True
-        known.visits += 1
-        if adversary.moves < known.adversary.moves:
-            known.adversary = adversary
+        situation.visits += 1
+        if adversary.moves < situation.adversary.moves:
+            situation.adversary = adversary
         return False
 
 
@@ -151,82 +151,82 @@ class _Search:
         self._has_clients = False
 
     def run(self, steps: int, seed: int) -> Counterexample | None:
-        dice = stream(seed, "search")
-        pause_dice = stream(seed, "pauses")
+        random = stream(seed, "search")
+        pause_random = stream(seed, "pauses")
         runs = 0
         while self._guard.steps < steps:
             if self._is_time_for_a_pause():
-                run = self._pause(pause_dice.choice(self._systems), pause_dice)
+                run = self._play_pause_run(pause_random.choice(self._systems), pause_random)
             else:
-                run = self._play(dice.choice(self._systems), dice)
+                run = self._play_random_run(random.choice(self._systems), random)
             self._has_clients |= bool(run.history)
             runs += 1
-            spent = self._guard.steps
+            steps_used = self._guard.steps
             # A storm is slow, and shrinking plays it again anyway.
             if runs <= REPEATED_RUNS or (run.violation and run.violation.kind != "storm"):
-                self._repeat(run)
+                self._check_repeatable(run)
             if run.violation is not None:
-                return Counterexample(run.system, tuple(run.events), run.violation, spent)
+                return Counterexample(run.system, tuple(run.events), run.violation, steps_used)
         return None
 
     def _is_time_for_a_pause(self) -> bool:
         share = PAUSE_SHARE * (self._guard.steps - PAUSES_FROM)
         return self._has_clients and self._pause_steps < share
 
-    def _pause(self, system: System, dice: Random) -> Run:
+    def _play_pause_run(self, system: System, random: Random) -> Run:
         """Play one run with a pause, up to its end or to a violation."""
-        before = self._guard.steps
+        steps_before = self._guard.steps
         run = Run(system, guard=self._guard)
         with suppress(BrokenError):
             run.start()
         if run.violation is None:
-            run = Pauser(run, dice).pause_and_wake()
-        self._pause_steps += self._guard.steps - before
+            run = Pauser(run, random).pause_and_wake()
+        self._pause_steps += self._guard.steps - steps_before
         return run
 
-    def _play(self, system: System, dice: Random) -> Run:
+    def _play_random_run(self, system: System, random: Random) -> Run:
         """Play one run, up to its end or to a violation."""
         archive = self._archives[system]
-        is_continued = bool(archive.situations) and dice.random() < CONTINUED_SHARE
-        earlier = archive.visit_rare(dice) if is_continued else None
+        is_continued = bool(archive.situations) and random.random() < CONTINUED_SHARE
+        earlier = archive.visit_rare(random) if is_continued else None
         run = earlier.run.copy() if earlier else Run(system, guard=self._guard)
         with suppress(BrokenError):
             if earlier is None:
                 run.start()
-            adversary = Adversary(run, dice, earlier)
-            adversary.play(dice.choice((10, 20, 40) if earlier else (20, 40, 100, 200)))
+            adversary = Adversary(run, random, earlier)
+            adversary.play(random.choice((10, 20, 40) if earlier else (20, 40, 100, 200)))
             is_new = archive.add(adversary)
             calm_share = CALM_SHARE * (self._guard.steps - self._pause_steps)
             if is_new and system.eventually and self._calm_steps <= calm_share:
-                run = self._before_calm(run, dice)
-                self._calm(run, dice)
+                run = self._copy_for_calm(run, random)
+                self._play_calm_phase(run, random)
         return run
 
-    def _before_calm(self, run: Run, dice: Random) -> Run:
+    def _copy_for_calm(self, run: Run, random: Random) -> Run:
         """Return a copy of a run, because the archive keeps the original."""
         if any(run.timers.values()):
             return run.copy()
         # The protocol has finished, but it should also make progress from an earlier moment.
-        length = dice.randint(0, len(run.events))
+        length = random.randint(0, len(run.events))
         return replay(run.system, run.events[:length], guard=self._guard)
 
-    def _calm(self, run: Run, dice: Random) -> None:
+    def _play_calm_phase(self, run: Run, random: Random) -> None:
         system = run.system
-        down_count = system.may_stay_down if dice.random() < 0.75 else 0
-        down = dice.sample(system.may_crash, down_count)
+        down_count = system.may_stay_down if random.random() < 0.75 else 0
+        down = random.sample(system.may_crash, down_count)
         # An odd seed means unkind timeouts, so doubling it rules them out.
-        seed = dice.randrange(1_000) * (1 if self._is_unkind else 2)
-        before = self._guard.steps
+        seed = random.randrange(1_000) * (1 if self._is_unkind else 2)
+        steps_before = self._guard.steps
         run.play(Calm(tuple(sorted(down)), seed))
-        self._calm_steps += self._guard.steps - before
+        self._calm_steps += self._guard.steps - steps_before
 
-    def _repeat(self, run: Run) -> None:
-        again = replay(run.system, run.events, guard=self._guard)
-        if _outcome(again) != _outcome(run):
+    def _check_repeatable(self, run: Run) -> None:
+        second_run = replay(run.system, run.events, guard=self._guard)
+        if _summarize_outcome(second_run) != _summarize_outcome(run):
             raise unrepeatable()
 
 
-def _outcome(run: Run) -> Hashable:
+def _summarize_outcome(run: Run) -> Hashable:
     if run.violation is not None:
         return run.violation.name
     messages = [run.values(message) for message in run.sent]

@@ -19,7 +19,7 @@ from k8sedu.language import Words
 from k8sedu.protocol.errors import CodeError, refusal
 from k8sedu.protocol.node import Node
 
-_CHANCE = Words(
+_RANDOMNESS = Words(
     "but the search must make all random choices; for a random timeout, write "
     "self.set_timer(name, 150, 300)",
     "但所有随机选择都必须由搜索来做；需要随机超时，请写 self.set_timer(name, 150, 300)",
@@ -37,7 +37,7 @@ _GLOBAL = Words(
     "但节点之间不能共享全局变量；请在 __init__ 中把它设为 self 的属性",
 )
 _MODULES = {
-    **dict.fromkeys(("random", "secrets", "uuid"), _CHANCE),
+    **dict.fromkeys(("random", "secrets", "uuid"), _RANDOMNESS),
     **dict.fromkeys(("time", "datetime"), _CLOCK),
     **dict.fromkeys(("threading", "asyncio", "socket", "subprocess"), _OUTSIDE),
 }
@@ -110,7 +110,7 @@ def _check_durable(node: Node) -> None:
 
 @lru_cache(maxsize=64)
 def _check_class(cls: type) -> None:
-    seen: set[FunctionType] = set()
+    visited: set[FunctionType] = set()
     for key, value in own_members(cls):
         # A name in capitals is a constant by convention.
         is_variable = key != "durable" and not key.isupper() and not key.startswith(("__", "_abc"))
@@ -131,39 +131,39 @@ def _check_class(cls: type) -> None:
                 "{key} 使用了 async 或 yield，但处理函数不能等待；请发送消息后直接返回",
                 key=key,
             )
-        _check_function(getattr(value, "__func__", value), seen)
+        _check_function(getattr(value, "__func__", value), visited)
 
 
-def _check_function(function: object, seen: set[FunctionType]) -> None:
+def _check_function(function: object, visited: set[FunctionType]) -> None:
     """Check a function, and the functions of the same file that it calls."""
-    if not isinstance(function, FunctionType) or function in seen:
+    if not isinstance(function, FunctionType) or function in visited:
         return
-    seen.add(function)
-    for instruction in _instructions(function.__code__):
+    visited.add(function)
+    for instruction in _walk_instructions(function.__code__):
         value = None
         if instruction.opname == "LOAD_GLOBAL":
             value = function.__globals__.get(instruction.argval)
-        if why := _objection(instruction, value):
+        if objection := _find_objection(instruction, value):
             raise refusal(
                 "{function} uses {name} in line {line}, {why}",
                 "{function} 在第 {line} 行使用了 {name}，{why}",
                 function=function.__name__,
                 name=instruction.argval,
                 line=instruction.positions.lineno if instruction.positions else None,
-                why=why,
+                why=objection,
             )
         if isinstance(value, FunctionType) and value.__globals__ is function.__globals__:
-            _check_function(value, seen)
+            _check_function(value, visited)
 
 
-def _instructions(code: CodeType) -> Iterator[dis.Instruction]:
+def _walk_instructions(code: CodeType) -> Iterator[dis.Instruction]:
     yield from dis.get_instructions(code)
     for constant in code.co_consts:
         if isinstance(constant, CodeType):
-            yield from _instructions(constant)
+            yield from _walk_instructions(constant)
 
 
-def _objection(instruction: dis.Instruction, value: Any) -> Words | None:
+def _find_objection(instruction: dis.Instruction, value: Any) -> Words | None:
     """Return why an instruction is refused. `value` is the global that it loads, if any."""
     if instruction.opname == "STORE_GLOBAL":
         return _GLOBAL

@@ -62,7 +62,7 @@ def in_chinese(sentence: str) -> Callable[[RuleT], RuleT]:
 
 def wording(rule: Rule) -> Words:
     """Return what a rule demands: the first paragraph of its docstring, or else its name."""
-    text = rule.__doc__ or _name(rule)
+    text = rule.__doc__ or _name_rule(rule)
     first_paragraph = text.strip().split("\n\n")[0]
     english = " ".join(first_paragraph.split())
     return Words(english, getattr(rule, "chinese", english))
@@ -94,10 +94,12 @@ def check(rules: Iterable[Rule], world: World, kind: Kind = "invariant") -> None
         except CodeError:
             raise
         except Exception as error:
-            raise _unusable(rule, error) from error
+            raise _make_rule_error(rule, error) from error
         # Inside a test, pytest appends its own explanation to the message.
-        words = detail if isinstance(detail, Words) else both(str(detail).partition("\nassert ")[0])
-        raise BrokenError(Violation(_name(rule), wording(rule), words, kind))
+        message = (
+            detail if isinstance(detail, Words) else both(str(detail).partition("\nassert ")[0])
+        )
+        raise BrokenError(Violation(_name_rule(rule), wording(rule), message, kind))
 
 
 def noted(history: tuple[Call, ...], client: str, what: str, packed: bytes) -> tuple[Call, ...]:
@@ -121,24 +123,24 @@ def noted(history: tuple[Call, ...], client: str, what: str, packed: bytes) -> t
     )
 
 
-def _name(rule: Rule) -> str:
+def _name_rule(rule: Rule) -> str:
     return getattr(rule, "__name__", type(rule).__name__)
 
 
-def _unusable(rule: Rule, error: Exception) -> CodeError:
+def _make_rule_error(rule: Rule, error: Exception) -> CodeError:
     if isinstance(error, AttributeError) and error.name:
         return refusal(
             "the rule {rule} reads the variable {name}, which this {cls} does not have; check the "
             "spelling, and set it in __init__",
             "规则 {rule} 要读取变量 {name}，但这个 {cls} 没有该变量；请检查拼写，并在 __init__ 中设置它",
-            rule=_name(rule),
+            rule=_name_rule(rule),
             name=error.name,
             cls=type(error.obj).__name__,
         )
     return refusal(
         "the rule {rule} cannot be checked, because it raises {kind}: {error}",
         "无法检查规则 {rule}，因为它抛出了 {kind}：{error}",
-        rule=_name(rule),
+        rule=_name_rule(rule),
         kind=type(error).__name__,
         error=error,
     )

@@ -76,10 +76,10 @@ class Run(World):
         """
         try:
             for name in self.nodes:
-                self._step("start", name, "start", START)
+                self._take_step("start", name, "start", START)
             self._check_invariants()
         except BrokenError as error:
-            self._note(error.violation)
+            self._record_violation(error.violation)
             raise
 
     def play(self, event: Event) -> None:
@@ -99,11 +99,11 @@ class Run(World):
         self.events.append(event._replace(label=label) if event.label is None else event)
         try:
             if isinstance(event, Calm):
-                self._calm(event)
+                self._play_calm_phase(event)
             else:
-                self._apply(event, label)
+                self._apply_event(event, label)
         except BrokenError as error:
-            self._note(error.violation)
+            self._record_violation(error.violation)
             raise
 
     def can_play(self, event: Event) -> bool:
@@ -150,7 +150,7 @@ class Run(World):
 
     # -- one step ----------------------------------------------------------------------------------
 
-    def _apply(self, event: Deliver | Timeout | Crash, label: int) -> None:
+    def _apply_event(self, event: Deliver | Timeout | Crash, label: int) -> None:
         self.news = []
         self.actor = event.message.to if isinstance(event, Deliver) else event.node
         if isinstance(event, Deliver):
@@ -158,27 +158,27 @@ class Run(World):
             for lost in self.ahead_of(message):
                 del self.in_flight[lost]
             self.in_flight.pop(message, None)
-            self._step("deliver", message.to, "on_" + message.kind, label, message)
+            self._take_step("deliver", message.to, "on_" + message.kind, label, message)
         elif isinstance(event, Timeout):
             del self.timers[event.node][event.timer]
-            self._step("timer", event.node, "on_" + event.timer, label)
+            self._take_step("timer", event.node, "on_" + event.timer, label)
         else:
             self.nodes[event.node] = self.system.restarted(self.nodes[event.node])
             self.timers[event.node] = {}
-            self._step("crash", event.node, "start", label)
+            self._take_step("crash", event.node, "start", label)
         self._check_invariants()
 
-    def _step(
+    def _take_step(
         self, kind: Any, name: str, method: str, label: int, message: Message | None = None
     ) -> None:
         if self._is_recording:
-            self._recorded_step(kind, name, method, label, message)
+            self._take_recorded_step(kind, name, method, label, message)
         elif self._phase is not None:
-            self._calm_step(name, method, label, message)
+            self._take_calm_step(name, method, label, message)
         else:
-            self._call(name, method, label, message)
+            self._call_handler(name, method, label, message)
 
-    def _calm_step(self, name: str, method: str, label: int, message: Message | None) -> None:
+    def _take_calm_step(self, name: str, method: str, label: int, message: Message | None) -> None:
         """Most steps of a calm phase, such as heartbeats, recur and change no variable. Handlers
         are deterministic, so such a step just has the same effects again.
         """
@@ -187,13 +187,13 @@ class Run(World):
         key = (name, before, method, content)
         if key in self._idle_effects:
             self._guard.steps += 1
-            self._carry_out(name, self._idle_effects[key], label)
+            self._apply_effects(name, self._idle_effects[key], label)
             return
-        effects = self._call(name, method, label, message)
+        effects = self._call_handler(name, method, label, message)
         if self._packed[name] == before and not effects.calls:
             self._idle_effects[key] = effects
 
-    def _recorded_step(
+    def _take_recorded_step(
         self, kind: Any, name: str, method: str, label: int, message: Message | None
     ) -> None:
         step = Step(kind, name, message, self.values(message) if message else ())
@@ -202,25 +202,25 @@ class Run(World):
         effects = Effects()
         with redirect_stdout(Printed()) as printed:
             try:
-                effects = self._call(name, method, label, message)
+                effects = self._call_handler(name, method, label, message)
             except BrokenError:
-                self._record(step, effects, printed.getvalue())
+                self._record_step(step, effects, printed.getvalue())
                 raise
-        self._record(step, effects, printed.getvalue())
+        self._record_step(step, effects, printed.getvalue())
 
-    def _call(self, name: str, method: str, label: int, message: Message | None) -> Effects:
+    def _call_handler(self, name: str, method: str, label: int, message: Message | None) -> Effects:
         """Call a handler, and carry out its effects."""
         node = self.nodes[name]
         arguments = () if message is None else (message.sender, *unpack(self.sent[message]))
         effects = handle(node, method, arguments, self.nodes, self._guard)
-        self._carry_out(name, effects, label)
+        self._apply_effects(name, effects, label)
         packed = pack(vars(node), name)
         if effects.calls or packed != self._packed.get(name):
             self._packed[name] = packed
             self._has_changed = True
         return effects
 
-    def _carry_out(self, name: str, effects: Effects, label: int) -> None:
+    def _apply_effects(self, name: str, effects: Effects, label: int) -> None:
         for to, kind, values in effects.messages:
             message = Message(name, to, kind, label)
             while message in self.sent:
@@ -230,8 +230,8 @@ class Run(World):
             self.news.append(message)
         if effects.timers:
             self._set_timers(name, sorted(effects.timers.items()))
-        for what, value in effects.calls:
-            self.history = noted(self.history, name, what, value)
+        for action, value in effects.calls:
+            self.history = noted(self.history, name, action, value)
 
     def _set_timers(self, name: str, changes: list[tuple[str, Range | None]]) -> None:
         timers = self.timers[name]
@@ -247,11 +247,11 @@ class Run(World):
             self._has_changed = False
             self._guard.call_rules(check, self.system.always, self)
             if self._phase is not None:
-                self._phase.note_progress(self._unmet_condition())
+                self._phase.note_progress(self._find_unmet_condition())
 
     # -- the calm phase ----------------------------------------------------------------------------
 
-    def _calm(self, calm: Calm) -> None:
+    def _play_calm_phase(self, calm: Calm) -> None:
         self.down = calm.down
         self.calm_events = []
         if self._is_recording:
@@ -262,18 +262,18 @@ class Run(World):
         phase.send(self.in_flight)
         for name, timers in self.timers.items():
             phase.set_timers(name, timers.items())
-        phase.note_progress(self._unmet_condition())
+        phase.note_progress(self._find_unmet_condition())
         try:
             while (event := phase.next_event()) is not None:
                 self.calm_events.append(event)
-                self._apply(event, event.label or 0)
+                self._apply_event(event, event.label or 0)
                 phase.send(self.news)
         finally:
             self._phase = None
             self._idle_effects = {}
         self.down = ()
 
-    def _unmet_condition(self) -> BrokenError | None:
+    def _find_unmet_condition(self) -> BrokenError | None:
         try:
             self._guard.call_rules(check, self.system.eventually, self, "progress")
         except BrokenError as error:
@@ -282,12 +282,12 @@ class Run(World):
 
     # -- recording ---------------------------------------------------------------------------------
 
-    def _record(self, step: Step, effects: Effects, printed: str) -> None:
+    def _record_step(self, step: Step, effects: Effects, printed: str) -> None:
         sent = self.news[len(self.news) - len(effects.messages) :]
         variables = unpack(pack(vars(self.nodes[step.node]), step.node))
         sent_with_values = tuple((message, self.values(message)) for message in sent)
         timer_changes = tuple(sorted(effects.timers.items()))
-        calls = tuple((what, unpack(value)) for what, value in effects.calls)
+        calls = tuple((action, unpack(value)) for action, value in effects.calls)
         step = step._replace(
             variables=variables,
             sent=sent_with_values,
@@ -300,7 +300,7 @@ class Run(World):
         )
         self.steps.append(step)
 
-    def _note(self, violation: Violation) -> None:
+    def _record_violation(self, violation: Violation) -> None:
         self.violation = violation
         if self.steps:
             self.steps[-1] = self.steps[-1]._replace(violation=violation)
@@ -327,12 +327,14 @@ def replay(
             is_in_order = not isinstance(event, Deliver) or run.keeps_order(event.message)
             if is_in_order and run.can_play(event):
                 run.play(event)
-            elif isinstance(event, Deliver) and (similar := _similar(run, event.message)):
+            elif isinstance(event, Deliver) and (
+                similar := _find_similar_message(run, event.message)
+            ):
                 run.play(Deliver(similar, event.label))
     return run
 
 
-def _similar(run: Run, missing: Message) -> Message | None:
+def _find_similar_message(run: Run, missing: Message) -> Message | None:
     """Return the newest message with the same sender, receiver and kind that can arrive now."""
     similar = (message for message in reversed(run.sent) if message[:3] == missing[:3])
     return next(filter(run.keeps_order, similar), None)

@@ -29,7 +29,9 @@ SCRIPT_WORK = 250_000
 
 def shrink(found: Counterexample, *, steps: int = STEPS) -> Counterexample:
     """Return a shorter run that violates the same rule, using at most about this many steps."""
-    return guarded(lambda guard: _shrunk(found, guard, steps), guard_for(found.violation))
+    return guarded(
+        lambda guard: _shrink_with_guard(found, guard, steps), guard_for(found.violation)
+    )
 
 
 def shrink_scripted(found: Counterexample) -> Counterexample:
@@ -37,14 +39,14 @@ def shrink_scripted(found: Counterexample) -> Counterexample:
     return shrink(found, steps=SCRIPT_WORK // max(len(found.events), 1))
 
 
-def _shrunk(found: Counterexample, guard: Guard, steps: int) -> Counterexample:
-    if found.violation.kind == "storm":
+def _shrink_with_guard(counterexample: Counterexample, guard: Guard, steps: int) -> Counterexample:
+    if counterexample.violation.kind == "storm":
         # Each whole storm is slow, so only the result is played to its end.
-        short = _Shrinker(found, guard, min(steps, STORM_STEPS), STORM_EVENTS).shrink()
+        short = _Shrinker(counterexample, guard, min(steps, STORM_STEPS), STORM_EVENTS).shrink()
         violation = replay(short.system, short.events, guard=guard).violation
         if violation is not None and violation.kind == "storm":
             return replace(short, violation=violation)
-    return _Shrinker(found, guard, steps, None).shrink()
+    return _Shrinker(counterexample, guard, steps, None).shrink()
 
 
 class _Shrinker:
@@ -60,9 +62,9 @@ class _Shrinker:
         if self._best.calm and self._best.violation.kind not in ("progress", "storm"):
             self._unroll_calm()
         self._soften_calm()
-        without_pairs(without_pieces(self._best.events, self._attempt), self._attempt)
+        without_pairs(without_pieces(self._best.events, self._try_events), self._try_events)
         if self._soften_calm():
-            without_pieces(self._best.events, self._attempt)
+            without_pieces(self._best.events, self._try_events)
         return self._best
 
     def _unroll_calm(self) -> None:
@@ -70,21 +72,21 @@ class _Shrinker:
         *before, _ = self._best.events
         run = replay(self._best.system, self._best.events, guard=self._guard)
         if len(run.calm_events) <= UNROLLED_MAX:
-            self._attempt((*before, *run.calm_events))
+            self._try_events((*before, *run.calm_events))
 
     def _soften_calm(self) -> bool:
         """Try fair timeouts, and fewer nodes that stay down. Return whether either works."""
         before = self._best
         for seed in FAIR_SEEDS:
             if (calm := self._best.calm) and calm.seed % 2:
-                self._attempt((*self._best.events[:-1], calm._replace(seed=seed)))
+                self._try_events((*self._best.events[:-1], calm._replace(seed=seed)))
         for name in calm.down if calm else ():
             if calm := self._best.calm:
                 fewer = tuple(other for other in calm.down if other != name)
-                self._attempt((*self._best.events[:-1], calm._replace(down=fewer)))
+                self._try_events((*self._best.events[:-1], calm._replace(down=fewer)))
         return self._best is not before
 
-    def _attempt(self, events: tuple[Event, ...]) -> tuple[Event, ...] | None:
+    def _try_events(self, events: tuple[Event, ...]) -> tuple[Event, ...] | None:
         """Keep these events as the best run if they violate the same rule; else return None."""
         if self._guard.steps > self._steps:
             return None
@@ -94,12 +96,14 @@ class _Shrinker:
         if violation is None or violation.name != original.name or violation.rule != original.rule:
             return None
         # A message that replaces a missing one may have arrived already.
-        if run.system.reliable and _duplicates(run.events) > _duplicates(self._best.events):
+        if run.system.reliable and _count_duplicates(run.events) > _count_duplicates(
+            self._best.events
+        ):
             return None
         self._best = replace(self._best, events=tuple(run.events), violation=violation)
         return self._best.events
 
 
-def _duplicates(events: Iterable[Event]) -> int:
+def _count_duplicates(events: Iterable[Event]) -> int:
     messages = [event.message for event in events if isinstance(event, Deliver)]
     return len(messages) - len(set(messages))

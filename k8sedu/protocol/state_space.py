@@ -107,23 +107,29 @@ class StateSpace:
         """What a crash adds to a state."""
         self._crashes_end = crashes * self._crash
         """A state below this number has a crash left."""
-        self._world_mask = sum(FIELD << at for at in (*self._shifts.values(), self._history_shift))
+        self._world_mask = sum(
+            FIELD << shift for shift in (*self._shifts.values(), self._history_shift)
+        )
         """The fields that the invariants can see: the nodes and the history."""
         self.messages: Numbering[Content] = Numbering()
         self._nodes: dict[str, Numbering[tuple[Node, list[str]]]] = Table(lambda _: Numbering())
-        self._node_fields = [(n, at, self._nodes[n].values) for n, at in self._shifts.items()]
+        self._node_fields = [
+            (node, shift, self._nodes[node].values) for node, shift in self._shifts.items()
+        ]
         self._inboxes: dict[str, Numbering[Inbox]] = Table(lambda _: Numbering())
         self._histories: Numbering[tuple[tuple[Call, ...], bytes]] = Numbering()
-        self._outcomes = Table(self._outcome)
-        self._arrivals = Table(self._arrival)
-        self._checked = Table(self._check)
+        self._outcomes = Table(self._compute_outcome)
+        self._arrivals = Table(self._compute_arrival)
+        self._checked = Table(self._check_invariants)
         self._calls = 0
-        self._moves = [(at, Table(partial(self._moves_of, n))) for n, at in self._shifts.items()]
+        self._moves = [
+            (shift, Table(partial(self._list_moves, node))) for node, shift in self._shifts.items()
+        ]
         self._moves_with_crashes = self._moves + [
-            (self._shifts[name], Table(partial(self._crash_of, name)))
+            (self._shifts[name], Table(partial(self._list_crashes, name)))
             for name in system.may_restart
         ]
-        self.first = self._encode(run)
+        self.first = self._encode_run(run)
 
     def successors(self, state: int) -> list[int]:
         """Return the state after each of `moves(state)`. A search spends its time here.
@@ -131,14 +137,14 @@ class StateSpace:
         Raises:
             BrokenError: a handler fails.
         """
-        found = []
+        successors = []
         for shift, moves in self._moves_with_crashes if state < self._crashes_end else self._moves:
             for change, updates, _, _ in moves[state >> shift & SLOT]:
-                new = state + change
-                for at, changes in updates:
-                    new += changes[new >> at & FIELD]
-                found.append(new)
-        return found
+                successor = state + change
+                for field_shift, changes in updates:
+                    successor += changes[successor >> field_shift & FIELD]
+                successors.append(successor)
+        return successors
 
     def checked(self, state: int) -> int:
         """Check the invariants in a new state, and return the state with their notes.
@@ -165,7 +171,7 @@ class StateSpace:
         return self._nodes[node.name].number((frozen(vars(node)), *names), (node, names))
 
     def _inbox_number(self, name: str, inbox: Inbox) -> int:
-        key = tuple(sorted(inbox, key=lambda item: self._queue_of(item[0])))
+        key = tuple(sorted(inbox, key=lambda entry: self._queue_of(entry[0])))
         return self._inboxes[name].number(key, inbox)
 
     def _history_number(self, history: tuple[Call, ...], past: dict[Any, Any]) -> int:
@@ -173,7 +179,7 @@ class StateSpace:
         key = (calls, len(history), frozen(past))
         return self._histories.number(key, (history, pack(past, "world.past")))
 
-    def _encode(self, run: Run) -> int:
+    def _encode_run(self, run: Run) -> int:
         state = self._history_number(run.history, run.past) << self._history_shift
         for name, shift in self._shifts.items():
             messages = (
@@ -181,7 +187,7 @@ class StateSpace:
                 for message in run.in_flight
                 if message.to == name
             )
-            inbox: Inbox = reduce(self._with_message, messages, ())
+            inbox: Inbox = reduce(self._add_to_inbox, messages, ())
             state += self._node_number(run.nodes[name], run.timers[name]) << shift
             state += self._inbox_number(name, inbox) << (shift + BITS)
         return state
@@ -192,38 +198,42 @@ class StateSpace:
         """Return the queue in which a message keeps its place: its FIFO link, or one of its own."""
         return self._shifts[self.messages.values[message].sender] if self._system.fifo else message
 
-    def _with_message(self, inbox: Inbox, message: int) -> Inbox:
+    def _add_to_inbox(self, inbox: Inbox, message: int) -> Inbox:
         queue = self._queue_of(message)
-        places = [at for at, (other, _) in enumerate(inbox) if self._queue_of(other) == queue]
-        if not places or inbox[places[-1]][0] != message:
+        queue_indexes = [
+            index for index, (other, _) in enumerate(inbox) if self._queue_of(other) == queue
+        ]
+        if not queue_indexes or inbox[queue_indexes[-1]][0] != message:
             return (*inbox, (message, 1))
         if self._has_duplicates:
             return inbox  # one copy can arrive any number of times
-        at = places[-1]
-        return (*inbox[:at], (message, inbox[at][1] + 1), *inbox[at + 1 :])
+        index = queue_indexes[-1]
+        return (*inbox[:index], (message, inbox[index][1] + 1), *inbox[index + 1 :])
 
-    def _deliveries(self, inbox: Inbox) -> dict[Trigger, Inbox]:
+    def _list_deliveries(self, inbox: Inbox) -> dict[Trigger, Inbox]:
         """Return each message that can arrive next, with the inbox that remains."""
         deliveries: dict[Trigger, Inbox] = {}
         queues = [self._queue_of(message) for message, _ in inbox]
-        for at, (message, copies) in enumerate(inbox):
-            before = inbox[:at]
-            if queues[at] in queues[:at]:
+        for index, (message, copies) in enumerate(inbox):
+            before = inbox[:index]
+            if queues[index] in queues[:index]:
                 if self._system.reliable or message in deliveries:
                     continue
                 # The older messages of the link are lost.
-                before = tuple(item for item in before if self._queue_of(item[0]) != queues[at])
-            left = ((message, copies - 1),) if copies > 1 else ()
-            deliveries[message] = before + left + inbox[at + 1 :]
+                before = tuple(
+                    entry for entry in before if self._queue_of(entry[0]) != queues[index]
+                )
+            other_copies = ((message, copies - 1),) if copies > 1 else ()
+            deliveries[message] = before + other_copies + inbox[index + 1 :]
         return deliveries
 
     # -- the entries of the tables -----------------------------------------------------------------
 
-    def _moves_of(self, name: str, slot: int) -> list[Move]:
+    def _list_moves(self, name: str, slot: int) -> list[Move]:
         """Return the deliveries and timeouts that are possible for a node and its inbox."""
         self._guard.steps += 1  # shows the watchdog that the search is alive
         inbox_number, node_number = divmod(slot, 1 << BITS)
-        deliveries = self._deliveries(self._inboxes[name].values[inbox_number])
+        deliveries = self._list_deliveries(self._inboxes[name].values[inbox_number])
         is_blocking = self._system.fifo and self._system.reliable
         _, timers = self._nodes[name].values[node_number]
         moves = []
@@ -233,33 +243,33 @@ class StateSpace:
             if not change and not updates and not (is_blocking and trigger in deliveries):
                 continue
             if isinstance(trigger, int) and not self._has_duplicates:
-                rest = self._inbox_number(name, deliveries[trigger])
-                change += (rest - inbox_number) << (self._shifts[name] + BITS)
+                new_inbox_number = self._inbox_number(name, deliveries[trigger])
+                change += (new_inbox_number - inbox_number) << (self._shifts[name] + BITS)
             moves.append(Move(change, updates, name, trigger))
         return moves
 
-    def _crash_of(self, name: str, slot: int) -> list[Move]:
+    def _list_crashes(self, name: str, slot: int) -> list[Move]:
         change, updates = self._outcomes[name, slot & FIELD, None]
         return [Move(change + self._crash, updates, name, None)] if change or updates else []
 
-    def _outcome(self, key: tuple[str, int, Trigger]) -> tuple[int, tuple[Update, ...]]:
+    def _compute_outcome(self, key: tuple[str, int, Trigger]) -> tuple[int, tuple[Update, ...]]:
         """Return what a handler adds to its node's field, and its updates of other fields."""
-        name, old, _ = key
-        new, messages, calls = self._call(*key)
+        name, old_number, _ = key
+        new_number, messages, calls = self._call_handler(*key)
         self._calls += 1
-        if self._calls <= REPEATED_CALLS and self._call(*key)[:2] != (new, messages):
+        if self._calls <= REPEATED_CALLS and self._call_handler(*key)[:2] != (new_number, messages):
             raise unrepeatable()
         updates = [self._arrivals[message] for message in messages]
         if calls:
-            updates.append((self._history_shift, Table(partial(self._note, name, calls))))
-        return (new - old) << self._shifts[name], tuple(updates)
+            updates.append((self._history_shift, Table(partial(self._add_calls, name, calls))))
+        return (new_number - old_number) << self._shifts[name], tuple(updates)
 
-    def _call(
+    def _call_handler(
         self, name: str, number: int, trigger: Trigger
     ) -> tuple[int, list[tuple[str, int]], list[tuple[str, bytes]]]:
         """Call a handler; return the node's new number, its messages, and its notes as a client."""
-        old, timers = self._nodes[name].values[number]
-        node = self._system.node(name, pack(vars(old), name))
+        old_node, timers = self._nodes[name].values[number]
+        node = self._system.node(name, pack(vars(old_node), name))
         arguments: tuple[object, ...] = ()
         if trigger is None:
             node = self._system.restarted(node)
@@ -275,47 +285,50 @@ class StateSpace:
         effects = handle(node, method, arguments, self._shifts, self._guard)
         pack(vars(node), name)  # refuses what is not data
         running = dict.fromkeys(timers, True) | effects.timers
-        new = self._node_number(node, [timer for timer, is_set in running.items() if is_set])
+        new_number = self._node_number(node, [timer for timer, is_set in running.items() if is_set])
         sent = [(to, self.message_number(name, kind, data)) for to, kind, data in effects.messages]
-        return new, sent, effects.calls
+        return new_number, sent, effects.calls
 
-    def _arrival(self, key: tuple[str, int]) -> Update:
+    def _compute_arrival(self, key: tuple[str, int]) -> Update:
         """Return the update that puts a message into an inbox."""
         name, message = key
         shift = self._shifts[name] + BITS
 
         def add(old: int) -> int:
-            inbox = self._with_message(self._inboxes[name].values[old], message)
+            inbox = self._add_to_inbox(self._inboxes[name].values[old], message)
             return (self._inbox_number(name, inbox) - old) << shift
 
         return shift, Table(add)
 
-    def _note(self, client: str, calls: list[tuple[str, bytes]], old: int) -> int:
+    def _add_calls(self, client: str, calls: list[tuple[str, bytes]], old: int) -> int:
         """Return what a client's calls add to a state whose history has the number `old`."""
         history, past = self._histories.values[old]
-        for what, value in calls:
-            history = noted(history, client, what, value)
+        for action, value in calls:
+            history = noted(history, client, action, value)
         return (self._history_number(history, unpack(past)) - old) << self._history_shift
 
-    def _check(self, state: int) -> int:
+    def _check_invariants(self, state: int) -> int:
         """Check the invariants, and return what their notes in `world.past` add to the state."""
         self._guard.steps += 1
-        old = state >> self._history_shift
-        history, past = self._histories.values[old]
-        nodes = {name: known[state >> at & FIELD][0] for name, at, known in self._node_fields}
+        old_number = state >> self._history_shift
+        history, past = self._histories.values[old_number]
+        nodes = {
+            name: node_states[state >> shift & FIELD][0]
+            for name, shift, node_states in self._node_fields
+        }
         world = World(nodes, history, {} if past == _NO_NOTES else unpack(past))
         self._guard.call_rules(check, self._system.always, world)
         if past == _NO_NOTES and not world.past:
             return 0
-        return (self._history_number(history, world.past) - old) << self._history_shift
+        return (self._history_number(history, world.past) - old_number) << self._history_shift
 
 
 def _make_call_key(call: Call, history: tuple[Call, ...]) -> Hashable:
     """Identify a call by its content and the clients whose calls precede it, not by its times."""
-    earlier_clients = sorted(other.client for other in history if _precedes(other, call))
+    earlier_clients = sorted(other.client for other in history if _returns_before(other, call))
     content = frozen((call.request, call.answer))
     return (call.client, call.returned is None, content, *earlier_clients)
 
 
-def _precedes(first: Call, second: Call) -> bool:
+def _returns_before(first: Call, second: Call) -> bool:
     return first.returned is not None and first.returned < second.called

@@ -13,8 +13,8 @@ from k8sedu.protocol.errors import Violation
 from k8sedu.protocol.events import Message
 from k8sedu.protocol.node import Range
 
-_VALUE_LETTERS = 120
-_VALUES_LETTERS = 300
+_MAX_VALUE_LENGTH = 120
+_MAX_ARGUMENTS_LENGTH = 300
 
 
 class Step(NamedTuple):
@@ -85,18 +85,18 @@ def message_text(kind: str, values: tuple[Any, ...]) -> str:
     """
     if not values:
         return kind
-    listed = ", ".join(_ends(value_text(value), _VALUE_LETTERS) for value in values)
-    return f"{kind}({_ends(listed, _VALUES_LETTERS)})"
+    arguments = ", ".join(_elide_middle(value_text(value), _MAX_VALUE_LENGTH) for value in values)
+    return f"{kind}({_elide_middle(arguments, _MAX_ARGUMENTS_LENGTH)})"
 
 
-def _ends(text: str, letters: int) -> str:
+def _elide_middle(text: str, max_length: int) -> str:
     """Return a long text without its middle, because its last fields matter as much as its first.
 
-    >>> _ends("abcdefghij", 6)
+    >>> _elide_middle("abcdefghij", 6)
     'abc…ij'
     """
-    tail = letters // 3
-    return text if len(text) <= letters else f"{text[: letters - tail - 1]}…{text[-tail:]}"
+    tail = max_length // 3
+    return text if len(text) <= max_length else f"{text[: max_length - tail - 1]}…{text[-tail:]}"
 
 
 def value_text(value: Any) -> str:

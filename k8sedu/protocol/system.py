@@ -54,9 +54,9 @@ class System:
         _check_nodes(nodes)
         self._blank = {name: (type(node), pack(vars(node), name)) for name, node in nodes.items()}
         self.names = tuple(nodes)
-        self.always = _rules("always", always)
-        self.eventually = _rules("eventually", eventually)
-        self.may_crash = self._in_order(may_crash)
+        self.always = _read_rules("always", always)
+        self.eventually = _read_rules("eventually", eventually)
+        self.may_crash = self._sort_names(may_crash)
         self.may_stay_down = may_stay_down
         self.may_restart = self.may_crash if restarts else ()
         self.sketch = sketch
@@ -88,12 +88,12 @@ class System:
         vars(node).update({key: value for key, value in vars(old).items() if key in old.durable})
         return node
 
-    def _in_order(self, names: object) -> tuple[str, ...]:
+    def _sort_names(self, names: object) -> tuple[str, ...]:
         """Return names in the order of the nodes, so that a set of names gives the same search."""
-        given = (
+        requested = (
             [names] if isinstance(names, str) or not isinstance(names, Iterable) else list(names)
         )
-        for name in given:
+        for name in requested:
             if name not in self.names:
                 raise refusal(
                     "may_crash contains {name!r:.60}, expected one of {names}",
@@ -101,7 +101,7 @@ class System:
                     name=name,
                     names=", ".join(self.names),
                 )
-        return tuple(name for name in self.names if name in given)
+        return tuple(name for name in self.names if name in requested)
 
 
 def check_count(name: str, value: object, least: int = 0) -> None:
@@ -161,7 +161,7 @@ def _check_nodes(nodes: object) -> None:
         check_node(name, node)
 
 
-def _rules(name: str, setting: Any) -> tuple[Rule, ...]:
+def _read_rules(name: str, setting: Any) -> tuple[Rule, ...]:
     rules = tuple(setting) if isinstance(setting, Iterable) else (setting,)
     if not all(map(callable, rules)):
         raise refusal(

@@ -69,8 +69,8 @@ class Task:
     def search(self, *classes: type[Node]) -> Result:
         """Search the student's own nodes, and shrink what is found."""
         result = search(*self.systems(*classes), steps=self.steps, seed=self.seed, unkind=False)
-        if result.ok and (found := _play_scripts(self.scripts(*classes))):
-            return Result(found.system, shrink_scripted(found), self.steps)
+        if result.ok and (counterexample := _play_scripts(self.scripts(*classes))):
+            return Result(counterexample.system, shrink_scripted(counterexample), self.steps)
         return result
 
 
@@ -102,10 +102,10 @@ def record(task: Task, *classes: type[Node]) -> str | Counterexample:
         recorder = _Recorder(task, [*real, *task.scripts(*classes)])
         if recorder.search() is None:
             return compressed(json.dumps([list(recorder.parts), recorder.rows]))
-    found = task.search(*classes).counterexample
-    if found is None:
+    counterexample = task.search(*classes).counterexample
+    if counterexample is None:
         raise unrepeatable()
-    return found
+    return counterexample
 
 
 def verify(task: Task, transcript: str) -> Counterexample | None:
@@ -116,13 +116,13 @@ def verify(task: Task, transcript: str) -> Counterexample | None:
     """
     try:
         parts, rows = json.loads(expanded(transcript))
-        reader = _Reader(task, [_decoded(json.loads(part)) for part in parts], iter(rows))
+        reader = _Reader(task, [_decode_value(json.loads(part)) for part in parts], iter(rows))
     except (ValueError, TypeError, LookupError, RecursionError):
-        raise _mismatch() from None
-    found = reader.search()
-    if found is None and next(reader.rows, None) is not None:
-        raise _mismatch()
-    return found
+        raise _make_mismatch_error() from None
+    counterexample = reader.search()
+    if counterexample is None and next(reader.rows, None) is not None:
+        raise _make_mismatch_error()
+    return counterexample
 
 
 def compressed(text: str) -> str:
@@ -150,7 +150,7 @@ def expanded(text: str) -> str:
     return content.decode()
 
 
-def _mismatch() -> CodeError:
+def _make_mismatch_error() -> CodeError:
     return refusal(
         "the transcript does not belong to this task's search",
         "这份记录不是本题的搜索产生的",
@@ -180,14 +180,14 @@ class _StandIn(Node):
         self._past = self.table.new_past()
 
     def start(self) -> None:
-        self._repeat("start")
+        self._repeat_step("start")
 
     def __getattr__(self, name: str) -> Any:
         if not name.startswith("on_"):
             raise AttributeError(name, name=name, obj=self)
-        return partial(self._repeat, name)
+        return partial(self._repeat_step, name)
 
-    def _repeat(self, method: str, *arguments: Any) -> None:
+    def _repeat_step(self, method: str, *arguments: Any) -> None:
         step = self.table.step(self._past, method, arguments)
         vars(self).update(step.variables, _past=step.past)
         for nth, (to, kind, values) in enumerate(step.messages):
@@ -199,8 +199,8 @@ class _StandIn(Node):
                 self.cancel_timer(timer)
             else:
                 self.set_timer(timer, *times)
-        for what, value in step.calls:
-            if what == "called":
+        for action, value in step.calls:
+            if action == "called":
                 self.called(*value)
             else:
                 self.returned(value)
@@ -223,8 +223,8 @@ class _Table:
     def search(self) -> Counterexample | None:
         task = self.task
         systems = self._random_systems
-        found = find_violation(*systems, steps=task.steps, seed=task.seed, unkind=False)
-        return found or _play_scripts(self._scripts)
+        counterexample = find_violation(*systems, steps=task.steps, seed=task.seed, unkind=False)
+        return counterexample or _play_scripts(self._scripts)
 
     def new_past(self) -> int:
         self._pasts += 1
@@ -236,11 +236,11 @@ class _Table:
         key = (past, method, hashable_arguments)
         if key not in self._steps:
             new = self.new_past()
-            variables, effects = self._row(past, new, method, arguments)
+            variables, effects = self._take_new_step(past, new, method, arguments)
             self._steps[key] = _Step(new, variables, *effects)
         return self._steps[key]
 
-    def _row(self, past: int, new: int, method: str, arguments: tuple[Any, ...]) -> Any:
+    def _take_new_step(self, past: int, new: int, method: str, arguments: tuple[Any, ...]) -> Any:
         """Return the variables and the effects of a step that no stand-in has taken yet."""
         raise NotImplementedError
 
@@ -253,14 +253,14 @@ class _Reader(_Table):
         self._parts = parts
         self.rows = rows
 
-    def _row(self, *_: Any) -> Any:
+    def _take_new_step(self, *_: Any) -> Any:
         try:
             return self._parts[next(self.rows)], self._parts[next(self.rows)]
         except (StopIteration, LookupError, TypeError):
-            raise _mismatch() from None
+            raise _make_mismatch_error() from None
 
 
-class _Real(NamedTuple):
+class _RealNode(NamedTuple):
     """A student's node with a certain past."""
 
     system: System
@@ -281,14 +281,14 @@ class _Recorder(_Table):
         """Each distinct set of variables or of effects, as JSON → its number."""
         self.rows: list[int] = []
         self._part_cache: dict[bytes, tuple[int, Any]] = {}
-        self._real_nodes: dict[int, _Real] = {}
+        self._real_nodes: dict[int, _RealNode] = {}
         """The past of a stand-in → the student's node with that past."""
         for system, original in zip(self.systems, real, strict=True):
             for name in self.names.intersection(system.names):
                 initial_past = vars(system.node(name))["_past"]
-                self._real_nodes[initial_past] = _Real(original, name)
+                self._real_nodes[initial_past] = _RealNode(original, name)
 
-    def _row(self, past: int, new: int, method: str, arguments: tuple[Any, ...]) -> Any:
+    def _take_new_step(self, past: int, new: int, method: str, arguments: tuple[Any, ...]) -> Any:
         system, name, first, packed, _ = self._real_nodes[past]
         node = system.node(name, packed)
         if method == "start":
@@ -299,27 +299,29 @@ class _Recorder(_Table):
         effects = handle(node, method, arguments, system.names, Guard())
         first = first or node
         sent = [values for _, _, values in effects.messages]
-        self._real_nodes[new] = _Real(system, name, first, packed=pack(vars(node), name), sent=sent)
-        variables_number, variables = self._part(dict(self.task.observe(node, first)))
-        effects_number, plain_effects = self._part(self._plain(effects))
+        self._real_nodes[new] = _RealNode(
+            system, name, first, packed=pack(vars(node), name), sent=sent
+        )
+        variables_number, variables = self._intern_part(dict(self.task.observe(node, first)))
+        effects_number, plain_effects = self._intern_part(self._unpack_effects(effects))
         self.rows += [variables_number, effects_number]
         return variables, plain_effects
 
-    def _plain(self, effects: Effects) -> tuple[Any, ...]:
+    def _unpack_effects(self, effects: Effects) -> tuple[Any, ...]:
         messages = tuple(
             (to, kind, () if to in self.names else unpack(values))
             for to, kind, values in effects.messages
         )
-        calls = tuple((what, unpack(value)) for what, value in effects.calls)
+        calls = tuple((action, unpack(value)) for action, value in effects.calls)
         return messages, tuple(sorted(effects.timers.items())), calls
 
-    def _part(self, value: Any) -> tuple[int, Any]:
+    def _intern_part(self, value: Any) -> tuple[int, Any]:
         """Return the number of a value in the transcript, and the value as the reader gets it."""
         packed = pack(value, "the transcript")
         if packed not in self._part_cache:
-            encoded = _encoded(value)
+            encoded = _encode_value(value)
             number = self.parts.setdefault(json.dumps(encoded), len(self.parts))
-            self._part_cache[packed] = number, _decoded(encoded)
+            self._part_cache[packed] = number, _decode_value(encoded)
         return self._part_cache[packed]
 
 
@@ -328,25 +330,25 @@ class _Recorder(_Table):
 _CONTAINERS: dict[str, Any] = {"list": list, "set": set, "frozenset": frozenset, "dict": dict}
 
 
-def _encoded(value: Any) -> Any:
+def _encode_value(value: Any) -> Any:
     """Return a value as JSON data that keeps the types of containers. Objects become text."""
     if isinstance(value, Enum):
         return value.value if isinstance(value, str | int) else value.name
     if value is None or isinstance(value, str | int | float):
         return value
     if isinstance(value, tuple):
-        return list(map(_encoded, value))
+        return list(map(_encode_value, value))
     for name, container in _CONTAINERS.items():
         if isinstance(value, container):
-            items = list(map(_encoded, value.items() if container is dict else value))
+            items = list(map(_encode_value, value.items() if container is dict else value))
             return {name: sorted(items, key=repr) if name.endswith("set") else items}
     return text_of(value)
 
 
-def _decoded(data: Any) -> Any:
+def _decode_value(data: Any) -> Any:
     if type(data) is list:
-        return tuple(map(_decoded, data))
+        return tuple(map(_decode_value, data))
     if type(data) is dict:
         ((name, items),) = data.items()
-        return _CONTAINERS[name](map(_decoded, items))
+        return _CONTAINERS[name](map(_decode_value, items))
     return data

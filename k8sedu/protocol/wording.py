@@ -54,8 +54,8 @@ def choose_caption(cls: type, step: Frozen, texts: Mapping[str, Any]) -> Frozen 
         with _reporting_errors(cls, "CAPTIONS", caption.en):
             is_set = not caption.sets or step.old[caption.sets] != step.new[caption.sets]
             if is_set and caption.sends in ("", *step.sent) and caption.when(step):
-                words = say(caption.en, caption.zh or caption.en, **texts)
-                return Frozen(words=tuple(words), mark=caption.mark)
+                sentence = say(caption.en, caption.zh or caption.en, **texts)
+                return Frozen(words=tuple(sentence), mark=caption.mark)
     return None
 
 
