@@ -18,25 +18,25 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from k8sedu.language import Words, plural
 from k8sedu.mesos.drf import Allocation, Vector, dominant, dominant_shares, fill
+from k8sedu.mesos.offer_shapes import draw_offers, draw_shares
 from k8sedu.stage.animation.document import Document, Frame, Jump
 from k8sedu.stage.animation.lecture import halo_box, lecture, picture
 from k8sedu.stage.animation.story import Point, Role, choose_steps
 from k8sedu.stage.layout.labels import Labels, label_names
 from k8sedu.stage.layout.text_styles import body_right, body_text, bold_text
-from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.scene import Scene
-from k8sedu.stage.scenes.shapes import Icon, Label, Line, Rect, Shape
+from k8sedu.stage.scenes.shapes import Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.stage.signatures import DOCUMENT_FIELDS, chart_in_microseconds, whole_animation
 from k8sedu.stage.widgets.player import player_of
-from k8sedu.trace import Frozen, Step, Trace
+from k8sedu.trace import Step, Trace
 from k8sedu.trace.view_options import takes
 from k8sedu.workload.views.captions import caption as common
 from k8sedu.workload.views.film import schedule_film
-from k8sedu.workload.views.overlay import FOOT, drawn_upon, expect_run_of
+from k8sedu.workload.views.overlay import drawn_upon, expect_run_of
 from k8sedu.workload.views.palette import ROLES, roles
-from k8sedu.workload.views.scene import LETTERS, MACHINES, QUEUE_WIDTH, machine_boxes, readable
+from k8sedu.workload.views.scene import LETTERS, readable
 
 __all__ = ["caption", "drf_ledger", "film", "ledger_film", "ledger_scene", "play", "share_timeline"]
 
@@ -93,8 +93,8 @@ def film(
         base_film,
         trace,
         lambda frame: (
-            *_draw_offers(frame, user_roles, labels),
-            *_draw_shares(frame, user_roles, labels),
+            *draw_offers(frame, user_roles, labels),
+            *draw_shares(frame, user_roles, labels),
         ),
     )
     return replace(overlaid, jumps=(offer_jump, *base_film.jumps))
@@ -103,88 +103,10 @@ def film(
 play = player_of(film, "play")
 
 
-def _draw_offers(frame: Frozen, user_roles: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
-    """Yield each offer as a dashed frame inside the box of the machine, with the name of the
-    framework.
-
-    While an offer is open, more resources of the machine may become free and be offered to another
-    framework. Then the second frame is drawn inside the first.
-    """
-    boxes = machine_boxes(list(frame.machines)[:MACHINES])
-    offer_counts = dict.fromkeys(boxes, 0)
-    for offer in frame.more.offers.values():
-        box = boxes.get(offer.agent)
-        if box is None:
-            continue
-        depth = offer_counts[offer.agent]
-        offer_counts[offer.agent] += 1
-        yield from _draw_offer(
-            f"offer/{offer.agent}/{depth}",
-            labels[offer.framework],
-            box,
-            user_roles.get(offer.framework, "grey"),
-            depth,
-        )
-
-
-def _draw_offer(id_: str, framework: str, box: Box, role: str, depth: int) -> Iterator[Shape]:
-    inset = 4.0 + 4 * depth
-    y = box.y + box.h - 22 - 20 * depth
-    bounds = box.x + inset, box.y + inset, box.w - 2 * inset, box.h - 2 * inset
-    yield Rect(id_, *bounds, r=6, stroke=role, width=2.5, dashed=True, layer=5)
-    yield Rect(f"{id_}/tag", box.x + 8, y, box.w - 16, 18, r=9, fill=role, layer=6)
-    text = fit(f"→ {framework}", box.w - 24, LETTERS)
-    center = (box.middle, y + 9)
-    yield Label(f"{id_}/text", *center, text, size=LETTERS, fill=f"on:{role}", weight=600, layer=7)
-
-
-def _draw_shares(frame: Frozen, user_roles: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
-    """Yield each framework's dominant share as a bar. The framework with the lowest share gets the
-    next offer.
-    """
-    yield bold_text(
-        "shares/title", 8, FOOT - 14, Words("dominant shares", "主导份额"), size=LETTERS
-    )
-    if not frame.more.leads:
-        yield Icon("shares/down", QUEUE_WIDTH - 4, FOOT - 14, "cross", size=14, fill="vermillion")
-    lowest = min((framework.share for framework in frame.more.frameworks.values()), default=0)
-    for row, (name, framework) in enumerate(list(frame.more.frameworks.items())[:4]):
-        y = FOOT + 30 * row
-        role = user_roles.get(name, "grey")
-        yield body_text(
-            f"shares/{name}/name", 8, y + 6, labels[name], size=LETTERS, label=labels.tooltip(name)
-        )
-        text = f"{100 * framework.share:.0f} %" + (" ←" if framework.share == lowest else "")
-        weight = 600 if framework.share == lowest else 400
-        yield body_right(
-            f"shares/{name}/value", QUEUE_WIDTH + 8, y + 6, text, size=LETTERS, weight=weight
-        )
-        yield Rect(
-            f"shares/{name}/track",
-            8,
-            y + 15,
-            QUEUE_WIDTH,
-            6,
-            r=3,
-            fill="card",
-            stroke="line",
-            width=1,
-        )
-        yield Rect(
-            f"shares/{name}/bar",
-            8,
-            y + 15,
-            QUEUE_WIDTH * min(framework.share, 1),
-            6,
-            r=3,
-            fill=role,
-            layer=1,
-        )
-
-
 def caption(step: Step) -> Words:
     """Return the caption for a step of a Mesos run.
 
+    >>> from k8sedu.trace import Frozen
     >>> caption(Step(0, 0, "rescind", "master", Frozen(framework="ann", agent="m1"), None)).en
     '**The master rescinds the offer of m1:** ann did not answer in time.'
     """

@@ -54,7 +54,7 @@ def _format_composite(value: object, depth: int) -> str:
     if isinstance(value, _SEQUENCES):
         opening, closing = "()" if isinstance(value, tuple) else "[]"
         return _join_in_brackets(opening, (text_of(element, depth) for element in value), closing)
-    attributes = _fields(value)
+    attributes = _read_fields(value)
     if not attributes:
         return _format_opaque(value)
     return _join_in_brackets(
@@ -82,7 +82,7 @@ def plain(value: Any, depth: int = 0) -> Any:
     if isinstance(value, _SEQUENCES) and not hasattr(value, "_fields"):
         return tuple(plain(element, depth + 1) for element in value)
     is_mapping = isinstance(value, Mapping)
-    parts = value if is_mapping else _fields(value)
+    parts = value if is_mapping else _read_fields(value)
     if not is_mapping and not parts:
         return text_of(value)
     return Frozen({_format_key(key): plain(element, depth + 1) for key, element in parts.items()})
@@ -103,7 +103,7 @@ def flattened(variables: Mapping[str, Any]) -> dict[str, Any]:
     flat: dict[str, Any] = {}
     for name, value in variables.items():
         is_plain = isinstance(value, (*_SEQUENCES, Enum, Mapping, set))
-        attributes = {} if is_plain else _fields(value)
+        attributes = {} if is_plain else _read_fields(value)
         if not is_plain and _is_role(name, value):
             flat[name] = type(value).__name__
         elif not attributes:
@@ -139,7 +139,7 @@ def spread(kind: str, value: object) -> tuple[tuple[str, str], ...]:
         is_record = all(isinstance(key, str) and key.isidentifier() for key in value)
         pairs = ((key, text_of(field_value)) for key, field_value in value.items() if is_record)
         return tuple(pair for pair in pairs if pair not in (("type", kind), ("kind", kind)))
-    attributes = {} if isinstance(value, Enum) else _fields(value)
+    attributes = {} if isinstance(value, Enum) else _read_fields(value)
     name = type(value).__name__
     class_words = {word.lower() for word in re.findall(r"[A-Z]?[a-z0-9]+|[A-Z]+", name)}
     kind_words = set(kind.lower().split("_"))
@@ -163,7 +163,7 @@ def _join_in_brackets(opening: str, items: Iterable[str], closing: str) -> str:
     return cut(f"{opening}{text or ' '}{closing}")
 
 
-def _fields(value: Any) -> dict[str, Any]:
+def _read_fields(value: Any) -> dict[str, Any]:
     if is_dataclass(value):
         return {field.name: getattr(value, field.name, None) for field in fields(value)}
     if hasattr(value, "_fields"):

@@ -48,9 +48,9 @@ def test_a_page_that_asks_the_network_is_refused() -> None:
     page = Page()
     visit = Visit(page)  # type: ignore[arg-type]  # a page of playwright is not needed to hear requests
     for url in ("file:///a", "blob:b", "data:,c", "about:blank"):
-        visit._asked(url)
+        visit._record_request(url)
     visit.check("deck")
-    visit._asked("https://unpkg.com/reveal.js")
+    visit._record_request("https://unpkg.com/reveal.js")
     with pytest.raises(
         BrowserError, match=r"deck: the page requests https://unpkg\.com/reveal\.js"
     ):

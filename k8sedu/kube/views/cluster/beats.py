@@ -17,7 +17,6 @@ from k8sedu.kube.views.cluster.names import (
     does,
     label_object,
     object_of,
-    pictured,
     problem_of,
     sender_of,
 )
@@ -166,9 +165,7 @@ def _classify_write(trace: Trace, step: Step) -> str:
     if kind == "Pod" and step.kind == "update" and step.actor == "job-controller":
         return ""  # the Job's status shows that the Pod was counted
     if kind == "Pod" and step.kind == "status":
-        if before and after and before.evolve(counts=after.counts, ip=after.ip) == after:
-            return ""  # at most the Pod's counts and IP address have changed
-        return _classify_pod_status(step)
+        return _classify_pod_status(step, before, after)
     verb = "end" if step.detail.get("gone") else step.kind
     return f"{verb} {kind}"
 
@@ -196,9 +193,10 @@ def _classify_non_write(trace: Trace, step: Step) -> str:
     return step.kind
 
 
-def _classify_pod_status(step: Step) -> str:
+def _classify_pod_status(step: Step, before: Frozen, after: Frozen) -> str:
     """Return the kind of beat for a Pod's new status, such as "Pod ready kubelet"."""
-    after = pictured(step.frame, *object_of(step))
+    if before and after and before.evolve(counts=after.counts, ip=after.ip) == after:
+        return ""  # at most the Pod's counts and IP address have changed
     if after.get("phase") == "Terminating":
         return ""  # the last report is about the deletion
     state = "ready" if after.get("ready") else after.get("phase", "")
@@ -245,11 +243,9 @@ def _describe_scaling(trace: Trace, beat: Beat) -> Words:
     old = before.replicas
     new = after.replicas
     direction = Words("up", "扩") if new > old else Words("down", "缩")
-    return does(
-        sender_of(trace, beat.step),
-        f"scales the ReplicaSet {name} {direction.en} from {old} to {new}.",
-        f"把 ReplicaSet {name} 从 {old} 个{direction.zh}到 {new} 个。",
-    )
+    en = f"scales the ReplicaSet {name} {direction.en} from {old} to {new}."
+    zh = f"把 ReplicaSet {name} 从 {old} 个{direction.zh}到 {new} 个。"
+    return does(sender_of(trace, beat.step), en, zh)
 
 
 MANY = {

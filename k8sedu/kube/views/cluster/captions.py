@@ -207,11 +207,9 @@ def _describe_scaling(trace: Trace, step: Step) -> Words:
     old = before.replicas
     new = after.replicas
     direction = Words("up", "扩") if new > old else Words("down", "缩")
-    return does(
-        step.actor,
-        f"scales the ReplicaSet {name} {direction.en} from {old} to {new}.",
-        f"把 ReplicaSet {name} 从 {old} 个{direction.zh}到 {new} 个。",
-    )
+    en = f"scales the ReplicaSet {name} {direction.en} from {old} to {new}."
+    zh = f"把 ReplicaSet {name} 从 {old} 个{direction.zh}到 {new} 个。"
+    return does(step.actor, en, zh)
 
 
 def _describe_replica_set_status(trace: Trace, step: Step) -> Words:

@@ -55,10 +55,11 @@ def by_box(names: Sequence[str]) -> dict[str, Sequence[str]]:
     >>> by_box(["a", "b"]), by_box("abcde")["own-4"]
     ({'own': ['a'], 'own-2': ['b']}, 'de')
     """
-    return {
-        box: names[place:] if box == BOXES[-1] else names[place : place + 1]
-        for place, box in enumerate(BOXES[: len(names)])
-    }
+    groups = {}
+    for place, box in enumerate(BOXES[: len(names)]):
+        end = len(names) if box == BOXES[-1] else place + 1
+        groups[box] = names[place:end]
+    return groups
 
 
 def box_of(name: str, frame: Frozen) -> str:

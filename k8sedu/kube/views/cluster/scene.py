@@ -33,6 +33,7 @@ from k8sedu.kube.views.cluster.own import (
 )
 from k8sedu.kube.views.cluster.panels import panels
 from k8sedu.kube.views.cluster.pods import PodBoxes, reasons
+from k8sedu.kube.views.cluster.server_shapes import draw_api_servers, draw_etcd_members
 from k8sedu.kube.views.cluster.traffic import since
 from k8sedu.kube.views.lecture_moments import Names
 from k8sedu.kube.views.lecture_points import find_obstacles
@@ -45,7 +46,6 @@ from k8sedu.stage.layout.text_styles import (
     body_right,
     body_text,
     bold_text,
-    muted_right,
     muted_text,
 )
 from k8sedu.stage.scenes.box import Box
@@ -342,7 +342,7 @@ def _draw_control_plane(view: View) -> Iterator[Shape]:
     yield _draw_note(view, "kubectl", Words("you", "你"))
     etcd_works = bool(frame.etcd.leader) or not frame.etcd.members
     yield from _draw_component(view, "etcd", boxes["etcd"], Words("etcd", "etcd"), works=etcd_works)
-    yield from _draw_etcd_members(frame.etcd, boxes["etcd"])
+    yield from draw_etcd_members(frame.etcd, boxes["etcd"])
     yield from _draw_component(
         view, "scheduler", boxes["scheduler"], Words("scheduler", "调度器"), works=scheduler.works
     )
@@ -352,7 +352,7 @@ def _draw_control_plane(view: View) -> Iterator[Shape]:
     yield from _draw_controller_manager(view)
     for box_id, names in by_box(view.layout.own).items():
         yield from _draw_custom_controller(view, box_id, names)
-    yield from _draw_api_servers(view)
+    yield from draw_api_servers(frame.components, boxes["api"])
 
 
 def _draw_controller_manager(view: View) -> Iterator[Shape]:
@@ -392,87 +392,6 @@ def _draw_custom_controller(view: View, box_id: str, names: Sequence[str]) -> It
     fits = box.h > 30 and max(text_width(text, LETTERS) for text in note) <= box.w - 16
     if fits or not is_narrow:
         yield _draw_note(view, box_id, note, is_strong=step is not None and step in view.beat.steps)
-
-
-def _draw_etcd_members(etcd: Frozen, box: Box) -> Iterator[Shape]:
-    """Draw the members of etcd and mark the leader."""
-    gap = min(22.0, (box.w - 26) / max(1, len(etcd.members) - 1))
-    for place, (name, works) in enumerate(etcd.members.items()):
-        x = box.x + 18 + gap * place
-        is_leader = name == etcd.leader
-        follower_stroke = "muted" if works else "grey"
-        yield Circle(
-            f"etcd/{name}",
-            x,
-            box.y + 33,
-            8,
-            fill="ink" if is_leader else "paper",
-            stroke="ink" if is_leader else follower_stroke,
-            dashed=not works,
-            layer=5,
-        )
-        if is_leader or not works:
-            yield Icon(
-                f"etcd/{name}/sign",
-                x,
-                box.y + 34,
-                "crown" if is_leader else "cross",
-                size=9,
-                fill="paper" if is_leader else "vermillion",
-                layer=6,
-            )
-
-
-def _draw_api_servers(view: View) -> Iterator[Shape]:
-    """Draw the API servers in one bar, because a client can connect to any of them that is
-    running.
-    """
-    servers = {
-        name: component.works
-        for name, component in view.frame.components.items()
-        if name.startswith("kube-apiserver")
-    }
-    box = view.layout.parts["api"]
-    is_up = any(servers.values())
-    stroke = "muted" if is_up else "grey"
-    yield Rect(
-        "part/api",
-        *box,
-        r=7,
-        fill="paper",
-        stroke=stroke,
-        dashed=not is_up,
-        layer=4,
-        label="API server",
-        details=DETAILS["api"],
-    )
-    if len(servers) == 1:
-        note = Words("all others talk only to it", "其他组件只与它通信")
-        yield muted_right(
-            "part/api/note", box.x + box.w - 12, box.y + 15, note, size=LETTERS, layer=5
-        )
-    for place, (name, works) in enumerate(servers.items()):
-        x = box.x + 10 + (box.w - 10) / len(servers) * place
-        label = name if len(servers) < 4 else name.removeprefix("kube-")
-        yield bold_text(
-            f"server/{name}",
-            x,
-            box.y + 15,
-            label,
-            size=LETTERS,
-            fill="ink" if works else "muted",
-            layer=5,
-        )
-        if not works:
-            yield Icon(
-                f"server/{name}/cross",
-                x + text_width(label, LETTERS) + 18,
-                box.y + 15,
-                "cross",
-                size=11,
-                fill="vermillion",
-                layer=5,
-            )
 
 
 # -- nodes and Pods --------------------------------------------------------------------------------

@@ -110,11 +110,8 @@ def count_job(trace: Trace, step: Step) -> Words:
         en = f"records the {_format_ordinal(after.failed)} failure of {name}."
         return does(step.actor, en, f"报告：{name} 第 {after.failed} 次失败。")
     verb = inflected(completions, "has", "have")
-    return does(
-        step.actor,
-        f"reports that {succeeded} of {plural(completions, 'Pod')} of {name} {verb} succeeded.",
-        f"报告：{name} 需要 {completions} 个成功，已有 {succeeded} 个。",
-    )
+    en = f"reports that {succeeded} of {plural(completions, 'Pod')} of {name} {verb} succeeded."
+    return does(step.actor, en, f"报告：{name} 需要 {completions} 个成功，已有 {succeeded} 个。")
 
 
 def _format_ordinal(number: int) -> str:
