@@ -68,11 +68,11 @@ def executable() -> str:
         BrowserError: no browser was found.
     """
     path = os.environ.get("K8SEDU_CHROMIUM") or next(filter(None, map(shutil.which, NAMES)), None)
-    path = path or next((problem for problem in PLACES if Path(problem).exists()), None)
+    path = path or next((place for place in PLACES if Path(place).exists()), None)
     if path is None or not Path(path).exists():
-        candidate = f"no Chromium at {path}" if path else "no Chromium or Chrome was found"
+        problem = f"no Chromium at {path}" if path else "no Chromium or Chrome was found"
         remedy = f"install one ({for_program('chromium')}), or set K8SEDU_CHROMIUM to its path"
-        raise BrowserError(f"{candidate}; it is needed to measure and print slides: {remedy}")
+        raise BrowserError(f"{problem}; it is needed to measure and print slides: {remedy}")
     return path
 
 
