@@ -10,7 +10,7 @@ Read in this order:
 4. `deletion`: deletion with finalizers and grace periods; `eviction`: a delete that respects
    disruption budgets
 5. `server`: the API server with all its requests
-6. `handler`: the way of a client's request to the server, with the steps in `handling/`;
+6. `handler`: the path of a client's request through the server, with the steps in `handling/`;
    `resources`: what a request can name
 7. `rbac`, `default_roles`, `escalation`: RBAC, the authorizer that decides who may send a request
 8. `managed_fields`: server-side apply, and which field manager owns which field; its parts are in

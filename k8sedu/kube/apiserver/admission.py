@@ -99,16 +99,32 @@ class SubresourcePolicy(Protocol):
 
 
 class _WholeObjects(NamedTuple):
-    """A policy that knows no subresources. It sees a scaled object, a deletion, and no status."""
+    """Adapts a policy that does not support subresources. Scaling reaches it as an update of the
+    whole object, and an eviction as a deletion. Status updates do not reach it.
+    """
 
     policy: AdmissionPolicy
 
-    def mutated(self, *write: Any) -> ApiObject:
-        return self.policy.mutated(*write[:4])
+    def mutated(
+        self,
+        server: Any,
+        operation: str,
+        new: ApiObject,
+        old: ApiObject | None,
+        _subresource: str = "",
+    ) -> ApiObject:
+        return self.policy.mutated(server, operation, new, old)
 
-    def __call__(self, *write: Any) -> None:
-        if write[4:] != ("status",):
-            self.policy(*write[:4])
+    def __call__(
+        self,
+        server: Any,
+        operation: str,
+        new: ApiObject | None,
+        old: ApiObject | None,
+        subresource: str = "",
+    ) -> None:
+        if subresource != "status":
+            self.policy(server, operation, new, old)
 
     def eviction(self, *_: Any) -> AbstractContextManager[None]:
         return nullcontext()
@@ -177,7 +193,8 @@ def mutate(known: Lookup, found: ObjectT) -> ObjectT:
         ForbiddenError: a plugin rejects the object.
     """
     kind: Any = type(found)
-    for mutates in _chains(kind)[0]:
+    mutators, _ = _chains(kind)
+    for mutates in mutators:
         found = mutates(known, found)
     return found
 
@@ -190,7 +207,8 @@ def validate(known: Lookup, found: ApiObject) -> tuple[ResourceQuota, ...]:
         ForbiddenError: a plugin rejects the object.
     """
     kind: Any = type(found)
-    for validates in _chains(kind)[1]:
+    _, validators = _chains(kind)
+    for validates in validators:
         validates(known, found)
     return tuple(admission_quota.charged(known, found))
 

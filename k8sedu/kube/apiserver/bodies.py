@@ -79,11 +79,9 @@ def taken(
 def _placed(cls: type[ApiObject], metadata: Mapping[str, Any], namespace: str) -> dict[str, Any]:
     """Return the metadata with a namespace, if the kind is namespaced."""
     placed = {name: value for name, value in metadata.items() if name != "namespace"}
-    return (
-        placed | {"namespace": metadata.get("namespace") or namespace or "default"}
-        if cls.NAMESPACED
-        else placed
-    )
+    if cls.NAMESPACED:
+        placed["namespace"] = metadata.get("namespace") or namespace or "default"
+    return placed
 
 
 def _document(found: ApiObject, stored: ApiObject | None) -> dict[str, Any]:

@@ -1,9 +1,9 @@
-"""The capacity of a simulated cluster: the most replicas of one workload, and the most objects of
-one kind.
+"""The capacity of a simulated cluster: the maximum number of replicas per workload, and of objects
+per kind.
 
 A real API server accepts `replicas: 100000`, and the controllers create Pods until the control
-plane runs out of memory. Here the control plane shares one process with your notebook, so a slip of
-the finger would cost you the session. The API server therefore rejects such a number at once. Many
+plane runs out of memory. Here the control plane shares one process with your notebook, so a typo
+would cost you the session. The API server therefore rejects such a number at once. Many
 small workloads can still add up to too many Pods, so it also counts objects, like a ResourceQuota
 for the whole cluster: the controllers report `FailedCreate`, and continue when there is room again.
 
@@ -51,11 +51,11 @@ class Capacity(NamedTuple):
     """The limits of a cluster."""
 
     replicas: int
-    """The most Pods that one workload may ask for."""
+    """The maximum number of Pods that one workload may ask for."""
 
     @property
     def pods(self) -> int:
-        """The most Pods in the cluster, which leaves room for a rollout of the largest workload."""
+        """The maximum number of Pods, which leaves room for a rollout of the largest workload."""
         return self.replicas * 3 // 2
 
     @property
@@ -65,7 +65,7 @@ class Capacity(NamedTuple):
 
     @property
     def objects(self) -> int:
-        """The most objects of any other kind. A Pod may have several claims."""
+        """The maximum number of objects of any other kind. A Pod may have several claims."""
         return self.replicas * 5
 
     def refusal(self, workload: ApiObject, field: str, size: int) -> Exception:

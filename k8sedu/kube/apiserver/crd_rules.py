@@ -141,6 +141,7 @@ def _key(item: Any, keys: Any) -> str:
 
 
 def _broken(rule: Rule, value: Any, old: Any, schema: Schema, path: str) -> Problem | None:
+    """Evaluate one rule. Return the problem, or None if the rule holds or does not apply."""
     text = rule.get("rule") or "true"
     label = (rule.get("message") or text).strip()
     kind = schema.get("type", "")
@@ -164,13 +165,18 @@ def _broken(rule: Rule, value: Any, old: Any, schema: Schema, path: str) -> Prob
             )
         return invalid(path or "<nil>", kind, why)
     message = message_of(rule, values) or f"failed rule: {label}"
+    return _describe_violation(rule, message, kind, path)
+
+
+def _describe_violation(rule: Rule, message: str, schema_type: str, path: str) -> Problem:
     reason = rule.get("reason") or REASONS[0]
     sentence = {
         "FieldValueForbidden": f"Forbidden: {message}",
         "FieldValueRequired": f"Required value: {message}",
-        "FieldValueDuplicate": f'Duplicate value: "{kind}"',
-    }.get(reason, f'Invalid value: "{kind}": {message}')
-    return Problem(f"{path}{rule.get('fieldPath', '')}".lstrip(".") or "<nil>", sentence, reason)
+        "FieldValueDuplicate": f'Duplicate value: "{schema_type}"',
+    }.get(reason, f'Invalid value: "{schema_type}": {message}')
+    field_path = f"{path}{rule.get('fieldPath', '')}".lstrip(".")
+    return Problem(field_path or "<nil>", sentence, reason)
 
 
 def message_of(rule: Rule, values: Mapping[str, Any]) -> str:
@@ -202,7 +208,9 @@ def wrong_rules(schema: Any, path: str, *, warn: Warn = _ignore) -> Iterator[Pro
 
 
 def _wrong_in(schema: Schema, path: str, keyless: str, warn: Warn) -> Iterator[Problem]:
-    """Yield the wrong rules; `keyless` is the path of a list around them that has no keys."""
+    """Yield the invalid rules. `keyless_list` is the path of an enclosing list without keys, if
+    any. Its items cannot be matched with stored ones, so `oldSelf` is not available inside it.
+    """
     for number, rule in enumerate(schema.get(RULES) or ()):
         yield from _wrong(rule, type_of(schema), f"{path}.{RULES}[{number}]", keyless, warn)
     for name, part in (schema.get("properties") or {}).items():

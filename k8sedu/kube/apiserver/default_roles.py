@@ -143,9 +143,9 @@ BOUND = {
 
 
 def _default(kind: str, name: str, part_of: str = "", **fields: Any) -> Document:
-    labels = {"kubernetes.io/bootstrapping": "rbac-defaults"} | (
-        {f"{RBAC}/aggregate-to-{part_of}": "true"} if part_of else {}
-    )
+    labels = {"kubernetes.io/bootstrapping": "rbac-defaults"}
+    if part_of:
+        labels[f"{RBAC}/aggregate-to-{part_of}"] = "true"
     notes = {"rbac.authorization.kubernetes.io/autoupdate": "true"}
     metadata = {"name": name, "labels": labels, "annotations": notes}
     return {"apiVersion": f"{RBAC}/v1", "kind": kind, "metadata": metadata, **fields}
@@ -159,7 +159,7 @@ def _rules(rules: tuple[Rule, ...]) -> list[Document]:
 
 
 def first_roles() -> list[Document]:
-    """Return the roles for people, as documents."""
+    """Return the user-facing roles, as documents."""
     sums = (
         ("view", VIEW, "edit"),
         ("edit", EDIT + VIEW, "admin"),
@@ -185,13 +185,14 @@ def system_roles() -> list[Document]:
     rules = {"basic-user": _rules(BASIC), "auth-delegator": _rules(DELEGATOR)} | {
         name: [{"nonResourceURLs": list(urls), "verbs": ["get"]}] for name, urls in paths.items()
     }
-    return [
-        *(
-            _default("ClusterRole", f"system:aggregate-to-{name}", name, rules=_rules(part))
-            for name, part in parts.items()
-        ),
-        *(_default("ClusterRole", f"system:{name}", rules=own) for name, own in rules.items()),
+    aggregated_roles = [
+        _default("ClusterRole", f"system:aggregate-to-{name}", name, rules=_rules(part))
+        for name, part in parts.items()
     ]
+    standalone_roles = [
+        _default("ClusterRole", f"system:{name}", rules=own) for name, own in rules.items()
+    ]
+    return aggregated_roles + standalone_roles
 
 
 def system_bindings() -> list[Document]:

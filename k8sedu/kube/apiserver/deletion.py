@@ -1,11 +1,10 @@
 """Deletion: a request that finalizers and grace periods can delay.
 
 Without them, a delete removes the object's key from etcd at once. A *finalizer* is the name of a
-program that must clean up
-first: the object gets a deletion timestamp and stays until its list of finalizers is empty. A
-*grace period* gives a Pod's containers time to terminate: the Pod stays until its node reports that
-they have terminated, or until it is deleted with a grace period of 0. Even then the Pod is marked
-before it is removed, so a watch receives two changes.
+controller that must clean up first: the object gets a deletion timestamp and stays until its list
+of finalizers is empty. A *grace period* gives a Pod's containers time to terminate: the Pod stays
+until its node reports that they have terminated, or until it is deleted with a grace period of 0.
+Even then the Pod is marked before it is removed, so a watch receives two changes.
 
 The propagation policy applies to the objects that the deleted object owns. They are deleted after
 it (background) or before it (foreground), or they stay without an owner (orphan). The server only
@@ -87,11 +86,12 @@ def check_preconditions(found: ApiObject, *, uid: str, resource_version: str) ->
         if wanted and wanted != stored:
             kind = f"{cls.KIND}.{group(cls)}" if group(cls) else cls.KIND
             details = {"name": found.name, "group": group(cls), "kind": cls.KIND}
+            details = {part: value for part, value in details.items() if value}
             raise ConflictError(
                 f'Operation cannot be fulfilled on {kind} "{found.name}": the {name} in the'
                 f" precondition ({wanted}) does not match the {name} in record ({stored}). The"
                 f" object might have been {happened}",
-                details={part: value for part, value in details.items() if value},
+                details=details,
             )
 
 
@@ -117,11 +117,10 @@ def marked(found: ObjectT, deletion: Deletion, *, now_ms: int) -> ObjectT | None
     if not _goes_sooner(meta, grace):
         has_changed = finalizers != found.metadata.finalizers
         return found.evolve(metadata=meta) if has_changed else found
-    since_ms = (
-        now_ms
-        if not meta.deletion_timestamp
-        else to_ms(meta.deletion_timestamp) - 1000 * (meta.deletion_grace_period_seconds or 0)
-    )
+    since_ms = now_ms
+    if meta.deletion_timestamp:
+        # The timestamp is the end of the old grace period. The new one counts from the same start.
+        since_ms = to_ms(meta.deletion_timestamp) - 1000 * (meta.deletion_grace_period_seconds or 0)
     stamp = to_text(since_ms + 1000 * grace)
     changes: dict[str, Any] = {"deletion_timestamp": stamp}
     if meta.generation and not meta.deletion_timestamp:
@@ -229,7 +228,7 @@ def delete_objects_of(
 
 
 def with_cleanup(server: Any, found: ObjectT) -> ObjectT:
-    """Return a definition with a finalizer if some of its objects still wait for their own."""
+    """Add a finalizer to a CustomResourceDefinition if some of its objects are terminating."""
     meta = found.metadata
     if found.BUILT_IN != DEFINITION or CLEANUP in meta.finalizers or not _must_wait(server, found):
         return found

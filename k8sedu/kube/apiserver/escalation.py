@@ -31,25 +31,26 @@ def check_grant(access: Access, user: User, document: Document, namespace: str) 
     name = document["metadata"].get("name", "")
     ref = document.get("roleRef")
     resource = f"{document['kind'].lower()}s"
-    lifts = (
-        Attributes(
+    if ref:
+        role_resource = f"{ref.get('kind', '').lower()}s"
+        lifts = Attributes(
             verb="bind",
             group=RBAC,
-            resource=f"{ref.get('kind', '').lower()}s",
+            resource=role_resource,
             namespace=namespace,
             name=ref.get("name", ""),
         )
-        if ref
-        else Attributes(
+    else:
+        lifts = Attributes(
             verb="escalate", group=RBAC, resource=resource, namespace=namespace, name=name
         )
-    )
     if access.allows(user, lifts):
         return
     role = access.role(ref, namespace) if ref else document
     if role is None:
         raise NotFoundError(f'{resource}.{RBAC} "{lifts.name}" not found')
     held = list(access.rules(user, namespace))
+    # An aggregated role can come to include any rule, so writing one requires all permissions.
     rules = EVERYTHING if not ref and role.get("aggregationRule") else role.get("rules") or ()
     missing = [each for each in _permissions(rules) if not any(covers(rule, each) for rule in held)]
     if missing:

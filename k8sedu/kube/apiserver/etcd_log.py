@@ -14,7 +14,7 @@ _TIME = attrgetter("time_us")
 
 @dataclass
 class EtcdLog:
-    """The steps have the kinds and details of `etcd.simulate`."""
+    """etcd's activity during a run. The steps have the kinds and details of `etcd.simulate`."""
 
     events: list[Step] = field(default_factory=list)
     """Elections and faults."""
@@ -48,6 +48,7 @@ class EtcdLog:
         """Return the steps of a period, after the few that explain the state at its start."""
         steps = [step for step in self.events if step.time_us <= end_us]
         for own in self.applied.values():
+            # The last entry applied before the period gives the member's initial state.
             first = max(bisect_left(own, start_us, key=_TIME) - 1, 0)
             steps += own[first : bisect_left(own, end_us + 1, key=_TIME)]
         steps.sort(key=attrgetter("index"))

@@ -31,13 +31,12 @@ from k8sedu.kube.api.times import to_text
 from k8sedu.kube.apiserver.bodies import same_object
 from k8sedu.kube.apiserver.storage import ObjectT, Storage
 
-ALLOWED, ENOUGH, TOO_FEW, FAILED = (
-    "DisruptionAllowed",
-    "SufficientPods",
-    "InsufficientPods",
-    "SyncFailed",
-)
-"""The type of a budget's condition, and the possible reasons of that condition."""
+ALLOWED = "DisruptionAllowed"
+"""The type of a budget's condition. Its three possible reasons follow."""
+ENOUGH = "SufficientPods"
+TOO_FEW = "InsufficientPods"
+FAILED = "SyncFailed"
+
 MOST_DISRUPTED = 2000
 VIOLATES = "Cannot evict pod as it would violate the pod's disruption budget."
 SEVERAL = (

@@ -184,7 +184,7 @@ class Handler:
             if self.server.storage.get(resource.cls, namespace, place.name) is None:
                 self.access.check(user, request.attributes._replace(verb="create"))
         if resource.group == RBAC:
-            # As it is stored: a field that the server drops must not decide about the check.
+            # Check the stored form: a field that the server drops must not affect the result.
             stored = object_of(document, resource).document()
             check_grant(self.access, user, stored, place.namespace)
 
@@ -226,12 +226,14 @@ class Handler:
                 raise BadRequestError(f"pod {place.name} does not have a host assigned")
             return found
         fields = options.get("fieldSelector", "")
+        selects_by_name = "metadata.name=" in fields
+        limit = 0 if selects_by_name else number_in(options, "limit")
         return self.server.list(
             place.resource.cls,
             namespace=place.namespace,
             label_selector=options.get("labelSelector", ""),
             field_selector=fields,
-            limit=0 if "metadata.name=" in fields else number_in(options, "limit"),
+            limit=limit,
             continue_=options.get("continue", ""),
             resource_version=options.get("resourceVersion", ""),
             resource_version_match=options.get("resourceVersionMatch", ""),
@@ -245,11 +247,12 @@ class Handler:
             raise BadRequestError(WANTS_MATCH)
         # The role was checked for the name in the path, so a selector must not replace that name.
         named = f"metadata.name={place.name}" if place.name else ""
+        field_selectors = filter(None, (named, options.get("fieldSelector", "")))
         return self.server.watch(
             place.resource.cls,
             namespace=place.namespace,
             label_selector=options.get("labelSelector", ""),
-            field_selector=",".join(filter(None, (named, options.get("fieldSelector", "")))),
+            field_selector=",".join(field_selectors),
             resource_version=options.get("resourceVersion", ""),
             send_initial_events=initial,
             allow_bookmarks=request.has_flag("allowWatchBookmarks"),

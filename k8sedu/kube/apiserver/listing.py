@@ -63,11 +63,8 @@ class Token(NamedTuple):
         'eyJ2IjoibWV0YS5rOHMuaW8vdjEiLCJydiI6MzMsInN0YXJ0IjoiZGVmYXVsdC93ZWJcdTAwMDAifQ'
         """
         document = {"v": TOKEN_VERSION, "rv": self.revision, "start": self.start}
-        return (
-            base64.urlsafe_b64encode(json.dumps(document, separators=(",", ":")).encode())
-            .decode()
-            .rstrip("=")
-        )
+        compact_json = json.dumps(document, separators=(",", ":"))
+        return base64.urlsafe_b64encode(compact_json.encode()).decode().rstrip("=")
 
     @classmethod
     def decoded(cls, text: str) -> Token:
@@ -77,8 +74,10 @@ class Token(NamedTuple):
             BadRequestError: the token is not valid.
         """
         try:
-            document = json.loads(base64.urlsafe_b64decode(text + "=" * (-len(text) % 4)))
-            revision, start = document["rv"], document["start"]
+            padding = "=" * (-len(text) % 4)
+            document = json.loads(base64.urlsafe_b64decode(text + padding))
+            revision = document["rv"]
+            start = document["start"]
         except (ValueError, KeyError, TypeError):
             raise BadRequestError(
                 "continue key is not valid: this server did not issue it"
@@ -139,16 +138,19 @@ def list_page(
         ExpiredError: that revision has been compacted.
     """
     prefix = registry_key(cls, selection.namespace, "")
-    start, moment = token[::-1] if token else ("", revision)
-    moment = moment if moment > 0 else storage.revision
+    start = token.start if token else ""
+    moment = token.revision if token else revision
+    if moment <= 0:
+        moment = storage.revision
     try:
         items, last, count = _collect(
-            storage, cls, selection, start=start, limit=limit, moment=moment
+            storage, cls, selection, start=start, limit=limit, revision=moment
         )
     except CompactedError:
         raise _expired(token) from None
     if not last:
         return Listing(tuple(items), str(moment))
+    # Appending a null character gives the smallest key after the last one.
     following = Token(moment, last.removeprefix(prefix) + "\0").encoded()
     return Listing(
         tuple(items),
@@ -165,7 +167,7 @@ def _collect(
     *,
     start: str,
     limit: int,
-    moment: int,
+    revision: int,
 ) -> tuple[list[ObjectT], str, int]:
     """Return one page of objects, the last key read if there are more, and the total number of keys
     from `start` on.
@@ -174,17 +176,21 @@ def _collect(
     items: list[ObjectT] = []
     total = None
     while True:
-        ask = (
-            0 if not limit else limit - len(items) if selection.is_everything else max(PAGE, limit)
-        )
-        kvs, count = storage.page(prefix, start=start, limit=ask, revision=moment)
+        if not limit:
+            ask = 0  # all keys
+        elif selection.is_everything:
+            ask = limit - len(items)
+        else:
+            ask = max(PAGE, limit)
+        kvs, count = storage.page(prefix, start=start, limit=ask, revision=revision)
         total = count if total is None else total
         for place, kv in enumerate(kvs, 1):
             item = storage.decode(cls, kv)
             if selection.matches(item):
                 items.append(item)
             if limit and len(items) == limit:
-                return items, kv.key.decode() if place < count else "", total
+                has_more = place < count
+                return items, kv.key.decode() if has_more else "", total
         if len(kvs) == count:
             return items, "", total
         start = kvs[-1].key.decode().removeprefix(prefix) + "\0"

@@ -238,9 +238,9 @@ class NetworkPolicies:
         open_to = [is_peer for rule, is_peer in rules if port.is_among(rule.ports)]
         if any(open_to):
             return ALLOWED
-        unknown = (
-            other.pod.namespace or "default" if None in open_to and other.pod is not None else ""
-        )
+        unknown = ""
+        if None in open_to and other.pod is not None:
+            unknown = other.pod.namespace or "default"
         is_about_port = any(is_peer for _, is_peer in rules)
         return Decision(
             is_allowed=False,
@@ -256,7 +256,9 @@ class NetworkPolicies:
         if not peers:
             return True
         answers = [self._matches(peer, other, namespace or "default") for peer in peers]
-        return True if any(answers) else None if None in answers else False
+        if any(answers):
+            return True
+        return None if None in answers else False
 
     def _matches(self, peer: NetworkPolicyPeer, other: Party, namespace: str) -> bool | None:
         if peer.ip_block is not None:

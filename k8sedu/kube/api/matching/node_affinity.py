@@ -49,10 +49,12 @@ def _term_matches(term: NodeSelectorTerm, node: Node) -> bool:
     if not term.match_expressions and not term.match_fields:
         return False
     try:
-        return all(
+        matches_labels = all(
             selectors.node_requirement(expression).matches(node.labels)
             for expression in term.match_expressions
-        ) and all(
+        )
+        # The only field that a term can test is the node's name, with In or NotIn.
+        return matches_labels and all(
             (node.name in expression.values) == (expression.operator == "In")
             for expression in term.match_fields
         )

@@ -75,11 +75,11 @@ def is_reserved_for(claim: PersistentVolumeClaim, volume: PersistentVolume) -> b
     reference = volume.spec.claim_ref
     if reference is None:
         return False
-    same = (reference.namespace or "default", reference.name) == (
-        claim.namespace or "default",
-        claim.name,
+    return (
+        (reference.namespace or "default") == (claim.namespace or "default")
+        and reference.name == claim.name
+        and reference.uid in {"", claim.metadata.uid}
     )
-    return same and reference.uid in {"", claim.metadata.uid}
 
 
 def same_mode(claim: PersistentVolumeClaim, volume: PersistentVolume) -> bool:

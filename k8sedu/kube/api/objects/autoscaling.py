@@ -84,11 +84,9 @@ class Metric(Value):
     @property
     def source(self) -> MetricSource:
         """The source of the metric, from the field that belongs to its type."""
-        return (
-            getattr(self, SOURCES[self.type], None) or MetricSource()
-            if self.type
-            else MetricSource()
-        )
+        if not self.type:
+            return MetricSource()
+        return getattr(self, SOURCES[self.type], None) or MetricSource()
 
 
 SOURCES = {

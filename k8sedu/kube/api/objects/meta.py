@@ -117,7 +117,9 @@ class ApiObject(Value):
     SCHEMA: ClassVar[Mapping[str, Any]] = EMPTY
     """The schema of a custom resource."""
     HAS_OTHER_SCHEMAS: ClassVar[bool] = False
-    """Whether its versions differ. Then only the version of a request can judge an object."""
+    """Whether its versions have different schemas. If so, an object can be validated only against
+    the version in the request.
+    """
     SELECTABLE: ClassVar[tuple[str, ...]] = ()
     """The fields of a custom resource that a field selector can name."""
     COLUMNS: ClassVar[tuple[Any, ...]] = ()
@@ -137,10 +139,14 @@ class ApiObject(Value):
         line = listed().get((cls.API_VERSION, cls.KIND))
         if line is None:
             return
-        cls.HAS_GENERATION, cls.IS_STORED = line.has_generation, line.is_stored
+        cls.HAS_GENERATION = line.has_generation
+        cls.IS_STORED = line.is_stored
         if "RESOURCE" not in vars(cls):
-            cls.RESOURCE, cls.NAMESPACED, cls.SHORT = line.plural, line.namespaced, line.short
-            cls.REGISTRY, cls.SUBRESOURCES = line.prefix, line.subresources
+            cls.RESOURCE = line.plural
+            cls.NAMESPACED = line.namespaced
+            cls.SHORT = line.short
+            cls.REGISTRY = line.prefix
+            cls.SUBRESOURCES = line.subresources
 
     @property
     def name(self) -> str:

@@ -112,4 +112,5 @@ def difference(old: Document, new: Document, held: str = "v1.PodSpec") -> str:
         json.dumps(whole(item, held), indent=1, ensure_ascii=False).splitlines()
         for item in (old, new)
     )
-    return "\n".join(list(unified_diff(before, after, lineterm=""))[2:])
+    lines = list(unified_diff(before, after, lineterm=""))
+    return "\n".join(lines[2:])  # without the two lines for file names

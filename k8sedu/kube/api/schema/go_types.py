@@ -76,6 +76,7 @@ def fields(held: str) -> tuple[Field, ...]:
 
 
 def _field(text: str) -> Field:
+    """Parse `GoName[=manifestName][!]:type`, where `!` marks a field that is written if empty."""
     names, _, held = text.partition(":")
     name, is_other, word = names.rstrip("!").partition("=")
     usual = name[:1].lower() + name[1:]
@@ -139,7 +140,9 @@ def _unset(held: str) -> str:
         return f"({held}){TIME}"
     if held == "resource.Quantity":
         return f"({held}){_amount('0')}"
-    return f"({held}){NOTHING if held[0] in '*[' or held.startswith('map') or held in MAPS else UNSET.get(held, '')}"
+    is_nil = held[0] in "*[" or held.startswith("map") or held in MAPS  # a pointer, slice or map
+    zero = NOTHING if is_nil else UNSET.get(held, "")
+    return f"({held}){zero}"
 
 
 def _text(value: Any, held: str) -> str:
@@ -149,12 +152,11 @@ def _text(value: Any, held: str) -> str:
     if held.startswith("[]"):
         return f"[{' '.join(_text(item, held[2:]) for item in value)}]" if value else NOTHING
     if held.startswith("map") or held in MAPS:
+        if not value:
+            return NOTHING
         inner = MAPS.get(held, held).partition("]")[2]
-        return (
-            f"map[{' '.join(f'{key}:{_text(value[key], inner)}' for key in sorted(value))}]"
-            if value
-            else NOTHING
-        )
+        entries = " ".join(f"{key}:{_text(value[key], inner)}" for key in sorted(value))
+        return f"map[{entries}]"
     if held == "resource.Quantity":
         return _amount(str(value))
     if held == "intstr.IntOrString":
@@ -170,8 +172,12 @@ def _text(value: Any, held: str) -> str:
 
 def _fields(value: Mapping[str, Any], held: str) -> str:
     known = {word.lower(): part for word, part in value.items()}
-    parts = (value if not field.word else known.get(field.word.lower()) for field in fields(held))
-    return f"{{{' '.join(f'{field.name}:{printed(part, field.type)}' for field, part in zip(fields(held), parts, strict=True))}}}"
+    entries: list[str] = []
+    for field in fields(held):
+        # An inlined struct takes its fields from the parent's mapping.
+        part = known.get(field.word.lower()) if field.word else value
+        entries.append(f"{field.name}:{printed(part, field.type)}")
+    return "{" + " ".join(entries) + "}"
 
 
 def _amount(text: str) -> str:
@@ -186,7 +192,7 @@ def _amount(text: str) -> str:
         value = number << BINARY[suffix]
         scale = 0
         form = "BinarySI"
-        is_kept = bool(number & 7)
+        is_kept = number % 8 != 0
     else:
         value = number
         scale = DECIMAL.get(suffix, 0)
@@ -196,4 +202,5 @@ def _amount(text: str) -> str:
         f"i:(resource.int64Amount){{value:(int64){value} scale:(resource.Scale){scale}}}"
         f" d:{DECIMALS}"
     )
-    return f"{{{amount} s:(string){text * is_kept} Format:(resource.Format){form}}}"
+    original_text = text if is_kept else ""
+    return f"{{{amount} s:(string){original_text} Format:(resource.Format){form}}}"

@@ -98,9 +98,9 @@ def is_custom(version: str, kind: str) -> bool:
     if "." not in group or group in _groups():
         return False
     own = [_group(version) for version in _versions(kind)]
-    return not own or not (
-        group.endswith(".k8s.io") or get_close_matches(group, own, n=1, cutoff=0.85)
-    )
+    if not own:
+        return True
+    return not (group.endswith(".k8s.io") or get_close_matches(group, own, n=1, cutoff=0.85))
 
 
 @lru_cache(maxsize=1024)
@@ -163,7 +163,9 @@ def _versions(kind: str, release: int | None = None) -> list[str]:
 def _maturity(version: str) -> tuple[bool, bool, str]:
     """Return the sort key that puts the best version first: stable before beta, v2 before v1."""
     name = version.rpartition("/")[2]
-    return "alpha" in name, "beta" in name, "".join(chr(0x7F - ord(letter)) for letter in name)
+    # Mirroring each character in the ASCII table reverses the alphabetical order.
+    descending_name = "".join(chr(0x7F - ord(letter)) for letter in name)
+    return "alpha" in name, "beta" in name, descending_name
 
 
 def _of_kind(kind: str) -> Iterator[tuple[str, Listed]]:

@@ -15,8 +15,10 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-FIRST, LAST = 22, 37
-"""The releases in the list, 1.22 to 1.37."""
+FIRST = 22
+"""The first release in the list, 1.22."""
+LAST = 37
+"""The last release in the list, 1.37."""
 MODELLED = 35
 """The default release. Fields of later releases are then accepted as well, since a manifest may be
 newer than this package.
@@ -64,7 +66,8 @@ def kinds() -> Mapping[tuple[str, str], Listed]:
     >>> kinds()["batch/v1beta1", "CronJob"]
     Listed(holds='V1beta1CronJob', since=22, until=24)
     """
-    return _lines()[0]
+    listed_kinds, _ = _lines()
+    return listed_kinds
 
 
 @cache
@@ -79,16 +82,19 @@ def fields(type_name: str) -> Mapping[str, Listed]:
     (Listed(holds='#', since=22, until=37), 26, {})
     """
     fields: dict[str, Listed] = {}
-    for word in _lines()[1].get(type_name, "").split():
+    _, lines_by_type = _lines()
+    for word in lines_by_type.get(type_name, "").split():
         name, listed = _entry(word)
         fields[name] = listed
     return fields
 
 
 def _entry(word: str) -> tuple[str, Listed]:
+    """Parse `name[+since][-until][=type]`."""
     parts = _ENTRY.fullmatch(word)
     assert parts is not None
-    return parts[1], Listed(parts[4] or "", int(parts[2] or FIRST), int(parts[3] or LAST))
+    name, since, until, type_name = parts.groups()
+    return name, Listed(type_name or "", int(since or FIRST), int(until or LAST))
 
 
 @cache

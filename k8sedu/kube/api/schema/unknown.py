@@ -89,6 +89,7 @@ def examined(
 def _below(
     found: Mapping[str, Any], way: tuple[_Place, ...], release: int | None
 ) -> Iterator[Unknown | FieldError]:
+    """Yield the errors in an object, whose path and type are the last of the `ancestors`."""
     place = way[-1]
     known = fields(place.type)
     for name, value in found.items() if known else ():
@@ -107,7 +108,7 @@ def _inside(
     value: Any, holds: str, path: str, way: tuple[_Place, ...], release: int | None
 ) -> Iterator[Unknown | FieldError]:
     """Yield the errors inside a field's value: an object, a list, a mapping or a plain value."""
-    beginning = holds[:1]
+    beginning = holds[:1]  # see `Listed.holds` for the notation
     if beginning == "[" and isinstance(value, list):
         for number, item in enumerate(value):
             yield from _inside(item, holds[1:-1], f"{path}[{number}]", way, release)
@@ -177,9 +178,8 @@ def _expected(holds: str) -> str:
             if len(names) <= MANY
             else f"a mapping with the fields of a {holds}"
         )
-    return {"[": "a list", "{": "a mapping", "#": "a number", "?": "true or false"}.get(
-        holds[:1], "a text"
-    )
+    descriptions = {"[": "a list", "{": "a mapping", "#": "a number", "?": "true or false"}
+    return descriptions.get(holds[:1], "a text")
 
 
 # -- suggestions -----------------------------------------------------------------------------------
@@ -262,7 +262,7 @@ def _places(name: str, type_name: str, release: int | None) -> tuple[str, ...]:
         if paths := [path for path, _ in below if path.rpartition(".")[2] == name]:
             return tuple(paths)
         level = [
-            _Place(path + "[]" * (listed.holds[:1] == "["), listed.holds.strip("[]"))
+            _Place(f"{path}[]" if listed.holds.startswith("[") else path, listed.holds.strip("[]"))
             for path, listed in below
         ]
     return ()

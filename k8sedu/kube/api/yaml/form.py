@@ -161,13 +161,11 @@ def _dumper() -> Any:
     def text(dumper: Any, found: str) -> Any:
         resolved = dumper.resolve(yaml.ScalarNode, found, (True, False)) if found else None
         meant_else = resolved not in TEXTS or not isinstance(plain_word(found), str)
-        style = (
-            "|"
-            if "\n" in found.strip("\n") or (found.endswith("\n") and found.strip())
-            else '"'
-            if meant_else
-            else None
-        )
+        style = None
+        if "\n" in found.strip("\n") or (found.endswith("\n") and found.strip()):
+            style = "|"
+        elif meant_else:
+            style = '"'
         return dumper.represent_scalar("tag:yaml.org,2002:str", found, style=style)
 
     Dumper.add_representer(str, text)

@@ -29,11 +29,9 @@ class Part(NamedTuple):
         """
         if isinstance(self.inside, list):
             place = re.match(r"\[(\d+)\]\.?", path)
-            return (
-                (self.inside[int(place[1])], path[place.end() :])
-                if place and int(place[1]) < len(self.inside)
-                else None
-            )
+            if not place or int(place[1]) >= len(self.inside):
+                return None
+            return self.inside[int(place[1])], path[place.end() :]
         names = [
             name
             for name in self.inside or ()
@@ -69,7 +67,8 @@ class Lines:
     def part(self, event: Any, line: int) -> Part:
         """Return the line numbers of the value that starts with `event`."""
         if type(event) is yaml.AliasEvent:
-            return Part(line, self.anchors[event.anchor][1].inside)
+            _, anchored_part = self.anchors[event.anchor]
+            return Part(line, anchored_part.inside)
         made = Part(line, self._inside(event))
         if event.anchor is not None:
             self.anchors[event.anchor] = event, made
@@ -96,4 +95,5 @@ class Lines:
         if key.anchor is not None:
             self.part(key, key.start_mark.line + self.first)
             key, _ = self.anchors[key.anchor]
-        return plain_key(key.value) if key.implicit[0] else str(key.value)
+        is_unquoted = key.implicit[0]
+        return plain_key(key.value) if is_unquoted else str(key.value)

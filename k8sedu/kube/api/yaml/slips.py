@@ -103,18 +103,8 @@ def slip(text: str, line: int) -> tuple[int, str] | None:
                     return number, description
     # a line without a valid key begins a string that continues on the next lines, so the cause may
     # be further up
-    above = range(min(line - 2, len(lines)), 0, -1)
-    slips = (
-        (number, description)
-        for number in above
-        for pattern, description in STRANGE
-        if pattern.search(lines[number - 1])
-    )
-    return next(
-        (
-            (number, description)
-            for number, description in slips
-            if not _HAS_KEY.match(lines[number - 1])
-        ),
-        None,
-    )
+    for number in range(min(line - 2, len(lines)), 0, -1):
+        for pattern, description in STRANGE:
+            if pattern.search(lines[number - 1]) and not _HAS_KEY.match(lines[number - 1]):
+                return number, description
+    return None

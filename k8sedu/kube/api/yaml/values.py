@@ -92,7 +92,7 @@ class Builder:
             if name in made:
                 self._tell_twice(name, key)
             made[name] = self.value(self.next())
-        self._leave(2 * len(made))
+        self._leave(2 * len(made))  # both keys and values count as parts
         return merged | made if merged else made
 
     def alias(self, event: Any) -> Any:
@@ -103,7 +103,9 @@ class Builder:
         anchored = self._anchored(event)
         self.parts += anchored.parts
         self.repeated += anchored.parts
-        share = 0.99 - 0.89 * min(max(self.parts - FEW_PARTS, 0) / (MANY_PARTS - FEW_PARTS), 1)
+        # The allowed share falls linearly from 99% at FEW_PARTS to 10% at MANY_PARTS.
+        relative_size = min(max(self.parts - FEW_PARTS, 0) / (MANY_PARTS - FEW_PARTS), 1)
+        share = 0.99 - 0.89 * relative_size
         if self.repeated > 100 and self.parts > 1000 and self.repeated > share * self.parts:
             line = event.start_mark.line + 1
             cause = (
@@ -168,6 +170,7 @@ class Builder:
 
 
 def _scalar(_: Builder, event: Any) -> Any:
+    # PyYAML sets `implicit[0]` for an unquoted scalar.
     return plain_word(event.value) if event.implicit[0] and event.tag is None else scalar(event)
 
 
