@@ -98,7 +98,7 @@ class SubresourcePolicy(Protocol):
         """Check the eviction of a Pod, and return the context in which the Pod is deleted."""
 
 
-class _WholeObjects(NamedTuple):
+class _SubresourceAdapter(NamedTuple):
     """Adapts a policy that does not support subresources. Scaling reaches it as an update of the
     whole object, and an eviction as a deletion. Status updates do not reach it.
     """
@@ -132,7 +132,9 @@ class _WholeObjects(NamedTuple):
 
 def with_subresources(policy: AdmissionPolicy) -> SubresourcePolicy:
     """Return a policy in the form that takes a subresource."""
-    return cast(SubresourcePolicy, policy if hasattr(policy, "eviction") else _WholeObjects(policy))
+    return cast(
+        SubresourcePolicy, policy if hasattr(policy, "eviction") else _SubresourceAdapter(policy)
+    )
 
 
 def in_a_namespace(known: Lookup, found: ObjectT) -> ObjectT:
@@ -147,11 +149,11 @@ def in_a_namespace(known: Lookup, found: ObjectT) -> ObjectT:
         if namespace is None:
             raise NotFoundError.of(Namespace, found.namespace)
         if namespace.metadata.deletion_timestamp:
-            why = (
+            reason = (
                 f"unable to create new content in namespace {found.namespace} because it is being"
                 " terminated"
             )
-            raise ForbiddenError.of(type(found), found.name, why)
+            raise ForbiddenError.of(type(found), found.name, reason)
     return found
 
 
@@ -193,9 +195,9 @@ def mutate(known: Lookup, found: ObjectT) -> ObjectT:
         ForbiddenError: a plugin rejects the object.
     """
     kind: Any = type(found)
-    mutators, _ = _chains(kind)
-    for mutates in mutators:
-        found = mutates(known, found)
+    mutators, _ = _build_chains(kind)
+    for mutator in mutators:
+        found = mutator(known, found)
     return found
 
 
@@ -207,9 +209,9 @@ def validate(known: Lookup, found: ApiObject) -> tuple[ResourceQuota, ...]:
         ForbiddenError: a plugin rejects the object.
     """
     kind: Any = type(found)
-    _, validators = _chains(kind)
-    for validates in validators:
-        validates(known, found)
+    _, validators = _build_chains(kind)
+    for validator in validators:
+        validator(known, found)
     return tuple(admission_quota.charged(known, found))
 
 
@@ -232,7 +234,7 @@ def validate_update(known: Lookup, new: ApiObject, old: ApiObject) -> None:
 
 
 @cache
-def _chains(kind: type[ApiObject]) -> tuple[tuple[Mutates, ...], tuple[Validates, ...]]:
+def _build_chains(kind: type[ApiObject]) -> tuple[tuple[Mutates, ...], tuple[Validates, ...]]:
     """Return the functions of all plugins for a kind: one tuple for the first phase, and one for
     the second.
     """

@@ -48,7 +48,7 @@ def taken(
         raise BadRequestError(
             "the body is not an object, expected a mapping with apiVersion, kind and metadata"
         )
-    document = _document(found, stored) if isinstance(found, ApiObject) else converted(found)
+    document = _to_document(found, stored) if isinstance(found, ApiObject) else converted(found)
     version = document.get("apiVersion")
     kind = document.get("kind")
     cls = (
@@ -62,55 +62,65 @@ def taken(
         document = {**document, "apiVersion": cls.API_VERSION}
     metadata = document.get("metadata", {})
     if isinstance(metadata, Mapping):
-        document = {**document, "metadata": _placed(cls, metadata, namespace)}
+        document = {**document, "metadata": _default_namespace(cls, metadata, namespace)}
     elif not isinstance(metadata, ObjectMeta):
         raise BadRequestError("metadata has the wrong type, expected a mapping")
     try:
-        made = read(cls, document)
+        api_object = read(cls, document)
     except (BadRequestError, InvalidError):
         if not isinstance(found, ApiObject):
             raise
-        made = read(cls, plain(document))  # a part may have the right fields in a different class
-    if namespace and cls.NAMESPACED and made.namespace != namespace:
+        api_object = read(
+            cls, plain(document)
+        )  # a part may have the right fields in a different class
+    if namespace and cls.NAMESPACED and api_object.namespace != namespace:
         raise BadRequestError(WRONG_NAMESPACE)
-    return made
+    return api_object
 
 
-def _placed(cls: type[ApiObject], metadata: Mapping[str, Any], namespace: str) -> dict[str, Any]:
+def _default_namespace(
+    cls: type[ApiObject], metadata: Mapping[str, Any], namespace: str
+) -> dict[str, Any]:
     """Return the metadata with a namespace, if the kind is namespaced."""
-    placed = {name: value for name, value in metadata.items() if name != "namespace"}
+    completed = {name: value for name, value in metadata.items() if name != "namespace"}
     if cls.NAMESPACED:
-        placed["namespace"] = metadata.get("namespace") or namespace or "default"
-    return placed
+        completed["namespace"] = metadata.get("namespace") or namespace or "default"
+    return completed
 
 
-def _document(found: ApiObject, stored: ApiObject | None) -> dict[str, Any]:
+def _to_document(api_object: ApiObject, stored: ApiObject | None) -> dict[str, Any]:
     """Return the document of an object. Parts that are known to be valid are not converted back to
     plain data. These are the parts that the object shares with the stored one, and the parts that
     come from an earlier document.
     """
-    right = shallow(stored) if stored is not None else {}
-    parts = shallow(found)
+    valid_parts = shallow(stored) if stored is not None else {}
+    parts = shallow(api_object)
     document = {
-        name: part if part is right.get(name) or name == "metadata" else opened(part)
+        name: part if part is valid_parts.get(name) or name == "metadata" else opened(part)
         for name, part in parts.items()
     }
     metadata = parts.get("metadata")
-    if isinstance(metadata, ObjectMeta) and metadata is not right.get("metadata"):
+    if isinstance(metadata, ObjectMeta) and metadata is not valid_parts.get("metadata"):
         document["metadata"] = {name: opened(part) for name, part in shallow(metadata).items()}
     return document
 
 
-def _in_namespace(found: ApiObject, namespace: str) -> ApiObject:
-    meta = found.metadata
-    own = meta.namespace
-    if not found.NAMESPACED:
+def _assign_namespace(api_object: ApiObject, namespace: str) -> ApiObject:
+    meta = api_object.metadata
+    body_namespace = meta.namespace
+    if not api_object.NAMESPACED:
         return (
-            found.evolve(metadata=meta.without("namespace")) if meta.gives("namespace") else found
+            api_object.evolve(metadata=meta.without("namespace"))
+            if meta.gives("namespace")
+            else api_object
         )
-    if namespace and own and own != namespace:
+    if namespace and body_namespace and body_namespace != namespace:
         raise BadRequestError(WRONG_NAMESPACE)
-    return found if own else found.evolve(metadata=meta.evolve(namespace=namespace or "default"))
+    return (
+        api_object
+        if body_namespace
+        else api_object.evolve(metadata=meta.evolve(namespace=namespace or "default"))
+    )
 
 
 def read(cls: type[ObjectT], document: Mapping[str, Any]) -> ObjectT:
@@ -123,7 +133,7 @@ def read(cls: type[ObjectT], document: Mapping[str, Any]) -> ObjectT:
     try:
         return cls.of(document)
     except ChoiceError as error:
-        raise InvalidError.of(cls, _name(document), [no_choice(error)]) from None
+        raise InvalidError.of(cls, _read_name(document), [no_choice(error)]) from None
     except FieldError as error:
         version = cls.API_VERSION.rpartition("/")[2]
         raise BadRequestError(
@@ -151,7 +161,7 @@ def no_choice(error: ChoiceError) -> Problem:
     return unsupported(field, error.met, ORDERS.get(name) or tuple(sorted(error.allowed)))
 
 
-def _name(document: Mapping[str, Any]) -> str:
+def _read_name(document: Mapping[str, Any]) -> str:
     metadata = document.get("metadata", {})
     name = metadata.name if isinstance(metadata, ObjectMeta) else metadata.get("name", "")
     return name if isinstance(name, str) else ""
@@ -176,10 +186,10 @@ def same_object(cls: type[ApiObject], metadata: Mapping[str, Any], old: ApiObjec
     uid = metadata.get("uid")
     version = metadata.get("resourceVersion")
     if uid and uid != old.metadata.uid:
-        why = (
+        reason = (
             f"Precondition failed: UID in precondition: {uid}, UID in object meta:"
             f" {old.metadata.uid}"
         )
-        raise ConflictError.of(cls, old.name, why)
+        raise ConflictError.of(cls, old.name, reason)
     if version and version != old.metadata.resource_version:
         raise ConflictError.of(cls, old.name)

@@ -70,11 +70,11 @@ class Capacity(NamedTuple):
 
     def refusal(self, workload: ApiObject, field: str, size: int) -> Exception:
         """Return the error for a workload that asks for too many Pods."""
-        why = (
+        reason = (
             f"{field} is {size}, but {RUNS_AT_MOST} {self.replicas} replicas of a workload; use a"
             " smaller number"
         )
-        return ForbiddenError.of(type(workload), workload.name, why)
+        return ForbiddenError.of(type(workload), workload.name, reason)
 
 
 class StrictCapacity(Capacity):
@@ -117,50 +117,50 @@ class CapacityCheck:
             ForbiddenError: the object asks for too many Pods, or the cluster is full.
             OverCapacityError: the object asks for too many Pods, and the capacity is strict.
         """
-        before = dict(_sizes(old)) if old is not None else {}
-        for field, size in _sizes(new):
+        old_sizes = dict(_list_sizes(old)) if old is not None else {}
+        for field, size in _list_sizes(new):
             # An object from an older data folder may be too large already. It can still shrink.
-            if size > max(self.capacity.replicas, before.get(field, 0)):
+            if size > max(self.capacity.replicas, old_sizes.get(field, 0)):
                 raise self.capacity.refusal(new, field, size)
         if old is None and not isinstance(new, UNCOUNTED):
-            self._count(new)
+            self._reserve_room(new)
 
-    def _count(self, new: ApiObject) -> None:
+    def _reserve_room(self, new: ApiObject) -> None:
         kind = type(new)
-        most = self.capacity.pods if kind is Pod else self.capacity.objects
-        room = self._room.get(kind) or most - len(self.storage.all(kind))
+        limit = self.capacity.pods if kind is Pod else self.capacity.objects
+        room = self._room.get(kind) or limit - len(self.storage.all(kind))
         if room <= 0:
-            why = (
-                f"this simulated cluster is full: it holds at most {most} {kind.KIND} objects;"
+            reason = (
+                f"this simulated cluster is full: it holds at most {limit} {kind.KIND} objects;"
                 " scale down or delete some"
             )
             # Without the generated name, the repeated events of a controller are all the same.
-            raise ForbiddenError.of(kind, new.metadata.generate_name or new.name, why)
+            raise ForbiddenError.of(kind, new.metadata.generate_name or new.name, reason)
         self._room[kind] = room - 1
 
 
-def _sizes(found: ApiObject) -> Iterator[tuple[str, int]]:
+def _list_sizes(workload: ApiObject) -> Iterator[tuple[str, int]]:
     """Yield the field that says how many Pods an object runs at once, with its value."""
-    if isinstance(found, ReplicaSet) and found.controller is not None:
+    if isinstance(workload, ReplicaSet) and workload.controller is not None:
         return  # its Deployment was checked, and may add a surge to that number
-    if isinstance(found, Deployment | ReplicaSet | ReplicationController | StatefulSet):
-        yield "spec.replicas", found.spec.replicas or 0
-    elif isinstance(found, HorizontalPodAutoscaler):
-        yield "spec.minReplicas", found.spec.min_replicas or 0
-    elif isinstance(found, Job | CronJob):
-        yield from _job_sizes(found)
+    if isinstance(workload, Deployment | ReplicaSet | ReplicationController | StatefulSet):
+        yield "spec.replicas", workload.spec.replicas or 0
+    elif isinstance(workload, HorizontalPodAutoscaler):
+        yield "spec.minReplicas", workload.spec.min_replicas or 0
+    elif isinstance(workload, Job | CronJob):
+        yield from _list_job_sizes(workload)
 
 
-def _job_sizes(found: Job | CronJob) -> Iterator[tuple[str, int]]:
+def _list_job_sizes(job: Job | CronJob) -> Iterator[tuple[str, int]]:
     """Yield the parallelism of a Job, or its completions if they are fewer. A Job with many
     completions is no problem, because the Pod garbage collector deletes its finished Pods.
     """
-    if isinstance(found, Job):
+    if isinstance(job, Job):
         path = "spec"
-        spec = found.spec
+        spec = job.spec
     else:
         path = "spec.jobTemplate.spec"
-        spec = found.spec.job_template.spec
+        spec = job.spec.job_template.spec
     parallelism = spec.parallelism or 0
     if spec.completions is not None and spec.completions < parallelism:
         yield f"{path}.completions", spec.completions

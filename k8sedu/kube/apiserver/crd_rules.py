@@ -59,14 +59,14 @@ def has_rules(schema: Any) -> bool:
     return isinstance(schema, list | tuple) and any(map(has_rules, schema))
 
 
-def _ignore(_: str) -> None:
+def _ignore_warning(_: str) -> None:
     """Drop a warning."""
 
 
-def _skipped(text: str, error: UnsupportedError, warn: Warn) -> None:
+def _warn_skipped(expression: str, error: UnsupportedError, warn: Warn) -> None:
     if isinstance(error, NoCelError):  # the caller warns once for all rules
         raise error
-    warn(f"this cluster skips `{' '.join(text.split())}`: {error}")
+    warn(f"this cluster skips `{' '.join(expression.split())}`: {error}")
 
 
 # -- when an object is written ---------------------------------------------------------------------
@@ -78,15 +78,15 @@ def with_unchecked(problems: list[Problem]) -> list[Problem]:
     """
     if all(problem.reason in {"FieldValueInvalid", "FieldValueDuplicate"} for problem in problems):
         return problems
-    why = (
+    detail = (
         "some validation rules were not checked because the object was invalid; correct the"
         " existing errors to complete validation"
     )
-    return [*problems, invalid("<nil>", None, why)]
+    return [*problems, invalid("<nil>", None, detail)]
 
 
 def broken_rules(
-    value: Any, old: Any, schema: Schema, path: str = "", *, warn: Warn = _ignore
+    value: Any, old: Any, schema: Schema, path: str = "", *, warn: Warn = _ignore_warning
 ) -> Iterator[Problem]:
     """Yield the rules that a value breaks.
 
@@ -105,67 +105,75 @@ def broken_rules(
         return
     for rule in schema.get(RULES) or ():
         try:
-            problem = _broken(rule, value, old, schema if path else {**schema, **RESOURCE}, path)
+            problem = _evaluate_rule(
+                rule, value, old, schema if path else {**schema, **RESOURCE}, path
+            )
         except UnsupportedError as error:
-            _skipped(rule["rule"], error, warn)
+            _warn_skipped(rule["rule"], error, warn)
             continue
         # Ratcheting: a rule that was added later does not block updates of other fields.
         if problem and value == old and not compiled(rule["rule"]).reads("oldSelf"):
             warn(problem.sentence)
         elif problem:
             yield problem
-    for part in _parts(value, old, schema, path):
+    for part in _list_parts(value, old, schema, path):
         yield from broken_rules(*part, warn=warn)
 
 
-def _parts(value: Any, old: Any, schema: Schema, path: str) -> Iterator[tuple[Any, Any, Any, str]]:
+def _list_parts(
+    value: Any, old: Any, schema: Schema, path: str
+) -> Iterator[tuple[Any, Any, Any, str]]:
     """Yield each part of a value with its stored value, its schema and its path."""
     if isinstance(value, Mapping):
         stored = old if isinstance(old, Mapping) else {}
         for name, part in value.items():
-            if inner := (schema.get("properties") or {}).get(name):
-                yield part, stored.get(name), inner, f"{path}.{name}".lstrip(".")
-            elif isinstance(inner := schema.get("additionalProperties"), Mapping):
-                yield part, stored.get(name), inner, f"{path}[{name}]"
+            if part_schema := (schema.get("properties") or {}).get(name):
+                yield part, stored.get(name), part_schema, f"{path}.{name}".lstrip(".")
+            elif isinstance(part_schema := schema.get("additionalProperties"), Mapping):
+                yield part, stored.get(name), part_schema, f"{path}[{name}]"
     elif isinstance(value, list) and schema.get("items"):
         keys = schema.get("x-kubernetes-list-map-keys") or ()
-        earlier = {_key(item, keys): item for item in old} if keys and isinstance(old, list) else {}
-        for number, item in enumerate(value):
+        old_items = (
+            {_identify_item(item, keys): item for item in old}
+            if keys and isinstance(old, list)
+            else {}
+        )
+        for index, item in enumerate(value):
             # Without keys an item has no earlier value, unless the whole list is unchanged.
-            before = item if value == old else earlier.get(_key(item, keys))
-            yield item, before, schema["items"], f"{path}[{number}]"
+            old_item = item if value == old else old_items.get(_identify_item(item, keys))
+            yield item, old_item, schema["items"], f"{path}[{index}]"
 
 
-def _key(item: Any, keys: Any) -> str:
+def _identify_item(item: Any, keys: Any) -> str:
     return repr([item.get(key) for key in keys] if isinstance(item, Mapping) else item)
 
 
-def _broken(rule: Rule, value: Any, old: Any, schema: Schema, path: str) -> Problem | None:
+def _evaluate_rule(rule: Rule, value: Any, old: Any, schema: Schema, path: str) -> Problem | None:
     """Evaluate one rule. Return the problem, or None if the rule holds or does not apply."""
-    text = rule.get("rule") or "true"
-    label = (rule.get("message") or text).strip()
-    kind = schema.get("type", "")
-    values = {"self": typed(value, schema)}
+    expression = rule.get("rule") or "true"
+    label = (rule.get("message") or expression).strip()
+    schema_type = schema.get("type", "")
+    variables = {"self": typed(value, schema)}
     try:
-        if compiled(text).reads("oldSelf"):
+        if compiled(expression).reads("oldSelf"):
             stored = Maybe([] if old is None else [typed(old, schema)])
             if not stored and not rule.get("optionalOldSelf"):
                 return None
-            values["oldSelf"] = stored if rule.get("optionalOldSelf") else stored[0]
-        if evaluate(text, values) is True:
+            variables["oldSelf"] = stored if rule.get("optionalOldSelf") else stored[0]
+        if evaluate(expression, variables) is True:
             return None
     except UnsupportedError:
         raise
     except CelError as error:
-        why = f"{error} evaluating rule: {label}"
+        detail = f"{error} evaluating rule: {label}"
         if str(error) == NO_OVERLOAD:
-            why = (
+            detail = (
                 f"'{error}': call arguments did not match a supported operator, function or macro"
                 f" signature for rule: {label}"
             )
-        return invalid(path or "<nil>", kind, why)
-    message = message_of(rule, values) or f"failed rule: {label}"
-    return _describe_violation(rule, message, kind, path)
+        return invalid(path or "<nil>", schema_type, detail)
+    message = message_of(rule, variables) or f"failed rule: {label}"
+    return _describe_violation(rule, message, schema_type, path)
 
 
 def _describe_violation(rule: Rule, message: str, schema_type: str, path: str) -> Problem:
@@ -191,59 +199,76 @@ def message_of(rule: Rule, values: Mapping[str, Any]) -> str:
 # -- when a definition is written ------------------------------------------------------------------
 
 
-def wrong_rules(schema: Any, path: str, *, warn: Warn = _ignore) -> Iterator[Problem]:
+def wrong_rules(schema: Any, path: str, *, warn: Warn = _ignore_warning) -> Iterator[Problem]:
     """Yield the rules that cannot be compiled, in a schema or in the `spec` of a definition.
 
     Raises:
         NoCelError: the package that parses rules is not installed.
     """
     if "versions" not in schema:
-        yield from _wrong_in(schema, path, "", warn)
+        yield from _find_invalid_rules(schema, path, "", warn)
         return
-    roots = [(each.get("schema") or {}).get("openAPIV3Schema") or {} for each in schema["versions"]]
+    roots = [
+        (version.get("schema") or {}).get("openAPIV3Schema") or {} for version in schema["versions"]
+    ]
     is_shared = all(root == roots[0] for root in roots)
-    for number, root in enumerate(roots[:1] if is_shared else roots):
-        place = "validation" if is_shared else f"versions[{number}].schema"
-        yield from _wrong_in({**root, **RESOURCE}, f"{path}.{place}.openAPIV3Schema", "", warn)
+    for index, root in enumerate(roots[:1] if is_shared else roots):
+        schema_field = "validation" if is_shared else f"versions[{index}].schema"
+        yield from _find_invalid_rules(
+            {**root, **RESOURCE}, f"{path}.{schema_field}.openAPIV3Schema", "", warn
+        )
 
 
-def _wrong_in(schema: Schema, path: str, keyless: str, warn: Warn) -> Iterator[Problem]:
+def _find_invalid_rules(
+    schema: Schema, path: str, keyless_list: str, warn: Warn
+) -> Iterator[Problem]:
     """Yield the invalid rules. `keyless_list` is the path of an enclosing list without keys, if
     any. Its items cannot be matched with stored ones, so `oldSelf` is not available inside it.
     """
-    for number, rule in enumerate(schema.get(RULES) or ()):
-        yield from _wrong(rule, type_of(schema), f"{path}.{RULES}[{number}]", keyless, warn)
+    for index, rule in enumerate(schema.get(RULES) or ()):
+        yield from _type_check_rule(
+            rule, type_of(schema), f"{path}.{RULES}[{index}]", keyless_list, warn
+        )
     for name, part in (schema.get("properties") or {}).items():
-        yield from _wrong_in(part, f"{path}.properties[{name}]", keyless, warn)
-    if isinstance(values := schema.get("additionalProperties"), Mapping):
-        yield from _wrong_in(values, f"{path}.additionalProperties", keyless, warn)
-    if isinstance(items := schema.get("items"), Mapping):
+        yield from _find_invalid_rules(part, f"{path}.properties[{name}]", keyless_list, warn)
+    if isinstance(value_schema := schema.get("additionalProperties"), Mapping):
+        yield from _find_invalid_rules(
+            value_schema, f"{path}.additionalProperties", keyless_list, warn
+        )
+    if isinstance(item_schema := schema.get("items"), Mapping):
         if schema.get("x-kubernetes-list-type") != "map":
-            keyless = keyless or path
-        yield from _wrong_in(items, f"{path}.items", keyless, warn)
+            keyless_list = keyless_list or path
+        yield from _find_invalid_rules(item_schema, f"{path}.items", keyless_list, warn)
 
 
-def _wrong(rule: Rule, own: Type, path: str, keyless: str, warn: Warn) -> Iterator[Problem]:
+def _type_check_rule(
+    rule: Rule, self_type: Type, path: str, keyless_list: str, warn: Warn
+) -> Iterator[Problem]:
     if not (rule.get("rule") or "").strip():
         yield required(f"{path}.rule", "rule is not specified")
         return
-    old = Type("optional", (own,)) if rule.get("optionalOldSelf") else own
-    for name, (wanted, prefix, other_type) in EXPRESSIONS.items():
-        if not (text := rule.get(name)):
+    old_self_type = Type("optional", (self_type,)) if rule.get("optionalOldSelf") else self_type
+    for name, (expected_type, prefix, type_error) in EXPRESSIONS.items():
+        if not (expression := rule.get(name)):
             continue
         try:
-            if checked_type(text, {"self": own, "oldSelf": old}) not in (wanted, DYN):
-                yield Problem(f"{path}.{name}", f"Invalid value: {_printed(rule)}: {other_type}")
-            elif keyless and name == "rule" and compiled(text).reads("oldSelf"):
-                why = "oldSelf cannot be used on the uncorrelatable portion of the schema within"
-                yield invalid(f"{path}.rule", text, f"{why} {keyless}")
+            if checked_type(expression, {"self": self_type, "oldSelf": old_self_type}) not in (
+                expected_type,
+                DYN,
+            ):
+                yield Problem(
+                    f"{path}.{name}", f"Invalid value: {_format_rule(rule)}: {type_error}"
+                )
+            elif keyless_list and name == "rule" and compiled(expression).reads("oldSelf"):
+                detail = "oldSelf cannot be used on the uncorrelatable portion of the schema within"
+                yield invalid(f"{path}.rule", expression, f"{detail} {keyless_list}")
         except UnsupportedError as error:
-            _skipped(text, error, warn)
+            _warn_skipped(expression, error, warn)
         except CelError as error:
-            yield Problem(f"{path}.{name}", f"Invalid value: {_printed(rule)}: {prefix}{error}")
+            yield Problem(f"{path}.{name}", f"Invalid value: {_format_rule(rule)}: {prefix}{error}")
 
 
-def _printed(rule: Rule) -> str:
+def _format_rule(rule: Rule) -> str:
     """Return a rule as Go's JSON encoder prints it."""
     fields = {
         "Rule": rule["rule"],
@@ -254,4 +279,4 @@ def _printed(rule: Rule) -> str:
         "OptionalOldSelf": rule.get("optionalOldSelf"),
     }
     text = json.dumps(fields, ensure_ascii=False, separators=(",", ":"))
-    return text.translate({ord(sign): f"\\u{ord(sign):04x}" for sign in "<>&"})
+    return text.translate({ord(character): f"\\u{ord(character):04x}" for character in "<>&"})

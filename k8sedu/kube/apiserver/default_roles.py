@@ -26,7 +26,7 @@ Rule = tuple[str, str, str]
 LOOK = "get list watch"
 WRITE = "create delete deletecollection patch update"
 ALL = "create delete deletecollection get list patch update watch"
-_OLD = (
+_EXTENSIONS_RESOURCES = (
     "daemonsets deployments deployments/rollback deployments/scale ingresses networkpolicies"
     " replicasets replicasets/scale"
 )
@@ -99,7 +99,7 @@ EDIT: tuple[Rule, ...] = (
     ),
     ("autoscaling", "horizontalpodautoscalers", WRITE),
     ("batch", "cronjobs jobs", WRITE),
-    ("extensions", f"{_OLD} replicationcontrollers/scale", WRITE),
+    ("extensions", f"{_EXTENSIONS_RESOURCES} replicationcontrollers/scale", WRITE),
     ("policy", "poddisruptionbudgets", WRITE),
     ("networking.k8s.io", "ingresses networkpolicies", WRITE),
     ("coordination.k8s.io", "leases", ALL),
@@ -142,16 +142,16 @@ BOUND = {
 """Role → the groups that a binding with the same name grants it to."""
 
 
-def _default(kind: str, name: str, part_of: str = "", **fields: Any) -> Document:
+def _build_document(kind: str, name: str, aggregate_to: str = "", **fields: Any) -> Document:
     labels = {"kubernetes.io/bootstrapping": "rbac-defaults"}
-    if part_of:
-        labels[f"{RBAC}/aggregate-to-{part_of}"] = "true"
-    notes = {"rbac.authorization.kubernetes.io/autoupdate": "true"}
-    metadata = {"name": name, "labels": labels, "annotations": notes}
+    if aggregate_to:
+        labels[f"{RBAC}/aggregate-to-{aggregate_to}"] = "true"
+    annotations = {"rbac.authorization.kubernetes.io/autoupdate": "true"}
+    metadata = {"name": name, "labels": labels, "annotations": annotations}
     return {"apiVersion": f"{RBAC}/v1", "kind": kind, "metadata": metadata, **fields}
 
 
-def _rules(rules: tuple[Rule, ...]) -> list[Document]:
+def _expand_rules(rules: tuple[Rule, ...]) -> list[Document]:
     return [
         {"apiGroups": [group], "resources": resources.split(), "verbs": verbs.split()}
         for group, resources, verbs in rules
@@ -160,37 +160,40 @@ def _rules(rules: tuple[Rule, ...]) -> list[Document]:
 
 def first_roles() -> list[Document]:
     """Return the user-facing roles, as documents."""
-    sums = (
+    aggregations = (
         ("view", VIEW, "edit"),
         ("edit", EDIT + VIEW, "admin"),
         ("admin", EDIT + VIEW + ADMIN, ""),
     )
-    made = [
-        _default("ClusterRole", name, above, rules=_rules(rules))
-        | {"aggregationRule": {"clusterRoleSelectors": [_selector(name)]}}
-        for name, rules, above in sums
+    roles = [
+        _build_document("ClusterRole", name, aggregate_to, rules=_expand_rules(rules))
+        | {"aggregationRule": {"clusterRoleSelectors": [_build_aggregation_selector(name)]}}
+        for name, rules, aggregate_to in aggregations
     ]
-    return [*made, _default("ClusterRole", "cluster-admin", rules=EVERYTHING)]
+    return [*roles, _build_document("ClusterRole", "cluster-admin", rules=EVERYTHING)]
 
 
-def _selector(name: str) -> Document:
+def _build_aggregation_selector(name: str) -> Document:
     return {"matchLabels": {f"{RBAC}/aggregate-to-{name}": "true"}}
 
 
 def system_roles() -> list[Document]:
     """Return the roles whose names begin with `system:`. They apply even if they are not stored."""
-    parts = {"view": VIEW, "edit": EDIT, "admin": ADMIN}
+    aggregated_rules = {"view": VIEW, "edit": EDIT, "admin": ADMIN}
     paths: dict[str, tuple[str, ...]] = {"discovery": DISCOVERY, "public-info-viewer": INFO}
     paths |= {"service-account-issuer-discovery": ISSUER}
-    rules = {"basic-user": _rules(BASIC), "auth-delegator": _rules(DELEGATOR)} | {
+    rules = {"basic-user": _expand_rules(BASIC), "auth-delegator": _expand_rules(DELEGATOR)} | {
         name: [{"nonResourceURLs": list(urls), "verbs": ["get"]}] for name, urls in paths.items()
     }
     aggregated_roles = [
-        _default("ClusterRole", f"system:aggregate-to-{name}", name, rules=_rules(part))
-        for name, part in parts.items()
+        _build_document(
+            "ClusterRole", f"system:aggregate-to-{name}", name, rules=_expand_rules(short_rules)
+        )
+        for name, short_rules in aggregated_rules.items()
     ]
     standalone_roles = [
-        _default("ClusterRole", f"system:{name}", rules=own) for name, own in rules.items()
+        _build_document("ClusterRole", f"system:{name}", rules=role_rules)
+        for name, role_rules in rules.items()
     ]
     return aggregated_roles + standalone_roles
 
@@ -198,7 +201,7 @@ def system_roles() -> list[Document]:
 def system_bindings() -> list[Document]:
     """Return the default bindings. They apply even if they are not stored."""
     return [
-        _default(
+        _build_document(
             "ClusterRoleBinding",
             name,
             roleRef={"apiGroup": RBAC, "kind": "ClusterRole", "name": name},

@@ -79,18 +79,18 @@ def check_preconditions(found: ApiObject, *, uid: str, resource_version: str) ->
     if isinstance(found, Namespace):  # checked later than for other kinds, as in an update
         same_object(cls, {"uid": uid, "resourceVersion": resource_version}, found)
         return
-    for name, wanted, stored, happened in (
+    for name, expected, stored, likely_cause in (
         ("UID", uid, meta.uid, "deleted and then recreated"),
         ("ResourceVersion", resource_version, meta.resource_version, "modified"),
     ):
-        if wanted and wanted != stored:
+        if expected and expected != stored:
             kind = f"{cls.KIND}.{group(cls)}" if group(cls) else cls.KIND
             details = {"name": found.name, "group": group(cls), "kind": cls.KIND}
-            details = {part: value for part, value in details.items() if value}
+            details = {key: value for key, value in details.items() if value}
             raise ConflictError(
                 f'Operation cannot be fulfilled on {kind} "{found.name}": the {name} in the'
-                f" precondition ({wanted}) does not match the {name} in record ({stored}). The"
-                f" object might have been {happened}",
+                f" precondition ({expected}) does not match the {name} in record ({stored}). The"
+                f" object might have been {likely_cause}",
                 details=details,
             )
 
@@ -104,30 +104,37 @@ def marked(found: ObjectT, deletion: Deletion, *, now_ms: int) -> ObjectT | None
     if isinstance(found, Namespace) and found.name in IMMORTAL:
         raise ForbiddenError.of(Namespace, found.name, "this namespace may not be deleted")
     if found.BUILT_IN == "PriorityClass" and found.name in SYSTEM_PRIORITIES:
-        why = "this is a system priority class and cannot be deleted"
-        raise ForbiddenError.of(type(found), found.name, why)
+        reason = "this is a system priority class and cannot be deleted"
+        raise ForbiddenError.of(type(found), found.name, reason)
     propagation = deletion.propagation or _default_propagation(found)
     finalizers = policy_finalizers(found.metadata, propagation)
-    grace = grace_s(found, deletion.grace_period_s)
-    if not finalizers and not grace and not _is_full(found) and not isinstance(found, Pod):
+    grace_period_s = grace_s(found, deletion.grace_period_s)
+    if (
+        not finalizers
+        and not grace_period_s
+        and not _has_namespace_finalizer(found)
+        and not isinstance(found, Pod)
+    ):
         return None
     meta = found.metadata
     if finalizers != meta.finalizers or (not finalizers and meta.gives("finalizers")):
         meta = meta.evolve(finalizers=finalizers) if finalizers else meta.without("finalizers")
-    if not _goes_sooner(meta, grace):
+    if not _shortens_grace_period(meta, grace_period_s):
         has_changed = finalizers != found.metadata.finalizers
         return found.evolve(metadata=meta) if has_changed else found
-    since_ms = now_ms
+    grace_start_ms = now_ms
     if meta.deletion_timestamp:
         # The timestamp is the end of the old grace period. The new one counts from the same start.
-        since_ms = to_ms(meta.deletion_timestamp) - 1000 * (meta.deletion_grace_period_seconds or 0)
-    stamp = to_text(since_ms + 1000 * grace)
-    changes: dict[str, Any] = {"deletion_timestamp": stamp}
+        grace_start_ms = to_ms(meta.deletion_timestamp) - 1000 * (
+            meta.deletion_grace_period_seconds or 0
+        )
+    deadline = to_text(grace_start_ms + 1000 * grace_period_s)
+    changes: dict[str, Any] = {"deletion_timestamp": deadline}
     if meta.generation and not meta.deletion_timestamp:
         changes["generation"] = meta.generation + 1
     if not isinstance(found, Namespace):
-        changes["deletion_grace_period_seconds"] = grace
-    return _terminating(found.replace("metadata", meta.evolve(**changes)))
+        changes["deletion_grace_period_seconds"] = grace_period_s
+    return _set_terminating_phase(found.replace("metadata", meta.evolve(**changes)))
 
 
 def requested_propagation(options: Mapping[str, Any]) -> Propagation | None:
@@ -139,15 +146,15 @@ def requested_propagation(options: Mapping[str, Any]) -> Propagation | None:
     orphans = str(options.get("orphanDependents", "")).lower()
     policy: Propagation | None = options.get("propagationPolicy") or OLDER_POLICIES.get(orphans)
     if policy is not None and policy not in POLICIES:
-        why = unsupported("propagationPolicy", policy, (*POLICIES, "nil"))
-        raise InvalidError.of_kind("DeleteOptions", "meta.k8s.io", "", [why])
+        problem = unsupported("propagationPolicy", policy, (*POLICIES, "nil"))
+        raise InvalidError.of_kind("DeleteOptions", "meta.k8s.io", "", [problem])
     return policy
 
 
-def _default_propagation(found: ApiObject) -> Propagation | None:
+def _default_propagation(api_object: ApiObject) -> Propagation | None:
     """Return the policy for a delete that names none; None if the object's finalizers decide."""
-    is_decided = GARBAGE_FINALIZERS.intersection(found.metadata.finalizers)
-    return "Orphan" if found.BUILT_IN in ORPHANING and not is_decided else None
+    existing_policies = GARBAGE_FINALIZERS.intersection(api_object.metadata.finalizers)
+    return "Orphan" if api_object.BUILT_IN in ORPHANING and not existing_policies else None
 
 
 def policy_finalizers(meta: ObjectMeta, propagation: Propagation | None) -> tuple[str, ...]:
@@ -177,8 +184,8 @@ def grace_s(found: ApiObject, asked: int | None) -> int:
         or found.status.phase in {"Failed", "Succeeded"}
     ):
         return 0
-    period = found.spec.termination_grace_period_seconds if asked is None else asked
-    return 1 if period < 0 else period
+    period_s = found.spec.termination_grace_period_seconds if asked is None else asked
+    return 1 if period_s < 0 else period_s
 
 
 def is_gone(found: ApiObject) -> bool:
@@ -188,28 +195,28 @@ def is_gone(found: ApiObject) -> bool:
         bool(meta.deletion_timestamp)
         and not meta.finalizers
         and not meta.deletion_grace_period_seconds
-        and not _is_full(found)
+        and not _has_namespace_finalizer(found)
     )
 
 
-def _is_full(found: ApiObject) -> bool:
+def _has_namespace_finalizer(api_object: ApiObject) -> bool:
     """Return whether a namespace still has its finalizer `kubernetes`. The namespace controller
     removes it when the namespace is empty.
     """
-    return isinstance(found, Namespace) and bool(found.spec.finalizers)
+    return isinstance(api_object, Namespace) and bool(api_object.spec.finalizers)
 
 
-def _goes_sooner(meta: ObjectMeta, grace: int) -> bool:
+def _shortens_grace_period(meta: ObjectMeta, grace_period_s: int) -> bool:
     """Return whether a delete shortens the remaining grace period. A later delete can only shorten
     it.
     """
-    return not meta.deletion_timestamp or grace < (meta.deletion_grace_period_seconds or 0)
+    return not meta.deletion_timestamp or grace_period_s < (meta.deletion_grace_period_seconds or 0)
 
 
-def _terminating(found: ObjectT) -> ObjectT:
-    if isinstance(found, Namespace):
-        return found.evolve(status=found.status.evolve(phase="Terminating"))
-    return found
+def _set_terminating_phase(api_object: ObjectT) -> ObjectT:
+    if isinstance(api_object, Namespace):
+        return api_object.evolve(status=api_object.status.evolve(phase="Terminating"))
+    return api_object
 
 
 def delete_objects_of(
@@ -230,17 +237,23 @@ def delete_objects_of(
 def with_cleanup(server: Any, found: ObjectT) -> ObjectT:
     """Add a finalizer to a CustomResourceDefinition if some of its objects are terminating."""
     meta = found.metadata
-    if found.BUILT_IN != DEFINITION or CLEANUP in meta.finalizers or not _must_wait(server, found):
+    if (
+        found.BUILT_IN != DEFINITION
+        or CLEANUP in meta.finalizers
+        or not _has_terminating_objects(server, found)
+    ):
         return found
     return found.evolve(metadata=meta.evolve(finalizers=(*meta.finalizers, CLEANUP)))
 
 
 def finish_cleanup(server: Any, cls: type[ApiObject]) -> None:
     """Release the deleted definition of a kind once its last object is gone."""
-    definition = _deleted_definition(server, cls)
-    if definition is not None and not _must_wait(server, definition):
-        others = tuple(name for name in definition.metadata.finalizers if name != CLEANUP)
-        server.update(definition.evolve(metadata=definition.metadata.evolve(finalizers=others)))
+    definition = _find_terminating_definition(server, cls)
+    if definition is not None and not _has_terminating_objects(server, definition):
+        other_finalizers = tuple(name for name in definition.metadata.finalizers if name != CLEANUP)
+        server.update(
+            definition.evolve(metadata=definition.metadata.evolve(finalizers=other_finalizers))
+        )
 
 
 def check_defined(server: Any, new: ApiObject) -> None:
@@ -249,19 +262,21 @@ def check_defined(server: Any, new: ApiObject) -> None:
     Raises:
         ForbiddenError: its definition is being deleted.
     """
-    if _deleted_definition(server, type(new)) is not None:
-        why = "create not allowed while custom resource definition is terminating"
-        raise ForbiddenError.of(type(new), new.name, why)
+    if _find_terminating_definition(server, type(new)) is not None:
+        reason = "create not allowed while custom resource definition is terminating"
+        raise ForbiddenError.of(type(new), new.name, reason)
 
 
-def _must_wait(server: Any, definition: ApiObject) -> bool:
+def _has_terminating_objects(server: Any, definition: ApiObject) -> bool:
     kinds = server.kinds.defined_by(definition.metadata.uid)
     return any(
-        item.metadata.deletion_timestamp for cls in kinds for item in server.storage.all(cls)
+        custom_resource.metadata.deletion_timestamp
+        for cls in kinds
+        for custom_resource in server.storage.all(cls)
     )
 
 
-def _deleted_definition(server: Any, cls: type[ApiObject]) -> ApiObject | None:
+def _find_terminating_definition(server: Any, cls: type[ApiObject]) -> ApiObject | None:
     kind = server.kinds.of("apiextensions.k8s.io/v1", DEFINITION) if cls.IS_CUSTOM else None
-    found: ApiObject | None = server.storage.get(kind, "", qualified(cls)) if kind else None
-    return found if found is not None and found.metadata.deletion_timestamp else None
+    definition: ApiObject | None = server.storage.get(kind, "", qualified(cls)) if kind else None
+    return definition if definition is not None and definition.metadata.deletion_timestamp else None

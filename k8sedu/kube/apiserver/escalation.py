@@ -29,65 +29,76 @@ def check_grant(access: Access, user: User, document: Document, namespace: str) 
     if MASTERS in user.groups or not document.get("apiVersion", "").startswith(RBAC):
         return
     name = document["metadata"].get("name", "")
-    ref = document.get("roleRef")
+    role_ref = document.get("roleRef")
     resource = f"{document['kind'].lower()}s"
-    if ref:
-        role_resource = f"{ref.get('kind', '').lower()}s"
-        lifts = Attributes(
+    if role_ref:
+        role_resource = f"{role_ref.get('kind', '').lower()}s"
+        exemption = Attributes(
             verb="bind",
             group=RBAC,
             resource=role_resource,
             namespace=namespace,
-            name=ref.get("name", ""),
+            name=role_ref.get("name", ""),
         )
     else:
-        lifts = Attributes(
+        exemption = Attributes(
             verb="escalate", group=RBAC, resource=resource, namespace=namespace, name=name
         )
-    if access.allows(user, lifts):
+    if access.allows(user, exemption):
         return
-    role = access.role(ref, namespace) if ref else document
+    role = access.role(role_ref, namespace) if role_ref else document
     if role is None:
-        raise NotFoundError(f'{resource}.{RBAC} "{lifts.name}" not found')
-    held = list(access.rules(user, namespace))
+        raise NotFoundError(f'{resource}.{RBAC} "{exemption.name}" not found')
+    user_rules = list(access.rules(user, namespace))
     # An aggregated role can come to include any rule, so writing one requires all permissions.
-    rules = EVERYTHING if not ref and role.get("aggregationRule") else role.get("rules") or ()
-    missing = [each for each in _permissions(rules) if not any(covers(rule, each) for rule in held)]
+    rules = EVERYTHING if not role_ref and role.get("aggregationRule") else role.get("rules") or ()
+    missing = [
+        permission
+        for permission in _expand_permissions(rules)
+        if not any(covers(rule, permission) for rule in user_rules)
+    ]
     if missing:
-        who = f'user "{user.name}" (groups={_listed(user.groups)})'
+        subject = f'user "{user.name}" (groups={_format_go_list(user.groups)})'
         raise ForbiddenError(
-            f'{resource}.{RBAC} "{name}" is forbidden: {who} is attempting to grant RBAC permissions'
-            " not currently held:\n" + "\n".join(_lines(missing)),
+            f'{resource}.{RBAC} "{name}" is forbidden: {subject} is attempting to grant RBAC permissions'
+            " not currently held:\n" + "\n".join(_describe_permissions(missing)),
             details={"name": name, "group": RBAC, "kind": resource},
         )
 
 
-def _permissions(rules: Iterable[Document]) -> Iterator[Attributes]:
+def _expand_permissions(rules: Iterable[Document]) -> Iterator[Attributes]:
     """Yield each single permission in some rules."""
     for rule in rules:
         verbs = rule.get("verbs") or ()
         names = rule.get("resourceNames") or ("",)
-        places = product(rule.get("apiGroups") or (), rule.get("resources") or (), verbs, names)
-        for group, resource, verb, name in places:
+        combinations = product(
+            rule.get("apiGroups") or (), rule.get("resources") or (), verbs, names
+        )
+        for group, resource, verb, name in combinations:
             yield Attributes(verb, group, resource, name=name)
         for path, verb in product(rule.get("nonResourceURLs") or (), verbs):
             yield Attributes(verb, path=path)
 
 
-def _lines(missing: list[Attributes]) -> list[str]:
+def _describe_permissions(missing: list[Attributes]) -> list[str]:
     """Return one line for each resource or path, with its verbs.
 
-    >>> _lines([Attributes("get", "", "pods"), Attributes("list", "", "pods")])
+    >>> _describe_permissions([Attributes("get", "", "pods"), Attributes("list", "", "pods")])
     ['{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}']
     """
     verbs: dict[str, list[str]] = {}
-    for each in missing:
-        names = f", ResourceNames:{_listed([each.name])}" if each.name else ""
-        resource = f"APIGroups:{_listed([each.group])}, Resources:{_listed([each.resource])}{names}"
-        place = f"NonResourceURLs:{_listed([each.path])}" if each.path else resource
-        verbs.setdefault(place, []).append(each.verb)
-    return sorted(f"{{{place}, Verbs:{_listed(found)}}}" for place, found in verbs.items())
+    for permission in missing:
+        names = f", ResourceNames:{_format_go_list([permission.name])}" if permission.name else ""
+        resource = f"APIGroups:{_format_go_list([permission.group])}, Resources:{_format_go_list([permission.resource])}{names}"
+        target = (
+            f"NonResourceURLs:{_format_go_list([permission.path])}" if permission.path else resource
+        )
+        verbs.setdefault(target, []).append(permission.verb)
+    return sorted(
+        f"{{{target}, Verbs:{_format_go_list(target_verbs)}}}"
+        for target, target_verbs in verbs.items()
+    )
 
 
-def _listed(words: Iterable[str]) -> str:
-    return json.dumps(list(words), separators=(" ", ":"))
+def _format_go_list(strings: Iterable[str]) -> str:
+    return json.dumps(list(strings), separators=(" ", ":"))

@@ -29,28 +29,28 @@ class EtcdLog:
         """Add the writes that no client gets a response for. For example, the API server stores a
         Pod once more just before it deletes the key.
         """
-        known = {each.revision: each for each in history}
-        whole = History()
+        observed_versions = {version.revision: version for version in history}
+        completed = History()
         for revision, time_us in self.writes[history.etcd_key].items():
-            before = whole[-1] if whole else history[0]
-            own = Version(
+            previous = completed[-1] if completed else history[0]
+            internal_write = Version(
                 time_us,
                 revision,
                 writer="kube-apiserver",
                 verb="update",
-                object=before.object,
+                object=previous.object,
                 is_gone=False,
             )
-            whole.append(known.get(revision, own))
-        return whole
+            completed.append(observed_versions.get(revision, internal_write))
+        return completed
 
     def excerpt(self, *, start_us: int, end_us: int) -> Trace:
         """Return the steps of a period, after the few that explain the state at its start."""
         steps = [step for step in self.events if step.time_us <= end_us]
-        for own in self.applied.values():
+        for member_steps in self.applied.values():
             # The last entry applied before the period gives the member's initial state.
-            first = max(bisect_left(own, start_us, key=_TIME) - 1, 0)
-            steps += own[first : bisect_left(own, end_us + 1, key=_TIME)]
+            first = max(bisect_left(member_steps, start_us, key=_TIME) - 1, 0)
+            steps += member_steps[first : bisect_left(member_steps, end_us + 1, key=_TIME)]
         steps.sort(key=attrgetter("index"))
         steps.append(
             Step(index=0, time_us=end_us, kind="end", actor="", detail=Frozen(), frame=None)

@@ -134,18 +134,18 @@ def budget_of(pod: Pod, budgets: tuple[PodDisruptionBudget, ...]) -> PodDisrupti
     Raises:
         ApiError: several budgets select the Pod.
     """
-    matching = [budget for budget in budgets if _selects(budget.spec.selector, pod)]
+    matching = [budget for budget in budgets if _selects_pod(budget.spec.selector, pod)]
     if len(matching) > 1:
         raise ApiError(SEVERAL)
     return matching[0] if matching else None
 
 
-def _selects(selector: LabelSelector | None, pod: Pod) -> bool:
+def _selects_pod(selector: LabelSelector | None, pod: Pod) -> bool:
     """Return whether a selector matches the Pod. The labels with a fixed value are compared first,
     which is fast and excludes most budgets.
     """
-    may = selector is not None and selector.match_labels.items() <= pod.labels.items()
-    return may and selectors.of(selector).matches(pod.labels)
+    has_labels = selector is not None and selector.match_labels.items() <= pod.labels.items()
+    return has_labels and selectors.of(selector).matches(pod.labels)
 
 
 def may_go_unready(pod: Pod, budget: PodDisruptionBudget) -> bool:
@@ -171,7 +171,7 @@ def charged(budget: PodDisruptionBudget, pod: str, *, now_ms: int) -> PodDisrupt
     """
     status = budget.status
     if status.observed_generation < budget.metadata.generation:
-        raise _not_now(
+        raise _build_retry_error(
             f"The disruption budget {budget.name} is still being processed by the server.",
             retry_after_s=10,
         )
@@ -186,10 +186,10 @@ def charged(budget: PodDisruptionBudget, pod: str, *, now_ms: int) -> PodDisrupt
             f'poddisruptionbudget.policy "{budget.name}" is forbidden: {TOO_MANY}', details=details
         )
     if not status.disruptions_allowed:
-        raise _not_now(_why_none(budget))
-    disrupted = {**status.disrupted_pods, pod: to_text(now_ms)}
+        raise _build_retry_error(_explain_exhausted_budget(budget))
+    disrupted_pods = {**status.disrupted_pods, pod: to_text(now_ms)}
     return with_allowed(
-        status.evolve(disrupted_pods=disrupted), status.disruptions_allowed - 1, now_ms=now_ms
+        status.evolve(disrupted_pods=disrupted_pods), status.disruptions_allowed - 1, now_ms=now_ms
     )
 
 
@@ -197,7 +197,7 @@ def with_allowed(
     status: PodDisruptionBudgetStatus, allowed: int, *, now_ms: int
 ) -> PodDisruptionBudgetStatus:
     """Return the status with a new number of allowed disruptions, and the matching condition."""
-    answer = Condition(
+    condition = Condition(
         type=ALLOWED,
         status="True" if allowed else "False",
         reason=ENOUGH if allowed else TOO_FEW,
@@ -206,11 +206,11 @@ def with_allowed(
         last_transition_time=to_text(now_ms),
     )
     return status.evolve(
-        disruptions_allowed=allowed, conditions=with_condition(status.conditions, answer)
+        disruptions_allowed=allowed, conditions=with_condition(status.conditions, condition)
     )
 
 
-def _why_none(budget: PodDisruptionBudget) -> str:
+def _explain_exhausted_budget(budget: PodDisruptionBudget) -> str:
     status = budget.status
     condition = condition_of(budget.status.conditions, ALLOWED)
     if condition is not None and condition.reason == FAILED:
@@ -226,8 +226,8 @@ def _why_none(budget: PodDisruptionBudget) -> str:
     return f"The disruption budget {budget.name} does not allow evicting pods currently"
 
 
-def _not_now(why: str, *, retry_after_s: int = 0) -> TooManyRequestsError:
-    details = {"causes": [{"reason": "DisruptionBudget", "message": why}]}
+def _build_retry_error(message: str, *, retry_after_s: int = 0) -> TooManyRequestsError:
+    details = {"causes": [{"reason": "DisruptionBudget", "message": message}]}
     return TooManyRequestsError(
         VIOLATES, details=details | ({"retryAfterSeconds": retry_after_s} if retry_after_s else {})
     )

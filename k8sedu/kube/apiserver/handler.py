@@ -132,28 +132,28 @@ class Handler:
         self.authorize(request)
         request = parse(request)
         if place.resource.verbs == ("create",):
-            return Reply(self._review(request, now_ms), is_created=True)
+            return Reply(self._handle_review(request, now_ms), is_created=True)
         if request.verb in {"get", "list", "watch"} or place.subresource in SESSIONS:
-            return Reply(self._read(request), deprecation(place))
+            return Reply(self._handle_read(request), deprecation(place))
         if place.resource.group == ADMISSION and self.server.policy is None:
             self.server.policy = self.policies  # a server without a cluster gets its first policy
         write = Write(self.server, request, now_ms, guard=partial(self._check_content, request))
         write.is_served = self.policies.is_served
         self.policies.begin(request.user, is_trial=write.is_trial)
-        is_warned = write.is_served and request.verb in {"create", "patch", "update"}
+        needs_node_warnings = write.is_served and request.verb in {"create", "patch", "update"}
         try:
-            old = self._stored(place) if is_warned else None
-            result, is_created = self._write(write)
+            old = self._find_stored(place) if needs_node_warnings else None
+            result, is_created = self._handle_write(write)
             if is_created and write.is_served and not place.subresource:
                 write.warnings += controller_warnings(result, place.resource, self.access)
-            if is_warned and isinstance(result, ApiObject):
+            if needs_node_warnings and isinstance(result, ApiObject):
                 write.warnings += self.policies.node_warnings(result, old)
             warnings = (*deprecation(place), *write.warnings, *self.policies.warnings)
         finally:
             self.policies.begin(User(), is_trial=False)  # the next write may be a controller's
         return Reply(result, tuple(dict.fromkeys(warnings)), is_created)
 
-    def _stored(self, place: Place) -> ApiObject | None:
+    def _find_stored(self, place: Place) -> ApiObject | None:
         storage: Storage = self.server.storage
         return storage.get(place.resource.cls, place.namespace, place.name) if place.name else None
 
@@ -188,13 +188,13 @@ class Handler:
             stored = object_of(document, resource).document()
             check_grant(self.access, user, stored, place.namespace)
 
-    def _review(self, request: ApiRequest, now_ms: int) -> Document:
+    def _handle_review(self, request: ApiRequest, now_ms: int) -> Document:
         """Return the result of a review. A client sends it as a new object, which is not stored."""
         resource = request.place.resource
         if request.verb != "create":
             raise UnknownResourceError
-        named = {"apiVersion": resource.version, "kind": resource.kind}
-        document = {"metadata": {}, **request.body, **named}
+        type_meta = {"apiVersion": resource.version, "kind": resource.kind}
+        document = {"metadata": {}, **request.body, **type_meta}
         if resource.kind == "TokenReview":
             spec = document.get("spec") or {}
             owner = self.user_of_token(
@@ -215,57 +215,57 @@ class Handler:
 
     # -- reading -----------------------------------------------------------------------------------
 
-    def _read(self, request: ApiRequest) -> Any:
+    def _handle_read(self, request: ApiRequest) -> Any:
         place = request.place
         options = request.options
         if request.verb == "watch" and place.subresource in {"", "status"}:
-            return self._watch(request)
+            return self._start_watch(request)
         if request.verb != "list":
-            found = self.server.get(place.resource.cls, place.name, namespace=place.namespace)
-            if place.subresource in SESSIONS and not found.spec.node_name:
+            api_object = self.server.get(place.resource.cls, place.name, namespace=place.namespace)
+            if place.subresource in SESSIONS and not api_object.spec.node_name:
                 raise BadRequestError(f"pod {place.name} does not have a host assigned")
-            return found
-        fields = options.get("fieldSelector", "")
-        selects_by_name = "metadata.name=" in fields
+            return api_object
+        field_selector = options.get("fieldSelector", "")
+        selects_by_name = "metadata.name=" in field_selector
         limit = 0 if selects_by_name else number_in(options, "limit")
         return self.server.list(
             place.resource.cls,
             namespace=place.namespace,
             label_selector=options.get("labelSelector", ""),
-            field_selector=fields,
+            field_selector=field_selector,
             limit=limit,
             continue_=options.get("continue", ""),
             resource_version=options.get("resourceVersion", ""),
             resource_version_match=options.get("resourceVersionMatch", ""),
         )
 
-    def _watch(self, request: ApiRequest) -> Any:
+    def _start_watch(self, request: ApiRequest) -> Any:
         place = request.place
         options = request.options
-        initial = request.has_flag("sendInitialEvents")
-        if initial and options.get("resourceVersionMatch") != "NotOlderThan":
+        send_initial_events = request.has_flag("sendInitialEvents")
+        if send_initial_events and options.get("resourceVersionMatch") != "NotOlderThan":
             raise BadRequestError(WANTS_MATCH)
         # The role was checked for the name in the path, so a selector must not replace that name.
-        named = f"metadata.name={place.name}" if place.name else ""
-        field_selectors = filter(None, (named, options.get("fieldSelector", "")))
+        name_selector = f"metadata.name={place.name}" if place.name else ""
+        field_selectors = filter(None, (name_selector, options.get("fieldSelector", "")))
         return self.server.watch(
             place.resource.cls,
             namespace=place.namespace,
             label_selector=options.get("labelSelector", ""),
             field_selector=",".join(field_selectors),
             resource_version=options.get("resourceVersion", ""),
-            send_initial_events=initial,
+            send_initial_events=send_initial_events,
             allow_bookmarks=request.has_flag("allowWatchBookmarks"),
         )
 
     # -- writing -----------------------------------------------------------------------------------
 
-    def _write(self, write: Write) -> tuple[Any, bool]:
+    def _handle_write(self, write: Write) -> tuple[Any, bool]:
         """Return the result of a write, and whether it has created something."""
         verb = write.request.verb
         subresource = write.place.subresource
         if subresource == "token":
-            return self._token(write), True
+            return self._issue_token(write), True
         if subresource in ACTIONS:
             return ACTIONS[subresource](write), verb == "create"
         if verb == "delete":
@@ -273,25 +273,27 @@ class Handler:
         if verb == "deletecollection":
             return write.delete_all(), False
         if verb == "patch":
-            found, is_created = write.patch()
+            api_object, is_created = write.patch()
         else:
             is_created = verb == "create"
-            found = write.create() if is_created else write.update()
-        return self._signed(found, write, is_created=is_created), is_created
+            api_object = write.create() if is_created else write.update()
+        return self._add_credentials(api_object, write, is_created=is_created), is_created
 
-    def _signed(self, found: Any, write: Write, *, is_created: bool) -> Any:
+    def _add_credentials(self, api_object: Any, write: Write, *, is_created: bool) -> Any:
         """Return a written object with the token or the certificate that it asks for."""
         if self.credentials is None or write.is_trial:
-            return found
+            return api_object
         if is_created:
             user = write.request.user
-            return self.credentials.complete(self.server, found, user, now_ms=write.now_ms)
+            return self.credentials.complete(self.server, api_object, user, now_ms=write.now_ms)
         if write.place.subresource == "approval":
-            status = self.credentials.sign(found.document(), now_ms=write.now_ms)
-            return self.server.update(type(found).of({**found.document(), "status": status}))
-        return found
+            status = self.credentials.sign(api_object.document(), now_ms=write.now_ms)
+            return self.server.update(
+                type(api_object).of({**api_object.document(), "status": status})
+            )
+        return api_object
 
-    def _token(self, write: Write) -> Document:
+    def _issue_token(self, write: Write) -> Document:
         """Return a token for a service account."""
         document = write.request.body
         account = write.old()
@@ -301,8 +303,8 @@ class Handler:
             status = {"token": token_of(account)}
         else:
             status = self.credentials.requested_token(account, spec, now_ms=write.now_ms)
-        kind = {"kind": "TokenRequest", "apiVersion": "authentication.k8s.io/v1"}
-        return {**kind, "metadata": {}, **document, "status": status}
+        type_meta = {"kind": "TokenRequest", "apiVersion": "authentication.k8s.io/v1"}
+        return {**type_meta, "metadata": {}, **document, "status": status}
 
 
 def number_in(options: Mapping[str, str], name: str) -> int:

@@ -139,28 +139,28 @@ def list_page(
     """
     prefix = registry_key(cls, selection.namespace, "")
     start = token.start if token else ""
-    moment = token.revision if token else revision
-    if moment <= 0:
-        moment = storage.revision
+    read_revision = token.revision if token else revision
+    if read_revision <= 0:
+        read_revision = storage.revision
     try:
-        items, last, count = _collect(
-            storage, cls, selection, start=start, limit=limit, revision=moment
+        items, last_key, count = _collect_page(
+            storage, cls, selection, start=start, limit=limit, revision=read_revision
         )
     except CompactedError:
-        raise _expired(token) from None
-    if not last:
-        return Listing(tuple(items), str(moment))
+        raise _build_expired_error(token) from None
+    if not last_key:
+        return Listing(tuple(items), str(read_revision))
     # Appending a null character gives the smallest key after the last one.
-    following = Token(moment, last.removeprefix(prefix) + "\0").encoded()
+    next_token = Token(read_revision, last_key.removeprefix(prefix) + "\0").encoded()
     return Listing(
         tuple(items),
-        str(moment),
-        following,
+        str(read_revision),
+        next_token,
         count - len(items) if selection.is_everything else None,
     )
 
 
-def _collect(
+def _collect_page(
     storage: Storage,
     cls: type[ObjectT],
     selection: Selection,
@@ -177,26 +177,26 @@ def _collect(
     total = None
     while True:
         if not limit:
-            ask = 0  # all keys
+            batch_size = 0  # all keys
         elif selection.is_everything:
-            ask = limit - len(items)
+            batch_size = limit - len(items)
         else:
-            ask = max(PAGE, limit)
-        kvs, count = storage.page(prefix, start=start, limit=ask, revision=revision)
+            batch_size = max(PAGE, limit)
+        kvs, count = storage.page(prefix, start=start, limit=batch_size, revision=revision)
         total = count if total is None else total
-        for place, kv in enumerate(kvs, 1):
-            item = storage.decode(cls, kv)
-            if selection.matches(item):
-                items.append(item)
+        for position, kv in enumerate(kvs, 1):
+            api_object = storage.decode(cls, kv)
+            if selection.matches(api_object):
+                items.append(api_object)
             if limit and len(items) == limit:
-                has_more = place < count
+                has_more = position < count
                 return items, kv.key.decode() if has_more else "", total
         if len(kvs) == count:
             return items, "", total
         start = kvs[-1].key.decode().removeprefix(prefix) + "\0"
 
 
-def _expired(token: Token | None) -> ExpiredError:
+def _build_expired_error(token: Token | None) -> ExpiredError:
     if token is None:
         return ExpiredError(VERSION_EXPIRED)
     return ExpiredError(CONTINUE_EXPIRED, continue_=Token(-1, token.start).encoded())

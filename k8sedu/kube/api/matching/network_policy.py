@@ -121,11 +121,11 @@ class NetworkPolicies:
     def __init__(self, objects: Iterable[ApiObject] = ()) -> None:
         self._policies: dict[str, list[NetworkPolicy]] = {}
         self._namespaces: dict[str, Mapping[str, str]] = dict.fromkeys(BUILT_IN, EMPTY)
-        for item in objects:
-            if isinstance(item, NetworkPolicy):
-                self._policies.setdefault(item.namespace or "default", []).append(item)
-            elif isinstance(item, Namespace):
-                self._namespaces[item.name] = item.labels
+        for api_object in objects:
+            if isinstance(api_object, NetworkPolicy):
+                self._policies.setdefault(api_object.namespace or "default", []).append(api_object)
+            elif isinstance(api_object, Namespace):
+                self._namespaces[api_object.name] = api_object.labels
 
     def __bool__(self) -> bool:
         return bool(self._policies)
@@ -165,26 +165,30 @@ class NetworkPolicies:
         """Decide as `ask` does, for two different parties. Their addresses may be equal, because
         one example can stand for a whole range.
         """
-        for direction, pod, other in (
+        for direction, pod, other_side in (
             ("Egress", client.pod, server),
             ("Ingress", server.pod, seen_as or client),
         ):
-            is_own_node = pod is not None and other.node != "" and other.node == pod.spec.node_name
+            is_own_node = (
+                pod is not None and other_side.node != "" and other_side.node == pod.spec.node_name
+            )
             # connections between a Pod and its own node are always allowed
             if pod is not None and not is_own_node:
-                verdict = self._one_side(direction, pod, other, _Port(port, protocol, server.pod))  # type: ignore[arg-type]  # one of two
-                if not verdict.is_allowed:
-                    return verdict
+                decision = self._decide_direction(
+                    direction, pod, other_side, _Port(port, protocol, server.pod)
+                )  # type: ignore[arg-type]  # one of two
+                if not decision.is_allowed:
+                    return decision
         return ALLOWED
 
     def selecting(self, pod: Pod, direction: Direction) -> tuple[NetworkPolicy, ...]:
         """Return the policies that select a Pod in one direction. If there are none, all
         connections are allowed.
         """
-        there = self._policies.get(pod.namespace or "default", ())
+        namespace_policies = self._policies.get(pod.namespace or "default", ())
         return tuple(
             policy
-            for policy in there
+            for policy in namespace_policies
             if direction in directions(policy)
             and selectors.of(policy.spec.pod_selector).matches(pod.labels)
         )
@@ -197,86 +201,97 @@ class NetworkPolicies:
         """
         decision = self.ask_about_two(Party.of(client), Party.of(server), number, protocol)
         is_ingress = decision.direction == "Ingress"
-        own = server if is_ingress else client
-        other = client if is_ingress else server
+        isolated_pod = server if is_ingress else client
+        peer_pod = client if is_ingress else server
         port = _Port(number, protocol, server)
-        for policy in self._policies.get(own.namespace, ()):
+        for policy in self._policies.get(isolated_pod.namespace, ()):
             selector = policy.spec.pod_selector
-            unmet = [f"spec.podSelector.{field}" for field in find_unmet(selector, own.labels)]
+            unmet = [
+                f"spec.podSelector.{field}" for field in find_unmet(selector, isolated_pod.labels)
+            ]
             if unmet and any(selectors.of(selector).matches(pod.labels) for pod in pods):
                 continue
-            for index, rule in enumerate(_rules(policy, decision.direction)):
+            for index, rule in enumerate(_list_rules(policy, decision.direction)):
                 path = f"spec.{decision.direction.lower()}[{index}]"
-                for fields in self._list_unmet(rule, other, port, policy.namespace):
+                for fields in self._list_unmet_fields(rule, peer_pod, port, policy.namespace):
                     paths = (*unmet, *(f"{path}.{field}" for field in fields))
                     yield [Culprit(policy, field, path) for field in paths]
 
-    def _list_unmet(
-        self, rule: IngressRule | EgressRule, other: Pod, port: _Port, namespace: str
+    def _list_unmet_fields(
+        self, rule: IngressRule | EgressRule, peer_pod: Pod, port: _Port, namespace: str
     ) -> Iterator[list[str]]:
-        ports = [] if port.is_among(rule.ports) else [port.find_unmet(rule.ports)]
-        if self._is_peer(rule, Party(other.status.pod_ip, other), namespace):
-            yield ports
+        unmet_ports = [] if port.is_among(rule.ports) else [port.find_unmet(rule.ports)]
+        if self._is_peer(rule, Party(peer_pod.status.pod_ip, peer_pod), namespace):
+            yield unmet_ports
             return
         side = "from" if isinstance(rule, IngressRule) else "to"
         for index, peer in enumerate(rule.from_ if isinstance(rule, IngressRule) else rule.to):
             path = f"{side}[{index}]"
-            labels = [
-                f"{path}.podSelector.{f}" for f in find_unmet(peer.pod_selector, other.labels)
+            unmet_labels = [
+                f"{path}.podSelector.{field}"
+                for field in find_unmet(peer.pod_selector, peer_pod.labels)
             ]
-            yield (labels or [path]) + ports
+            yield (unmet_labels or [path]) + unmet_ports
 
-    def _one_side(self, direction: Direction, pod: Pod, other: Party, port: _Port) -> Decision:
+    def _decide_direction(
+        self, direction: Direction, pod: Pod, other_side: Party, port: _Port
+    ) -> Decision:
         policies = self.selecting(pod, direction)
         if not policies:
             return ALLOWED
-        rules = [
-            (rule, self._is_peer(rule, other, policy.namespace))
+        rule_matches = [
+            (rule, self._is_peer(rule, other_side, policy.namespace))
             for policy in policies
-            for rule in _rules(policy, direction)
+            for rule in _list_rules(policy, direction)
         ]
-        open_to = [is_peer for rule, is_peer in rules if port.is_among(rule.ports)]
-        if any(open_to):
+        matches_on_port = [is_peer for rule, is_peer in rule_matches if port.is_among(rule.ports)]
+        if any(matches_on_port):
             return ALLOWED
-        unknown = ""
-        if None in open_to and other.pod is not None:
-            unknown = other.pod.namespace or "default"
-        is_about_port = any(is_peer for _, is_peer in rules)
+        unknown_namespace = ""
+        if None in matches_on_port and other_side.pod is not None:
+            unknown_namespace = other_side.pod.namespace or "default"
+        is_about_port = any(is_peer for _, is_peer in rule_matches)
         return Decision(
             is_allowed=False,
             direction=direction,
             against=policies,
             is_about_port=is_about_port,
-            unknown_namespace=unknown,
+            unknown_namespace=unknown_namespace,
         )
 
-    def _is_peer(self, rule: IngressRule | EgressRule, other: Party, namespace: str) -> bool | None:
+    def _is_peer(
+        self, rule: IngressRule | EgressRule, other_side: Party, namespace: str
+    ) -> bool | None:
         """Return whether a rule matches the other side; None if that depends on unknown labels."""
         peers = rule.from_ if isinstance(rule, IngressRule) else rule.to
         if not peers:
             return True
-        answers = [self._matches(peer, other, namespace or "default") for peer in peers]
-        if any(answers):
+        matches = [self._matches_peer(peer, other_side, namespace or "default") for peer in peers]
+        if any(matches):
             return True
-        return None if None in answers else False
+        return None if None in matches else False
 
-    def _matches(self, peer: NetworkPolicyPeer, other: Party, namespace: str) -> bool | None:
+    def _matches_peer(
+        self, peer: NetworkPolicyPeer, other_side: Party, namespace: str
+    ) -> bool | None:
         if peer.ip_block is not None:
-            return _holds(peer.ip_block, other.ip)
-        if other.pod is None or (
+            return _contains_address(peer.ip_block, other_side.ip)
+        if other_side.pod is None or (
             peer.pod_selector is not None
-            and not selectors.of(peer.pod_selector).matches(other.pod.labels)
+            and not selectors.of(peer.pod_selector).matches(other_side.pod.labels)
         ):
             return False
-        home = other.pod.namespace or "default"
+        pod_namespace = other_side.pod.namespace or "default"
         if peer.namespace_selector is None:
-            return home == namespace
+            return pod_namespace == namespace
         selector = selectors.of(peer.namespace_selector)
-        if home not in self._namespaces and any(
+        if pod_namespace not in self._namespaces and any(
             requirement.key != NAMESPACE for requirement in selector.requirements
         ):
             return None
-        return selector.matches({**self._namespaces.get(home, {}), NAMESPACE: home})
+        return selector.matches(
+            {**self._namespaces.get(pod_namespace, {}), NAMESPACE: pod_namespace}
+        )
 
 
 def directions(policy: NetworkPolicy) -> tuple[Direction, ...]:
@@ -294,18 +309,20 @@ def directions(policy: NetworkPolicy) -> tuple[Direction, ...]:
     )
 
 
-def _rules(policy: NetworkPolicy, direction: Direction) -> tuple[IngressRule | EgressRule, ...]:
+def _list_rules(
+    policy: NetworkPolicy, direction: Direction
+) -> tuple[IngressRule | EgressRule, ...]:
     return policy.spec.ingress if direction == "Ingress" else policy.spec.egress
 
 
-def _holds(block: IpBlock, ip: str) -> bool:
+def _contains_address(block: IpBlock, ip: str) -> bool:
     address = ip_address(ip)
-    return address in _network(block.cidr) and not any(
-        address in _network(cidr) for cidr in block.except_
+    return address in _parse_cidr(block.cidr) and not any(
+        address in _parse_cidr(cidr) for cidr in block.except_
     )
 
 
-def _network(cidr: str) -> IPv4Network | IPv6Network:
+def _parse_cidr(cidr: str) -> IPv4Network | IPv6Network:
     try:
         return ip_network(cidr, strict=False)
     except ValueError:
@@ -323,19 +340,25 @@ class _Port(NamedTuple):
 
     def is_among(self, ports: tuple[NetworkPolicyPort, ...]) -> bool:
         """Return whether a rule allows this port. A rule without ports allows all."""
-        return not ports or any(port.protocol == self.protocol and self._is(port) for port in ports)
+        return not ports or any(
+            port.protocol == self.protocol and self._matches_number_or_name(port) for port in ports
+        )
 
     def find_unmet(self, ports: tuple[NetworkPolicyPort, ...]) -> str:
         """Return the field of a rule's ports that comes closest to allowing this port."""
-        same = (f"ports[{index}].protocol" for index, port in enumerate(ports) if self._is(port))
-        return next(same, "ports[0].port")
+        protocol_fields = (
+            f"ports[{index}].protocol"
+            for index, port in enumerate(ports)
+            if self._matches_number_or_name(port)
+        )
+        return next(protocol_fields, "ports[0].port")
 
-    def _is(self, wanted: NetworkPolicyPort) -> bool:
-        if wanted.port is None:
+    def _matches_number_or_name(self, rule_port: NetworkPolicyPort) -> bool:
+        if rule_port.port is None:
             return True
-        if isinstance(wanted.port, int):
-            return wanted.port <= self.number <= (wanted.end_port or wanted.port)
-        return (wanted.port, self.number, self.protocol) in {
+        if isinstance(rule_port.port, int):
+            return rule_port.port <= self.number <= (rule_port.end_port or rule_port.port)
+        return (rule_port.port, self.number, self.protocol) in {
             (port.name, port.container_port, port.protocol)
             for container in (self.pod.spec.containers if self.pod is not None else ())
             for port in container.ports

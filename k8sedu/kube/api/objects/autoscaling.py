@@ -171,5 +171,5 @@ def from_v1(document: Mapping[str, Any]) -> dict[str, Any]:
     if percent is not None:
         target = {"type": "Utilization", "averageUtilization": percent}
         spec["metrics"] = [{"type": "Resource", "resource": {"name": "cpu", "target": target}}]
-    kept = {name: part for name, part in document.items() if name != "status"}
-    return {**kept, "apiVersion": HorizontalPodAutoscaler.API_VERSION, "spec": spec}
+    without_status = {name: part for name, part in document.items() if name != "status"}
+    return {**without_status, "apiVersion": HorizontalPodAutoscaler.API_VERSION, "spec": spec}

@@ -136,17 +136,17 @@ class ApiObject(Value):
 
     def __init_subclass__(cls) -> None:
         cls.BUILT_IN = "" if cls.IS_CUSTOM else cls.KIND
-        line = listed().get((cls.API_VERSION, cls.KIND))
-        if line is None:
+        resource = listed().get((cls.API_VERSION, cls.KIND))
+        if resource is None:
             return
-        cls.HAS_GENERATION = line.has_generation
-        cls.IS_STORED = line.is_stored
+        cls.HAS_GENERATION = resource.has_generation
+        cls.IS_STORED = resource.is_stored
         if "RESOURCE" not in vars(cls):
-            cls.RESOURCE = line.plural
-            cls.NAMESPACED = line.namespaced
-            cls.SHORT = line.short
-            cls.REGISTRY = line.prefix
-            cls.SUBRESOURCES = line.subresources
+            cls.RESOURCE = resource.plural
+            cls.NAMESPACED = resource.namespaced
+            cls.SHORT = resource.short
+            cls.REGISTRY = resource.prefix
+            cls.SUBRESOURCES = resource.subresources
 
     @property
     def name(self) -> str:

@@ -59,31 +59,31 @@ def whole(value: Any, held: str = "v1.PodSpec") -> Any:
         return dict(sorted(value.items())) if value else None
     if not fields(held) or held in ZERO or held in WITH_TAGS:
         return ZERO.get(held, "") if value is None else value
-    return _fields(value or {}, held)
+    return _convert_struct(value or {}, held)
 
 
-def _fields(value: Document, held: str) -> dict[str, Any]:
-    known = {word.lower(): part for word, part in value.items()}
+def _convert_struct(value: Document, go_type: str) -> dict[str, Any]:
+    by_lowercase_name = {key.lower(): part for key, part in value.items()}
     by_name: dict[str, Any] = {}
-    for field in fields(held):
+    for field in fields(go_type):
         if field.word:
-            by_name[field.name] = whole(known.get(field.word.lower()), field.type)
+            by_name[field.name] = whole(by_lowercase_name.get(field.word.lower()), field.type)
         else:
             by_name |= whole(value, field.type)
-    if held == "v1.PodSpec":
+    if go_type == "v1.PodSpec":
         del by_name["DeprecatedServiceAccount"]
-        of_the_host = {name: by_name.pop(name) for name in OF_THE_HOST}
+        host_fields = {name: by_name.pop(name) for name in OF_THE_HOST}
         if by_name["SecurityContext"] is not None:
-            by_name["SecurityContext"] = of_the_host | by_name["SecurityContext"]
-    return {name: by_name[name] for name in _in_order(tuple(by_name))}
+            by_name["SecurityContext"] = host_fields | by_name["SecurityContext"]
+    return {name: by_name[name] for name in _order_fields(tuple(by_name))}
 
 
 @cache
-def _in_order(names: tuple[str, ...]) -> tuple[str, ...]:
+def _order_fields(names: tuple[str, ...]) -> tuple[str, ...]:
     ordered = [name for name in names if name not in MOVED]
-    for name, before in MOVED.items():
+    for name, predecessor in MOVED.items():
         if name in names:
-            ordered.insert(ordered.index(before) + 1, name)
+            ordered.insert(ordered.index(predecessor) + 1, name)
     return tuple(ordered)
 
 
@@ -109,8 +109,8 @@ def difference(old: Document, new: Document, held: str = "v1.PodSpec") -> str:
       "Affinity": null,
     """
     before, after = (
-        json.dumps(whole(item, held), indent=1, ensure_ascii=False).splitlines()
-        for item in (old, new)
+        json.dumps(whole(spec, held), indent=1, ensure_ascii=False).splitlines()
+        for spec in (old, new)
     )
     lines = list(unified_diff(before, after, lineterm=""))
     return "\n".join(lines[2:])  # without the two lines for file names

@@ -63,7 +63,7 @@ class Field(NamedTuple):
 
 
 @cache
-def _lines() -> Mapping[str, str]:
+def _load_type_lines() -> Mapping[str, str]:
     """Return type → the line with its fields; the file is read on first use."""
     lines = (Path(__file__).parent / "go_types.txt").read_text(encoding="utf-8").splitlines()
     return dict(line.split(" ", 1) for line in lines if " " in line and line[0] != "#")
@@ -72,15 +72,17 @@ def _lines() -> Mapping[str, str]:
 @cache
 def fields(held: str) -> tuple[Field, ...]:
     """Return the fields of a type in order, or none if it is not a struct of the API."""
-    return tuple(map(_field, _lines().get(held, "").split()))
+    return tuple(map(_parse_field, _load_type_lines().get(held, "").split()))
 
 
-def _field(text: str) -> Field:
+def _parse_field(text: str) -> Field:
     """Parse `GoName[=manifestName][!]:type`, where `!` marks a field that is written if empty."""
-    names, _, held = text.partition(":")
-    name, is_other, word = names.rstrip("!").partition("=")
-    usual = name[:1].lower() + name[1:]
-    return Field(name, word if is_other else usual, held, names.endswith("!"))
+    names, _, go_type = text.partition(":")
+    name, has_manifest_name, manifest_name = names.rstrip("!").partition("=")
+    default_name = name[:1].lower() + name[1:]
+    return Field(
+        name, manifest_name if has_manifest_name else default_name, go_type, names.endswith("!")
+    )
 
 
 @cache
@@ -99,7 +101,7 @@ def by_word(held: str) -> Mapping[str, Field]:
 @cache
 def is_struct(held: str) -> bool:
     """Return whether the type is a struct, not a number, string, list or map."""
-    return held in _lines() or held.startswith(OTHERS)
+    return held in _load_type_lines() or held.startswith(OTHERS)
 
 
 OTHERS = ("v1.Time", "v1.MicroTime", "resource.", "intstr.", "runtime.")
@@ -112,10 +114,10 @@ def type_of(version: str, kind: str) -> str:
     >>> type_of("apps/v1", "Deployment"), type_of("events.k8s.io/v1", "Event")
     ('v1.Deployment', 'events/v1.Event')
     """
-    group, _, number = version.rpartition("/")
-    alone = f"{number}.{kind}"
-    own = f"{group.partition('.')[0]}/{alone}"
-    return own if own in _lines() else alone
+    group, _, version_name = version.rpartition("/")
+    short_name = f"{version_name}.{kind}"
+    qualified_name = f"{group.partition('.')[0]}/{short_name}"
+    return qualified_name if qualified_name in _load_type_lines() else short_name
 
 
 def printed(value: Any, held: str = TEMPLATE) -> str:
@@ -128,59 +130,67 @@ def printed(value: Any, held: str = TEMPLATE) -> str:
     ... )
     ('(*int64)<nil>', '(map[string]string)map[a:1 b:2]', '(v1.PullPolicy)Always')
     """
-    return _unset(held) if value is None else f"({held}){_text(value, held)}"
+    return _format_unset(held) if value is None else f"({held}){_format_without_type(value, held)}"
 
 
 @cache
-def _unset(held: str) -> str:
+def _format_unset(go_type: str) -> str:
     """Return the text of an unset value. It is cached, because most fields are never set."""
-    if fields(held):
-        return f"({held}){_text({}, held)}"
-    if held == "v1.Time":
-        return f"({held}){TIME}"
-    if held == "resource.Quantity":
-        return f"({held}){_amount('0')}"
-    is_nil = held[0] in "*[" or held.startswith("map") or held in MAPS  # a pointer, slice or map
-    zero = NOTHING if is_nil else UNSET.get(held, "")
-    return f"({held}){zero}"
+    if fields(go_type):
+        return f"({go_type}){_format_without_type({}, go_type)}"
+    if go_type == "v1.Time":
+        return f"({go_type}){TIME}"
+    if go_type == "resource.Quantity":
+        return f"({go_type}){_format_quantity('0')}"
+    is_nil = (
+        go_type[0] in "*[" or go_type.startswith("map") or go_type in MAPS
+    )  # a pointer, slice or map
+    zero = NOTHING if is_nil else UNSET.get(go_type, "")
+    return f"({go_type}){zero}"
 
 
-def _text(value: Any, held: str) -> str:
+def _format_without_type(value: Any, go_type: str) -> str:
     """Return a value as Go prints it, but without the name of its type."""
-    if held.startswith("*"):
-        return _text(value, held[1:])
-    if held.startswith("[]"):
-        return f"[{' '.join(_text(item, held[2:]) for item in value)}]" if value else NOTHING
-    if held.startswith("map") or held in MAPS:
+    if go_type.startswith("*"):
+        return _format_without_type(value, go_type[1:])
+    if go_type.startswith("[]"):
+        return (
+            f"[{' '.join(_format_without_type(item, go_type[2:]) for item in value)}]"
+            if value
+            else NOTHING
+        )
+    if go_type.startswith("map") or go_type in MAPS:
         if not value:
             return NOTHING
-        inner = MAPS.get(held, held).partition("]")[2]
-        entries = " ".join(f"{key}:{_text(value[key], inner)}" for key in sorted(value))
+        value_type = MAPS.get(go_type, go_type).partition("]")[2]
+        entries = " ".join(
+            f"{key}:{_format_without_type(value[key], value_type)}" for key in sorted(value)
+        )
         return f"map[{entries}]"
-    if held == "resource.Quantity":
-        return _amount(str(value))
-    if held == "intstr.IntOrString":
+    if go_type == "resource.Quantity":
+        return _format_quantity(str(value))
+    if go_type == "intstr.IntOrString":
         number, text = (0, value) if isinstance(value, str) else (value, "")
         return (
             f"{{Type:(intstr.Type){int(isinstance(value, str))} IntVal:(int32){number}"
             f" StrVal:(string){text}}}"
         )
-    if fields(held):
-        return _fields(value, held)
+    if fields(go_type):
+        return _format_struct(value, go_type)
     return str(value).lower() if isinstance(value, bool) else str(value)
 
 
-def _fields(value: Mapping[str, Any], held: str) -> str:
-    known = {word.lower(): part for word, part in value.items()}
+def _format_struct(value: Mapping[str, Any], go_type: str) -> str:
+    by_lowercase_name = {key.lower(): part for key, part in value.items()}
     entries: list[str] = []
-    for field in fields(held):
+    for field in fields(go_type):
         # An inlined struct takes its fields from the parent's mapping.
-        part = known.get(field.word.lower()) if field.word else value
+        part = by_lowercase_name.get(field.word.lower()) if field.word else value
         entries.append(f"{field.name}:{printed(part, field.type)}")
     return "{" + " ".join(entries) + "}"
 
 
-def _amount(text: str) -> str:
+def _format_quantity(text: str) -> str:
     """Return a quantity as Go prints it: a number, a power of ten, and the original text if Go
     still stores it.
     """
@@ -192,15 +202,15 @@ def _amount(text: str) -> str:
         value = number << BINARY[suffix]
         scale = 0
         form = "BinarySI"
-        is_kept = number % 8 != 0
+        keeps_text = number % 8 != 0
     else:
         value = number
         scale = DECIMAL.get(suffix, 0)
         form = "DecimalSI"
-        is_kept = not match[1].endswith("000")
+        keeps_text = not match[1].endswith("000")
     amount = (
         f"i:(resource.int64Amount){{value:(int64){value} scale:(resource.Scale){scale}}}"
         f" d:{DECIMALS}"
     )
-    original_text = text if is_kept else ""
+    original_text = text if keeps_text else ""
     return f"{{{amount} s:(string){original_text} Format:(resource.Format){form}}}"

@@ -94,13 +94,15 @@ def is_custom(version: str, kind: str) -> bool:
     ... )
     (True, False, False)
     """
-    group = _group(version)
-    if "." not in group or group in _groups():
+    group = _parse_group(version)
+    if "." not in group or group in _list_built_in_groups():
         return False
-    own = [_group(version) for version in _versions(kind)]
-    if not own:
+    built_in_groups = [_parse_group(version) for version in _list_served_versions(kind)]
+    if not built_in_groups:
         return True
-    return not (group.endswith(".k8s.io") or get_close_matches(group, own, n=1, cutoff=0.85))
+    return not (
+        group.endswith(".k8s.io") or get_close_matches(group, built_in_groups, n=1, cutoff=0.85)
+    )
 
 
 @lru_cache(maxsize=1024)
@@ -118,49 +120,52 @@ def why_not_served(version: str, kind: str, release: int | None = None) -> str:
         return ""
     return (
         f'no matches for kind "{kind}" in version'
-        f' "{version}"{_history(version, kind, release)}{_advice(version, kind, release)}'
+        f' "{version}"{_describe_availability(version, kind, release)}{_suggest_replacement(version, kind, release)}'
     )
 
 
-def _history(version: str, kind: str, release: int | None) -> str:
-    listed = kinds().get((version, kind))
+def _describe_availability(version: str, kind: str, release: int | None) -> str:
+    entry = kinds().get((version, kind))
     if (version, kind) in GONE:
         return f": it was removed in Kubernetes 1.{GONE[version, kind]}"
-    if listed is None:
+    if entry is None:
         return ""
-    if release is not None and release < listed.since:
-        return f": it is not in Kubernetes 1.{release}; it was added in 1.{listed.since}"
-    return f": it was removed in Kubernetes 1.{listed.until + 1}"
+    if release is not None and release < entry.since:
+        return f": it is not in Kubernetes 1.{release}; it was added in 1.{entry.since}"
+    return f": it was removed in Kubernetes 1.{entry.until + 1}"
 
 
-def _advice(version: str, kind: str, release: int | None) -> str:
+def _suggest_replacement(version: str, kind: str, release: int | None) -> str:
     """Return what was probably meant: a different spelling or version of the kind."""
     names = dict.fromkeys(name for _, name in kinds())
-    spelt = kind if kind in names else nearest(kind, names, cutoff=0.75)
-    if not spelt:
+    intended_kind = kind if kind in names else nearest(kind, names, cutoff=0.75)
+    if not intended_kind:
         return ""
     versions = sorted(
-        _versions(spelt, release),
-        key=lambda each: (_group(each) != _group(version), *_maturity(each)),
+        _list_served_versions(intended_kind, release),
+        key=lambda candidate: (
+            _parse_group(candidate) != _parse_group(version),
+            *_rank_version(candidate),
+        ),
     )
     if not versions:
-        return " and has no successor" if spelt == kind else ""
-    right = version if version in versions else versions[0]
-    if spelt == kind:
-        return f"; write apiVersion: {right}"
+        return " and has no successor" if intended_kind == kind else ""
+    best_version = version if version in versions else versions[0]
+    if intended_kind == kind:
+        return f"; write apiVersion: {best_version}"
     return (
-        f"; did you mean kind: {spelt}?"
-        if right == version
-        else f"; did you mean apiVersion: {right}, kind: {spelt}?"
+        f"; did you mean kind: {intended_kind}?"
+        if best_version == version
+        else f"; did you mean apiVersion: {best_version}, kind: {intended_kind}?"
     )
 
 
-def _versions(kind: str, release: int | None = None) -> list[str]:
+def _list_served_versions(kind: str, release: int | None = None) -> list[str]:
     """Return the versions in which a release serves a kind."""
-    return [version for version, listed in _of_kind(kind) if listed.is_in(release)]
+    return [version for version, entry in _list_versions(kind) if entry.is_in(release)]
 
 
-def _maturity(version: str) -> tuple[bool, bool, str]:
+def _rank_version(version: str) -> tuple[bool, bool, str]:
     """Return the sort key that puts the best version first: stable before beta, v2 before v1."""
     name = version.rpartition("/")[2]
     # Mirroring each character in the ASCII table reverses the alphabetical order.
@@ -168,13 +173,13 @@ def _maturity(version: str) -> tuple[bool, bool, str]:
     return "alpha" in name, "beta" in name, descending_name
 
 
-def _of_kind(kind: str) -> Iterator[tuple[str, Listed]]:
-    return ((version, listed) for (version, name), listed in kinds().items() if name == kind)
+def _list_versions(kind: str) -> Iterator[tuple[str, Listed]]:
+    return ((version, entry) for (version, name), entry in kinds().items() if name == kind)
 
 
-def _group(version: str) -> str:
+def _parse_group(version: str) -> str:
     return version.rpartition("/")[0]
 
 
-def _groups() -> set[str]:
-    return {_group(version) for version, _ in (*kinds(), *GONE)}
+def _list_built_in_groups() -> set[str]:
+    return {_parse_group(version) for version, _ in (*kinds(), *GONE)}

@@ -66,7 +66,7 @@ def kinds() -> Mapping[tuple[str, str], Listed]:
     >>> kinds()["batch/v1beta1", "CronJob"]
     Listed(holds='V1beta1CronJob', since=22, until=24)
     """
-    listed_kinds, _ = _lines()
+    listed_kinds, _ = _load_table()
     return listed_kinds
 
 
@@ -82,29 +82,29 @@ def fields(type_name: str) -> Mapping[str, Listed]:
     (Listed(holds='#', since=22, until=37), 26, {})
     """
     fields: dict[str, Listed] = {}
-    _, lines_by_type = _lines()
+    _, lines_by_type = _load_table()
     for word in lines_by_type.get(type_name, "").split():
-        name, listed = _entry(word)
-        fields[name] = listed
+        name, entry = _parse_entry(word)
+        fields[name] = entry
     return fields
 
 
-def _entry(word: str) -> tuple[str, Listed]:
+def _parse_entry(word: str) -> tuple[str, Listed]:
     """Parse `name[+since][-until][=type]`."""
-    parts = _ENTRY.fullmatch(word)
-    assert parts is not None
-    name, since, until, type_name = parts.groups()
+    match = _ENTRY.fullmatch(word)
+    assert match is not None
+    name, since, until, type_name = match.groups()
     return name, Listed(type_name or "", int(since or FIRST), int(until or LAST))
 
 
 @cache
-def _lines() -> tuple[dict[tuple[str, str], Listed], dict[str, str]]:
+def _load_table() -> tuple[dict[tuple[str, str], Listed], dict[str, str]]:
     """Return the kinds, and the lines of the types, which are parsed later."""
     text = (Path(__file__).parent / "api.txt").read_text(encoding="utf-8")
-    _, listed, types = text.split("\n\n")
+    _, kind_lines, type_lines = text.split("\n\n")
     kinds: dict[tuple[str, str], Listed] = {}
-    for line in listed.splitlines():
+    for line in kind_lines.splitlines():
         version, kind, word = line.split(" ")
-        name, releases = _entry(word)
+        name, releases = _parse_entry(word)
         kinds[version, kind] = releases._replace(holds=name)
-    return kinds, dict(line.split(" ", 1) for line in types.splitlines() if " " in line)
+    return kinds, dict(line.split(" ", 1) for line in type_lines.splitlines() if " " in line)

@@ -81,45 +81,45 @@ def examined(
     ... ]
     ['spec.volumes[0].hostPath is "/data", expected a mapping with path, type']
     """
-    listed = kinds().get((document.get("apiVersion", ""), document.get("kind", "")))
-    if listed is not None:
-        yield from _below(document, (_Place("", listed.holds),), release)
+    entry = kinds().get((document.get("apiVersion", ""), document.get("kind", "")))
+    if entry is not None:
+        yield from _check_object(document, (_Place("", entry.holds),), release)
 
 
-def _below(
-    found: Mapping[str, Any], way: tuple[_Place, ...], release: int | None
+def _check_object(
+    mapping: Mapping[str, Any], ancestors: tuple[_Place, ...], release: int | None
 ) -> Iterator[Unknown | FieldError]:
     """Yield the errors in an object, whose path and type are the last of the `ancestors`."""
-    place = way[-1]
-    known = fields(place.type)
-    for name, value in found.items() if known else ():
+    place = ancestors[-1]
+    schema_fields = fields(place.type)
+    for name, value in mapping.items() if schema_fields else ():
         path = f"{place.path}.{name}" if place.path else name
-        field = known.get(name)
+        field = schema_fields.get(name)
         if field is None or not field.is_in(release):
-            yield Unknown(path, _hint(name, value, way, release))
+            yield Unknown(path, _suggest_fix(name, value, ancestors, release))
         elif value is not None and (type(value) is not str or field.holds):
-            yield from _inside(value, field.holds, path, way, release)
+            yield from _check_value(value, field.holds, path, ancestors, release)
     for name, expected in NEEDED.get(place.type, {}).items():
-        if not found.get(name):
+        if not mapping.get(name):
             yield FieldError(f"{place.path}.{name}", None, expected)
 
 
-def _inside(
-    value: Any, holds: str, path: str, way: tuple[_Place, ...], release: int | None
+def _check_value(
+    value: Any, type_name: str, path: str, ancestors: tuple[_Place, ...], release: int | None
 ) -> Iterator[Unknown | FieldError]:
     """Yield the errors inside a field's value: an object, a list, a mapping or a plain value."""
-    beginning = holds[:1]  # see `Listed.holds` for the notation
-    if beginning == "[" and isinstance(value, list):
-        for number, item in enumerate(value):
-            yield from _inside(item, holds[1:-1], f"{path}[{number}]", way, release)
-    elif beginning == "{" and isinstance(value, dict):
+    type_prefix = type_name[:1]  # see `Listed.holds` for the notation
+    if type_prefix == "[" and isinstance(value, list):
+        for index, item in enumerate(value):
+            yield from _check_value(item, type_name[1:-1], f"{path}[{index}]", ancestors, release)
+    elif type_prefix == "{" and isinstance(value, dict):
         for key, item in value.items():
-            yield from _inside(item, holds[1:-1], f"{path}.{key}", way, release)
-    elif beginning.isupper() and isinstance(value, dict):
-        yield from _below(value, (*way, _Place(path, holds)), release)
-    elif value is not None and beginning != "*" and type(value) not in PLAIN.get(beginning, ()):
-        if beginning or not is_amount(path):
-            yield FieldError(path, value, _expected(holds))
+            yield from _check_value(item, type_name[1:-1], f"{path}.{key}", ancestors, release)
+    elif type_prefix.isupper() and isinstance(value, dict):
+        yield from _check_object(value, (*ancestors, _Place(path, type_name)), release)
+    elif value is not None and type_prefix != "*" and type(value) not in PLAIN.get(type_prefix, ()):
+        if type_prefix or not is_amount(path):
+            yield FieldError(path, value, _describe_type(type_name))
         elif type(value) not in {int, float}:
             yield FieldError(path, value, QUANTITY)
 
@@ -170,45 +170,47 @@ numbers are allowed as well.
 """
 
 
-def _expected(holds: str) -> str:
-    if holds[:1].isupper():
-        names = list(fields(holds))
+def _describe_type(type_name: str) -> str:
+    if type_name[:1].isupper():
+        names = list(fields(type_name))
         return (
             f"a mapping with {', '.join(names)}"
             if len(names) <= MANY
-            else f"a mapping with the fields of a {holds}"
+            else f"a mapping with the fields of a {type_name}"
         )
     descriptions = {"[": "a list", "{": "a mapping", "#": "a number", "?": "true or false"}
-    return descriptions.get(holds[:1], "a text")
+    return descriptions.get(type_name[:1], "a text")
 
 
 # -- suggestions -----------------------------------------------------------------------------------
 
 
-def _hint(name: str, value: Any, way: tuple[_Place, ...], release: int | None) -> str:
-    known = {
-        field: listed for field, listed in fields(way[-1].type).items() if listed.is_in(release)
+def _suggest_fix(name: str, value: Any, ancestors: tuple[_Place, ...], release: int | None) -> str:
+    siblings = {
+        field: entry for field, entry in fields(ancestors[-1].type).items() if entry.is_in(release)
     }
-    if moment := _moment(fields(way[-1].type).get(name), release):
-        return moment
-    if name in AMOUNTS and "resources" in known:
+    if availability := _describe_availability(fields(ancestors[-1].type).get(name), release):
+        return availability
+    if name in AMOUNTS and "resources" in siblings:
         return f'; did you mean "resources.requests.{name}"?'
-    if not _directly_below(name, known) and (spelt := nearest(name, known, cutoff=CLOSE)):
-        return f'; did you mean "{spelt}"?'
-    if places := _elsewhere(name, value, way, release):
+    if not _is_field_of_sibling(name, siblings) and (
+        spelling := nearest(name, siblings, cutoff=CLOSE)
+    ):
+        return f'; did you mean "{spelling}"?'
+    if places := _find_intended_paths(name, value, ancestors, release):
         quoted = " or ".join(f'"{place}"' for place in places)
         return f"; did you mean {quoted}?"
-    return f"; expected one of {', '.join(known)}" if len(known) <= MANY else ""
+    return f"; expected one of {', '.join(siblings)}" if len(siblings) <= MANY else ""
 
 
-def _directly_below(name: str, known: Mapping[str, Listed]) -> bool:
+def _is_field_of_sibling(name: str, siblings: Mapping[str, Listed]) -> bool:
     """Return whether a neighboring field contains a field with exactly this name. If so, the line
     is not indented far enough, such as `image` next to `containers`.
     """
-    return any(name in fields(listed.holds.strip("[]")) for listed in known.values())
+    return any(name in fields(entry.holds.strip("[]")) for entry in siblings.values())
 
 
-def _moment(field: Listed | None, release: int | None) -> str:
+def _describe_availability(field: Listed | None, release: int | None) -> str:
     """If the requested release does not have a field, return the part of the message that says
     which releases do.
     """
@@ -219,54 +221,56 @@ def _moment(field: Listed | None, release: int | None) -> str:
     return f": it was removed in Kubernetes 1.{field.until + 1}"
 
 
-def _elsewhere(name: str, value: Any, way: tuple[_Place, ...], release: int | None) -> list[str]:
+def _find_intended_paths(
+    name: str, value: Any, ancestors: tuple[_Place, ...], release: int | None
+) -> list[str]:
     """Return where a field with this name belongs: below its neighbors, or elsewhere in the
     document.
     """
-    if mappings := _open_mappings(way[-1].type, value):
-        last = way[-1].path.rpartition(".")[2]
-        return [f"{last}.{mapping}.{name}" for mapping in mappings]
-    for place in reversed(way):
-        places = _places(name, place.type, release)
+    if mappings := _list_open_mappings(ancestors[-1].type, value):
+        parent_name = ancestors[-1].path.rpartition(".")[2]
+        return [f"{parent_name}.{mapping}.{name}" for mapping in mappings]
+    for place in reversed(ancestors):
+        places = _find_nearest_paths(name, place.type, release)
         if 0 < len(places) < 3:
-            return [_joined(place.path, candidate) for candidate in places]
+            return [_join_path(place.path, candidate) for candidate in places]
     return []
 
 
-def _open_mappings(type_name: str, value: Any) -> list[str]:
+def _list_open_mappings(type_name: str, value: Any) -> list[str]:
     """If a type contains only lists and mappings, return its mappings that accept any key. One of
     them is probably the right place for an unknown key: `requests` for `cpu`, `matchLabels` for
     `app`.
     """
-    known = fields(type_name)
+    schema_fields = fields(type_name)
     if isinstance(value, dict | list) or not all(
-        field.holds[:1] in {"{", "["} for field in known.values()
+        field.holds[:1] in {"{", "["} for field in schema_fields.values()
     ):
         return []
-    return [name for name in reversed(list(known)) if known[name].holds == "{}"]
+    return [name for name in reversed(list(schema_fields)) if schema_fields[name].holds == "{}"]
 
 
 @cache
-def _places(name: str, type_name: str, release: int | None) -> tuple[str, ...]:
+def _find_nearest_paths(name: str, type_name: str, release: int | None) -> tuple[str, ...]:
     """Return the nearest places below a type that have a field with this name. Of the three lists
     of containers in a Pod, only `containers` is searched.
     """
     level = [_Place("", type_name)]
     for _ in range(DEPTH):
-        below = [
-            (_joined(place.path, field), listed)
+        children = [
+            (_join_path(place.path, field), entry)
             for place in level
-            for field, listed in fields(place.type).items()
-            if listed.is_in(release) and field not in {"initContainers", "ephemeralContainers"}
+            for field, entry in fields(place.type).items()
+            if entry.is_in(release) and field not in {"initContainers", "ephemeralContainers"}
         ]
-        if paths := [path for path, _ in below if path.rpartition(".")[2] == name]:
+        if paths := [path for path, _ in children if path.rpartition(".")[2] == name]:
             return tuple(paths)
         level = [
-            _Place(f"{path}[]" if listed.holds.startswith("[") else path, listed.holds.strip("[]"))
-            for path, listed in below
+            _Place(f"{path}[]" if entry.holds.startswith("[") else path, entry.holds.strip("[]"))
+            for path, entry in children
         ]
     return ()
 
 
-def _joined(path: str, name: str) -> str:
+def _join_path(path: str, name: str) -> str:
     return f"{path}.{name}" if path else name

@@ -48,7 +48,7 @@ class Document:
         from k8sedu.kube.api.yaml.lines import Lines
 
         column = self._start - self._text.rfind("\n", 0, self._start) - 1
-        with _parser_errors(self._text):
+        with _convert_parser_errors(self._text):
             return Lines(" " * column + self._text[self._start : self._end], self._line).document()
 
 
@@ -73,14 +73,14 @@ def documents(text: str, twice: list[YamlError] | None = None) -> Iterator[Docum
     """
     from k8sedu.kube.api.yaml.values import Builder
 
-    with _parser_errors(text):
+    with _convert_parser_errors(text):
         for value, start, end in Builder(text, twice).documents():
             if value is not None:
                 yield Document(value, text, start.index, end.index, start.line)
 
 
 @contextmanager
-def _parser_errors(text: str) -> Iterator[None]:
+def _convert_parser_errors(text: str) -> Iterator[None]:
     """Convert errors of the parser to `YamlError`."""
     import yaml
 
@@ -141,12 +141,14 @@ def to_text(value: Any) -> str:
     """
     import yaml
 
-    text: str = yaml.dump(value, Dumper=_dumper(), sort_keys=True, allow_unicode=True, width=80)
+    text: str = yaml.dump(
+        value, Dumper=_build_dumper(), sort_keys=True, allow_unicode=True, width=80
+    )
     return text
 
 
 @cache
-def _dumper() -> Any:
+def _build_dumper() -> Any:
     import yaml
 
     base: Any = getattr(yaml, "CSafeDumper", yaml.SafeDumper)
@@ -158,15 +160,15 @@ def _dumper() -> Any:
             """Write repeated values in full, because kubectl does not use anchors."""
             return True
 
-    def text(dumper: Any, found: str) -> Any:
-        resolved = dumper.resolve(yaml.ScalarNode, found, (True, False)) if found else None
-        meant_else = resolved not in TEXTS or not isinstance(plain_word(found), str)
+    def represent_string(dumper: Any, string: str) -> Any:
+        tag = dumper.resolve(yaml.ScalarNode, string, (True, False)) if string else None
+        needs_quotes = tag not in TEXTS or not isinstance(plain_word(string), str)
         style = None
-        if "\n" in found.strip("\n") or (found.endswith("\n") and found.strip()):
+        if "\n" in string.strip("\n") or (string.endswith("\n") and string.strip()):
             style = "|"
-        elif meant_else:
+        elif needs_quotes:
             style = '"'
-        return dumper.represent_scalar("tag:yaml.org,2002:str", found, style=style)
+        return dumper.represent_scalar("tag:yaml.org,2002:str", string, style=style)
 
-    Dumper.add_representer(str, text)
+    Dumper.add_representer(str, represent_string)
     return Dumper

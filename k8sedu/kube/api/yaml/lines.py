@@ -28,10 +28,10 @@ class Part(NamedTuple):
         no such part.
         """
         if isinstance(self.inside, list):
-            place = re.match(r"\[(\d+)\]\.?", path)
-            if not place or int(place[1]) >= len(self.inside):
+            index_match = re.match(r"\[(\d+)\]\.?", path)
+            if not index_match or int(index_match[1]) >= len(self.inside):
                 return None
-            return self.inside[int(place[1])], path[place.end() :]
+            return self.inside[int(index_match[1])], path[index_match.end() :]
         names = [
             name
             for name in self.inside or ()
@@ -69,28 +69,29 @@ class Lines:
         if type(event) is yaml.AliasEvent:
             _, anchored_part = self.anchors[event.anchor]
             return Part(line, anchored_part.inside)
-        made = Part(line, self._inside(event))
+        part = Part(line, self._read_children(event))
         if event.anchor is not None:
-            self.anchors[event.anchor] = event, made
-        return made
+            self.anchors[event.anchor] = event, part
+        return part
 
-    def _inside(self, event: Any) -> dict[str, Part] | list[Part] | None:
+    def _read_children(self, event: Any) -> dict[str, Part] | list[Part] | None:
         if type(event) is yaml.SequenceStartEvent:
             return [
-                self.part(item, item.start_mark.line + self.first) for item in self._until_end()
+                self.part(item, item.start_mark.line + self.first)
+                for item in self._read_until_end()
             ]
         if type(event) is yaml.MappingStartEvent:
             return {
-                self._name(key): self.part(self.next(), key.start_mark.line + self.first)
-                for key in self._until_end()
+                self._read_key(key): self.part(self.next(), key.start_mark.line + self.first)
+                for key in self._read_until_end()
             }
         return None
 
-    def _until_end(self) -> Iterator[Any]:
+    def _read_until_end(self) -> Iterator[Any]:
         while type(event := self.next()) not in {yaml.SequenceEndEvent, yaml.MappingEndEvent}:
             yield event
 
-    def _name(self, key: Any) -> str:
+    def _read_key(self, key: Any) -> str:
         """Return the text of a key. Like any value, it may have an anchor or be an alias."""
         if key.anchor is not None:
             self.part(key, key.start_mark.line + self.first)

@@ -62,59 +62,57 @@ class Builder:
         build = BUILDERS[type(event)]
         if event.anchor is None or build is Builder.alias:
             return build(self, event)
-        before = self.parts
+        parts_before = self.parts
         self.anchors[event.anchor] = None
         value = build(self, event)
-        self.anchors[event.anchor] = Anchored(event, value, self.parts - before + 1)
+        self.anchors[event.anchor] = Anchored(event, value, self.parts - parts_before + 1)
         return value
 
     def sequence(self, event: Any) -> list[Any]:
         """Build a list from the events up to its end."""
-        self._enter(event)
-        made = []
+        self._enter_collection(event)
+        items = []
         while type(item := self.next()) in BUILDERS:
-            made.append(self.value(item))
-        self._leave(len(made))
-        return made
+            items.append(self.value(item))
+        self._leave_collection(len(items))
+        return items
 
     def mapping(self, event: Any) -> dict[str, Any]:
         """Return a mapping. A value merged with `<<` is used only if the mapping itself does not
         have its key.
         """
-        self._enter(event)
-        made: dict[str, Any] = {}
+        self._enter_collection(event)
+        entries: dict[str, Any] = {}
         merged: dict[str, Any] = {}
         while type(key := self.next()) in BUILDERS:
-            name = self._name(key)
+            name = self._read_key(key)
             if name == "<<" and key.implicit[0]:
-                merged |= self._merged(self.next())
+                merged |= self._read_merged_mappings(self.next())
                 continue
-            if name in made:
-                self._tell_twice(name, key)
-            made[name] = self.value(self.next())
-        self._leave(2 * len(made))  # both keys and values count as parts
-        return merged | made if merged else made
+            if name in entries:
+                self._report_duplicate_key(name, key)
+            entries[name] = self.value(self.next())
+        self._leave_collection(2 * len(entries))  # both keys and values count as parts
+        return merged | entries if merged else entries
 
     def alias(self, event: Any) -> Any:
         """Return the anchored value that an alias refers to. Its parts count again towards the
         limit: the value is stored only once, but later code visits it at every place where it is
         used.
         """
-        anchored = self._anchored(event)
+        anchored = self._resolve_alias(event)
         self.parts += anchored.parts
         self.repeated += anchored.parts
         # The allowed share falls linearly from 99% at FEW_PARTS to 10% at MANY_PARTS.
         relative_size = min(max(self.parts - FEW_PARTS, 0) / (MANY_PARTS - FEW_PARTS), 1)
-        share = 0.99 - 0.89 * relative_size
-        if self.repeated > 100 and self.parts > 1000 and self.repeated > share * self.parts:
+        max_share = 0.99 - 0.89 * relative_size
+        if self.repeated > 100 and self.parts > 1000 and self.repeated > max_share * self.parts:
             line = event.start_mark.line + 1
-            cause = (
-                f"with *{event.anchor}, over {share:.0%} of the document repeats anchored values"
-            )
+            cause = f"with *{event.anchor}, over {max_share:.0%} of the document repeats anchored values"
             raise YamlError(line, f"{cause}, which is the limit")
         return anchored.value
 
-    def _anchored(self, event: Any) -> Anchored:
+    def _resolve_alias(self, event: Any) -> Anchored:
         line = event.start_mark.line + 1
         if event.anchor not in self.anchors:
             raise YamlError(
@@ -130,33 +128,33 @@ class Builder:
             )
         return value
 
-    def _merged(self, event: Any) -> dict[str, Any]:
-        built = self.value(event)
-        parts = built if isinstance(built, list) else [built]
-        if not all(isinstance(part, dict) for part in parts):
+    def _read_merged_mappings(self, event: Any) -> dict[str, Any]:
+        source = self.value(event)
+        mappings = source if isinstance(source, list) else [source]
+        if not all(isinstance(mapping, dict) for mapping in mappings):
             raise YamlError(
                 event.start_mark.line + 1,
                 "<< must be followed by a mapping, or by an alias of one",
             )
-        return {name: value for part in reversed(parts) for name, value in part.items()}
+        return {name: value for mapping in reversed(mappings) for name, value in mapping.items()}
 
-    def _name(self, key: Any) -> str:
+    def _read_key(self, key: Any) -> str:
         if key.anchor is not None:
             self.value(key)
-            key = self._anchored(key).event
+            key = self._resolve_alias(key).event
         if not isinstance(key, yaml.ScalarEvent):
             raise YamlError(
                 key.start_mark.line + 1, "a key must be a string, not a list or mapping"
             )
         return plain_key(key.value) if key.implicit[0] else str(scalar(key))
 
-    def _tell_twice(self, name: str, key: Any) -> None:
-        again = YamlError(key.start_mark.line + 1, f'the key "{name}" appears twice in one mapping')
+    def _report_duplicate_key(self, name: str, key: Any) -> None:
+        error = YamlError(key.start_mark.line + 1, f'the key "{name}" appears twice in one mapping')
         if self.twice is None:
-            raise again
-        self.twice.append(again)
+            raise error
+        self.twice.append(error)
 
-    def _enter(self, event: Any) -> None:
+    def _enter_collection(self, event: Any) -> None:
         self.depth += 1
         if self.depth > MOST_NESTED:
             raise YamlError(
@@ -164,18 +162,18 @@ class Builder:
                 f"lists and mappings are nested more than {MOST_NESTED} deep, which is the limit",
             )
 
-    def _leave(self, parts: int) -> None:
+    def _leave_collection(self, parts: int) -> None:
         self.depth -= 1
         self.parts += parts
 
 
-def _scalar(_: Builder, event: Any) -> Any:
+def _build_scalar(_: Builder, event: Any) -> Any:
     # PyYAML sets `implicit[0]` for an unquoted scalar.
     return plain_word(event.value) if event.implicit[0] and event.tag is None else scalar(event)
 
 
 BUILDERS: dict[type, Callable[[Builder, Any], Any]] = {
-    yaml.ScalarEvent: _scalar,
+    yaml.ScalarEvent: _build_scalar,
     yaml.SequenceStartEvent: Builder.sequence,
     yaml.MappingStartEvent: Builder.mapping,
     yaml.AliasEvent: Builder.alias,

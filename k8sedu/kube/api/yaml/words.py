@@ -94,9 +94,9 @@ def plain_word(word: str) -> Any:
         return word
     if WHOLE.fullmatch(word):
         digits = word.replace("_", "")
-        bare = digits.lstrip("+-")
-        octal = bare.startswith("0") and bare[1:].isdigit()
-        number = int(bare, 8) if octal else int(bare, 0)
+        unsigned = digits.lstrip("+-")
+        is_octal = unsigned.startswith("0") and unsigned[1:].isdigit()
+        number = int(unsigned, 8) if is_octal else int(unsigned, 0)
         return -number if digits.startswith("-") else number
     if FLOAT.fullmatch(word):
         return float(word)
