@@ -17,9 +17,10 @@ from k8sedu.kube.api.errors import (
     Problem,
     unsupported,
 )
-from k8sedu.kube.api.fields import ChoiceError, FieldError, opened, plain, shallow
+from k8sedu.kube.api.fields import ChoiceError, FieldError, fields_of, opened, plain, shallow
 from k8sedu.kube.api.kinds import Kinds, converted
 from k8sedu.kube.api.objects.meta import ApiObject, ObjectMeta
+from k8sedu.kube.api.patches import PATCHES
 
 WRONG_NAMESPACE = (
     "the namespace of the provided object does not match the namespace sent on the request"
@@ -139,6 +140,24 @@ def read(cls: type[ObjectT], document: Mapping[str, Any]) -> ObjectT:
         raise BadRequestError(
             f'{cls.KIND} in version "{version}" cannot be handled as a {cls.KIND}: {error}'
         ) from None
+
+
+def patch_object(cls: type[ApiObject], old: ApiObject, patch: Any, patch_type: str) -> ApiObject:
+    """Apply a patch to an object, and parse the result.
+
+    Raises:
+        InvalidError: a field has a value that is not in its list of allowed values.
+        BadRequestError: the patch removes the metadata, or a value has the wrong type.
+    """
+    # Only the fields that the patch can change are converted to plain data and parsed again.
+    touched = patch if isinstance(patch, Mapping) else fields_of(cls).values()
+    fields = shallow(old).items()
+    original = {name: plain(value) if name in touched else value for name, value in fields}
+    document = PATCHES[patch_type](original, plain(patch))
+    metadata = document.get("metadata") if isinstance(document, dict) else None
+    if not isinstance(metadata, dict | ObjectMeta):
+        raise BadRequestError("the patch removes metadata, which every object must have")
+    return read(cls, {**document, "apiVersion": cls.API_VERSION, "kind": cls.KIND})
 
 
 ORDERS: Mapping[str, tuple[str, ...]] = {

@@ -43,17 +43,18 @@ class Objects:
     """
 
     def __init__(self, objects: Iterable[ApiObject] = ()) -> None:
-        self._found: dict[tuple[type[ApiObject], str], dict[str, ApiObject]] = {}
+        self._objects: dict[tuple[type[ApiObject], str], dict[str, ApiObject]] = {}
+        """(kind, namespace) → name → object."""
         for item in objects:
             self.put(item)
 
     def put(self, found: ApiObject) -> None:
         """Add an object, or replace its older version."""
-        self._found.setdefault((type(found), _room(found)), {})[found.name] = found
+        self._objects.setdefault((type(found), _room(found)), {})[found.name] = found
 
     def get(self, cls: type[ObjectT], namespace: str, name: str) -> ObjectT | None:
         """Return the object with this name, or None."""
-        item: Any = self._found.get((cls, namespace if cls.NAMESPACED else ""), {}).get(name)
+        item: Any = self._objects.get((cls, namespace if cls.NAMESPACED else ""), {}).get(name)
         return cast("ObjectT | None", item)
 
     def all(self, cls: type[ObjectT], namespace: str = "") -> tuple[ObjectT, ...]:
@@ -61,13 +62,10 @@ class Objects:
         objects in it.
         """
         if namespace or not cls.NAMESPACED:
-            rooms = [self._found.get((cls, namespace if cls.NAMESPACED else ""), {})]
+            rooms = [self._objects.get((cls, namespace if cls.NAMESPACED else ""), {})]
         else:
-            rooms = [
-                items
-                for (kind, _), items in sorted(self._found.items(), key=lambda each: each[0][1])
-                if kind is cls
-            ]
+            namespaces = sorted(scope for kind, scope in self._objects if kind is cls)
+            rooms = [self._objects[cls, scope] for scope in namespaces]
         return cast(
             "tuple[ObjectT, ...]", tuple(room[name] for room in rooms for name in sorted(room))
         )

@@ -62,9 +62,12 @@ class Manager(NamedTuple):
             "operation": self.operation,
             "apiVersion": self.version,
         }
-        entry |= {"time": self.time} if self.time else {}
+        if self.time:
+            entry["time"] = self.time
         entry |= {"fieldsType": "FieldsV1", "fieldsV1": to_tree(self.fields)}
-        return entry | ({"subresource": self.subresource} if self.subresource else {})
+        if self.subresource:
+            entry["subresource"] = self.subresource
+        return entry
 
 
 def managers_of(document: Mapping[str, Any]) -> list[Manager]:
@@ -73,14 +76,12 @@ def managers_of(document: Mapping[str, Any]) -> list[Manager]:
 
 
 def _manager(entry: Mapping[str, Any]) -> Manager:
-    name, operation, version = (
-        entry.get(part, "") for part in ("manager", "operation", "apiVersion")
-    )
+    fields = from_tree(entry.get("fieldsV1") or {})
     return Manager(
-        name,
-        operation,
-        version,
-        fields=from_tree(entry.get("fieldsV1") or {}),
+        name=entry.get("manager", ""),
+        operation=entry.get("operation", ""),
+        version=entry.get("apiVersion", ""),
+        fields=fields,
         time=entry.get("time", ""),
         subresource=entry.get("subresource", ""),
     )
@@ -102,7 +103,9 @@ def with_managers(document: Mapping[str, Any], managers: Sequence[Manager]) -> D
         ),
     )
     entries = [entry.document() for entry in ordered if entry.fields]
-    return {**document, "metadata": metadata | ({"managedFields": entries} if entries else {})}
+    if entries:
+        metadata["managedFields"] = entries
+    return {**document, "metadata": metadata}
 
 
 def timeless(document: Mapping[str, Any]) -> Document:
@@ -131,23 +134,20 @@ def written(
         fresh, gone = changed(old, new, schema)
     except BadRequestError:
         return new  # an item without its key: validation reports it later
-    fresh = (
-        fresh if by.subresource else frozenset(path for path in fresh if path[0] != "f:status")
-    )  # the status has its own subresource
+    if not by.subresource:  # the status has its own subresource
+        fresh = frozenset(path for path in fresh if path[0] != "f:status")
     if not fresh and not gone:
         return with_managers(new, managers_of(old))
+    managers = managers_of(old)
     others = [
-        manager._replace(
-            fields=manager.fields - gone - (fresh if manager.key != by.key else frozenset())
-        )
-        for manager in managers_of(old)
+        manager._replace(fields=manager.fields - gone - fresh)
+        for manager in managers
+        if manager.key != by.key
     ]
-    mine = next((manager.fields for manager in others if manager.key == by.key), frozenset())
-    return with_managers(
-        new,
-        [manager for manager in others if manager.key != by.key]
-        + [by._replace(fields=mine | fresh)],
+    mine = next(
+        (manager.fields - gone for manager in managers if manager.key == by.key), frozenset()
     )
+    return with_managers(new, [*others, by._replace(fields=mine | fresh)])
 
 
 def applied(
@@ -190,12 +190,13 @@ def applied(
         return with_managers(patch, [by._replace(fields=wanted)])
     owners = managers_of(old)
     if not owners and not components:
+        existing_fields, _ = changed({}, old, schema)
         owners = [
             Manager(
                 name=BEFORE,
                 operation="Update",
                 version=by.version,
-                fields=changed({}, old, schema)[0],
+                fields=existing_fields,
                 time=by.time,
             )
         ]
@@ -216,9 +217,9 @@ def applied(
     if conflicts and not force:
         raise _conflict(conflicts)
     others = [manager._replace(fields=manager.fields - fresh - gone) for manager in others]
-    when = (
-        earlier.time if with_managers(new, ()) == with_managers(old, ()) else by.time
-    )  # an update that changes nothing leaves the managers as they are
+    # An apply that changes nothing keeps the manager's timestamp.
+    is_unchanged = with_managers(new, ()) == with_managers(old, ())
+    when = earlier.time if is_unchanged else by.time
     return with_managers(new, [*others, by._replace(fields=wanted, time=when)])
 
 
@@ -228,12 +229,12 @@ def _dropped(before: Fields, owned: Fields) -> list[tuple[str, ...]]:
     owner.
     """
     held = {path[:depth] for path in owned for depth in range(1, len(path) + 1)}
-    parts = {
-        path[:depth]
-        for path in before
-        for depth in range(1, len(path) + 1)
-        if depth == len(path) or path[depth - 1][0] == "f"
-    }
+    parts: set[tuple[str, ...]] = set()
+    for path in before:
+        for depth, step in enumerate(path, 1):
+            is_field = step[0] == "f"  # as opposed to an item of a list
+            if depth == len(path) or is_field:
+                parts.add(path[:depth])
     return sorted(parts - held - {("f:metadata",)}, key=len)
 
 
@@ -288,6 +289,7 @@ def merged(old: Any, patch: Any, layout: Layout) -> Any:
     [{'name': 'b'}, {'name': 'a', 'image': 'a:1'}, {'name': 'x'}]
     """
     if isinstance(patch, Mapping) and isinstance(old, Mapping) and not layout.is_whole:
+        # A null in the patch removes the field.
         kept = {part: value for part, value in old.items() if patch.get(part, value) is not None}
         given = {
             part: merged(old.get(part), value, layout.field(part))
@@ -296,7 +298,8 @@ def merged(old: Any, patch: Any, layout: Layout) -> Any:
         }
         return {**kept, **given}
     if isinstance(patch, list) and isinstance(old, list | tuple) and (layout.keys or layout.is_set):
-        before, after = ({item_path(item, layout): item for item in each} for each in (old, patch))
+        before = {item_path(item, layout): item for item in old}
+        after = {item_path(item, layout): item for item in patch}
         return [
             merged(before.get(place), after[place], layout.item)
             if place in after
@@ -324,6 +327,7 @@ def _interleaved(old: list[str], new: list[str]) -> list[str]:
         if place not in positions:
             order.append(place)
         elif place == next((each for each in new[done:] if each in known), None):
+            # This is the next item that both lists share, so take the applied items up to it.
             order += new[done : positions[place] + 1]
             done = positions[place] + 1
     return order + new[done:]

@@ -121,11 +121,15 @@ class ObjectHistories:
                 raise SubjectError(f"{text!r} is in several namespaces, expected one of {titles}")
             if matches:
                 return matches[0]
-        usual = [each for kind in KINDS for each in self.by_kind[kind].values()]
-        advice = did_you_mean(text, [each.title if slash else each.latest.name for each in usual])
-        examples = [each.title for each in usual if each.latest.controller is None][:5]
-        advice = advice or f"; it has {', '.join(examples) or 'no Pod, workload or Service'}"
-        raise SubjectError(f"this run has no object {text[:80]!r}{advice}")
+        raise SubjectError(f"this run has no object {text[:80]!r}{self._suggest_names(text)}")
+
+    def _suggest_names(self, text: str) -> str:
+        """Return the end of the error for an unknown name: a similar name, or some examples."""
+        histories = [history for kind in KINDS for history in self.by_kind[kind].values()]
+        names = [history.title if "/" in text else history.latest.name for history in histories]
+        advice = did_you_mean(text, names)
+        examples = [history.title for history in histories if history.latest.controller is None][:5]
+        return advice or f"; it has {', '.join(examples) or 'no Pod, workload or Service'}"
 
     def list_services(self) -> list[History]:
         """Return the Services that have a selector."""
@@ -158,7 +162,8 @@ class ObjectHistories:
         groups: dict[str, tuple[History, list[History]]] = {}
         for kind in (kind for kind in self.by_kind if kind in WORKLOADS):
             for history in self.by_kind[kind].values():
-                root = [h for h in self.list_lineage(history) if h.latest.kind in WORKLOADS][-1]
+                lineage = self.list_lineage(history)
+                *_, root = (ancestor for ancestor in lineage if ancestor.latest.kind in WORKLOADS)
                 _, pods = groups.setdefault(root.title, (root, []))
                 if kind == "Pod":
                     pods.append(history)
@@ -182,7 +187,8 @@ class ObjectHistories:
         return pod.latest in find_intended_pods(service.latest, pods, self.list_objects("Service"))
 
     def list_lineage(self, history: History) -> Iterator[History]:
-        """Yield an object, its controller, and so on. Owner references can form a cycle."""
+        """Yield an object, its controller, and so on."""
+        # Owner references can form a cycle, so take at most as many steps as there are kinds.
         for _ in self.by_kind:
             yield history
             owner = history.latest.controller

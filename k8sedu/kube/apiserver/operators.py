@@ -52,14 +52,16 @@ def handled_by(pod: Pod, resources: Iterable[Resource], access: Access) -> list[
 
 
 def _controls(rules: list[Mapping[str, Any]], resource: Resource) -> bool:
-    # A rule for all groups, as an administrator has it, says nothing about a program's purpose.
+    # A rule for all groups, such as an administrator's, says nothing about a program's purpose.
     own = [rule for rule in rules if resource.group in (rule.get("apiGroups") or ())]
 
     def allows(verb: str, name: str) -> bool:
         return any(covers(rule, Attributes(verb, resource.group, name)) for rule in own)
 
     # Many programs change Ingresses, but only an ingress controller writes their status.
-    written = [f"{resource.name}/status", *[resource.name] * resource.cls.IS_CUSTOM]
+    written = [f"{resource.name}/status"]
+    if resource.cls.IS_CUSTOM:
+        written.append(resource.name)
     may_write = any(allows(verb, name) for verb in ("update", "patch") for name in written)
     return may_write and allows("watch", resource.name)
 

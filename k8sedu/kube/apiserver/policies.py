@@ -113,7 +113,8 @@ class PolicyError(ForbiddenError):
 
     def __init__(self, message: str, reason: str) -> None:
         super().__init__(message)
-        self.reason, self.code = reason, CODES.get(reason, 422)
+        self.reason = reason
+        self.code = CODES.get(reason, 422)
 
 
 def _denial(denied: ApiObject, why: str, reason: str) -> PolicyError:
@@ -153,7 +154,7 @@ class Policies:
         self.is_trial = False
         """Whether the current request is a dry run."""
         self._is_evicting = False
-        self._reviews = 0
+        self._review_count = 0
         """The number of reviews that were sent to webhooks."""
         self.outward: Callable[[bytes], bytes] = bytes
         """Changes the simulated dates in a document to real ones, which programs on this machine
@@ -245,9 +246,9 @@ class Policies:
         spec = policy["spec"]
         bound = binding["spec"]
         constraints = spec.get("matchConstraints") or {}
-        if not _matches(server, constraints, write, must_match=True) or not _matches(
-            server, bound.get("matchResources") or {}, write, must_match=False
-        ):
+        if not _matches(server, constraints, write, must_match=True):
+            return
+        if not _matches(server, bound.get("matchResources") or {}, write, must_match=False):
             return
         for params in self._params(server, spec, bound, write):
             for message, reason in self._failures(server, spec, params, write):
@@ -271,7 +272,8 @@ class Policies:
             self.warnings.append(f"a ValidatingAdmissionPolicy has no effect: {error}")
             return
         except CelError as error:
-            yield from [(str(error), "Invalid")] * must_work
+            if must_work:
+                yield str(error), "Invalid"
             return
         if values is None:
             return
@@ -285,8 +287,8 @@ class Policies:
             except UnsupportedError as error:
                 self.warnings.append(f"a validation of a policy has no effect: {error}")
             except CelError as error:
-                why = f"expression '{expression}' resulted in error: {error}"
-                yield from [(why, reason)] * must_work
+                if must_work:
+                    yield f"expression '{expression}' resulted in error: {error}", reason
 
     @staticmethod
     def _prepared(spec: Document, values: dict[str, Any]) -> dict[str, Any] | None:
@@ -306,33 +308,40 @@ class Policies:
     def _values(self, server: Any, write: Write, params: Document | None) -> dict[str, Any]:
         """Return the variables that expressions can use."""
         found = write.object
-        version = type(found).API_VERSION.rpartition("/")[2]
-        kind = {"group": group(type(found)), "version": version}
         namespace = server.storage.get(Namespace, "", found.namespace) if found.NAMESPACED else None
-        resource = {**kind, "resource": found.RESOURCE}
-        kind["kind"] = found.KIND
-        if write.sent is not None:
-            own_group, _, own_version = write.sent[0]["apiVersion"].partition("/")
-            kind = {"group": own_group, "version": own_version, "kind": write.sent[0]["kind"]}
-        parts = ("subResource", "requestSubResource") if write.subresource else ()
         new, old = write.documents
         return {
             "object": new,
             "oldObject": old,
             "params": params,
             "namespaceObject": namespace.document() if namespace is not None else None,
-            "request": {
-                "operation": write.operation,
-                "kind": kind,
-                "resource": resource,
-                "requestKind": kind,
-                "requestResource": resource,
-                **dict.fromkeys(parts, write.subresource),
-                "name": found.name,
-                "namespace": found.namespace,
-                "userInfo": self.user.document(),
-                "dryRun": self.is_trial,
-            },
+            "request": self._describe_request(write),
+        }
+
+    def _describe_request(self, write: Write) -> dict[str, Any]:
+        """Return the attributes of a request, as expressions and webhooks see them."""
+        cls = type(write.object)
+        group_version = {"group": group(cls), "version": cls.API_VERSION.rpartition("/")[2]}
+        resource = {**group_version, "resource": cls.RESOURCE}
+        kind = {**group_version, "kind": cls.KIND}
+        if write.sent is not None:
+            body, _ = write.sent
+            body_group, _, body_version = body["apiVersion"].partition("/")
+            kind = {"group": body_group, "version": body_version, "kind": body["kind"]}
+        request: dict[str, Any] = {
+            "operation": write.operation,
+            "kind": kind,
+            "resource": resource,
+            "requestKind": kind,
+            "requestResource": resource,
+        }
+        if write.subresource:
+            request["subResource"] = request["requestSubResource"] = write.subresource
+        return request | {
+            "name": write.object.name,
+            "namespace": write.object.namespace,
+            "userInfo": self.user.document(),
+            "dryRun": self.is_trial,
         }
 
     def _params(
@@ -420,10 +429,10 @@ class Policies:
 
     def _review(self, write: Write, request: Document) -> dict[str, Any]:
         """Return the field `request` of an admission review."""
-        self._reviews += 1
+        self._review_count += 1
         new, old = write.documents
         return {
-            "uid": f"00000000-0000-0000-0000-{self._reviews:012x}",
+            "uid": f"00000000-0000-0000-0000-{self._review_count:012x}",
             **request,
             "object": new,
             "oldObject": old,
@@ -445,7 +454,8 @@ def _matches(server: Any, constraints: Document, write: Write, *, must_match: bo
     """
     found = write.object
     rules = constraints.get("resourceRules")
-    if not (any(_rules_match(rule, write) for rule in rules) if rules else not must_match):
+    is_included = any(_rules_match(rule, write) for rule in rules) if rules else not must_match
+    if not is_included:
         return False
     if any(_rules_match(rule, write) for rule in constraints.get("excludeResourceRules") or ()):
         return False
@@ -493,9 +503,8 @@ def _rules_match(rule: Document, write: Write) -> bool:
     if (rule.get("scope") or "*") not in {"*", "Namespaced" if cls.NAMESPACED else "Cluster"}:
         return False
     names = rule.get("resourceNames")
-    return all(values & set(rule.get(name) or ()) for name, values in matching.items()) and (
-        not names or write.object.name in names
-    )
+    matches_request = all(values & set(rule.get(name) or ()) for name, values in matching.items())
+    return matches_request and (not names or write.object.name in names)
 
 
 def problems(document: Document) -> Iterator[Problem]:
@@ -553,16 +562,18 @@ def _unchecked(document: Document) -> list[str]:
     constraints = (document.get("spec") or {}).get("matchConstraints") or {}
     rules = list(constraints.get("resourceRules") or ())
     rules += [rule for hook in document.get("webhooks") or () for rule in hook.get("rules") or ()]
-    return [
-        name
-        for name, operation in UNCHECKED.items()
-        if any(
-            {"*", ""} & set(rule.get("apiGroups") or ())
-            and {"*", operation} & set(rule.get("operations") or ())
-            and _patterns(*name.split("/")) & set(rule.get("resources") or ())
-            for rule in rules
-        )
-    ]
+    return [name for name in UNCHECKED if any(_covers_unchecked(rule, name) for rule in rules)]
+
+
+def _covers_unchecked(rule: Document, name: str) -> bool:
+    """Return whether a rule matches a subresource in `UNCHECKED`, such as `pods/exec`."""
+    resource, subresource = name.split("/")
+    matching = {
+        "apiGroups": {"*", ""},
+        "operations": {"*", UNCHECKED[name]},
+        "resources": _patterns(resource, subresource),
+    }
+    return all(values & set(rule.get(field) or ()) for field, values in matching.items())
 
 
 def warnings(document: Document, server: Any, *, is_served: bool = True) -> Iterator[str]:

@@ -78,7 +78,8 @@ def user_called(name: str, groups: tuple[str, ...] = ()) -> User:
     ('system:serviceaccounts', 'system:serviceaccounts:shop', 'system:authenticated')
     """
     known = ANONYMOUS.groups[0] if name == ANONYMOUS.name else AUTHENTICATED
-    return User(name, tuple(dict.fromkeys((*(groups or service_account_groups(name)), known))), "")
+    all_groups = (*(groups or service_account_groups(name)), known)
+    return User(name, tuple(dict.fromkeys(all_groups)), "")
 
 
 def user_of_pod(pod: Pod) -> User:
@@ -106,7 +107,7 @@ def token_of(account: ApiObject) -> str:
     text = ".".join(
         base64.urlsafe_b64encode(json.dumps(part).encode()).decode().rstrip("=") for part in parts
     )
-    return f"{text}.bm9uZQ"
+    return f"{text}.bm9uZQ"  # the signature is "none" in Base64
 
 
 def authenticated(user: User | None) -> dict[str, Any]:
@@ -147,17 +148,19 @@ class Access:
         for binding in (*everywhere.values(), *own):
             home = binding["metadata"].get("namespace", "")
             meant = [each for each in binding.get("subjects") or () if is_meant(each, user, home)]
-            yield from ((binding, subject) for subject in meant[:1])
+            if meant:
+                yield binding, meant[0]
 
     def _granted(self, user: User, namespace: str) -> Iterator[tuple[Document, str]]:
         """Yield the rules that apply to a user in a namespace, and the binding that grants each."""
         for binding, subject in self._bindings(user, namespace):
-            ref, meta = binding["roleRef"], binding["metadata"]
+            ref = binding["roleRef"]
+            meta = binding["metadata"]
             place = "/".join(filter(None, (meta["name"], meta.get("namespace"))))
             why = _grant(binding["kind"], place, ref["kind"], subject, ref["name"])
-            yield from (
-                (rule, why) for rule in (self.role(ref, namespace) or {}).get("rules") or ()
-            )
+            role = self.role(ref, namespace) or {}
+            for rule in role.get("rules") or ():
+                yield rule, why
 
     def _missing_roles(self, user: User, namespace: str) -> str:
         """Return the note about a user's bindings whose roles do not exist, or ""."""
@@ -167,8 +170,10 @@ class Access:
             for ref in refs
             if self.role(ref, namespace) is None
         )
+        if not notes:
+            return ""
         text = ", ".join(notes)
-        return text and (f"RBAC: [{text}]" if len(notes) > 1 else f"RBAC: {text}")
+        return f"RBAC: [{text}]" if len(notes) > 1 else f"RBAC: {text}"
 
     def allows(self, user: User, wanted: Attributes) -> bool:
         """Return whether a rule allows the user's request."""
@@ -203,7 +208,8 @@ class Access:
             f'User "{user.name}" cannot {wanted.verb} resource "{wanted.resource}" in API group'
             f' "{wanted.group}" {where}'
         )
-        why = ": ".join(filter(None, (why, self._missing_roles(user, wanted.namespace))))
+        if missing_roles := self._missing_roles(user, wanted.namespace):
+            why += f": {missing_roles}"
         details = {"name": wanted.name, "group": wanted.group, "kind": plain}
         raise ForbiddenError(
             f"{qualified} {outcome}: {why}",
@@ -315,5 +321,7 @@ def covers(rule: Document, wanted: Attributes) -> bool:
         return False
     names = rule.get("resourceNames") or ()
     subresource = wanted.resource.partition("/")[2]
-    meant = {"*", wanted.resource, *([f"*/{subresource}"] if subresource else ())}
+    meant = {"*", wanted.resource}
+    if subresource:
+        meant.add(f"*/{subresource}")
     return bool(meant & set(rule.get("resources") or ())) and (not names or wanted.name in names)

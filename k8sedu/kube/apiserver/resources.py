@@ -128,9 +128,11 @@ def version_priority(version: str) -> tuple[int, int, int, str]:
     """
     name = version.rpartition("/")[2]
     match = re.fullmatch(r"v(\d+)(?:(beta|alpha)(\d+))?", name)
+    stages = (None, "beta", "alpha")
     if match is None:
-        return 3, 0, 0, name
-    return (None, "beta", "alpha").index(match[2]), -int(match[1]), -int(match[3] or 0), name
+        return len(stages), 0, 0, name
+    major, stage, minor = match.groups()
+    return stages.index(stage), -int(major), -int(minor or 0), name
 
 
 class Catalog(Kinds):
@@ -146,7 +148,7 @@ class Catalog(Kinds):
     """
 
     def __init__(self, classes: dict[str, type[ApiObject]] | None = None) -> None:
-        self._known = {} if classes is None else classes
+        self._classes_by_content = {} if classes is None else classes
         self._custom: dict[str, tuple[Resource, ...]] = {}
         self._ordered: list[Resource] = []
         """The custom resources by group, priority of the version, and name."""
@@ -249,11 +251,11 @@ class Catalog(Kinds):
         version = f"{spec['group']}/{stored['name']}"
         kept = next((old.cls for old in before if version == old.cls.API_VERSION), None)
         if kept is not None:  # other clusters must not get the changed class
-            for name in [name for name, known in self._known.items() if known is kept]:
-                del self._known[name]
-        elif content in self._known:
-            return _resources(spec, self._known[content])
-        cls = self._known[content] = _custom_class(spec, stored, version, kept)
+            for name in [name for name, known in self._classes_by_content.items() if known is kept]:
+                del self._classes_by_content[name]
+        elif content in self._classes_by_content:
+            return _resources(spec, self._classes_by_content[content])
+        cls = self._classes_by_content[content] = _custom_class(spec, stored, version, kept)
         return _resources(spec, cls)
 
 
@@ -295,6 +297,9 @@ def _kinds() -> dict[tuple[str, str], Resource]:
 
 def _resource(line: Line) -> Resource:
     place = line.version, line.kind
+    cls = STORED.get(place) or KINDS.get(place)
+    if cls is None:
+        cls = made_class(line.version, line.kind, line.plural, namespaced=line.namespaced)
     return Resource(
         line.version,
         name=line.plural,
@@ -305,9 +310,7 @@ def _resource(line: Line) -> Resource:
         verbs=line.verbs,
         subresources=line.subresources,
         singular=line.kind.lower(),
-        cls=STORED.get(place)
-        or KINDS.get(place)
-        or made_class(*place, line.plural, namespaced=line.namespaced),
+        cls=cls,
         is_returned=line.is_returned,
     )
 
@@ -354,10 +357,8 @@ def made_class(
 def _replicas(version: Mapping[str, Any]) -> tuple[str, str]:
     """Return the replica paths of a custom resource with a scale subresource."""
     scale = (version.get("subresources") or {}).get("scale") or {}
-    wanted, present = (
-        scale.get(f"{part}ReplicasPath", f".{part}.replicas").lstrip(".")
-        for part in ("spec", "status")
-    )
+    wanted = scale.get("specReplicasPath", ".spec.replicas").lstrip(".")
+    present = scale.get("statusReplicasPath", ".status.replicas").lstrip(".")
     return wanted, present
 
 
@@ -374,7 +375,7 @@ def _custom_class(
         is_custom=True,
     )
     cls.SUBRESOURCES = tuple(sorted(stored.get("subresources") or ()))
-    cls.REPLICAS = _replicas(stored)[0]
+    cls.REPLICAS, _ = _replicas(stored)
     cls.SCHEMA = schema_of(spec, version)
     cls.HAS_OTHER_SCHEMAS = any(
         each.get("schema") != stored.get("schema") for each in spec["versions"]
@@ -387,28 +388,39 @@ def _custom_class(
 
 def _resources(spec: Mapping[str, Any], cls: type[ApiObject]) -> Iterator[Resource]:
     """Yield a resource for each served version of a custom resource."""
-    names = spec["names"]
     for version_spec in spec["versions"]:
         if version_spec.get("served", True):
-            version = f"{spec['group']}/{version_spec['name']}"
-            schema = schema_of(spec, version)
-            yield Resource(
-                version,
-                name=names["plural"],
-                kind=names["kind"],
-                namespaced=cls.NAMESPACED,
-                short=tuple(names.get("shortNames", ())),
-                categories=tuple(names.get("categories", ())),
-                verbs=CUSTOM_VERBS,
-                subresources=tuple(sorted(version_spec.get("subresources") or (), reverse=True)),
-                singular=names.get("singular") or names["kind"].lower(),
-                cls=cls,
-                schema=schema,
-                columns=own_columns(version_spec.get("additionalPrinterColumns") or ()),
-                replicas=_replicas(version_spec),
-                has_rules=has_rules(schema),
-                warning=_deprecation_warning(spec, version_spec),
-            )
+            yield _build_custom_resource(spec, version_spec, cls)
+
+
+def _build_custom_resource(
+    spec: Mapping[str, Any], version_spec: Mapping[str, Any], cls: type[ApiObject]
+) -> Resource:
+    names = spec["names"]
+    version = f"{spec['group']}/{version_spec['name']}"
+    schema = schema_of(spec, version)
+    short_names = tuple(names.get("shortNames", ()))
+    categories = tuple(names.get("categories", ()))
+    subresources = tuple(sorted(version_spec.get("subresources") or (), reverse=True))
+    singular = names.get("singular") or names["kind"].lower()
+    columns = own_columns(version_spec.get("additionalPrinterColumns") or ())
+    return Resource(
+        version,
+        name=names["plural"],
+        kind=names["kind"],
+        namespaced=cls.NAMESPACED,
+        short=short_names,
+        categories=categories,
+        verbs=CUSTOM_VERBS,
+        subresources=subresources,
+        singular=singular,
+        cls=cls,
+        schema=schema,
+        columns=columns,
+        replicas=_replicas(version_spec),
+        has_rules=has_rules(schema),
+        warning=_deprecation_warning(spec, version_spec),
+    )
 
 
 def _deprecation_warning(spec: Mapping[str, Any], version: Mapping[str, Any]) -> str:

@@ -34,15 +34,12 @@ def scale_of(
     names = ("name", "namespace", "uid", "resourceVersion", "creationTimestamp")
     metadata = {name: document["metadata"][name] for name in names if name in document["metadata"]}
     chosen: Any = getattr(getattr(found, "spec", None), "selector", None)
-    text = (
-        str(selectors.of(chosen))
-        if chosen is not None and not hasattr(chosen, "items")
-        else _equal(chosen)
-    )
-    replicas, present = (
-        next(iter(find(f".{place}", document)), default)
-        for place, default in zip(places, (1, 0), strict=True)
-    )
+    # The selector of a ReplicationController is a plain mapping of labels.
+    is_label_selector = chosen is not None and not hasattr(chosen, "items")
+    text = str(selectors.of(chosen)) if is_label_selector else _equal(chosen)
+    spec_path, status_path = places
+    replicas = next(iter(find(f".{spec_path}", document)), 1)
+    present = next(iter(find(f".{status_path}", document)), 0)
     return {
         "kind": "Scale",
         "apiVersion": "autoscaling/v1",

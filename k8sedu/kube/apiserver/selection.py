@@ -87,19 +87,20 @@ def select(
         BadRequestError: a selector is not valid, or its field cannot be selected.
     """
     try:
-        labels, fields = selectors.parse(label_selector), selectors.parse_fields(field_selector)
+        labels = selectors.parse(label_selector)
+        fields = selectors.parse_fields(field_selector)
     except SelectorError as error:
         raise BadRequestError(error.answer) from None
     more = SELECTABLE.get(cls.BUILT_IN, cls.SELECTABLE)
     has_other_message = bool(more) or cls.IS_CUSTOM
     for condition in fields:
         if condition.path not in {"metadata.name", "metadata.namespace", *more}:
-            raise BadRequestError(_refusal(condition.path, known=has_other_message))
+            raise BadRequestError(_refusal(condition.path, has_own_fields=has_other_message))
     return Selection(namespace if cls.NAMESPACED else "", labels, fields)
 
 
-def _refusal(path: str, *, known: bool) -> str:
-    if known:
+def _refusal(path: str, *, has_own_fields: bool) -> str:
+    if has_own_fields:
         return f"field label not supported: {path}"
     return f'"{path}" is not a known field selector: only "metadata.name", "metadata.namespace"'
 
@@ -130,7 +131,10 @@ def _getter(path: str) -> Callable[[ApiObject], Any]:
             name = next((name for name, wire in fields.items() if wire == word), None)
             if name is None and isinstance(found, ApiObject):  # a kind without its own class
                 found = found.document()
-            found = found.get(word) if isinstance(found, Mapping) else name and getattr(found, name)
+            if isinstance(found, Mapping):
+                found = found.get(word)
+            else:
+                found = getattr(found, name) if name else None
             if found is None:
                 return None
         return found

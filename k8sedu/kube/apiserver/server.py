@@ -35,16 +35,14 @@ from k8sedu.kube.api.errors import (
     NotFoundError,
     ServerTimeoutError,
 )
-from k8sedu.kube.api.fields import fields_of, plain, shallow
 from k8sedu.kube.api.kinds import KINDS, Kinds, registry_key
 from k8sedu.kube.api.names import generated
 from k8sedu.kube.api.objects.cluster import Namespace
-from k8sedu.kube.api.objects.meta import ApiObject, ObjectMeta
+from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.service import Service
-from k8sedu.kube.api.patches import PATCHES
 from k8sedu.kube.apiserver import admission, deletion
-from k8sedu.kube.apiserver.bodies import read, refuse, same_object, taken
+from k8sedu.kube.apiserver.bodies import patch_object, refuse, same_object, taken
 from k8sedu.kube.apiserver.capacity import CapacityCheck
 from k8sedu.kube.apiserver.deletion import (
     Deletion,
@@ -110,7 +108,8 @@ class ApiServer:
         addresses: ServiceAddresses | None = None,
         kinds: Kinds | None = None,
     ) -> None:
-        self.rng, self.kinds = rng, kinds or Kinds()
+        self.rng = rng
+        self.kinds = kinds or Kinds()
         self.storage = store if isinstance(store, Storage) else Storage(store)
         self.addresses = addresses or ServiceAddresses()
         """The cluster IPs and node ports, and which Services use them."""
@@ -216,12 +215,8 @@ class ApiServer:
         if continue_ and resource_version not in {"", "0"}:
             raise BadRequestError("specifying resource version is not allowed when using continue")
         revision = revision_of(resource_version, self.storage.revision)
-        exact = (
-            revision
-            if resource_version_match == "Exact"
-            or (limit and resource_version_match != "NotOlderThan")
-            else 0
-        )
+        is_paged_snapshot = limit and resource_version_match != "NotOlderThan"
+        exact = revision if resource_version_match == "Exact" or is_paged_snapshot else 0
         token = Token.decoded(continue_) if continue_ else None
         return list_page(self.storage, cls, selection, limit=limit, token=token, revision=exact)
 
@@ -253,9 +248,8 @@ class ApiServer:
         watch = Watch(
             self.storage, cls, selection, stream=self._streams, wants_bookmarks=allow_bookmarks
         )
-        self.watches = {
-            stream: other for stream, other in self.watches.items() if other.is_open
-        } | {self._streams: watch}
+        self.watches = {stream: other for stream, other in self.watches.items() if other.is_open}
+        self.watches[self._streams] = watch
         from_now = resource_version in {"", "0"} or send_initial_events
         try:
             revision = revision_of(resource_version, self.storage.revision)
@@ -263,17 +257,17 @@ class ApiServer:
             watch.fail(error)
             return watch
         if from_now:
-            self._tell_what_is_there(watch, with_end=send_initial_events and allow_bookmarks)
+            self._tell_what_is_there(watch, with_bookmark=send_initial_events and allow_bookmarks)
         if selection.is_everything and (from_now or revision == self.storage.revision):
             watch.follow(self.news.of(cls, selection.namespace))
         else:
             watch.begin(self.storage.revision if from_now else revision)
         return watch
 
-    def _tell_what_is_there(self, watch: Watch, *, with_end: bool) -> None:
+    def _tell_what_is_there(self, watch: Watch, *, with_bookmark: bool) -> None:
         for item in list_page(self.storage, watch.cls, watch.selection).items:
             watch.tell(WatchEvent("ADDED", item))
-        if with_end:
+        if with_bookmark:
             watch.tell(bookmark(watch.cls, self.storage.revision, ends_initial=True))
 
     def send_bookmarks(self) -> None:
@@ -313,9 +307,8 @@ class ApiServer:
             raise BadRequestError("resourceVersion should not be set on objects to be created")
         if meta.generate_name and not meta.name:
             new = new.evolve(metadata=meta.evolve(name=self._free_name(new)))
-        made = with_first_status(
-            admission.mutate(self.storage, born(with_defaults(new), rng=self.rng, now_ms=now_ms))
-        )
+        made = born(with_defaults(new), rng=self.rng, now_ms=now_ms)
+        made = with_first_status(admission.mutate(self.storage, made))
         made = self._mutated("CREATE", made, None)
         refuse(made, problems_of(made))
         if self.policy is not None:
@@ -413,28 +406,14 @@ class ApiServer:
         """
         cls = self.kinds.resource(kind)
         old = self.get(cls, name, namespace=namespace)
-        touched = patch if isinstance(patch, Mapping) else fields_of(cls).values()
-        document = PATCHES[type](
-            {
-                part: plain(value) if part in touched else value
-                for part, value in shallow(old).items()
-            },
-            plain(patch),
-        )
-        if not isinstance(document, dict) or not isinstance(
-            document.get("metadata"), dict | ObjectMeta
-        ):
-            raise BadRequestError("the patch removes metadata, which every object must have")
-        new = read(cls, {**document, "apiVersion": cls.API_VERSION, "kind": cls.KIND})
+        new = patch_object(cls, old, patch, type)
         return self._change(new, status=subresource == "status", subresource=subresource)
 
     def _stored(self, found: Any) -> ApiObject | None:
         """Return the stored version of an object that a client sends back, or None."""
-        return (
-            self.storage.get(type(found), found.namespace, found.name)
-            if isinstance(found, ApiObject)
-            else None
-        )
+        if not isinstance(found, ApiObject):
+            return None
+        return self.storage.get(type(found), found.namespace, found.name)
 
     def _change(self, new: ApiObject, *, status: bool, subresource: Subresource = "") -> ApiObject:
         """Check a change, and replace the stored object if the change is allowed."""
@@ -449,15 +428,11 @@ class ApiServer:
             new = kept(new, old)
         if new == old:
             return old
-        new = new if status else self._mutated("UPDATE", new, old, subresource)
-        refuse(
-            new,
-            (
-                problems_of_status(new, old)
-                if status
-                else problems_of_update(new, allowing(new, old, subresource))
-            ),
-        )
+        if status:
+            refuse(new, problems_of_status(new, old))
+        else:
+            new = self._mutated("UPDATE", new, old, subresource)
+            refuse(new, problems_of_update(new, allowing(new, old, subresource)))
         if self.policy is not None:
             part = "status" if status else subresource
             admission.with_subresources(self.policy)(self, "UPDATE", new, old, part)
@@ -469,8 +444,8 @@ class ApiServer:
             return self._remove(old, new)
         if isinstance(new, Service) and isinstance(old, Service):
             new = self.addresses.changed(new, old, rng=self.rng)
-        is_redefined = cls.BUILT_IN == DEFINITION and not status
-        new = cls.of(redefined(new.document())) if is_redefined else new
+        if cls.BUILT_IN == DEFINITION and not status:
+            new = cls.of(redefined(new.document()))
         stored = self.storage.replace(old, new)
         if stored is None:
             raise ConflictError.of(cls, old.name)
@@ -533,12 +508,9 @@ class ApiServer:
     ) -> int:
         """Delete all selected objects, and return their number."""
         items = self.list(self.kinds.resource(kind), namespace=namespace, **options).items
-        return len(
-            [
-                self.delete(type(item), item.name, namespace=item.namespace, now_ms=now_ms)
-                for item in items
-            ]
-        )
+        for item in items:
+            self.delete(type(item), item.name, namespace=item.namespace, now_ms=now_ms)
+        return len(items)
 
     def finalize_namespace(self, name: str) -> None:
         """Remove the finalizer of a terminating namespace that is empty.
@@ -550,7 +522,10 @@ class ApiServer:
         if not old.metadata.deletion_timestamp:
             raise ConflictError.of(Namespace, name, "it is not being deleted")
         new = old.evolve(spec=old.spec.without("finalizers"))
-        (self._remove if is_gone(new) else self.storage.replace)(old, new)
+        if is_gone(new):
+            self._remove(old, new)
+        else:
+            self.storage.replace(old, new)
 
     def _remove(self, old: ObjectT, last: ObjectT) -> ObjectT:
         revision = self.storage.delete(old)
@@ -589,12 +564,10 @@ class ApiServer:
         """
         self.storage.check()
         for cls in KINDS.values():
-            for kv, item in [
-                (kv, self.storage.decode(cls, kv))
-                for kv in self.storage.page(registry_key(cls, "", ""))[0]
-            ]:
-                assert registry_key(cls, item.namespace, item.name).encode() == kv.key, (
-                    f"{kv.key!r} holds {item.key}"
-                )
+            kvs, _ = self.storage.page(registry_key(cls, "", ""))
+            for kv in kvs:
+                item = self.storage.decode(cls, kv)
+                expected_key = registry_key(cls, item.namespace, item.name).encode()
+                assert expected_key == kv.key, f"{kv.key!r} holds {item.key}"
                 assert problems_of(item) == [], f"{item.key} is stored and invalid"
                 assert not is_gone(item), f"{item.key} should be gone"

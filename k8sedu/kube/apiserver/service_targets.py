@@ -29,10 +29,14 @@ def count_missing_ports(service: Service, pod: Pod) -> int | None:
 def find_overlooked_pods(
     service: Service, pods: Collection[Pod], services: Collection[Service]
 ) -> list[Pod]:
-    """Return the Pods that fit a Service better than those it selects. Two of three signs must
-    agree, because each alone is common, as after a blue-green switch: they have the Service's name;
-    only they have its ports; they have no Service, while the selected Pods have their own, or
-    belong to no workload.
+    """Return the Pods that fit a Service better than those it selects.
+
+    A Pod must show two of these three signs, because one alone is common, for example after a
+    blue-green switch:
+
+    - Its workload has the Service's name.
+    - It has the Service's ports, and the selected Pods do not.
+    - No Service selects it, while the selected Pods have their own Service or no workload.
     """
     selected = [pod for pod in pods if selects(service, pod)]
     owners = set(map(_workload_of, selected))
@@ -47,7 +51,8 @@ def find_overlooked_pods(
         has_ports = lack_ports and count_missing_ports(service, pod) == 0
         are_others = have_their_own or (are_bare and pod.controller is not None)
         is_left_out = are_others and not any(selects(each, pod) for each in near)
-        return (_workload_of(pod) == service.name) + has_ports + is_left_out
+        has_service_name = _workload_of(pod) == service.name
+        return [has_service_name, has_ports, is_left_out].count(True)
 
     return [pod for pod in pods if pod.namespace == service.namespace and count_signs(pod) > 1]
 
@@ -66,15 +71,12 @@ def find_intended_pods(
         is_namesake = pod.name.startswith(service.name)
         is_free = not any(selects(other, pod) for other in services)
         is_near = pod.namespace == service.namespace
-        return (
-            not missing or (is_near and (is_free or is_namesake)),
-            is_free,
-            is_namesake,
-            -len(missing),
-        )
+        is_plausible = not missing or (is_near and (is_free or is_namesake))
+        return is_plausible, is_free, is_namesake, -len(missing)
 
     best = max(map(closeness, pods), default=(0,))
-    return [pod for pod in pods if best[0] and closeness(pod) == best]
+    has_plausible_pod = best[0]
+    return [pod for pod in pods if has_plausible_pod and closeness(pod) == best]
 
 
 def find_blocking_policies(
@@ -119,9 +121,10 @@ def find_blocking_policies(
     # Prefer the smallest repair, and then the field that the most clients miss.
     counts = Counter((culprit.object.key, culprit.field) for fields in misses for culprit in fields)
     misses.sort(key=lambda fields: (len(fields), -counts[fields[0].object.key, fields[0].field]))
-    return number, next(
-        iter(misses), [Culprit(decisions[0].against[0], "spec.podSelector", "spec")]
-    )
+    if misses:
+        return number, misses[0]
+    blocking_policy = decisions[0].against[0]
+    return number, [Culprit(blocking_policy, "spec.podSelector", "spec")]
 
 
 def _workload_of(pod: Pod) -> str:

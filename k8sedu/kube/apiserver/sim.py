@@ -52,6 +52,15 @@ class _Client:
         self.watch: Watch | None = None
         self.is_watching = False
 
+    def freeze_state(self) -> Frozen:
+        """Return the client's state for a frame of the trace."""
+        return Frozen(
+            copies=Frozen({name: _shown(copy) for name, copy in self.copies.items()}),
+            version=self.version,
+            is_watching=self.is_watching,
+            is_connected=self.watch is not None,
+        )
+
 
 def tell(lines: Iterable[str], *, seed: int = 0) -> Trace:
     """Run a story and return its trace, which `kube.apiserver.views.play` shows as a film.
@@ -73,7 +82,7 @@ def tell(lines: Iterable[str], *, seed: int = 0) -> Trace:
     story = _Story([line.strip() for line in lines], seed)
     for number, line in enumerate(story.lines, 1):
         if line and not line.startswith("#"):
-            story.act(line, number)
+            story.run_line(line, number)
     return story.recorder.trace()
 
 
@@ -81,17 +90,19 @@ class _Story:
     def __init__(self, lines: list[str], seed: int) -> None:
         self.lines = lines
         self.server = ApiServer(stream(seed, "apiserver"))
-        self.first = int(self.server.resource_version)
-        words = (line.split() for line in lines if line and not line.startswith("#"))
-        self.clients = {client[0]: _Client() for client in words if len(client) > 1}
+        self.first_revision = int(self.server.resource_version)
+        requests = (line.split() for line in lines if line and not line.startswith("#"))
+        self.clients = {words[0]: _Client() for words in requests if len(words) > 1}
         self.history: list[Frozen] = []
         self.recorder = Recorder(
-            "kube.apiserver", seed=seed, parameters={"lines": tuple(lines), "first": self.first}
+            "kube.apiserver",
+            seed=seed,
+            parameters={"lines": tuple(lines), "first": self.first_revision},
         )
 
     # -- lines -------------------------------------------------------------------------------------
 
-    def act(self, line: str, number: int) -> None:
+    def run_line(self, line: str, number: int) -> None:
         """Run one request, and deliver its changes to the watches."""
         words = line.split()
         if words == ["compact"]:
@@ -112,14 +123,18 @@ class _Story:
             )
         name, verb, *rest = words
         client = self.clients[name]
-        fields = dict(word.partition("=")[::2] for word in rest[1:])
+        target = rest[0] if rest else ""
+        assignments = (word.partition("=") for word in rest[1:])
+        fields = {key: value for key, _, value in assignments}
         try:
-            getattr(self, f"_{verb}")(name, client, rest[0] if rest else "", fields)
+            getattr(self, f"_do_{verb}")(name, client, target, fields)
         except KeyError:
-            problem = f"line {number} is {line!r}, but {name} has not read {rest[0]} yet"
+            problem = f"line {number} is {line!r}, but {name} has not read {target} yet"
             raise StoryError(f"{problem}; read it before you change it") from None
 
-    def _refused(self, error: ApiError, verb: str, name: str, target: str, sent: str = "") -> None:
+    def _refused(
+        self, error: ApiError, verb: str, name: str, target: str, sent_version: str = ""
+    ) -> None:
         kind = {409: "conflict", 404: "not_found"}.get(error.code, "refused")
         kind = "refused" if error.reason == "AlreadyExists" else kind
         self.record(
@@ -128,12 +143,12 @@ class _Story:
             verb=verb,
             target=target,
             code=error.code,
-            sent=sent,
+            sent=sent_version,
             reason=error.reason,
             message=str(error),
         )
 
-    def _create(self, name: str, client: _Client, target: str, fields: dict[str, str]) -> None:
+    def _do_create(self, name: str, client: _Client, target: str, fields: dict[str, str]) -> None:
         body = {
             "apiVersion": "v1",
             "kind": "ConfigMap",
@@ -145,7 +160,7 @@ class _Story:
         except ApiError as error:
             self._refused(error, "create", name, target)
             return
-        self.wrote("ADDED", target)
+        self.log_change("ADDED", target)
         self.record(
             "create",
             name,
@@ -154,7 +169,7 @@ class _Story:
             version=client.copies[target].metadata.resource_version,
         )
 
-    def _read(self, name: str, client: _Client, target: str, _: dict[str, str]) -> None:
+    def _do_read(self, name: str, client: _Client, target: str, _: dict[str, str]) -> None:
         try:
             client.copies[target] = self.server.get(ConfigMap, target)
         except ApiError as error:
@@ -168,7 +183,7 @@ class _Story:
             version=client.copies[target].metadata.resource_version,
         )
 
-    def _set(self, name: str, client: _Client, target: str, fields: dict[str, str]) -> None:
+    def _do_set(self, name: str, client: _Client, target: str, fields: dict[str, str]) -> None:
         copy = client.copies[target]
         sent = copy.metadata.resource_version
         try:
@@ -178,7 +193,7 @@ class _Story:
             return
         self._changed("update", name, client, written, sent)
 
-    def _patch(self, name: str, client: _Client, target: str, fields: dict[str, str]) -> None:
+    def _do_patch(self, name: str, client: _Client, target: str, fields: dict[str, str]) -> None:
         try:
             written = self.server.patch(KIND, target, {"data": fields})
         except ApiError as error:
@@ -187,31 +202,31 @@ class _Story:
         self._changed("patch", name, client, written, "")
 
     def _changed(
-        self, verb: str, name: str, client: _Client, written: ConfigMap, sent: str
+        self, verb: str, name: str, client: _Client, written: ConfigMap, sent_version: str
     ) -> None:
         client.copies[written.name] = written
         if not self.history or str(self.history[-1].revision) != self.server.resource_version:
-            self.wrote("MODIFIED", written.name)
+            self.log_change("MODIFIED", written.name)
         self.record(
             verb,
             name,
             target=written.name,
             code=200,
-            sent=sent,
+            sent=sent_version,
             version=written.metadata.resource_version,
         )
 
-    def _delete(self, name: str, client: _Client, target: str, _: dict[str, str]) -> None:
+    def _do_delete(self, name: str, client: _Client, target: str, _: dict[str, str]) -> None:
         try:
             last = self.server.delete(KIND, target, now_ms=0)
         except ApiError as error:
             self._refused(error, "delete", name, target)
             return
         client.copies.pop(target, None)
-        self.wrote("DELETED", target)
+        self.log_change("DELETED", target)
         self.record("delete", name, target=target, code=200, version=last.metadata.resource_version)
 
-    def _list(self, name: str, client: _Client, *_: Any) -> None:
+    def _do_list(self, name: str, client: _Client, *_: Any) -> None:
         answer = self.server.list(ConfigMap)
         client.copies = {item.name: item for item in answer.items}
         client.version = answer.resource_version
@@ -219,7 +234,7 @@ class _Story:
             "list", name, code=200, version=answer.resource_version, count=len(answer.items)
         )
 
-    def _watch(self, name: str, client: _Client, *_: Any) -> None:
+    def _do_watch(self, name: str, client: _Client, *_: Any) -> None:
         client.version = client.version or self.server.resource_version
         client.watch = self.server.watch(
             KIND, resource_version=client.version, allow_bookmarks=True
@@ -227,14 +242,14 @@ class _Story:
         client.is_watching = True
         self.record("watch", name, code=200, version=client.version)
 
-    def _away(self, name: str, client: _Client, *_: Any) -> None:
+    def _do_away(self, name: str, client: _Client, *_: Any) -> None:
         if client.watch is not None:
             client.watch.close()
         client.watch = None
         self.record("away", name, version=client.version)
 
-    def _back(self, name: str, client: _Client, *_: Any) -> None:
-        self._watch(name, client)
+    def _do_back(self, name: str, client: _Client, *_: Any) -> None:
+        self._do_watch(name, client)
 
     # -- watches -----------------------------------------------------------------------------------
 
@@ -265,7 +280,7 @@ class _Story:
             client.copies[item.name] = item
         self.record("told", name, target=item.name, event=event.type, version=client.version)
 
-    def wrote(self, event: str, target: str) -> None:
+    def log_change(self, event: str, target: str) -> None:
         """Add a change to the history."""
         self.history.append(
             Frozen(revision=int(self.server.resource_version), event=event, target=target)
@@ -274,15 +289,7 @@ class _Story:
     def record(self, kind: str, actor: str, **detail: Any) -> None:
         """Record a step, with the state after it."""
         objects = {item.name: _shown(item) for item in self.server.list(ConfigMap).items}
-        clients = {
-            name: Frozen(
-                copies=Frozen({key: _shown(copy) for key, copy in client.copies.items()}),
-                version=client.version,
-                is_watching=client.is_watching,
-                is_connected=client.watch is not None,
-            )
-            for name, client in self.clients.items()
-        }
+        clients = {name: client.freeze_state() for name, client in self.clients.items()}
         compacted = max(self.server.storage.store.compact_revision, 0)
         frame = Frozen(
             revision=int(self.server.resource_version),

@@ -94,14 +94,15 @@ class Storage:
     def __init__(self, store: Store | None = None) -> None:
         self.store = store if store is not None else Store(release=ETCD_RELEASE)
         self.hub = WatchHub(self.store)
-        self._notified = self.store.revision
+        self._notified_revision = self.store.revision
         self._decoded: dict[bytes, tuple[int, ApiObject]] = {}
+        """Key → the latest revision that was decoded, and its object."""
         self._past = OrderedDict[tuple[bytes, int], ApiObject]()
         """The previous version of each object in the last `RECENT` changes, by key and revision.
         Watches need these versions.
         """
         self._lists: dict[bytes, tuple[ApiObject, ...]] = {}
-        self._seen = self.store.revision
+        self._lists_revision = self.store.revision
         """The revision up to which `_lists` matches the store."""
         self._snapshots: dict[tuple[bytes, int], tuple[list[bytes], tuple[KeyValue, ...]]] = {}
         self._is_trial = False
@@ -149,7 +150,7 @@ class Storage:
         """
         kind: Any = cls
         prefix = _prefix(kind, namespace)
-        if self.store.revision > self._seen:
+        if self.store.revision > self._lists_revision:
             self._forget_changed_lists()
         known: Any = self._lists.get(prefix)
         if known is None:
@@ -163,8 +164,8 @@ class Storage:
         """Remove the cached lists whose keys have changed, even if a different program wrote the
         keys.
         """
-        first = self._seen + 1
-        self._seen = self.store.revision
+        first = self._lists_revision + 1
+        self._lists_revision = self.store.revision
         if first <= self.store.compact_revision:  # the record of a deletion may have been compacted
             self._lists.clear()
             return
@@ -212,7 +213,8 @@ class Storage:
 
     def _remember_past(self, known: tuple[int, ApiObject] | None, key: bytes) -> None:
         if known is not None:
-            self._past[key, known[0]] = known[1]
+            revision, api_object = known
+            self._past[key, revision] = api_object
             if len(self._past) > RECENT:
                 self._past.popitem(last=False)
 
@@ -241,12 +243,12 @@ class Storage:
             return answer.kvs, answer.count
         # raise an error if that revision has been compacted
         self.store.range(prefix, revision=revision)
-        key = (prefix.encode(), revision or self.store.revision)
-        known = (
-            self._snapshots.pop(key)
-            if key in self._snapshots
-            else _snapshot(self.store.range(prefix, end, revision=key[1]).kvs)
-        )
+        read_revision = revision or self.store.revision
+        key = (prefix.encode(), read_revision)
+        # Reinserting a snapshot moves it to the end, so the least recently used one is evicted.
+        known = self._snapshots.pop(key, None)
+        if known is None:
+            known = _snapshot(self.store.range(prefix, end, revision=read_revision).kvs)
         keys, kvs = self._snapshots[key] = known
         while len(self._snapshots) > SNAPSHOTS:
             del self._snapshots[next(iter(self._snapshots))]
@@ -255,14 +257,14 @@ class Storage:
 
     def decode(self, cls: type[ObjectT], kv: KeyValue) -> ObjectT:
         """Return the object that is stored under a key."""
-        known = self._decoded.get(kv.key)
-        if known is not None and known[0] == kv.mod_revision:
-            return cast(ObjectT, known[1])
+        cached_revision, cached_object = self._decoded.get(kv.key, (-1, None))
+        if cached_revision == kv.mod_revision:
+            return cast(ObjectT, cached_object)
         past = self._past.get((kv.key, kv.mod_revision))
         if past is not None:
             return cast(ObjectT, past)
         item = self.read(cls, kv)
-        if known is None or known[0] < kv.mod_revision:
+        if cached_revision < kv.mod_revision:
             self._decoded[kv.key] = (kv.mod_revision, item)
         return item
 
@@ -279,9 +281,9 @@ class Storage:
 
     def tell(self) -> None:
         """Notify the watches of all writes, including writes by other programs."""
-        if self.store.revision > self._notified:
-            self.hub.notify(self._notified + 1)
-            self._notified = self.store.revision
+        if self.store.revision > self._notified_revision:
+            self.hub.notify(self._notified_revision + 1)
+            self._notified_revision = self.store.revision
 
     def check(self) -> None:
         """Assert that the cache matches the store; O(objects)."""
@@ -293,11 +295,13 @@ class Storage:
                 f"{key!r} differs between cache and store"
             )
             assert item.metadata.resource_version == str(revision)
-        for prefix, known in self._lists.items() if self._seen == self.store.revision else ():
+        if self._lists_revision != self.store.revision:
+            return  # the next read drops the outdated lists
+        for prefix, known in self._lists.items():
             kvs = self.store.find(prefix, prefix_end(prefix))
-            assert [str(kv.mod_revision) for kv in kvs] == [
-                item.metadata.resource_version for item in known
-            ], f"{prefix!r} has changed"
+            stored_versions = [str(kv.mod_revision) for kv in kvs]
+            cached_versions = [item.metadata.resource_version for item in known]
+            assert stored_versions == cached_versions, f"{prefix!r} has changed"
 
 
 def encode(found: ApiObject) -> bytes:
