@@ -45,31 +45,33 @@ class Objects:
     def __init__(self, objects: Iterable[ApiObject] = ()) -> None:
         self._objects: dict[tuple[type[ApiObject], str], dict[str, ApiObject]] = {}
         """(kind, namespace) → name → object."""
-        for item in objects:
-            self.put(item)
+        for api_object in objects:
+            self.put(api_object)
 
     def put(self, found: ApiObject) -> None:
         """Add an object, or replace its older version."""
-        self._objects.setdefault((type(found), _room(found)), {})[found.name] = found
+        self._objects.setdefault((type(found), _resolve_namespace(found)), {})[found.name] = found
 
     def get(self, cls: type[ObjectT], namespace: str, name: str) -> ObjectT | None:
         """Return the object with this name, or None."""
-        item: Any = self._objects.get((cls, namespace if cls.NAMESPACED else ""), {}).get(name)
-        return cast("ObjectT | None", item)
+        api_object: Any = self._objects.get((cls, namespace if cls.NAMESPACED else ""), {}).get(
+            name
+        )
+        return cast("ObjectT | None", api_object)
 
     def all(self, cls: type[ObjectT], namespace: str = "") -> tuple[ObjectT, ...]:
         """Return all objects of a kind, sorted by name. If a namespace is given, return only the
         objects in it.
         """
         if namespace or not cls.NAMESPACED:
-            rooms = [self._objects.get((cls, namespace if cls.NAMESPACED else ""), {})]
+            groups = [self._objects.get((cls, namespace if cls.NAMESPACED else ""), {})]
         else:
             namespaces = sorted(scope for kind, scope in self._objects if kind is cls)
-            rooms = [self._objects[cls, scope] for scope in namespaces]
+            groups = [self._objects[cls, scope] for scope in namespaces]
         return cast(
-            "tuple[ObjectT, ...]", tuple(room[name] for room in rooms for name in sorted(room))
+            "tuple[ObjectT, ...]", tuple(group[name] for group in groups for name in sorted(group))
         )
 
 
-def _room(found: ApiObject) -> str:
-    return (found.namespace or "default") if found.NAMESPACED else ""
+def _resolve_namespace(api_object: ApiObject) -> str:
+    return (api_object.namespace or "default") if api_object.NAMESPACED else ""

@@ -72,10 +72,12 @@ class Manager(NamedTuple):
 
 def managers_of(document: Mapping[str, Any]) -> list[Manager]:
     """Return the managers in an object's `metadata.managedFields`."""
-    return [_manager(entry) for entry in document.get("metadata", {}).get("managedFields") or ()]
+    return [
+        _parse_manager(entry) for entry in document.get("metadata", {}).get("managedFields") or ()
+    ]
 
 
-def _manager(entry: Mapping[str, Any]) -> Manager:
+def _parse_manager(entry: Mapping[str, Any]) -> Manager:
     fields = from_tree(entry.get("fieldsV1") or {})
     return Manager(
         name=entry.get("manager", ""),
@@ -94,15 +96,15 @@ def with_managers(document: Mapping[str, Any], managers: Sequence[Manager]) -> D
     }
     ordered = sorted(
         managers,
-        key=lambda each: (
-            each.operation != "Apply",
-            each.time,
-            each.name,
-            each.version,
-            each.subresource,
+        key=lambda manager: (
+            manager.operation != "Apply",
+            manager.time,
+            manager.name,
+            manager.version,
+            manager.subresource,
         ),
     )
-    entries = [entry.document() for entry in ordered if entry.fields]
+    entries = [manager.document() for manager in ordered if manager.fields]
     if entries:
         metadata["managedFields"] = entries
     return {**document, "metadata": metadata}
@@ -112,7 +114,7 @@ def timeless(document: Mapping[str, Any]) -> Document:
     """Return the object without the times of its managers. A write that changes only these times
     is not stored.
     """
-    return with_managers(document, [each._replace(time="") for each in managers_of(document)])
+    return with_managers(document, [manager._replace(time="") for manager in managers_of(document)])
 
 
 def written(
@@ -131,23 +133,24 @@ def written(
     if managers_of(new) != managers_of(old) and "managedFields" in new.get("metadata", {}):
         return new  # the client has changed the managers themselves
     try:
-        fresh, gone = changed(old, new, schema)
+        changed_fields, removed_fields = changed(old, new, schema)
     except BadRequestError:
         return new  # an item without its key: validation reports it later
     if not by.subresource:  # the status has its own subresource
-        fresh = frozenset(path for path in fresh if path[0] != "f:status")
-    if not fresh and not gone:
+        changed_fields = frozenset(path for path in changed_fields if path[0] != "f:status")
+    if not changed_fields and not removed_fields:
         return with_managers(new, managers_of(old))
     managers = managers_of(old)
-    others = [
-        manager._replace(fields=manager.fields - gone - fresh)
+    other_managers = [
+        manager._replace(fields=manager.fields - removed_fields - changed_fields)
         for manager in managers
         if manager.key != by.key
     ]
-    mine = next(
-        (manager.fields - gone for manager in managers if manager.key == by.key), frozenset()
+    client_fields = next(
+        (manager.fields - removed_fields for manager in managers if manager.key == by.key),
+        frozenset(),
     )
-    return with_managers(new, [*others, by._replace(fields=mine | fresh)])
+    return with_managers(new, [*other_managers, by._replace(fields=client_fields | changed_fields)])
 
 
 def applied(
@@ -185,9 +188,9 @@ def applied(
     Raises:
         ConflictError: a field that would change has another owner, and `force` is not set.
     """
-    wanted = fields_of(patch, schema)
+    applied_fields = fields_of(patch, schema)
     if old is None:
-        return with_managers(patch, [by._replace(fields=wanted)])
+        return with_managers(patch, [by._replace(fields=applied_fields)])
     owners = managers_of(old)
     if not owners and not components:
         existing_fields, _ = changed({}, old, schema)
@@ -201,54 +204,63 @@ def applied(
             )
         ]
     layout = layout_of(old, schema)
-    others = [manager for manager in owners if manager.key != by.key]
-    earlier = next((manager for manager in owners if manager.key == by.key), by._replace(time=""))
+    other_managers = [manager for manager in owners if manager.key != by.key]
+    previous_apply = next(
+        (manager for manager in owners if manager.key == by.key), by._replace(time="")
+    )
     new = merged(old, patch, layout)
-    owned = wanted.union(*(manager.fields for manager in (*others, *components)))
-    for path in _dropped(earlier.fields, owned):
+    owned = applied_fields.union(*(manager.fields for manager in (*other_managers, *components)))
+    for path in _list_abandoned_paths(previous_apply.fields, owned):
         new = without(new, path, layout)
-    fresh, gone = changed(old, new, schema)
+    changed_fields, removed_fields = changed(old, new, schema)
     conflicts = [
         (manager, path)
-        for manager in (*others, *components)
-        for path in sorted(manager.fields & fresh, key=path_order)
+        for manager in (*other_managers, *components)
+        for path in sorted(manager.fields & changed_fields, key=path_order)
         if path not in ceded
     ]
     if conflicts and not force:
-        raise _conflict(conflicts)
-    others = [manager._replace(fields=manager.fields - fresh - gone) for manager in others]
+        raise _build_conflict_error(conflicts)
+    other_managers = [
+        manager._replace(fields=manager.fields - changed_fields - removed_fields)
+        for manager in other_managers
+    ]
     # An apply that changes nothing keeps the manager's timestamp.
     is_unchanged = with_managers(new, ()) == with_managers(old, ())
-    when = earlier.time if is_unchanged else by.time
-    return with_managers(new, [*others, by._replace(fields=wanted, time=when)])
+    timestamp = previous_apply.time if is_unchanged else by.time
+    return with_managers(new, [*other_managers, by._replace(fields=applied_fields, time=timestamp)])
 
 
-def _dropped(before: Fields, owned: Fields) -> list[tuple[str, ...]]:
+def _list_abandoned_paths(previously_applied: Fields, owned: Fields) -> list[tuple[str, ...]]:
     """Return the paths to remove after a client has stopped applying some of its fields: each of
     these fields that no longer has an owner, and each mapping around them in which no field has an
     owner.
     """
-    held = {path[:depth] for path in owned for depth in range(1, len(path) + 1)}
-    parts: set[tuple[str, ...]] = set()
-    for path in before:
+    owned_prefixes = {path[:depth] for path in owned for depth in range(1, len(path) + 1)}
+    candidates: set[tuple[str, ...]] = set()
+    for path in previously_applied:
         for depth, step in enumerate(path, 1):
             is_field = step[0] == "f"  # as opposed to an item of a list
             if depth == len(path) or is_field:
-                parts.add(path[:depth])
-    return sorted(parts - held - {("f:metadata",)}, key=len)
+                candidates.add(path[:depth])
+    return sorted(candidates - owned_prefixes - {("f:metadata",)}, key=len)
 
 
-def _conflict(conflicts: list[tuple[Manager, tuple[str, ...]]]) -> ConflictError:
+def _build_conflict_error(conflicts: list[tuple[Manager, tuple[str, ...]]]) -> ConflictError:
     """Return the error that lists the owners of the conflicting fields, sorted by their names."""
     conflicts = sorted(conflicts, key=lambda conflict: conflict[0].key)
 
-    def named(owner: Manager) -> str:
+    def describe_conflict(owner: Manager) -> str:
         version = f" using {owner.version}" if owner.operation == "Update" else ""
         subresource = f' with subresource "{owner.subresource}"' if owner.subresource else ""
         return f'conflict with "{owner.name}"{subresource}{version}'
 
     causes = [
-        {"reason": "FieldManagerConflict", "message": named(owner), "field": path_text(path)}
+        {
+            "reason": "FieldManagerConflict",
+            "message": describe_conflict(owner),
+            "field": path_text(path),
+        }
         for owner, path in conflicts
     ]
     if len(causes) == 1:
@@ -266,14 +278,14 @@ def ceded_by_client_side_apply(old: Mapping[str, Any], schema: Schema | None = N
     """Return the fields that a client-side apply has set, and that no client has changed since. The
     first server-side apply of kubectl takes them over.
     """
-    text = (old["metadata"].get("annotations") or {}).get(LAST_APPLIED)
-    if not text:
+    last_applied = (old["metadata"].get("annotations") or {}).get(LAST_APPLIED)
+    if not last_applied:
         return frozenset()
-    now = dict(leaves(old, schema))
+    current_values = dict(leaves(old, schema))
     return frozenset(
         path
-        for path, value in leaves(json.loads(text), schema)
-        if path in now and now[path] == value
+        for path, value in leaves(json.loads(last_applied), schema)
+        if path in current_values and current_values[path] == value
     )
 
 
@@ -290,47 +302,49 @@ def merged(old: Any, patch: Any, layout: Layout) -> Any:
     """
     if isinstance(patch, Mapping) and isinstance(old, Mapping) and not layout.is_whole:
         # A null in the patch removes the field.
-        kept = {part: value for part, value in old.items() if patch.get(part, value) is not None}
-        given = {
-            part: merged(old.get(part), value, layout.field(part))
-            for part, value in patch.items()
+        old_fields = {
+            name: value for name, value in old.items() if patch.get(name, value) is not None
+        }
+        applied_fields = {
+            name: merged(old.get(name), value, layout.field(name))
+            for name, value in patch.items()
             if value is not None
         }
-        return {**kept, **given}
+        return {**old_fields, **applied_fields}
     if isinstance(patch, list) and isinstance(old, list | tuple) and (layout.keys or layout.is_set):
-        before = {item_path(item, layout): item for item in old}
-        after = {item_path(item, layout): item for item in patch}
+        old_items = {item_path(item, layout): item for item in old}
+        applied_items = {item_path(item, layout): item for item in patch}
         return [
-            merged(before.get(place), after[place], layout.item)
-            if place in after
-            else before[place]
-            for place in _interleaved(list(before), list(after))
+            merged(old_items.get(key), applied_items[key], layout.item)
+            if key in applied_items
+            else old_items[key]
+            for key in _interleave_keys(list(old_items), list(applied_items))
         ]
     return patch
 
 
-def _interleaved(old: list[str], new: list[str]) -> list[str]:
+def _interleave_keys(old: list[str], new: list[str]) -> list[str]:
     """Return the order of a merged list. The applied items keep their order, and the other items
     stay as near to their places as possible.
 
     >>> (
-    ...     "".join(_interleaved(list("cba"), list("ab"))),
-    ...     "".join(_interleaved(list("axb"), list("anb"))),
+    ...     "".join(_interleave_keys(list("cba"), list("ab"))),
+    ...     "".join(_interleave_keys(list("axb"), list("anb"))),
     ... )
     ('cab', 'axnb')
     """
     order = list[str]()
-    done = 0
-    known = set(old)
-    positions = {place: number for number, place in enumerate(new)}
-    for place in old:
-        if place not in positions:
-            order.append(place)
-        elif place == next((each for each in new[done:] if each in known), None):
+    next_index = 0
+    old_keys = set(old)
+    positions = {key: index for index, key in enumerate(new)}
+    for key in old:
+        if key not in positions:
+            order.append(key)
+        elif key == next((new_key for new_key in new[next_index:] if new_key in old_keys), None):
             # This is the next item that both lists share, so take the applied items up to it.
-            order += new[done : positions[place] + 1]
-            done = positions[place] + 1
-    return order + new[done:]
+            order += new[next_index : positions[key] + 1]
+            next_index = positions[key] + 1
+    return order + new[next_index:]
 
 
 def without(document: Any, path: tuple[str, ...], layout: Layout) -> Any:
@@ -339,19 +353,19 @@ def without(document: Any, path: tuple[str, ...], layout: Layout) -> Any:
     >>> without({"data": {"a": "1", "b": "2"}}, ("f:data", "f:a"), layout_of({}))
     {'data': {'b': '2'}}
     """
-    part = path[0]
-    rest = path[1:]
-    kind, _, name = part.partition(":")
+    step = path[0]
+    remaining_path = path[1:]
+    kind, _, name = step.partition(":")
     if isinstance(document, Mapping) and kind == "f" and name in document:
-        if not rest:
+        if not remaining_path:
             return {key: value for key, value in document.items() if key != name}
-        return {**document, name: without(document[name], rest, layout.field(name))}
+        return {**document, name: without(document[name], remaining_path, layout.field(name))}
     if isinstance(document, list):
         items = [(item_path(item, layout), item) for item in document]
         return [
-            item if place != part else without(item, rest, layout.item)
-            for place, item in items
-            if place != part or rest
+            item if item_step != step else without(item, remaining_path, layout.item)
+            for item_step, item in items
+            if item_step != step or remaining_path
         ]
     return document
 
@@ -360,8 +374,11 @@ def remembering(new: Document, sent: Document) -> Document:
     """Return an object with an updated last-applied annotation, if kubectl has written one, so that
     client-side apply still works on it.
     """
-    notes = new["metadata"].get("annotations") or {}
-    if LAST_APPLIED not in notes:
+    annotations = new["metadata"].get("annotations") or {}
+    if LAST_APPLIED not in annotations:
         return new
     text = json.dumps(sent, sort_keys=True, separators=(",", ":"), ensure_ascii=False) + "\n"
-    return {**new, "metadata": {**new["metadata"], "annotations": {**notes, LAST_APPLIED: text}}}
+    return {
+        **new,
+        "metadata": {**new["metadata"], "annotations": {**annotations, LAST_APPLIED: text}},
+    }

@@ -91,12 +91,14 @@ class ObjectHistories:
 
     def add(self, version: Version) -> None:
         """Append a version to the history of its object."""
-        item = version.object
-        history = self.by_kind.setdefault(item.kind, {}).setdefault(item.key, History())
+        api_object = version.object
+        history = self.by_kind.setdefault(api_object.kind, {}).setdefault(api_object.key, History())
         if version.verb == "create":
-            self.refusals.pop(item.controller.uid if item.controller else item.key, None)
-        elif history and history.latest.metadata.generation != item.metadata.generation:
-            self.refusals.pop(item.metadata.uid, None)
+            self.refusals.pop(
+                api_object.controller.uid if api_object.controller else api_object.key, None
+            )
+        elif history and history.latest.metadata.generation != api_object.metadata.generation:
+            self.refusals.pop(api_object.metadata.uid, None)
         history.append(version)
 
     def find(self, only: str | Iterable[str], preferred: str = "Pod") -> History:
@@ -105,19 +107,23 @@ class ObjectHistories:
         Raises:
             SubjectError: the run has no such object, or it has one in several namespaces.
         """
-        text = _one_name(only)
-        first, slash, rest = text.partition("/")
-        spoken = SPOKEN[first.lower()].KIND if first.lower() in SPOKEN else first
-        tries = [(kind, rest) for kind in self.by_kind if slash and kind.lower() == spoken.lower()]
+        text = _require_single_name(only)
+        prefix, slash, after_prefix = text.partition("/")
+        named_kind = SPOKEN[prefix.lower()].KIND if prefix.lower() in SPOKEN else prefix
+        candidates = [
+            (kind, after_prefix)
+            for kind in self.by_kind
+            if slash and kind.lower() == named_kind.lower()
+        ]
         # A namespace can have the name of a kind, such as `jobs`.
-        tries += [(kind, text) for kind in (preferred, *self.by_kind)]
-        for kind, name in tries:
-            known = self.by_kind[kind]
-            if exact := known.get(name) or known.get(f"default/{name}"):
+        candidates += [(kind, text) for kind in (preferred, *self.by_kind)]
+        for kind, name in candidates:
+            histories = self.by_kind[kind]
+            if exact := histories.get(name) or histories.get(f"default/{name}"):
                 return exact
-            matches = [each for each in known.values() if each.latest.name == name]
+            matches = [history for history in histories.values() if history.latest.name == name]
             if len(matches) > 1:
-                titles = ", ".join(each.title for each in matches)
+                titles = ", ".join(history.title for history in matches)
                 raise SubjectError(f"{text!r} is in several namespaces, expected one of {titles}")
             if matches:
                 return matches[0]
@@ -133,11 +139,17 @@ class ObjectHistories:
 
     def list_services(self) -> list[History]:
         """Return the Services that have a selector."""
-        return [each for each in self.by_kind["Service"].values() if each.latest.spec.selector]
+        return [
+            service for service in self.by_kind["Service"].values() if service.latest.spec.selector
+        ]
 
     def list_objects(self, kind: str) -> list[Any]:
         """Return the current objects of a kind."""
-        return [each.latest for each in self.by_kind.get(kind, {}).values() if not each[-1].is_gone]
+        return [
+            history.latest
+            for history in self.by_kind.get(kind, {}).values()
+            if not history[-1].is_gone
+        ]
 
     def _find_overlooked(self, service: History) -> list[History]:
         pods = find_overlooked_pods(
@@ -151,11 +163,13 @@ class ObjectHistories:
 
     def find_last_child(self, owner: History) -> History:
         """Return the newest object that was created for a workload, or else the workload itself."""
-        known = (each for kind in KINDS for each in self.by_kind[kind].values())
-        family = (
-            each for each in known if any(owner is other for other in self.list_lineage(each))
+        histories = (history for kind in KINDS for history in self.by_kind[kind].values())
+        descendants = (
+            history
+            for history in histories
+            if any(owner is ancestor for ancestor in self.list_lineage(history))
         )
-        return max(family, key=lambda each: each[0].revision, default=owner)
+        return max(descendants, key=lambda history: history[0].revision, default=owner)
 
     def group_pods(self) -> list[tuple[History, list[History]]]:
         """Return each workload that no other one has created, with its Pods."""
@@ -176,12 +190,16 @@ class ObjectHistories:
             selected = [pod for pod in pods if selects(named.latest, pod.latest)]
             intended = self._find_overlooked(named) or selected
             return intended or [pod for pod in pods if self.is_for(named, pod)]
-        return [pod for pod in pods if any(each is named for each in self.list_lineage(pod))]
+        return [
+            pod for pod in pods if any(ancestor is named for ancestor in self.list_lineage(pod))
+        ]
 
     def is_for(self, service: History, pod: History) -> bool:
         """Return whether a Service is meant for a Pod, even if its selector is wrong."""
-        is_namesake = any(each.latest.key == service.latest.key for each in self.list_lineage(pod))
-        if is_namesake or selects(service.latest, pod.latest):
+        has_same_name = any(
+            ancestor.latest.key == service.latest.key for ancestor in self.list_lineage(pod)
+        )
+        if has_same_name or selects(service.latest, pod.latest):
             return True
         pods = self.list_objects("Pod")
         return pod.latest in find_intended_pods(service.latest, pods, self.list_objects("Service"))
@@ -192,18 +210,24 @@ class ObjectHistories:
         for _ in self.by_kind:
             yield history
             owner = history.latest.controller
-            known = self.by_kind.get(owner.kind, {}) if owner else {}
-            if not known or (key := f"{history.latest.namespace}/{owner.name}") not in known:
+            candidates = self.by_kind.get(owner.kind, {}) if owner else {}
+            if (
+                not candidates
+                or (key := f"{history.latest.namespace}/{owner.name}") not in candidates
+            ):
                 return
-            history = known[key]
+            history = candidates[key]
 
 
 def is_ready(pod: Any) -> bool:
     """Return whether a Pod has the condition Ready."""
-    return any((each.type, each.status) == ("Ready", "True") for each in pod.status.conditions)
+    return any(
+        (condition.type, condition.status) == ("Ready", "True")
+        for condition in pod.status.conditions
+    )
 
 
-def _one_name(only: object) -> str:
+def _require_single_name(only: object) -> str:
     names = list(only) if isinstance(only, Iterable) and not isinstance(only, str) else [only]
     if len(names) != 1 or not isinstance(names[0], str):
         raise SubjectError(f"got {only!r:.60}, expected one name, such as 'deployment/web'")
@@ -214,5 +238,5 @@ def runs_steadily(pod: Any) -> bool:
     """Return whether all containers of a Pod run, and none has been restarted."""
     statuses = pod.status.container_statuses
     return bool(statuses) and all(
-        each.state.running and not each.restart_count for each in statuses
+        status.state.running and not status.restart_count for status in statuses
     )

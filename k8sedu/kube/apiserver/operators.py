@@ -48,21 +48,21 @@ def awaits_controller(found: ApiObject) -> bool:
 def handled_by(pod: Pod, resources: Iterable[Resource], access: Access) -> list[Resource]:
     """Return the resources that a Pod may watch and update, as their controller does."""
     rules = list(access.rules(user_of_pod(pod), pod.namespace))
-    return [resource for resource in resources if _controls(rules, resource)]
+    return [resource for resource in resources if _can_control(rules, resource)]
 
 
-def _controls(rules: list[Mapping[str, Any]], resource: Resource) -> bool:
+def _can_control(rules: list[Mapping[str, Any]], resource: Resource) -> bool:
     # A rule for all groups, such as an administrator's, says nothing about a program's purpose.
-    own = [rule for rule in rules if resource.group in (rule.get("apiGroups") or ())]
+    group_rules = [rule for rule in rules if resource.group in (rule.get("apiGroups") or ())]
 
     def allows(verb: str, name: str) -> bool:
-        return any(covers(rule, Attributes(verb, resource.group, name)) for rule in own)
+        return any(covers(rule, Attributes(verb, resource.group, name)) for rule in group_rules)
 
     # Many programs change Ingresses, but only an ingress controller writes their status.
-    written = [f"{resource.name}/status"]
+    write_targets = [f"{resource.name}/status"]
     if resource.cls.IS_CUSTOM:
-        written.append(resource.name)
-    may_write = any(allows(verb, name) for verb in ("update", "patch") for name in written)
+        write_targets.append(resource.name)
+    may_write = any(allows(verb, name) for verb in ("update", "patch") for name in write_targets)
     return may_write and allows("watch", resource.name)
 
 
@@ -70,8 +70,8 @@ def controller_warnings(found: ApiObject, resource: Resource, access: Access) ->
     """Yield a warning if the controller of a new object is a Pod, whose program does not run, or
     if the object needs a path on a node.
     """
-    yield from _about_scheduler(found)
-    yield from _about_path(found)
+    yield from _warn_about_scheduler(found)
+    yield from _warn_about_path(found)
     if not (needs_controller(resource) and awaits_controller(found)):
         return
     by_account: dict[str, Pod] = {}
@@ -84,10 +84,10 @@ def controller_warnings(found: ApiObject, resource: Resource, access: Access) ->
             return
 
 
-def _about_path(found: ApiObject) -> Iterator[str]:
-    if not isinstance(found, PersistentVolume):
+def _warn_about_path(api_object: ApiObject) -> Iterator[str]:
+    if not isinstance(api_object, PersistentVolume):
         return
-    spec = found.spec.document()
+    spec = api_object.spec.document()
     host_path = spec.get("hostPath") or {}
     if spec.get("local"):
         yield ASSUMED_PATH.format(spec["local"].get("path"))
@@ -95,9 +95,9 @@ def _about_path(found: ApiObject) -> Iterator[str]:
         yield ASSUMED_PATH.format(host_path.get("path"))
 
 
-def _about_scheduler(found: ApiObject) -> Iterator[str]:
+def _warn_about_scheduler(api_object: ApiObject) -> Iterator[str]:
     try:
-        spec = spec_of(found)
+        spec = spec_of(api_object)
     except CommandError:  # the object has no Pod template
         return
     if spec.scheduler_name not in {"", "default-scheduler"} and not spec.node_name:

@@ -103,9 +103,9 @@ class Write(NamedTuple):
     @property
     def object(self) -> ApiObject:
         """The new object, or the deleted one."""
-        found = self.new if self.new is not None else self.old
-        assert found is not None
-        return found
+        api_object = self.new if self.new is not None else self.old
+        assert api_object is not None
+        return api_object
 
 
 class PolicyError(ForbiddenError):
@@ -117,10 +117,12 @@ class PolicyError(ForbiddenError):
         self.code = CODES.get(reason, 422)
 
 
-def _denial(denied: ApiObject, why: str, reason: str) -> PolicyError:
+def _build_denial(denied: ApiObject, message: str, reason: str) -> PolicyError:
     """Return the error for a denied write; kubectl prints its details."""
-    error = PolicyError(f'{qualified(type(denied))} "{denied.name}" is forbidden: {why}', reason)
-    error.details = details_of(type(denied), denied.name) | {"causes": [{"message": why}]}
+    error = PolicyError(
+        f'{qualified(type(denied))} "{denied.name}" is forbidden: {message}', reason
+    )
+    error.details = details_of(type(denied), denied.name) | {"causes": [{"message": message}]}
     return error
 
 
@@ -184,7 +186,7 @@ class Policies:
         if group(type(write.object)) == ADMISSION:  # so that a wrong policy can be corrected
             self._is_in_use = True
         elif self._is_in_use and not self._is_evicting:
-            self._check(server, self._as_sent(write))
+            self._check_write(server, self._add_scale_documents(write))
 
     @contextmanager
     def eviction(self, server: Any, pod: ApiObject, options: Document) -> Iterator[None]:
@@ -195,14 +197,22 @@ class Policies:
             ApiError: a policy or a webhook rejects the eviction.
         """
         metadata = {"name": pod.name, "namespace": pod.namespace}
-        sent: dict[str, Any] = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": metadata}
+        eviction: dict[str, Any] = {
+            "apiVersion": "policy/v1",
+            "kind": "Eviction",
+            "metadata": metadata,
+        }
         if options:
-            sent["deleteOptions"] = options
+            eviction["deleteOptions"] = options
         if self._is_in_use:
-            self._check(
+            self._check_write(
                 server,
                 Write(
-                    operation="CREATE", new=pod, old=None, subresource="eviction", sent=(sent, None)
+                    operation="CREATE",
+                    new=pod,
+                    old=None,
+                    subresource="eviction",
+                    sent=(eviction, None),
                 ),
             )
         self._is_evicting = True
@@ -211,104 +221,118 @@ class Policies:
         finally:
             self._is_evicting = False
 
-    def _as_sent(self, write: Write) -> Write:
+    def _add_scale_documents(self, write: Write) -> Write:
         """Return a write with the documents that its subresource has."""
         if write.subresource != "scale" or write.new is None or write.old is None:
             return write
         resource = self.catalog.of_kind(write.new.API_VERSION, write.new.KIND)
         assert resource is not None, "a stored object has a resource"
-        places = resource.replicas
-        return write._replace(sent=(scale_of(write.new, places), scale_of(write.old, places)))
+        replica_paths = resource.replicas
+        return write._replace(
+            sent=(scale_of(write.new, replica_paths), scale_of(write.old, replica_paths))
+        )
 
-    def _check(self, server: Any, write: Write) -> None:
-        for configuration in self._all(server, "validatingwebhookconfigurations"):
+    def _check_write(self, server: Any, write: Write) -> None:
+        for configuration in self._list_documents(server, "validatingwebhookconfigurations"):
             for webhook in configuration.get("webhooks") or ():
-                self._ask(server, webhook, write)
-        bindings = self._all(server, "validatingadmissionpolicybindings")
+                self._consult_webhook(server, webhook, write)
+        bindings = self._list_documents(server, "validatingadmissionpolicybindings")
         policies = {
             policy["metadata"]["name"]: policy
-            for policy in (self._all(server, "validatingadmissionpolicies") if bindings else ())
+            for policy in (
+                self._list_documents(server, "validatingadmissionpolicies") if bindings else ()
+            )
         }
         for binding in bindings:
             policy = policies.get(binding["spec"]["policyName"])
             if policy is not None:
-                self._judge(server, policy, binding, write)
+                self._enforce_policy(server, policy, binding, write)
 
-    def _all(self, server: Any, name: str) -> list[Document]:
+    def _list_documents(self, server: Any, name: str) -> list[Document]:
         resource = self.catalog.find(ADMISSION, "v1", name)
         assert resource is not None, f"the API has {name}"
-        return [item.document() for item in server.storage.all(resource.cls)]
+        return [api_object.document() for api_object in server.storage.all(resource.cls)]
 
     # -- policies ----------------------------------------------------------------------------------
 
-    def _judge(self, server: Any, policy: Document, binding: Document, write: Write) -> None:
+    def _enforce_policy(
+        self, server: Any, policy: Document, binding: Document, write: Write
+    ) -> None:
         """Check a write against one policy, if the binding applies to this write."""
         spec = policy["spec"]
-        bound = binding["spec"]
+        binding_spec = binding["spec"]
         constraints = spec.get("matchConstraints") or {}
-        if not _matches(server, constraints, write, must_match=True):
+        if not _matches_constraints(server, constraints, write, must_match=True):
             return
-        if not _matches(server, bound.get("matchResources") or {}, write, must_match=False):
+        if not _matches_constraints(
+            server, binding_spec.get("matchResources") or {}, write, must_match=False
+        ):
             return
-        for params in self._params(server, spec, bound, write):
-            for message, reason in self._failures(server, spec, params, write):
-                why = (
+        for params in self._list_params(server, spec, binding_spec, write):
+            for message, reason in self._list_failures(server, spec, params, write):
+                source = (
                     f"ValidatingAdmissionPolicy '{policy['metadata']['name']}' with binding"
                     f" '{binding['metadata']['name']}'"
                 )
-                if "Deny" in bound.get("validationActions", ()):
-                    raise _denial(write.object, f"{why} denied request: {message}", reason)
-                if "Warn" in bound.get("validationActions", ()):
-                    self.warnings.append(f"Validation failed for {why}: {message}")
+                if "Deny" in binding_spec.get("validationActions", ()):
+                    raise _build_denial(write.object, f"{source} denied request: {message}", reason)
+                if "Warn" in binding_spec.get("validationActions", ()):
+                    self.warnings.append(f"Validation failed for {source}: {message}")
 
-    def _failures(
+    def _list_failures(
         self, server: Any, spec: Document, params: Document | None, write: Write
     ) -> Iterator[tuple[str, str]]:
         """Yield the message and the reason of every condition that is not met."""
-        must_work = spec.get("failurePolicy", "Fail") == "Fail"
+        fails_closed = spec.get("failurePolicy", "Fail") == "Fail"
         try:
-            values = self._prepared(spec, self._values(server, write, params))
+            variables = self._prepare_variables(spec, self._build_variables(server, write, params))
         except UnsupportedError as error:
             self.warnings.append(f"a ValidatingAdmissionPolicy has no effect: {error}")
             return
         except CelError as error:
-            if must_work:
+            if fails_closed:
                 yield str(error), "Invalid"
             return
-        if values is None:
+        if variables is None:
             return
         for validation in spec.get("validations") or ():
             expression = validation["expression"]
             reason = validation.get("reason", "Invalid")
             try:
-                if evaluate(expression, values) is not True:
-                    message = message_of(validation, values)
+                if evaluate(expression, variables) is not True:
+                    message = message_of(validation, variables)
                     yield message or f"failed expression: {expression.strip()}", reason
             except UnsupportedError as error:
                 self.warnings.append(f"a validation of a policy has no effect: {error}")
             except CelError as error:
-                if must_work:
+                if fails_closed:
                     yield f"expression '{expression}' resulted in error: {error}", reason
 
     @staticmethod
-    def _prepared(spec: Document, values: dict[str, Any]) -> dict[str, Any] | None:
+    def _prepare_variables(spec: Document, values: dict[str, Any]) -> dict[str, Any] | None:
         """Return the variables of a policy, or None if one of its match conditions is false."""
         for condition in spec.get("matchConditions") or ():
             if evaluate(condition["expression"], values) is not True:
                 return None
         composed: dict[str, Any] = {}
-        known = {**values, "variables": composed}
+        scope = {**values, "variables": composed}
         for variable in spec.get("variables") or ():
             try:
-                composed[variable["name"]] = evaluate(variable["expression"], known)
+                composed[variable["name"]] = evaluate(variable["expression"], scope)
             except CelError as error:  # it counts only if an expression reads the variable
                 composed[variable["name"]] = error
-        return known
+        return scope
 
-    def _values(self, server: Any, write: Write, params: Document | None) -> dict[str, Any]:
+    def _build_variables(
+        self, server: Any, write: Write, params: Document | None
+    ) -> dict[str, Any]:
         """Return the variables that expressions can use."""
-        found = write.object
-        namespace = server.storage.get(Namespace, "", found.namespace) if found.NAMESPACED else None
+        api_object = write.object
+        namespace = (
+            server.storage.get(Namespace, "", api_object.namespace)
+            if api_object.NAMESPACED
+            else None
+        )
         new, old = write.documents
         return {
             "object": new,
@@ -344,27 +368,33 @@ class Policies:
             "dryRun": self.is_trial,
         }
 
-    def _params(
-        self, server: Any, spec: Document, bound: Document, write: Write
+    def _list_params(
+        self, server: Any, spec: Document, binding_spec: Document, write: Write
     ) -> Iterator[Document | None]:
         """Yield the parameter objects of a policy, or None if the policy has no parameters."""
-        wanted = spec.get("paramKind")
-        reference = bound.get("paramRef")
-        if not wanted or not reference:
+        param_kind = spec.get("paramKind")
+        reference = binding_spec.get("paramRef")
+        if not param_kind or not reference:
             yield None
             return
-        resource = self.catalog.of_kind(wanted["apiVersion"], wanted["kind"])
+        resource = self.catalog.of_kind(param_kind["apiVersion"], param_kind["kind"])
         namespace = reference.get("namespace") or write.object.namespace
-        items = server.storage.all(resource.cls, namespace) if resource is not None else ()
+        candidates = server.storage.all(resource.cls, namespace) if resource is not None else ()
         selector = reference.get("selector")
-        chosen = [
-            item.document()
-            for item in items
-            if (_selects(selector, item) if selector else item.name == reference.get("name"))
+        params = [
+            candidate.document()
+            for candidate in candidates
+            if (
+                _selects_object(selector, candidate)
+                if selector
+                else candidate.name == reference.get("name")
+            )
         ]
-        if not chosen and reference.get("parameterNotFoundAction") == "Deny":
-            raise ForbiddenError(f"no params found for policy binding `{bound['policyName']}`")
-        yield from chosen
+        if not params and reference.get("parameterNotFoundAction") == "Deny":
+            raise ForbiddenError(
+                f"no params found for policy binding `{binding_spec['policyName']}`"
+            )
+        yield from params
 
     # -- webhooks ----------------------------------------------------------------------------------
 
@@ -383,26 +413,29 @@ class Policies:
         """
         if not self._is_in_use or group(type(new)) == ADMISSION:
             return new
-        for configuration in self._all(server, "mutatingwebhookconfigurations"):
+        for configuration in self._list_documents(server, "mutatingwebhookconfigurations"):
             for webhook in configuration.get("webhooks") or ():
-                write = self._as_sent(Write(operation, new, old, subresource))
-                patch = self._ask(server, webhook, write)
+                write = self._add_scale_documents(Write(operation, new, old, subresource))
+                patch = self._consult_webhook(server, webhook, write)
                 if patch and write.sent is not None:
                     self.warnings.append(NOT_PATCHED.format(webhook["name"]))
                 elif patch:
-                    new = _patched(new, patch)
+                    new = _apply_webhook_patch(new, patch)
         return new
 
-    def _ask(self, server: Any, webhook: Document, write: Write) -> Any:
+    def _consult_webhook(self, server: Any, webhook: Document, write: Write) -> Any:
         """Let a webhook review a write, if it matches. Return its patch, if any."""
         constraints = {**webhook, "resourceRules": webhook.get("rules") or []}
-        if not _matches(server, constraints, write, must_match=True):
+        if not _matches_constraints(server, constraints, write, must_match=True):
             return None
         try:
-            values = self._values(server, write, None)
-            if webhook.get("matchConditions") and self._prepared(webhook, values) is None:
+            variables = self._build_variables(server, write, None)
+            if (
+                webhook.get("matchConditions")
+                and self._prepare_variables(webhook, variables) is None
+            ):
                 return None
-            response = self._response(server, webhook, write, values["request"])
+            response = self._call_webhook(server, webhook, write, variables["request"])
         except UnsupportedError as error:
             self.warnings.append(f"the webhook {webhook['name']} is skipped: {error}")
             return None
@@ -413,21 +446,21 @@ class Policies:
         self.warnings += response.warnings
         return response.patch
 
-    def _response(
+    def _call_webhook(
         self, server: Any, webhook: Document, write: Write, attributes: Document
     ) -> Response:
         """Return the response of a webhook on this machine, or the assumed one of a Pod."""
-        if place := service_of(webhook, server):
-            check_endpoints(webhook, place, server)
+        if service := service_of(webhook, server):
+            check_endpoints(webhook, service, server)
             return Response(warnings=(ASSUMED.format(webhook["name"]),))
         url = url_of(webhook, server) if self.is_served else ""
         if not url:
             raise NoAnswerError("failed to call webhook: connect: connection refused")
-        request = self._review(write, attributes)
+        request = self._build_review_request(write, attributes)
         body = self.outward(json.dumps({**REVIEW, "request": request}).encode())
         return ask(webhook, url, request, body)
 
-    def _review(self, write: Write, request: Document) -> dict[str, Any]:
+    def _build_review_request(self, write: Write, request: Document) -> dict[str, Any]:
         """Return the field `request` of an admission review."""
         self._review_count += 1
         new, old = write.documents
@@ -440,37 +473,43 @@ class Policies:
         }
 
 
-def _patched(found: ApiObject, patch: Any) -> ApiObject:
+def _apply_webhook_patch(api_object: ApiObject, patch: Any) -> ApiObject:
     """Return an object after the JSON patch of a webhook."""
     try:
-        return type(found).of(json_patch(found.document(), patch))
+        return type(api_object).of(json_patch(api_object.document(), patch))
     except (ApiError, FieldError) as error:
         raise InternalError.of(str(error)) from None
 
 
-def _matches(server: Any, constraints: Document, write: Write, *, must_match: bool) -> bool:
+def _matches_constraints(
+    server: Any, constraints: Document, write: Write, *, must_match: bool
+) -> bool:
     """Return whether constraints select a write. Constraints without rules select every resource,
     or none if `must_match` is set.
     """
-    found = write.object
+    api_object = write.object
     rules = constraints.get("resourceRules")
-    is_included = any(_rules_match(rule, write) for rule in rules) if rules else not must_match
+    is_included = any(_matches_rule(rule, write) for rule in rules) if rules else not must_match
     if not is_included:
         return False
-    if any(_rules_match(rule, write) for rule in constraints.get("excludeResourceRules") or ()):
+    if any(_matches_rule(rule, write) for rule in constraints.get("excludeResourceRules") or ()):
         return False
-    chosen = constraints.get("objectSelector")
-    if chosen and not _selects_write(chosen, write):
+    selector = constraints.get("objectSelector")
+    if selector and not _selects_write(selector, write):
         return False
-    chosen = constraints.get("namespaceSelector")
-    if not chosen or not (found.NAMESPACED or isinstance(found, Namespace)):
+    selector = constraints.get("namespaceSelector")
+    if not selector or not (api_object.NAMESPACED or isinstance(api_object, Namespace)):
         return True
-    namespace = server.storage.get(Namespace, "", found.namespace) if found.NAMESPACED else found
-    return namespace is not None and _selects(chosen, namespace)
+    namespace = (
+        server.storage.get(Namespace, "", api_object.namespace)
+        if api_object.NAMESPACED
+        else api_object
+    )
+    return namespace is not None and _selects_object(selector, namespace)
 
 
-def _selects(selector: Document, found: ApiObject) -> bool:
-    return selectors.of(LabelSelector.of(selector)).matches(found.labels)
+def _selects_object(selector: Document, api_object: ApiObject) -> bool:
+    return selectors.of(LabelSelector.of(selector)).matches(api_object.labels)
 
 
 def _selects_write(selector: Document, write: Write) -> bool:
@@ -479,26 +518,33 @@ def _selects_write(selector: Document, write: Write) -> bool:
     """
     if write.sent is not None:
         return selectors.of(LabelSelector.of(selector)).matches({})
-    return any(_selects(selector, found) for found in (write.new, write.old) if found is not None)
+    return any(
+        _selects_object(selector, api_object)
+        for api_object in (write.new, write.old)
+        if api_object is not None
+    )
 
 
-def _patterns(resource: str, subresource: str) -> set[str]:
+def _list_resource_patterns(resource: str, subresource: str) -> set[str]:
     """Return the entries in the `resources` of a rule that match a request. `*` matches no
     subresource, but `pods/*` also matches Pods themselves.
 
-    >>> sorted(_patterns("pods", "")), sorted(_patterns("pods", "status"))
+    >>> (
+    ...     sorted(_list_resource_patterns("pods", "")),
+    ...     sorted(_list_resource_patterns("pods", "status")),
+    ... )
     (['*', '*/*', 'pods', 'pods/*'], ['*/*', '*/status', 'pods/*', 'pods/status'])
     """
     ends = ("/*", f"/{subresource}" if subresource else "")
     return {start + end for start in ("*", resource) for end in ends}
 
 
-def _rules_match(rule: Document, write: Write) -> bool:
+def _matches_rule(rule: Document, write: Write) -> bool:
     cls = type(write.object)
     matching = {
         "operations": {"*", write.operation},
         "apiGroups": {"*", group(cls)},
-        "resources": _patterns(cls.RESOURCE, write.subresource),
+        "resources": _list_resource_patterns(cls.RESOURCE, write.subresource),
     }
     if (rule.get("scope") or "*") not in {"*", "Namespaced" if cls.NAMESPACED else "Cluster"}:
         return False
@@ -515,33 +561,40 @@ def problems(document: Document) -> Iterator[Problem]:
     [('spec.validations[0].expression', 'Invalid value: "a..b": co')]
     """
     yield from webhook_problems(document)
-    for path, text in _expressions(document, ""):
+    for path, expression in _find_expressions(document, ""):
         try:
-            found = checked_type(text, VARIABLES)
+            actual_type = checked_type(expression, VARIABLES)
         except UnsupportedError:
             continue  # `warnings` reports it
         except CelError as error:
-            yield invalid(path, text, str(error))
+            yield invalid(path, expression, str(error))
             continue
-        wanted = "string" if path.endswith("messageExpression") else "bool"
-        if re.search("validations|matchConditions", path) and found.name not in {wanted, "dyn"}:
-            yield invalid(path, text, f"must evaluate to {wanted} but got {found}")
+        expected_type = "string" if path.endswith("messageExpression") else "bool"
+        if re.search("validations|matchConditions", path) and actual_type.name not in {
+            expected_type,
+            "dyn",
+        }:
+            yield invalid(
+                path, expression, f"must evaluate to {expected_type} but got {actual_type}"
+            )
 
 
-def _expressions(part: Any, path: str) -> Iterator[tuple[str, str]]:
+def _find_expressions(part: Any, path: str) -> Iterator[tuple[str, str]]:
     if isinstance(part, Mapping):
         for name, value in part.items():
-            place = f"{path}.{name}" if path else name
+            field_path = f"{path}.{name}" if path else name
             if re.fullmatch("expression|messageExpression", name) and isinstance(value, str):
-                yield place, value
+                yield field_path, value
             elif name != "metadata":
-                yield from _expressions(value, place)
+                yield from _find_expressions(value, field_path)
     elif isinstance(part, list):
-        for number, value in enumerate(part):
-            yield from _expressions(value, f"{path}[{number}]")
+        for index, value in enumerate(part):
+            yield from _find_expressions(value, f"{path}[{index}]")
 
 
-def _uncalled_webhooks(document: Document, server: Any, *, is_served: bool) -> Iterator[str]:
+def _warn_about_uncalled_webhooks(
+    document: Document, server: Any, *, is_served: bool
+) -> Iterator[str]:
     """Yield one warning for all webhooks of a configuration that are treated in the same way."""
     groups: dict[tuple[str, str], list[str]] = {}
     for webhook in document.get("webhooks") or ():
@@ -553,11 +606,11 @@ def _uncalled_webhooks(document: Document, server: Any, *, is_served: bool) -> I
             template = UNREACHABLE if is_served else NOT_SERVED
             groups.setdefault((template, effect), []).append(webhook["name"])
     for (template, effect), (first, *others) in groups.items():
-        more = f" (and {len(others)} more like it)" if others else ""
-        yield template.format(first + more, effect)
+        suffix = f" (and {len(others)} more like it)" if others else ""
+        yield template.format(first + suffix, effect)
 
 
-def _unchecked(document: Document) -> list[str]:
+def _list_unchecked_subresources(document: Document) -> list[str]:
     """Return the subresources in `UNCHECKED` that a policy or a webhook configuration names."""
     constraints = (document.get("spec") or {}).get("matchConstraints") or {}
     rules = list(constraints.get("resourceRules") or ())
@@ -571,7 +624,7 @@ def _covers_unchecked(rule: Document, name: str) -> bool:
     matching = {
         "apiGroups": {"*", ""},
         "operations": {"*", UNCHECKED[name]},
-        "resources": _patterns(resource, subresource),
+        "resources": _list_resource_patterns(resource, subresource),
     }
     return all(values & set(rule.get(field) or ()) for field, values in matching.items())
 
@@ -580,13 +633,13 @@ def warnings(document: Document, server: Any, *, is_served: bool = True) -> Iter
     """Yield a warning for each part of a new policy or webhook configuration that does not work in
     this cluster.
     """
-    yield from _uncalled_webhooks(document, server, is_served=is_served)
-    if unchecked := _unchecked(document):
+    yield from _warn_about_uncalled_webhooks(document, server, is_served=is_served)
+    if unchecked := _list_unchecked_subresources(document):
         yield NOT_CHECKED.format(", ".join(unchecked))
     spec = document.get("spec") or {}
     if "Audit" in spec.get("validationActions", ()):
         yield "spec.validationActions: Audit has no effect: this cluster has no audit log"
-    for path, text in _expressions(document, ""):
+    for path, text in _find_expressions(document, ""):
         try:
             checked_type(text, VARIABLES)
         except UnsupportedError as error:

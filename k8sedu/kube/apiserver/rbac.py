@@ -77,8 +77,8 @@ def user_called(name: str, groups: tuple[str, ...] = ()) -> User:
     >>> user_called("system:serviceaccount:shop:robot").groups
     ('system:serviceaccounts', 'system:serviceaccounts:shop', 'system:authenticated')
     """
-    known = ANONYMOUS.groups[0] if name == ANONYMOUS.name else AUTHENTICATED
-    all_groups = (*(groups or service_account_groups(name)), known)
+    implicit_group = ANONYMOUS.groups[0] if name == ANONYMOUS.name else AUTHENTICATED
+    all_groups = (*(groups or service_account_groups(name)), implicit_group)
     return User(name, tuple(dict.fromkeys(all_groups)), "")
 
 
@@ -126,45 +126,58 @@ class Access:
         self.server = server
         self.catalog = catalog
 
-    def _all(self, name: str, namespace: str = "") -> Iterable[Document]:
-        kind = self.catalog.find(RBAC, "v1", name)
-        assert kind is not None, f"the API has {name}"
-        return [item.document() for item in self.server.list(kind.cls, namespace=namespace).items]
+    def _list_documents(self, name: str, namespace: str = "") -> Iterable[Document]:
+        resource = self.catalog.find(RBAC, "v1", name)
+        assert resource is not None, f"the API has {name}"
+        return [
+            api_object.document()
+            for api_object in self.server.list(resource.cls, namespace=namespace).items
+        ]
 
     def rules(self, user: User, namespace: str) -> Iterator[Document]:
         """Yield every rule that applies to a user in a namespace."""
-        return (rule for rule, _ in self._granted(user, namespace))
+        return (rule for rule, _ in self._list_granted_rules(user, namespace))
 
     def role(self, ref: Document, namespace: str) -> Document | None:
         """Return the role that a binding in a namespace refers to, or None if it does not exist."""
         if ref.get("kind") == "ClusterRole":
-            return (DEFAULT_ROLES | _by_name(self._all("clusterroles"))).get(ref.get("name", ""))
-        return _by_name(self._all("roles", namespace)).get(ref.get("name", ""))
+            return (DEFAULT_ROLES | _index_by_name(self._list_documents("clusterroles"))).get(
+                ref.get("name", "")
+            )
+        return _index_by_name(self._list_documents("roles", namespace)).get(ref.get("name", ""))
 
-    def _bindings(self, user: User, namespace: str) -> Iterator[tuple[Document, Document]]:
+    def _list_bindings(self, user: User, namespace: str) -> Iterator[tuple[Document, Document]]:
         """Yield the bindings that apply to a user in a namespace, with the matching subject."""
-        everywhere = DEFAULT_BINDINGS | _by_name(self._all("clusterrolebindings"))
-        own = self._all("rolebindings", namespace) if namespace else ()
-        for binding in (*everywhere.values(), *own):
-            home = binding["metadata"].get("namespace", "")
-            meant = [each for each in binding.get("subjects") or () if is_meant(each, user, home)]
-            if meant:
-                yield binding, meant[0]
+        cluster_bindings = DEFAULT_BINDINGS | _index_by_name(
+            self._list_documents("clusterrolebindings")
+        )
+        role_bindings = self._list_documents("rolebindings", namespace) if namespace else ()
+        for binding in (*cluster_bindings.values(), *role_bindings):
+            binding_namespace = binding["metadata"].get("namespace", "")
+            subjects = [
+                subject
+                for subject in binding.get("subjects") or ()
+                if is_meant(subject, user, binding_namespace)
+            ]
+            if subjects:
+                yield binding, subjects[0]
 
-    def _granted(self, user: User, namespace: str) -> Iterator[tuple[Document, str]]:
+    def _list_granted_rules(self, user: User, namespace: str) -> Iterator[tuple[Document, str]]:
         """Yield the rules that apply to a user in a namespace, and the binding that grants each."""
-        for binding, subject in self._bindings(user, namespace):
+        for binding, subject in self._list_bindings(user, namespace):
             ref = binding["roleRef"]
             meta = binding["metadata"]
-            place = "/".join(filter(None, (meta["name"], meta.get("namespace"))))
-            why = _grant(binding["kind"], place, ref["kind"], subject, ref["name"])
+            binding_name = "/".join(filter(None, (meta["name"], meta.get("namespace"))))
+            reason = _describe_grant(
+                binding["kind"], binding_name, ref["kind"], subject, ref["name"]
+            )
             role = self.role(ref, namespace) or {}
             for rule in role.get("rules") or ():
-                yield rule, why
+                yield rule, reason
 
-    def _missing_roles(self, user: User, namespace: str) -> str:
+    def _describe_missing_roles(self, user: User, namespace: str) -> str:
         """Return the note about a user's bindings whose roles do not exist, or ""."""
-        refs = (binding["roleRef"] for binding, _ in self._bindings(user, namespace))
+        refs = (binding["roleRef"] for binding, _ in self._list_bindings(user, namespace))
         notes = dict.fromkeys(
             f'{ref["kind"].lower()}.{RBAC} "{ref["name"]}" not found'
             for ref in refs
@@ -177,14 +190,14 @@ class Access:
 
     def allows(self, user: User, wanted: Attributes) -> bool:
         """Return whether a rule allows the user's request."""
-        return self._reason(user, wanted) is not None
+        return self._find_grant(user, wanted) is not None
 
-    def _reason(self, user: User, wanted: Attributes) -> str | None:
+    def _find_grant(self, user: User, request: Attributes) -> str | None:
         """Return the binding that allows the user's request, or None if it is forbidden."""
         if MASTERS in user.groups:
             return ""
-        granted = self._granted(user, wanted.namespace)
-        return next((why for rule, why in granted if covers(rule, wanted)), None)
+        granted = self._list_granted_rules(user, request.namespace)
+        return next((reason for rule, reason in granted if covers(rule, request)), None)
 
     def check(self, user: User, wanted: Attributes) -> None:
         """Check that a rule allows the user's request.
@@ -198,21 +211,21 @@ class Access:
             raise ForbiddenError(
                 f'forbidden: User "{user.name}" cannot {wanted.verb} path "{wanted.path}"'
             )
-        plain = wanted.resource.partition("/")[0]
-        qualified = f"{plain}.{wanted.group}" if wanted.group else plain
-        where = (
+        resource = wanted.resource.partition("/")[0]
+        qualified = f"{resource}.{wanted.group}" if wanted.group else resource
+        scope = (
             f'in the namespace "{wanted.namespace}"' if wanted.namespace else "at the cluster scope"
         )
         outcome = f'"{wanted.name}" is forbidden' if wanted.name else "is forbidden"
-        why = (
+        reason = (
             f'User "{user.name}" cannot {wanted.verb} resource "{wanted.resource}" in API group'
-            f' "{wanted.group}" {where}'
+            f' "{wanted.group}" {scope}'
         )
-        if missing_roles := self._missing_roles(user, wanted.namespace):
-            why += f": {missing_roles}"
-        details = {"name": wanted.name, "group": wanted.group, "kind": plain}
+        if missing_roles := self._describe_missing_roles(user, wanted.namespace):
+            reason += f": {missing_roles}"
+        details = {"name": wanted.name, "group": wanted.group, "kind": resource}
         raise ForbiddenError(
-            f"{qualified} {outcome}: {why}",
+            f"{qualified} {outcome}: {reason}",
             details={name: value for name, value in details.items() if value},
         )
 
@@ -224,16 +237,16 @@ class Access:
         if kind == "SelfSubjectReview":
             return {**document, "status": {"userInfo": user.document()}}
         if kind == "SelfSubjectRulesReview":
-            return {**document, "status": self._rules_status(user, spec.get("namespace", ""))}
+            return {**document, "status": self._build_rules_status(user, spec.get("namespace", ""))}
         if kind != "SelfSubjectAccessReview" and ("user" in spec or "groups" in spec):
             user = User(spec.get("user", ""), tuple(spec.get("groups") or ()), "")
-        wanted = _wanted(spec)
-        reason = self._reason(user, wanted)
-        note = self._missing_roles(user, wanted.namespace) if reason is None else reason
+        request = _parse_attributes(spec)
+        reason = self._find_grant(user, request)
+        note = self._describe_missing_roles(user, request.namespace) if reason is None else reason
         status = {"allowed": reason is not None} | ({"reason": note} if note else {})
         return {**document, "status": status}
 
-    def _rules_status(self, user: User, namespace: str) -> dict[str, Any]:
+    def _build_rules_status(self, user: User, namespace: str) -> dict[str, Any]:
         rules = list(self.rules(user, namespace))
         return {
             "resourceRules": [rule for rule in rules if "nonResourceURLs" not in rule],
@@ -242,38 +255,40 @@ class Access:
         }
 
 
-def _by_name(documents: Iterable[Document]) -> dict[str, Document]:
+def _index_by_name(documents: Iterable[Document]) -> dict[str, Document]:
     return {document["metadata"]["name"]: document for document in documents}
 
 
-DEFAULT_ROLES = _by_name((*first_roles(), *system_roles()))
-DEFAULT_BINDINGS = _by_name(system_bindings())
+DEFAULT_ROLES = _index_by_name((*first_roles(), *system_roles()))
+DEFAULT_BINDINGS = _index_by_name(system_bindings())
 
 
-def _grant(kind: str, name: str, role_kind: str, subject: Document, role: str) -> str:
+def _describe_grant(kind: str, name: str, role_kind: str, subject: Document, role: str) -> str:
     """Return why a request is allowed: the binding that grants the permission, its role, and its
     subject.
 
-    >>> _grant("RoleBinding", "readers/shop", "Role", {"kind": "User", "name": "ann"}, "reader")
+    >>> _describe_grant(
+    ...     "RoleBinding", "readers/shop", "Role", {"kind": "User", "name": "ann"}, "reader"
+    ... )
     'RBAC: allowed by RoleBinding "readers/shop" of Role "reader" to User "ann"'
     """
-    place = "/".join(filter(None, (subject["name"], subject.get("namespace"))))
-    who = f'{subject["kind"]} "{place}"'
-    return f'RBAC: allowed by {kind} "{name}" of {role_kind} "{role}" to {who}'
+    subject_name = "/".join(filter(None, (subject["name"], subject.get("namespace"))))
+    grantee = f'{subject["kind"]} "{subject_name}"'
+    return f'RBAC: allowed by {kind} "{name}" of {role_kind} "{role}" to {grantee}'
 
 
-def _wanted(spec: Document) -> Attributes:
-    asked = spec.get("resourceAttributes")
-    if asked is None:
-        asked = spec.get("nonResourceAttributes") or {}
-        return Attributes(asked.get("verb", ""), path=asked.get("path", ""))
-    subresource = f"/{asked['subresource']}" if asked.get("subresource") else ""
+def _parse_attributes(spec: Document) -> Attributes:
+    attributes = spec.get("resourceAttributes")
+    if attributes is None:
+        attributes = spec.get("nonResourceAttributes") or {}
+        return Attributes(attributes.get("verb", ""), path=attributes.get("path", ""))
+    subresource = f"/{attributes['subresource']}" if attributes.get("subresource") else ""
     return Attributes(
-        verb=asked.get("verb", ""),
-        group=asked.get("group", ""),
-        resource=asked.get("resource", "") + subresource,
-        namespace=asked.get("namespace", ""),
-        name=asked.get("name", ""),
+        verb=attributes.get("verb", ""),
+        group=attributes.get("group", ""),
+        resource=attributes.get("resource", "") + subresource,
+        namespace=attributes.get("namespace", ""),
+        name=attributes.get("name", ""),
     )
 
 
@@ -294,8 +309,8 @@ def is_meant(subject: Document, user: User, namespace: str = "") -> bool:
         case "Group":
             return subject["name"] in user.groups
         case "ServiceAccount":
-            home = subject.get("namespace") or namespace
-            return user.name == f"{ACCOUNTS}{home}:{subject['name']}"
+            account_namespace = subject.get("namespace") or namespace
+            return user.name == f"{ACCOUNTS}{account_namespace}:{subject['name']}"
     return False
 
 
@@ -321,7 +336,7 @@ def covers(rule: Document, wanted: Attributes) -> bool:
         return False
     names = rule.get("resourceNames") or ()
     subresource = wanted.resource.partition("/")[2]
-    meant = {"*", wanted.resource}
+    patterns = {"*", wanted.resource}
     if subresource:
-        meant.add(f"*/{subresource}")
-    return bool(meant & set(rule.get("resources") or ())) and (not names or wanted.name in names)
+        patterns.add(f"*/{subresource}")
+    return bool(patterns & set(rule.get("resources") or ())) and (not names or wanted.name in names)

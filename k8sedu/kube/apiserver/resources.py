@@ -40,7 +40,7 @@ class Subresource(NamedTuple):
     verbs: tuple[str, ...] = CHANGING
 
 
-_WAYS = ("create", "delete", "get", "patch", "update")
+_PROXY_VERBS = ("create", "delete", "get", "patch", "update")
 SUBRESOURCES: Mapping[str, Subresource] = {
     "status": Subresource(),
     "ephemeralcontainers": Subresource(),
@@ -55,7 +55,7 @@ SUBRESOURCES: Mapping[str, Subresource] = {
     "attach": Subresource(kind="PodAttachOptions", verbs=("create", "get")),
     "exec": Subresource(kind="PodExecOptions", verbs=("create", "get")),
     "portforward": Subresource(kind="PodPortForwardOptions", verbs=("create", "get")),
-    "proxy": Subresource(kind="{}ProxyOptions", verbs=_WAYS),
+    "proxy": Subresource(kind="{}ProxyOptions", verbs=_PROXY_VERBS),
 }
 
 
@@ -100,8 +100,8 @@ class Resource(NamedTuple):
     @property
     def names(self) -> tuple[str, ...]:
         """All names that a user may type for the resource, in lower case."""
-        plain = (self.name, self.kind.lower(), self.singular, *self.short)
-        return (*plain, f"{self.name}.{self.group}") if self.group else plain
+        unqualified = (self.name, self.kind.lower(), self.singular, *self.short)
+        return (*unqualified, f"{self.name}.{self.group}") if self.group else unqualified
 
     def path(self, namespace: str = "") -> str:
         """Return the path of the resource's objects, in this namespace if one is given."""
@@ -114,9 +114,9 @@ def url_path(version: str, resource: str, namespace: str = "", *more: str) -> st
     >>> url_path("apps/v1", "deployments", "shop", "web", "status"), url_path("v1", "nodes")
     ('/apis/apps/v1/namespaces/shop/deployments/web/status', '/api/v1/nodes')
     """
-    room = ("namespaces", namespace) if namespace else ()
+    scope = ("namespaces", namespace) if namespace else ()
     root = "/apis" if "/" in version else "/api"
-    return "/".join((root, version, *room, resource, *filter(None, more)))
+    return "/".join((root, version, *scope, resource, *filter(None, more)))
 
 
 def version_priority(version: str) -> tuple[int, int, int, str]:
@@ -154,7 +154,7 @@ class Catalog(Kinds):
         """The custom resources by group, priority of the version, and name."""
         self._versions: dict[str, str] = {}
         """UID of a CustomResourceDefinition → the `resourceVersion` at which it was last read."""
-        self._classes: dict[tuple[str, str], type[ApiObject]] = _stored_classes()
+        self._classes: dict[tuple[str, str], type[ApiObject]] = _index_stored_classes()
         """(apiVersion, kind) → the class of its objects."""
         self._words: dict[str, type[ApiObject]] = {}
         """Any name of a custom resource → the class of its objects."""
@@ -169,13 +169,17 @@ class Catalog(Kinds):
 
     def find(self, group: str, version: str, name: str) -> Resource | None:
         """Return a resource by group, version and name; None if it does not exist."""
-        return self._by_place().get((f"{group}/{version}" if group else version, name))
+        return self._index_by_plural().get((f"{group}/{version}" if group else version, name))
 
     def of_kind(self, version: str, kind: str) -> Resource | None:
         """Return the resource of a kind."""
-        more = (*self._ordered, *self.others)
-        matching = (each for each in more if each.version == version and each.kind == kind)
-        return _kinds().get((version, kind)) or next(matching, None)
+        extensions = (*self._ordered, *self.others)
+        matching = (
+            resource
+            for resource in extensions
+            if resource.version == version and resource.kind == kind
+        )
+        return _index_built_in_by_kind().get((version, kind)) or next(matching, None)
 
     def of(self, version: str, kind: str) -> type[ApiObject] | None:
         """Return the class of a kind in a version, or None if the server does not know it."""
@@ -192,11 +196,15 @@ class Catalog(Kinds):
         """
         if not isinstance(name, str):
             return name
-        word = name.lower()
-        found = SPOKEN.get(word) or _words().get(word) or self._words.get(word)
-        if found is None:
+        lowercase_name = name.lower()
+        cls = (
+            SPOKEN.get(lowercase_name)
+            or _classes_by_name().get(lowercase_name)
+            or self._words.get(lowercase_name)
+        )
+        if cls is None:
             raise UnknownKindError(f"the cluster has no kind {name!r}")
-        return found
+        return cls
 
     def defined_by(self, uid: str) -> list[type[ApiObject]]:
         """Return the classes of the kinds defined by the CustomResourceDefinition with this UID."""
@@ -204,63 +212,90 @@ class Catalog(Kinds):
 
     def without_model(self) -> list[type[ApiObject]]:
         """Return the classes of all stored kinds without a model, including custom resources."""
-        modelled = {*KINDS.values(), ApiObject}
+        modeled = {*KINDS.values(), ApiObject}
         classes = dict.fromkeys(resource.cls for resource in self)
-        return [cls for cls in classes if cls.IS_STORED and cls not in modelled]
+        return [cls for cls in classes if cls.IS_STORED and cls not in modeled]
 
-    def _by_place(self) -> Mapping[tuple[str, str], Resource]:
-        more = (*self._ordered, *self.others)
-        return _places() | {(resource.version, resource.name): resource for resource in more}
+    def _index_by_plural(self) -> Mapping[tuple[str, str], Resource]:
+        extensions = (*self._ordered, *self.others)
+        return _index_built_in_by_plural() | {
+            (resource.version, resource.name): resource for resource in extensions
+        }
 
     def custom(self) -> list[type[ApiObject]]:
         """Return the classes of all custom resources."""
-        more = (resource for resources in self._custom.values() for resource in resources)
-        return list(dict.fromkeys(resource.cls for resource in more))
+        custom_resources = (
+            resource for resources in self._custom.values() for resource in resources
+        )
+        return list(dict.fromkeys(resource.cls for resource in custom_resources))
 
     def define(self, definitions: Iterable[Any]) -> None:
         """Serve the built-in resources, and the resources that these CustomResourceDefinitions
         define.
         """
-        known = self._custom
-        served = self._versions
+        old_custom = self._custom
+        old_versions = self._versions
         self._custom = {}
         self._versions = {}
         for definition in definitions:
             uid = definition.metadata.uid
             version = definition.metadata.resource_version
-            before = known.get(uid, ())
-            is_same = uid in known and served[uid] == version
-            self._custom[uid] = before if is_same else tuple(self._defined(definition, before))
+            old_resources = old_custom.get(uid, ())
+            is_unchanged = uid in old_custom and old_versions[uid] == version
+            self._custom[uid] = (
+                old_resources
+                if is_unchanged
+                else tuple(self._read_definition(definition, old_resources))
+            )
             self._versions[uid] = version
-        more = [resource for resources in self._custom.values() for resource in resources]
-        more.sort(key=lambda each: (each.group, version_priority(each.version), each.name))
-        self._ordered = more
-        custom = {(resource.version, resource.kind): resource.cls for resource in more}
-        self._classes = {**_stored_classes(), **custom}
-        self._words = {name: resource.cls for resource in reversed(more) for name in resource.names}
+        custom_resources = [
+            resource for resources in self._custom.values() for resource in resources
+        ]
+        custom_resources.sort(
+            key=lambda resource: (resource.group, version_priority(resource.version), resource.name)
+        )
+        self._ordered = custom_resources
+        custom_classes = {
+            (resource.version, resource.kind): resource.cls for resource in custom_resources
+        }
+        self._classes = {**_index_stored_classes(), **custom_classes}
+        self._words = {
+            name: resource.cls for resource in reversed(custom_resources) for name in resource.names
+        }
 
-    def _defined(self, definition: Any, before: tuple[Resource, ...]) -> Iterator[Resource]:
+    def _read_definition(
+        self, definition: Any, old_resources: tuple[Resource, ...]
+    ) -> Iterator[Resource]:
         """Yield the resources of a CustomResourceDefinition: one for each served version. When the
         definition changes, its objects keep their class.
         """
         spec = definition.document()["spec"]
         content = json.dumps(spec, sort_keys=True)
-        stored = next(
-            (each for each in spec["versions"] if each.get("storage")), spec["versions"][0]
+        storage_version = next(
+            (version_spec for version_spec in spec["versions"] if version_spec.get("storage")),
+            spec["versions"][0],
         )
-        version = f"{spec['group']}/{stored['name']}"
-        kept = next((old.cls for old in before if version == old.cls.API_VERSION), None)
-        if kept is not None:  # other clusters must not get the changed class
-            for name in [name for name, known in self._classes_by_content.items() if known is kept]:
-                del self._classes_by_content[name]
+        version = f"{spec['group']}/{storage_version['name']}"
+        existing_class = next(
+            (old.cls for old in old_resources if version == old.cls.API_VERSION), None
+        )
+        if existing_class is not None:  # other clusters must not get the changed class
+            for key in [
+                key
+                for key, cached_class in self._classes_by_content.items()
+                if cached_class is existing_class
+            ]:
+                del self._classes_by_content[key]
         elif content in self._classes_by_content:
-            return _resources(spec, self._classes_by_content[content])
-        cls = self._classes_by_content[content] = _custom_class(spec, stored, version, kept)
-        return _resources(spec, cls)
+            return _list_served_resources(spec, self._classes_by_content[content])
+        cls = self._classes_by_content[content] = _build_custom_class(
+            spec, storage_version, version, existing_class
+        )
+        return _list_served_resources(spec, cls)
 
 
 @cache
-def _stored_classes() -> dict[tuple[str, str], type[ApiObject]]:
+def _index_stored_classes() -> dict[tuple[str, str], type[ApiObject]]:
     """Return (apiVersion, kind) → class, for the versions in which objects are stored."""
     stored = {
         (resource.version, resource.kind): resource.cls
@@ -271,7 +306,7 @@ def _stored_classes() -> dict[tuple[str, str], type[ApiObject]]:
 
 
 @cache
-def _words() -> dict[str, type[ApiObject]]:
+def _classes_by_name() -> dict[str, type[ApiObject]]:
     """Map each name of a built-in resource to its class. If several resources share a name, the
     first one wins.
     """
@@ -281,23 +316,23 @@ def _words() -> dict[str, type[ApiObject]]:
 @cache
 def built_in() -> tuple[Resource, ...]:
     """Return the resources that every server has, in the order in which the server lists them."""
-    return tuple(map(_resource, listed().values()))
+    return tuple(map(_build_resource, listed().values()))
 
 
 @cache
-def _places() -> dict[tuple[str, str], Resource]:
+def _index_built_in_by_plural() -> dict[tuple[str, str], Resource]:
     return {(resource.version, resource.name): resource for resource in built_in()}
 
 
 @cache
-def _kinds() -> dict[tuple[str, str], Resource]:
+def _index_built_in_by_kind() -> dict[tuple[str, str], Resource]:
     # Reversed, so that the first resource of a kind is the one that stays.
     return {(resource.version, resource.kind): resource for resource in reversed(built_in())}
 
 
-def _resource(line: Line) -> Resource:
-    place = line.version, line.kind
-    cls = STORED.get(place) or KINDS.get(place)
+def _build_resource(line: Line) -> Resource:
+    version_and_kind = line.version, line.kind
+    cls = STORED.get(version_and_kind) or KINDS.get(version_and_kind)
     if cls is None:
         cls = made_class(line.version, line.kind, line.plural, namespaced=line.namespaced)
     return Resource(
@@ -337,7 +372,7 @@ def made_class(
     unchanged.
     """
     group = version.rpartition("/")[0]
-    names = {
+    attributes = {
         "API_VERSION": version,
         "KIND": kind,
         "RESOURCE": name,
@@ -349,44 +384,52 @@ def made_class(
         "__module__": __name__,
     }
     if is_custom:  # the server treats spec and status differently
-        names |= {"__annotations__": {"spec": Any, "status": Any}, "spec": EMPTY, "status": EMPTY}
-    made: type[ApiObject] = type(kind, (ApiObject,), names)
-    return made
+        attributes |= {
+            "__annotations__": {"spec": Any, "status": Any},
+            "spec": EMPTY,
+            "status": EMPTY,
+        }
+    cls: type[ApiObject] = type(kind, (ApiObject,), attributes)
+    return cls
 
 
-def _replicas(version: Mapping[str, Any]) -> tuple[str, str]:
+def _read_replica_paths(version: Mapping[str, Any]) -> tuple[str, str]:
     """Return the replica paths of a custom resource with a scale subresource."""
     scale = (version.get("subresources") or {}).get("scale") or {}
-    wanted = scale.get("specReplicasPath", ".spec.replicas").lstrip(".")
-    present = scale.get("statusReplicasPath", ".status.replicas").lstrip(".")
-    return wanted, present
+    spec_path = scale.get("specReplicasPath", ".spec.replicas").lstrip(".")
+    status_path = scale.get("statusReplicasPath", ".status.replicas").lstrip(".")
+    return spec_path, status_path
 
 
-def _custom_class(
-    spec: Mapping[str, Any], stored: Mapping[str, Any], version: str, kept: type[ApiObject] | None
+def _build_custom_class(
+    spec: Mapping[str, Any],
+    storage_version: Mapping[str, Any],
+    version: str,
+    existing_class: type[ApiObject] | None,
 ) -> type[ApiObject]:
     """Return the class of a custom resource, with the details of its stored version."""
     names = spec["names"]
-    cls = kept or made_class(
+    cls = existing_class or made_class(
         version,
         names["kind"],
         names["plural"],
         namespaced=spec.get("scope") != "Cluster",
         is_custom=True,
     )
-    cls.SUBRESOURCES = tuple(sorted(stored.get("subresources") or ()))
-    cls.REPLICAS, _ = _replicas(stored)
+    cls.SUBRESOURCES = tuple(sorted(storage_version.get("subresources") or ()))
+    cls.REPLICAS, _ = _read_replica_paths(storage_version)
     cls.SCHEMA = schema_of(spec, version)
     cls.HAS_OTHER_SCHEMAS = any(
-        each.get("schema") != stored.get("schema") for each in spec["versions"]
+        version_spec.get("schema") != storage_version.get("schema")
+        for version_spec in spec["versions"]
     )
-    selectable = stored.get("selectableFields") or ()
+    selectable = storage_version.get("selectableFields") or ()
     cls.SELECTABLE = tuple(field.get("jsonPath", "").lstrip(".") for field in selectable)
-    cls.COLUMNS = own_columns(stored.get("additionalPrinterColumns") or ())
+    cls.COLUMNS = own_columns(storage_version.get("additionalPrinterColumns") or ())
     return cls
 
 
-def _resources(spec: Mapping[str, Any], cls: type[ApiObject]) -> Iterator[Resource]:
+def _list_served_resources(spec: Mapping[str, Any], cls: type[ApiObject]) -> Iterator[Resource]:
     """Yield a resource for each served version of a custom resource."""
     for version_spec in spec["versions"]:
         if version_spec.get("served", True):
@@ -417,20 +460,20 @@ def _build_custom_resource(
         cls=cls,
         schema=schema,
         columns=columns,
-        replicas=_replicas(version_spec),
+        replicas=_read_replica_paths(version_spec),
         has_rules=has_rules(schema),
-        warning=_deprecation_warning(spec, version_spec),
+        warning=_describe_deprecation(spec, version_spec),
     )
 
 
-def _deprecation_warning(spec: Mapping[str, Any], version: Mapping[str, Any]) -> str:
+def _describe_deprecation(spec: Mapping[str, Any], version: Mapping[str, Any]) -> str:
     """Return the warning for a version; by default, it recommends a newer version."""
     if not version.get("deprecated"):
         return ""
     current = [
-        each["name"]
-        for each in spec["versions"]
-        if each.get("served") and not each.get("deprecated")
+        version_spec["name"]
+        for version_spec in spec["versions"]
+        if version_spec.get("served") and not version_spec.get("deprecated")
     ]
     best = min([version["name"], *current], key=version_priority)
     kind = spec["names"]["kind"]

@@ -33,21 +33,22 @@ def scale_of(
     document = found.document()
     names = ("name", "namespace", "uid", "resourceVersion", "creationTimestamp")
     metadata = {name: document["metadata"][name] for name in names if name in document["metadata"]}
-    chosen: Any = getattr(getattr(found, "spec", None), "selector", None)
+    selector: Any = getattr(getattr(found, "spec", None), "selector", None)
     # The selector of a ReplicationController is a plain mapping of labels.
-    is_label_selector = chosen is not None and not hasattr(chosen, "items")
-    text = str(selectors.of(chosen)) if is_label_selector else _equal(chosen)
+    is_label_selector = selector is not None and not hasattr(selector, "items")
+    selector_text = str(selectors.of(selector)) if is_label_selector else _format_labels(selector)
     spec_path, status_path = places
     replicas = next(iter(find(f".{spec_path}", document)), 1)
-    present = next(iter(find(f".{status_path}", document)), 0)
+    current_replicas = next(iter(find(f".{status_path}", document)), 0)
     return {
         "kind": "Scale",
         "apiVersion": "autoscaling/v1",
         "metadata": metadata,
         "spec": {"replicas": replicas} if replicas else {},
-        "status": {"replicas": present} | ({"selector": text} if text else {}),
+        "status": {"replicas": current_replicas}
+        | ({"selector": selector_text} if selector_text else {}),
     }
 
 
-def _equal(chosen: Any) -> str:
-    return ",".join(f"{name}={value}" for name, value in sorted((plain(chosen) or {}).items()))
+def _format_labels(labels: Any) -> str:
+    return ",".join(f"{name}={value}" for name, value in sorted((plain(labels) or {}).items()))

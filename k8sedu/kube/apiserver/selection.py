@@ -91,15 +91,17 @@ def select(
         fields = selectors.parse_fields(field_selector)
     except SelectorError as error:
         raise BadRequestError(error.answer) from None
-    more = SELECTABLE.get(cls.BUILT_IN, cls.SELECTABLE)
-    has_other_message = bool(more) or cls.IS_CUSTOM
+    extra_fields = SELECTABLE.get(cls.BUILT_IN, cls.SELECTABLE)
+    has_own_fields = bool(extra_fields) or cls.IS_CUSTOM
     for condition in fields:
-        if condition.path not in {"metadata.name", "metadata.namespace", *more}:
-            raise BadRequestError(_refusal(condition.path, has_own_fields=has_other_message))
+        if condition.path not in {"metadata.name", "metadata.namespace", *extra_fields}:
+            raise BadRequestError(
+                _describe_unsupported_field(condition.path, has_own_fields=has_own_fields)
+            )
     return Selection(namespace if cls.NAMESPACED else "", labels, fields)
 
 
-def _refusal(path: str, *, has_own_fields: bool) -> str:
+def _describe_unsupported_field(path: str, *, has_own_fields: bool) -> str:
     if has_own_fields:
         return f"field label not supported: {path}"
     return f'"{path}" is not a known field selector: only "metadata.name", "metadata.namespace"'
@@ -115,28 +117,31 @@ def field_text(found: ApiObject, path: str) -> str:
     ... )
     ('n1', 'false')
     """
-    value = _getter(OTHER_NAMES.get(path, path))(found)
+    value = _build_getter(OTHER_NAMES.get(path, path))(found)
     if value is None:
         return ""
     return str(value).lower() if isinstance(value, bool) else str(value)
 
 
 @cache
-def _getter(path: str) -> Callable[[ApiObject], Any]:
-    words = path.split(".")
+def _build_getter(path: str) -> Callable[[ApiObject], Any]:
+    keys = path.split(".")
 
-    def get(found: Any) -> Any:
-        for word in words:
-            fields = {} if isinstance(found, Mapping) else fields_of(type(found))
-            name = next((name for name, wire in fields.items() if wire == word), None)
-            if name is None and isinstance(found, ApiObject):  # a kind without its own class
-                found = found.document()
-            if isinstance(found, Mapping):
-                found = found.get(word)
+    def get(value: Any) -> Any:
+        for key in keys:
+            fields = {} if isinstance(value, Mapping) else fields_of(type(value))
+            attribute = next(
+                (attribute for attribute, manifest_name in fields.items() if manifest_name == key),
+                None,
+            )
+            if attribute is None and isinstance(value, ApiObject):  # a kind without its own class
+                value = value.document()
+            if isinstance(value, Mapping):
+                value = value.get(key)
             else:
-                found = getattr(found, name) if name else None
-            if found is None:
+                value = getattr(value, attribute) if attribute else None
+            if value is None:
                 return None
-        return found
+        return value
 
     return get

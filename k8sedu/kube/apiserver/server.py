@@ -120,22 +120,22 @@ class ApiServer:
         self._streams = 0
         self.news = WatchCache(self.storage)
         if self.storage.get(Namespace, "", "default") is None:
-            self._begin(now_ms)
+            self._create_initial_objects(now_ms)
         self.addresses.learn(self.list(Service).items)
 
-    def _begin(self, now_ms: int) -> None:
+    def _create_initial_objects(self, now_ms: int) -> None:
         for name in NAMESPACES:
             self.create(
                 {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}}, now_ms=now_ms
             )
         for name, value in CLASSES.items():
-            made = {
+            priority_class = {
                 "apiVersion": "scheduling.k8s.io/v1",
                 "kind": "PriorityClass",
                 "metadata": {"name": name},
                 "value": value,
             }
-            self.create(made, now_ms=now_ms)
+            self.create(priority_class, now_ms=now_ms)
 
     @property
     def resource_version(self) -> str:
@@ -216,9 +216,11 @@ class ApiServer:
             raise BadRequestError("specifying resource version is not allowed when using continue")
         revision = revision_of(resource_version, self.storage.revision)
         is_paged_snapshot = limit and resource_version_match != "NotOlderThan"
-        exact = revision if resource_version_match == "Exact" or is_paged_snapshot else 0
+        exact_revision = revision if resource_version_match == "Exact" or is_paged_snapshot else 0
         token = Token.decoded(continue_) if continue_ else None
-        return list_page(self.storage, cls, selection, limit=limit, token=token, revision=exact)
+        return list_page(
+            self.storage, cls, selection, limit=limit, token=token, revision=exact_revision
+        )
 
     def watch(
         self,
@@ -257,16 +259,16 @@ class ApiServer:
             watch.fail(error)
             return watch
         if from_now:
-            self._tell_what_is_there(watch, with_bookmark=send_initial_events and allow_bookmarks)
+            self._send_initial_events(watch, with_bookmark=send_initial_events and allow_bookmarks)
         if selection.is_everything and (from_now or revision == self.storage.revision):
             watch.follow(self.news.of(cls, selection.namespace))
         else:
             watch.begin(self.storage.revision if from_now else revision)
         return watch
 
-    def _tell_what_is_there(self, watch: Watch, *, with_bookmark: bool) -> None:
-        for item in list_page(self.storage, watch.cls, watch.selection).items:
-            watch.tell(WatchEvent("ADDED", item))
+    def _send_initial_events(self, watch: Watch, *, with_bookmark: bool) -> None:
+        for api_object in list_page(self.storage, watch.cls, watch.selection).items:
+            watch.tell(WatchEvent("ADDED", api_object))
         if with_bookmark:
             watch.tell(bookmark(watch.cls, self.storage.revision, ends_initial=True))
 
@@ -306,29 +308,29 @@ class ApiServer:
         if meta.resource_version:
             raise BadRequestError("resourceVersion should not be set on objects to be created")
         if meta.generate_name and not meta.name:
-            new = new.evolve(metadata=meta.evolve(name=self._free_name(new)))
-        made = born(with_defaults(new), rng=self.rng, now_ms=now_ms)
-        made = with_first_status(admission.mutate(self.storage, made))
-        made = self._mutated("CREATE", made, None)
-        refuse(made, problems_of(made))
+            new = new.evolve(metadata=meta.evolve(name=self._generate_unused_name(new)))
+        completed = born(with_defaults(new), rng=self.rng, now_ms=now_ms)
+        completed = with_first_status(admission.mutate(self.storage, completed))
+        completed = self._run_mutating_webhooks("CREATE", completed, None)
+        refuse(completed, problems_of(completed))
         if self.policy is not None:
-            self.policy(self, "CREATE", made, None)
-        quotas = admission.validate(self.storage, made)
-        if there := self.storage.get(cls, made.namespace, made.name):
+            self.policy(self, "CREATE", completed, None)
+        quotas = admission.validate(self.storage, completed)
+        if existing := self.storage.get(cls, completed.namespace, completed.name):
             raise AlreadyExistsError.of(
-                cls, made.name, is_leaving=bool(there.metadata.deletion_timestamp)
+                cls, completed.name, is_leaving=bool(existing.metadata.deletion_timestamp)
             )
         if self.capacity is not None:
-            self.capacity.admit(made, None)
-        if isinstance(made, Service):
-            made = self.addresses.given(made, rng=self.rng)
+            self.capacity.admit(completed, None)
+        if isinstance(completed, Service):
+            completed = self.addresses.given(completed, rng=self.rng)
         for quota in quotas:
             self.storage.replace(quota, quota)
         if cls.BUILT_IN == DEFINITION:
-            made = cls.of(established(made.document(), now_ms=now_ms))
-        stored = self.storage.create(made)
+            completed = cls.of(established(completed.document(), now_ms=now_ms))
+        stored = self.storage.create(completed)
         if stored is None:
-            raise AlreadyExistsError.of(cls, made.name)
+            raise AlreadyExistsError.of(cls, completed.name)
         self._define_kinds(cls)
         return stored
 
@@ -339,18 +341,22 @@ class ApiServer:
         if cls.BUILT_IN == DEFINITION:
             self.kinds.define(self.storage.all(cls))
 
-    def _mutated(self, verb: str, new: ObjectT, old: ApiObject | None, part: str = "") -> ObjectT:
+    def _run_mutating_webhooks(
+        self, operation: str, new: ObjectT, old: ApiObject | None, subresource: str = ""
+    ) -> ObjectT:
         """Return the new object with the changes that webhooks have made."""
         if self.policy is None:
             return new
-        made = admission.with_subresources(self.policy).mutated(self, verb, new, old, part)
-        return new if made is new else with_defaults(cast(ObjectT, made))
+        mutated = admission.with_subresources(self.policy).mutated(
+            self, operation, new, old, subresource
+        )
+        return new if mutated is new else with_defaults(cast(ObjectT, mutated))
 
-    def _free_name(self, found: ApiObject) -> str:
+    def _generate_unused_name(self, new: ApiObject) -> str:
         """Return an unused name that begins with the object's `generateName`."""
         for _ in range(GENERATED_TRIES):
-            name = generated(found.metadata.generate_name, self.rng)
-            if self.storage.get(type(found), found.namespace, name) is None:
+            name = generated(new.metadata.generate_name, self.rng)
+            if self.storage.get(type(new), new.namespace, name) is None:
                 break
         return name
 
@@ -375,8 +381,8 @@ class ApiServer:
             InvalidError: validation fails, or an immutable field has changed.
             BadRequestError: the object cannot be parsed.
         """
-        new = taken(found, namespace, self._stored(found), kinds=self.kinds)
-        return self._change(new, status=False, subresource=subresource)
+        new = taken(found, namespace, self._find_stored(found), kinds=self.kinds)
+        return self._store_change(new, status=False, subresource=subresource)
 
     def update_status(self, found: ObjectT) -> ObjectT:
         """Store only the new status of an object.
@@ -385,8 +391,8 @@ class ApiServer:
             ConflictError: the object has changed since the client read it.
             NotFoundError: the object does not exist, or its kind has no status subresource.
         """
-        new = taken(found, "", self._stored(found), kinds=self.kinds)
-        return cast(ObjectT, self._change(new, status=True))
+        new = taken(found, "", self._find_stored(found), kinds=self.kinds)
+        return cast(ObjectT, self._store_change(new, status=True))
 
     def patch(
         self,
@@ -407,15 +413,17 @@ class ApiServer:
         cls = self.kinds.resource(kind)
         old = self.get(cls, name, namespace=namespace)
         new = patch_object(cls, old, patch, type)
-        return self._change(new, status=subresource == "status", subresource=subresource)
+        return self._store_change(new, status=subresource == "status", subresource=subresource)
 
-    def _stored(self, found: Any) -> ApiObject | None:
+    def _find_stored(self, body: Any) -> ApiObject | None:
         """Return the stored version of an object that a client sends back, or None."""
-        if not isinstance(found, ApiObject):
+        if not isinstance(body, ApiObject):
             return None
-        return self.storage.get(type(found), found.namespace, found.name)
+        return self.storage.get(type(body), body.namespace, body.name)
 
-    def _change(self, new: ApiObject, *, status: bool, subresource: Subresource = "") -> ApiObject:
+    def _store_change(
+        self, new: ApiObject, *, status: bool, subresource: Subresource = ""
+    ) -> ApiObject:
         """Check a change, and replace the stored object if the change is allowed."""
         cls = type(new)
         meta = new.metadata
@@ -431,17 +439,17 @@ class ApiServer:
         if status:
             refuse(new, problems_of_status(new, old))
         else:
-            new = self._mutated("UPDATE", new, old, subresource)
+            new = self._run_mutating_webhooks("UPDATE", new, old, subresource)
             refuse(new, problems_of_update(new, allowing(new, old, subresource)))
         if self.policy is not None:
-            part = "status" if status else subresource
-            admission.with_subresources(self.policy)(self, "UPDATE", new, old, part)
+            target = "status" if status else subresource
+            admission.with_subresources(self.policy)(self, "UPDATE", new, old, target)
         if not status:
             admission.validate_update(self.storage, new, old)
             if self.capacity is not None:
                 self.capacity.admit(new, old)
         if is_gone(new):
-            return self._remove(old, new)
+            return self._remove_object(old, new)
         if isinstance(new, Service) and isinstance(old, Service):
             new = self.addresses.changed(new, old, rng=self.rng)
         if cls.BUILT_IN == DEFINITION and not status:
@@ -491,12 +499,16 @@ class ApiServer:
         check_preconditions(old, uid=uid, resource_version=resource_version)
         if self.policy is not None:
             self.policy(self, "DELETE", None, old)
-        held = deletion.with_cleanup(self, old)
-        new = marked(held, Deletion(propagation, grace_period_s), now_ms=now_ms)
+        protected = deletion.with_cleanup(self, old)
+        new = marked(protected, Deletion(propagation, grace_period_s), now_ms=now_ms)
         if new is None:
-            return self._remove(old, old)
+            return self._remove_object(old, old)
         stored = self.storage.replace(old, new) if new is not old else old
-        return self._remove(stored, stored) if stored is not None and is_gone(stored) else stored
+        return (
+            self._remove_object(stored, stored)
+            if stored is not None and is_gone(stored)
+            else stored
+        )
 
     def delete_collection(
         self,
@@ -523,11 +535,11 @@ class ApiServer:
             raise ConflictError.of(Namespace, name, "it is not being deleted")
         new = old.evolve(spec=old.spec.without("finalizers"))
         if is_gone(new):
-            self._remove(old, new)
+            self._remove_object(old, new)
         else:
             self.storage.replace(old, new)
 
-    def _remove(self, old: ObjectT, last: ObjectT) -> ObjectT:
+    def _remove_object(self, old: ObjectT, final_state: ObjectT) -> ObjectT:
         revision = self.storage.delete(old)
         if revision is None:
             raise ConflictError.of(type(old), old.name)
@@ -535,7 +547,7 @@ class ApiServer:
             self.addresses.take_back(old)
         self._define_kinds(type(old))
         deletion.finish_cleanup(self, type(old))
-        return with_version(last, revision)
+        return with_version(final_state, revision)
 
     # -- binding -----------------------------------------------------------------------------------
 
@@ -566,8 +578,8 @@ class ApiServer:
         for cls in KINDS.values():
             kvs, _ = self.storage.page(registry_key(cls, "", ""))
             for kv in kvs:
-                item = self.storage.decode(cls, kv)
-                expected_key = registry_key(cls, item.namespace, item.name).encode()
-                assert expected_key == kv.key, f"{kv.key!r} holds {item.key}"
-                assert problems_of(item) == [], f"{item.key} is stored and invalid"
-                assert not is_gone(item), f"{item.key} should be gone"
+                stored = self.storage.decode(cls, kv)
+                expected_key = registry_key(cls, stored.namespace, stored.name).encode()
+                assert expected_key == kv.key, f"{kv.key!r} holds {stored.key}"
+                assert problems_of(stored) == [], f"{stored.key} is stored and invalid"
+                assert not is_gone(stored), f"{stored.key} should be gone"

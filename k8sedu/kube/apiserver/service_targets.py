@@ -12,16 +12,20 @@ from k8sedu.kube.api.objects import Pod, Service
 
 def selects(service: Service, pod: Pod) -> bool:
     """Return whether a Service selects a Pod."""
-    wanted = service.spec.selector.items()
-    return bool(wanted) and service.namespace == pod.namespace and wanted <= pod.labels.items()
+    required_labels = service.spec.selector.items()
+    return (
+        bool(required_labels)
+        and service.namespace == pod.namespace
+        and required_labels <= pod.labels.items()
+    )
 
 
 def count_missing_ports(service: Service, pod: Pod) -> int | None:
     """Return how many targetPorts a Pod does not declare; None if a container declares no port."""
-    if not all(each.ports for each in pod.spec.containers):
+    if not all(container.ports for container in pod.spec.containers):
         return None
     containers = *pod.spec.containers, *pod.spec.init_containers
-    ports = (port for each in containers for port in each.ports)
+    ports = (port for container in containers for port in container.ports)
     declared = {(key, port.protocol) for port in ports for key in (port.name, port.container_port)}
     return sum((port.target_port, port.protocol) not in declared for port in service.spec.ports)
 
@@ -42,15 +46,21 @@ def find_overlooked_pods(
     owners = set(map(_workload_of, selected))
     if not selected or service.name in owners:
         return []
-    near = [each for each in services if each.namespace == service.namespace]
-    have_their_own = owners <= {each.name for each in near}
-    are_bare = not any(pod.controller for pod in selected)
-    lack_ports = all(count_missing_ports(service, pod) for pod in selected)
+    local_services = [
+        other_service for other_service in services if other_service.namespace == service.namespace
+    ]
+    selected_have_service = owners <= {other_service.name for other_service in local_services}
+    selected_are_unowned = not any(pod.controller for pod in selected)
+    selected_lack_ports = all(count_missing_ports(service, pod) for pod in selected)
 
     def count_signs(pod: Pod) -> int:
-        has_ports = lack_ports and count_missing_ports(service, pod) == 0
-        are_others = have_their_own or (are_bare and pod.controller is not None)
-        is_left_out = are_others and not any(selects(each, pod) for each in near)
+        has_ports = selected_lack_ports and count_missing_ports(service, pod) == 0
+        selected_seem_unrelated = selected_have_service or (
+            selected_are_unowned and pod.controller is not None
+        )
+        is_left_out = selected_seem_unrelated and not any(
+            selects(other_service, pod) for other_service in local_services
+        )
         has_service_name = _workload_of(pod) == service.name
         return [has_service_name, has_ports, is_left_out].count(True)
 
@@ -66,17 +76,19 @@ def find_intended_pods(
     if selected or not service.spec.selector:
         return selected + find_overlooked_pods(service, pods, services)
 
-    def closeness(pod: Pod) -> tuple[int, ...]:
-        missing = service.spec.selector.items() - pod.labels.items()
-        is_namesake = pod.name.startswith(service.name)
-        is_free = not any(selects(other, pod) for other in services)
-        is_near = pod.namespace == service.namespace
-        is_plausible = not missing or (is_near and (is_free or is_namesake))
-        return is_plausible, is_free, is_namesake, -len(missing)
+    def rank_pod(pod: Pod) -> tuple[int, ...]:
+        missing_labels = service.spec.selector.items() - pod.labels.items()
+        has_service_name = pod.name.startswith(service.name)
+        has_no_service = not any(selects(other, pod) for other in services)
+        is_in_namespace = pod.namespace == service.namespace
+        is_plausible = not missing_labels or (
+            is_in_namespace and (has_no_service or has_service_name)
+        )
+        return is_plausible, has_no_service, has_service_name, -len(missing_labels)
 
-    best = max(map(closeness, pods), default=(0,))
+    best = max(map(rank_pod, pods), default=(0,))
     has_plausible_pod = best[0]
-    return [pod for pod in pods if has_plausible_pod and closeness(pod) == best]
+    return [pod for pod in pods if has_plausible_pod and rank_pod(pod) == best]
 
 
 def find_blocking_policies(
@@ -90,17 +102,26 @@ def find_blocking_policies(
     if not policies or not service.spec.ports:
         return None
     port = service.spec.ports[0]
-    named = (each for container in pod.spec.containers for each in container.ports)
-    number = next((e.container_port for e in named if e.name == port.target_port), port.target_port)
-    clients = [each for each in pods if _workload_of(each) != _workload_of(pod)]
+    container_ports = (
+        declared for container in pod.spec.containers for declared in container.ports
+    )
+    number = next(
+        (
+            declared.container_port
+            for declared in container_ports
+            if declared.name == port.target_port
+        ),
+        port.target_port,
+    )
+    clients = [other_pod for other_pod in pods if _workload_of(other_pod) != _workload_of(pod)]
     if not all(party.status.pod_ip for party in (pod, *clients)):
         return None  # a rule for addresses cannot be judged yet
-    rules = [rule for each in policies.selecting(pod, "Ingress") for rule in each.spec.ingress]
+    rules = [rule for policy in policies.selecting(pod, "Ingress") for rule in policy.spec.ingress]
     peers = [peer for rule in rules for peer in rule.from_]
-    has_outsiders = any(each.ip_block or each.namespace_selector is not None for each in peers)
+    has_outsiders = any(peer.ip_block or peer.namespace_selector is not None for peer in peers)
     if not isinstance(number, int) or has_outsiders or (peers and not clients):
         return None
-    stranger = Pod.of(
+    example_client = Pod.of(
         {
             "metadata": {"name": "client", "namespace": pod.namespace},
             "status": {"podIP": pod.status.pod_ip},
@@ -108,21 +129,25 @@ def find_blocking_policies(
     )
     decisions = [
         policies.ask_about_two(Party.of(client), Party.of(pod), number, port.protocol)
-        for client in clients or [stranger]
+        for client in clients or [example_client]
     ]
-    if any(each.is_allowed for each in decisions):
+    if any(decision.is_allowed for decision in decisions):
         return None
-    misses = [
+    near_misses = [
         fields
-        for client in clients or [stranger]
+        for client in clients or [example_client]
         for fields in policies.list_near_misses(client, pod, number, port.protocol, pods)
         if fields
     ]
     # Prefer the smallest repair, and then the field that the most clients miss.
-    counts = Counter((culprit.object.key, culprit.field) for fields in misses for culprit in fields)
-    misses.sort(key=lambda fields: (len(fields), -counts[fields[0].object.key, fields[0].field]))
-    if misses:
-        return number, misses[0]
+    counts = Counter(
+        (culprit.object.key, culprit.field) for fields in near_misses for culprit in fields
+    )
+    near_misses.sort(
+        key=lambda fields: (len(fields), -counts[fields[0].object.key, fields[0].field])
+    )
+    if near_misses:
+        return number, near_misses[0]
     blocking_policy = decisions[0].against[0]
     return number, [Culprit(blocking_policy, "spec.podSelector", "spec")]
 

@@ -55,7 +55,7 @@ class _Client:
     def freeze_state(self) -> Frozen:
         """Return the client's state for a frame of the trace."""
         return Frozen(
-            copies=Frozen({name: _shown(copy) for name, copy in self.copies.items()}),
+            copies=Frozen({name: _freeze_config_map(copy) for name, copy in self.copies.items()}),
             version=self.version,
             is_watching=self.is_watching,
             is_connected=self.watch is not None,
@@ -111,20 +111,20 @@ class _Story:
         elif words == ["bookmark"]:
             self.server.send_bookmarks()
         else:
-            self._ask(words, line, number)
+            self._run_request(words, line, number)
         self._deliver_events()
 
-    def _ask(self, words: list[str], line: str, number: int) -> None:
-        needs = {"create": 3, "set": 4, "patch": 4, "read": 3, "delete": 3}
-        if len(words) < 2 or words[1] not in VERBS or len(words) < needs.get(words[1], 2):
+    def _run_request(self, words: list[str], line: str, number: int) -> None:
+        min_words = {"create": 3, "set": 4, "patch": 4, "read": 3, "delete": 3}
+        if len(words) < 2 or words[1] not in VERBS or len(words) < min_words.get(words[1], 2):
             raise StoryError(
                 f"line {number} is {line!r}, expected CLIENT followed by one of {', '.join(VERBS)},"
                 " or compact, or bookmark"
             )
-        name, verb, *rest = words
+        name, verb, *arguments = words
         client = self.clients[name]
-        target = rest[0] if rest else ""
-        assignments = (word.partition("=") for word in rest[1:])
+        target = arguments[0] if arguments else ""
+        assignments = (word.partition("=") for word in arguments[1:])
         fields = {key: value for key, _, value in assignments}
         try:
             getattr(self, f"_do_{verb}")(name, client, target, fields)
@@ -132,7 +132,7 @@ class _Story:
             problem = f"line {number} is {line!r}, but {name} has not read {target} yet"
             raise StoryError(f"{problem}; read it before you change it") from None
 
-    def _refused(
+    def _record_refusal(
         self, error: ApiError, verb: str, name: str, target: str, sent_version: str = ""
     ) -> None:
         kind = {409: "conflict", 404: "not_found"}.get(error.code, "refused")
@@ -158,7 +158,7 @@ class _Story:
         try:
             client.copies[target] = self.server.create(body, now_ms=0)
         except ApiError as error:
-            self._refused(error, "create", name, target)
+            self._record_refusal(error, "create", name, target)
             return
         self.log_change("ADDED", target)
         self.record(
@@ -173,7 +173,7 @@ class _Story:
         try:
             client.copies[target] = self.server.get(ConfigMap, target)
         except ApiError as error:
-            self._refused(error, "read", name, target)
+            self._record_refusal(error, "read", name, target)
             return
         self.record(
             "read",
@@ -185,23 +185,23 @@ class _Story:
 
     def _do_set(self, name: str, client: _Client, target: str, fields: dict[str, str]) -> None:
         copy = client.copies[target]
-        sent = copy.metadata.resource_version
+        sent_version = copy.metadata.resource_version
         try:
             written = self.server.update(copy.evolve(data={**copy.data, **fields}))
         except ApiError as error:
-            self._refused(error, "update", name, target, sent)
+            self._record_refusal(error, "update", name, target, sent_version)
             return
-        self._changed("update", name, client, written, sent)
+        self._record_update("update", name, client, written, sent_version)
 
     def _do_patch(self, name: str, client: _Client, target: str, fields: dict[str, str]) -> None:
         try:
             written = self.server.patch(KIND, target, {"data": fields})
         except ApiError as error:
-            self._refused(error, "patch", name, target)
+            self._record_refusal(error, "patch", name, target)
             return
-        self._changed("patch", name, client, written, "")
+        self._record_update("patch", name, client, written, "")
 
-    def _changed(
+    def _record_update(
         self, verb: str, name: str, client: _Client, written: ConfigMap, sent_version: str
     ) -> None:
         client.copies[written.name] = written
@@ -218,20 +218,22 @@ class _Story:
 
     def _do_delete(self, name: str, client: _Client, target: str, _: dict[str, str]) -> None:
         try:
-            last = self.server.delete(KIND, target, now_ms=0)
+            deleted = self.server.delete(KIND, target, now_ms=0)
         except ApiError as error:
-            self._refused(error, "delete", name, target)
+            self._record_refusal(error, "delete", name, target)
             return
         client.copies.pop(target, None)
         self.log_change("DELETED", target)
-        self.record("delete", name, target=target, code=200, version=last.metadata.resource_version)
+        self.record(
+            "delete", name, target=target, code=200, version=deleted.metadata.resource_version
+        )
 
     def _do_list(self, name: str, client: _Client, *_: Any) -> None:
-        answer = self.server.list(ConfigMap)
-        client.copies = {item.name: item for item in answer.items}
-        client.version = answer.resource_version
+        listing = self.server.list(ConfigMap)
+        client.copies = {config_map.name: config_map for config_map in listing.items}
+        client.version = listing.resource_version
         self.record(
-            "list", name, code=200, version=answer.resource_version, count=len(answer.items)
+            "list", name, code=200, version=listing.resource_version, count=len(listing.items)
         )
 
     def _do_watch(self, name: str, client: _Client, *_: Any) -> None:
@@ -256,9 +258,9 @@ class _Story:
     def _deliver_events(self) -> None:
         for name, client in self.clients.items():
             for event in client.watch.receive() if client.watch is not None else ():
-                self._receive(name, client, event)
+                self._receive_event(name, client, event)
 
-    def _receive(self, name: str, client: _Client, event: WatchEvent) -> None:
+    def _receive_event(self, name: str, client: _Client, event: WatchEvent) -> None:
         if event.type == "ERROR":
             client.watch = None
             client.is_watching = False
@@ -272,13 +274,13 @@ class _Story:
                 version=client.version,
             )
             return
-        item = event.object
-        client.version = item.metadata.resource_version
+        config_map = event.object
+        client.version = config_map.metadata.resource_version
         if event.type == "DELETED":
-            client.copies.pop(item.name, None)
+            client.copies.pop(config_map.name, None)
         elif event.type != "BOOKMARK":
-            client.copies[item.name] = item
-        self.record("told", name, target=item.name, event=event.type, version=client.version)
+            client.copies[config_map.name] = config_map
+        self.record("told", name, target=config_map.name, event=event.type, version=client.version)
 
     def log_change(self, event: str, target: str) -> None:
         """Add a change to the history."""
@@ -288,7 +290,10 @@ class _Story:
 
     def record(self, kind: str, actor: str, **detail: Any) -> None:
         """Record a step, with the state after it."""
-        objects = {item.name: _shown(item) for item in self.server.list(ConfigMap).items}
+        objects = {
+            config_map.name: _freeze_config_map(config_map)
+            for config_map in self.server.list(ConfigMap).items
+        }
         clients = {name: client.freeze_state() for name, client in self.clients.items()}
         compacted = max(self.server.storage.store.compact_revision, 0)
         frame = Frozen(
@@ -301,5 +306,5 @@ class _Story:
         self.recorder.record(len(self.recorder) * STEP_US, kind, actor, freeze(detail), frame)
 
 
-def _shown(found: ConfigMap) -> Frozen:
-    return Frozen(version=found.metadata.resource_version, data=Frozen(found.data))
+def _freeze_config_map(config_map: ConfigMap) -> Frozen:
+    return Frozen(version=config_map.metadata.resource_version, data=Frozen(config_map.data))

@@ -47,25 +47,25 @@ SNAPSHOTS = 4
 """Number of lists that are cached while clients read them in pages."""
 
 
-def _json_writer() -> Callable[[Any], str]:
+def _build_json_writer() -> Callable[[Any], str]:
     """Return the function that writes values as JSON.
 
     `JSONEncoder.encode` creates a new encoder in C for each call, which takes as long as a small
     object. So this function creates one encoder and keeps it, if this Python has the C encoder.
     """
-    make: Any = getattr(encoder, "c_make_encoder", None)
-    if make is None:
+    make_encoder: Any = getattr(encoder, "c_make_encoder", None)
+    if make_encoder is None:
         return json.JSONEncoder(
             separators=(",", ":"), ensure_ascii=False, check_circular=False, default=shallow
         ).encode
     # the arguments: markers, default, encoder, indent, two separators, sort_keys, skipkeys,
     # allow_nan
     settings = (None, shallow, encode_basestring, None, ":", ",", False, False, True)
-    write = make(*settings)
+    write = make_encoder(*settings)
     return lambda value: "".join(write(value, 0))
 
 
-_json = _json_writer()
+_to_json = _build_json_writer()
 ETCD_RELEASE = "3.6.0"
 """This etcd version keeps a deletion exactly at the compacted revision. An older version removes
 it, so a watch that starts at this revision would miss the deletion.
@@ -130,18 +130,18 @@ class Storage:
 
     def first_version(self, found: ApiObject) -> int:
         """Return the revision at which an object was created, or 0 if it does not exist."""
-        kv = self.store.get(_key(found))
+        kv = self.store.get(_build_key(found))
         return kv.create_revision if kv is not None else 0
 
     def deletion(self, found: ApiObject) -> int:
         """Return the revision at which an object was deleted, if that happened after this version
         of it; otherwise 0.
         """
-        first = int(found.metadata.resource_version) + 1
-        key = _key(found)
-        if first <= self.store.compact_revision:
+        first_revision = int(found.metadata.resource_version) + 1
+        key = _build_key(found)
+        if first_revision <= self.store.compact_revision:
             return 0
-        changes = (kv for _, kv in self.hub.changes(first))
+        changes = (kv for _, kv in self.hub.changes(first_revision))
         return next((kv.mod_revision for kv in changes if kv.key == key and not kv.version), 0)
 
     def all(self, cls: type[ObjectT], namespace: str = "") -> tuple[ObjectT, ...]:
@@ -149,40 +149,44 @@ class Storage:
         only the objects in it.
         """
         kind: Any = cls
-        prefix = _prefix(kind, namespace)
+        prefix = _build_prefix(kind, namespace)
         if self.store.revision > self._lists_revision:
             self._forget_changed_lists()
-        known: Any = self._lists.get(prefix)
-        if known is None:
-            known = self._lists[prefix] = tuple(
+        cached: Any = self._lists.get(prefix)
+        if cached is None:
+            cached = self._lists[prefix] = tuple(
                 [self.decode(cls, kv) for kv in self.store.find(prefix, prefix_end(prefix))]
             )
-        objects: tuple[ObjectT, ...] = known
+        objects: tuple[ObjectT, ...] = cached
         return objects
 
     def _forget_changed_lists(self) -> None:
         """Remove the cached lists whose keys have changed, even if a different program wrote the
         keys.
         """
-        first = self._lists_revision + 1
+        first_revision = self._lists_revision + 1
         self._lists_revision = self.store.revision
-        if first <= self.store.compact_revision:  # the record of a deletion may have been compacted
+        if (
+            first_revision <= self.store.compact_revision
+        ):  # the record of a deletion may have been compacted
             self._lists.clear()
             return
-        for folder in sorted({kv.key.rpartition(b"/")[0] for _, kv in self.hub.changes(first)}):
+        for folder in sorted(
+            {kv.key.rpartition(b"/")[0] for _, kv in self.hub.changes(first_revision)}
+        ):
             # the folder is the namespace's; its parent is the kind's
             self._lists.pop(folder + b"/", None)
             self._lists.pop(folder.rpartition(b"/")[0] + b"/", None)
 
     def create(self, found: ObjectT) -> ObjectT | None:
         """Store a new object. Return None if the key already exists."""
-        key = _key(found)
+        key = _build_key(found)
         return self._write(found, Compare(key, "VERSION", "EQUAL", version=0), key)
 
     def replace(self, old: ObjectT, new: ObjectT) -> ObjectT | None:
         """Replace the version that was read. Return None if it is no longer the current one."""
-        key = _key(old)
-        return self._write(new, _is_unchanged(old, key), key)
+        key = _build_key(old)
+        return self._write(new, _compare_revision(old, key), key)
 
     def delete(self, old: ApiObject) -> int | None:
         """Delete the version that was read, and return the revision. Return None if it is no longer
@@ -190,30 +194,32 @@ class Storage:
         """
         if self._is_trial:
             return self.revision
-        key = _key(old)
-        request = TxnRequest((_is_unchanged(old, key),), (DeleteRangeRequest(key),))
-        answer = self.store.txn(request)
-        if not answer.succeeded:
+        key = _build_key(old)
+        request = TxnRequest((_compare_revision(old, key),), (DeleteRangeRequest(key),))
+        response = self.store.txn(request)
+        if not response.succeeded:
             return None
         self._remember_past(self._decoded.pop(key, None), key)
         self.tell()
-        return answer.header.revision
+        return response.header.revision
 
-    def _write(self, found: ObjectT, compare: Compare, key: bytes) -> ObjectT | None:
+    def _write(self, api_object: ObjectT, compare: Compare, key: bytes) -> ObjectT | None:
         if self._is_trial:
-            return found
-        answer = self.store.txn(TxnRequest((compare,), (PutRequest(key, self.encode(found)),)))
-        if not answer.succeeded:
+            return api_object
+        response = self.store.txn(
+            TxnRequest((compare,), (PutRequest(key, self.encode(api_object)),))
+        )
+        if not response.succeeded:
             return None
-        written = with_version(found, answer.header.revision)
+        written = with_version(api_object, response.header.revision)
         self._remember_past(self._decoded.get(key), key)
-        self._decoded[key] = (answer.header.revision, written)
+        self._decoded[key] = (response.header.revision, written)
         self.tell()
         return written
 
-    def _remember_past(self, known: tuple[int, ApiObject] | None, key: bytes) -> None:
-        if known is not None:
-            revision, api_object = known
+    def _remember_past(self, cached: tuple[int, ApiObject] | None, key: bytes) -> None:
+        if cached is not None:
+            revision, api_object = cached
             self._past[key, revision] = api_object
             if len(self._past) > RECENT:
                 self._past.popitem(last=False)
@@ -239,21 +245,21 @@ class Storage:
         """
         end = prefix_end(prefix)
         if not limit:
-            answer = self.store.range(prefix + start, end, revision=revision)
-            return answer.kvs, answer.count
+            response = self.store.range(prefix + start, end, revision=revision)
+            return response.kvs, response.count
         # raise an error if that revision has been compacted
         self.store.range(prefix, revision=revision)
         read_revision = revision or self.store.revision
         key = (prefix.encode(), read_revision)
         # Reinserting a snapshot moves it to the end, so the least recently used one is evicted.
-        known = self._snapshots.pop(key, None)
-        if known is None:
-            known = _snapshot(self.store.range(prefix, end, revision=read_revision).kvs)
-        keys, kvs = self._snapshots[key] = known
+        snapshot = self._snapshots.pop(key, None)
+        if snapshot is None:
+            snapshot = _index_snapshot(self.store.range(prefix, end, revision=read_revision).kvs)
+        keys, kvs = self._snapshots[key] = snapshot
         while len(self._snapshots) > SNAPSHOTS:
             del self._snapshots[next(iter(self._snapshots))]
-        place = bisect_left(keys, (prefix + start).encode())
-        return kvs[place : place + limit], len(kvs) - place
+        offset = bisect_left(keys, (prefix + start).encode())
+        return kvs[offset : offset + limit], len(kvs) - offset
 
     def decode(self, cls: type[ObjectT], kv: KeyValue) -> ObjectT:
         """Return the object that is stored under a key."""
@@ -263,10 +269,10 @@ class Storage:
         past = self._past.get((kv.key, kv.mod_revision))
         if past is not None:
             return cast(ObjectT, past)
-        item = self.read(cls, kv)
+        api_object = self.read(cls, kv)
         if cached_revision < kv.mod_revision:
-            self._decoded[kv.key] = (kv.mod_revision, item)
-        return item
+            self._decoded[kv.key] = (kv.mod_revision, api_object)
+        return api_object
 
     def encode(self, found: ApiObject) -> bytes:
         """Return the value that is stored for an object."""
@@ -289,18 +295,18 @@ class Storage:
         """Assert that the cache matches the store; O(objects)."""
         self.store.check()
         self.hub.check()
-        for key, (revision, item) in self._decoded.items():
+        for key, (revision, api_object) in self._decoded.items():
             kv = self.store.get(key)
-            assert kv is None or kv.mod_revision > revision or kv.value == encode(item), (
+            assert kv is None or kv.mod_revision > revision or kv.value == encode(api_object), (
                 f"{key!r} differs between cache and store"
             )
-            assert item.metadata.resource_version == str(revision)
+            assert api_object.metadata.resource_version == str(revision)
         if self._lists_revision != self.store.revision:
             return  # the next read drops the outdated lists
-        for prefix, known in self._lists.items():
+        for prefix, cached_list in self._lists.items():
             kvs = self.store.find(prefix, prefix_end(prefix))
             stored_versions = [str(kv.mod_revision) for kv in kvs]
-            cached_versions = [item.metadata.resource_version for item in known]
+            cached_versions = [api_object.metadata.resource_version for api_object in cached_list]
             assert stored_versions == cached_versions, f"{prefix!r} has changed"
 
 
@@ -315,26 +321,26 @@ def encode(found: ApiObject) -> bytes:
         parts["metadata"] = shallow(found.metadata)
         parts["metadata"].pop("resourceVersion", None)
     if "spec" not in parts:
-        return _json(parts).encode()
+        return _to_json(parts).encode()
     texts = []
     for name, part in parts.items():
-        text = _text(part) if isinstance(part, Value) else _json(part)
+        text = _encode_part(part) if isinstance(part, Value) else _to_json(part)
         texts.append(f"{encode_basestring(name)}:{text}")
     return f"{{{','.join(texts)}}}".encode()
 
 
 @memoized
-def _text(part: Value) -> str:
+def _encode_part(part: Value) -> str:
     """Return the JSON of a spec or a status; most writes change only one of them."""
-    return _json(part)
+    return _to_json(part)
 
 
 @lru_cache(maxsize=4096)
-def _prefix(cls: Hashable, namespace: str) -> bytes:
+def _build_prefix(cls: Hashable, namespace: str) -> bytes:
     return registry_key(cast("type[ApiObject]", cls), namespace, "").encode()
 
 
-def _snapshot(kvs: tuple[KeyValue, ...]) -> tuple[list[bytes], tuple[KeyValue, ...]]:
+def _index_snapshot(kvs: tuple[KeyValue, ...]) -> tuple[list[bytes], tuple[KeyValue, ...]]:
     return [kv.key for kv in kvs], kvs
 
 
@@ -343,7 +349,7 @@ def with_version(found: ObjectT, revision: int) -> ObjectT:
     return found.replace("metadata", found.metadata.replace("resource_version", str(revision)))
 
 
-def _is_unchanged(old: ApiObject, key: bytes) -> Compare:
+def _compare_revision(old: ApiObject, key: bytes) -> Compare:
     """Return the condition that the key still has the version that was read."""
     return Compare(
         key,
@@ -355,5 +361,5 @@ def _is_unchanged(old: ApiObject, key: bytes) -> Compare:
     )
 
 
-def _key(found: ApiObject) -> bytes:
-    return registry_key(type(found), found.namespace, found.name).encode()
+def _build_key(api_object: ApiObject) -> bytes:
+    return registry_key(type(api_object), api_object.namespace, api_object.name).encode()
