@@ -156,7 +156,7 @@ class Catalog(Kinds):
         """UID of a CustomResourceDefinition → the `resourceVersion` at which it was last read."""
         self._classes: dict[tuple[str, str], type[ApiObject]] = _index_stored_classes()
         """(apiVersion, kind) → the class of its objects."""
-        self._words: dict[str, type[ApiObject]] = {}
+        self._custom_by_name: dict[str, type[ApiObject]] = {}
         """Any name of a custom resource → the class of its objects."""
         self.others: tuple[Resource, ...] = ()
         """The resources of registered API servers."""
@@ -200,7 +200,7 @@ class Catalog(Kinds):
         cls = (
             SPOKEN.get(lowercase_name)
             or _classes_by_name().get(lowercase_name)
-            or self._words.get(lowercase_name)
+            or self._custom_by_name.get(lowercase_name)
         )
         if cls is None:
             raise UnknownKindError(f"the cluster has no kind {name!r}")
@@ -259,7 +259,7 @@ class Catalog(Kinds):
             (resource.version, resource.kind): resource.cls for resource in custom_resources
         }
         self._classes = {**_index_stored_classes(), **custom_classes}
-        self._words = {
+        self._custom_by_name = {
             name: resource.cls for resource in reversed(custom_resources) for name in resource.names
         }
 

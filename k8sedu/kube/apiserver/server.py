@@ -448,6 +448,11 @@ class ApiServer:
             admission.validate_update(self.storage, new, old)
             if self.capacity is not None:
                 self.capacity.admit(new, old)
+        return self._commit_change(new, old, status=status)
+
+    def _commit_change(self, new: ApiObject, old: ApiObject, *, status: bool) -> ApiObject:
+        """Write an admitted change, or remove the object if nothing delays its deletion now."""
+        cls = type(new)
         if is_gone(new):
             return self._remove_object(old, new)
         if isinstance(new, Service) and isinstance(old, Service):

@@ -181,12 +181,12 @@ class Storage:
     def create(self, found: ObjectT) -> ObjectT | None:
         """Store a new object. Return None if the key already exists."""
         key = _build_key(found)
-        return self._write(found, Compare(key, "VERSION", "EQUAL", version=0), key)
+        return self._put_if(found, Compare(key, "VERSION", "EQUAL", version=0), key)
 
     def replace(self, old: ObjectT, new: ObjectT) -> ObjectT | None:
         """Replace the version that was read. Return None if it is no longer the current one."""
         key = _build_key(old)
-        return self._write(new, _compare_revision(old, key), key)
+        return self._put_if(new, _compare_revision(old, key), key)
 
     def delete(self, old: ApiObject) -> int | None:
         """Delete the version that was read, and return the revision. Return None if it is no longer
@@ -203,7 +203,7 @@ class Storage:
         self.tell()
         return response.header.revision
 
-    def _write(self, api_object: ObjectT, compare: Compare, key: bytes) -> ObjectT | None:
+    def _put_if(self, api_object: ObjectT, compare: Compare, key: bytes) -> ObjectT | None:
         if self._is_trial:
             return api_object
         response = self.store.txn(

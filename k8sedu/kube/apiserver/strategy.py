@@ -54,9 +54,12 @@ def new_uid(rng: Random) -> str:
     >>> new_uid(Random(1))
     'cd613e30-d8f1-4adf-91b7-584a2265b1f5'
     """
-    bits = rng.getrandbits(128) & ~(0xF << 76) & ~(0x3 << 62) | (0x4 << 76) | (0x2 << 62)
+    bits = rng.getrandbits(128)
+    bits = (bits & ~(0xF << 76)) | (0x4 << 76)  # the version
+    bits = (bits & ~(0x3 << 62)) | (0x2 << 62)  # the variant of RFC 4122
     digits = f"{bits:032x}"
-    return f"{digits[:8]}-{digits[8:12]}-{digits[12:16]}-{digits[16:20]}-{digits[20:]}"
+    groups = digits[:8], digits[8:12], digits[12:16], digits[16:20], digits[20:]
+    return "-".join(groups)
 
 
 def born(found: ObjectT, *, rng: Random, now_ms: int) -> ObjectT:
@@ -77,16 +80,14 @@ def born(found: ObjectT, *, rng: Random, now_ms: int) -> ObjectT:
         if found.IS_CUSTOM:  # a default for the status applies again when the object is read
             found = with_defaults(found)
     made = _with_template_count(found.replace("metadata", meta), None)
-    return (
-        cast(ObjectT, _selecting_by_uid(made))
-        if isinstance(made, Job) and not made.spec.manual_selector
-        else made
-    )
+    if isinstance(made, Job) and not made.spec.manual_selector:
+        return cast(ObjectT, _selecting_by_uid(made))
+    return made
 
 
 def _without_empty(meta: ObjectMeta, *names: str) -> ObjectMeta:
-    """Return the metadata without empty fields. The server stores neither an empty map of labels
-    nor an empty list.
+    """Return the metadata without the named fields and without empty ones. The server stores
+    neither an empty map of labels nor an empty list.
     """
     dropped = [name for name, value in vars(meta).items() if not value or name in names]
     return meta.without(*dropped) if dropped else meta
@@ -115,9 +116,9 @@ def _with_template_count(new: ObjectT, old: ApiObject | None) -> ObjectT:
         return new
     number = 1
     if isinstance(old, DaemonSet):
-        number = int(old.metadata.annotations.get(TEMPLATE_GENERATION, 1)) + (
-            not has_same_document(new.spec.template, old.spec.template)
-        )
+        number = int(old.metadata.annotations.get(TEMPLATE_GENERATION, 1))
+        if not has_same_document(new.spec.template, old.spec.template):
+            number += 1
     annotations = {**new.metadata.annotations, TEMPLATE_GENERATION: str(number)}
     return new.evolve(metadata=new.metadata.evolve(annotations=annotations))
 
@@ -158,12 +159,8 @@ def bound(pod: Pod, node: str, *, now_ms: int) -> Pod:
 def scheduled(status: PodStatus, *, now_ms: int) -> PodStatus:
     """Return the status of a Pod that has been assigned to a node."""
     condition = Condition(type="PodScheduled", status="True", last_transition_time=to_text(now_ms))
-    return status.evolve(
-        conditions=(
-            *(condition for condition in status.conditions if condition.type != "PodScheduled"),
-            condition,
-        )
-    )
+    other_conditions = (other for other in status.conditions if other.type != "PodScheduled")
+    return status.evolve(conditions=(*other_conditions, condition))
 
 
 # -- updates ---------------------------------------------------------------------------------------
@@ -176,12 +173,12 @@ def with_status_of(new: ObjectT, old: ObjectT) -> ObjectT:
     """
     status = cast(Any, new).status
     made = old.evolve(status={} if status is None else status)
-    with_status = ["annotations"] * isinstance(old, Deployment) + ["managed_fields"] * old.IS_CUSTOM
-    return (
-        made.evolve(metadata=_as_in(old.metadata, new.metadata, *with_status))
-        if with_status
-        else made
-    )
+    with_status = ["annotations"] if isinstance(old, Deployment) else []
+    if old.IS_CUSTOM:
+        with_status.append("managed_fields")
+    if not with_status:
+        return made
+    return made.evolve(metadata=_as_in(old.metadata, new.metadata, *with_status))
 
 
 def without_status_of(new: ObjectT, old: ObjectT) -> ObjectT:
@@ -216,7 +213,7 @@ def _changed_spec(new: PodSpec, old: PodSpec) -> PodSpec:
 
 
 def _as_in(found: ValueT, other: ValueT, *names: str) -> ValueT:
-    """Return a copy of `found` in which these fields are the same as in `other`: with the same
+    """Return a copy of `target` in which these fields are the same as in `source`: with the same
     value, or missing.
     """
     return found.without(*names).evolve(

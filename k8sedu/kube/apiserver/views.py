@@ -36,10 +36,21 @@ CLIENT_HEIGHT = 102.0
 CLIENT_GAP = 10.0
 SERVER = Box(546, 12, 346, 326)
 ROW = 34.0
+"""The vertical distance between two objects in the server."""
 ROWS = 7
+"""The maximum number of objects that the server shows."""
 CLIENTS = 3
+"""The maximum number of clients in the picture."""
+_MAX_COPIES = 2
 CELLS = 14
+"""The maximum number of revisions in the strip."""
 CELL = 26.0
+"""The height of a revision in the strip."""
+_CELL_WIDTH = 44.0
+_CELL_GAP = 8.0
+_STRIP_LABEL_WIDTH = 84
+_BADGE_WIDTH = 40
+_BADGE_MARGIN = 6
 STRIP_Y = 360.0
 STEP_US = 1_000_000
 
@@ -126,37 +137,40 @@ def _server(frame: Frozen) -> Iterator[Shape]:
     )
     for place, (name, item) in enumerate(list(frame.objects.items())[:ROWS]):
         row = Box(SERVER.x + 14, 56 + place * ROW, SERVER.w - 28, ROW - 6)
-        yield from _row(f"server/{name}", item, row, is_old=False)
+        yield from _row(f"server/{name}", item, row, is_outdated=False)
 
 
-def _row(own: str, found: Frozen, box: Box, *, is_old: bool) -> Iterator[Shape]:
+def _row(own: str, found: Frozen, box: Box, *, is_outdated: bool) -> Iterator[Shape]:
     """Draw an object: its name, its data, and its version as a badge; dashed if it is outdated."""
-    role, stroke = ("orange", "orange") if is_old else ("green", "line")
+    role, stroke = ("orange", "orange") if is_outdated else ("green", "line")
     text = "  ".join(f"{key}={value}" for key, value in found.data.items())
-    text = fit(f"{own.rpartition('/')[2]}   {text}", box.w - 70, 14)
+    name = own.rpartition("/")[2]
+    text = fit(f"{name}   {text}", box.w - 70, 14)
     yield from named_box(
-        Rect(own, *box, r=5, fill="paper", stroke=stroke, dashed=is_old, layer=1),
+        Rect(own, *box, r=5, fill="paper", stroke=stroke, dashed=is_outdated, layer=1),
         TextRow("text", text, left=10, size=14),
     )
-    fill, ink = ("paper", "ink") if is_old else (role, f"on:{role}")
-    place = box.x + box.w - 46, box.y + 4, 40, box.h - 8
-    yield Rect(f"{own}/badge", *place, r=10, fill=fill, stroke=role, dashed=is_old, layer=2)
-    x = box.x + box.w - 26
+    fill, ink = ("paper", "ink") if is_outdated else (role, f"on:{role}")
+    badge_x = box.x + box.w - _BADGE_MARGIN - _BADGE_WIDTH
+    place = badge_x, box.y + 4, _BADGE_WIDTH, box.h - 8
+    yield Rect(f"{own}/badge", *place, r=10, fill=fill, stroke=role, dashed=is_outdated, layer=2)
+    x = badge_x + _BADGE_WIDTH // 2
     yield Label(f"{own}/version", x, box.level, found.version, weight=600, fill=ink, layer=3)
 
 
 def _client(name: str, client: Frozen, frame: Frozen, top: float) -> Iterator[Shape]:
     own = f"client/{name}"
+    card = Rect(own, LEFT, top, CLIENT_WIDTH, CLIENT_HEIGHT, r=8, fill="card", stroke="line")
     yield from named_box(
-        Rect(own, LEFT, top, CLIENT_WIDTH, CLIENT_HEIGHT, r=8, fill="card", stroke="line"),
+        card,
         TextRow("name", name, 18, left=12, weight=600, size=15),
         TextRow("says", _connection(client), 18, right=12, fill="muted", size=12.5),
     )
-    for place, (key, copy) in enumerate(list(client.copies.items())[:2]):
+    for place, (key, copy) in enumerate(list(client.copies.items())[:_MAX_COPIES]):
         now = frame.objects.get(key)
         is_old = now is None or now.version != copy.version
         row = Box(LEFT + 8, top + 32 + place * (ROW - 4), CLIENT_WIDTH - 16, ROW - 6)
-        yield from _row(f"{own}/{key}", copy, row, is_old=is_old)
+        yield from _row(f"{own}/{key}", copy, row, is_outdated=is_old)
 
 
 def _connection(client: Frozen) -> Words:
@@ -256,11 +270,11 @@ def _strip(frame: Frozen, first: int) -> Iterator[Shape]:
     yield muted_text("strip/name", LEFT, y, name)
     shown = [entry for entry in frame.history if entry.revision > first][-CELLS:]
     for place, entry in enumerate(shown):
-        x = LEFT + 84 + place * (CELL + 26)
+        x = LEFT + _STRIP_LABEL_WIDTH + place * (_CELL_WIDTH + _CELL_GAP)
         is_gone = entry.revision < frame.compacted
         role = {"ADDED": "green", "MODIFIED": "blue", "DELETED": "vermillion"}[entry.event]
         fill, stroke, ink = ("paper", "grey", "muted") if is_gone else (role, role, f"on:{role}")
-        cell = x, STRIP_Y, CELL + 18, CELL
+        cell = x, STRIP_Y, _CELL_WIDTH, CELL
         yield from named_box(
             Rect(
                 f"revision/{entry.revision}", *cell, r=4, fill=fill, stroke=stroke, dashed=is_gone

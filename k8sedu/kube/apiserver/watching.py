@@ -1,9 +1,9 @@
 """Watches: a client receives every change in order, starting from the version of its list.
 
 etcd reports changes to keys. Which events a client receives depends on the client's selector. A Pod
-that loses a
-label was *modified*, but for a client that watches that label it is *deleted*: it has left the
-selection. So each change is evaluated twice, with the old and the new version of the object.
+that loses a label was *modified*, but for a client that watches that label it is *deleted*: it has
+left the selection. So each change is evaluated twice, with the old and the new version of the
+object.
 
 A bookmark is not a change but a confirmation that the client has received everything up to this
 version. Without bookmarks, a client that watches rarely changing objects would remember an old
@@ -19,7 +19,7 @@ Source: kubernetes, staging/src/k8s.io/apiserver/pkg/storage/etcd3/watcher.go an
 from __future__ import annotations
 
 from collections import deque
-from typing import Any, Literal, NamedTuple, cast
+from typing import Any, Literal, NamedTuple
 
 from k8sedu.etcd.api import Event, WatchCreateRequest, prefix_end
 from k8sedu.kube.api.errors import ApiError, ExpiredError, InternalError
@@ -50,7 +50,8 @@ class Link:
     __slots__ = ("event", "next")
 
     def __init__(self, event: WatchEvent | None = None) -> None:
-        self.event, self.next = event, cast("Link | None", None)
+        self.event = event
+        self.next: Link | None = None
 
 
 class Watch:
@@ -77,13 +78,14 @@ class Watch:
         self.is_open = True
         self._bookmark_due = False
         self._ready: deque[WatchEvent] = deque()
-        self._news: News | None = None
-        self._heard = Link()
+        self._feed: News | None = None
+        self._cursor = Link()
         """The last event that this watch has read from the shared stream."""
 
     def follow(self, news: News) -> None:
         """Receive all later changes from the shared stream, not from a separate watch of etcd."""
-        self._news, self._heard = news, news.read()
+        self._cursor = news.read()
+        self._feed = news
 
     def begin(self, revision: int) -> None:
         """Start the watch after this revision."""
@@ -122,26 +124,25 @@ class Watch:
             self._fetch()
         if not ready:
             return []
-        return [
-            ready.popleft() for _ in range(len(ready) if most is None else min(most, len(ready)))
-        ]
+        count = len(ready) if most is None else min(most, len(ready))
+        return [ready.popleft() for _ in range(count)]
 
     def _fetch(self) -> None:
         """Fetch new events, followed by a bookmark if one is due."""
-        if self._news is None:
+        if self._feed is None:
             self._empty_hub()
-        elif self._news.read() is not self._heard:
-            self._read_on(self._news)
+        elif self._feed.read() is not self._cursor:
+            self._read_on(self._feed)
         if self._bookmark_due and self.is_open:
             self._bookmark_due = False
             self.tell(bookmark(self.cls, self.storage.revision))
 
     def _read_on(self, news: News) -> None:
         last = news.read()
-        while self._heard is not last:
-            assert self._heard.next is not None
-            self._heard = self._heard.next
-            event = self._heard.event
+        while self._cursor is not last:
+            assert self._cursor.next is not None
+            self._cursor = self._cursor.next
+            event = self._cursor.event
             assert event is not None
             self.tell(event)
             if event.type == "ERROR":
@@ -161,13 +162,9 @@ class Watch:
                     return
                 for event in response.events:
                     if _lacks_past(event):
-                        self.fail(
-                            InternalError.of(
-                                PAST_IS_GONE.format(
-                                    event.kv.key.decode(), event.kv.mod_revision, event.type
-                                )
-                            )
-                        )
+                        kv = event.kv
+                        message = PAST_IS_GONE.format(kv.key.decode(), kv.mod_revision, event.type)
+                        self.fail(InternalError.of(message))
                         return
                     self._ready.extend(self._judged(event))
             hub.sync()
@@ -180,9 +177,8 @@ class Watch:
         if new is not None and self.selection.is_everything:  # the previous version does not matter
             return [WatchEvent("MODIFIED" if event.prev_kv is not None else "ADDED", new)]
         old = self.storage.decode(self.cls, event.prev_kv) if event.prev_kv is not None else None
-        is_in, was_in = (
-            version is not None and self.selection.matches(version) for version in (new, old)
-        )
+        is_in = new is not None and self.selection.matches(new)
+        was_in = old is not None and self.selection.matches(old)
         if is_in:
             return [WatchEvent("MODIFIED" if was_in else "ADDED", new)]
         if was_in:
@@ -229,17 +225,17 @@ class WatchCache:
 
     def __init__(self, storage: Storage) -> None:
         self.storage = storage
-        self._news: dict[tuple[type[ApiObject], str], News] = {}
+        self._feeds: dict[tuple[type[ApiObject], str], News] = {}
         self._streams = 0
 
     def of(self, cls: type[ApiObject], namespace: str = "") -> News:
         """Return the changes to the objects of a kind from now on, in all namespaces or in one."""
-        news = self._news.get((cls, namespace))
+        news = self._feeds.get((cls, namespace))
         if news is not None:
             news.read()
         if news is None or not news.watch.is_open:
             self._streams -= 1  # negative, since clients use only positive numbers
-            news = self._news[cls, namespace] = News(
+            news = self._feeds[cls, namespace] = News(
                 self.storage, cls, namespace, stream=self._streams
             )
         return news
@@ -258,12 +254,9 @@ def bookmark(cls: type[ApiObject], revision: int, *, ends_initial: bool = False)
     this revision has been sent.
     """
     meta = ObjectMeta(resource_version=str(revision))
-    return WatchEvent(
-        "BOOKMARK",
-        cls(
-            metadata=meta.evolve(annotations={INITIAL_EVENTS_END: "true"}) if ends_initial else meta
-        ),
-    )
+    if ends_initial:
+        meta = meta.evolve(annotations={INITIAL_EVENTS_END: "true"})
+    return WatchEvent("BOOKMARK", cls(metadata=meta))
 
 
 def shown(event: WatchEvent) -> dict[str, Any]:

@@ -142,8 +142,10 @@ def ask(webhook: Document, url: str, review: Document, body: bytes) -> Response:
     answer = _post(webhook, f"{url}?timeout={seconds}s", body, seconds)
     try:
         response = json.loads(answer)["response"]
-        uid, is_allowed = response.get("uid"), response.get("allowed")
-        patch = json.loads(base64.b64decode(response.get("patch") or "bnVsbA=="))
+        uid = response.get("uid")
+        is_allowed = response.get("allowed")
+        encoded_patch = response.get("patch")
+        patch = json.loads(base64.b64decode(encoded_patch)) if encoded_patch else None
         warnings = tuple(map(str, response.get("warnings") or ()))
     except (ValueError, LookupError, TypeError, AttributeError) as error:
         raise NoAnswerError(f"failed to call webhook: invalid response: {error}") from None

@@ -33,8 +33,8 @@ def with_default_limits(known: Lookup, found: LimitedT) -> LimitedT:
     return found
 
 
-def _with_defaults(pod: Pod, limits: LimitRange) -> Pod:
-    items = [item for item in limits.spec.limits if item.type == "Container"]
+def _with_defaults(pod: Pod, limit_range: LimitRange) -> Pod:
+    items = [item for item in limit_range.spec.limits if item.type == "Container"]
     default = {name: amount for item in items for name, amount in item.default.items()}
     request = {name: amount for item in items for name, amount in item.default_request.items()}
     messages: list[str] = []
@@ -58,14 +58,16 @@ def _with_defaults(pod: Pod, limits: LimitRange) -> Pod:
 
 
 def _completed(
-    container: Container, default: Amounts, request: Amounts, word: str, told: list[str]
+    container: Container, default: Amounts, default_requests: Amounts, noun: str, told: list[str]
 ) -> Container:
+    """Add the missing requests and limits to a container, and describe them in `messages`."""
     resources = container.resources
-    for part, amounts in (("requests", request), ("limits", default)):
+    for part, amounts in (("requests", default_requests), ("limits", default)):
         values = getattr(resources, part)
         lacking = {name: amount for name, amount in amounts.items() if name not in values}
         if lacking:
-            told.append(f"{', '.join(sorted(lacking))} {part[:-1]} for {word} {container.name}")
+            singular = part.removesuffix("s")
+            told.append(f"{', '.join(sorted(lacking))} {singular} for {noun} {container.name}")
             resources = resources.evolve(**{part: {**values, **lacking}})
     return container if resources is container.resources else container.evolve(resources=resources)
 
@@ -88,15 +90,13 @@ def within_limits(known: Lookup, found: Pod | PersistentVolumeClaim) -> None:
         ForbiddenError: a LimitRange is violated; the message lists all its violations.
     """
     for limits in known.all(LimitRange, found.namespace):
-        problems = {
-            breach.message: (
-                Culprit(found, f"{path}.resources.{breach.amount}"),
-                Culprit(limits, f"spec.limits[{index}].{breach.bound}"),
-            )
-            for index, item in enumerate(limits.spec.limits)
-            for path, breaches in _problems(found, item)
-            for breach in breaches
-        }
+        problems: dict[str, tuple[Culprit, Culprit]] = {}
+        for index, item in enumerate(limits.spec.limits):
+            for path, breaches in _problems(found, item):
+                for breach in breaches:
+                    amount = Culprit(found, f"{path}.resources.{breach.amount}")
+                    bound = Culprit(limits, f"spec.limits[{index}].{breach.bound}")
+                    problems[breach.message] = amount, bound
         if problems:
             first = next(iter(problems))
             why = first if len(problems) == 1 else f"[{', '.join(problems)}]"
@@ -111,7 +111,8 @@ def _problems(
         if item.type == "PersistentVolumeClaim":
             requests = found.spec.resources.requests
             yield "spec", _too_small(item, requests, {})
-            yield "spec", _too_large(item, {}, requests, word="request")
+            # A claim has no limits, so the maximum applies to its requests.
+            yield "spec", _too_large(item, {}, requests, noun="request")
     elif item.type == "Container":
         groups = {"containers": found.spec.containers, "initContainers": found.spec.init_containers}
         for group, containers in groups.items():
@@ -157,14 +158,14 @@ def _too_small(item: LimitRangeItem, requests: Amounts, limits: Amounts) -> Iter
 
 
 def _too_large(
-    item: LimitRangeItem, requests: Amounts, limits: Amounts, *, word: str = "limit"
+    item: LimitRangeItem, requests: Amounts, limits: Amounts, *, noun: str = "limit"
 ) -> Iterator[_Breach]:
     for name, most in item.max.items():
         says = f"maximum {name} usage per {item.type} is {most}"
         if name not in limits:
-            yield _Breach(f"{says}.  No {word} is specified", f"{word}s.{name}", f"max.{name}")
+            yield _Breach(f"{says}.  No {noun} is specified", f"{noun}s.{name}", f"max.{name}")
         elif limits[name] > most:
-            yield _Breach(f"{says}, but {word} is {limits[name]}", f"{word}s.{name}", f"max.{name}")
+            yield _Breach(f"{says}, but {noun} is {limits[name]}", f"{noun}s.{name}", f"max.{name}")
         elif name in requests and requests[name] > most:
             yield _Breach(
                 f"{says}, but request is {requests[name]}", f"requests.{name}", f"max.{name}"
@@ -178,5 +179,6 @@ def _too_far_apart(
         if not amount:
             yield f"{says}, but no {word} is specified or {word} is 0"
             return
+    # This is `limit / request > max_ratio` in exact integers, which count billionths.
     if request and limit and limit.nano * 10**9 > request.nano * most.nano:
         yield f"{says}, but provided ratio is {limit.nano / request.nano:f}"

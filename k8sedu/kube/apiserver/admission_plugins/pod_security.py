@@ -104,12 +104,18 @@ def _said(names: list[str], what: str, thing: str = "container") -> str:
     >>> _said(["a", "b"], "must not"), _said([], "must not")
     ('containers "a", "b" must not', '')
     """
+    if not names:
+        return ""
     quoted = ", ".join(f'"{name}"' for name in names)
-    return f"{thing}{'s' * (len(names) > 1)} {quoted} {what}".rstrip() if names else ""
+    return f"{_pluralize(thing, len(names))} {quoted} {what}".rstrip()
+
+
+def _pluralize(noun: str, count: int) -> str:
+    return f"{noun}s" if count > 1 else noun
 
 
 def _where(holds: Callable[[Spec], Any], what: str) -> Detail:
-    """Return a check that lists the containers for which `holds` is true."""
+    """Return a check that lists the containers for which `is_wrong` is true."""
 
     def detail(spec: Spec) -> str:
         return _said([found["name"] for found in _containers(spec) if holds(found)], what)
@@ -141,18 +147,21 @@ def _added(spec: Spec, allowed: frozenset[str]) -> str:
     for found in _containers(spec):
         added = (_context(found).get("capabilities") or {}).get("add") or ()
         forbidden = [name for name in added if name not in allowed]
-        names += [found["name"]] * bool(forbidden)
+        if forbidden:
+            names.append(found["name"])
         extra |= dict.fromkeys(forbidden)
     listed = ", ".join(f'"{name}"' for name in sorted(extra))
     return _said(names, f"must not include {listed} in securityContext.capabilities.add")
 
 
 def _capabilities(spec: Spec) -> str:
-    keeps = _where(
-        lambda found: "ALL" not in ((_context(found).get("capabilities") or {}).get("drop") or ()),
-        'must set securityContext.capabilities.drop=["ALL"]',
-    )
-    return "; ".join(filter(None, (keeps(spec), _added(spec, frozenset(("NET_BIND_SERVICE",))))))
+    def keeps_capabilities(found: Spec) -> bool:
+        capabilities = _context(found).get("capabilities") or {}
+        return "ALL" not in (capabilities.get("drop") or ())
+
+    keeps = _where(keeps_capabilities, 'must set securityContext.capabilities.drop=["ALL"]')
+    details = keeps(spec), _added(spec, frozenset(("NET_BIND_SERVICE",)))
+    return "; ".join(filter(None, details))
 
 
 def _shared(spec: Spec) -> str:
@@ -166,13 +175,15 @@ def _ports(spec: Spec) -> str:
         ]
         for found in _containers(spec)
     }
-    ports = sorted({port for found in used.values() for port in found})
-    names = [name for name, found in used.items() if found]
+    ports = sorted({port for host_ports in used.values() for port in host_ports})
+    names = [name for name, host_ports in used.items() if host_ports]
     verb = "use" if len(names) > 1 else "uses"
-    return _said(names, f"{verb} hostPort{'s' * (len(ports) > 1)} {', '.join(map(str, ports))}")
+    noun = _pluralize("hostPort", len(ports))
+    return _said(names, f"{verb} {noun} {', '.join(map(str, ports))}")
 
 
 def _volumes(spec: Spec, is_allowed: Callable[[str], bool], what: str) -> str:
+    """Name the volumes of forbidden types. With a `type_noun`, name their types as well."""
     kinds = {
         volume["name"]: next((key for key in volume if key != "name"), "emptyDir")
         for volume in spec.get("volumes") or ()
@@ -256,7 +267,8 @@ def _probe_hosts(spec: Spec) -> str:
         return [action["host"] for action in actions if action.get("host")]
 
     used = sorted({host for found in _containers(spec) for host in hosts(found)})
-    return _where(hosts, _said(used, "", "uses probe or lifecycle host"))(spec)
+    check = _where(hosts, _said(used, "", "uses probe or lifecycle host"))
+    return check(spec)
 
 
 CHECKS = (
@@ -272,7 +284,11 @@ CHECKS = (
     Check("baseline", "non-default capabilities", lambda spec: _added(spec, CAPABILITIES)),
     Check("restricted", "unrestricted capabilities", _capabilities),
     Check("baseline", "host namespaces", _shared),
-    Check("baseline", "hostPath volumes", lambda spec: _volumes(spec, "hostPath".__ne__, "")),
+    Check(
+        "baseline",
+        "hostPath volumes",
+        lambda spec: _volumes(spec, lambda kind: kind != "hostPath", ""),
+    ),
     Check("baseline", "hostPort", _ports),
     Check("baseline", "probe or lifecycle host", _probe_hosts),
     Check(
@@ -294,7 +310,7 @@ CHECKS = (
     Check(
         "restricted",
         "restricted volume types",
-        lambda spec: _volumes(spec, VOLUMES.__contains__, "restricted volume type"),
+        lambda spec: _volumes(spec, lambda kind: kind in VOLUMES, "restricted volume type"),
     ),
     Check("restricted", "runAsNonRoot != true", _non_root),
     Check("restricted", "runAsUser=0", _root),
@@ -357,6 +373,7 @@ def secure(known: Lookup, found: Pod) -> None:
     broken = violations(found.document()["spec"], level)
     if broken:
         why = f'violates PodSecurity "{title}": {_text(broken)}'
+        # Blame the first setting that adds a violation to those of a Pod without any settings.
         unset = violations({"containers": [{"name": ""}]}, level).items()
         own = [
             Culprit(found, path)
@@ -388,7 +405,8 @@ def secure_update(known: Lookup, new: Pod, old: Pod) -> None:
     Raises:
         ForbiddenError: the Pod violates the level that its namespace enforces.
     """
-    if _asked(known.get(Namespace, "", new.namespace), "enforce")[0] == "privileged":
+    level, _ = _asked(known.get(Namespace, "", new.namespace), "enforce")
+    if level == "privileged":
         return
     images, before = (
         [found.get("image") for found in _containers(pod.spec.document())] for pod in (new, old)
@@ -410,12 +428,13 @@ def security_warnings(known: Lookup, found: ApiObject) -> Iterator[str]:
     level, title = _asked(namespace, "warn")
     if level == "privileged":
         return
+    enforced_level, _ = _asked(namespace, "enforce")
     spec = found.document()["spec"]
     if isinstance(found, CronJob):
         spec = spec["jobTemplate"]["spec"]
     if not isinstance(found, Pod):
         spec = spec["template"]["spec"]
-    elif violations(spec, _asked(namespace, "enforce")[0]):
+    elif violations(spec, enforced_level):
         return  # a new Pod gets an error instead, and an old one may still be labeled
     if broken := violations(spec, level):
         yield f'would violate PodSecurity "{title}": {_text(broken)}'
@@ -424,10 +443,10 @@ def security_warnings(known: Lookup, found: ApiObject) -> Iterator[str]:
 def _left(known: Lookup, namespace: Namespace) -> Iterator[str]:
     """Yield warnings about the existing Pods that violate the new level of their namespace."""
     level, title = _asked(namespace, "enforce")
-    if (
-        level == "privileged"
-        or _asked(known.get(Namespace, "", namespace.name), "enforce")[0] == level
-    ):
+    if level == "privileged":
+        return
+    old_level, _ = _asked(known.get(Namespace, "", namespace.name), "enforce")
+    if old_level == level:
         return
     broken = {
         pod.name: ", ".join(found)
@@ -441,5 +460,6 @@ def _left(known: Lookup, namespace: Namespace) -> Iterator[str]:
         )
         for reasons in dict.fromkeys(broken.values()):
             first, *others = (name for name, own in broken.items() if own == reasons)
-            more = f" (and {len(others)} other pod{'s' * (len(others) > 1)})" if others else ""
+            noun = _pluralize("pod", len(others))
+            more = f" (and {len(others)} other {noun})" if others else ""
             yield f"{first}{more}: {reasons}"

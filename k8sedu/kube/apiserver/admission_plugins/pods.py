@@ -85,8 +85,10 @@ def _with_token(spec: PodSpec, uid: str) -> PodSpec:
     """Mount the token at its standard path. The volume's name ends in five characters that are
     derived from the Pod's UID.
     """
+    # The last group of a UID begins at offset 24. Each pair of its hex digits picks one letter.
     pairs = [uid[place : place + 2] or "0" for place in range(24, 34, 2)]
-    volume = f"kube-api-access-{''.join(LETTERS[int(pair, 16) % len(LETTERS)] for pair in pairs)}"
+    suffix = "".join(LETTERS[int(pair, 16) % len(LETTERS)] for pair in pairs)
+    volume = f"kube-api-access-{suffix}"
     mount = VolumeMount(name=volume, mount_path=TOKEN_PATH, read_only=True)
 
     def mounted(container: Container) -> Container:
@@ -94,15 +96,13 @@ def _with_token(spec: PodSpec, uid: str) -> PodSpec:
             return container
         return container.evolve(volume_mounts=(*container.volume_mounts, mount))
 
-    return spec.evolve(
-        containers=tuple(map(mounted, spec.containers)),
-        volumes=(*spec.volumes, Volume.of({"name": volume, "projected": TOKEN})),
-        **(
-            {"init_containers": tuple(map(mounted, spec.init_containers))}
-            if spec.init_containers
-            else {}
-        ),
-    )
+    changes: dict[str, object] = {
+        "containers": tuple(map(mounted, spec.containers)),
+        "volumes": (*spec.volumes, Volume.of({"name": volume, "projected": TOKEN})),
+    }
+    if spec.init_containers:
+        changes["init_containers"] = tuple(map(mounted, spec.init_containers))
+    return spec.evolve(**changes)
 
 
 # -- priority --------------------------------------------------------------------------------------
@@ -124,18 +124,14 @@ def with_priority(known: Lookup, pod: Pod) -> Pod:
             Pod, pod.name, why, Culprit(pod, "spec.priorityClassName"), missing_kind=PriorityClass
         )
     value = priority_class.value if priority_class is not None else 0
-    policy = (
-        priority_class.preemption_policy if priority_class is not None else None
-    ) or "PreemptLowerPriority"
+    class_policy = priority_class.preemption_policy if priority_class is not None else None
+    policy = class_policy or "PreemptLowerPriority"
     if spec.priority not in {None, value}:
         raise _not_yours(pod, "integer value of priority", spec.priority, value)
     if spec.preemption_policy not in {None, policy}:
         raise _not_yours(pod, "string value of PreemptionPolicy", spec.preemption_policy, policy)
-    return pod.evolve(
-        spec=_ranked(
-            spec, value, policy, priority_class.name if priority_class is not None else None
-        )
-    )
+    class_name = priority_class.name if priority_class is not None else None
+    return pod.evolve(spec=_ranked(spec, value, policy, class_name))
 
 
 @memoized
@@ -206,13 +202,11 @@ def tolerating(
             for toleration in tolerations
         )
     )
-    return (
-        *tolerations,
-        *(
-            Toleration(key=key, operator="Exists", effect="NoExecute", toleration_seconds=seconds)
-            for key in lacking
-        ),
+    defaults = (
+        Toleration(key=key, operator="Exists", effect="NoExecute", toleration_seconds=seconds)
+        for key in lacking
     )
+    return (*tolerations, *defaults)
 
 
 # -- runtimes --------------------------------------------------------------------------------------

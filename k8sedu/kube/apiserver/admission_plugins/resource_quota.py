@@ -45,11 +45,14 @@ def grows_within_quotas(known: Lookup, new: ApiObject, old: ApiObject) -> None:
     """
     for quota, names in _quotas(known, new):
         before = usage_of(old)
-        added = {
-            name: amount - before[name] if name in before else amount
-            for name, amount in usage_of(new).items()
-            if name in quota.status.used and (name not in before or amount > before[name])
-        }
+        added: dict[str, Quantity] = {}
+        for name, amount in usage_of(new).items():
+            if name not in quota.status.used:
+                continue
+            if name not in before:
+                added[name] = amount
+            elif amount > before[name]:
+                added[name] = amount - before[name]
         _check_room(quota, new, added, names)
 
 
@@ -67,7 +70,9 @@ def charged(known: Lookup, found: ApiObject) -> Iterator[ResourceQuota]:
 
 def _quotas(known: Lookup, found: ApiObject) -> Iterator[tuple[ResourceQuota, tuple[str, ...]]]:
     """Yield the quotas that apply to an object, and the resources that they limit for its kind."""
-    for quota in known.all(ResourceQuota, found.namespace) if found.NAMESPACED else ():
+    if not found.NAMESPACED:
+        return
+    for quota in known.all(ResourceQuota, found.namespace):
         names = limited(found, quota.status.hard) if counts(quota, found) else ()
         if names:
             yield quota, names

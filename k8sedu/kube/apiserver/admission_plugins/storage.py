@@ -49,11 +49,9 @@ def with_default_class(known: Lookup, claim: PersistentVolumeClaim) -> Persisten
     if claim.spec.storage_class_name is not None or BETA_CLASS in claim.metadata.annotations:
         return claim
     storage_class = default_class(known)
-    return (
-        claim
-        if storage_class is None
-        else claim.evolve(spec=claim.spec.evolve(storage_class_name=storage_class.name))
-    )
+    if storage_class is None:
+        return claim
+    return claim.evolve(spec=claim.spec.evolve(storage_class_name=storage_class.name))
 
 
 def default_class(known: Lookup) -> StorageClass | None:
@@ -65,17 +63,9 @@ def default_class(known: Lookup) -> StorageClass | None:
         for storage_class in known.all(StorageClass)
         if any(storage_class.metadata.annotations.get(name) == "true" for name in DEFAULT)
     ]
-    newest = max(
-        (storage_class.metadata.creation_timestamp or "" for storage_class in classes), default=""
-    )
-    return next(
-        (
-            storage_class
-            for storage_class in classes
-            if (storage_class.metadata.creation_timestamp or "") == newest
-        ),
-        None,
-    )
+    if not classes:
+        return None
+    return max(classes, key=lambda storage_class: storage_class.metadata.creation_timestamp or "")
 
 
 def protected(_: Lookup, found: StoredT) -> StoredT:
@@ -87,11 +77,9 @@ def protected(_: Lookup, found: StoredT) -> StoredT:
     """
     finalizer = CLAIM_PROTECTION if found.KIND == PersistentVolumeClaim.KIND else VOLUME_PROTECTION
     known = found.metadata.finalizers
-    return (
-        found
-        if finalizer in known
-        else found.evolve(metadata=found.metadata.evolve(finalizers=(*known, finalizer)))
-    )
+    if finalizer in known:
+        return found
+    return found.evolve(metadata=found.metadata.evolve(finalizers=(*known, finalizer)))
 
 
 def may_grow(known: Lookup, new: PersistentVolumeClaim, old: PersistentVolumeClaim) -> None:

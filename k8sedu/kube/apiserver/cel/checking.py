@@ -34,13 +34,13 @@ def checked_type(text: str, variables: Scope) -> Type:
     """
     scope = {**dict.fromkeys(TYPE_NAMES, Type("type")), **variables}
     try:
-        return _Checker(text).type(compiled(text), scope)
+        return _Checker(text).infer_type(compiled(text), scope)
     except RecursionError:
         raise UnsupportedError("the expression is nested too deeply") from None
 
 
 def _fits(wanted: Type, given: Type, bound: dict[str, Type]) -> bool:
-    """Return whether a type fits a parameter, and note in `bound` what `A` and `B` stand for."""
+    """Return whether a type fits a parameter. Record the types of `A` and `B` in `bindings`."""
     if wanted.name in {"A", "B"}:
         known = bound.setdefault(wanted.name, given)
         if given == DYN or known.name == "null":
@@ -92,7 +92,7 @@ class _Checker:
         if given not in (BOOL, DYN):
             raise self._error(node, f"expected type 'bool' but found '{given}'")
 
-    def type(self, node: Node, scope: Scope) -> Type:
+    def infer_type(self, node: Node, scope: Scope) -> Type:
         if node.form == "literal":
             return Type(kind_of(node.value))
         if node.form == "name":
@@ -101,14 +101,15 @@ class _Checker:
             return scope[node.value]
         if node.form == "loop":
             return self._loop(node, scope)
-        given = [self.type(part, scope) for part in node.parts]
+        given = [self.infer_type(part, scope) for part in node.parts]
         if node.form == "optional":
             return DYN
         if node.form == "list":
             return Type("list", (_common(given),))
         if node.form == "map":
-            is_plain = DYN not in given[::2]
-            return Type("map", (_common(given[::2]), _common(given[1::2]) if is_plain else DYN))
+            keys = given[::2]
+            values = given[1::2]
+            return Type("map", (_common(keys), DYN if DYN in keys else _common(values)))
         return self._call(node, given) if node.form == "call" else self._select(node, given)
 
     def _select(self, node: Node, given: list[Type]) -> Type:
@@ -131,7 +132,8 @@ class _Checker:
             found = target.fields[node.value]
         if node.form == "has":
             return BOOL
-        return Type("optional", (found,)) if node.is_optional or target != given[0] else found
+        is_optional = node.is_optional or target != given[0]
+        return Type("optional", (found,)) if is_optional else found
 
     def _call(self, node: Node, given: list[Type]) -> Type:
         if node.value in {"_&&_", "_||_"}:
@@ -139,9 +141,10 @@ class _Checker:
                 self._expect_bool(part, found)
             return BOOL
         if node.value == "_?_:_":
-            if given[0] not in (BOOL, DYN) or not _fits(given[1], given[2], {}):
+            condition, if_true, if_false = given
+            if condition not in (BOOL, DYN) or not _fits(if_true, if_false, {}):
                 raise self._no_overload(node, node.value, given)
-            return _common(given[1:])
+            return _common([if_true, if_false])
         return self._function(node, given)
 
     def _function(self, node: Node, given: list[Type]) -> Type:
@@ -164,21 +167,26 @@ class _Checker:
         return _common(results)
 
     def _loop(self, node: Node, scope: Scope) -> Type:
-        target = self.type(node.parts[0], scope)
+        target = self.infer_type(node.parts[0], scope)
         variables = self._variables(node, target)
         inner = {**scope, **dict(zip(node.variables, variables, strict=True))}
-        *conditions, body = (self.type(part, inner) for part in node.parts[1:])
+        *conditions, body = (self.infer_type(part, inner) for part in node.parts[1:])
         if conditions:
             self._expect_bool(node.parts[1], conditions[0])
         if node.value in {"all", "exists", "exists_one", "existsOne", "filter"}:
             self._expect_bool(node.parts[-1], body)
-        return {
-            **dict.fromkeys(("filter", "sortBy"), Type("list", (variables[0],))),
-            **dict.fromkeys(("map", "transformList"), Type("list", (body,))),
-            **dict.fromkeys(("transformMapEntry", "optFlatMap"), body),
-            "transformMap": Type("map", (variables[0], body)),
-            "optMap": Type("optional", (body,)),
-        }.get(node.value, BOOL)
+        match node.value:
+            case "filter" | "sortBy":
+                return Type("list", (variables[0],))
+            case "map" | "transformList":
+                return Type("list", (body,))
+            case "transformMapEntry" | "optFlatMap":
+                return body
+            case "transformMap":
+                return Type("map", (variables[0], body))
+            case "optMap":
+                return Type("optional", (body,))
+        return BOOL
 
     def _variables(self, node: Node, target: Type) -> tuple[Type, ...]:
         """Return the types of a loop's variables: an item or a key, or an index and a value."""
@@ -188,6 +196,7 @@ class _Checker:
         if target.name == "map":
             return target.parts[:count]
         if target.name == ("optional" if node.value.startswith("opt") else "list"):
-            return (INT, *target.parts)[-count:]
+            index_and_item = (INT, *target.parts)
+            return index_and_item[-count:]
         why = "cannot be range of a comprehension (must be list, map, or dynamic)"
         raise self._error(node.parts[0], f"expression of type '{target}' {why}")

@@ -1,7 +1,7 @@
 """The value of an expression.
 
-An error is not always the end: `a || b` is true if either side is true, even if the other side
-reads a missing field. The same holds for `&&`, `all` and `exists`.
+An error does not always end the evaluation: `a || b` is true if either side is true, even if the
+other side reads a missing field. The same holds for `&&`, `all` and `exists`.
 
 Source: github.com/google/cel-spec, doc/langdef.md, "Evaluation".
 """
@@ -34,7 +34,7 @@ def evaluate(text: str, values: Mapping[str, Any]) -> Any:
     """
     tree = compiled(text)
     try:
-        return _Evaluation().value(tree, {**TYPES, **values})
+        return _Evaluation().evaluate(tree, {**TYPES, **values})
     except CelError:
         raise
     except limits.LimitError:
@@ -45,7 +45,7 @@ def evaluate(text: str, values: Mapping[str, Any]) -> Any:
 
 
 def _known(value: Any) -> Any:
-    """Return a value, or raise the error that stands in its place."""
+    """Return a value, or raise it if it is an error that was deferred until its first use."""
     if isinstance(value, CelError):
         raise value
     return value
@@ -94,7 +94,7 @@ class _Evaluation:
     def __init__(self) -> None:
         self.steps = 0
 
-    def value(self, node: Node, scope: Scope) -> Any:
+    def evaluate(self, node: Node, scope: Scope) -> Any:
         self.steps += 1
         if self.steps > limits.CEL_STEPS.most:
             raise limits.CEL_STEPS.error("an expression is too long")
@@ -108,7 +108,7 @@ class _Evaluation:
             return self._call(node, scope)
         if node.form == "loop":
             return self._loop(node, scope)
-        given = [self.value(part, scope) for part in node.parts]
+        given = [self.evaluate(part, scope) for part in node.parts]
         if node.form in {"list", "map"}:
             return _collection(node, given)
         if node.form == "optional":
@@ -116,7 +116,7 @@ class _Evaluation:
         return _select(node, given[0], given[1] if node.form == "index" else node.value)
 
     def _holds(self, node: Node, scope: Scope) -> bool:
-        value = self.value(node, scope)
+        value = self.evaluate(node, scope)
         if not isinstance(value, bool):
             raise CelError(NO_OVERLOAD)
         return value
@@ -141,21 +141,26 @@ class _Evaluation:
         if name in {"_&&_", "_||_"}:
             return self._decide(((part, scope) for part in node.parts), decisive=name == "_||_")
         if name == "_?_:_":
-            return self.value(node.parts[1 if self._holds(node.parts[0], scope) else 2], scope)
+            condition, if_true, if_false = node.parts
+            return self.evaluate(if_true if self._holds(condition, scope) else if_false, scope)
         given = []
         for part in node.parts:
-            given.append(self.value(part, scope))
-            if name in {".or", ".orValue"} and isinstance(given[0], Maybe) and given[0]:
-                return given[0] if name == ".or" else given[0][0]
+            given.append(self.evaluate(part, scope))
+            receiver = given[0]
+            # If an optional has a value, its fallback is not evaluated.
+            if name in {".or", ".orValue"} and isinstance(receiver, Maybe) and receiver:
+                return receiver if name == ".or" else receiver[0]
         return _apply(name, given)
 
     def _scopes(self, node: Node, scope: Scope) -> Iterator[Scope]:
-        """Yield the variables for each turn of a loop that passes its filter."""
-        target = self.value(node.parts[0], scope)
+        """Yield the variables for each iteration of a loop that passes its filter."""
+        target = self.evaluate(node.parts[0], scope)
         if not isinstance(target, list | dict | Maybe):
             raise CelError(NO_OVERLOAD)
         pairs = target.items() if isinstance(target, dict) else enumerate(target)
-        for turn in pairs if len(node.variables) > 1 else zip(target):
+        # A single variable takes the items of a list or the keys of a map, here as 1-tuples.
+        iterations = pairs if len(node.variables) > 1 else zip(target)
+        for turn in iterations:
             inner = {**scope, **dict(zip(node.variables, turn, strict=True))}
             if all(self._holds(condition, inner) for condition in node.parts[1:-1]):
                 yield inner
@@ -170,7 +175,7 @@ class _Evaluation:
             return sum(self._holds(body, inner) for inner in scopes) == 1
         if name == "filter":
             return [inner[node.variables[0]] for inner in scopes if self._holds(body, inner)]
-        pairs = [(inner[node.variables[0]], self.value(body, inner)) for inner in scopes]
+        pairs = [(inner[node.variables[0]], self.evaluate(body, inner)) for inner in scopes]
         if name == "sortBy":
             return [item for item, _ in sorted(pairs, key=lambda pair: pair[1])]
         if name == "transformMap":
@@ -187,7 +192,14 @@ def _collection(node: Node, given: list[Any]) -> list[Any] | dict[Any, Any]:
     """Return the list or the map of a literal. An item with `?` is left out if it has no value."""
     marks = [part.form == "optional" for part in node.parts]
     if node.form == "list":
-        items = zip(marks, given, strict=True)
-        return [item for is_marked, value in items for item in (value if is_marked else [value])]
-    entries = zip(marks[::2], given[::2], given[1::2], strict=True)
-    return {key: x for is_marked, key, value in entries for x in (value if is_marked else [value])}
+        items: list[Any] = []
+        for is_marked, value in zip(marks, given, strict=True):
+            items.extend(value if is_marked else [value])
+        return items
+    entries: dict[Any, Any] = {}
+    # The parts of a map alternate between keys and values, and the `?` is on the key.
+    for is_marked, key, value in zip(marks[::2], given[::2], given[1::2], strict=True):
+        present_values = value if is_marked else [value]
+        for present in present_values:
+            entries[key] = present
+    return entries

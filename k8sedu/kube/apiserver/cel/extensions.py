@@ -58,11 +58,13 @@ class Format(NamedTuple):
 
 def _semver(text: str, normalize: bool = False) -> Semver:  # noqa: FBT001, FBT002 (CEL has no keywords)
     if normalize and (short := re.fullmatch(r"v?(\d+)(?:\.(\d+))?(?:\.(\d+)(.*))?", text)):
-        text = ".".join(str(int(part or 0)) for part in short.groups()[:3]) + (short[4] or "")
+        *numbers, suffix = short.groups()
+        text = ".".join(str(int(number or 0)) for number in numbers) + (suffix or "")
     match = VERSION.fullmatch(text)
     if match is None:
         raise ValueError(text)
     parts = match[4].split(".") if match[4] else []
+    # Numeric identifiers sort before alphanumeric ones.
     prerelease = tuple((False, int(x)) if x.isdigit() else (True, x) for x in parts)
     return Semver(
         major=int(match[1]),
@@ -84,7 +86,9 @@ def _host(url: SplitResult) -> tuple[str, str]:
     """Return the host name and the port of a URL."""
     host = url.netloc.rpartition("@")[2]
     name, colon, port = host.rpartition(":")
-    return (name.strip("[]"), port) if colon and "]" not in port else (host.strip("[]"), "")
+    if colon and "]" not in port:  # a colon inside brackets belongs to an IPv6 address
+        return name.strip("[]"), port
+    return host.strip("[]"), ""
 
 
 def _ip(text: str) -> Any:
@@ -109,6 +113,13 @@ def _covers(cidr: Any, other: Any) -> bool:
     return bool(other.ip in cidr.network and other.network.prefixlen >= cidr.network.prefixlen)
 
 
+def _compare(left: Any, right: Any) -> int:
+    """Return -1, 0 or 1, as `left` is less than, equal to or greater than `right`."""
+    if left > right:
+        return 1
+    return -1 if left < right else 0
+
+
 def _is_integer(quantity: Quantity) -> bool:
     return quantity.nano % NANO == 0 and abs(quantity.nano) < NANO * 2**63
 
@@ -123,7 +134,9 @@ def _validate(form: Format, text: str) -> Maybe:
     name = form.name.removesuffix("Prefix")
     if name not in NAME_FORMATS:
         raise UnsupportedError(f"the format {name} is not available")
-    problem = NAME_FORMATS[name](text if name == form.name else re.sub("(?<=.)-$", "a", text))
+    if name != form.name:  # unlike a complete name, a prefix may end in a hyphen
+        text = re.sub("(?<=.)-$", "a", text)
+    problem = NAME_FORMATS[name](text)
     return Maybe([[problem]] if problem else [])
 
 
@@ -149,7 +162,7 @@ QUANTITIES: Overloads = {
         " '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'",
     ),
     "isQuantity(string) bool": partial(_parses, Quantity),
-    f"sign({QUANTITY}) int": lambda quantity: (quantity.nano > 0) - (quantity.nano < 0),
+    f"sign({QUANTITY}) int": lambda quantity: _compare(quantity.nano, 0),
     f".isInteger({QUANTITY}) bool": _is_integer,
     f".asInteger({QUANTITY}) int": parser(_as_integer, "cannot convert value to integer"),
     f".asApproximateFloat({QUANTITY}) double": lambda quantity: quantity.nano / NANO,
@@ -171,7 +184,7 @@ ORDERS: Overloads = {
     for signature, compare in (
         (".isLessThan({0}, {0}) bool", operator.lt),
         (".isGreaterThan({0}, {0}) bool", operator.gt),
-        (".compareTo({0}, {0}) int", lambda one, other: (one > other) - (one < other)),
+        (".compareTo({0}, {0}) int", _compare),
     )
 }
 URLS: Overloads = {

@@ -48,7 +48,7 @@ def equal(one: Any, other: Any) -> bool:
 
 
 def parser(parse: Callable[..., Any], message: str) -> Callable[..., Any]:
-    """Return `parse` with the server's message for a wrong text, which stands for `{0}`."""
+    """Wrap `parse` so that it raises a `CelError` with `message`, in which `{0}` is the input."""
 
     def parsed(text: str, *options: Any) -> Any:
         try:
@@ -67,7 +67,9 @@ def _divide(one: int, other: int, word: str = "division") -> int:
     """Divide as Go does, rounding toward zero."""
     if not other:
         raise CelError(f"{word} by zero")
-    return abs(one) // abs(other) * (1 if (one < 0) == (other < 0) else -1)
+    quotient = abs(one) // abs(other)
+    has_same_sign = (one < 0) == (other < 0)
+    return quotient if has_same_sign else -quotient
 
 
 def _text(value: Any) -> str:
@@ -106,7 +108,9 @@ def _format(text: str, values: list[Any]) -> str:
 def _in_zone(part: Callable[[datetime], int], moment: datetime, zone: str = "UTC") -> int:
     if zone != "UTC" and not re.fullmatch(r"[-+]\d\d:\d\d", zone):
         raise UnsupportedError(f"the time zone {zone} is not available")
-    return part(moment if zone == "UTC" else moment + duration(zone.replace(":", "h") + "m"))
+    if zone != "UTC":
+        moment += duration(zone.replace(":", "h") + "m")  # "+05:30" becomes "+05h30m"
+    return part(moment)
 
 
 def _index(items: Sequence[Any], place: int) -> int:
@@ -127,7 +131,10 @@ def _split(text: str, separator: str, most: int = -1) -> list[str]:
         return []
     if separator:
         return text.split(separator, most - 1)
-    return [*text[: most - 1], text[most - 1 :]] if 0 < most < len(text) else list(text)
+    # Without a separator, split into characters; the last part takes the remainder.
+    if 0 < most < len(text):
+        return [*text[: most - 1], text[most - 1 :]]
+    return list(text)
 
 
 def _find_all(text: str, pattern: str, most: int = -1) -> list[str]:
@@ -165,9 +172,9 @@ def _value(optional: Maybe) -> Any:
 
 OPERATORS: Overloads = {
     "_==_(A, A) bool": equal,
-    "_!=_(A, A) bool": lambda one, other: not equal(one, other),
+    "_!=_(A, A) bool": lambda left, right: not equal(left, right),
     "!_(bool) bool": operator.not_,
-    "@in(A, list(A)) bool": lambda item, items: any(equal(item, each) for each in items),
+    "@in(A, list(A)) bool": lambda value, items: any(equal(value, item) for item in items),
     "@in(A, map(A,B)) bool": lambda key, entries: key in entries,
     **{
         f"_{sign}_({pair}) bool": compare
@@ -186,8 +193,8 @@ OPERATORS: Overloads = {
     "_-_(timestamp, duration) timestamp": operator.sub,
     "_-_(timestamp, timestamp) duration": operator.sub,
     "_/_(int, int) int": _divide,
-    "_/_(double, double) double": lambda one, other: one / other if other else one * math.inf,
-    "_%_(int, int) int": lambda one, other: one - other * _divide(one, other, "modulus"),
+    "_/_(double, double) double": lambda left, right: left / right if right else left * math.inf,
+    "_%_(int, int) int": lambda left, right: left - right * _divide(left, right, "modulus"),
     **{
         f"{dot}size({name}) int": len
         for name in ("string", "bytes", "list(A)", "map(A,B)")
@@ -224,7 +231,7 @@ STRINGS: Overloads = {
     ".contains(string, string) bool": operator.contains,
     ".startsWith(string, string) bool": str.startswith,
     ".endsWith(string, string) bool": str.endswith,
-    ".charAt(string, int) string": lambda text, place: text[_index(text, place) : place + 1],
+    ".charAt(string, int) string": lambda text, index: text[_index(text, index) : index + 1],
     ".indexOf(string, string) int": str.find,
     ".indexOf(string, string, int) int": str.find,
     ".lastIndexOf(string, string) int": str.rfind,
@@ -255,10 +262,10 @@ LISTS: Overloads = {
     ".max(list(A)) A": partial(_extreme, max),
     ".indexOf(list(A), A) int": lambda items, x: items.index(x) if x in items else -1,
     ".lastIndexOf(list(A), A) int": lambda items, x: max(
-        (place for place, item in enumerate(items) if item == x), default=-1
+        (index for index, item in enumerate(items) if item == x), default=-1
     ),
     ".distinct(list(A)) list(A)": lambda items: [
-        item for place, item in enumerate(items) if items.index(item) == place
+        item for index, item in enumerate(items) if items.index(item) == index
     ],
     ".sort(list(A)) list(A)": sorted,
     ".reverse(list(A)) list(A)": lambda items: items[::-1],
@@ -266,10 +273,10 @@ LISTS: Overloads = {
     ".flatten(list(A)) list(dyn)": _flatten,
     ".flatten(list(A), int) list(dyn)": _flatten,
     "lists.range(int) list(int)": _range,
-    "sets.contains(list(A), list(A)) bool": lambda one, other: all(x in one for x in other),
-    "sets.intersects(list(A), list(A)) bool": lambda one, other: any(x in one for x in other),
-    "sets.equivalent(list(A), list(A)) bool": lambda one, other: all(
-        x in one and x in other for x in one + other
+    "sets.contains(list(A), list(A)) bool": lambda left, right: all(x in left for x in right),
+    "sets.intersects(list(A), list(A)) bool": lambda left, right: any(x in left for x in right),
+    "sets.equivalent(list(A), list(A)) bool": lambda left, right: all(
+        x in left and x in right for x in left + right
     ),
 }
 OPTIONALS: Overloads = {
@@ -280,8 +287,8 @@ OPTIONALS: Overloads = {
     ".unwrapOpt(list(optional(A))) list(A)": lambda items: [x[0] for x in items if x],
     ".hasValue(optional(A)) bool": bool,
     ".value(optional(A)) A": _value,
-    ".or(optional(A), optional(A)) optional(A)": lambda one, other: one or other,
-    ".orValue(optional(A), A) A": lambda one, other: one[0] if one else other,
+    ".or(optional(A), optional(A)) optional(A)": lambda optional, fallback: optional or fallback,
+    ".orValue(optional(A), A) A": lambda optional, fallback: optional[0] if optional else fallback,
     ".first(list(A)) optional(A)": lambda items: Maybe(items[:1]),
     ".last(list(A)) optional(A)": lambda items: Maybe(items[-1:]),
 }

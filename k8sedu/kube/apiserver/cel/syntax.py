@@ -74,9 +74,11 @@ def library() -> Any:
 def compile_error(text: str, place: int, why: str) -> CelError:
     """Return an error that shows the line of an expression and points at a place in it."""
     before = text[:place].split("\n")
-    line = text.split("\n")[len(before) - 1]
-    where = f"<input>:{len(before)}:{len(before[-1]) + 1}"
-    marker = "." * len(before[-1])
+    line_number = len(before)
+    column = len(before[-1])
+    line = text.split("\n")[line_number - 1]
+    where = f"<input>:{line_number}:{column + 1}"
+    marker = "." * column
     return CelError(f"compilation failed: ERROR: {where}: {why}\n | {line}\n | {marker}^")
 
 
@@ -95,13 +97,15 @@ def compiled(text: str) -> Node:
     celpy = library()
     code = NOT_CODE.sub(_masked, text)
     simple = NOT_IN_GRAMMAR.sub(lambda match: match[0][:-1] + " ", code)
-    # As names, because the parser forgets the positions of these literals.
+    # Turn these literals into names, because the parser does not record their positions.
     simple = re.sub(r"\b(true|false|null)", lambda match: match[0].upper(), simple)
     try:
-        return _Reader(text, code).node(celpy.CELParser().parse(simple))
+        return _Reader(text, code).convert(celpy.CELParser().parse(simple))
     except celpy.CELParseError as error:
-        lines = code.split("\n")[: max(error.line or 1, 1) - 1]
-        place = sum(len(line) + 1 for line in lines) + max(error.column or 1, 1) - 1
+        line_index = max(error.line or 1, 1) - 1
+        column_index = max(error.column or 1, 1) - 1
+        lines = code.split("\n")[:line_index]
+        place = sum(len(line) + 1 for line in lines) + column_index
         raise compile_error(text, place, "Syntax error") from None
     except RecursionError:
         raise UnsupportedError("the expression is nested too deeply") from None
@@ -121,7 +125,8 @@ class _Reader:
         self.code = code
         """The text with its strings and comments masked."""
 
-    def node(self, tree: Any) -> Node:
+    def convert(self, tree: Any) -> Node:
+        # Skip the levels that only wrap a single subtree.
         while len(tree.children) == 1 and hasattr(tree.children[0], "data"):
             if tree.data in {"list_lit", "map_lit"}:
                 break
@@ -139,14 +144,14 @@ class _Reader:
         if tree.data in {"ident_arg", "dot_ident_arg"}:
             return self._call(tree.children[0], (), self._items(tree.children[1:]))
         if tree.data == "unary":
-            return Node("call", start, f"{self.code[start]}_", (self.node(tree.children[1]),))
+            return Node("call", start, f"{self.code[start]}_", (self.convert(tree.children[1]),))
         return self._member(tree) if tree.data.startswith("member") else self._operator(tree)
 
     def _word(self, token: Any) -> str:
         return self.text[token.start_pos : token.end_pos]
 
     def _after(self, offset: int) -> int:
-        """Return the place of the next token."""
+        """Return the offset of the next token."""
         return len(self.code) - len(self.code[offset:].lstrip())
 
     def _has_mark(self, offset: int) -> bool:
@@ -154,9 +159,9 @@ class _Reader:
 
     def _items(self, lists: list[Any]) -> tuple[Node, ...]:
         return tuple(
-            Node("optional", item.meta.start_pos, parts=(self.node(item),))
+            Node("optional", item.meta.start_pos, parts=(self.convert(item),))
             if self._has_mark(item.meta.start_pos)
-            else self.node(item)
+            else self.convert(item)
             for items in lists
             for item in items.children
         )
@@ -169,17 +174,19 @@ class _Reader:
         sign = self.code[place : place + 2]
         sign = sign if sign in {"==", "!=", "<=", ">=", "&&", "||", "in"} else sign[0]
         name = {"in": "@in", "?": "_?_:_"}.get(sign, f"_{sign}_")
-        return Node("call", place, name, tuple(map(self.node, (left, *others))))
+        return Node("call", place, name, tuple(map(self.convert, (left, *others))))
 
     def _member(self, tree: Any) -> Node:
         if tree.data == "member_object":
             raise UnsupportedError("objects cannot be constructed in expressions")
         left, right, *arguments = tree.children
-        target = self.node(left)
+        target = self.convert(left)
         place = self._after(left.meta.end_pos)
         if tree.data == "member_index":
             is_optional = self._has_mark(right.meta.start_pos)
-            return Node("index", place, None, (target, self.node(right)), is_optional=is_optional)
+            return Node(
+                "index", place, None, (target, self.convert(right)), is_optional=is_optional
+            )
         if tree.data == "member_dot_arg":
             return self._call(right, (target,), self._items(arguments))
         if (name := self.code[tree.meta.start_pos : right.end_pos]) in TYPE_NAMES:
@@ -188,6 +195,7 @@ class _Reader:
         return Node("field", place, self._word(right), (target,), is_optional=is_optional)
 
     def _call(self, token: Any, target: tuple[Node, ...], arguments: tuple[Node, ...]) -> Node:
+        """Convert a call or a macro. `receiver` has one node for a method, and none otherwise."""
         name = self._word(token)
         place = self._after(token.end_pos)
         if not target and name == "has":
@@ -206,11 +214,13 @@ class _Reader:
                 parts=(*target, *arguments[count:]),
                 variables=variables,
             )
-        if target and target[0].form == "name" and f"{target[0].value}.{name}" in overloads():
-            return Node("call", place, f"{target[0].value}.{name}", arguments)
+        if target and target[0].form == "name":
+            qualified_name = f"{target[0].value}.{name}"  # such as `sets.contains`
+            if qualified_name in overloads():
+                return Node("call", place, qualified_name, arguments)
         return Node("call", place, f".{name}" if target else name, (*target, *arguments))
 
-    def _literal(self, token: Any, place: int) -> Any:
+    def _literal(self, token: Any, offset: int) -> Any:
         if token.type == "UINT_LIT":
             raise UnsupportedError("unsigned integers are not available")
         try:
@@ -220,7 +230,7 @@ class _Reader:
                 return float(token)
             return _string(self._word(token))
         except ValueError:
-            raise compile_error(self.text, place, "Syntax error") from None
+            raise compile_error(self.text, offset, "Syntax error") from None
 
 
 def _string(token: str) -> str | bytes:
@@ -236,6 +246,9 @@ def _string(token: str) -> str | bytes:
 
 
 def _unescaped(match: re.Match[str]) -> str:
-    if len(match[1]) > 1:
-        return chr(int(match[1], 8) if match[1].isdigit() else int(match[1][1:], 16))
-    return "\a\b\f\n\r\t\v\\'\"`?"["abfnrtv\\'\"`?".index(match[1])]
+    escape = match[1]
+    if len(escape) > 1:  # octal digits, or x, u or U with hexadecimal digits
+        return chr(int(escape, 8) if escape.isdigit() else int(escape[1:], 16))
+    letters = "abfnrtv\\'\"`?"
+    characters = "\a\b\f\n\r\t\v\\'\"`?"
+    return characters[letters.index(escape)]

@@ -140,7 +140,8 @@ def type_of(schema: Schema) -> Type:
         fields = {name: type_of(part) for name, part in properties(schema).items()}
         return Type(kind, (), {word: fields[name] for name in fields for word in spellings(name)})
     if kind == "string" and schema.get("format") in STRING_FORMATS:
-        return Type(STRING_FORMATS[schema["format"]][0])
+        type_name, _ = STRING_FORMATS[schema["format"]]
+        return Type(type_name)
     return DYN if schema.get("x-kubernetes-int-or-string") else SCALARS.get(kind, DYN)
 
 
@@ -164,7 +165,8 @@ def typed(value: Any, schema: Schema) -> Any:
         return {word: item for name, item in present.items() for word in spellings(name)}
     try:
         if isinstance(value, str) and schema.get("format") in STRING_FORMATS:
-            return STRING_FORMATS[schema["format"]][1](value)
+            _, parse = STRING_FORMATS[schema["format"]]
+            return parse(value)
         return float(value) if type(value) is int and schema.get("type") == "number" else value
     except (ValueError, OverflowError):  # raised only if an expression reads this field
         return UnsupportedError(f'cannot read "{value}" as {type_of(schema)}')
