@@ -67,10 +67,10 @@ def born(found: ObjectT, *, rng: Random, now_ms: int) -> ObjectT:
     identity: dict[str, Any] = {"uid": new_uid(rng), "creation_timestamp": to_text(now_ms)}
     if found.HAS_GENERATION:
         identity["generation"] = 1
-    meta = _without_empty(found.metadata, *SERVERS_OWN, "resource_version").evolve(**identity)
+    meta = _strip_metadata(found.metadata, *SERVERS_OWN, "resource_version").evolve(**identity)
     if found.BUILT_IN in FIRST_STATUS:
-        first: Any = type(found).of({"status": FIRST_STATUS[found.BUILT_IN]})
-        return found.evolve(metadata=meta, status=first.status)
+        initial: Any = type(found).of({"status": FIRST_STATUS[found.BUILT_IN]})
+        return found.evolve(metadata=meta, status=initial.status)
     if (
         "status" in found.SUBRESOURCES
         and found.BUILT_IN not in BORN_WITH_STATUS
@@ -79,13 +79,13 @@ def born(found: ObjectT, *, rng: Random, now_ms: int) -> ObjectT:
         found = found.without("status")
         if found.IS_CUSTOM:  # a default for the status applies again when the object is read
             found = with_defaults(found)
-    made = _with_template_count(found.replace("metadata", meta), None)
-    if isinstance(made, Job) and not made.spec.manual_selector:
-        return cast(ObjectT, _selecting_by_uid(made))
-    return made
+    prepared = _update_template_generation(found.replace("metadata", meta), None)
+    if isinstance(prepared, Job) and not prepared.spec.manual_selector:
+        return cast(ObjectT, _generate_job_selector(prepared))
+    return prepared
 
 
-def _without_empty(meta: ObjectMeta, *names: str) -> ObjectMeta:
+def _strip_metadata(meta: ObjectMeta, *names: str) -> ObjectMeta:
     """Return the metadata without the named fields and without empty ones. The server stores
     neither an empty map of labels nor an empty list.
     """
@@ -93,33 +93,33 @@ def _without_empty(meta: ObjectMeta, *names: str) -> ObjectMeta:
     return meta.without(*dropped) if dropped else meta
 
 
-def _selecting_by_uid(job: Job) -> Job:
+def _generate_job_selector(job: Job) -> Job:
     """Return a Job that selects its Pods by its own UID, unless it has a manual selector."""
     template = job.spec.template
     labels = dict(template.metadata.labels)
     for key, value in generated_labels(job).items():
         labels.setdefault(key, value)
     template = template.evolve(metadata=template.metadata.evolve(labels=labels))
-    given = job.spec.selector.match_labels if job.spec.selector else {}
+    match_labels = job.spec.selector.match_labels if job.spec.selector else {}
     selector = LabelSelector(
-        match_labels={"batch.kubernetes.io/controller-uid": job.metadata.uid, **given}
+        match_labels={"batch.kubernetes.io/controller-uid": job.metadata.uid, **match_labels}
     )
     meta = job.metadata.evolve(labels=job.metadata.labels or labels)
     return job.evolve(metadata=meta, spec=job.spec.evolve(template=template, selector=selector))
 
 
-def _with_template_count(new: ObjectT, old: ApiObject | None) -> ObjectT:
+def _update_template_generation(new: ObjectT, old: ApiObject | None) -> ObjectT:
     """Return a DaemonSet with the annotation that counts the versions of its template; return any
     other object unchanged.
     """
     if not isinstance(new, DaemonSet):
         return new
-    number = 1
+    generation = 1
     if isinstance(old, DaemonSet):
-        number = int(old.metadata.annotations.get(TEMPLATE_GENERATION, 1))
+        generation = int(old.metadata.annotations.get(TEMPLATE_GENERATION, 1))
         if not has_same_document(new.spec.template, old.spec.template):
-            number += 1
-    annotations = {**new.metadata.annotations, TEMPLATE_GENERATION: str(number)}
+            generation += 1
+    annotations = {**new.metadata.annotations, TEMPLATE_GENERATION: str(generation)}
     return new.evolve(metadata=new.metadata.evolve(annotations=annotations))
 
 
@@ -127,11 +127,15 @@ def with_first_status(found: ObjectT) -> ObjectT:
     """Return a Pod with the initial status that follows from its spec: its phase and its QoS
     class.
     """
-    return found.replace("status", _first_status(found.spec)) if isinstance(found, Pod) else found
+    return (
+        found.replace("status", _build_initial_status(found.spec))
+        if isinstance(found, Pod)
+        else found
+    )
 
 
 @memoized
-def _first_status(spec: PodSpec) -> PodStatus:
+def _build_initial_status(spec: PodSpec) -> PodStatus:
     return PodStatus(phase="Pending", qos_class=qos_class(spec))
 
 
@@ -172,13 +176,13 @@ def with_status_of(new: ObjectT, old: ObjectT) -> ObjectT:
     the new list of field managers.
     """
     status = cast(Any, new).status
-    made = old.evolve(status={} if status is None else status)
-    with_status = ["annotations"] if isinstance(old, Deployment) else []
+    updated = old.evolve(status={} if status is None else status)
+    metadata_fields = ["annotations"] if isinstance(old, Deployment) else []
     if old.IS_CUSTOM:
-        with_status.append("managed_fields")
-    if not with_status:
-        return made
-    return made.evolve(metadata=_as_in(old.metadata, new.metadata, *with_status))
+        metadata_fields.append("managed_fields")
+    if not metadata_fields:
+        return updated
+    return updated.evolve(metadata=_copy_fields(old.metadata, new.metadata, *metadata_fields))
 
 
 def without_status_of(new: ObjectT, old: ObjectT) -> ObjectT:
@@ -186,48 +190,50 @@ def without_status_of(new: ObjectT, old: ObjectT) -> ObjectT:
     server sets. Increase `generation` if the desired state has changed.
     """
     if isinstance(new, Pod):
-        new = new.evolve(spec=_changed_spec(new.spec, cast(Pod, old).spec))
+        new = new.evolve(spec=_restore_admitted_fields(new.spec, cast(Pod, old).spec))
     else:
         new = with_defaults(new)
     if "status" in new.SUBRESOURCES:
-        new = _as_in(new, old, "status")
-    meta = _as_in(_without_empty(new.metadata), old.metadata, *SERVERS_OWN, "resource_version")
-    if new.HAS_GENERATION and not _wants_the_same(new, old):
+        new = _copy_fields(new, old, "status")
+    meta = _copy_fields(
+        _strip_metadata(new.metadata), old.metadata, *SERVERS_OWN, "resource_version"
+    )
+    if new.HAS_GENERATION and not _has_same_desired_state(new, old):
         meta = meta.evolve(generation=old.metadata.generation + 1)
-    return _with_template_count(new.evolve(metadata=meta), old)
+    return _update_template_generation(new.evolve(metadata=meta), old)
 
 
-def _changed_spec(new: PodSpec, old: PodSpec) -> PodSpec:
+def _restore_admitted_fields(new: PodSpec, old: PodSpec) -> PodSpec:
     """Return the new spec of a Pod. If the client omits values that admission set at creation, add
     them again.
     """
     if new is old:
         return old
     new = with_defaults(Pod(spec=new)).spec
-    kept = {
+    restored = {
         name: getattr(old, name)
         for name in ("priority", "preemption_policy")
         if old.gives(name) and not new.gives(name)
     }
-    return new.evolve(**kept, tolerations=tolerating(new.tolerations))
+    return new.evolve(**restored, tolerations=tolerating(new.tolerations))
 
 
-def _as_in(found: ValueT, other: ValueT, *names: str) -> ValueT:
+def _copy_fields(target: ValueT, source: ValueT, *names: str) -> ValueT:
     """Return a copy of `target` in which these fields are the same as in `source`: with the same
     value, or missing.
     """
-    return found.without(*names).evolve(
-        **{name: getattr(other, name) for name in names if other.gives(name)}
+    return target.without(*names).evolve(
+        **{name: getattr(source, name) for name in names if source.gives(name)}
     )
 
 
-def _wants_the_same(new: ApiObject, old: ApiObject) -> bool:
+def _has_same_desired_state(new: ApiObject, old: ApiObject) -> bool:
     """Return whether two objects are equal except for metadata and status. For a Deployment, the
     annotations must be equal as well.
     """
     if isinstance(new, Deployment) and new.metadata.annotations != old.metadata.annotations:
         return False
-    ours = shallow(new)
-    theirs = shallow(old)
-    names = (ours.keys() | theirs.keys()) - {"apiVersion", "kind", "metadata", "status"}
-    return all(has_same_document(ours.get(name), theirs.get(name)) for name in names)
+    new_fields = shallow(new)
+    old_fields = shallow(old)
+    names = (new_fields.keys() | old_fields.keys()) - {"apiVersion", "kind", "metadata", "status"}
+    return all(has_same_document(new_fields.get(name), old_fields.get(name)) for name in names)

@@ -51,18 +51,18 @@ def allowing(new: ApiObject, old: ApiObject, subresource: Subresource) -> ApiObj
         raise InvalidError.of(
             Pod, new.name, [Problem("spec", f'Invalid value: "{qos_class(old.spec)}": {QOS}')]
         )
-    return old.evolve(spec=_with_sizes(old.spec, new.spec))
+    return old.evolve(spec=_copy_resources(old.spec, new.spec))
 
 
-def _with_sizes(old: PodSpec, new: PodSpec) -> PodSpec:
-    sizes = {
+def _copy_resources(old: PodSpec, new: PodSpec) -> PodSpec:
+    resources = {
         container.name: container.resources for container in (*new.containers, *new.init_containers)
     }
-    parts = {
-        part: tuple(
-            container.evolve(resources=sizes.get(container.name, container.resources))
-            for container in getattr(old, part)
+    changes = {
+        field: tuple(
+            container.evolve(resources=resources.get(container.name, container.resources))
+            for container in getattr(old, field)
         )
-        for part in ("containers", "init_containers")
+        for field in ("containers", "init_containers")
     }
-    return old.evolve(**parts)
+    return old.evolve(**changes)

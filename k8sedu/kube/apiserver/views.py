@@ -114,66 +114,68 @@ def scene(step: Step, first: int) -> Scene:
     if frame is None:
         raise ApiStoryError("got a step without a frame, expected a trace from kube.apiserver.tell")
     names = list(frame.clients)[:CLIENTS]
-    shapes = [*_server(frame), *_strip(frame, first)]
-    for place, name in enumerate(names):
-        shapes += _client(name, frame.clients[name], frame, _top(place))
+    shapes = [*_draw_server(frame), *_draw_revisions(frame, first)]
+    for index, name in enumerate(names):
+        shapes += _draw_client(name, frame.clients[name], frame, _client_top(index))
     if step.actor in names:
-        shapes += _request(step, _top(names.index(step.actor)))
+        shapes += _draw_request(step, _client_top(names.index(step.actor)))
     return Scene(
         shapes=tuple(shapes), caption=caption(step), width=WIDTH, height=HEIGHT, card_width=0
     )
 
 
-def _top(place: int) -> float:
-    return 12.0 + place * (CLIENT_HEIGHT + CLIENT_GAP)
+def _client_top(index: int) -> float:
+    return 12.0 + index * (CLIENT_HEIGHT + CLIENT_GAP)
 
 
-def _server(frame: Frozen) -> Iterator[Shape]:
+def _draw_server(frame: Frozen) -> Iterator[Shape]:
     revision = Words(f"revision {frame.revision}", f"修订版本 {frame.revision}")
     yield from named_box(
         Rect("server", *SERVER, r=8, fill="card", stroke="ink", width=2),
         TextRow("name", "API server", 22, left=16, weight=600, size=16),
         TextRow("revision", revision, 22, right=16, fill="muted", size=14),
     )
-    for place, (name, item) in enumerate(list(frame.objects.items())[:ROWS]):
-        row = Box(SERVER.x + 14, 56 + place * ROW, SERVER.w - 28, ROW - 6)
-        yield from _row(f"server/{name}", item, row, is_outdated=False)
+    for index, (name, stored) in enumerate(list(frame.objects.items())[:ROWS]):
+        row = Box(SERVER.x + 14, 56 + index * ROW, SERVER.w - 28, ROW - 6)
+        yield from _draw_object(f"server/{name}", stored, row, is_outdated=False)
 
 
-def _row(own: str, found: Frozen, box: Box, *, is_outdated: bool) -> Iterator[Shape]:
+def _draw_object(shape_id: str, state: Frozen, box: Box, *, is_outdated: bool) -> Iterator[Shape]:
     """Draw an object: its name, its data, and its version as a badge; dashed if it is outdated."""
     role, stroke = ("orange", "orange") if is_outdated else ("green", "line")
-    text = "  ".join(f"{key}={value}" for key, value in found.data.items())
-    name = own.rpartition("/")[2]
+    text = "  ".join(f"{key}={value}" for key, value in state.data.items())
+    name = shape_id.rpartition("/")[2]
     text = fit(f"{name}   {text}", box.w - 70, 14)
     yield from named_box(
-        Rect(own, *box, r=5, fill="paper", stroke=stroke, dashed=is_outdated, layer=1),
+        Rect(shape_id, *box, r=5, fill="paper", stroke=stroke, dashed=is_outdated, layer=1),
         TextRow("text", text, left=10, size=14),
     )
     fill, ink = ("paper", "ink") if is_outdated else (role, f"on:{role}")
     badge_x = box.x + box.w - _BADGE_MARGIN - _BADGE_WIDTH
-    place = badge_x, box.y + 4, _BADGE_WIDTH, box.h - 8
-    yield Rect(f"{own}/badge", *place, r=10, fill=fill, stroke=role, dashed=is_outdated, layer=2)
+    badge_box = badge_x, box.y + 4, _BADGE_WIDTH, box.h - 8
+    yield Rect(
+        f"{shape_id}/badge", *badge_box, r=10, fill=fill, stroke=role, dashed=is_outdated, layer=2
+    )
     x = badge_x + _BADGE_WIDTH // 2
-    yield Label(f"{own}/version", x, box.level, found.version, weight=600, fill=ink, layer=3)
+    yield Label(f"{shape_id}/version", x, box.level, state.version, weight=600, fill=ink, layer=3)
 
 
-def _client(name: str, client: Frozen, frame: Frozen, top: float) -> Iterator[Shape]:
-    own = f"client/{name}"
-    card = Rect(own, LEFT, top, CLIENT_WIDTH, CLIENT_HEIGHT, r=8, fill="card", stroke="line")
+def _draw_client(name: str, client: Frozen, frame: Frozen, top: float) -> Iterator[Shape]:
+    shape_id = f"client/{name}"
+    card = Rect(shape_id, LEFT, top, CLIENT_WIDTH, CLIENT_HEIGHT, r=8, fill="card", stroke="line")
     yield from named_box(
         card,
         TextRow("name", name, 18, left=12, weight=600, size=15),
-        TextRow("says", _connection(client), 18, right=12, fill="muted", size=12.5),
+        TextRow("says", _describe_connection(client), 18, right=12, fill="muted", size=12.5),
     )
-    for place, (key, copy) in enumerate(list(client.copies.items())[:_MAX_COPIES]):
-        now = frame.objects.get(key)
-        is_old = now is None or now.version != copy.version
-        row = Box(LEFT + 8, top + 32 + place * (ROW - 4), CLIENT_WIDTH - 16, ROW - 6)
-        yield from _row(f"{own}/{key}", copy, row, is_outdated=is_old)
+    for index, (key, copy) in enumerate(list(client.copies.items())[:_MAX_COPIES]):
+        stored = frame.objects.get(key)
+        is_outdated = stored is None or stored.version != copy.version
+        row = Box(LEFT + 8, top + 32 + index * (ROW - 4), CLIENT_WIDTH - 16, ROW - 6)
+        yield from _draw_object(f"{shape_id}/{key}", copy, row, is_outdated=is_outdated)
 
 
-def _connection(client: Frozen) -> Words:
+def _describe_connection(client: Frozen) -> Words:
     """Return the text about a client's connection: whether it is connected, and the last version
     that it has seen.
     """
@@ -188,7 +190,7 @@ def _connection(client: Frozen) -> Words:
     )
 
 
-def _request(step: Step, top: float) -> Iterator[Shape]:
+def _draw_request(step: Step, top: float) -> Iterator[Shape]:
     """Draw the request and the response between client and server; for an event of a watch, the
     arrow starts at the server.
     """
@@ -226,18 +228,18 @@ def _request(step: Step, top: float) -> Iterator[Shape]:
             "request/asks",
             middle,
             y - 16,
-            fit(_asked(step), right - left - 8, 14),
+            fit(_describe_request(step), right - left - 8, 14),
             size=14,
             weight=600,
             layer=5,
         )
     if code:
-        answer = f"{code} {detail.get('reason', '')}".strip()
+        response = f"{code} {detail.get('reason', '')}".strip()
         yield Label(
             "request/answer",
             middle,
             y + 17,
-            answer,
+            response,
             size=14,
             weight=600,
             fill="ink" if code >= 400 else "muted",
@@ -245,8 +247,8 @@ def _request(step: Step, top: float) -> Iterator[Shape]:
         )
 
 
-def _asked(step: Step) -> str:
-    verb = {
+def _describe_request(step: Step) -> str:
+    methods = {
         "create": "POST",
         "update": "PUT",
         "read": "GET",
@@ -256,28 +258,37 @@ def _asked(step: Step) -> str:
         "watch": "WATCH",
     }
     detail = step.detail
-    word = verb.get(detail.get("verb", step.kind), step.kind.upper())
-    sent = detail.get("sent") or (detail.get("version") if step.kind == "watch" else "")
-    return " ".join(filter(None, (word, detail.get("target", ""), f"@{sent}" if sent else "")))
+    method = methods.get(detail.get("verb", step.kind), step.kind.upper())
+    version = detail.get("sent") or (detail.get("version") if step.kind == "watch" else "")
+    return " ".join(
+        filter(None, (method, detail.get("target", ""), f"@{version}" if version else ""))
+    )
 
 
-def _strip(frame: Frozen, first: int) -> Iterator[Shape]:
+def _draw_revisions(frame: Frozen, first_revision: int) -> Iterator[Shape]:
     """Draw the revisions of this story, the newest on the right; compacted ones are empty and
     dashed.
     """
     y = STRIP_Y + CELL / 2
     name = Words("revisions", "修订版本")
     yield muted_text("strip/name", LEFT, y, name)
-    shown = [entry for entry in frame.history if entry.revision > first][-CELLS:]
-    for place, entry in enumerate(shown):
-        x = LEFT + _STRIP_LABEL_WIDTH + place * (_CELL_WIDTH + _CELL_GAP)
-        is_gone = entry.revision < frame.compacted
+    entries = [entry for entry in frame.history if entry.revision > first_revision][-CELLS:]
+    for index, entry in enumerate(entries):
+        x = LEFT + _STRIP_LABEL_WIDTH + index * (_CELL_WIDTH + _CELL_GAP)
+        is_compacted = entry.revision < frame.compacted
         role = {"ADDED": "green", "MODIFIED": "blue", "DELETED": "vermillion"}[entry.event]
-        fill, stroke, ink = ("paper", "grey", "muted") if is_gone else (role, role, f"on:{role}")
+        fill, stroke, ink = (
+            ("paper", "grey", "muted") if is_compacted else (role, role, f"on:{role}")
+        )
         cell = x, STRIP_Y, _CELL_WIDTH, CELL
         yield from named_box(
             Rect(
-                f"revision/{entry.revision}", *cell, r=4, fill=fill, stroke=stroke, dashed=is_gone
+                f"revision/{entry.revision}",
+                *cell,
+                r=4,
+                fill=fill,
+                stroke=stroke,
+                dashed=is_compacted,
             ),
             TextRow("text", f"{entry.revision}{SIGNS[entry.event]}", weight=600, fill=ink),
         )
@@ -293,10 +304,10 @@ def caption(step: Step) -> Words:
     >>> caption(Step(0, 0, "read", "ann", Frozen(target="web", version="9", code=200), None)).en
     '**ann reads web** and keeps a copy of version 9.'
     """
-    words = {"actor": step.actor, "sent": "", "target": "", **step.detail}
+    fields = {"actor": step.actor, "sent": "", "target": "", **step.detail}
     kind = "told_bookmark" if step.detail.get("event") == "BOOKMARK" else step.kind
     english, chinese = CAPTIONS[kind]
-    return Words(english.format(**words), chinese.format(**words))
+    return Words(english.format(**fields), chinese.format(**fields))
 
 
 CAPTIONS = {

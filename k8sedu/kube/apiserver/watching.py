@@ -121,24 +121,24 @@ class Watch:
         """Return the new events; if `most` is given, return at most that many."""
         ready = self._ready
         if self.is_open and (most is None or len(ready) < most):
-            self._fetch()
+            self._fetch_events()
         if not ready:
             return []
         count = len(ready) if most is None else min(most, len(ready))
         return [ready.popleft() for _ in range(count)]
 
-    def _fetch(self) -> None:
+    def _fetch_events(self) -> None:
         """Fetch new events, followed by a bookmark if one is due."""
         if self._feed is None:
-            self._empty_hub()
+            self._drain_hub()
         elif self._feed.read() is not self._cursor:
-            self._read_on(self._feed)
+            self._read_feed(self._feed)
         if self._bookmark_due and self.is_open:
             self._bookmark_due = False
             self.tell(bookmark(self.cls, self.storage.revision))
 
-    def _read_on(self, news: News) -> None:
-        last = news.read()
+    def _read_feed(self, feed: News) -> None:
+        last = feed.read()
         while self._cursor is not last:
             assert self._cursor.next is not None
             self._cursor = self._cursor.next
@@ -148,7 +148,7 @@ class Watch:
             if event.type == "ERROR":
                 self.close()
 
-    def _empty_hub(self) -> None:
+    def _drain_hub(self) -> None:
         """Fetch events from etcd. If a response did not fit into the buffer, it arrives as soon as
         there is space again.
         """
@@ -161,15 +161,15 @@ class Watch:
                     self.fail(ExpiredError(WATCH_EXPIRED))
                     return
                 for event in response.events:
-                    if _lacks_past(event):
+                    if _lacks_previous_version(event):
                         kv = event.kv
                         message = PAST_IS_GONE.format(kv.key.decode(), kv.mod_revision, event.type)
                         self.fail(InternalError.of(message))
                         return
-                    self._ready.extend(self._judged(event))
+                    self._ready.extend(self._convert_event(event))
             hub.sync()
 
-    def _judged(self, event: Event) -> list[WatchEvent]:
+    def _convert_event(self, event: Event) -> list[WatchEvent]:
         """Return the events that a change causes for this selection: an object is added, modified
         or deleted, or there is no event.
         """
@@ -177,11 +177,11 @@ class Watch:
         if new is not None and self.selection.is_everything:  # the previous version does not matter
             return [WatchEvent("MODIFIED" if event.prev_kv is not None else "ADDED", new)]
         old = self.storage.decode(self.cls, event.prev_kv) if event.prev_kv is not None else None
-        is_in = new is not None and self.selection.matches(new)
-        was_in = old is not None and self.selection.matches(old)
-        if is_in:
-            return [WatchEvent("MODIFIED" if was_in else "ADDED", new)]
-        if was_in:
+        is_selected = new is not None and self.selection.matches(new)
+        was_selected = old is not None and self.selection.matches(old)
+        if is_selected:
+            return [WatchEvent("MODIFIED" if was_selected else "ADDED", new)]
+        if was_selected:
             assert old is not None
             return [WatchEvent("DELETED", with_version(old, event.kv.mod_revision))]
         return []
@@ -230,18 +230,18 @@ class WatchCache:
 
     def of(self, cls: type[ApiObject], namespace: str = "") -> News:
         """Return the changes to the objects of a kind from now on, in all namespaces or in one."""
-        news = self._feeds.get((cls, namespace))
-        if news is not None:
-            news.read()
-        if news is None or not news.watch.is_open:
+        feed = self._feeds.get((cls, namespace))
+        if feed is not None:
+            feed.read()
+        if feed is None or not feed.watch.is_open:
             self._streams -= 1  # negative, since clients use only positive numbers
-            news = self._feeds[cls, namespace] = News(
+            feed = self._feeds[cls, namespace] = News(
                 self.storage, cls, namespace, stream=self._streams
             )
-        return news
+        return feed
 
 
-def _lacks_past(event: Event) -> bool:
+def _lacks_previous_version(event: Event) -> bool:
     """Return whether an event does not contain the previous version of the object, although there
     was one.
     """

@@ -64,9 +64,9 @@ class DeniedError(ApiError):
     """A webhook denies a write. The webhook chooses the code and the reason."""
 
     def __init__(self, name: str, status: Document) -> None:
-        why = status.get("message") or status.get("reason")
+        explanation = status.get("message") or status.get("reason")
         denied = f'admission webhook "{name}" denied the request'
-        super().__init__(f"{denied}: {why}" if why else f"{denied} {WITHOUT}")
+        super().__init__(f"{denied}: {explanation}" if explanation else f"{denied} {WITHOUT}")
         self.code = max(400, int(status.get("code") or 0))
         self.reason = str(status.get("reason") or "")
 
@@ -85,23 +85,25 @@ def url_of(webhook: Document, server: Any) -> str:
     """
     config = webhook.get("clientConfig") or {}
     url = str(config.get("url") or "")
-    place = config.get("service")
-    if place:
-        service = server.storage.get(Service, place.get("namespace", ""), place.get("name", ""))
+    reference = config.get("service")
+    if reference:
+        service = server.storage.get(
+            Service, reference.get("namespace", ""), reference.get("name", "")
+        )
         if service is None or service.spec.type != "ExternalName":
             return ""
-        path = str(place.get("path") or "/").lstrip("/")
-        url = f"https://{service.spec.external_name}:{place.get('port') or 443}/{path}"
-    return url if _is_here(urlsplit(url).hostname or "") else ""
+        path = str(reference.get("path") or "/").lstrip("/")
+        url = f"https://{service.spec.external_name}:{reference.get('port') or 443}/{path}"
+    return url if _is_loopback(urlsplit(url).hostname or "") else ""
 
 
 def service_of(webhook: Document, server: Any) -> Document | None:
     """Return the reference to a webhook's Service, unless the webhook is outside the cluster."""
-    place: Document | None = (webhook.get("clientConfig") or {}).get("service")
-    if not place:
+    reference: Document | None = (webhook.get("clientConfig") or {}).get("service")
+    if not reference:
         return None
-    service = server.storage.get(Service, place.get("namespace", ""), place.get("name", ""))
-    return None if service is not None and service.spec.type == "ExternalName" else place
+    service = server.storage.get(Service, reference.get("namespace", ""), reference.get("name", ""))
+    return None if service is not None and service.spec.type == "ExternalName" else reference
 
 
 def check_endpoints(webhook: Document, place: Document, server: Any) -> None:
@@ -118,7 +120,7 @@ def check_endpoints(webhook: Document, place: Document, server: Any) -> None:
         raise NoAnswerError(f'failed to call webhook: Post "{url}": {obstacle.error}')
 
 
-def _is_here(host: str) -> bool:
+def _is_loopback(host: str) -> bool:
     try:
         return host == "localhost" or ip_address(host).is_loopback
     except ValueError:
@@ -138,10 +140,10 @@ def ask(webhook: Document, url: str, review: Document, body: bytes) -> Response:
         DeniedError: the webhook denies the write.
         NoAnswerError: the webhook does not respond, or its response is not valid.
     """
-    seconds = webhook.get("timeoutSeconds") or 10
-    answer = _post(webhook, f"{url}?timeout={seconds}s", body, seconds)
+    timeout_s = webhook.get("timeoutSeconds") or 10
+    response_body = _post_review(webhook, f"{url}?timeout={timeout_s}s", body, timeout_s)
     try:
-        response = json.loads(answer)["response"]
+        response = json.loads(response_body)["response"]
         uid = response.get("uid")
         is_allowed = response.get("allowed")
         encoded_patch = response.get("patch")
@@ -150,14 +152,14 @@ def ask(webhook: Document, url: str, review: Document, body: bytes) -> Response:
     except (ValueError, LookupError, TypeError, AttributeError) as error:
         raise NoAnswerError(f"failed to call webhook: invalid response: {error}") from None
     if uid != review["uid"]:
-        why = f'expected response.uid="{review["uid"]}", got "{uid}"'
-        raise NoAnswerError(f"received invalid webhook response: {why}")
+        reason = f'expected response.uid="{review["uid"]}", got "{uid}"'
+        raise NoAnswerError(f"received invalid webhook response: {reason}")
     if not is_allowed:
         raise DeniedError(webhook["name"], response.get("status") or {})
     return Response(patch, warnings)
 
 
-def _post(webhook: Document, url: str, body: bytes, seconds: float) -> bytes:
+def _post_review(webhook: Document, url: str, body: bytes, timeout_s: float) -> bytes:
     """Send a POST request to a webhook, and return the body of the response. Redirects are not
     followed.
     """
@@ -167,23 +169,23 @@ def _post(webhook: Document, url: str, body: bytes, seconds: float) -> bytes:
     address = parts.hostname or "", parts.port or 443
     try:
         connection = HTTPConnection(*address)
-        connection.sock = _verified(webhook["clientConfig"], address, seconds)
+        connection.sock = _connect_tls(webhook["clientConfig"], address, timeout_s)
         try:
             connection.request("POST", f"{parts.path or '/'}?{parts.query}", body, HEADERS)
             response = connection.getresponse()
-            answer = response.read(MOST_BYTES)
+            response_body = response.read(MOST_BYTES)
         finally:
             connection.close()
     except (OSError, HTTPException, ValueError) as error:
-        why = f'Post "{url}": {_in_go(error, parts.netloc)}'
-        raise NoAnswerError(f"failed to call webhook: {why}") from None
+        reason = f'Post "{url}": {_describe_connection_error(error, parts.netloc)}'
+        raise NoAnswerError(f"failed to call webhook: {reason}") from None
     if response.status != 200:
-        why = 'an error on the server ("unknown") has prevented the request from succeeding'
-        raise NoAnswerError(f"failed to call webhook: {why}")
-    return answer
+        reason = 'an error on the server ("unknown") has prevented the request from succeeding'
+        raise NoAnswerError(f"failed to call webhook: {reason}")
+    return response_body
 
 
-def _verified(config: Document, address: tuple[str, int], seconds: float) -> SSLSocket:
+def _connect_tls(config: Document, address: tuple[str, int], timeout_s: float) -> SSLSocket:
     """Return an encrypted connection to a webhook whose certificate is valid."""
     # A browser's Python has no `ssl`, and calls no webhooks.
     from socket import create_connection
@@ -194,7 +196,7 @@ def _verified(config: Document, address: tuple[str, int], seconds: float) -> SSL
     context = client_context(cadata=base64.b64decode(config.get("caBundle") or ""))
 
     def connect(name: str) -> SSLSocket:
-        return context.wrap_socket(create_connection(address, seconds), server_hostname=name)
+        return context.wrap_socket(create_connection(address, timeout_s), server_hostname=name)
 
     if service := config.get("service"):
         # The API server expects the name of the Service, even behind an ExternalName. A certificate
@@ -204,11 +206,11 @@ def _verified(config: Document, address: tuple[str, int], seconds: float) -> SSL
     return connect(address[0])
 
 
-def _in_go(error: Exception, address: str) -> str:
+def _describe_connection_error(error: Exception, address: str) -> str:
     """Return the API server's message for a connection error."""
     if verify_message := getattr(error, "verify_message", ""):
-        why = _GO_MESSAGES.get(getattr(error, "verify_code", 0), verify_message)
-        return f"tls: failed to verify certificate: x509: {why}"
+        reason = _GO_MESSAGES.get(getattr(error, "verify_code", 0), verify_message)
+        return f"tls: failed to verify certificate: x509: {reason}"
     if isinstance(error, ConnectionRefusedError):
         return f"dial tcp {address}: connect: connection refused"
     return "context deadline exceeded" if isinstance(error, TimeoutError) else str(error)
@@ -230,34 +232,36 @@ def webhook_problems(document: Document) -> Iterator[Problem]:
     ['webhooks[0].sideEffects', 'webhooks[0].admissionReviewVersions']
     """
     names = set()
-    for place, webhook in enumerate(document.get("webhooks") or ()):
-        where = f"webhooks[{place}]"
+    for index, webhook in enumerate(document.get("webhooks") or ()):
+        path = f"webhooks[{index}]"
         name = str(webhook.get("name") or "")
         if name.count(".") < 2:
-            why = "should be a domain with at least three segments separated by dots"
-            yield invalid(f"{where}.name", name, why)
+            detail = "should be a domain with at least three segments separated by dots"
+            yield invalid(f"{path}.name", name, detail)
         if webhook.get("sideEffects") not in EFFECTS:
-            yield required(f"{where}.sideEffects", f"must specify one of {', '.join(EFFECTS)}")
+            yield required(f"{path}.sideEffects", f"must specify one of {', '.join(EFFECTS)}")
         if not 1 <= (webhook.get("timeoutSeconds") or 10) <= 30:
-            why = "the timeout value must be between 1 and 30 seconds"
-            yield invalid(f"{where}.timeoutSeconds", webhook["timeoutSeconds"], why)
-        yield from _address_problems(webhook.get("clientConfig") or {}, f"{where}.clientConfig")
+            detail = "the timeout value must be between 1 and 30 seconds"
+            yield invalid(f"{path}.timeoutSeconds", webhook["timeoutSeconds"], detail)
+        yield from _validate_client_config(
+            webhook.get("clientConfig") or {}, f"{path}.clientConfig"
+        )
         if not webhook.get("admissionReviewVersions"):
-            versions = f"{where}.admissionReviewVersions"
-            yield required(versions, "must specify one of v1, v1beta1")
+            versions_path = f"{path}.admissionReviewVersions"
+            yield required(versions_path, "must specify one of v1, v1beta1")
         if name in names:
-            yield duplicate(f"{where}.name", name)
+            yield duplicate(f"{path}.name", name)
         names.add(name)
 
 
-def _address_problems(config: Document, field: str) -> Iterator[Problem]:
+def _validate_client_config(config: Document, field: str) -> Iterator[Problem]:
     if bool(config.get("url")) == bool(config.get("service")):
         yield required(field, "exactly one of url or service is required")
     elif config.get("url"):
         parts = urlsplit(str(config["url"]))
         if parts.scheme != "https":
-            why = "'https' is the only allowed URL scheme; desired format: https://host[/path]"
-            yield invalid(f"{field}.url", parts.scheme, why)
+            detail = "'https' is the only allowed URL scheme; desired format: https://host[/path]"
+            yield invalid(f"{field}.url", parts.scheme, detail)
         if parts.query:
-            why = "query parameters are not permitted in the URL"
-            yield invalid(f"{field}.url", parts.query, why)
+            detail = "query parameters are not permitted in the URL"
+            yield invalid(f"{field}.url", parts.query, detail)

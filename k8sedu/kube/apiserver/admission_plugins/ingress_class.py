@@ -19,9 +19,13 @@ def with_ingress_class(known: Lookup, found: Ingress) -> Ingress:
         return found
     kind = next(resource.cls for resource in built_in() if resource.kind == "IngressClass")
     defaults = [
-        each for each in known.all(kind) if each.metadata.annotations.get(IS_DEFAULT) == "true"
+        ingress_class
+        for ingress_class in known.all(kind)
+        if ingress_class.metadata.annotations.get(IS_DEFAULT) == "true"
     ]
     if not defaults:
         return found
-    newest = max(defaults, key=lambda each: each.metadata.creation_timestamp or "")
+    newest = max(
+        defaults, key=lambda ingress_class: ingress_class.metadata.creation_timestamp or ""
+    )
     return found.evolve(spec=found.spec.evolve(ingress_class_name=newest.name))

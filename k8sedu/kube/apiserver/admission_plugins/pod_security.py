@@ -89,185 +89,208 @@ class Check(NamedTuple):
     detail: Detail
 
 
-def _containers(spec: Spec) -> Iterator[Spec]:
-    for part in ("initContainers", "containers", "ephemeralContainers"):
-        yield from spec.get(part) or ()
+def _iter_containers(spec: Spec) -> Iterator[Spec]:
+    for field in ("initContainers", "containers", "ephemeralContainers"):
+        yield from spec.get(field) or ()
 
 
-def _context(part: Spec) -> Spec:
-    return part.get("securityContext") or {}
+def _security_context(pod_or_container: Spec) -> Spec:
+    return pod_or_container.get("securityContext") or {}
 
 
-def _said(names: list[str], what: str, thing: str = "container") -> str:
+def _name_offenders(names: list[str], complaint: str, noun: str = "container") -> str:
     """Return a sentence about the named containers, or "" if there are none.
 
-    >>> _said(["a", "b"], "must not"), _said([], "must not")
+    >>> _name_offenders(["a", "b"], "must not"), _name_offenders([], "must not")
     ('containers "a", "b" must not', '')
     """
     if not names:
         return ""
     quoted = ", ".join(f'"{name}"' for name in names)
-    return f"{_pluralize(thing, len(names))} {quoted} {what}".rstrip()
+    return f"{_pluralize(noun, len(names))} {quoted} {complaint}".rstrip()
 
 
 def _pluralize(noun: str, count: int) -> str:
     return f"{noun}s" if count > 1 else noun
 
 
-def _where(holds: Callable[[Spec], Any], what: str) -> Detail:
+def _build_container_check(is_wrong: Callable[[Spec], Any], complaint: str) -> Detail:
     """Return a check that lists the containers for which `is_wrong` is true."""
 
-    def detail(spec: Spec) -> str:
-        return _said([found["name"] for found in _containers(spec) if holds(found)], what)
+    def check(spec: Spec) -> str:
+        return _name_offenders(
+            [container["name"] for container in _iter_containers(spec) if is_wrong(container)],
+            complaint,
+        )
 
-    return detail
+    return check
 
 
-def _required(name: str, is_right: Callable[[Any], bool], what: str) -> Detail:
+def _build_required_check(name: str, is_right: Callable[[Any], bool], complaint: str) -> Detail:
     """Return a check that every container has the right value of a setting; the Pod's value applies
     to containers without their own.
     """
 
-    def detail(spec: Spec) -> str:
-        default = _context(spec).get(name)
-        wrong = [
-            found["name"]
-            for found in _containers(spec)
-            if not is_right(_context(found).get(name, default))
+    def check(spec: Spec) -> str:
+        default = _security_context(spec).get(name)
+        offenders = [
+            container["name"]
+            for container in _iter_containers(spec)
+            if not is_right(_security_context(container).get(name, default))
         ]
-        return _said(wrong, what, "pod or container")
+        return _name_offenders(offenders, complaint, "pod or container")
 
-    return detail
+    return check
 
 
-def _added(spec: Spec, allowed: frozenset[str]) -> str:
+def _check_added_capabilities(spec: Spec, allowed: frozenset[str]) -> str:
     """Return an error message if containers add capabilities that are not allowed, otherwise ""."""
     names = []
-    extra = dict[str, None]()
-    for found in _containers(spec):
-        added = (_context(found).get("capabilities") or {}).get("add") or ()
+    all_forbidden = dict[str, None]()
+    for container in _iter_containers(spec):
+        added = (_security_context(container).get("capabilities") or {}).get("add") or ()
         forbidden = [name for name in added if name not in allowed]
         if forbidden:
-            names.append(found["name"])
-        extra |= dict.fromkeys(forbidden)
-    listed = ", ".join(f'"{name}"' for name in sorted(extra))
-    return _said(names, f"must not include {listed} in securityContext.capabilities.add")
+            names.append(container["name"])
+        all_forbidden |= dict.fromkeys(forbidden)
+    quoted = ", ".join(f'"{name}"' for name in sorted(all_forbidden))
+    return _name_offenders(names, f"must not include {quoted} in securityContext.capabilities.add")
 
 
-def _capabilities(spec: Spec) -> str:
-    def keeps_capabilities(found: Spec) -> bool:
-        capabilities = _context(found).get("capabilities") or {}
+def _check_restricted_capabilities(spec: Spec) -> str:
+    def keeps_capabilities(container: Spec) -> bool:
+        capabilities = _security_context(container).get("capabilities") or {}
         return "ALL" not in (capabilities.get("drop") or ())
 
-    keeps = _where(keeps_capabilities, 'must set securityContext.capabilities.drop=["ALL"]')
-    details = keeps(spec), _added(spec, frozenset(("NET_BIND_SERVICE",)))
+    check_dropped = _build_container_check(
+        keeps_capabilities, 'must set securityContext.capabilities.drop=["ALL"]'
+    )
+    details = check_dropped(spec), _check_added_capabilities(spec, frozenset(("NET_BIND_SERVICE",)))
     return "; ".join(filter(None, details))
 
 
-def _shared(spec: Spec) -> str:
-    return ", ".join(f"{n}=true" for n in ("hostNetwork", "hostPID", "hostIPC") if spec.get(n))
+def _check_host_namespaces(spec: Spec) -> str:
+    return ", ".join(
+        f"{field}=true" for field in ("hostNetwork", "hostPID", "hostIPC") if spec.get(field)
+    )
 
 
-def _ports(spec: Spec) -> str:
-    used = {
-        found["name"]: [
-            port["hostPort"] for port in found.get("ports") or () if port.get("hostPort")
+def _check_host_ports(spec: Spec) -> str:
+    by_container = {
+        container["name"]: [
+            port["hostPort"] for port in container.get("ports") or () if port.get("hostPort")
         ]
-        for found in _containers(spec)
+        for container in _iter_containers(spec)
     }
-    ports = sorted({port for host_ports in used.values() for port in host_ports})
-    names = [name for name, host_ports in used.items() if host_ports]
+    ports = sorted({port for host_ports in by_container.values() for port in host_ports})
+    names = [name for name, host_ports in by_container.items() if host_ports]
     verb = "use" if len(names) > 1 else "uses"
     noun = _pluralize("hostPort", len(ports))
-    return _said(names, f"{verb} {noun} {', '.join(map(str, ports))}")
+    return _name_offenders(names, f"{verb} {noun} {', '.join(map(str, ports))}")
 
 
-def _volumes(spec: Spec, is_allowed: Callable[[str], bool], what: str) -> str:
+def _check_volume_types(spec: Spec, is_allowed: Callable[[str], bool], type_noun: str) -> str:
     """Name the volumes of forbidden types. With a `type_noun`, name their types as well."""
     kinds = {
         volume["name"]: next((key for key in volume if key != "name"), "emptyDir")
         for volume in spec.get("volumes") or ()
     }
-    wrong = {name: kind for name, kind in kinds.items() if not is_allowed(kind)}
-    types = _said(sorted(set(wrong.values())), "", what)
-    verb = "use" if len(wrong) > 1 else "uses"
-    return _said(list(wrong), f"{verb} {types}" if what else "", "volume")
+    forbidden = {name: kind for name, kind in kinds.items() if not is_allowed(kind)}
+    types = _name_offenders(sorted(set(forbidden.values())), "", type_noun)
+    verb = "use" if len(forbidden) > 1 else "uses"
+    return _name_offenders(list(forbidden), f"{verb} {types}" if type_noun else "", "volume")
 
 
-def _sysctls(spec: Spec) -> str:
-    names = (found["name"] for found in _context(spec).get("sysctls") or ())
+def _check_sysctls(spec: Spec) -> str:
+    names = (sysctl["name"] for sysctl in _security_context(spec).get("sysctls") or ())
     return ", ".join(name for name in names if name not in SYSCTLS)
 
 
-def _setters(spec: Spec, is_wrong: Callable[[Spec], Any], what: str) -> str:
+def _check_contexts(spec: Spec, is_wrong: Callable[[Spec], Any], complaint: str) -> str:
     """Return a sentence about the Pod and the containers whose security context is wrong, or ""."""
-    pod = "pod" if is_wrong(_context(spec)) else ""
-    containers = _where(lambda found: is_wrong(_context(found)), "")(spec)
-    who = " and ".join(filter(None, (pod, containers)))
-    return f"{who} {what}" if who else ""
+    pod = "pod" if is_wrong(_security_context(spec)) else ""
+    containers = _build_container_check(
+        lambda container: is_wrong(_security_context(container)), ""
+    )(spec)
+    offenders = " and ".join(filter(None, (pod, containers)))
+    return f"{offenders} {complaint}" if offenders else ""
 
 
-def _root(spec: Spec) -> str:
-    return _setters(spec, lambda context: context.get("runAsUser") == 0, "must not set runAsUser=0")
-
-
-def _non_root(spec: Spec) -> str:
-    what = "set securityContext.runAsNonRoot"
-    wrong = _setters(
-        spec, lambda context: context.get("runAsNonRoot") is False, f"must not {what}=false"
+def _check_run_as_user(spec: Spec) -> str:
+    return _check_contexts(
+        spec, lambda context: context.get("runAsUser") == 0, "must not set runAsUser=0"
     )
-    return wrong or _required("runAsNonRoot", bool, f"must {what}=true")(spec)
 
 
-def _unconfined(spec: Spec, profile: str, title: str) -> str:
-    return _setters(
+def _check_run_as_non_root(spec: Spec) -> str:
+    action = "set securityContext.runAsNonRoot"
+    detail = _check_contexts(
+        spec, lambda context: context.get("runAsNonRoot") is False, f"must not {action}=false"
+    )
+    return detail or _build_required_check("runAsNonRoot", bool, f"must {action}=true")(spec)
+
+
+def _check_unconfined(spec: Spec, profile: str, title: str) -> str:
+    return _check_contexts(
         spec,
         lambda context: (context.get(profile) or {}).get("type") == "Unconfined",
         f'must not set {title} to "Unconfined"',
     )
 
 
-def _apparmor_off(spec: Spec) -> str:
-    return _unconfined(spec, "appArmorProfile", "AppArmor profile type")
+def _check_apparmor(spec: Spec) -> str:
+    return _check_unconfined(spec, "appArmorProfile", "AppArmor profile type")
 
 
-def _seccomp_off(spec: Spec) -> str:
-    return _unconfined(spec, "seccompProfile", "securityContext.seccompProfile.type")
+def _check_baseline_seccomp(spec: Spec) -> str:
+    return _check_unconfined(spec, "seccompProfile", "securityContext.seccompProfile.type")
 
 
-def _seccomp(spec: Spec) -> str:
-    missing = _required(
+def _check_restricted_seccomp(spec: Spec) -> str:
+    check_profile = _build_required_check(
         "seccompProfile",
         lambda value: (value or {}).get("type") in SECCOMP,
         'must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"',
     )
-    return _seccomp_off(spec) or missing(spec)
+    return _check_baseline_seccomp(spec) or check_profile(spec)
 
 
-def _selinux(spec: Spec) -> str:
-    def wrong(context: Spec) -> list[str]:
+def _check_selinux(spec: Spec) -> str:
+    def list_forbidden(context: Spec) -> list[str]:
         options = context.get("seLinuxOptions") or {}
         kind = options.get("type") or ""
-        names = [f"{name} may not be set" for name in ("user", "role") if options.get(name)]
-        return names if kind in SELINUX_TYPES else [f'type "{kind}"', *names]
+        complaints = [f"{name} may not be set" for name in ("user", "role") if options.get(name)]
+        return complaints if kind in SELINUX_TYPES else [f'type "{kind}"', *complaints]
 
     reasons = dict.fromkeys(
-        why for part in (spec, *_containers(spec)) for why in wrong(_context(part))
+        reason
+        for part in (spec, *_iter_containers(spec))
+        for reason in list_forbidden(_security_context(part))
     )
-    return _setters(
-        spec, wrong, f"set forbidden securityContext.seLinuxOptions: {'; '.join(reasons)}"
+    return _check_contexts(
+        spec, list_forbidden, f"set forbidden securityContext.seLinuxOptions: {'; '.join(reasons)}"
     )
 
 
-def _probe_hosts(spec: Spec) -> str:
-    def hosts(found: Spec) -> list[str]:
-        handlers = [found.get(f"{name}Probe") for name in ("liveness", "readiness", "startup")]
-        handlers += [(found.get("lifecycle") or {}).get(name) for name in ("postStart", "preStop")]
-        actions = [each.get("httpGet") or each.get("tcpSocket") or {} for each in handlers if each]
+def _check_probe_hosts(spec: Spec) -> str:
+    def list_hosts(container: Spec) -> list[str]:
+        handlers = [container.get(f"{name}Probe") for name in ("liveness", "readiness", "startup")]
+        handlers += [
+            (container.get("lifecycle") or {}).get(name) for name in ("postStart", "preStop")
+        ]
+        actions = [
+            handler.get("httpGet") or handler.get("tcpSocket") or {}
+            for handler in handlers
+            if handler
+        ]
         return [action["host"] for action in actions if action.get("host")]
 
-    used = sorted({host for found in _containers(spec) for host in hosts(found)})
-    check = _where(hosts, _said(used, "", "uses probe or lifecycle host"))
+    all_hosts = sorted(
+        {host for container in _iter_containers(spec) for host in list_hosts(container)}
+    )
+    check = _build_container_check(
+        list_hosts, _name_offenders(all_hosts, "", "uses probe or lifecycle host")
+    )
     return check(spec)
 
 
@@ -275,49 +298,55 @@ CHECKS = (
     Check(
         "restricted",
         "allowPrivilegeEscalation != false",
-        _where(
-            lambda found: _context(found).get("allowPrivilegeEscalation") is not False,
+        _build_container_check(
+            lambda found: _security_context(found).get("allowPrivilegeEscalation") is not False,
             "must set securityContext.allowPrivilegeEscalation=false",
         ),
     ),
-    Check("baseline", "forbidden AppArmor profile", _apparmor_off),
-    Check("baseline", "non-default capabilities", lambda spec: _added(spec, CAPABILITIES)),
-    Check("restricted", "unrestricted capabilities", _capabilities),
-    Check("baseline", "host namespaces", _shared),
+    Check("baseline", "forbidden AppArmor profile", _check_apparmor),
+    Check(
+        "baseline",
+        "non-default capabilities",
+        lambda spec: _check_added_capabilities(spec, CAPABILITIES),
+    ),
+    Check("restricted", "unrestricted capabilities", _check_restricted_capabilities),
+    Check("baseline", "host namespaces", _check_host_namespaces),
     Check(
         "baseline",
         "hostPath volumes",
-        lambda spec: _volumes(spec, lambda kind: kind != "hostPath", ""),
+        lambda spec: _check_volume_types(spec, lambda kind: kind != "hostPath", ""),
     ),
-    Check("baseline", "hostPort", _ports),
-    Check("baseline", "probe or lifecycle host", _probe_hosts),
+    Check("baseline", "hostPort", _check_host_ports),
+    Check("baseline", "probe or lifecycle host", _check_probe_hosts),
     Check(
         "baseline",
         "privileged",
-        _where(
-            lambda found: _context(found).get("privileged"),
+        _build_container_check(
+            lambda found: _security_context(found).get("privileged"),
             "must not set securityContext.privileged=true",
         ),
     ),
     Check(
         "baseline",
         "procMount",
-        _where(
-            lambda found: _context(found).get("procMount") == "Unmasked",
+        _build_container_check(
+            lambda found: _security_context(found).get("procMount") == "Unmasked",
             'must not set securityContext.procMount to "Unmasked"',
         ),
     ),
     Check(
         "restricted",
         "restricted volume types",
-        lambda spec: _volumes(spec, lambda kind: kind in VOLUMES, "restricted volume type"),
+        lambda spec: _check_volume_types(
+            spec, lambda kind: kind in VOLUMES, "restricted volume type"
+        ),
     ),
-    Check("restricted", "runAsNonRoot != true", _non_root),
-    Check("restricted", "runAsUser=0", _root),
-    Check("baseline", "seLinuxOptions", _selinux),
-    Check("baseline", "seccompProfile", _seccomp_off),
-    Check("restricted", "seccompProfile", _seccomp),
-    Check("baseline", "forbidden sysctls", _sysctls),
+    Check("restricted", "runAsNonRoot != true", _check_run_as_non_root),
+    Check("restricted", "runAsUser=0", _check_run_as_user),
+    Check("baseline", "seLinuxOptions", _check_selinux),
+    Check("baseline", "seccompProfile", _check_baseline_seccomp),
+    Check("restricted", "seccompProfile", _check_restricted_seccomp),
+    Check("baseline", "forbidden sysctls", _check_sysctls),
 )
 """All checks, in the order in which the real server reports those of one level."""
 REPLACED = {
@@ -334,16 +363,16 @@ def violations(spec: Spec, level: str) -> dict[str, str]:
     >>> violations({"hostPID": True, "containers": [{"name": "a"}]}, "baseline")
     {'host namespaces': 'hostPID=true'}
     """
-    found = {}
+    details = {}
     for check in sorted(CHECKS, key=lambda check: LEVELS.index(check.level)):
-        is_meant = LEVELS.index(check.level) <= LEVELS.index(level)
+        applies = LEVELS.index(check.level) <= LEVELS.index(level)
         is_replaced = level != check.level and check.reason in REPLACED
-        if is_meant and not is_replaced and (detail := check.detail(spec)):
-            found[check.reason] = detail
-    return found
+        if applies and not is_replaced and (detail := check.detail(spec)):
+            details[check.reason] = detail
+    return details
 
 
-def _asked(namespace: Namespace | None, mode: str) -> tuple[str, str]:
+def _read_level(namespace: Namespace | None, mode: str) -> tuple[str, str]:
     """Return the level that a namespace sets for a mode (`enforce` or `warn`), first alone, then
     with its version.
     """
@@ -356,8 +385,8 @@ def _asked(namespace: Namespace | None, mode: str) -> tuple[str, str]:
     return level, f"{level}:{version or 'latest'}"
 
 
-def _text(found: Mapping[str, str]) -> str:
-    return ", ".join(f"{reason} ({detail})" for reason, detail in found.items())
+def _format_violations(details: Mapping[str, str]) -> str:
+    return ", ".join(f"{reason} ({detail})" for reason, detail in details.items())
 
 
 def secure(known: Lookup, found: Pod) -> None:
@@ -367,21 +396,21 @@ def secure(known: Lookup, found: Pod) -> None:
         ForbiddenError: the Pod violates that level.
     """
     namespace = known.get(Namespace, "", found.namespace)
-    level, title = _asked(namespace, "enforce")
+    level, title = _read_level(namespace, "enforce")
     if namespace is None or level == "privileged":
         return
-    broken = violations(found.document()["spec"], level)
-    if broken:
-        why = f'violates PodSecurity "{title}": {_text(broken)}'
+    details = violations(found.document()["spec"], level)
+    if details:
+        reason = f'violates PodSecurity "{title}": {_format_violations(details)}'
         # Blame the first setting that adds a violation to those of a Pod without any settings.
-        unset = violations({"containers": [{"name": ""}]}, level).items()
-        own = [
+        default_violations = violations({"containers": [{"name": ""}]}, level).items()
+        culprits = [
             Culprit(found, path)
             for path, spec in _isolate_settings(found)
-            if violations(spec, level).items() - unset
+            if violations(spec, level).items() - default_violations
         ]
         label = Culprit(namespace, f"metadata.labels.{LABEL}enforce")
-        raise ForbiddenError.of(Pod, found.name, why, *own[:1], label)
+        raise ForbiddenError.of(Pod, found.name, reason, *culprits[:1], label)
 
 
 def _isolate_settings(pod: Pod) -> Iterator[tuple[str, Spec]]:
@@ -389,14 +418,14 @@ def _isolate_settings(pod: Pod) -> Iterator[tuple[str, Spec]]:
     spec = pod.document()["spec"]
     for key in ("hostNetwork", "hostPID", "hostIPC"):
         yield f"spec.{key}", {key: spec.get(key)}
-    for key, value in _context(spec).items():
+    for key, value in _security_context(spec).items():
         yield f"spec.securityContext.{key}", {"securityContext": {key: value}}
     for index, volume in enumerate(spec.get("volumes", ())):
         yield f"spec.volumes[{index}]", {"volumes": [volume]}
     for path, container in list_containers(pod):
         for key, value in (container.security_context or {}).items():
-            alone = {"name": "", "securityContext": {key: value}}
-            yield f"{path}.securityContext.{key}", {"containers": [alone]}
+            isolated = {"name": "", "securityContext": {key: value}}
+            yield f"{path}.securityContext.{key}", {"containers": [isolated]}
 
 
 def secure_update(known: Lookup, new: Pod, old: Pod) -> None:
@@ -405,13 +434,14 @@ def secure_update(known: Lookup, new: Pod, old: Pod) -> None:
     Raises:
         ForbiddenError: the Pod violates the level that its namespace enforces.
     """
-    level, _ = _asked(known.get(Namespace, "", new.namespace), "enforce")
+    level, _ = _read_level(known.get(Namespace, "", new.namespace), "enforce")
     if level == "privileged":
         return
-    images, before = (
-        [found.get("image") for found in _containers(pod.spec.document())] for pod in (new, old)
+    images, old_images = (
+        [container.get("image") for container in _iter_containers(pod.spec.document())]
+        for pod in (new, old)
     )
-    if images != before:
+    if images != old_images:
         secure(known, new)
 
 
@@ -420,15 +450,15 @@ def security_warnings(known: Lookup, found: ApiObject) -> Iterator[str]:
     changes.
     """
     if isinstance(found, Namespace):
-        yield from _left(known, found)
+        yield from _warn_about_existing_pods(known, found)
         return
     if not isinstance(found, (Pod, CronJob, *WITH_TEMPLATE)):
         return
     namespace = known.get(Namespace, "", found.namespace)
-    level, title = _asked(namespace, "warn")
+    level, title = _read_level(namespace, "warn")
     if level == "privileged":
         return
-    enforced_level, _ = _asked(namespace, "enforce")
+    enforced_level, _ = _read_level(namespace, "enforce")
     spec = found.document()["spec"]
     if isinstance(found, CronJob):
         spec = spec["jobTemplate"]["spec"]
@@ -436,30 +466,32 @@ def security_warnings(known: Lookup, found: ApiObject) -> Iterator[str]:
         spec = spec["template"]["spec"]
     elif violations(spec, enforced_level):
         return  # a new Pod gets an error instead, and an old one may still be labeled
-    if broken := violations(spec, level):
-        yield f'would violate PodSecurity "{title}": {_text(broken)}'
+    if details := violations(spec, level):
+        yield f'would violate PodSecurity "{title}": {_format_violations(details)}'
 
 
-def _left(known: Lookup, namespace: Namespace) -> Iterator[str]:
+def _warn_about_existing_pods(lookup: Lookup, namespace: Namespace) -> Iterator[str]:
     """Yield warnings about the existing Pods that violate the new level of their namespace."""
-    level, title = _asked(namespace, "enforce")
+    level, title = _read_level(namespace, "enforce")
     if level == "privileged":
         return
-    old_level, _ = _asked(known.get(Namespace, "", namespace.name), "enforce")
+    old_level, _ = _read_level(lookup.get(Namespace, "", namespace.name), "enforce")
     if old_level == level:
         return
-    broken = {
-        pod.name: ", ".join(found)
-        for pod in known.all(Pod, namespace.name)
-        if (found := violations(pod.document()["spec"], level))
+    reasons_by_pod = {
+        pod.name: ", ".join(details)
+        for pod in lookup.all(Pod, namespace.name)
+        if (details := violations(pod.document()["spec"], level))
     }
-    if broken:
+    if reasons_by_pod:
         yield (
             f'existing pods in namespace "{namespace.name}" violate the new PodSecurity enforce'
             f' level "{title}"'
         )
-        for reasons in dict.fromkeys(broken.values()):
-            first, *others = (name for name, own in broken.items() if own == reasons)
+        for reasons in dict.fromkeys(reasons_by_pod.values()):
+            first, *others = (
+                name for name, pod_reasons in reasons_by_pod.items() if pod_reasons == reasons
+            )
             noun = _pluralize("pod", len(others))
-            more = f" (and {len(others)} other {noun})" if others else ""
-            yield f"{first}{more}: {reasons}"
+            suffix = f" (and {len(others)} other {noun})" if others else ""
+            yield f"{first}{suffix}: {reasons}"

@@ -62,7 +62,7 @@ def with_account(known: Lookup, pod: Pod) -> Pod:
     name = spec.service_account_name or spec.service_account or "default"
     account = known.get(ServiceAccount, pod.namespace, name)
     if account is None:
-        why = (
+        reason = (
             f'error looking up service account {pod.namespace}/{name}: serviceaccount "{name}" not'
             " found"
         )
@@ -70,38 +70,38 @@ def with_account(known: Lookup, pod: Pod) -> Pod:
         raise ForbiddenError.of(
             Pod,
             pod.metadata.generate_name or pod.name,
-            why,
+            reason,
             Culprit(pod, "spec.serviceAccountName", "spec.serviceAccount"),
         )
     spec = spec.evolve(service_account_name=name, service_account=name)
     if account.image_pull_secrets and not spec.image_pull_secrets:
         spec = spec.evolve(image_pull_secrets=account.image_pull_secrets)
     settings = (spec.automount_service_account_token, account.automount_service_account_token)
-    wants = next((setting for setting in settings if setting is not None), True)
-    return pod.evolve(spec=_with_token(spec, pod.metadata.uid) if wants else spec)
+    mounts_token = next((setting for setting in settings if setting is not None), True)
+    return pod.evolve(spec=_mount_token(spec, pod.metadata.uid) if mounts_token else spec)
 
 
-def _with_token(spec: PodSpec, uid: str) -> PodSpec:
+def _mount_token(spec: PodSpec, uid: str) -> PodSpec:
     """Mount the token at its standard path. The volume's name ends in five characters that are
     derived from the Pod's UID.
     """
     # The last group of a UID begins at offset 24. Each pair of its hex digits picks one letter.
-    pairs = [uid[place : place + 2] or "0" for place in range(24, 34, 2)]
+    pairs = [uid[offset : offset + 2] or "0" for offset in range(24, 34, 2)]
     suffix = "".join(LETTERS[int(pair, 16) % len(LETTERS)] for pair in pairs)
-    volume = f"kube-api-access-{suffix}"
-    mount = VolumeMount(name=volume, mount_path=TOKEN_PATH, read_only=True)
+    volume_name = f"kube-api-access-{suffix}"
+    mount = VolumeMount(name=volume_name, mount_path=TOKEN_PATH, read_only=True)
 
-    def mounted(container: Container) -> Container:
+    def add_mount(container: Container) -> Container:
         if any(mount.mount_path == TOKEN_PATH for mount in container.volume_mounts):
             return container
         return container.evolve(volume_mounts=(*container.volume_mounts, mount))
 
     changes: dict[str, object] = {
-        "containers": tuple(map(mounted, spec.containers)),
-        "volumes": (*spec.volumes, Volume.of({"name": volume, "projected": TOKEN})),
+        "containers": tuple(map(add_mount, spec.containers)),
+        "volumes": (*spec.volumes, Volume.of({"name": volume_name, "projected": TOKEN})),
     }
     if spec.init_containers:
-        changes["init_containers"] = tuple(map(mounted, spec.init_containers))
+        changes["init_containers"] = tuple(map(add_mount, spec.init_containers))
     return spec.evolve(**changes)
 
 
@@ -119,23 +119,29 @@ def with_priority(known: Lookup, pod: Pod) -> Pod:
     name = pod.spec.priority_class_name
     priority_class = known.get(PriorityClass, "", name) if name else default_class(known)
     if name and priority_class is None:
-        why = f"no PriorityClass with name {name} was found"
+        reason = f"no PriorityClass with name {name} was found"
         raise ForbiddenError.of(
-            Pod, pod.name, why, Culprit(pod, "spec.priorityClassName"), missing_kind=PriorityClass
+            Pod,
+            pod.name,
+            reason,
+            Culprit(pod, "spec.priorityClassName"),
+            missing_kind=PriorityClass,
         )
     value = priority_class.value if priority_class is not None else 0
     class_policy = priority_class.preemption_policy if priority_class is not None else None
     policy = class_policy or "PreemptLowerPriority"
     if spec.priority not in {None, value}:
-        raise _not_yours(pod, "integer value of priority", spec.priority, value)
+        raise _build_mismatch_error(pod, "integer value of priority", spec.priority, value)
     if spec.preemption_policy not in {None, policy}:
-        raise _not_yours(pod, "string value of PreemptionPolicy", spec.preemption_policy, policy)
+        raise _build_mismatch_error(
+            pod, "string value of PreemptionPolicy", spec.preemption_policy, policy
+        )
     class_name = priority_class.name if priority_class is not None else None
-    return pod.evolve(spec=_ranked(spec, value, policy, class_name))
+    return pod.evolve(spec=_set_priority_fields(spec, value, policy, class_name))
 
 
 @memoized
-def _ranked(spec: PodSpec, value: int, policy: str, name: str | None) -> PodSpec:
+def _set_priority_fields(spec: PodSpec, value: int, policy: str, name: str | None) -> PodSpec:
     return spec.evolve(
         priority=value,
         preemption_policy=policy,
@@ -143,12 +149,14 @@ def _ranked(spec: PodSpec, value: int, policy: str, name: str | None) -> PodSpec
     )
 
 
-def _not_yours(pod: Pod, what: str, given: object, computed: object) -> ForbiddenError:
-    why = (
-        f"the {what} ({given}) must not be provided in pod spec; priority admission controller"
+def _build_mismatch_error(
+    pod: Pod, field: str, specified: object, computed: object
+) -> ForbiddenError:
+    reason = (
+        f"the {field} ({specified}) must not be provided in pod spec; priority admission controller"
         f" computed {computed} from the given PriorityClass name"
     )
-    return ForbiddenError.of(Pod, pod.name, why)
+    return ForbiddenError.of(Pod, pod.name, reason)
 
 
 def default_class(known: Lookup) -> PriorityClass | None:
@@ -158,7 +166,7 @@ def default_class(known: Lookup) -> PriorityClass | None:
         for priority_class in known.all(PriorityClass)
         if priority_class.global_default
     ]
-    return min(defaults, key=lambda found: found.value) if defaults else None
+    return min(defaults, key=lambda priority_class: priority_class.value) if defaults else None
 
 
 def one_default_class(known: Lookup, found: PriorityClass) -> None:
@@ -167,10 +175,10 @@ def one_default_class(known: Lookup, found: PriorityClass) -> None:
     Raises:
         ForbiddenError: a default class already exists.
     """
-    other = default_class(known) if found.global_default else None
-    if other is not None and other.name != found.name:
-        why = f"PriorityClass {other.name} is already marked as default. Only one default can exist"
-        raise ForbiddenError.of(PriorityClass, found.name, why)
+    existing = default_class(known) if found.global_default else None
+    if existing is not None and existing.name != found.name:
+        reason = f"PriorityClass {existing.name} is already marked as default. Only one default can exist"
+        raise ForbiddenError.of(PriorityClass, found.name, reason)
 
 
 # -- unreachable nodes -----------------------------------------------------------------------------
@@ -180,12 +188,12 @@ def bearing_bad_nodes(known: Lookup, pod: Pod) -> Pod:  # noqa: ARG001 (all plug
     """Add tolerations that keep a Pod on an unreachable node for five minutes, unless the Pod has
     its own tolerations for that case.
     """
-    spec = _patient(pod.spec)
+    spec = _tolerate_node_failures(pod.spec)
     return pod if spec is pod.spec else pod.evolve(spec=spec)
 
 
 @memoized
-def _patient(spec: PodSpec) -> PodSpec:
+def _tolerate_node_failures(spec: PodSpec) -> PodSpec:
     tolerations = tolerating(spec.tolerations)
     return spec if tolerations == spec.tolerations else spec.evolve(tolerations=tolerations)
 
@@ -194,7 +202,7 @@ def tolerating(
     tolerations: tuple[Toleration, ...], seconds: int = PATIENCE_S
 ) -> tuple[Toleration, ...]:
     """Return the tolerations, including the default ones for unreachable nodes."""
-    lacking = (
+    missing_keys = (
         key
         for key in BAD_NODES
         if not any(
@@ -204,7 +212,7 @@ def tolerating(
     )
     defaults = (
         Toleration(key=key, operator="Exists", effect="NoExecute", toleration_seconds=seconds)
-        for key in lacking
+        for key in missing_keys
     )
     return (*tolerations, *defaults)
 
@@ -219,7 +227,7 @@ def with_runtime(known: Lookup, pod: Pod) -> Pod:
     Raises:
         ForbiddenError: the class does not exist, or the Pod contradicts it.
     """
-    runtime_class = _runtime(known, pod)
+    runtime_class = _find_runtime_class(known, pod)
     if runtime_class is None:
         return pod
     spec = pod.spec
@@ -234,20 +242,20 @@ def with_runtime(known: Lookup, pod: Pod) -> Pod:
     if runtime_class.scheduling is not None:
         for key, value in runtime_class.scheduling.node_selector.items():
             if spec.node_selector.get(key, value) != value:
-                own = f"pod.spec.nodeSelector[{key}] = {spec.node_selector[key]}"
+                pod_setting = f"pod.spec.nodeSelector[{key}] = {spec.node_selector[key]}"
                 raise ForbiddenError.of(
                     Pod,
                     pod.name,
-                    f"conflict: runtimeClass.scheduling.nodeSelector[{key}] = {value}; {own}",
+                    f"conflict: runtimeClass.scheduling.nodeSelector[{key}] = {value}; {pod_setting}",
                 )
-        more = tuple(
+        new_tolerations = tuple(
             toleration
             for toleration in runtime_class.scheduling.tolerations
             if toleration not in spec.tolerations
         )
         spec = spec.evolve(
             node_selector={**spec.node_selector, **runtime_class.scheduling.node_selector},
-            tolerations=(*spec.tolerations, *more),
+            tolerations=(*spec.tolerations, *new_tolerations),
         )
     return pod.evolve(spec=spec)
 
@@ -258,7 +266,7 @@ def as_its_runtime(known: Lookup, pod: Pod) -> None:
     Raises:
         ForbiddenError: the Pod specifies an overhead itself.
     """
-    runtime_class = _runtime(known, pod)
+    runtime_class = _find_runtime_class(known, pod)
     if pod.spec.overhead and (runtime_class is None or runtime_class.overhead is None):
         raise ForbiddenError.of(
             Pod,
@@ -267,12 +275,12 @@ def as_its_runtime(known: Lookup, pod: Pod) -> None:
         )
 
 
-def _runtime(known: Lookup, pod: Pod) -> RuntimeClass | None:
+def _find_runtime_class(lookup: Lookup, pod: Pod) -> RuntimeClass | None:
     name = pod.spec.runtime_class_name
-    runtime_class = known.get(RuntimeClass, "", name) if name else None
+    runtime_class = lookup.get(RuntimeClass, "", name) if name else None
     if name and runtime_class is None:
-        why = f'pod rejected: RuntimeClass "{name}" not found'
+        reason = f'pod rejected: RuntimeClass "{name}" not found'
         raise ForbiddenError.of(
-            Pod, pod.name, why, Culprit(pod, "spec.runtimeClassName"), missing_kind=RuntimeClass
+            Pod, pod.name, reason, Culprit(pod, "spec.runtimeClassName"), missing_kind=RuntimeClass
         )
     return runtime_class

@@ -30,9 +30,9 @@ def within_quotas(known: Lookup, found: ApiObject) -> None:
         ForbiddenError: a quota is exceeded; the message has the requested, used and allowed amounts
             of the first one.
     """
-    quotas = list(_quotas(known, found))
+    quotas = list(_find_matching_quotas(known, found))
     for quota, names in quotas:
-        _check_known(quota, found, names)
+        _check_usage_known(quota, found, names)
     for quota, names in quotas:
         _check_room(quota, found, usage_of(found), names)
 
@@ -43,16 +43,16 @@ def grows_within_quotas(known: Lookup, new: ApiObject, old: ApiObject) -> None:
     Raises:
         ForbiddenError: a quota is exceeded.
     """
-    for quota, names in _quotas(known, new):
-        before = usage_of(old)
+    for quota, names in _find_matching_quotas(known, new):
+        old_usage = usage_of(old)
         added: dict[str, Quantity] = {}
         for name, amount in usage_of(new).items():
             if name not in quota.status.used:
                 continue
-            if name not in before:
+            if name not in old_usage:
                 added[name] = amount
-            elif amount > before[name]:
-                added[name] = amount - before[name]
+            elif amount > old_usage[name]:
+                added[name] = amount - old_usage[name]
         _check_room(quota, new, added, names)
 
 
@@ -60,58 +60,66 @@ def charged(known: Lookup, found: ApiObject) -> Iterator[ResourceQuota]:
     """Yield the quotas whose usage a new object increases. Their status already contains the new
     usage.
     """
-    for quota, names in _quotas(known, found):
+    for quota, names in _find_matching_quotas(known, found):
         usage = usage_of(found)
         used = quota.status.used
-        more = {name: used[name] + usage[name] for name in names if usage.get(name)}
-        if more:
-            yield quota.evolve(status=quota.status.evolve(used={**used, **more}))
+        new_totals = {name: used[name] + usage[name] for name in names if usage.get(name)}
+        if new_totals:
+            yield quota.evolve(status=quota.status.evolve(used={**used, **new_totals}))
 
 
-def _quotas(known: Lookup, found: ApiObject) -> Iterator[tuple[ResourceQuota, tuple[str, ...]]]:
+def _find_matching_quotas(
+    lookup: Lookup, api_object: ApiObject
+) -> Iterator[tuple[ResourceQuota, tuple[str, ...]]]:
     """Yield the quotas that apply to an object, and the resources that they limit for its kind."""
-    if not found.NAMESPACED:
+    if not api_object.NAMESPACED:
         return
-    for quota in known.all(ResourceQuota, found.namespace):
-        names = limited(found, quota.status.hard) if counts(quota, found) else ()
+    for quota in lookup.all(ResourceQuota, api_object.namespace):
+        names = limited(api_object, quota.status.hard) if counts(quota, api_object) else ()
         if names:
             yield quota, names
 
 
-def _check_known(quota: ResourceQuota, found: ApiObject, names: tuple[str, ...]) -> None:
+def _check_usage_known(quota: ResourceQuota, api_object: ApiObject, names: tuple[str, ...]) -> None:
     """Check that the server can decide whether the quota is exceeded."""
-    lacking = unsaid(found, names) if isinstance(found, Pod) else {}
-    if lacking:
+    unspecified = unsaid(api_object, names) if isinstance(api_object, Pod) else {}
+    if unspecified:
         missing = "; ".join(
-            f"{name} for: {','.join(containers)}" for name, containers in lacking.items()
+            f"{name} for: {','.join(containers)}" for name, containers in unspecified.items()
         )
-        why = f"failed quota: {quota.name}: must specify {missing}"
-        culprit = Culprit(quota, f"spec.hard.{next(iter(lacking))}")
-        raise ForbiddenError.of(type(found), found.name, why, culprit)
+        reason = f"failed quota: {quota.name}: must specify {missing}"
+        culprit = Culprit(quota, f"spec.hard.{next(iter(unspecified))}")
+        raise ForbiddenError.of(type(api_object), api_object.name, reason, culprit)
     if any(name not in quota.status.used for name in names):
-        why = f"status unknown for quota: {quota.name}, resources: {','.join(sorted(names))}"
-        raise ForbiddenError.of(type(found), found.name, why)
+        reason = f"status unknown for quota: {quota.name}, resources: {','.join(sorted(names))}"
+        raise ForbiddenError.of(type(api_object), api_object.name, reason)
 
 
 def _check_room(
-    quota: ResourceQuota, item: ApiObject, usage: Amounts, names: tuple[str, ...]
+    quota: ResourceQuota, api_object: ApiObject, usage: Amounts, names: tuple[str, ...]
 ) -> None:
     hard = quota.status.hard
     used = quota.status.used
-    over = [name for name in names if usage.get(name) and used[name] + usage[name] > hard[name]]
-    if not over:
+    exceeded = [name for name in names if usage.get(name) and used[name] + usage[name] > hard[name]]
+    if not exceeded:
         return
     parts = (("requested", usage), ("used", used), ("limited", hard))
-    why = f"exceeded quota: {quota.name}, " + ", ".join(
-        f"{word}: {_shown(amounts, over)}" for word, amounts in parts
+    reason = f"exceeded quota: {quota.name}, " + ", ".join(
+        f"{label}: {_format_amounts(amounts, exceeded)}" for label, amounts in parts
     )
-    part = "limits" if over[0].startswith("limits.") else "requests"
-    resource = over[0].removeprefix(f"{part}.")
-    own = Culprit(item, f"spec.resources.{part}.{resource}")
-    if isinstance(item, Pod):
-        own = blame_largest(item, part, resource)
-    raise ForbiddenError.of(type(item), item.name, why, own, Culprit(quota, f"spec.hard.{over[0]}"))
+    field = "limits" if exceeded[0].startswith("limits.") else "requests"
+    resource = exceeded[0].removeprefix(f"{field}.")
+    culprit = Culprit(api_object, f"spec.resources.{field}.{resource}")
+    if isinstance(api_object, Pod):
+        culprit = blame_largest(api_object, field, resource)
+    raise ForbiddenError.of(
+        type(api_object),
+        api_object.name,
+        reason,
+        culprit,
+        Culprit(quota, f"spec.hard.{exceeded[0]}"),
+    )
 
 
-def _shown(amounts: Mapping[str, Quantity], names: list[str]) -> str:
+def _format_amounts(amounts: Mapping[str, Quantity], names: list[str]) -> str:
     return ",".join(f"{name}={amounts[name]}" for name in sorted(names))

@@ -76,10 +76,10 @@ def protected(_: Lookup, found: StoredT) -> StoredT:
     ('kubernetes.io/pvc-protection',)
     """
     finalizer = CLAIM_PROTECTION if found.KIND == PersistentVolumeClaim.KIND else VOLUME_PROTECTION
-    known = found.metadata.finalizers
-    if finalizer in known:
+    finalizers = found.metadata.finalizers
+    if finalizer in finalizers:
         return found
-    return found.evolve(metadata=found.metadata.evolve(finalizers=(*known, finalizer)))
+    return found.evolve(metadata=found.metadata.evolve(finalizers=(*finalizers, finalizer)))
 
 
 def may_grow(known: Lookup, new: PersistentVolumeClaim, old: PersistentVolumeClaim) -> None:
@@ -94,6 +94,6 @@ def may_grow(known: Lookup, new: PersistentVolumeClaim, old: PersistentVolumeCla
         raise ForbiddenError.of(
             PersistentVolumeClaim, new.name, "Only bound persistent volume claims can be expanded"
         )
-    storage = known.get(StorageClass, "", class_name(old))
-    if storage is None or not storage.allow_volume_expansion:
+    storage_class = known.get(StorageClass, "", class_name(old))
+    if storage_class is None or not storage_class.allow_volume_expansion:
         raise ForbiddenError.of(PersistentVolumeClaim, new.name, NO_RESIZE)

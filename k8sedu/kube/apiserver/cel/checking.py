@@ -39,31 +39,33 @@ def checked_type(text: str, variables: Scope) -> Type:
         raise UnsupportedError("the expression is nested too deeply") from None
 
 
-def _fits(wanted: Type, given: Type, bound: dict[str, Type]) -> bool:
+def _is_assignable(expected: Type, actual: Type, bindings: dict[str, Type]) -> bool:
     """Return whether a type fits a parameter. Record the types of `A` and `B` in `bindings`."""
-    if wanted.name in {"A", "B"}:
-        known = bound.setdefault(wanted.name, given)
-        if given == DYN or known.name == "null":
-            bound[wanted.name] = given
-        return _fits(known, given, {})
-    names = {wanted.name, given.name}
+    if expected.name in {"A", "B"}:
+        bound_type = bindings.setdefault(expected.name, actual)
+        if actual == DYN or bound_type.name == "null":
+            bindings[expected.name] = actual
+        return _is_assignable(bound_type, actual, {})
+    names = {expected.name, actual.name}
     if "dyn" in names or ("null" in names and not names & NEVER_NULL):
         return True
-    pairs = zip(wanted.parts, given.parts, strict=False)
-    return len(names) == 1 and all(_fits(one, other, bound) for one, other in pairs)
+    pairs = zip(expected.parts, actual.parts, strict=False)
+    return len(names) == 1 and all(_is_assignable(left, right, bindings) for left, right in pairs)
 
 
-def _filled(result: Type, bound: Scope) -> Type:
+def _substitute_bindings(result: Type, bindings: Scope) -> Type:
     if result.name in {"A", "B"}:
-        return bound.get(result.name, DYN)
-    return result._replace(parts=tuple(_filled(part, bound) for part in result.parts))
+        return bindings.get(result.name, DYN)
+    return result._replace(
+        parts=tuple(_substitute_bindings(part, bindings) for part in result.parts)
+    )
 
 
-def _common(types: list[Type]) -> Type:
-    return types[0] if types and all(each == types[0] for each in types) else DYN
+def _find_common_type(types: list[Type]) -> Type:
+    return types[0] if types and all(candidate == types[0] for candidate in types) else DYN
 
 
-def _content(optional: Type) -> Type:
+def _unwrap_optional(optional: Type) -> Type:
     return optional.parts[0] if optional.name == "optional" else optional
 
 
@@ -73,104 +75,112 @@ class _Checker:
     def __init__(self, text: str) -> None:
         self.text = text
 
-    def _error(self, node: Node, why: str) -> CelError:
-        return compile_error(self.text, node.place, why)
+    def _build_error(self, node: Node, message: str) -> CelError:
+        return compile_error(self.text, node.place, message)
 
-    def _undeclared(self, node: Node) -> CelError:
+    def _build_undeclared_error(self, node: Node) -> CelError:
         name = node.value.lstrip(".")
         if name in LEFT_OUT:
             return UnsupportedError(f"`{name}` is not available in expressions")
-        return self._error(node, f"undeclared reference to '{name}' (in container '')")
+        return self._build_error(node, f"undeclared reference to '{name}' (in container '')")
 
-    def _no_overload(self, node: Node, name: str, given: list[Type]) -> CelError:
-        receiver = f"{given.pop(0)}." if name.startswith(".") else ""
-        types = f"{receiver}({', '.join(map(str, given))})"
-        why = f"found no matching overload for '{name.lstrip('.')}' applied to '{types}'"
-        return self._error(node, why)
+    def _build_overload_error(self, node: Node, name: str, operands: list[Type]) -> CelError:
+        receiver = f"{operands.pop(0)}." if name.startswith(".") else ""
+        types = f"{receiver}({', '.join(map(str, operands))})"
+        message = f"found no matching overload for '{name.lstrip('.')}' applied to '{types}'"
+        return self._build_error(node, message)
 
-    def _expect_bool(self, node: Node, given: Type) -> None:
-        if given not in (BOOL, DYN):
-            raise self._error(node, f"expected type 'bool' but found '{given}'")
+    def _expect_bool(self, node: Node, actual: Type) -> None:
+        if actual not in (BOOL, DYN):
+            raise self._build_error(node, f"expected type 'bool' but found '{actual}'")
 
     def infer_type(self, node: Node, scope: Scope) -> Type:
         if node.form == "literal":
             return Type(kind_of(node.value))
         if node.form == "name":
             if node.value not in scope:
-                raise self._undeclared(node)
+                raise self._build_undeclared_error(node)
             return scope[node.value]
         if node.form == "loop":
-            return self._loop(node, scope)
-        given = [self.infer_type(part, scope) for part in node.parts]
+            return self._infer_loop(node, scope)
+        operands = [self.infer_type(part, scope) for part in node.parts]
         if node.form == "optional":
             return DYN
         if node.form == "list":
-            return Type("list", (_common(given),))
+            return Type("list", (_find_common_type(operands),))
         if node.form == "map":
-            keys = given[::2]
-            values = given[1::2]
-            return Type("map", (_common(keys), DYN if DYN in keys else _common(values)))
-        return self._call(node, given) if node.form == "call" else self._select(node, given)
+            keys = operands[::2]
+            values = operands[1::2]
+            return Type(
+                "map", (_find_common_type(keys), DYN if DYN in keys else _find_common_type(values))
+            )
+        return (
+            self._infer_call(node, operands)
+            if node.form == "call"
+            else self._infer_selection(node, operands)
+        )
 
-    def _select(self, node: Node, given: list[Type]) -> Type:
+    def _infer_selection(self, node: Node, operands: list[Type]) -> Type:
         """Return the type of a field or an index. After one `?`, the rest is optional, too."""
-        target = _content(given[0])
+        target = _unwrap_optional(operands[0])
         if target == DYN:
-            found = DYN
+            selected = DYN
         elif node.form == "index":
             key = target.parts[0] if target.name == "map" else INT
-            if target.name not in {"list", "map"} or not _fits(key, given[1], {}):
-                raise self._no_overload(node, "_[_]", given)
-            found = target.parts[-1]
+            if target.name not in {"list", "map"} or not _is_assignable(key, operands[1], {}):
+                raise self._build_overload_error(node, "_[_]", operands)
+            selected = target.parts[-1]
         elif target.name == "map":
-            found = target.parts[1]
+            selected = target.parts[1]
         elif target.fields is None:
-            raise self._error(node, f"type '{target}' does not support field selection")
+            raise self._build_error(node, f"type '{target}' does not support field selection")
         elif node.value not in target.fields:
-            raise self._error(node, f"undefined field '{node.value}'")
+            raise self._build_error(node, f"undefined field '{node.value}'")
         else:
-            found = target.fields[node.value]
+            selected = target.fields[node.value]
         if node.form == "has":
             return BOOL
-        is_optional = node.is_optional or target != given[0]
-        return Type("optional", (found,)) if is_optional else found
+        is_optional = node.is_optional or target != operands[0]
+        return Type("optional", (selected,)) if is_optional else selected
 
-    def _call(self, node: Node, given: list[Type]) -> Type:
+    def _infer_call(self, node: Node, operands: list[Type]) -> Type:
         if node.value in {"_&&_", "_||_"}:
-            for part, found in zip(node.parts, given, strict=True):
-                self._expect_bool(part, found)
+            for part, operand in zip(node.parts, operands, strict=True):
+                self._expect_bool(part, operand)
             return BOOL
         if node.value == "_?_:_":
-            condition, if_true, if_false = given
-            if condition not in (BOOL, DYN) or not _fits(if_true, if_false, {}):
-                raise self._no_overload(node, node.value, given)
-            return _common([if_true, if_false])
-        return self._function(node, given)
+            condition, if_true, if_false = operands
+            if condition not in (BOOL, DYN) or not _is_assignable(if_true, if_false, {}):
+                raise self._build_overload_error(node, node.value, operands)
+            return _find_common_type([if_true, if_false])
+        return self._infer_function(node, operands)
 
-    def _function(self, node: Node, given: list[Type]) -> Type:
+    def _infer_function(self, node: Node, operands: list[Type]) -> Type:
         name = node.value.lstrip(".")
         if name not in overloads() and f".{name}" not in overloads():
-            raise self._undeclared(node)
+            raise self._build_undeclared_error(node)
         results = []
         for parameters, result, _ in overloads().get(node.value, ()):
-            bound: dict[str, Type] = {}
-            pairs = zip(parameters, given, strict=False)
-            if len(parameters) == len(given) and all(_fits(*pair, bound) for pair in pairs):
-                results.append(_filled(result, bound))
+            bindings: dict[str, Type] = {}
+            pairs = zip(parameters, operands, strict=False)
+            if len(parameters) == len(operands) and all(
+                _is_assignable(*pair, bindings) for pair in pairs
+            ):
+                results.append(_substitute_bindings(result, bindings))
         if not results:
-            raise self._no_overload(node, node.value, given)
+            raise self._build_overload_error(node, node.value, operands)
         if name == "matches" and node.parts[1].form == "literal":
             try:
                 patterns.compiled(node.parts[1].value)
             except patterns.PatternError:
-                raise self._error(node.parts[1], "invalid matches argument") from None
-        return _common(results)
+                raise self._build_error(node.parts[1], "invalid matches argument") from None
+        return _find_common_type(results)
 
-    def _loop(self, node: Node, scope: Scope) -> Type:
+    def _infer_loop(self, node: Node, scope: Scope) -> Type:
         target = self.infer_type(node.parts[0], scope)
-        variables = self._variables(node, target)
-        inner = {**scope, **dict(zip(node.variables, variables, strict=True))}
-        *conditions, body = (self.infer_type(part, inner) for part in node.parts[1:])
+        variables = self._infer_loop_variables(node, target)
+        loop_scope = {**scope, **dict(zip(node.variables, variables, strict=True))}
+        *conditions, body = (self.infer_type(part, loop_scope) for part in node.parts[1:])
         if conditions:
             self._expect_bool(node.parts[1], conditions[0])
         if node.value in {"all", "exists", "exists_one", "existsOne", "filter"}:
@@ -188,7 +198,7 @@ class _Checker:
                 return Type("optional", (body,))
         return BOOL
 
-    def _variables(self, node: Node, target: Type) -> tuple[Type, ...]:
+    def _infer_loop_variables(self, node: Node, target: Type) -> tuple[Type, ...]:
         """Return the types of a loop's variables: an item or a key, or an index and a value."""
         count = len(node.variables)
         if target == DYN:
@@ -198,5 +208,5 @@ class _Checker:
         if target.name == ("optional" if node.value.startswith("opt") else "list"):
             index_and_item = (INT, *target.parts)
             return index_and_item[-count:]
-        why = "cannot be range of a comprehension (must be list, map, or dynamic)"
-        raise self._error(node.parts[0], f"expression of type '{target}' {why}")
+        message = "cannot be range of a comprehension (must be list, map, or dynamic)"
+        raise self._build_error(node.parts[0], f"expression of type '{target}' {message}")

@@ -44,34 +44,34 @@ def evaluate(text: str, values: Mapping[str, Any]) -> Any:
         raise UnsupportedError("these values are beyond what this server can compute") from None
 
 
-def _known(value: Any) -> Any:
+def _raise_if_error(value: Any) -> Any:
     """Return a value, or raise it if it is an error that was deferred until its first use."""
     if isinstance(value, CelError):
         raise value
     return value
 
 
-def _select(node: Node, target: Any, key: Any) -> Any:
+def _select_member(node: Node, target: Any, key: Any) -> Any:
     """Return a field, an entry of a map, or an item of a list."""
     is_optional = node.is_optional or isinstance(target, Maybe)
     if isinstance(target, Maybe):
         target = target[0] if target else {}
     if isinstance(target, list) and kind_of(key) == "int":
-        is_there = 0 <= key < len(target)
-        missing = f"index out of bounds: {key}"
+        is_present = 0 <= key < len(target)
+        error_message = f"index out of bounds: {key}"
     else:
-        is_there = isinstance(target, dict) and key in target
-        missing = f"no such key: {key}"
+        is_present = isinstance(target, dict) and key in target
+        error_message = f"no such key: {key}"
     if node.form == "has":
-        return is_there
+        return is_present
     if is_optional:
-        return Maybe([_known(target[key])] if is_there else [])
-    if not is_there:
-        raise CelError(missing)
-    return _known(target[key])
+        return Maybe([_raise_if_error(target[key])] if is_present else [])
+    if not is_present:
+        raise CelError(error_message)
+    return _raise_if_error(target[key])
 
 
-def _apply(name: str, arguments: list[Any]) -> Any:
+def _call_overload(name: str, arguments: list[Any]) -> Any:
     """Call the overload of a function that fits the arguments."""
     if name not in overloads():
         raise UnsupportedError(f"`{name.lstrip('.')}` is not available in expressions")
@@ -103,30 +103,32 @@ class _Evaluation:
         if node.form == "name":
             if node.value not in scope:
                 raise UnsupportedError(f"`{node.value}` is not available in expressions")
-            return _known(scope[node.value])
+            return _raise_if_error(scope[node.value])
         if node.form == "call":
-            return self._call(node, scope)
+            return self._evaluate_call(node, scope)
         if node.form == "loop":
-            return self._loop(node, scope)
-        given = [self.evaluate(part, scope) for part in node.parts]
+            return self._evaluate_loop(node, scope)
+        operands = [self.evaluate(part, scope) for part in node.parts]
         if node.form in {"list", "map"}:
-            return _collection(node, given)
+            return _build_collection(node, operands)
         if node.form == "optional":
-            return given[0]
-        return _select(node, given[0], given[1] if node.form == "index" else node.value)
+            return operands[0]
+        return _select_member(
+            node, operands[0], operands[1] if node.form == "index" else node.value
+        )
 
-    def _holds(self, node: Node, scope: Scope) -> bool:
+    def _is_true(self, node: Node, scope: Scope) -> bool:
         value = self.evaluate(node, scope)
         if not isinstance(value, bool):
             raise CelError(NO_OVERLOAD)
         return value
 
-    def _decide(self, conditions: Iterable[tuple[Node, Scope]], *, decisive: bool) -> bool:
+    def _short_circuit(self, conditions: Iterable[tuple[Node, Scope]], *, decisive: bool) -> bool:
         """Return `decisive` if one condition has this value, whatever errors the others have."""
         failure: CelError | None = None
         for node, scope in conditions:
             try:
-                if self._holds(node, scope) is decisive:
+                if self._is_true(node, scope) is decisive:
                     return decisive
             except UnsupportedError as error:  # it might have been decisive
                 failure = error
@@ -136,23 +138,25 @@ class _Evaluation:
             raise failure
         return not decisive
 
-    def _call(self, node: Node, scope: Scope) -> Any:
+    def _evaluate_call(self, node: Node, scope: Scope) -> Any:
         name = node.value
         if name in {"_&&_", "_||_"}:
-            return self._decide(((part, scope) for part in node.parts), decisive=name == "_||_")
+            return self._short_circuit(
+                ((part, scope) for part in node.parts), decisive=name == "_||_"
+            )
         if name == "_?_:_":
             condition, if_true, if_false = node.parts
-            return self.evaluate(if_true if self._holds(condition, scope) else if_false, scope)
-        given = []
+            return self.evaluate(if_true if self._is_true(condition, scope) else if_false, scope)
+        arguments = []
         for part in node.parts:
-            given.append(self.evaluate(part, scope))
-            receiver = given[0]
+            arguments.append(self.evaluate(part, scope))
+            receiver = arguments[0]
             # If an optional has a value, its fallback is not evaluated.
             if name in {".or", ".orValue"} and isinstance(receiver, Maybe) and receiver:
                 return receiver if name == ".or" else receiver[0]
-        return _apply(name, given)
+        return _call_overload(name, arguments)
 
-    def _scopes(self, node: Node, scope: Scope) -> Iterator[Scope]:
+    def _iterate_scopes(self, node: Node, scope: Scope) -> Iterator[Scope]:
         """Yield the variables for each iteration of a loop that passes its filter."""
         target = self.evaluate(node.parts[0], scope)
         if not isinstance(target, list | dict | Maybe):
@@ -160,21 +164,23 @@ class _Evaluation:
         pairs = target.items() if isinstance(target, dict) else enumerate(target)
         # A single variable takes the items of a list or the keys of a map, here as 1-tuples.
         iterations = pairs if len(node.variables) > 1 else zip(target)
-        for turn in iterations:
-            inner = {**scope, **dict(zip(node.variables, turn, strict=True))}
-            if all(self._holds(condition, inner) for condition in node.parts[1:-1]):
-                yield inner
+        for values in iterations:
+            loop_scope = {**scope, **dict(zip(node.variables, values, strict=True))}
+            if all(self._is_true(condition, loop_scope) for condition in node.parts[1:-1]):
+                yield loop_scope
 
-    def _loop(self, node: Node, scope: Scope) -> Any:
+    def _evaluate_loop(self, node: Node, scope: Scope) -> Any:
         name = node.value
         body = node.parts[-1]
-        scopes = self._scopes(node, scope)
+        scopes = self._iterate_scopes(node, scope)
         if name in {"all", "exists"}:
-            return self._decide(((body, inner) for inner in scopes), decisive=name == "exists")
+            return self._short_circuit(
+                ((body, inner) for inner in scopes), decisive=name == "exists"
+            )
         if name in {"exists_one", "existsOne"}:
-            return sum(self._holds(body, inner) for inner in scopes) == 1
+            return sum(self._is_true(body, inner) for inner in scopes) == 1
         if name == "filter":
-            return [inner[node.variables[0]] for inner in scopes if self._holds(body, inner)]
+            return [inner[node.variables[0]] for inner in scopes if self._is_true(body, inner)]
         pairs = [(inner[node.variables[0]], self.evaluate(body, inner)) for inner in scopes]
         if name == "sortBy":
             return [item for item, _ in sorted(pairs, key=lambda pair: pair[1])]
@@ -188,18 +194,20 @@ class _Evaluation:
         return Maybe(results) if name == "optMap" else results
 
 
-def _collection(node: Node, given: list[Any]) -> list[Any] | dict[Any, Any]:
+def _build_collection(node: Node, operands: list[Any]) -> list[Any] | dict[Any, Any]:
     """Return the list or the map of a literal. An item with `?` is left out if it has no value."""
-    marks = [part.form == "optional" for part in node.parts]
+    optional_flags = [part.form == "optional" for part in node.parts]
     if node.form == "list":
         items: list[Any] = []
-        for is_marked, value in zip(marks, given, strict=True):
-            items.extend(value if is_marked else [value])
+        for is_optional, value in zip(optional_flags, operands, strict=True):
+            items.extend(value if is_optional else [value])
         return items
     entries: dict[Any, Any] = {}
     # The parts of a map alternate between keys and values, and the `?` is on the key.
-    for is_marked, key, value in zip(marks[::2], given[::2], given[1::2], strict=True):
-        present_values = value if is_marked else [value]
+    for is_optional, key, value in zip(
+        optional_flags[::2], operands[::2], operands[1::2], strict=True
+    ):
+        present_values = value if is_optional else [value]
         for present in present_values:
             entries[key] = present
     return entries

@@ -56,16 +56,16 @@ class Format(NamedTuple):
     name: str
 
 
-def _semver(text: str, normalize: bool = False) -> Semver:  # noqa: FBT001, FBT002 (CEL has no keywords)
-    if normalize and (short := re.fullmatch(r"v?(\d+)(?:\.(\d+))?(?:\.(\d+)(.*))?", text)):
-        *numbers, suffix = short.groups()
+def _parse_semver(text: str, normalize: bool = False) -> Semver:  # noqa: FBT001, FBT002 (CEL has no keywords)
+    if normalize and (loose_match := re.fullmatch(r"v?(\d+)(?:\.(\d+))?(?:\.(\d+)(.*))?", text)):
+        *numbers, suffix = loose_match.groups()
         text = ".".join(str(int(number or 0)) for number in numbers) + (suffix or "")
     match = VERSION.fullmatch(text)
     if match is None:
         raise ValueError(text)
     parts = match[4].split(".") if match[4] else []
     # Numeric identifiers sort before alphanumeric ones.
-    prerelease = tuple((False, int(x)) if x.isdigit() else (True, x) for x in parts)
+    prerelease = tuple((False, int(part)) if part.isdigit() else (True, part) for part in parts)
     return Semver(
         major=int(match[1]),
         minor=int(match[2]),
@@ -75,14 +75,14 @@ def _semver(text: str, normalize: bool = False) -> Semver:  # noqa: FBT001, FBT0
     )
 
 
-def _url(text: str) -> SplitResult:
+def _parse_url(text: str) -> SplitResult:
     url = urlsplit(text)
     if not (url.scheme or text.startswith("/")) or " " in url.netloc:
         raise ValueError(text)
     return url
 
 
-def _host(url: SplitResult) -> tuple[str, str]:
+def _split_host_port(url: SplitResult) -> tuple[str, str]:
     """Return the host name and the port of a URL."""
     host = url.netloc.rpartition("@")[2]
     name, colon, port = host.rpartition(":")
@@ -91,16 +91,16 @@ def _host(url: SplitResult) -> tuple[str, str]:
     return host.strip("[]"), ""
 
 
-def _ip(text: str) -> Any:
+def _parse_ip(text: str) -> Any:
     address = ipaddress.ip_address(text)
     if "%" in text or getattr(address, "ipv4_mapped", None):
         raise ValueError(text)
     return address
 
 
-def _cidr(text: str) -> Any:
+def _parse_cidr(text: str) -> Any:
     address, _, length = text.partition("/")
-    return ipaddress.ip_interface(f"{_ip(address)}/{int(length)}")
+    return ipaddress.ip_interface(f"{_parse_ip(address)}/{int(length)}")
 
 
 def _is_global_unicast(ip: Any) -> bool:
@@ -109,7 +109,7 @@ def _is_global_unicast(ip: Any) -> bool:
     return not (is_local or ip.is_multicast or str(ip) == "255.255.255.255")
 
 
-def _covers(cidr: Any, other: Any) -> bool:
+def _contains_cidr(cidr: Any, other: Any) -> bool:
     return bool(other.ip in cidr.network and other.network.prefixlen >= cidr.network.prefixlen)
 
 
@@ -130,17 +130,17 @@ def _as_integer(quantity: Quantity) -> int:
     return quantity.nano // NANO
 
 
-def _validate(form: Format, text: str) -> Maybe:
-    name = form.name.removesuffix("Prefix")
+def _validate_format(string_format: Format, text: str) -> Maybe:
+    name = string_format.name.removesuffix("Prefix")
     if name not in NAME_FORMATS:
         raise UnsupportedError(f"the format {name} is not available")
-    if name != form.name:  # unlike a complete name, a prefix may end in a hyphen
+    if name != string_format.name:  # unlike a complete name, a prefix may end in a hyphen
         text = re.sub("(?<=.)-$", "a", text)
     problem = NAME_FORMATS[name](text)
     return Maybe([[problem]] if problem else [])
 
 
-def _parses(parse: Callable[..., Any], *arguments: Any) -> bool:
+def _can_parse(parse: Callable[..., Any], *arguments: Any) -> bool:
     try:
         parse(*arguments)
     except ValueError:
@@ -149,19 +149,19 @@ def _parses(parse: Callable[..., Any], *arguments: Any) -> bool:
 
 
 _to_ip = parser(
-    _ip,
+    _parse_ip,
     'IP Address "{0}" parse error during conversion from string: ParseAddr("{0}"): unable to'
     " parse IP",
 )
-_to_cidr = parser(_cidr, 'network address parse error during conversion from string: "{0}"')
-_to_semver = parser(_semver, '"{0}" is not a semantic version')
+_to_cidr = parser(_parse_cidr, 'network address parse error during conversion from string: "{0}"')
+_to_semver = parser(_parse_semver, '"{0}" is not a semantic version')
 QUANTITIES: Overloads = {
     f"quantity(string) {QUANTITY}": parser(
         Quantity,
         "quantities must match the regular expression"
         " '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'",
     ),
-    "isQuantity(string) bool": partial(_parses, Quantity),
+    "isQuantity(string) bool": partial(_can_parse, Quantity),
     f"sign({QUANTITY}) int": lambda quantity: _compare(quantity.nano, 0),
     f".isInteger({QUANTITY}) bool": _is_integer,
     f".asInteger({QUANTITY}) int": parser(_as_integer, "cannot convert value to integer"),
@@ -174,8 +174,8 @@ QUANTITIES: Overloads = {
 VERSIONS: Overloads = {
     "semver(string) Semver": _to_semver,
     "semver(string, bool) Semver": _to_semver,
-    "isSemver(string) bool": partial(_parses, _semver),
-    "isSemver(string, bool) bool": partial(_parses, _semver),
+    "isSemver(string) bool": partial(_can_parse, _parse_semver),
+    "isSemver(string, bool) bool": partial(_can_parse, _parse_semver),
     **{f".{part}(Semver) int": operator.attrgetter(part) for part in ("major", "minor", "patch")},
 }
 ORDERS: Overloads = {
@@ -188,12 +188,12 @@ ORDERS: Overloads = {
     )
 }
 URLS: Overloads = {
-    "url(string) URL": parser(_url, 'URL parse error during conversion from string: "{0}"'),
-    "isURL(string) bool": partial(_parses, _url),
+    "url(string) URL": parser(_parse_url, 'URL parse error during conversion from string: "{0}"'),
+    "isURL(string) bool": partial(_can_parse, _parse_url),
     ".getScheme(URL) string": lambda url: url.scheme,
     ".getHost(URL) string": lambda url: url.netloc.rpartition("@")[2],
-    ".getHostname(URL) string": lambda url: _host(url)[0],
-    ".getPort(URL) string": lambda url: _host(url)[1],
+    ".getHostname(URL) string": lambda url: _split_host_port(url)[0],
+    ".getPort(URL) string": lambda url: _split_host_port(url)[1],
     ".getEscapedPath(URL) string": lambda url: quote(url.path, safe="/%$&+,:;=@!'()*[]"),
     ".getQuery(URL) map(string,list(string))": lambda url: parse_qs(
         url.query, keep_blank_values=True
@@ -201,7 +201,7 @@ URLS: Overloads = {
 }
 ADDRESSES: Overloads = {
     "ip(string) net.IP": _to_ip,
-    "isIP(string) bool": partial(_parses, _ip),
+    "isIP(string) bool": partial(_can_parse, _parse_ip),
     "ip.isCanonical(string) bool": lambda text: str(_to_ip(text)) == text,
     "string(net.IP) string": str,
     ".family(net.IP) int": lambda ip: ip.version,
@@ -211,20 +211,20 @@ ADDRESSES: Overloads = {
     ".isLinkLocalMulticast(net.IP) bool": lambda ip: bool(re.match(r"224\.0\.0\.|ff.2:", str(ip))),
     ".isGlobalUnicast(net.IP) bool": _is_global_unicast,
     "cidr(string) net.CIDR": _to_cidr,
-    "isCIDR(string) bool": partial(_parses, _cidr),
+    "isCIDR(string) bool": partial(_can_parse, _parse_cidr),
     "string(net.CIDR) string": str,
     ".containsIP(net.CIDR, net.IP) bool": lambda cidr, ip: ip in cidr.network,
     ".containsIP(net.CIDR, string) bool": lambda cidr, text: _to_ip(text) in cidr.network,
-    ".containsCIDR(net.CIDR, net.CIDR) bool": _covers,
-    ".containsCIDR(net.CIDR, string) bool": lambda cidr, text: _covers(cidr, _to_cidr(text)),
+    ".containsCIDR(net.CIDR, net.CIDR) bool": _contains_cidr,
+    ".containsCIDR(net.CIDR, string) bool": lambda cidr, text: _contains_cidr(cidr, _to_cidr(text)),
     ".ip(net.CIDR) net.IP": lambda cidr: cidr.ip,
-    ".masked(net.CIDR) net.CIDR": lambda cidr: _cidr(str(cidr.network)),
+    ".masked(net.CIDR) net.CIDR": lambda cidr: _parse_cidr(str(cidr.network)),
     ".prefixLength(net.CIDR) int": lambda cidr: cidr.network.prefixlen,
 }
 NAMES: Overloads = {
     **{f"format.{name}() Format": partial(Format, name) for name in FORMATS},
     "format.named(string) optional(Format)": lambda x: Maybe([Format(x)] if x in FORMATS else []),
-    ".validate(Format, string) optional(list(string))": _validate,
+    ".validate(Format, string) optional(list(string))": _validate_format,
 }
 KINDS: dict[type, str] = {
     bool: "bool",
@@ -266,15 +266,15 @@ def overloads() -> dict[str, list[Overload]]:
     """Return the name of each function → its overloads."""
     table = STANDARD | QUANTITIES | VERSIONS | ORDERS | URLS | ADDRESSES | NAMES
     table["type(A) type"] = lambda value: Type(kind_of(value))
-    found: dict[str, list[Overload]] = {}
+    by_name: dict[str, list[Overload]] = {}
     for signature, run in table.items():
         call, _, result = signature.rpartition(" ")
-        name, _, inner = call[:-1].partition("(")
-        parameters = tuple(_type(part) for part in inner.split(", ") if part)
-        found.setdefault(name, []).append(Overload(parameters, _type(result), run))
-    return found
+        name, _, parameter_list = call[:-1].partition("(")
+        parameters = tuple(_parse_type(part) for part in parameter_list.split(", ") if part)
+        by_name.setdefault(name, []).append(Overload(parameters, _parse_type(result), run))
+    return by_name
 
 
-def _type(text: str) -> Type:
-    name, _, inner = text.partition("(")
-    return Type(name, tuple(_type(part) for part in inner[:-1].split(",") if part))
+def _parse_type(text: str) -> Type:
+    name, _, arguments = text.partition("(")
+    return Type(name, tuple(_parse_type(part) for part in arguments[:-1].split(",") if part))

@@ -50,121 +50,127 @@ def equal(one: Any, other: Any) -> bool:
 def parser(parse: Callable[..., Any], message: str) -> Callable[..., Any]:
     """Wrap `parse` so that it raises a `CelError` with `message`, in which `{0}` is the input."""
 
-    def parsed(text: str, *options: Any) -> Any:
+    def parse_or_raise(text: str, *options: Any) -> Any:
         try:
             return parse(text, *options)
         except (ValueError, KeyError):
             raise CelError(message.format(text)) from None
 
-    return parsed
+    return parse_or_raise
 
 
-def _converter(parse: Callable[[str], Any], name: str) -> Callable[..., Any]:
-    return parser(parse, f"type conversion error from 'string' to '{name}'")
+def _build_converter(parse: Callable[[str], Any], type_name: str) -> Callable[..., Any]:
+    return parser(parse, f"type conversion error from 'string' to '{type_name}'")
 
 
-def _divide(one: int, other: int, word: str = "division") -> int:
+def _divide_integers(dividend: int, divisor: int, operation: str = "division") -> int:
     """Divide as Go does, rounding toward zero."""
-    if not other:
-        raise CelError(f"{word} by zero")
-    quotient = abs(one) // abs(other)
-    has_same_sign = (one < 0) == (other < 0)
+    if not divisor:
+        raise CelError(f"{operation} by zero")
+    quotient = abs(dividend) // abs(divisor)
+    has_same_sign = (dividend < 0) == (divisor < 0)
     return quotient if has_same_sign else -quotient
 
 
-def _text(value: Any) -> str:
+def _to_string(value: Any) -> str:
     if isinstance(value, bool):
         return str(value).lower()
     if isinstance(value, float):
         return repr(value).removesuffix(".0")
     if isinstance(value, timedelta):
-        return f"{_text(value.total_seconds())}s"
+        return f"{_to_string(value.total_seconds())}s"
     if isinstance(value, datetime):
         return value.isoformat().replace("+00:00", "Z")
     if isinstance(value, list):
-        items = (_quote(item) if isinstance(item, str) else _text(item) for item in value)
+        items = (
+            _quote_string(item) if isinstance(item, str) else _to_string(item) for item in value
+        )
         return f"[{', '.join(items)}]"
     if isinstance(value, dict | tuple):
         raise UnsupportedError("only single values and lists can be formatted")
     return value.decode() if isinstance(value, bytes) else str(value)
 
 
-def _quote(text: str) -> str:
-    letters = dict(zip('\a\b\f\n\r\t\v\\"', 'abfnrtv\\"', strict=True))
-    return '"' + "".join(f"\\{letters[x]}" if x in letters else x for x in text) + '"'
+def _quote_string(text: str) -> str:
+    escapes = dict(zip('\a\b\f\n\r\t\v\\"', 'abfnrtv\\"', strict=True))
+    return '"' + "".join(f"\\{escapes[char]}" if char in escapes else char for char in text) + '"'
 
 
-def _format(text: str, values: list[Any]) -> str:
+def _format_string(text: str, values: list[Any]) -> str:
     remaining = list(values)
 
-    def filled(match: re.Match[str]) -> str:
+    def fill_placeholder(match: re.Match[str]) -> str:
         if match[0] == "%%":
             return "%"
-        return _text(remaining.pop(0)) if match[0] == "%s" else format(remaining.pop(0), match[1])
+        return (
+            _to_string(remaining.pop(0)) if match[0] == "%s" else format(remaining.pop(0), match[1])
+        )
 
-    return re.sub(r"%((?:\.\d{1,2})?.)", filled, text)
+    return re.sub(r"%((?:\.\d{1,2})?.)", fill_placeholder, text)
 
 
-def _in_zone(part: Callable[[datetime], int], moment: datetime, zone: str = "UTC") -> int:
+def _read_in_zone(
+    read_field: Callable[[datetime], int], moment: datetime, zone: str = "UTC"
+) -> int:
     if zone != "UTC" and not re.fullmatch(r"[-+]\d\d:\d\d", zone):
         raise UnsupportedError(f"the time zone {zone} is not available")
     if zone != "UTC":
         moment += duration(zone.replace(":", "h") + "m")  # "+05:30" becomes "+05h30m"
-    return part(moment)
+    return read_field(moment)
 
 
-def _index(items: Sequence[Any], place: int) -> int:
-    if not 0 <= place <= len(items):
-        raise CelError(f"index out of range: {place}")
-    return place
+def _check_index(items: Sequence[Any], index: int) -> int:
+    if not 0 <= index <= len(items):
+        raise CelError(f"index out of range: {index}")
+    return index
 
 
-def _slice(items: Sequence[Any], start: int, end: int | None = None) -> Sequence[Any]:
+def _take_slice(items: Sequence[Any], start: int, end: int | None = None) -> Sequence[Any]:
     end = len(items) if end is None else end
-    if _index(items, start) > _index(items, end):
+    if _check_index(items, start) > _check_index(items, end):
         raise CelError(f"invalid substring range. start: {start}, end: {end}")
     return items[start:end]
 
 
-def _split(text: str, separator: str, most: int = -1) -> list[str]:
-    if most == 0:
+def _split_string(text: str, separator: str, max_parts: int = -1) -> list[str]:
+    if max_parts == 0:
         return []
     if separator:
-        return text.split(separator, most - 1)
+        return text.split(separator, max_parts - 1)
     # Without a separator, split into characters; the last part takes the remainder.
-    if 0 < most < len(text):
-        return [*text[: most - 1], text[most - 1 :]]
+    if 0 < max_parts < len(text):
+        return [*text[: max_parts - 1], text[max_parts - 1 :]]
     return list(text)
 
 
-def _find_all(text: str, pattern: str, most: int = -1) -> list[str]:
+def _find_all(text: str, pattern: str, max_matches: int = -1) -> list[str]:
     try:
         expression = patterns.compiled(pattern)
     except patterns.PatternError as error:
         raise CelError(str(error)) from None
     if expression is None:
         raise UnsupportedError(f'the pattern "{pattern}" needs the package "google-re2"')
-    found = [match[0] for match in expression.finditer(text)]
-    return found if most < 0 else found[:most]
+    matches = [match[0] for match in expression.finditer(text)]
+    return matches if max_matches < 0 else matches[:max_matches]
 
 
-def _extreme(choose: Callable[[list[Any]], Any], items: list[Any]) -> Any:
+def _find_extreme(choose: Callable[[list[Any]], Any], items: list[Any]) -> Any:
     if not items:
         raise CelError(f"{choose.__name__} called on empty list")
     return choose(items)
 
 
-def _flatten(items: list[Any], depth: int = 1) -> list[Any]:
-    parts = (_flatten(x, depth - 1) if depth and isinstance(x, list) else [x] for x in items)
+def _flatten_list(items: list[Any], depth: int = 1) -> list[Any]:
+    parts = (_flatten_list(x, depth - 1) if depth and isinstance(x, list) else [x] for x in items)
     return [item for part in parts for item in part]
 
 
-def _range(count: int) -> list[int]:
+def _build_range(count: int) -> list[int]:
     limits.CEL_STEPS.check("a range", count)
     return list(range(count))
 
 
-def _value(optional: Maybe) -> Any:
+def _unwrap_optional(optional: Maybe) -> Any:
     if not optional:
         raise CelError("optional.none() dereference")
     return optional[0]
@@ -192,9 +198,11 @@ OPERATORS: Overloads = {
     "_+_(duration, timestamp) timestamp": operator.add,
     "_-_(timestamp, duration) timestamp": operator.sub,
     "_-_(timestamp, timestamp) duration": operator.sub,
-    "_/_(int, int) int": _divide,
+    "_/_(int, int) int": _divide_integers,
     "_/_(double, double) double": lambda left, right: left / right if right else left * math.inf,
-    "_%_(int, int) int": lambda left, right: left - right * _divide(left, right, "modulus"),
+    "_%_(int, int) int": lambda left, right: (
+        left - right * _divide_integers(left, right, "modulus")
+    ),
     **{
         f"{dot}size({name}) int": len
         for name in ("string", "bytes", "list(A)", "map(A,B)")
@@ -203,22 +211,22 @@ OPERATORS: Overloads = {
 }
 CONVERSIONS: Overloads = {
     **{f"{name}({name}) {name}": lambda value: value for name in (*ORDERED, "dyn")},
-    **{f"string({name}) string": _text for name in ORDERED},
+    **{f"string({name}) string": _to_string for name in ORDERED},
     "int(double) int": int,
-    "int(string) int": _converter(int, "int"),
+    "int(string) int": _build_converter(int, "int"),
     "int(timestamp) int": lambda moment: int(moment.timestamp()),
     "int(duration) int": lambda span: span // timedelta(microseconds=1) * 1000,
     "double(int) double": float,
-    "double(string) double": _converter(float, "double"),
-    "bool(string) bool": _converter(BOOLEANS.__getitem__, "bool"),
+    "double(string) double": _build_converter(float, "double"),
+    "bool(string) bool": _build_converter(BOOLEANS.__getitem__, "bool"),
     "bytes(string) bytes": str.encode,
-    "duration(string) duration": _converter(duration, "google.protobuf.Duration"),
-    "timestamp(string) timestamp": _converter(timestamp, "google.protobuf.Timestamp"),
+    "duration(string) duration": _build_converter(duration, "google.protobuf.Duration"),
+    "timestamp(string) timestamp": _build_converter(timestamp, "google.protobuf.Timestamp"),
     "timestamp(int) timestamp": lambda seconds: datetime.fromtimestamp(seconds, UTC),
 }
 TIMES: Overloads = {
     **{
-        f".{name}(timestamp{zone}) int": partial(_in_zone, part)
+        f".{name}(timestamp{zone}) int": partial(_read_in_zone, part)
         for name, part in CALENDAR.items()
         for zone in ("", ", string")
     },
@@ -231,7 +239,7 @@ STRINGS: Overloads = {
     ".contains(string, string) bool": operator.contains,
     ".startsWith(string, string) bool": str.startswith,
     ".endsWith(string, string) bool": str.endswith,
-    ".charAt(string, int) string": lambda text, index: text[_index(text, index) : index + 1],
+    ".charAt(string, int) string": lambda text, index: text[_check_index(text, index) : index + 1],
     ".indexOf(string, string) int": str.find,
     ".indexOf(string, string, int) int": str.find,
     ".lastIndexOf(string, string) int": str.rfind,
@@ -241,14 +249,14 @@ STRINGS: Overloads = {
     ".trim(string) string": str.strip,
     ".replace(string, string, string) string": str.replace,
     ".replace(string, string, string, int) string": str.replace,
-    ".split(string, string) list(string)": _split,
-    ".split(string, string, int) list(string)": _split,
-    ".substring(string, int) string": _slice,
-    ".substring(string, int, int) string": _slice,
+    ".split(string, string) list(string)": _split_string,
+    ".split(string, string, int) list(string)": _split_string,
+    ".substring(string, int) string": _take_slice,
+    ".substring(string, int, int) string": _take_slice,
     ".join(list(string)) string": "".join,
     ".join(list(string), string) string": lambda parts, separator: separator.join(parts),
-    ".format(string, list(dyn)) string": _format,
-    "strings.quote(string) string": _quote,
+    ".format(string, list(dyn)) string": _format_string,
+    "strings.quote(string) string": _quote_string,
     "matches(string, string) bool": lambda text, pattern: bool(_find_all(text, pattern)),
     ".matches(string, string) bool": lambda text, pattern: bool(_find_all(text, pattern)),
     ".find(string, string) string": lambda text, pattern: "".join(_find_all(text, pattern, 1)),
@@ -258,8 +266,8 @@ STRINGS: Overloads = {
 LISTS: Overloads = {
     ".isSorted(list(A)) bool": lambda items: list(items) == sorted(items),
     ".sum(list(A)) A": lambda items: sum(items[1:], items[0]) if items else 0,
-    ".min(list(A)) A": partial(_extreme, min),
-    ".max(list(A)) A": partial(_extreme, max),
+    ".min(list(A)) A": partial(_find_extreme, min),
+    ".max(list(A)) A": partial(_find_extreme, max),
     ".indexOf(list(A), A) int": lambda items, x: items.index(x) if x in items else -1,
     ".lastIndexOf(list(A), A) int": lambda items, x: max(
         (index for index, item in enumerate(items) if item == x), default=-1
@@ -269,10 +277,10 @@ LISTS: Overloads = {
     ],
     ".sort(list(A)) list(A)": sorted,
     ".reverse(list(A)) list(A)": lambda items: items[::-1],
-    ".slice(list(A), int, int) list(A)": _slice,
-    ".flatten(list(A)) list(dyn)": _flatten,
-    ".flatten(list(A), int) list(dyn)": _flatten,
-    "lists.range(int) list(int)": _range,
+    ".slice(list(A), int, int) list(A)": _take_slice,
+    ".flatten(list(A)) list(dyn)": _flatten_list,
+    ".flatten(list(A), int) list(dyn)": _flatten_list,
+    "lists.range(int) list(int)": _build_range,
     "sets.contains(list(A), list(A)) bool": lambda left, right: all(x in left for x in right),
     "sets.intersects(list(A), list(A)) bool": lambda left, right: any(x in left for x in right),
     "sets.equivalent(list(A), list(A)) bool": lambda left, right: all(
@@ -286,7 +294,7 @@ OPTIONALS: Overloads = {
     "optional.unwrap(list(optional(A))) list(A)": lambda items: [x[0] for x in items if x],
     ".unwrapOpt(list(optional(A))) list(A)": lambda items: [x[0] for x in items if x],
     ".hasValue(optional(A)) bool": bool,
-    ".value(optional(A)) A": _value,
+    ".value(optional(A)) A": _unwrap_optional,
     ".or(optional(A), optional(A)) optional(A)": lambda optional, fallback: optional or fallback,
     ".orValue(optional(A), A) A": lambda optional, fallback: optional[0] if optional else fallback,
     ".first(list(A)) optional(A)": lambda items: Maybe(items[:1]),

@@ -54,8 +54,8 @@ class Node(NamedTuple):
 
     def reads(self, name: str) -> bool:
         """Return whether the expression uses a variable."""
-        is_it = self.form == "name" and self.value == name
-        return is_it or any(part.reads(name) for part in self.parts)
+        is_variable = self.form == "name" and self.value == name
+        return is_variable or any(part.reads(name) for part in self.parts)
 
 
 def library() -> Any:
@@ -73,13 +73,13 @@ def library() -> Any:
 
 def compile_error(text: str, place: int, why: str) -> CelError:
     """Return an error that shows the line of an expression and points at a place in it."""
-    before = text[:place].split("\n")
-    line_number = len(before)
-    column = len(before[-1])
+    lines_before = text[:place].split("\n")
+    line_number = len(lines_before)
+    column = len(lines_before[-1])
     line = text.split("\n")[line_number - 1]
-    where = f"<input>:{line_number}:{column + 1}"
+    location = f"<input>:{line_number}:{column + 1}"
     marker = "." * column
-    return CelError(f"compilation failed: ERROR: {where}: {why}\n | {line}\n | {marker}^")
+    return CelError(f"compilation failed: ERROR: {location}: {why}\n | {line}\n | {marker}^")
 
 
 @lru_cache(maxsize=1024)
@@ -95,29 +95,29 @@ def compiled(text: str) -> Node:
         UnsupportedError: it uses a part of the language that is left out.
     """
     celpy = library()
-    code = NOT_CODE.sub(_masked, text)
-    simple = NOT_IN_GRAMMAR.sub(lambda match: match[0][:-1] + " ", code)
+    code = NOT_CODE.sub(_mask_non_code, text)
+    simplified = NOT_IN_GRAMMAR.sub(lambda match: match[0][:-1] + " ", code)
     # Turn these literals into names, because the parser does not record their positions.
-    simple = re.sub(r"\b(true|false|null)", lambda match: match[0].upper(), simple)
+    simplified = re.sub(r"\b(true|false|null)", lambda match: match[0].upper(), simplified)
     try:
-        return _Reader(text, code).convert(celpy.CELParser().parse(simple))
+        return _TreeConverter(text, code).convert(celpy.CELParser().parse(simplified))
     except celpy.CELParseError as error:
         line_index = max(error.line or 1, 1) - 1
         column_index = max(error.column or 1, 1) - 1
-        lines = code.split("\n")[:line_index]
-        place = sum(len(line) + 1 for line in lines) + column_index
-        raise compile_error(text, place, "Syntax error") from None
+        lines_before = code.split("\n")[:line_index]
+        offset = sum(len(line) + 1 for line in lines_before) + column_index
+        raise compile_error(text, offset, "Syntax error") from None
     except RecursionError:
         raise UnsupportedError("the expression is nested too deeply") from None
 
 
-def _masked(match: re.Match[str]) -> str:
+def _mask_non_code(match: re.Match[str]) -> str:
     """Return spaces for a comment, and a blank string for a string."""
     blank = " " * len(match[0])
     return blank if match[0].startswith("//") else f"'{blank[2:]}'"
 
 
-class _Reader:
+class _TreeConverter:
     """Converts the parser's tree, which has a level for each rule of the grammar."""
 
     def __init__(self, text: str, code: str) -> None:
@@ -133,94 +133,102 @@ class _Reader:
             tree = tree.children[0]
         start = tree.meta.start_pos
         if tree.data == "literal":
-            return Node("literal", start, self._literal(tree.children[0], start))
+            return Node("literal", start, self._parse_literal(tree.children[0], start))
         if tree.data in {"ident", "dot_ident"}:
-            name = self._word(tree.children[0])
+            name = self._read_token(tree.children[0])
             return (
                 Node("literal", start, WORDS[name]) if name in WORDS else Node("name", start, name)
             )
         if tree.data in {"list_lit", "map_lit"}:
-            return Node(tree.data.removesuffix("_lit"), start, parts=self._items(tree.children))
+            return Node(
+                tree.data.removesuffix("_lit"), start, parts=self._convert_items(tree.children)
+            )
         if tree.data in {"ident_arg", "dot_ident_arg"}:
-            return self._call(tree.children[0], (), self._items(tree.children[1:]))
+            return self._convert_call(tree.children[0], (), self._convert_items(tree.children[1:]))
         if tree.data == "unary":
             return Node("call", start, f"{self.code[start]}_", (self.convert(tree.children[1]),))
-        return self._member(tree) if tree.data.startswith("member") else self._operator(tree)
+        return (
+            self._convert_member(tree)
+            if tree.data.startswith("member")
+            else self._convert_operator(tree)
+        )
 
-    def _word(self, token: Any) -> str:
+    def _read_token(self, token: Any) -> str:
         return self.text[token.start_pos : token.end_pos]
 
-    def _after(self, offset: int) -> int:
+    def _skip_whitespace(self, offset: int) -> int:
         """Return the offset of the next token."""
         return len(self.code) - len(self.code[offset:].lstrip())
 
-    def _has_mark(self, offset: int) -> bool:
+    def _follows_question_mark(self, offset: int) -> bool:
         return self.code[:offset].rstrip().endswith("?")
 
-    def _items(self, lists: list[Any]) -> tuple[Node, ...]:
+    def _convert_items(self, lists: list[Any]) -> tuple[Node, ...]:
         return tuple(
             Node("optional", item.meta.start_pos, parts=(self.convert(item),))
-            if self._has_mark(item.meta.start_pos)
+            if self._follows_question_mark(item.meta.start_pos)
             else self.convert(item)
             for items in lists
             for item in items.children
         )
 
-    def _operator(self, tree: Any) -> Node:
-        left, *others = tree.children
+    def _convert_operator(self, tree: Any) -> Node:
+        left, *other_operands = tree.children
         if tree.data in {"relation", "addition", "multiplication"}:
             left = left.children[0]
-        place = self._after(left.meta.end_pos)
-        sign = self.code[place : place + 2]
-        sign = sign if sign in {"==", "!=", "<=", ">=", "&&", "||", "in"} else sign[0]
-        name = {"in": "@in", "?": "_?_:_"}.get(sign, f"_{sign}_")
-        return Node("call", place, name, tuple(map(self.convert, (left, *others))))
+        offset = self._skip_whitespace(left.meta.end_pos)
+        symbol = self.code[offset : offset + 2]
+        symbol = symbol if symbol in {"==", "!=", "<=", ">=", "&&", "||", "in"} else symbol[0]
+        name = {"in": "@in", "?": "_?_:_"}.get(symbol, f"_{symbol}_")
+        return Node("call", offset, name, tuple(map(self.convert, (left, *other_operands))))
 
-    def _member(self, tree: Any) -> Node:
+    def _convert_member(self, tree: Any) -> Node:
         if tree.data == "member_object":
             raise UnsupportedError("objects cannot be constructed in expressions")
         left, right, *arguments = tree.children
         target = self.convert(left)
-        place = self._after(left.meta.end_pos)
+        offset = self._skip_whitespace(left.meta.end_pos)
         if tree.data == "member_index":
-            is_optional = self._has_mark(right.meta.start_pos)
+            is_optional = self._follows_question_mark(right.meta.start_pos)
             return Node(
-                "index", place, None, (target, self.convert(right)), is_optional=is_optional
+                "index", offset, None, (target, self.convert(right)), is_optional=is_optional
             )
         if tree.data == "member_dot_arg":
-            return self._call(right, (target,), self._items(arguments))
+            return self._convert_call(right, (target,), self._convert_items(arguments))
         if (name := self.code[tree.meta.start_pos : right.end_pos]) in TYPE_NAMES:
-            return Node("name", place, name)
-        is_optional = self._has_mark(right.start_pos)
-        return Node("field", place, self._word(right), (target,), is_optional=is_optional)
+            return Node("name", offset, name)
+        is_optional = self._follows_question_mark(right.start_pos)
+        return Node("field", offset, self._read_token(right), (target,), is_optional=is_optional)
 
-    def _call(self, token: Any, target: tuple[Node, ...], arguments: tuple[Node, ...]) -> Node:
+    def _convert_call(
+        self, token: Any, receiver: tuple[Node, ...], arguments: tuple[Node, ...]
+    ) -> Node:
         """Convert a call or a macro. `receiver` has one node for a method, and none otherwise."""
-        name = self._word(token)
-        place = self._after(token.end_pos)
-        if not target and name == "has":
+        name = self._read_token(token)
+        offset = self._skip_whitespace(token.end_pos)
+        if not receiver and name == "has":
             if [argument.form for argument in arguments] != ["field"]:
-                raise compile_error(self.text, place, "invalid argument to has() macro")
-            return arguments[0]._replace(form="has", place=place)
-        if target and len(arguments) in LOOPS.get(name, ()):
-            count = 1 if name == "map" else min(len(arguments) - 1, 2)
-            if any(argument.form != "name" for argument in arguments[:count]):
-                raise compile_error(self.text, place, "argument must be a simple name")
-            variables = tuple(argument.value for argument in arguments[:count])
+                raise compile_error(self.text, offset, "invalid argument to has() macro")
+            return arguments[0]._replace(form="has", place=offset)
+        if receiver and len(arguments) in LOOPS.get(name, ()):
+            variable_count = 1 if name == "map" else min(len(arguments) - 1, 2)
+            if any(argument.form != "name" for argument in arguments[:variable_count]):
+                raise compile_error(self.text, offset, "argument must be a simple name")
+            variables = tuple(argument.value for argument in arguments[:variable_count])
             return Node(
                 form="loop",
-                place=place,
+                place=offset,
                 value=name,
-                parts=(*target, *arguments[count:]),
+                parts=(*receiver, *arguments[variable_count:]),
                 variables=variables,
             )
-        if target and target[0].form == "name":
-            qualified_name = f"{target[0].value}.{name}"  # such as `sets.contains`
+        if receiver and receiver[0].form == "name":
+            qualified_name = f"{receiver[0].value}.{name}"  # such as `sets.contains`
             if qualified_name in overloads():
-                return Node("call", place, qualified_name, arguments)
-        return Node("call", place, f".{name}" if target else name, (*target, *arguments))
+                return Node("call", offset, qualified_name, arguments)
+        return Node("call", offset, f".{name}" if receiver else name, (*receiver, *arguments))
 
-    def _literal(self, token: Any, offset: int) -> Any:
+    def _parse_literal(self, token: Any, offset: int) -> Any:
         if token.type == "UINT_LIT":
             raise UnsupportedError("unsigned integers are not available")
         try:
@@ -228,12 +236,12 @@ class _Reader:
                 return int(token, 16 if "x" in token else 10)
             if token.type == "FLOAT_LIT":
                 return float(token)
-            return _string(self._word(token))
+            return _parse_string(self._read_token(token))
         except ValueError:
             raise compile_error(self.text, offset, "Syntax error") from None
 
 
-def _string(token: str) -> str | bytes:
+def _parse_string(token: str) -> str | bytes:
     """Return the value of a string or bytes literal."""
     quoted = token.lstrip("bBrR")
     prefix = token.removesuffix(quoted).lower()
@@ -241,11 +249,11 @@ def _string(token: str) -> str | bytes:
     if "b" in prefix:
         body = body.encode().decode("latin-1")
     if "r" not in prefix:
-        body = re.sub(r"\\([0-3][0-7]{2}|[xX]..|u.{4}|U.{8}|.)", _unescaped, body)
+        body = re.sub(r"\\([0-3][0-7]{2}|[xX]..|u.{4}|U.{8}|.)", _decode_escape, body)
     return body.encode("latin-1") if "b" in prefix else body
 
 
-def _unescaped(match: re.Match[str]) -> str:
+def _decode_escape(match: re.Match[str]) -> str:
     escape = match[1]
     if len(escape) > 1:  # octal digits, or x, u or U with hexadecimal digits
         return chr(int(escape, 8) if escape.isdigit() else int(escape[1:], 16))

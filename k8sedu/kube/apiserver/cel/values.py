@@ -117,12 +117,12 @@ def spellings(name: str) -> tuple[str, ...]:
 
 def properties(schema: Schema) -> Mapping[str, Schema]:
     """Return the fields that rules can see. Of a resource's metadata, they see only the name."""
-    own = schema.get("properties") or {}
+    declared = schema.get("properties") or {}
     if not schema.get("x-kubernetes-embedded-resource"):
-        return own
-    text = {"type": "string"}
-    metadata = {"type": "object", "properties": {"name": text, "generateName": text}}
-    return {**own, "apiVersion": text, "kind": text, "metadata": metadata}
+        return declared
+    string = {"type": "string"}
+    metadata = {"type": "object", "properties": {"name": string, "generateName": string}}
+    return {**declared, "apiVersion": string, "kind": string, "metadata": metadata}
 
 
 def type_of(schema: Schema) -> Type:
@@ -138,7 +138,9 @@ def type_of(schema: Schema) -> Type:
         return Type("map", (STRING, type_of(values)))
     if kind == "object":
         fields = {name: type_of(part) for name, part in properties(schema).items()}
-        return Type(kind, (), {word: fields[name] for name in fields for word in spellings(name)})
+        return Type(
+            kind, (), {spelling: fields[name] for name in fields for spelling in spellings(name)}
+        )
     if kind == "string" and schema.get("format") in STRING_FORMATS:
         type_name, _ = STRING_FORMATS[schema["format"]]
         return Type(type_name)
@@ -162,7 +164,7 @@ def typed(value: Any, schema: Schema) -> Any:
             for name, item in value.items()
             if item is not None
         }
-        return {word: item for name, item in present.items() for word in spellings(name)}
+        return {spelling: item for name, item in present.items() for spelling in spellings(name)}
     try:
         if isinstance(value, str) and schema.get("format") in STRING_FORMATS:
             _, parse = STRING_FORMATS[schema["format"]]
