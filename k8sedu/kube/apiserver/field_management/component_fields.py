@@ -117,13 +117,14 @@ def _entries(document: Document) -> Iterator[Document]:
     fields = _status_fields(document)
     if kind == "Deployment" and REVISION in (metadata.get("annotations") or {}):
         held = {path[:2] for entry in known for path in from_tree(entry.get("fieldsV1") or {})}
-        fields |= {(*NOTES, f"f:{REVISION}")} | ({NOTES} - held)
+        fields |= {(*NOTES, f"f:{REVISION}")}
+        if NOTES not in held:  # the controller's annotation has created the mapping itself
+            fields |= {NOTES}
     if fields:
+        # The latest time in the status approximates the time of its last write.
         moments = TIME.findall(json.dumps(document["status"]))
-        yield {
-            **_entry(WRITERS[kind], document, max([since, *moments]), fields),
-            "subresource": "status",
-        }
+        status_entry = _entry(WRITERS[kind], document, max([since, *moments]), fields)
+        yield {**status_entry, "subresource": "status"}
 
 
 def _is_reported(kind: str, status: Document) -> bool:
@@ -158,8 +159,12 @@ def _status_fields(document: Document) -> Fields:
     kind = {name: document[name] for name in ("apiVersion", "kind")}
     if document["kind"] != "Pod":
         status = {name: part for name, part in status.items() if part or name in OPTIONAL_COUNTS}
-        return changed({}, {**kind, "status": status})[0]
+        fields, _ = changed({}, {**kind, "status": status})
+        return fields
+    # The API server sets `PodScheduled` and the QoS class, and so creates the list of conditions.
     conditions = [each for each in status.get("conditions") or () if each["type"] != "PodScheduled"]
     status = {name: part for name, part in status.items() if name not in {"conditions", "qosClass"}}
-    status |= {"conditions": conditions} if conditions else {}
-    return changed({}, {**kind, "status": status})[0] - {("f:status", "f:conditions")}
+    if conditions:
+        status["conditions"] = conditions
+    fields, _ = changed({}, {**kind, "status": status})
+    return fields - {("f:status", "f:conditions")}

@@ -72,7 +72,8 @@ def leaves(document: Mapping[str, Any], schema: Schema | None = None) -> Iterato
     owned = {name: value for name, value in document.items() if name not in {"apiVersion", "kind"}}
     if isinstance(metadata := owned.pop("metadata", None), Mapping):
         notes = {name: value for name, value in metadata.items() if name not in NOT_OWNED}
-        owned |= {"metadata": notes} if notes else {}
+        if notes:
+            owned["metadata"] = notes
     return _mapping(owned, (), layout_of(document, schema))
 
 
@@ -88,8 +89,11 @@ def _value(value: Any, path: Path, layout: Layout) -> Iterator[tuple[Path, Any]]
         is_whole = layout.is_set or layout.item.is_whole
         for item in value:
             place = (*path, item_path(item, layout))
-            yield place, item if is_whole else None
-            yield from () if is_whole else _mapping(item, place, layout.item)
+            if is_whole:
+                yield place, item
+            else:
+                yield place, None
+                yield from _mapping(item, place, layout.item)
     else:
         yield path, value
 
@@ -111,16 +115,20 @@ def changed(
         for path, value in after.items()
         if (path not in before or before[path] != value) and (value != {} or path[-1] not in always)
     }
-    held, still = (
-        {path[:depth] for path in paths for depth in range(1, len(path))}
-        for paths in (before, after)
-    )
+    held = _list_parents(before)
+    still = _list_parents(after)
+    # A mapping or list that the update has created counts as written, too.
     for path in tuple(written):
         for depth in range(1, len(path)):
             above = path[:depth]
             if above not in held and above not in before and above[-1] not in always:
                 written.add(above)
-    return frozenset(written), frozenset((held | before.keys()) - still - after.keys())
+    removed = (held | before.keys()) - still - after.keys()
+    return frozenset(written), frozenset(removed)
+
+
+def _list_parents(paths: Iterable[Path]) -> set[Path]:
+    return {path[:depth] for path in paths for depth in range(1, len(path))}
 
 
 # -- as clients see them ---------------------------------------------------------------------------
@@ -177,7 +185,9 @@ def path_text(path: Path) -> str:
         if kind == "f":
             text += f".{rest}"
         elif kind == "k":
-            text += f"[{','.join(f'{name}={json.dumps(value)}' for name, value in json.loads(rest).items())}]"
+            keys = json.loads(rest)
+            pairs = ",".join(f"{name}={json.dumps(value)}" for name, value in keys.items())
+            text += f"[{pairs}]"
         else:
             text += f"[={rest}]"
     return text

@@ -70,7 +70,8 @@ def title(document: Mapping[str, Any], namespace: str) -> str:
     """
     version = document["apiVersion"]
     name = (document.get("metadata") or {}).get("name", "")
-    return f"{namespace}/{name}; {'' if '/' in version else '/'}{version}, Kind={document['kind']}"
+    group_version = version if "/" in version else f"/{version}"
+    return f"{namespace}/{name}; {group_version}, Kind={document['kind']}"
 
 
 def type_errors(document: Mapping[str, Any], schema: Schema | None = None) -> Iterator[str]:
@@ -112,7 +113,8 @@ def _shape_in_schema(schema: Schema, *, is_open: bool) -> Shape:
         items = schema.get("items") or {}
         return Shape(kind, items, is_open=is_open)
     known = {**(schema.get("properties") or {})}
-    known |= RESOURCE if schema.get("x-kubernetes-embedded-resource") else {}
+    if schema.get("x-kubernetes-embedded-resource"):
+        known |= RESOURCE
     if known:
         return Shape("struct", fields=known, is_open=is_open)
     others = schema.get("additionalProperties")
@@ -156,10 +158,11 @@ def _errors_in_list(items: list[Any], shape: Shape, path: str, layout: Layout) -
         if layout.keys:
             if isinstance(shape.item, Mapping) and not any(key in item for key in layout.keys):
                 keys = json.dumps(layout.keys, separators=(" ", ":"))
-                why = (
-                    f"an element that omits all key fields {keys} (and doesn't have default values"
+                yield (
+                    f"{path}: element {number}: associative list with keys has an element that"
+                    f" omits all key fields {keys} (and doesn't have default values for any key"
+                    " fields)"
                 )
-                yield f"{path}: element {number}: associative list with keys has {why} for any key fields)"
                 return
             place = path_text((item_path(item, layout),))
         elif layout.is_set:
@@ -184,9 +187,8 @@ def _wrong_scalar(value: Any, kind: str) -> str:
 
 
 def _go_type(value: Any) -> str:
-    return {str: "string", bool: "bool", dict: "map[string]interface {}"}.get(
-        type(value), "[]interface {}"
-    )
+    go_types = {str: "string", bool: "bool", dict: "map[string]interface {}"}
+    return go_types.get(type(value), "[]interface {}")
 
 
 def _go_syntax(value: Any) -> str:

@@ -21,6 +21,7 @@ from k8sedu.kube.api.schema.table import kinds
 from k8sedu.kube.api.schema.unknown import Unknown, examined
 from k8sedu.kube.apiserver.bodies import no_choice
 from k8sedu.kube.apiserver.handling.go_errors import (
+    find_go_field,
     invalid_base64,
     invalid_quantity,
     wrong_type,
@@ -95,6 +96,7 @@ def known_fields(document: Any, request: ApiRequest) -> tuple[Document, list[str
             "the object provided is unrecognized: expected a mapping with apiVersion, kind and"
             " metadata"
         )
+    _check_version(document, resource)
     _check_kind(document, resource)
     # a patch within the limit can still make the patched object too deep
     whole = within_depth({**document, "apiVersion": resource.version, "kind": resource.kind})
@@ -127,41 +129,43 @@ def _strict_error(warnings: list[str], request: ApiRequest) -> StrictDecodingErr
     )
 
 
+def _check_version(document: Mapping[str, Any], resource: Resource) -> None:
+    """Check that a document names the version of the resource, or none."""
+    version = document.get("apiVersion") or resource.version
+    if version == resource.version:
+        return
+    kind = document.get("kind") or resource.kind
+    if not resource.cls.IS_CUSTOM and (version, kind) not in kinds():
+        reason = (
+            f'no kind "{resource.kind}" is registered for version "{version}" in scheme'
+            ' "pkg/api/legacyscheme/scheme.go:30"'
+        )
+        raise BadRequestError(
+            f'{resource.kind} in version "{version.rpartition("/")[2]}" cannot be handled as a'
+            f" {resource.kind}: {reason}"
+        )
+    raise BadRequestError(
+        f"the API version in the data ({version}) does not match the expected API version"
+        f" ({resource.version})"
+    )
+
+
 def _check_kind(document: Mapping[str, Any], resource: Resource) -> None:
-    """Check that a document names the version and the kind of the resource, or none."""
-    named = {"apiVersion": resource.version, "kind": resource.kind}
-    for field, expected in named.items():
-        value = document.get(field) or expected
-        if (
-            value != expected
-            and field == "apiVersion"
-            and not resource.cls.IS_CUSTOM
-            and (value, document.get("kind") or resource.kind) not in kinds()
-        ):
-            why = (
-                f'no kind "{resource.kind}" is registered for version "{value}" in scheme'
-                ' "pkg/api/legacyscheme/scheme.go:30"'
-            )
-            raise BadRequestError(
-                f'{resource.kind} in version "{value.rpartition("/")[2]}" cannot be handled as a'
-                f" {resource.kind}: {why}"
-            )
-        if value != expected and field == "apiVersion":
-            raise BadRequestError(
-                f"the API version in the data ({value}) does not match the expected API version"
-                f" ({expected})"
-            )
-        if value != expected and resource.cls.IS_CUSTOM:
-            name = (document.get("metadata") or {}).get("name", "")
-            problem = invalid("kind", value, f"must be {expected}")
-            raise InvalidError.of_kind(value, resource.group, name, [problem])
-        if value != expected:
-            version = resource.version.rpartition("/")[2]
-            group = resource.group.partition(".")[0] or "core"
-            why = f"converting ({version}.{value}) to ({group}.{expected}): unknown conversion"
-            raise BadRequestError(
-                f'{value} in version "{version}" cannot be handled as a {expected}: {why}'
-            )
+    """Check that a document names the kind of the resource, or none."""
+    expected = resource.kind
+    kind = document.get("kind") or expected
+    if kind == expected:
+        return
+    if resource.cls.IS_CUSTOM:
+        name = (document.get("metadata") or {}).get("name", "")
+        problem = invalid("kind", kind, f"must be {expected}")
+        raise InvalidError.of_kind(kind, resource.group, name, [problem])
+    version = resource.version.rpartition("/")[2]
+    group = resource.group.partition(".")[0] or "core"
+    reason = f"converting ({version}.{kind}) to ({group}.{expected}): unknown conversion"
+    raise BadRequestError(
+        f'{kind} in version "{version}" cannot be handled as a {expected}: {reason}'
+    )
 
 
 def _unknown(found: Document, resource: Resource) -> list[str]:
@@ -177,11 +181,13 @@ def _unknown(found: Document, resource: Resource) -> list[str]:
         elif field.met is not None:
             raise _refused(field, resource)
     for path, number in _large_numbers(found):
-        why = wrong_type(resource.kind, resource.version, path, number)
-        if why.endswith("type int32"):
+        _, go_type = find_go_field(resource.kind, resource.version, path)
+        if go_type == "int32":
+            why = wrong_type(resource.kind, resource.version, path, number)
             raise BadRequestError(why.replace("number into", f"number {number} into"))
     kind = resource.kind
-    for key, text in (found.get(BYTES.get(kind, "")) or {}).items():
+    encoded_values = found.get(BYTES.get(kind, "")) or {}
+    for key, text in encoded_values.items():
         if why := invalid_base64(text or ""):
             error = BadRequestError(f'{kind} in version "v1" cannot be handled as a {kind}: {why}')
             error.problems = (Problem(f"{BYTES[kind]}.{key}", why),)
@@ -245,8 +251,10 @@ def object_of(document: Document, resource: Resource) -> ApiObject:
 
 
 def _all_wrong(cls: type[ApiObject], document: Document, error: ChoiceError) -> list[Problem]:
-    """Return one error that lists everything that is wrong with the document, including a value
-    that is not one of the allowed choices.
+    """Return all problems of a document that has a value outside its allowed choices.
+
+    Parsing stops at the first such value, so these fields are removed one at a time until the rest
+    can be validated.
     """
     choices: list[Problem] = []
     others = None

@@ -30,6 +30,16 @@ def wrong_type(kind: str, version: str, path: str, met: Any) -> str:
     >>> wrong_type("Pod", "v1", "spec.containers[0].command[1]", 5).partition("json: ")[2]
     'cannot unmarshal number into Go struct field Container.spec.containers.command of type string'
     """
+    field_name, go_type = find_go_field(kind, version, path)
+    json_type = "object" if isinstance(met, Mapping) else GO.get(type(met), "string")
+    if isinstance(met, float):
+        json_type += f" {met}"
+    text = f"json: cannot unmarshal {json_type} into Go struct field {field_name} of type {go_type}"
+    return f'{kind} in version "{version.rpartition("/")[2]}" cannot be handled as a {kind}: {text}'
+
+
+def find_go_field(kind: str, version: str, path: str) -> tuple[str, str]:
+    """Return the name of a field in Go's error messages, and the type that the decoder expects."""
     holder = type_of(version, kind)
     wanted = ""
     place = []
@@ -44,16 +54,8 @@ def wrong_type(kind: str, version: str, path: str, met: Any) -> str:
         wanted = field.type.lstrip("*") if field else ""
     if path.endswith("]"):
         wanted = wanted.removeprefix("[]")
-    json_type = (
-        "object"
-        if isinstance(met, Mapping)
-        else GO.get(type(met), "string") + f" {met}" * isinstance(met, float)
-    )
-    text = (
-        f"json: cannot unmarshal {json_type} into Go struct field {holder.rpartition('.')[2]}."
-        f"{'.'.join(place)} of type {READ_AS.get(wanted, wanted)}"
-    )
-    return f'{kind} in version "{version.rpartition("/")[2]}" cannot be handled as a {kind}: {text}'
+    struct_name = holder.rpartition(".")[2]
+    return f"{struct_name}.{'.'.join(place)}", READ_AS.get(wanted, wanted)
 
 
 UNSTRUCTURED = {"object": "map", "array": "slice", "number": "int64", "string": "string"}
@@ -129,7 +131,9 @@ def invalid_json(text: str, error: json.JSONDecodeError) -> str:
     ...     invalid_json("[1,]", error)
     "invalid character ']' looking for beginning of value"
     """
-    place = error.pos + error.msg.startswith("Illegal trailing comma")
+    place = error.pos
+    if error.msg.startswith("Illegal trailing comma"):
+        place += 1  # Python points at the comma, and Go at the next character
     while text[place : place + 1].isspace() or (
         text[place : place + 1] == "," and "property name" in error.msg
     ):
@@ -143,6 +147,7 @@ def invalid_json(text: str, error: json.JSONDecodeError) -> str:
 
 def _after(text: str) -> str:
     """Return the element that ended where Go expected a comma."""
+    # Remove strings and all closed lists and objects. The last bracket left is the enclosing one.
     bare = re.sub(r'"(\\.|[^"\\])*"', "", text)
     while (shorter := re.sub(r"\{[^{}\[\]]*\}|\[[^{}\[\]]*\]", "", bare)) != bare:
         bare = shorter

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
-from contextlib import nullcontext
+from contextlib import AbstractContextManager, nullcontext
 from typing import Any
 
 from k8sedu.kube.api.errors import BadRequestError, ConflictError, InvalidError, invalid
@@ -49,7 +49,8 @@ def scale(changes: Write) -> ApiObject:
     version = (
         wanted.get("metadata", {}).get("resourceVersion") or document["metadata"]["resourceVersion"]
     )
-    wanted_size = patch_at(places[0].split("."), replicas)
+    spec_path, _ = places
+    wanted_size = patch_at(spec_path.split("."), replicas)
     new = merge(document, {**wanted_size, "metadata": {"resourceVersion": version}})
     return changes.change(document, changes.recorded(document, new))
 
@@ -62,8 +63,10 @@ def evict(changes: Write) -> Document:
     grace = options.get("gracePeriodSeconds")
     more = {} if grace is None else {"grace_period_s": grace}
     pod = server.storage.get(Pod, place.namespace, place.name)
-    policy = None if server.policy is None else with_subresources(server.policy)
-    with nullcontext() if policy is None or pod is None else policy.eviction(server, pod, options):
+    admission: AbstractContextManager[None] = nullcontext()
+    if server.policy is not None and pod is not None:
+        admission = with_subresources(server.policy).eviction(server, pod, options)
+    with admission:
         if not options.get("dryRun") and not changes.is_trial:
             server.evict(place.name, namespace=place.namespace, now_ms=changes.now_ms, **more)
     return CREATED

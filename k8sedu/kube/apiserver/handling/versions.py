@@ -21,18 +21,16 @@ Document = dict[str, Any]
 CPU = "cpu"
 KEPT = "autoscaling.alpha.kubernetes.io/"
 """The prefix of annotations for fields that the older version does not have."""
-_PLAIN = (
-    ("count", "deprecatedCount"),
-    ("firstTimestamp", "deprecatedFirstTimestamp"),
-    ("lastTimestamp", "deprecatedLastTimestamp"),
-)
 _EVENT = (
     ("involvedObject", "regarding"),
     ("message", "note"),
     ("source", "deprecatedSource"),
     ("reportingComponent", "reportingController"),
-    *_PLAIN,
+    ("count", "deprecatedCount"),
+    ("firstTimestamp", "deprecatedFirstTimestamp"),
+    ("lastTimestamp", "deprecatedLastTimestamp"),
 )
+"""The name of an Event's field in the core API, and its name in `events.k8s.io/v1`."""
 
 
 def _renamed(document: Mapping[str, Any], names: Mapping[str, str]) -> Document:
@@ -77,7 +75,8 @@ def _scaler_out(document: Mapping[str, Any]) -> Document:
         for name, part in (("conditions", status), ("behavior", spec))
         if name in part
     }
-    notes |= {"metrics": others["metrics"]} if others["metrics"] else {}
+    if others["metrics"]:
+        notes["metrics"] = others["metrics"]
     if notes:
         metadata = dict(document["metadata"])
         added = {
@@ -113,15 +112,17 @@ def to_storage_version(
     ... ]["metrics"][0]["resource"]["name"]
     'cpu'
     """
-    read = CONVERSIONS.get((version, kind))
-    return {**(read[0](document) if read else document), "apiVersion": stored, "kind": kind}
+    if conversions := CONVERSIONS.get((version, kind)):
+        to_storage, _ = conversions
+        document = to_storage(document)
+    return {**document, "apiVersion": stored, "kind": kind}
 
 
 def to_requested_version(document: Mapping[str, Any], version: str, kind: str) -> Document:
     """Convert a stored document to the version that the client requests."""
-    write = CONVERSIONS.get((version, kind))
-    return {
-        **as_written(write[1](document) if write else dict(document), version, kind),
-        "apiVersion": version,
-        "kind": kind,
-    }
+    if conversions := CONVERSIONS.get((version, kind)):
+        _, from_storage = conversions
+        converted = from_storage(document)
+    else:
+        converted = dict(document)
+    return {**as_written(converted, version, kind), "apiVersion": version, "kind": kind}

@@ -49,21 +49,23 @@ NO_QUEUES = "requests are not queued"
 NO_OPTIONS = "volumes are mounted without options"
 
 
-def _of_containers(containers: str) -> tuple[Rule, ...]:
-    """Return the rules for the fields of containers."""
-    return (
-        (f"{containers}.env.*.valueFrom.fileKeyRef", bool, "the variable is not set"),
-        (f"{containers}.lifecycle.stopSignal", bool, "containers receive SIGTERM"),
-        (f"{containers}.securityContext.appArmorProfile", _is_local, PROFILES),
-        (f"{containers}.securityContext.seccompProfile", _is_local, PROFILES),
-        (f"{containers}.securityContext.seLinuxOptions", bool, NO_LABELS),
-        (f"{containers}.volumeDevices", bool, "containers have no block devices"),
-        (
-            f"{containers}.volumeMounts.*.mountPropagation",
-            _is_shared,
-            "containers see only the mounts in their own manifest",
-        ),
-    )
+_CONTAINER_RULES: tuple[Rule, ...] = (
+    ("env.*.valueFrom.fileKeyRef", bool, "the variable is not set"),
+    ("lifecycle.stopSignal", bool, "containers receive SIGTERM"),
+    ("securityContext.appArmorProfile", _is_local, PROFILES),
+    ("securityContext.seccompProfile", _is_local, PROFILES),
+    ("securityContext.seLinuxOptions", bool, NO_LABELS),
+    ("volumeDevices", bool, "containers have no block devices"),
+    (
+        "volumeMounts.*.mountPropagation",
+        _is_shared,
+        "containers see only the mounts in their own manifest",
+    ),
+)
+
+
+def _prefix_rules(prefix: str, rules: tuple[Rule, ...]) -> tuple[Rule, ...]:
+    return tuple((f"{prefix}.{path}", test, reason) for path, test, reason in rules)
 
 
 POD: tuple[Rule, ...] = (
@@ -72,8 +74,8 @@ POD: tuple[Rule, ...] = (
     ("securityContext.appArmorProfile", _is_local, PROFILES),
     ("securityContext.seccompProfile", _is_local, PROFILES),
     ("securityContext.seLinuxOptions", bool, NO_LABELS),
-    *_of_containers("initContainers.*"),
-    *_of_containers("containers.*"),
+    *_prefix_rules("initContainers.*", _CONTAINER_RULES),
+    *_prefix_rules("containers.*", _CONTAINER_RULES),
     ("volumes.*.projected.sources.*.clusterTrustBundle", bool, "the file is missing"),
     ("volumes.*.projected.sources.*.podCertificate", bool, "the files are missing"),
 )
@@ -116,15 +118,13 @@ KINDS: Mapping[str, tuple[Rule, ...]] = {
     "PriorityLevelConfiguration": (("spec", bool, NO_QUEUES),),
     "ResourceSlice": (("spec", bool, "no driver allocates devices"),),
     "ServiceCIDR": (("spec.cidrs", bool, "all Services get addresses from the default range"),),
-    "PersistentVolumeClaim": tuple((f"spec.{path}", test, why) for path, test, why in CLAIM),
+    "PersistentVolumeClaim": _prefix_rules("spec", CLAIM),
     "RuntimeClass": (
         ("handler", lambda name: name != "runc", "all containers have the same runtime"),
     ),
     "StorageClass": (("mountOptions", bool, NO_OPTIONS),),
     "ValidatingAdmissionPolicy": (("spec.auditAnnotations", bool, "there is no audit log"),),
-    "StatefulSet": tuple(
-        (f"spec.volumeClaimTemplates.*.spec.{path}", test, why) for path, test, why in CLAIM
-    ),
+    "StatefulSet": _prefix_rules("spec.volumeClaimTemplates.*.spec", CLAIM),
 }
 
 
@@ -169,7 +169,7 @@ def _older_standards(labels: Mapping[str, str]) -> Iterator[str]:
     """Yield warnings about versions of the Pod Security Standards that lack common checks."""
     for mode in ("enforce", "warn"):
         key = f"pod-security.kubernetes.io/{mode}-version"
-        if re.fullmatch(r"v1\.(1?\d|2[0-2])", labels.get(key, "")):
+        if re.fullmatch(r"v1\.(1?\d|2[0-2])", labels.get(key, "")):  # up to v1.22
             yield _warning(f"metadata.labels[{key}]", "Pods are checked against the latest version")
 
 

@@ -25,7 +25,6 @@ from k8sedu.kube.api.errors import (
 )
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.go_form import without_zeros
-from k8sedu.kube.api.kinds import KINDS
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.service import Service
 from k8sedu.kube.api.objects.workloads import Deployment
@@ -59,6 +58,7 @@ from k8sedu.kube.apiserver.handling.go_errors import not_convertible
 from k8sedu.kube.apiserver.handling.requests import ApiRequest, Place
 from k8sedu.kube.apiserver.handling.versions import to_requested_version
 from k8sedu.kube.apiserver.handling.without_effect import fields_without_effect
+from k8sedu.kube.apiserver.handling.writable_parts import has_model, restrict_apply, restrict_update
 from k8sedu.kube.apiserver.managed_fields import (
     Manager,
     applied,
@@ -180,7 +180,7 @@ class Write:
     def _managed(self, new: Document, old: Document) -> Document:
         """Return the part of a client's change that this endpoint stores, with its managers."""
         new = self._with_owners(self._defaulted(self._placed(new)), old)
-        return self.recorded(old, self._own_half(new, old))
+        return self.recorded(old, restrict_update(new, old, self.place))
 
     def _validated(self, document: Any) -> Document:
         """Return the validated document, and record warnings about it."""
@@ -246,14 +246,11 @@ class Write:
             return
         warn = self.warnings.append
         try:
-            refuse(
-                found,
-                list(
-                    wrong_rules(document["spec"], "spec", warn=warn)
-                    if is_definition
-                    else broken_rules(document, old, plain(resource.schema), warn=warn)
-                ),
-            )
+            if is_definition:
+                errors = wrong_rules(document["spec"], "spec", warn=warn)
+            else:
+                errors = broken_rules(document, old, plain(resource.schema), warn=warn)
+            refuse(found, list(errors))
         except NoCelError as error:
             self.warnings.append(f"{RULES} have no effect: {error}")
 
@@ -310,33 +307,6 @@ class Write:
             del metadata["managedFields"]
         return {**document, "metadata": metadata}
 
-    def _own_half(self, new: Document, old: Document) -> Document:
-        """Return the object with only those changes that this endpoint may make: to the spec or to
-        the status. This applies to kinds without a model that have a status subresource.
-        """
-        resource = self.place.resource
-        if self._has_model or "status" not in resource.subresources:
-            return new
-        if self.place.subresource in {"status", "approval"}:
-            owners = {
-                name: value
-                for name, value in new["metadata"].items()
-                if name == "managedFields" or not resource.cls.IS_CUSTOM
-            }
-            return {
-                **old,
-                "metadata": {**old["metadata"], **owners},
-                "status": new.get("status", {}),
-            }
-        rest = {name: value for name, value in new.items() if name != "status"}
-        if resource.cls.BUILT_IN == "CertificateSigningRequest" and "spec" in old:
-            rest["spec"] = old["spec"]  # the server ignores changes to what was requested
-        return rest | ({"status": old["status"]} if "status" in old else {})
-
-    @property
-    def _has_model(self) -> bool:
-        return self.place.resource.cls in KINDS.values()
-
     def change(self, old: Document, new: Document) -> ApiObject:
         """Store a changed document, if it differs from the stored one."""
         updated = object_of(new, self.place.resource)
@@ -359,7 +329,7 @@ class Write:
             self._warn(updated)
         check_size(updated, new)
         with self._trying():
-            has_status = self._has_model or self.place.resource.cls.IS_CUSTOM
+            has_status = has_model(self.place.resource) or self.place.resource.cls.IS_CUSTOM
             if self.place.subresource == "status" and has_status:
                 return self.server.update_status(self._with_notes(updated, stored))
             part = cast(Subresource, self.place.subresource)
@@ -377,11 +347,9 @@ class Write:
         else:
             notes["labels"] = updated.metadata.labels
         changed = stored.evolve(metadata=stored.metadata.evolve(**notes))
-        return (
-            updated
-            if changed == stored
-            else updated.evolve(metadata=self.server.update(changed, subresource="status").metadata)
-        )
+        if changed == stored:
+            return updated
+        return updated.evolve(metadata=self.server.update(changed, subresource="status").metadata)
 
     def patch(self) -> tuple[ApiObject, bool]:
         """Patch an object. Return the object, and whether the patch has created it."""
@@ -390,13 +358,8 @@ class Write:
         if kind == "apply":
             return self._apply()
         if kind == "strategic" and self.place.resource.cls.IS_CUSTOM:
-            raise UnsupportedMediaTypeError(
-                *(
-                    patch_type
-                    for patch_type in (*PATCH_TYPES, APPLY)
-                    if "strategic" not in patch_type
-                )
-            )
+            accepted = (name for name in (*PATCH_TYPES, APPLY) if "strategic" not in name)
+            raise UnsupportedMediaTypeError(*accepted)
         old = self.shown(self.old())
         if kind == "merge" and not isinstance(patch, Mapping):
             raise BadRequestError(f"error decoding patch: {no_mapping(patch)}")
@@ -413,10 +376,8 @@ class Write:
         if not isinstance(new, dict) or not isinstance(new.get("metadata"), Mapping):
             raise BadRequestError("the patch removes metadata, which every object must have")
         if kind == "strategic":
-            new |= {
-                "apiVersion": old["apiVersion"],
-                "kind": old["kind"],
-            }  # the server ignores these fields of a patch
+            # The server ignores these fields of a patch.
+            new |= {"apiVersion": old["apiVersion"], "kind": old["kind"]}
         self._check_identity(new["metadata"], old["metadata"])
         if kind == "strategic":
             self._check_types(new, patch)
@@ -432,7 +393,7 @@ class Write:
             )
         if new.get("namespace") != old.get("namespace"):
             raise BadRequestError(WRONG_NAMESPACE)
-        # The objects with which a search's small cluster starts have no UID.
+        # In the small cluster of a bug search, the initial objects have no UID.
         if "uid" in new and new["uid"] != old.get("uid"):
             refuse(self.old(), [invalid("metadata.uid", new["uid"], "field is immutable")])
 
@@ -474,8 +435,11 @@ class Write:
         try:
             typed, warnings = known_fields(document, self.request)
         except BadRequestError as error:
+            has_other_version = named["apiVersion"] and named["apiVersion"] != resource.version
+            has_other_kind = named["kind"] and named["kind"] != resource.kind
+            # An apply reports the cause of a decoding error with a different prefix.
             _, cannot, why = error.message.partition(f"cannot be handled as a {resource.kind}: ")
-            if not cannot or "no kind" in why or "unknown conversion" in why:
+            if not cannot or has_other_version or has_other_kind:
                 raise
             kind = title(named, "").partition("; ")[2]
             raise ApiError(
@@ -484,15 +448,6 @@ class Write:
             ) from None
         self.warnings += warnings
         return typed
-
-    def _appliable(self, document: Document) -> Document:
-        """Return the part of an applied document that this endpoint may change: the status, or
-        everything else.
-        """
-        if "status" not in self.place.resource.subresources:
-            return document
-        left_out = "spec" if self.place.subresource == "status" else "status"
-        return {name: value for name, value in document.items() if name != left_out}
 
     def _apply(self) -> tuple[ApiObject, bool]:
         """Run a server-side apply."""
@@ -503,7 +458,7 @@ class Write:
             )
             raise BadRequestError(why)
         sent = self._typed(self.request.body)
-        document = self._appliable(sent)
+        document = restrict_apply(sent, self.place)
         schema = self.place.resource.schema
         by = self.manager("Apply")
         force = self.request.has_flag("force")
@@ -531,7 +486,7 @@ class Write:
         if by.name == "kubectl":
             new = remembering(new, sent)
         new = self._defaulted(self._placed(self._decoded(new)))
-        return self.change(old, self._own_half(new, old)), False
+        return self.change(old, restrict_update(new, old, self.place)), False
 
     # -- delete ------------------------------------------------------------------------------------
 

@@ -63,25 +63,24 @@ def size(found: Any) -> int:
 def node_status(node: Node, _: int) -> str:
     """Return whether a node is ready, and whether Pods can be scheduled on it."""
     ready = condition_of(node.status.conditions, "Ready")
-    word = "Unknown" if ready is None else "Ready" if ready.status == "True" else "NotReady"
-    return word + ",SchedulingDisabled" * node.spec.unschedulable
+    word = "Unknown"
+    if ready is not None:
+        word = "Ready" if ready.status == "True" else "NotReady"
+    return f"{word},SchedulingDisabled" if node.spec.unschedulable else word
 
 
 def roles(node: Node, _: int) -> str:
     """Return the roles of a node, which come from its labels."""
     labels = node.metadata.labels
-    names = {name.removeprefix(ROLE) for name in labels if name.startswith(ROLE)} | {
-        labels.get("kubernetes.io/role", "")
-    }
+    names = {name.removeprefix(ROLE) for name in labels if name.startswith(ROLE)}
+    names.add(labels.get("kubernetes.io/role", ""))
     return ",".join(sorted(names - {""})) or NONE
 
 
 def info(name: str) -> Callable[[Node, int], str]:
     """Return the function for a cell that shows a field of a node's system information."""
-    return lambda node, _: (
-        (node.status.node_info or {}).get(name, "")
-        or ("<unknown>" if name != "kubeletVersion" else "")
-    )
+    placeholder = "" if name == "kubeletVersion" else "<unknown>"
+    return lambda node, _: (node.status.node_info or {}).get(name, "") or placeholder
 
 
 def address(kind: str) -> Callable[[Node, int], str]:
@@ -104,10 +103,10 @@ def external_ip(service: Service, _: int) -> str:
     spec = service.spec
     if spec.type == "ExternalName":
         return spec.external_name
-    addresses = ",".join(
-        filter(None, (_given(service) if spec.type == "LoadBalancer" else "", *spec.external_ips))
-    )
-    return addresses or ("<pending>" if spec.type == "LoadBalancer" else NONE)
+    is_load_balancer = spec.type == "LoadBalancer"
+    assigned = _given(service) if is_load_balancer else ""
+    addresses = ",".join(filter(None, (assigned, *spec.external_ips)))
+    return addresses or ("<pending>" if is_load_balancer else NONE)
 
 
 def ingress_addresses(found: Any, _: int) -> str:
@@ -122,24 +121,22 @@ def hosts(found: Any, _: int) -> str:
 
 def ports(service: Service, _: int) -> str:
     """Return the ports of a Service, with their node ports."""
-    return (
-        ",".join(
-            f"{port.port}{f':{port.node_port}' * bool(port.node_port)}/{port.protocol}"
-            for port in service.spec.ports
-        )
-        or NONE
-    )
+    entries: list[str] = []
+    for port in service.spec.ports:
+        node_port = f":{port.node_port}" if port.node_port else ""
+        entries.append(f"{port.port}{node_port}/{port.protocol}")
+    return ",".join(entries) or NONE
 
 
 def endpoints(found: Endpoints, _: int) -> str:
     """Return the addresses behind a Service, each with its port."""
-    endpoint = (
-        address["ip"] + (f":{port['port']}" if port else "")
-        for part in found.subsets
-        for port in part.get("ports") or (None,)
-        for address in part.get("addresses") or ()
-    )
-    return listed(endpoint, "" if found.subsets else NONE)
+    entries: list[str] = []
+    for subset in found.subsets:
+        for port in subset.get("ports") or (None,):
+            for address in subset.get("addresses") or ():
+                suffix = f":{port['port']}" if port else ""
+                entries.append(address["ip"] + suffix)
+    return listed(entries, "" if found.subsets else NONE)
 
 
 def slice_endpoints(found: EndpointSlice, _: int) -> str:
@@ -161,23 +158,24 @@ def duration(job: Job, now_ms: int) -> str:
     """Return how long a Job has run."""
     start = job.status.start_time
     end = job.status.completion_time
-    return age((to_ms(end) if end else now_ms) - to_ms(start)) if start else ""
+    if not start:
+        return ""
+    end_ms = to_ms(end) if end else now_ms
+    return age(end_ms - to_ms(start))
 
 
 def job_status(job: Job, _: int) -> str:
     """Return the status of a Job in one word, from its conditions."""
     conditions = job.status.conditions
-    ended = next((word for word in ("Complete", "Failed") if is_true(conditions, word)), "")
-    if ended or job.metadata.deletion_timestamp:
-        return ended or "Terminating"
-    return next(
-        (
-            word
-            for word in ("Suspended", "FailureTarget", "SuccessCriteriaMet")
-            if is_true(conditions, word)
-        ),
-        "Running",
-    )
+    for condition in ("Complete", "Failed"):
+        if is_true(conditions, condition):
+            return condition
+    if job.metadata.deletion_timestamp:
+        return "Terminating"
+    for condition in ("Suspended", "FailureTarget", "SuccessCriteriaMet"):
+        if is_true(conditions, condition):
+            return condition
+    return "Running"
 
 
 def last_seen(event: Event, now_ms: int) -> str:
@@ -217,11 +215,10 @@ def status_of(found: Any, name: str, otherwise: Any) -> Any:
 def gates(pod: Pod, _: int) -> str:
     """Return how many readiness gates of a Pod are true."""
     asked = [gate.condition_type for gate in pod.spec.readiness_gates]
-    return (
-        f"{sum(is_true(pod.status.conditions, gate) for gate in asked)}/{len(asked)}"
-        if asked
-        else NONE
-    )
+    if not asked:
+        return NONE
+    passed = sum(is_true(pod.status.conditions, gate) for gate in asked)
+    return f"{passed}/{len(asked)}"
 
 
 def modes(found: Iterable[str]) -> str:
@@ -258,9 +255,9 @@ def compared(
         share = now.average_utilization
         wanted = target.average_utilization
         value = f" ({now.average_value})" if with_value else ""
-        return "<unknown>" if share is None else f"{share}%{value}", (
-            "<auto>" if wanted is None else f"{wanted}%"
-        )
+        current_text = "<unknown>" if share is None else f"{share}%{value}"
+        target_text = "<auto>" if wanted is None else f"{wanted}%"
+        return current_text, target_text
     name = "value" if target.average_value is None else "average_value"
     field = getattr(now, name)
     return "<unknown>" if field is None else str(field), str(getattr(target, name))
@@ -282,9 +279,8 @@ def used(*, is_limit: bool) -> Callable[[Any, int], str]:
 
 def class_name(found: StorageClass, _: int) -> str:
     """Return the name of a StorageClass, and whether it is the default."""
-    return found.name + " (default)" * any(
-        found.metadata.annotations.get(name) == "true" for name in DEFAULT
-    )
+    is_default = any(found.metadata.annotations.get(name) == "true" for name in DEFAULT)
+    return f"{found.name} (default)" if is_default else found.name
 
 
 def controller(found: ApiObject, _: int) -> str:
@@ -293,7 +289,11 @@ def controller(found: ApiObject, _: int) -> str:
     if owner is None:
         return NONE
     group = owner.api_version.rpartition("/")[0]
-    return f"{owner.kind.lower()}{f'.{group}' * bool(group)}/{owner.name}"
+    return _format_reference(owner.kind.lower(), group, owner.name)
+
+
+def _format_reference(kind: str, group: str | None, name: str) -> str:
+    return f"{kind}.{group}/{name}" if group else f"{kind}/{name}"
 
 
 def subjects(kind: str) -> Callable[[Any, int], str]:
@@ -316,8 +316,7 @@ def parameters(found: Any, _: int) -> str:
     parameters = found.extra["spec"].get("parameters")
     if not parameters:
         return NONE
-    group = parameters.get("apiGroup")
-    return f"{parameters['kind']}{f'.{group}' * bool(group)}/{parameters['name']}"
+    return _format_reference(parameters["kind"], parameters.get("apiGroup"), parameters["name"])
 
 
 def event_source(found: Any, _: int) -> str:

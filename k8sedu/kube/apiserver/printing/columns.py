@@ -41,30 +41,32 @@ def wide(title: str, cell: Cell) -> Column:
     return Column(title, cell, is_wide=True)
 
 
-NAME = Column("NAME", lambda found, _: found.name)
-AGE = Column("AGE", lambda found, now_ms: cells.since(found.metadata.creation_timestamp, now_ms))
+NAME = Column("NAME", lambda api_object, _: api_object.name)
+AGE = Column(
+    "AGE", lambda api_object, now_ms: cells.since(api_object.metadata.creation_timestamp, now_ms)
+)
 TEMPLATE = (
     wide(
         "CONTAINERS",
-        lambda found, _: ",".join(container.name for container in spec_of(found).containers),
+        lambda workload, _: ",".join(container.name for container in spec_of(workload).containers),
     ),
     wide(
         "IMAGES",
-        lambda found, _: ",".join(container.image for container in spec_of(found).containers),
+        lambda workload, _: ",".join(container.image for container in spec_of(workload).containers),
     ),
 )
 SELECTOR = wide("SELECTOR", cells.selector)
 REPLICAS = (
     NAME,
-    Column("DESIRED", lambda found, _: cells.size(found)),
-    Column("CURRENT", lambda found, _: found.status.replicas),
-    Column("READY", lambda found, _: found.status.ready_replicas),
+    Column("DESIRED", lambda workload, _: cells.size(workload)),
+    Column("CURRENT", lambda workload, _: workload.status.replicas),
+    Column("READY", lambda workload, _: workload.status.ready_replicas),
     AGE,
     *TEMPLATE,
     SELECTOR,
 )
-CREATED = Column("CREATED AT", lambda found, _: found.metadata.creation_timestamp)
-ROLE = Column("ROLE", lambda found, _: "{kind}/{name}".format(**found.extra["roleRef"]))
+CREATED = Column("CREATED AT", lambda api_object, _: api_object.metadata.creation_timestamp)
+ROLE = Column("ROLE", lambda binding, _: "{kind}/{name}".format(**binding.extra["roleRef"]))
 WHO = tuple(
     wide(f"{kind.upper()}S", cells.subjects(kind)) for kind in ("User", "Group", "ServiceAccount")
 )
@@ -74,7 +76,7 @@ def plainly(columns: Mapping[str, Any]) -> tuple[Column, ...]:
     """Return columns whose cells are computed from the fields of an object's document."""
 
     def column(title: str, cell: Callable[[Any], object]) -> Column:
-        return Column(title, lambda found, _: cell(found.document()))
+        return Column(title, lambda api_object, _: cell(api_object.document()))
 
     return tuple(column(title, cell) for title, cell in columns.items())
 
@@ -106,12 +108,15 @@ COLUMNS: Mapping[str, tuple[Column, ...]] = {
         wide("KERNEL-VERSION", cells.info("kernelVersion")),
         wide("CONTAINER-RUNTIME", cells.info("containerRuntimeVersion")),
     ),
-    "Namespace": (NAME, Column("STATUS", lambda found, _: found.status.phase), AGE),
+    "Namespace": (NAME, Column("STATUS", lambda namespace, _: namespace.status.phase), AGE),
     "Deployment": (
         NAME,
-        Column("READY", lambda found, _: f"{found.status.ready_replicas}/{cells.size(found)}"),
-        Column("UP-TO-DATE", lambda found, _: found.status.updated_replicas),
-        Column("AVAILABLE", lambda found, _: found.status.available_replicas),
+        Column(
+            "READY",
+            lambda deployment, _: f"{deployment.status.ready_replicas}/{cells.size(deployment)}",
+        ),
+        Column("UP-TO-DATE", lambda deployment, _: deployment.status.updated_replicas),
+        Column("AVAILABLE", lambda deployment, _: deployment.status.available_replicas),
         AGE,
         *TEMPLATE,
         SELECTOR,
@@ -120,19 +125,22 @@ COLUMNS: Mapping[str, tuple[Column, ...]] = {
     "ReplicationController": REPLICAS,
     "StatefulSet": (
         NAME,
-        Column("READY", lambda found, _: f"{found.status.ready_replicas}/{cells.size(found)}"),
+        Column(
+            "READY", lambda workload, _: f"{workload.status.ready_replicas}/{cells.size(workload)}"
+        ),
         AGE,
         *TEMPLATE,
     ),
     "DaemonSet": (
         NAME,
-        Column("DESIRED", lambda found, _: found.status.desired_number_scheduled),
-        Column("CURRENT", lambda found, _: found.status.current_number_scheduled),
-        Column("READY", lambda found, _: found.status.number_ready),
-        Column("UP-TO-DATE", lambda found, _: found.status.updated_number_scheduled),
-        Column("AVAILABLE", lambda found, _: found.status.number_available),
+        Column("DESIRED", lambda daemon_set, _: daemon_set.status.desired_number_scheduled),
+        Column("CURRENT", lambda daemon_set, _: daemon_set.status.current_number_scheduled),
+        Column("READY", lambda daemon_set, _: daemon_set.status.number_ready),
+        Column("UP-TO-DATE", lambda daemon_set, _: daemon_set.status.updated_number_scheduled),
+        Column("AVAILABLE", lambda daemon_set, _: daemon_set.status.number_available),
         Column(
-            "NODE SELECTOR", lambda found, _: cells.labels(found.spec.template.spec.node_selector)
+            "NODE SELECTOR",
+            lambda daemon_set, _: cells.labels(daemon_set.spec.template.spec.node_selector),
         ),
         AGE,
         *TEMPLATE,
@@ -149,10 +157,10 @@ COLUMNS: Mapping[str, tuple[Column, ...]] = {
     ),
     "CronJob": (
         NAME,
-        Column("SCHEDULE", lambda found, _: found.spec.schedule),
-        Column("TIMEZONE", lambda found, _: found.spec.time_zone or NONE),
-        Column("SUSPEND", lambda found, _: bool(found.spec.suspend)),
-        Column("ACTIVE", lambda found, _: len(found.status.active)),
+        Column("SCHEDULE", lambda cron_job, _: cron_job.spec.schedule),
+        Column("TIMEZONE", lambda cron_job, _: cron_job.spec.time_zone or NONE),
+        Column("SUSPEND", lambda cron_job, _: bool(cron_job.spec.suspend)),
+        Column("ACTIVE", lambda cron_job, _: len(cron_job.status.active)),
         Column("LAST SCHEDULE", cells.last_schedule),
         AGE,
         *TEMPLATE,
@@ -160,91 +168,94 @@ COLUMNS: Mapping[str, tuple[Column, ...]] = {
     ),
     "Service": (
         NAME,
-        Column("TYPE", lambda found, _: found.spec.type),
-        Column("CLUSTER-IP", lambda found, _: found.spec.cluster_ip or NONE),
+        Column("TYPE", lambda service, _: service.spec.type),
+        Column("CLUSTER-IP", lambda service, _: service.spec.cluster_ip or NONE),
         Column("EXTERNAL-IP", cells.external_ip),
         Column("PORT(S)", cells.ports),
         AGE,
-        wide("SELECTOR", lambda found, _: cells.labels(found.spec.selector)),
+        wide("SELECTOR", lambda service, _: cells.labels(service.spec.selector)),
     ),
     "Ingress": (
         NAME,
-        Column("CLASS", lambda found, _: found.spec.ingress_class_name or NONE),
+        Column("CLASS", lambda ingress, _: ingress.spec.ingress_class_name or NONE),
         Column("HOSTS", cells.hosts),
         Column("ADDRESS", cells.ingress_addresses),
-        Column("PORTS", lambda found, _: "80, 443" if found.spec.tls else "80"),
+        Column("PORTS", lambda ingress, _: "80, 443" if ingress.spec.tls else "80"),
         AGE,
     ),
     "Endpoints": (NAME, Column("ENDPOINTS", cells.endpoints), AGE),
     "EndpointSlice": (
         NAME,
-        Column("ADDRESSTYPE", lambda found, _: found.address_type),
+        Column("ADDRESSTYPE", lambda endpoint_slice, _: endpoint_slice.address_type),
         Column(
-            "PORTS", lambda found, _: cells.listed((str(port.port) for port in found.ports), UNSET)
+            "PORTS",
+            lambda endpoint_slice, _: cells.listed(
+                (str(port.port) for port in endpoint_slice.ports), UNSET
+            ),
         ),
         Column("ENDPOINTS", cells.slice_endpoints),
         AGE,
     ),
     "Event": (
         Column("LAST SEEN", cells.last_seen),
-        Column("TYPE", lambda found, _: found.type),
-        Column("REASON", lambda found, _: found.reason),
+        Column("TYPE", lambda event, _: event.type),
+        Column("REASON", lambda event, _: event.reason),
         Column(
             "OBJECT",
-            lambda found, _: f"{found.involved_object.kind.lower()}/{found.involved_object.name}",
+            lambda event, _: f"{event.involved_object.kind.lower()}/{event.involved_object.name}",
         ),
-        wide("SUBOBJECT", lambda found, _: found.involved_object.field_path),
+        wide("SUBOBJECT", lambda event, _: event.involved_object.field_path),
         wide("SOURCE", cells.event_source),
-        Column("MESSAGE", lambda found, _: found.message.strip()),
-        wide("FIRST SEEN", lambda found, now_ms: cells.since(found.first_timestamp, now_ms)),
-        wide("COUNT", lambda found, _: found.count or 1),
-        wide("NAME", lambda found, _: found.name),
+        Column("MESSAGE", lambda event, _: event.message.strip()),
+        wide("FIRST SEEN", lambda event, now_ms: cells.since(event.first_timestamp, now_ms)),
+        wide("COUNT", lambda event, _: event.count or 1),
+        wide("NAME", lambda event, _: event.name),
     ),
     "PodDisruptionBudget": (
         NAME,
         Column(
             "MIN AVAILABLE",
-            lambda found, _: (
-                "N/A" if found.spec.min_available is None else found.spec.min_available
+            lambda budget, _: (
+                "N/A" if budget.spec.min_available is None else budget.spec.min_available
             ),
         ),
         Column(
             "MAX UNAVAILABLE",
-            lambda found, _: (
-                "N/A" if found.spec.max_unavailable is None else found.spec.max_unavailable
+            lambda budget, _: (
+                "N/A" if budget.spec.max_unavailable is None else budget.spec.max_unavailable
             ),
         ),
-        Column("ALLOWED DISRUPTIONS", lambda found, _: found.status.disruptions_allowed),
+        Column("ALLOWED DISRUPTIONS", lambda budget, _: budget.status.disruptions_allowed),
         AGE,
     ),
     "HorizontalPodAutoscaler": (
         NAME,
         Column(
             "REFERENCE",
-            lambda found, _: (
-                f"{found.spec.scale_target_ref.kind}/{found.spec.scale_target_ref.name}"
+            lambda autoscaler, _: (
+                f"{autoscaler.spec.scale_target_ref.kind}/{autoscaler.spec.scale_target_ref.name}"
             ),
         ),
         Column("TARGETS", cells.targets),
-        Column("MINPODS", lambda found, _: found.spec.min_replicas or UNSET),
-        Column("MAXPODS", lambda found, _: found.spec.max_replicas),
-        Column("REPLICAS", lambda found, _: found.status.current_replicas),
+        Column("MINPODS", lambda autoscaler, _: autoscaler.spec.min_replicas or UNSET),
+        Column("MAXPODS", lambda autoscaler, _: autoscaler.spec.max_replicas),
+        Column("REPLICAS", lambda autoscaler, _: autoscaler.status.current_replicas),
         AGE,
     ),
     "ConfigMap": (
         NAME,
-        Column("DATA", lambda found, _: len(found.data) + len(found.binary_data)),
+        Column("DATA", lambda config_map, _: len(config_map.data) + len(config_map.binary_data)),
         AGE,
     ),
     "Secret": (
         NAME,
-        Column("TYPE", lambda found, _: found.type),
-        Column("DATA", lambda found, _: len(found.data)),
+        Column("TYPE", lambda secret, _: secret.type),
+        Column("DATA", lambda secret, _: len(secret.data)),
         AGE,
     ),
     "NetworkPolicy": (
         NAME,
-        Column("POD-SELECTOR", lambda found, _: selector_text(found.spec.pod_selector)),
+        Column("POD-SELECTOR", lambda policy, _: selector_text(policy.spec.pod_selector)),
         AGE,
     ),
     "LimitRange": (NAME, CREATED),
@@ -255,98 +266,105 @@ COLUMNS: Mapping[str, tuple[Column, ...]] = {
     "ClusterRoleBinding": (NAME, ROLE, AGE, *WHO),
     "IngressClass": (
         NAME,
-        Column("CONTROLLER", lambda found, _: found.extra["spec"].get("controller", "")),
+        Column(
+            "CONTROLLER", lambda ingress_class, _: ingress_class.extra["spec"].get("controller", "")
+        ),
         Column("PARAMETERS", cells.parameters),
         AGE,
     ),
-    "Lease": (NAME, Column("HOLDER", lambda found, _: found.spec.holder_identity or ""), AGE),
+    "Lease": (NAME, Column("HOLDER", lambda lease, _: lease.spec.holder_identity or ""), AGE),
     "PersistentVolumeClaim": (
         NAME,
         Column(
             "STATUS",
-            lambda found, _: (
-                "Terminating" if found.metadata.deletion_timestamp else found.status.phase
+            lambda claim, _: (
+                "Terminating" if claim.metadata.deletion_timestamp else claim.status.phase
             ),
         ),
-        Column("VOLUME", lambda found, _: found.spec.volume_name),
+        Column("VOLUME", lambda claim, _: claim.spec.volume_name),
         Column(
             "CAPACITY",
-            lambda found, _: (
-                found.status.capacity.get("storage", "0") if found.spec.volume_name else ""
+            lambda claim, _: (
+                claim.status.capacity.get("storage", "0") if claim.spec.volume_name else ""
             ),
         ),
         Column(
             "ACCESS MODES",
-            lambda found, _: (
-                cells.modes(found.status.access_modes) if found.spec.volume_name else ""
+            lambda claim, _: (
+                cells.modes(claim.status.access_modes) if claim.spec.volume_name else ""
             ),
         ),
-        Column("STORAGECLASS", lambda found, _: found.spec.storage_class_name or ""),
+        Column("STORAGECLASS", lambda claim, _: claim.spec.storage_class_name or ""),
         Column(
             "VOLUMEATTRIBUTESCLASS",
-            lambda found, _: found.spec.extra.get("volumeAttributesClassName", UNSET),
+            lambda claim, _: claim.spec.extra.get("volumeAttributesClassName", UNSET),
         ),
         AGE,
-        wide("VOLUMEMODE", lambda found, _: found.spec.volume_mode or UNSET),
+        wide("VOLUMEMODE", lambda claim, _: claim.spec.volume_mode or UNSET),
     ),
     "PersistentVolume": (
         NAME,
-        Column("CAPACITY", lambda found, _: found.spec.capacity.get("storage", "")),
-        Column("ACCESS MODES", lambda found, _: cells.modes(found.spec.access_modes)),
-        Column("RECLAIM POLICY", lambda found, _: found.spec.persistent_volume_reclaim_policy),
+        Column("CAPACITY", lambda volume, _: volume.spec.capacity.get("storage", "")),
+        Column("ACCESS MODES", lambda volume, _: cells.modes(volume.spec.access_modes)),
+        Column("RECLAIM POLICY", lambda volume, _: volume.spec.persistent_volume_reclaim_policy),
         Column(
             "STATUS",
-            lambda found, _: (
-                "Terminating" if found.metadata.deletion_timestamp else found.status.phase
+            lambda volume, _: (
+                "Terminating" if volume.metadata.deletion_timestamp else volume.status.phase
             ),
         ),
         Column(
             "CLAIM",
-            lambda found, _: (
-                f"{found.spec.claim_ref.namespace}/{found.spec.claim_ref.name}"
-                if found.spec.claim_ref
+            lambda volume, _: (
+                f"{volume.spec.claim_ref.namespace}/{volume.spec.claim_ref.name}"
+                if volume.spec.claim_ref
                 else ""
             ),
         ),
-        Column("STORAGECLASS", lambda found, _: found.spec.storage_class_name),
+        Column("STORAGECLASS", lambda volume, _: volume.spec.storage_class_name),
         Column(
             "VOLUMEATTRIBUTESCLASS",
-            lambda found, _: found.spec.extra.get("volumeAttributesClassName", UNSET),
+            lambda volume, _: volume.spec.extra.get("volumeAttributesClassName", UNSET),
         ),
-        Column("REASON", lambda found, _: found.status.reason),
+        Column("REASON", lambda volume, _: volume.status.reason),
         AGE,
-        wide("VOLUMEMODE", lambda found, _: found.spec.volume_mode or UNSET),
+        wide("VOLUMEMODE", lambda volume, _: volume.spec.volume_mode or UNSET),
     ),
     "StorageClass": (
         Column("NAME", cells.class_name),
-        Column("PROVISIONER", lambda found, _: found.provisioner),
-        Column("RECLAIMPOLICY", lambda found, _: found.reclaim_policy),
-        Column("VOLUMEBINDINGMODE", lambda found, _: found.volume_binding_mode or UNSET),
+        Column("PROVISIONER", lambda storage_class, _: storage_class.provisioner),
+        Column("RECLAIMPOLICY", lambda storage_class, _: storage_class.reclaim_policy),
         Column(
-            "ALLOWVOLUMEEXPANSION", lambda found, _: str(bool(found.allow_volume_expansion)).lower()
+            "VOLUMEBINDINGMODE", lambda storage_class, _: storage_class.volume_binding_mode or UNSET
+        ),
+        Column(
+            "ALLOWVOLUMEEXPANSION",
+            lambda storage_class, _: str(bool(storage_class.allow_volume_expansion)).lower(),
         ),
         AGE,
     ),
     "VolumeAttachment": (
         NAME,
-        Column("ATTACHER", lambda found, _: found.spec.attacher),
-        Column("PV", lambda found, _: found.spec.source.persistent_volume_name),
-        Column("NODE", lambda found, _: found.spec.node_name),
-        Column("ATTACHED", lambda found, _: str(found.status.attached).lower()),
+        Column("ATTACHER", lambda attachment, _: attachment.spec.attacher),
+        Column("PV", lambda attachment, _: attachment.spec.source.persistent_volume_name),
+        Column("NODE", lambda attachment, _: attachment.spec.node_name),
+        Column("ATTACHED", lambda attachment, _: str(attachment.status.attached).lower()),
         AGE,
     ),
     "ControllerRevision": (
         NAME,
         Column("CONTROLLER", cells.controller),
-        Column("REVISION", lambda found, _: found.revision),
+        Column("REVISION", lambda revision, _: revision.revision),
         AGE,
     ),
     "PriorityClass": (
         NAME,
-        Column("VALUE", lambda found, _: found.value),
-        Column("GLOBAL-DEFAULT", lambda found, _: str(found.global_default).lower()),
+        Column("VALUE", lambda priority_class, _: priority_class.value),
+        Column(
+            "GLOBAL-DEFAULT", lambda priority_class, _: str(priority_class.global_default).lower()
+        ),
         AGE,
-        Column("PREEMPTIONPOLICY", lambda found, _: found.preemption_policy),
+        Column("PREEMPTIONPOLICY", lambda priority_class, _: priority_class.preemption_policy),
     ),
     "ResourceQuota": (
         NAME,

@@ -32,7 +32,11 @@ def condition(found: Fields) -> str:
     status = found.get("status") or {}
     types = {entry["type"] for entry in status.get("conditions") or ()}
     state = next((name for name in ("Denied", "Approved") if name in types), "Pending")
-    return state + ",Failed" * ("Failed" in types) + ",Issued" * bool(status.get("certificate"))
+    if "Failed" in types:
+        state += ",Failed"
+    if status.get("certificate"):
+        state += ",Issued"
+    return state
 
 
 def _available(found: Fields) -> str:
@@ -72,40 +76,41 @@ def _health(field: str) -> Callable[[Fields], str]:
 
 
 def _is_healthy(found: Fields) -> str:
-    return {"True": HEALTHY, "": "Unknown"}.get(_health("status")(found), "Unhealthy")
+    read_status = _health("status")
+    return {"True": HEALTHY, "": "Unknown"}.get(read_status(found), "Unhealthy")
 
 
 Cells = Mapping[str, Any]
 """Title → a function that returns the cell from the fields of an object."""
-WEBHOOKS: Cells = {"WEBHOOKS": lambda found: len(found.get("webhooks") or ())}
+WEBHOOKS: Cells = {"WEBHOOKS": lambda document: len(document.get("webhooks") or ())}
 FIELD_COLUMNS: Mapping[str, Cells] = {
     "APIService": {"SERVICE": _service, "AVAILABLE": _available},
     "CSIDriver": {
-        "ATTACHREQUIRED": lambda found: _flag(found["spec"].get("attachRequired", True)),
-        "PODINFOONMOUNT": lambda found: _flag(found["spec"].get("podInfoOnMount")),
-        "STORAGECAPACITY": lambda found: _flag(found["spec"].get("storageCapacity")),
-        "TOKENREQUESTS": lambda found: listed(
-            (entry["audience"] for entry in found["spec"].get("tokenRequests") or ()), UNSET
+        "ATTACHREQUIRED": lambda document: _flag(document["spec"].get("attachRequired", True)),
+        "PODINFOONMOUNT": lambda document: _flag(document["spec"].get("podInfoOnMount")),
+        "STORAGECAPACITY": lambda document: _flag(document["spec"].get("storageCapacity")),
+        "TOKENREQUESTS": lambda document: listed(
+            (entry["audience"] for entry in document["spec"].get("tokenRequests") or ()), UNSET
         ),
-        "REQUIRESREPUBLISH": lambda found: _flag(found["spec"].get("requiresRepublish")),
-        "MODES": lambda found: ",".join(
-            found["spec"].get("volumeLifecycleModes") or ("Persistent",)
+        "REQUIRESREPUBLISH": lambda document: _flag(document["spec"].get("requiresRepublish")),
+        "MODES": lambda document: ",".join(
+            document["spec"].get("volumeLifecycleModes") or ("Persistent",)
         ),
     },
-    "CSINode": {"DRIVERS": lambda found: len(found["spec"].get("drivers") or ())},
+    "CSINode": {"DRIVERS": lambda document: len(document["spec"].get("drivers") or ())},
     "MutatingWebhookConfiguration": WEBHOOKS,
-    "RuntimeClass": {"HANDLER": lambda found: found["handler"]},
-    "ServiceCIDR": {"CIDRS": lambda found: ",".join(found["spec"].get("cidrs") or ())},
+    "RuntimeClass": {"HANDLER": lambda document: document["handler"]},
+    "ServiceCIDR": {"CIDRS": lambda document: ",".join(document["spec"].get("cidrs") or ())},
     "ValidatingAdmissionPolicy": {
-        "VALIDATIONS": lambda found: len(found["spec"].get("validations") or ()),
-        "PARAMKIND": lambda found: _kind(found["spec"].get("paramKind")),
+        "VALIDATIONS": lambda document: len(document["spec"].get("validations") or ()),
+        "PARAMKIND": lambda document: _kind(document["spec"].get("paramKind")),
     },
     "ValidatingAdmissionPolicyBinding": {
-        "POLICYNAME": lambda found: found["spec"]["policyName"],
-        "PARAMREF": lambda found: _parameters(found["spec"].get("paramRef")),
+        "POLICYNAME": lambda document: document["spec"]["policyName"],
+        "PARAMREF": lambda document: _parameters(document["spec"].get("paramRef")),
     },
     "ValidatingWebhookConfiguration": WEBHOOKS,
-    "VolumeAttributesClass": {"DRIVERNAME": lambda found: found["driverName"]},
+    "VolumeAttributesClass": {"DRIVERNAME": lambda document: document["driverName"]},
 }
 """Kind → its columns between NAME and AGE."""
 COMPONENT_STATUS: Cells = {
@@ -115,8 +120,8 @@ COMPONENT_STATUS: Cells = {
 }
 """The columns of a component status, which has no age."""
 SIGNING_REQUEST: Cells = {
-    "SIGNERNAME": lambda found: found["spec"]["signerName"],
-    "REQUESTOR": lambda found: found["spec"].get("username", ""),
+    "SIGNERNAME": lambda document: document["spec"]["signerName"],
+    "REQUESTOR": lambda document: document["spec"].get("username", ""),
     "REQUESTEDDURATION": _duration,
     "CONDITION": condition,
 }

@@ -109,14 +109,15 @@ def _inside(value: Any, step: re.Match[str]) -> Iterable[Any]:
         return [value[name]] if isinstance(value, Mapping) and name in value else []
     if step["deep"]:
         return _anywhere(value, step["deep"])
-    items = (
-        list(value.values())
-        if isinstance(value, Mapping)
-        else value
-        if isinstance(value, list)
-        else []
-    )
+    items = _list_children(value)
     return items if step["all"] else [item for item in items if _holds(item, step)]
+
+
+def _list_children(value: Any) -> list[Any]:
+    """Return the values of a mapping or the items of a list. Anything else has no children."""
+    if isinstance(value, Mapping):
+        return list(value.values())
+    return value if isinstance(value, list) else []
 
 
 def _items(value: Any, part: str, path: str) -> Iterable[Any]:
@@ -129,22 +130,17 @@ def _items(value: Any, part: str, path: str) -> Iterable[Any]:
     if places is None:
         raise PathError(path, f"invalid array index {part}")
     if part in {"", "*"}:
-        return (
-            list(value.values())
-            if isinstance(value, Mapping)
-            else value
-            if isinstance(value, list)
-            else []
-        )
+        return _list_children(value)
     if not isinstance(value, list):
         raise UnfitError(f"{GO_TYPES.get(type(value), 'interface {}')} is not array or slice")
     if ":" in part:
-        return value[slice(*(int(place) if place else None for place in places.groups()))]
+        start, stop, stride = (int(bound) if bound else None for bound in places.groups())
+        return value[start:stop:stride]
     return [_item(value, int(part))]
 
 
 def _item(items: list[Any], number: int) -> Any:
-    place = number + len(items) * (number < 0)
+    place = number + len(items) if number < 0 else number
     if not 0 <= place < len(items):
         raise UnfitError(f"array index out of bounds: index {place}, length {len(items)}")
     return items[place]
@@ -153,9 +149,7 @@ def _item(items: list[Any], number: int) -> Any:
 def _anywhere(value: Any, name: str) -> Iterator[Any]:
     if isinstance(value, Mapping) and name in value:
         yield value[name]
-    for inner in (
-        value.values() if isinstance(value, Mapping) else value if isinstance(value, list) else ()
-    ):
+    for inner in _list_children(value):
         yield from _anywhere(inner, name)
 
 
@@ -164,13 +158,18 @@ def _holds(value: Any, step: re.Match[str]) -> bool:
     values = find(step["inner"], value)
     if not step["sign"]:
         return bool(values)
-    word = step["value"]
-    wanted = word[1:-1] if word[:1] in {"'", '"'} else {"true": True, "false": False}.get(word)
-    if wanted is None:
-        wanted = float(word) if re.fullmatch(r"-?\d+(\.\d+)?", word) else word
+    wanted = _parse_literal(step["value"])
     if values and isinstance(values[0], str) != isinstance(wanted, str):
         raise UnfitError("incompatible types for comparison")
     return bool(values) and bool(COMPARED[step["sign"]](values[0], wanted))
+
+
+def _parse_literal(text: str) -> str | bool | float:
+    if text.startswith(("'", '"')):
+        return text[1:-1]
+    if text in {"true", "false"}:
+        return text == "true"
+    return float(text) if re.fullmatch(r"-?\d+(\.\d+)?", text) else text
 
 
 def render(template: str, value: Any) -> str:
@@ -273,15 +272,17 @@ def _filled(
     """
     parts_filled: list[str | list[Any]] = []
     place = start
-    while place < len(parts) and parts[place][0] != "end":
+    while place < len(parts):
         kind, content = parts[place]
+        if kind == "end":
+            break
         place += 1
         if kind == "range":
             inside = place
             place = _end_of(parts, inside)
-            parts_filled += [
-                part for item in find(content, value) for part in _filled(parts, inside, item)[0]
-            ]
+            for item in find(content, value):
+                body_results, _ = _filled(parts, inside, item)
+                parts_filled += body_results
         elif kind == "path" and content[:1].isalpha():
             raise UnfitError(f"unrecognized identifier {content}")
         else:
@@ -295,7 +296,8 @@ def _end_of(parts: list[tuple[str, str]], start: int) -> int:
     """
     depth = 1
     for place in range(start, len(parts)):
-        depth += {"range": 1, "end": -1}.get(parts[place][0], 0)
+        kind, _ = parts[place]
+        depth += {"range": 1, "end": -1}.get(kind, 0)
         if not depth:
             return place + 1
     return start

@@ -53,21 +53,19 @@ def _counted(pod: Pod) -> tuple[str, str, tuple[ContainerStatus, ...]]:
     status = pod.status
     begins = _initializing(pod)
     is_begun = not begins or is_true(status.conditions, "Initialized")
-    counted = status.container_statuses if is_begun else status.init_container_statuses
     sidecars = [
         container_status
         for container_status in status.init_container_statuses
         if is_sidecar(pod, container_status)
     ]
-    ready = sum(
-        container_status.ready and _runs(container_status)
-        for container_status in (*sidecars, *(status.container_statuses if is_begun else ()))
-    )
-    shown = _shown(pod, begins, is_begun=is_begun)
+    long_running = (*sidecars, *status.container_statuses) if is_begun else tuple(sidecars)
+    ready = sum(container.ready and _runs(container) for container in long_running)
+    shown = _shown(pod, begins, is_initialized=is_begun)
     total = len(pod.spec.containers) + sum(
         container.restart_policy == "Always" for container in pod.spec.init_containers
     )
-    return f"{ready}/{total}", shown, (*sidecars, *counted) if is_begun else tuple(counted)
+    counted = long_running if is_begun else tuple(status.init_container_statuses)
+    return f"{ready}/{total}", shown, counted
 
 
 def is_sidecar(pod: Pod, found: ContainerStatus) -> bool:
@@ -89,9 +87,8 @@ def _initializing(pod: Pod) -> str:
     for place, container_status in enumerate(pod.status.init_container_statuses):
         ended = container_status.state.terminated
         waits = container_status.state.waiting
-        if (ended is not None and ended.exit_code == 0) or (
-            is_sidecar(pod, container_status) and container_status.started
-        ):
+        has_succeeded = ended is not None and ended.exit_code == 0
+        if has_succeeded or (is_sidecar(pod, container_status) and container_status.started):
             continue
         if ended is not None:
             return f"Init:{_end_of(ended)}"
@@ -107,7 +104,7 @@ def _end_of(ended: StateTerminated) -> str:
     )
 
 
-def _shown(pod: Pod, begins: str, *, is_begun: bool) -> str:
+def _shown(pod: Pod, begins: str, *, is_initialized: bool) -> str:
     status = pod.status
     if pod.metadata.deletion_timestamp and status.reason == "NodeLost":
         return "Unknown"
@@ -117,13 +114,14 @@ def _shown(pod: Pod, begins: str, *, is_begun: bool) -> str:
         condition.type == "PodScheduled" and condition.reason == "SchedulingGated"
         for condition in status.conditions
     )
-    word = begins or ("SchedulingGated" if is_gated else status.reason or status.phase)
-    return _of_containers(pod, word) if is_begun else word
+    pod_reason = "SchedulingGated" if is_gated else status.reason
+    word = begins or pod_reason or status.phase
+    return _of_containers(pod, word) if is_initialized else word
 
 
 def _of_containers(pod: Pod, word: str) -> str:
     """Return the status that follows from the containers: the reason of the first one that is
-    waiting or has terminated, or else `word`.
+    waiting or has terminated, or else `reason`.
     """
     runs = False
     failed = ""

@@ -25,13 +25,11 @@ def spec_of(found: Any) -> PodSpec:
     Raises:
         CommandError: the object has no Pod spec.
     """
-    holder = (
-        found
-        if found.BUILT_IN == "Pod"
-        else found.spec.job_template.spec.template
-        if found.BUILT_IN == "CronJob"
-        else None
-    )
+    holder = None
+    if found.BUILT_IN == "Pod":
+        holder = found
+    elif found.BUILT_IN == "CronJob":
+        holder = found.spec.job_template.spec.template
     template = holder or getattr(getattr(found, "spec", None), "template", None)
     if template is None:
         raise CommandError(

@@ -115,10 +115,12 @@ def own_columns(defined: Iterable[Any]) -> tuple[Column, ...]:
             value = next(iter(find(line["jsonPath"], found.document())), None)
             if line.get("type") == "date" and isinstance(value, str):
                 return age(now_ms - to_ms(value))
-            return "" if value is None else value if isinstance(value, int) else shown(value)
+            if value is None:
+                return ""
+            return value if isinstance(value, int) else shown(value)
 
         return Column(line["name"].upper(), cell, is_wide=bool(line.get("priority")))
 
-    columns = [column(cell) for cell in defined]
+    columns = [column(line) for line in defined]
     # The server adds the column AGE only if the definition has no columns of its own.
     return (NAME, *columns) if columns else ()

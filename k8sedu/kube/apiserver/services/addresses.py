@@ -12,6 +12,7 @@ Left out: stored allocations; a server that starts reads them from the existing 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
 from random import Random
 from typing import Any
 
@@ -94,12 +95,12 @@ class ServiceAddresses:
             InvalidError, InternalError: as for `give`.
         """
         document = new.document()
-        had = _taken(old.document().get("spec", {}))
+        old_ips, old_ports = _taken(old.document().get("spec", {}))
         spec = document["spec"]
-        giving = _Giving(self, document, rng, had=had)
-        giving.run([_families, _cluster_ips, _node_ports] if _has_addresses(spec) else [])
-        has = _taken(spec)
-        self._free(had[0] - has[0], had[1] - has[1])
+        allocation = _Giving(self, document, rng, existing=(old_ips, old_ports))
+        allocation.run([_families, _cluster_ips, _node_ports] if _has_addresses(spec) else [])
+        new_ips, new_ports = _taken(spec)
+        self._free(old_ips - new_ips, old_ports - new_ports)
         return Service.of(document)
 
     def take_back(self, old: Service) -> None:
@@ -111,9 +112,11 @@ class ServiceAddresses:
         for service in services:
             ips, ports = _taken(service.document().get("spec", {}))
             for ip in sorted(ips):
-                _quietly(lambda ip=ip: self.range_of(ip).take(ip))  # type: ignore[misc]  # each its own
+                with suppress(TakenError, OutsideError):
+                    self.range_of(ip).take(ip)
             for port in sorted(ports):
-                _quietly(lambda port=port: self.node_ports.take(port))  # type: ignore[misc]  # as above
+                with suppress(TakenError, OutsideError):
+                    self.node_ports.take(port)
 
     def range_of(self, ip: str) -> IpRange:
         """Return the cluster's range of addresses for the IP family of an address.
@@ -121,14 +124,14 @@ class ServiceAddresses:
         Raises:
             OutsideError: the cluster does not have that family.
         """
-        family = "IPv6" if ":" in ip else "IPv4"
+        family = _detect_family(ip)
         if family not in self.ranges:
             raise OutsideError(f"{family} is not configured on this cluster")
         return self.ranges[family]
 
     def _free(self, ips: set[str], ports: set[int]) -> None:
         for ip_range in self.ranges.values():
-            ip_range.free(sorted(ip for ip in ips if (":" in ip) == (ip_range.family == "IPv6")))
+            ip_range.free(sorted(ip for ip in ips if _detect_family(ip) == ip_range.family))
         self.node_ports.free(sorted(ports))
 
 
@@ -143,15 +146,13 @@ class _Giving:
         document: Document,
         rng: Random,
         *,
-        had: tuple[set[str], set[int]] = (set(), set()),
+        existing: tuple[set[str], set[int]] = (set(), set()),
     ) -> None:
-        self.addresses, self.document, self.spec, self.rng = (
-            addresses,
-            document,
-            document["spec"],
-            rng,
-        )
-        self.ips, self.ports = had
+        self.addresses = addresses
+        self.document = document
+        self.spec = document["spec"]
+        self.rng = rng
+        self.old_ips, self.old_ports = existing
         self.new_ips: list[str] = []
         self.new_ports: list[int] = []
 
@@ -164,23 +165,23 @@ class _Giving:
             self.addresses._free(set(self.new_ips), set(self.new_ports))
             raise
 
-    def refuse(self, problem: Problem) -> InvalidError:
+    def build_error(self, problem: Problem) -> InvalidError:
         """Return the error for a request that cannot be fulfilled."""
         return InvalidError.of(Service, self.document["metadata"].get("name", ""), [problem])
 
-    def take_ip(self, ip: str) -> None:
+    def allocate_ip(self, ip: str) -> None:
         """Allocate a requested address."""
-        if ip in self.ips:
+        if ip in self.old_ips:
             return
         try:
             self.addresses.range_of(ip).take(ip)
         except (TakenError, OutsideError) as error:
-            raise self.refuse(
+            raise self.build_error(
                 invalid("spec.clusterIPs", [ip], f"failed to allocate IP {ip}: {error}")
             ) from None
         self.new_ips.append(ip)
 
-    def give_ip(self, family: str) -> str:
+    def allocate_any_ip(self, family: str) -> str:
         """Allocate any address of a family."""
         try:
             self.new_ips.append(self.addresses.ranges[family].give(self.rng))
@@ -188,20 +189,22 @@ class _Giving:
             raise InternalError.of(f"failed to allocate a serviceIP: {error}") from None
         return self.new_ips[-1]
 
-    def take_port(self, place: int, port: int) -> None:
+    def allocate_port(self, index: int, port: int) -> None:
         """Allocate a requested node port."""
         try:
             self.reserve_port(port)
         except (TakenError, OutsideError) as error:
-            raise self.refuse(invalid(f"spec.ports[{place}].nodePort", port, str(error))) from None
+            raise self.build_error(
+                invalid(f"spec.ports[{index}].nodePort", port, str(error))
+            ) from None
 
     def reserve_port(self, port: int) -> None:
         """Allocate a node port, unless the Service already has it."""
-        if port not in self.ports and port not in self.new_ports:
+        if port not in self.old_ports and port not in self.new_ports:
             self.addresses.node_ports.take(port)
             self.new_ports.append(port)
 
-    def give_port(self) -> int:
+    def allocate_any_port(self) -> int:
         """Allocate any node port."""
         try:
             self.new_ports.append(self.addresses.node_ports.give(self.rng))
@@ -213,16 +216,20 @@ class _Giving:
 # -- the parts -------------------------------------------------------------------------------------
 
 
+def _detect_family(ip: str) -> str:
+    return "IPv6" if ":" in ip else "IPv4"
+
+
 def _has_addresses(spec: Mapping[str, Any]) -> bool:
     return spec.get("type") != "ExternalName"
 
 
-def _families(giving: _Giving) -> None:
+def _families(allocation: _Giving) -> None:
     """Set the IP families of a Service. They are determined by its own fields, its addresses, or
     the cluster's default.
     """
-    spec = giving.spec
-    known = list(giving.addresses.ranges)
+    spec = allocation.spec
+    known = list(allocation.addresses.ranges)
     wished = [
         ip
         for ip in spec.get("clusterIPs") or [spec.get("clusterIP", "")]
@@ -231,17 +238,15 @@ def _families(giving: _Giving) -> None:
     policy = spec.get("ipFamilyPolicy") or (
         "RequireDualStack" if _is_bare_headless(spec) and len(known) > 1 else "SingleStack"
     )
-    families = (
-        list(spec.get("ipFamilies") or (("IPv6" if ":" in ip else "IPv4") for ip in wished))
-        or known[:1]
-    )
+    requested_families = list(spec.get("ipFamilies") or map(_detect_family, wished))
+    families = requested_families or known[:1]
     for place, family in enumerate(families):
         if family not in known:
-            raise giving.refuse(
+            raise allocation.build_error(
                 invalid(f"spec.ipFamilies[{place}]", family, "not configured on this cluster")
             )
     if policy == "RequireDualStack" and len(known) < 2:
-        raise giving.refuse(
+        raise allocation.build_error(
             invalid(
                 "spec.ipFamilyPolicy",
                 policy,
@@ -250,7 +255,7 @@ def _families(giving: _Giving) -> None:
         )
     if policy == "SingleStack" and len(families) > 1:
         why = "must be RequireDualStack or PreferDualStack when multiple IP families are specified"
-        raise giving.refuse(invalid("spec.ipFamilyPolicy", policy, why))
+        raise allocation.build_error(invalid("spec.ipFamilyPolicy", policy, why))
     if policy != "SingleStack":
         families += [family for family in known if family not in families]
     spec |= {"ipFamilyPolicy": policy, "ipFamilies": families}
@@ -260,34 +265,36 @@ def _is_bare_headless(spec: Mapping[str, Any]) -> bool:
     return spec.get("clusterIP") == HEADLESS and not spec.get("selector")
 
 
-def _cluster_ips(giving: _Giving) -> None:
-    spec = giving.spec
+def _cluster_ips(allocation: _Giving) -> None:
+    spec = allocation.spec
     if spec.get("clusterIP") == HEADLESS:
         spec["clusterIPs"] = [HEADLESS]
         return
-    wished = list(spec.get("clusterIPs") or ([spec["clusterIP"]] if spec.get("clusterIP") else []))
+    wished = list(spec.get("clusterIPs") or ())
+    if not wished and spec.get("clusterIP"):
+        wished = [spec["clusterIP"]]
     for place, (ip, family) in enumerate(zip(wished, spec["ipFamilies"], strict=False)):
-        if (":" in ip) != (family == "IPv6"):
-            raise giving.refuse(
+        if _detect_family(ip) != family:
+            raise allocation.build_error(
                 invalid(
                     f"spec.clusterIPs[{place}]",
                     ip,
                     f"expected an {family} value as indicated by `ipFamilies`",
                 )
             )
-        giving.take_ip(ip)
+        allocation.allocate_ip(ip)
     given = [
-        wished[place] if place < len(wished) else giving.give_ip(family)
+        wished[place] if place < len(wished) else allocation.allocate_any_ip(family)
         for place, family in enumerate(spec["ipFamilies"])
     ]
     spec |= {"clusterIP": given[0], "clusterIPs": given}
 
 
-def _node_ports(giving: _Giving) -> None:
+def _node_ports(allocation: _Giving) -> None:
     """Set the node ports. Ports with the same number share a node port even if their protocols
     differ.
     """
-    spec = giving.spec
+    spec = allocation.spec
     if spec.get("type") not in NODE_PORT_TYPES:
         return
     ports = spec.get("ports") or []
@@ -298,36 +305,30 @@ def _node_ports(giving: _Giving) -> None:
             continue
         number = port.get("port", 0)
         if number not in given:
-            wished = next(
-                (
-                    port["nodePort"]
-                    for port in ports[place:]
-                    if port.get("port", 0) == number and port.get("nodePort")
-                ),
-                0,
-            )
+            same_number = (other for other in ports[place:] if other.get("port", 0) == number)
+            wished = next((other["nodePort"] for other in same_number if other.get("nodePort")), 0)
             if wished:
-                giving.take_port(place, wished)
-            given[number] = wished or giving.give_port()
+                allocation.allocate_port(place, wished)
+            given[number] = wished or allocation.allocate_any_port()
         if port.get("nodePort") and port["nodePort"] != given[number]:
-            giving.take_port(place, port["nodePort"])
+            allocation.allocate_port(place, port["nodePort"])
         port["nodePort"] = port.get("nodePort") or given[number]
-    _health_check(giving)
+    _health_check(allocation)
 
 
-def _health_check(giving: _Giving) -> None:
-    spec = giving.spec
+def _health_check(allocation: _Giving) -> None:
+    spec = allocation.spec
     if spec["type"] == "LoadBalancer" and spec.get("externalTrafficPolicy") == "Local":
         wished = spec.get("healthCheckNodePort", 0)
         if not wished:
-            spec["healthCheckNodePort"] = giving.give_port()
+            spec["healthCheckNodePort"] = allocation.allocate_any_port()
         else:
-            _take_health_check(giving, wished)
+            _take_health_check(allocation, wished)
 
 
-def _take_health_check(giving: _Giving, wished: int) -> None:
+def _take_health_check(allocation: _Giving, wished: int) -> None:
     try:
-        giving.reserve_port(wished)
+        allocation.reserve_port(wished)
     except (TakenError, OutsideError) as error:
         raise InternalError.of(
             f"failed to allocate requested HealthCheck NodePort {wished}: {error}"
@@ -345,6 +346,13 @@ def keep(spec: Document, before: Mapping[str, Any]) -> None:
     """Keep allocated values that an update omits, and remove those that the new type does not
     use.
     """
+    _keep_ips(spec, before)
+    _keep_node_ports(spec, before)
+    _keep_health_check(spec, before)
+    _drop_load_balancer(spec, before)
+
+
+def _keep_ips(spec: Document, before: Mapping[str, Any]) -> None:
     if not _has_addresses(spec):
         for name in (*IP_FIELDS, "healthCheckNodePort"):
             if spec.get(name) == before.get(name):
@@ -353,17 +361,15 @@ def keep(spec: Document, before: Mapping[str, Any]) -> None:
         spec.update(
             {name: before[name] for name in IP_FIELDS if not spec.get(name) and before.get(name)}
         )
-        if (
-            spec.get("ipFamilyPolicy") == "SingleStack"
-            and before.get("ipFamilyPolicy") != "SingleStack"
-        ):
-            spec.update(
-                {
-                    name: spec[name][:1]
-                    for name in ("clusterIPs", "ipFamilies")
-                    if spec.get(name) == before.get(name)
-                }
-            )
+        was_single_stack = before.get("ipFamilyPolicy") == "SingleStack"
+        if spec.get("ipFamilyPolicy") == "SingleStack" and not was_single_stack:
+            # A Service that is no longer dual-stack keeps only its primary family.
+            for name in ("clusterIPs", "ipFamilies"):
+                if spec.get(name) == before.get(name):
+                    spec[name] = spec[name][:1]
+
+
+def _keep_node_ports(spec: Document, before: Mapping[str, Any]) -> None:
     had = {
         (port.get("protocol", "TCP"), port["port"]): port.get("nodePort", 0)
         for port in before.get("ports") or ()
@@ -371,11 +377,10 @@ def keep(spec: Document, before: Mapping[str, Any]) -> None:
     for port in spec.get("ports") or ():
         old = had.get((port.get("protocol", "TCP"), port.get("port")), 0)
         if spec.get("type") in NODE_PORT_TYPES:
-            port.update({"nodePort": port.get("nodePort") or old} if old else {})
+            if old and not port.get("nodePort"):
+                port["nodePort"] = old
         elif port.get("nodePort") == old:
             port.pop("nodePort", None)
-    _keep_health_check(spec, before)
-    _drop_load_balancer(spec, before)
 
 
 def _drop_load_balancer(spec: Document, before: Mapping[str, Any]) -> None:
@@ -408,16 +413,6 @@ def _taken(spec: Mapping[str, Any]) -> tuple[set[str], set[int]]:
         if ip not in {"", HEADLESS}
     }
     ports = {port["nodePort"] for port in spec.get("ports") or () if port.get("nodePort")}
-    return ips, ports | (
-        {spec["healthCheckNodePort"]} if spec.get("healthCheckNodePort") else set()
-    )
-
-
-def _quietly(take: Callable[[], None]) -> None:
-    """Allocate a value of a stored Service; ignore the error if it is already allocated or outside
-    the range.
-    """
-    try:
-        take()
-    except (TakenError, OutsideError):
-        return
+    if spec.get("healthCheckNodePort"):
+        ports.add(spec["healthCheckNodePort"])
+    return ips, ports

@@ -129,10 +129,10 @@ class IpRange:
             min(network.num_addresses, 1 << 16) if network.version == 6 else network.num_addresses
         )
         self._first = int(network.network_address) + 1
-        usable = size - 1 if network.version == 6 else size - 2
-        self.band = Band(
-            max(usable, 0), static=min(static_size(size, step=16, most=256), max(usable, 0))
-        )
+        # The network address is never allocated, nor is IPv4's broadcast address.
+        usable = max(size - 1 if network.version == 6 else size - 2, 0)
+        static = min(static_size(size, step=16, most=256), usable)
+        self.band = Band(usable, static=static)
 
     @property
     def static_band(self) -> tuple[str, str]:

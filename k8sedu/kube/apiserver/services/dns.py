@@ -87,9 +87,8 @@ class Dns:
         slices: dict[tuple[str, str], list[EndpointSlice]] = {}
         for item in items:
             if isinstance(item, EndpointSlice):
-                slices.setdefault(
-                    (item.namespace or "default", item.labels.get(SERVICE_NAME, "")), []
-                ).append(item)
+                service_key = item.namespace or "default", item.labels.get(SERVICE_NAME, "")
+                slices.setdefault(service_key, []).append(item)
         for service in items:
             if isinstance(service, Service):
                 self._add(service, slices.get((service.namespace or "default", service.name), []))
@@ -200,14 +199,15 @@ def _all_ports(name: str, service: Service, slices: list[EndpointSlice]) -> list
     """
     targets = [f"{port.port} {name}" for port in service.spec.ports if service.spec.cluster_ip]
     if service.spec.cluster_ip == "None":
-        targets = [
-            f"{port.port} {record.name}"
-            for piece in slices
-            for record in _headless(service, name, [piece])
-            if record.type != "SRV" and record.name != name
-            for port in piece.ports
-        ]
-    return [Record(name, "SRV", f"0 {100 // len(targets) or 1} {target}") for target in targets]
+        targets = []
+        for piece in slices:
+            for record in _headless(service, name, [piece]):
+                if record.type != "SRV" and record.name != name:  # an endpoint's own address
+                    targets += [f"{port.port} {record.name}" for port in piece.ports]
+    if not targets:
+        return []
+    weight = max(100 // len(targets), 1)
+    return [Record(name, "SRV", f"0 {weight} {target}") for target in targets]
 
 
 def _of_endpoint(endpoint: Endpoint, piece: EndpointSlice, name: str) -> Iterator[Record]:
@@ -235,11 +235,11 @@ def service_of(
 ) -> Service | None:
     """Return the Service that a name refers to in a Pod of that namespace, or None."""
     for full_name in search(name, namespace=namespace, zone=zone):
-        parts = (
-            full_name.removesuffix(f".svc.{zone}").split(".")
-            if full_name.endswith(f".svc.{zone}")
-            else []
-        )
-        if len(parts) == 2 and (parts[1], parts[0]) in services:
-            return services[parts[1], parts[0]]
+        if not full_name.endswith(f".svc.{zone}"):
+            continue
+        parts = full_name.removesuffix(f".svc.{zone}").split(".")
+        if len(parts) == 2:
+            service_name, service_namespace = parts
+            if (service_namespace, service_name) in services:
+                return services[service_namespace, service_name]
     return None

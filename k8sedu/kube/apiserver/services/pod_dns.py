@@ -9,13 +9,16 @@ Left out: the limits on the number and length of search domains.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import NamedTuple
 
 from k8sedu.kube.api.objects.pod import Pod, PodSpec
 from k8sedu.kube.apiserver.services.dns import NDOTS, ZONE
 
-CLUSTER_DNS, NODE_DNS = "10.96.0.10", "192.168.10.1"
-"""The DNS servers of the cluster and of the nodes' network."""
+CLUSTER_DNS = "10.96.0.10"
+"""The DNS server of the cluster."""
+NODE_DNS = "192.168.10.1"
+"""The DNS server of the nodes' network."""
 
 
 class PodDns(NamedTuple):
@@ -28,12 +31,11 @@ class PodDns(NamedTuple):
     @property
     def text(self) -> str:
         """The content of /etc/resolv.conf."""
-        lines = [
-            f"search {' '.join(self.searches)}" if self.searches else "",
-            *(f"nameserver {address}" for address in self.nameservers),
-            f"options {' '.join(self.options)}" if self.options else "",
-        ]
-        return "".join(f"{line}\n" for line in lines if line)
+        lines = [f"search {' '.join(self.searches)}"] if self.searches else []
+        lines += [f"nameserver {address}" for address in self.nameservers]
+        if self.options:
+            lines.append(f"options {' '.join(self.options)}")
+        return "".join(f"{line}\n" for line in lines)
 
     def names(self, name: str) -> tuple[str, ...]:
         """Return the full names that the resolver tries for a name, in order.
@@ -45,7 +47,8 @@ class PodDns(NamedTuple):
         """
         if name.endswith("."):
             return (name,)
-        options = dict(option.partition(":")[::2] for option in self.options)
+        split_options = (option.partition(":") for option in self.options)
+        options = {key: value for key, _, value in split_options}
         ndots = options.get("ndots", "")
         least = int(ndots[:9]) if ndots.isdecimal() else 1
         longer = tuple(f"{name}.{domain.rstrip('.')}." for domain in self.searches)
@@ -87,11 +90,13 @@ def pod_dns(spec: PodSpec, namespace: str) -> PodDns:
     for option in config.get("options") or ():
         value = option.get("value")
         options[option["name"]] = option["name"] + (f":{value}" if value else "")
-    return PodDns(
-        tuple(dict.fromkeys((*usual.nameservers, *(config.get("nameservers") or ())))),
-        tuple(dict.fromkeys((*usual.searches, *(config.get("searches") or ())))),
-        tuple(options.values()),
-    )
+    nameservers = _merge_unique(usual.nameservers, config.get("nameservers") or ())
+    searches = _merge_unique(usual.searches, config.get("searches") or ())
+    return PodDns(nameservers, searches, tuple(options.values()))
+
+
+def _merge_unique(defaults: Iterable[str], additions: Iterable[str]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys((*defaults, *additions)))
 
 
 def in_hosts_file(pod: Pod, name: str) -> str:

@@ -143,14 +143,12 @@ def depends_on_address(pod: Pod, policies: NetworkPolicies, port: int, protocol:
     """Return whether the policies let a Pod reach some hosts on the internet, but not all. Then the
     result for a name depends on its real address.
     """
-    networks = (
-        ip_network(cidr, strict=False)
-        for policy in policies.selecting(pod, "Egress")
-        for rule in policy.spec.egress
-        for peer in rule.to
-        if peer.ip_block is not None
-        for cidr in (peer.ip_block.cidr, *peer.ip_block.except_)
-    )
+    rules = (rule for policy in policies.selecting(pod, "Egress") for rule in policy.spec.egress)
+    blocks = (peer.ip_block for rule in rules for peer in rule.to if peer.ip_block is not None)
+    cidrs = (cidr for block in blocks for cidr in (block.cidr, *block.except_))
+    networks = (ip_network(cidr, strict=False) for cidr in cidrs)
+    # Test the middle address of each range that a rule includes or excludes.
     samples = (network[network.num_addresses // 2] for network in networks if network.version == 4)
     hosts = [Party(INTERNET_IP), *(Party(str(ip)) for ip in samples if ip.is_global)]
-    return len({policies.ask(Party.of(pod), host, port, protocol).is_allowed for host in hosts}) > 1
+    outcomes = {policies.ask(Party.of(pod), host, port, protocol).is_allowed for host in hosts}
+    return len(outcomes) > 1
