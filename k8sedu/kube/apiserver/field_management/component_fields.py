@@ -83,8 +83,8 @@ def with_components(found: ApiObject, version: str, kind: str) -> Document:
 
 def stored_entries(given: Iterable[Document], owners: Iterable[Document]) -> list[Document]:
     """Return the entries that a client sends back, without the derived ones."""
-    stored = {entry["manager"] for entry in owners}
-    return [entry for entry in given if entry.get("manager") not in COMPONENTS - stored]
+    stored_managers = {entry["manager"] for entry in owners}
+    return [entry for entry in given if entry.get("manager") not in COMPONENTS - stored_managers]
 
 
 @memoized
@@ -98,32 +98,38 @@ def component_entries(found: ApiObject) -> tuple[Document, ...]:
     """
     if found.BUILT_IN not in WRITERS and found.BUILT_IN not in CREATED:
         return ()
-    return tuple(_entries(to_requested_version(found.document(), found.API_VERSION, found.KIND)))
+    return tuple(
+        _derive_entries(to_requested_version(found.document(), found.API_VERSION, found.KIND))
+    )
 
 
-def _entries(document: Document) -> Iterator[Document]:
+def _derive_entries(document: Document) -> Iterator[Document]:
     metadata = document["metadata"]
     kind = document["kind"]
-    since = metadata.get("creationTimestamp") or ""
+    created_at = metadata.get("creationTimestamp") or ""
     owners = metadata.get("ownerReferences") or ()
-    known = metadata.get("managedFields") or ()
-    is_created = MANAGED_BY in (metadata.get("labels") or {}) or any(
+    client_entries = metadata.get("managedFields") or ()
+    is_from_controller = MANAGED_BY in (metadata.get("labels") or {}) or any(
         owner.get("controller") for owner in owners
     )
-    if is_created and not known:
-        yield _entry(MANAGER, document, since, _created(document))
+    if is_from_controller and not client_entries:
+        yield _build_entry(MANAGER, document, created_at, _list_initial_fields(document))
     if kind in CREATED or not _is_reported(kind, document.get("status") or {}):
         return
-    fields = _status_fields(document)
+    fields = _list_status_fields(document)
     if kind == "Deployment" and REVISION in (metadata.get("annotations") or {}):
-        held = {path[:2] for entry in known for path in from_tree(entry.get("fieldsV1") or {})}
+        owned_prefixes = {
+            path[:2] for entry in client_entries for path in from_tree(entry.get("fieldsV1") or {})
+        }
         fields |= {(*NOTES, f"f:{REVISION}")}
-        if NOTES not in held:  # the controller's annotation has created the mapping itself
+        if (
+            NOTES not in owned_prefixes
+        ):  # the controller's annotation has created the mapping itself
             fields |= {NOTES}
     if fields:
         # The latest time in the status approximates the time of its last write.
-        moments = TIME.findall(json.dumps(document["status"]))
-        status_entry = _entry(WRITERS[kind], document, max([since, *moments]), fields)
+        timestamps = TIME.findall(json.dumps(document["status"]))
+        status_entry = _build_entry(WRITERS[kind], document, max([created_at, *timestamps]), fields)
         yield {**status_entry, "subresource": "status"}
 
 
@@ -136,7 +142,7 @@ def _is_reported(kind: str, status: Document) -> bool:
     return any(status.values()) and status.get("phase") != "Pending"
 
 
-def _entry(manager: str, document: Mapping[str, Any], time: str, fields: Fields) -> Document:
+def _build_entry(manager: str, document: Mapping[str, Any], time: str, fields: Fields) -> Document:
     return {
         "manager": manager,
         "operation": "Update",
@@ -147,24 +153,28 @@ def _entry(manager: str, document: Mapping[str, Any], time: str, fields: Fields)
     }
 
 
-def _created(document: Document) -> Fields:
+def _list_initial_fields(document: Document) -> Fields:
     """Return the fields that a controller set when it created the object."""
     fields, _ = changed({}, {name: part for name, part in document.items() if name != "status"})
     is_pod = document["kind"] == "Pod"
     return frozenset(path for path in fields if not (is_pod and ADMITTED & set(path)))
 
 
-def _status_fields(document: Document) -> Fields:
+def _list_status_fields(document: Document) -> Fields:
     status = document.get("status") or {}
-    kind = {name: document[name] for name in ("apiVersion", "kind")}
+    type_meta = {name: document[name] for name in ("apiVersion", "kind")}
     if document["kind"] != "Pod":
         status = {name: part for name, part in status.items() if part or name in OPTIONAL_COUNTS}
-        fields, _ = changed({}, {**kind, "status": status})
+        fields, _ = changed({}, {**type_meta, "status": status})
         return fields
     # The API server sets `PodScheduled` and the QoS class, and so creates the list of conditions.
-    conditions = [each for each in status.get("conditions") or () if each["type"] != "PodScheduled"]
+    conditions = [
+        condition
+        for condition in status.get("conditions") or ()
+        if condition["type"] != "PodScheduled"
+    ]
     status = {name: part for name, part in status.items() if name not in {"conditions", "qosClass"}}
     if conditions:
         status["conditions"] = conditions
-    fields, _ = changed({}, {**kind, "status": status})
+    fields, _ = changed({}, {**type_meta, "status": status})
     return fields - {("f:status", "f:conditions")}

@@ -71,29 +71,31 @@ def leaves(document: Mapping[str, Any], schema: Schema | None = None) -> Iterato
     """
     owned = {name: value for name, value in document.items() if name not in {"apiVersion", "kind"}}
     if isinstance(metadata := owned.pop("metadata", None), Mapping):
-        notes = {name: value for name, value in metadata.items() if name not in NOT_OWNED}
-        if notes:
-            owned["metadata"] = notes
-    return _mapping(owned, (), layout_of(document, schema))
+        owned_metadata = {name: value for name, value in metadata.items() if name not in NOT_OWNED}
+        if owned_metadata:
+            owned["metadata"] = owned_metadata
+    return _walk_mapping(owned, (), layout_of(document, schema))
 
 
-def _mapping(found: Mapping[str, Any], path: Path, layout: Layout) -> Iterator[tuple[Path, Any]]:
-    for name, value in found.items():
-        yield from _value(value, (*path, f"f:{name}"), layout.field(name))
+def _walk_mapping(
+    mapping: Mapping[str, Any], path: Path, layout: Layout
+) -> Iterator[tuple[Path, Any]]:
+    for name, value in mapping.items():
+        yield from _walk_value(value, (*path, f"f:{name}"), layout.field(name))
 
 
-def _value(value: Any, path: Path, layout: Layout) -> Iterator[tuple[Path, Any]]:
+def _walk_value(value: Any, path: Path, layout: Layout) -> Iterator[tuple[Path, Any]]:
     if isinstance(value, Mapping) and value and not layout.is_whole:
-        yield from _mapping(value, path, layout)
+        yield from _walk_mapping(value, path, layout)
     elif isinstance(value, list | tuple) and (layout.keys or layout.is_set):
-        is_whole = layout.is_set or layout.item.is_whole
+        is_atomic = layout.is_set or layout.item.is_whole
         for item in value:
-            place = (*path, item_path(item, layout))
-            if is_whole:
-                yield place, item
+            path_to_item = (*path, item_path(item, layout))
+            if is_atomic:
+                yield path_to_item, item
             else:
-                yield place, None
-                yield from _mapping(item, place, layout.item)
+                yield path_to_item, None
+                yield from _walk_mapping(item, path_to_item, layout.item)
     else:
         yield path, value
 
@@ -109,21 +111,26 @@ def changed(
     """
     before = dict(leaves(old, schema))
     after = dict(leaves(new, schema))
-    always = {"f:metadata"} if isinstance(layout_of(new, schema), Custom) else ALWAYS_THERE
+    unowned_parts = {"f:metadata"} if isinstance(layout_of(new, schema), Custom) else ALWAYS_THERE
     written = {
         path
         for path, value in after.items()
-        if (path not in before or before[path] != value) and (value != {} or path[-1] not in always)
+        if (path not in before or before[path] != value)
+        and (value != {} or path[-1] not in unowned_parts)
     }
-    held = _list_parents(before)
-    still = _list_parents(after)
+    old_parents = _list_parents(before)
+    new_parents = _list_parents(after)
     # A mapping or list that the update has created counts as written, too.
     for path in tuple(written):
         for depth in range(1, len(path)):
-            above = path[:depth]
-            if above not in held and above not in before and above[-1] not in always:
-                written.add(above)
-    removed = (held | before.keys()) - still - after.keys()
+            parent = path[:depth]
+            if (
+                parent not in old_parents
+                and parent not in before
+                and parent[-1] not in unowned_parts
+            ):
+                written.add(parent)
+    removed = (old_parents | before.keys()) - new_parents - after.keys()
     return frozenset(written), frozenset(removed)
 
 
@@ -141,13 +148,13 @@ def to_tree(found: Iterable[Path]) -> dict[str, Any]:
     {'f:metadata': {'f:labels': {'.': {}, 'f:app': {}}}}
     """
     tree: dict[str, Any] = {}
-    given = set(found)
-    for path in sorted(given):
-        place = tree
+    path_set = set(found)
+    for path in sorted(path_set):
+        subtree = tree
         for depth, part in enumerate(path, 1):
-            place = place.setdefault(part, {})
-            if path[:depth] in given and depth < len(path):
-                place.setdefault(".", {})
+            subtree = subtree.setdefault(part, {})
+            if path[:depth] in path_set and depth < len(path):
+                subtree.setdefault(".", {})
     return tree
 
 
@@ -158,9 +165,9 @@ def from_tree(tree: Mapping[str, Any], above: Path = ()) -> Fields:
     [('f:data',), ('f:data', 'f:a')]
     """
     paths: set[Path] = {above} if above and (not tree or "." in tree) else set()
-    for part, inner in tree.items():
+    for part, subtree in tree.items():
         if part != ".":
-            paths |= from_tree(inner, (*above, part))
+            paths |= from_tree(subtree, (*above, part))
     return frozenset(paths)
 
 
@@ -181,13 +188,13 @@ def path_text(path: Path) -> str:
     """
     text = ""
     for part in path:
-        kind, _, rest = part.partition(":")
+        kind, _, content = part.partition(":")
         if kind == "f":
-            text += f".{rest}"
+            text += f".{content}"
         elif kind == "k":
-            keys = json.loads(rest)
+            keys = json.loads(content)
             pairs = ",".join(f"{name}={json.dumps(value)}" for name, value in keys.items())
             text += f"[{pairs}]"
         else:
-            text += f"[={rest}]"
+            text += f"[={content}]"
     return text

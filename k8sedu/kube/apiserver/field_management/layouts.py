@@ -85,8 +85,8 @@ class BuiltIn(NamedTuple):
 
     def field(self, name: str) -> Layout:
         """Return the layout of a field of this mapping."""
-        listed = fields(self.holds).get(name)
-        return BuiltIn(listed.holds, f"{self.holds}.{name}") if listed else self.item
+        entry = fields(self.holds).get(name)
+        return BuiltIn(entry.holds, f"{self.holds}.{name}") if entry else self.item
 
     @property
     def item(self) -> Layout:
@@ -96,9 +96,9 @@ class BuiltIn(NamedTuple):
     @property
     def keys(self) -> tuple[str, ...]:
         """The fields that identify an item of this list; none if the list is one value."""
-        item = self.holds[1:-1]
-        usual = ("type",) if item.endswith("Condition") else ()
-        return LIST_KEYS.get(self.place, ITEM_KEYS.get(item, usual))
+        item_type = self.holds[1:-1]
+        default_keys = ("type",) if item_type.endswith("Condition") else ()
+        return LIST_KEYS.get(self.place, ITEM_KEYS.get(item_type, default_keys))
 
     @property
     def is_set(self) -> bool:
@@ -125,8 +125,8 @@ class Custom(NamedTuple):
         if name == "metadata" and self.schema.get(EMBEDDED):
             return BuiltIn("ObjectMeta")
         declared = self.schema.get("properties") or {}
-        inner = declared.get(name, self.schema.get("additionalProperties"))
-        return Custom(inner if isinstance(inner, Mapping) else {})
+        field_schema = declared.get(name, self.schema.get("additionalProperties"))
+        return Custom(field_schema if isinstance(field_schema, Mapping) else {})
 
     @property
     def item(self) -> Layout:
@@ -159,10 +159,10 @@ Layout = BuiltIn | Custom
 
 def layout_of(document: Mapping[str, Any], schema: Schema | None = None) -> Layout:
     """Return the layout of a whole object; `schema` is that of a custom resource."""
-    listed = kinds().get((document.get("apiVersion", ""), document.get("kind", "")))
-    if listed is None or schema:
+    entry = kinds().get((document.get("apiVersion", ""), document.get("kind", "")))
+    if entry is None or schema:
         return Custom({**(schema or {}), EMBEDDED: True})
-    return BuiltIn(listed.holds)
+    return BuiltIn(entry.holds)
 
 
 def item_path(item: Any, layout: Layout) -> str:
@@ -175,13 +175,13 @@ def item_path(item: Any, layout: Layout) -> str:
         BadRequestError: the list has keys, and the item is not a mapping.
     """
     if not layout.keys:
-        return f"v:{_compact(item)}"
+        return f"v:{_to_compact_json(item)}"
     if not isinstance(item, Mapping):
         raise BadRequestError(
             f"got {item!r} in a list of objects, expected a mapping with {', '.join(layout.keys)}"
         )
-    return f"k:{_compact({key: item.get(key, layout.default(key)) for key in layout.keys})}"
+    return f"k:{_to_compact_json({key: item.get(key, layout.default(key)) for key in layout.keys})}"
 
 
-def _compact(value: Any) -> str:
+def _to_compact_json(value: Any) -> str:
     return json.dumps(value, separators=(",", ":"), sort_keys=True)

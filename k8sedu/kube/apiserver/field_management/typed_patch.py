@@ -58,8 +58,10 @@ def refuse_wrong_types(document: Mapping[str, Any], namespace: str, schema: Sche
     """
     errors = list(type_errors(document, schema))
     if errors:
-        why = errors[0] if len(errors) == 1 else "\n  ".join(["errors:", *errors])
-        raise ApiError(f"failed to create typed patch object ({title(document, namespace)}): {why}")
+        reason = errors[0] if len(errors) == 1 else "\n  ".join(["errors:", *errors])
+        raise ApiError(
+            f"failed to create typed patch object ({title(document, namespace)}): {reason}"
+        )
 
 
 def title(document: Mapping[str, Any], namespace: str) -> str:
@@ -84,27 +86,27 @@ def type_errors(document: Mapping[str, Any], schema: Schema | None = None) -> It
     >>> list(type_errors({"metadata": {"name": "a"}, "spec": spec}, schema))
     ['.spec.pod.metadata.nme: field not declared in schema']
     """
-    listed = kinds().get((document.get("apiVersion", ""), document.get("kind", "")))
+    entry = kinds().get((document.get("apiVersion", ""), document.get("kind", "")))
     if schema:
         properties = {**(schema.get("properties") or {}), **RESOURCE}
         shape = Shape("struct", fields=properties, is_open=bool(schema.get(OPEN)))
-        yield from _errors(document, shape, "", layout_of(document, schema))
-    elif listed is not None:
-        yield from _errors(document, _shape(listed.holds, ""), "", layout_of(document))
+        yield from _check_value(document, shape, "", layout_of(document, schema))
+    elif entry is not None:
+        yield from _check_value(document, _resolve_shape(entry.holds, ""), "", layout_of(document))
 
 
-def _shape(held: Any, path: str, *, is_open: bool = False) -> Shape:
+def _resolve_shape(declaration: Any, path: str, *, is_open: bool = False) -> Shape:
     """Return the type of a field, as defined in the list of API types or in a schema."""
-    if isinstance(held, Mapping):
-        return _shape_in_schema(held, is_open=is_open or bool(held.get(OPEN)))
-    if held[:1].isupper():
-        known = {field: listed.holds for field, listed in fields(held).items()}
-        return Shape("struct", fields=known) if known else Shape()
-    kind = "" if held == "" and is_amount(path) else KINDS.get(held[:1], "")
-    return Shape(kind, held[1:-1])
+    if isinstance(declaration, Mapping):
+        return _read_schema_shape(declaration, is_open=is_open or bool(declaration.get(OPEN)))
+    if declaration[:1].isupper():
+        field_types = {field: entry.holds for field, entry in fields(declaration).items()}
+        return Shape("struct", fields=field_types) if field_types else Shape()
+    kind = "" if declaration == "" and is_amount(path) else KINDS.get(declaration[:1], "")
+    return Shape(kind, declaration[1:-1])
 
 
-def _shape_in_schema(schema: Schema, *, is_open: bool) -> Shape:
+def _read_schema_shape(schema: Schema, *, is_open: bool) -> Shape:
     """Return the type that a schema describes. `is_open` also applies to nested objects."""
     if schema.get("x-kubernetes-int-or-string"):
         return Shape()
@@ -112,16 +114,16 @@ def _shape_in_schema(schema: Schema, *, is_open: bool) -> Shape:
         kind = SCHEMA_KINDS.get(schema.get("type", ""), "")
         items = schema.get("items") or {}
         return Shape(kind, items, is_open=is_open)
-    known = {**(schema.get("properties") or {})}
+    properties = {**(schema.get("properties") or {})}
     if schema.get("x-kubernetes-embedded-resource"):
-        known |= RESOURCE
-    if known:
-        return Shape("struct", fields=known, is_open=is_open)
-    others = schema.get("additionalProperties")
-    return Shape("map", others if isinstance(others, Mapping) else {}, is_open=is_open)
+        properties |= RESOURCE
+    if properties:
+        return Shape("struct", fields=properties, is_open=is_open)
+    value_schema = schema.get("additionalProperties")
+    return Shape("map", value_schema if isinstance(value_schema, Mapping) else {}, is_open=is_open)
 
 
-def _errors(value: Any, shape: Shape, path: str, layout: Layout) -> Iterator[str]:
+def _check_value(value: Any, shape: Shape, path: str, layout: Layout) -> Iterator[str]:
     """Yield the errors in a value. An undeclared field ends the check of its mapping."""
     if value is None or not shape.kind:
         return
@@ -129,77 +131,79 @@ def _errors(value: Any, shape: Shape, path: str, layout: Layout) -> Iterator[str
         if not isinstance(value, Mapping):
             yield f"{path}: expected map, got &{{{go_text(value)}}}"
             return
-        for part, inner in value.items():
-            place = f"{path}.{part}"
-            if shape.kind == "struct" and part not in shape.fields:
+        for name, child in value.items():
+            child_path = f"{path}.{name}"
+            if shape.kind == "struct" and name not in shape.fields:
                 if shape.is_open:
                     continue
-                yield f"{place}: field not declared in schema"
+                yield f"{child_path}: field not declared in schema"
                 return
-            held = shape.fields[part] if shape.kind == "struct" else shape.item
-            inner_shape = _shape(held, place, is_open=shape.is_open)
-            yield from _errors(inner, inner_shape, place, layout.field(part))
+            declaration = shape.fields[name] if shape.kind == "struct" else shape.item
+            child_shape = _resolve_shape(declaration, child_path, is_open=shape.is_open)
+            yield from _check_value(child, child_shape, child_path, layout.field(name))
     elif shape.kind == "list":
         if isinstance(value, list):
-            yield from _errors_in_list(value, shape, path, layout)
+            yield from _check_list(value, shape, path, layout)
         else:
             yield f"{path}: expected list, got &{{{go_text(value)}}}"
-    elif why := _wrong_scalar(value, shape.kind):
-        yield f"{path}: {why}"
+    elif problem := _check_scalar(value, shape.kind):
+        yield f"{path}: {problem}"
 
 
-def _errors_in_list(items: list[Any], shape: Shape, path: str, layout: Layout) -> Iterator[str]:
+def _check_list(items: list[Any], shape: Shape, path: str, layout: Layout) -> Iterator[str]:
     seen = set()
-    for number, item in enumerate(items):
-        place = f"[{number}]"
+    for index, item in enumerate(items):
+        subscript = f"[{index}]"
         if layout.keys and not isinstance(item, Mapping):
-            yield f"{path}: element {number}: associative list with keys may not have non-map elements"
+            yield f"{path}: element {index}: associative list with keys may not have non-map elements"
             return
         if layout.keys:
             if isinstance(shape.item, Mapping) and not any(key in item for key in layout.keys):
                 keys = json.dumps(layout.keys, separators=(" ", ":"))
                 yield (
-                    f"{path}: element {number}: associative list with keys has an element that"
+                    f"{path}: element {index}: associative list with keys has an element that"
                     f" omits all key fields {keys} (and doesn't have default values for any key"
                     " fields)"
                 )
                 return
-            place = path_text((item_path(item, layout),))
+            subscript = path_text((item_path(item, layout),))
         elif layout.is_set:
-            place = f"[={json.dumps(item)}]"
-        if place in seen:
-            yield f"{path}: duplicate entries for key {place}"
-        seen.add(place)
-        inner_shape = _shape(shape.item, f"{path}{place}", is_open=shape.is_open)
-        yield from _errors(item, inner_shape, path + place, layout.item)
+            subscript = f"[={json.dumps(item)}]"
+        if subscript in seen:
+            yield f"{path}: duplicate entries for key {subscript}"
+        seen.add(subscript)
+        item_shape = _resolve_shape(shape.item, f"{path}{subscript}", is_open=shape.is_open)
+        yield from _check_value(item, item_shape, path + subscript, layout.item)
 
 
-def _wrong_scalar(value: Any, kind: str) -> str:
+def _check_scalar(value: Any, kind: str) -> str:
     """Return what is wrong with a single value, or ""."""
     if kind == "boolean":
         return "" if isinstance(value, bool) else f"expected boolean, got &{{{go_text(value)}}}"
     if kind == "string":
-        shown = f"&value.valueUnstructured{{Value:{_go_syntax(value)}}}"
-        return "" if isinstance(value, str) else f"expected string, got {shown}"
+        go_value = f"&value.valueUnstructured{{Value:{_format_go_literal(value)}}}"
+        return "" if isinstance(value, str) else f"expected string, got {go_value}"
     if isinstance(value, int | float) and not isinstance(value, bool):
         return ""
-    return f"expected numeric (int or float), got {_go_type(value)}"
+    return f"expected numeric (int or float), got {_name_go_type(value)}"
 
 
-def _go_type(value: Any) -> str:
+def _name_go_type(value: Any) -> str:
     go_types = {str: "string", bool: "bool", dict: "map[string]interface {}"}
     return go_types.get(type(value), "[]interface {}")
 
 
-def _go_syntax(value: Any) -> str:
+def _format_go_literal(value: Any) -> str:
     """Return a value as Go's source code writes it.
 
-    >>> _go_syntax({"a": [1, True]})
+    >>> _format_go_literal({"a": [1, True]})
     'map[string]interface {}{"a":[]interface {}{1, true}}'
     """
     if isinstance(value, Mapping):
-        pairs = ", ".join(f"{json.dumps(name)}:{_go_syntax(value[name])}" for name in sorted(value))
+        pairs = ", ".join(
+            f"{json.dumps(name)}:{_format_go_literal(value[name])}" for name in sorted(value)
+        )
         return f"map[string]interface {{}}{{{pairs}}}"
     if isinstance(value, list):
-        return f"[]interface {{}}{{{', '.join(map(_go_syntax, value))}}}"
+        return f"[]interface {{}}{{{', '.join(map(_format_go_literal, value))}}}"
     return json.dumps(value)

@@ -49,11 +49,11 @@ class UnsupportedMediaTypeError(ApiError):
     reason = "UnsupportedMediaType"
 
     def __init__(self, *accepted: str) -> None:
-        why = (
+        message = (
             "the body of the request was in an unknown format - accepted media types include:"
             f" {', '.join(accepted)}"
         )
-        super().__init__(why if accepted else "415: Unsupported Media Type")
+        super().__init__(message if accepted else "415: Unsupported Media Type")
         self.always_has_details = not accepted
 
 
@@ -99,28 +99,28 @@ def known_fields(document: Any, request: ApiRequest) -> tuple[Document, list[str
     _check_version(document, resource)
     _check_kind(document, resource)
     # a patch within the limit can still make the patched object too deep
-    whole = within_depth({**document, "apiVersion": resource.version, "kind": resource.kind})
+    completed = within_depth({**document, "apiVersion": resource.version, "kind": resource.kind})
     if resource.schema:
-        known, unknown = pruned(whole, resource.schema)
+        cleaned, unknown = pruned(completed, resource.schema)
     else:
-        unknown = _unknown(whole, resource)
-        known = without_paths(whole, unknown)
+        unknown = _find_unknown_fields(completed, resource)
+        cleaned = without_paths(completed, unknown)
     mode = request.options.get("fieldValidation", "Warn")
     warnings = [*request.duplicates, *(f'unknown field "{path}"' for path in unknown)]
     if warnings and mode == "Strict":
-        raise _strict_error(warnings, request)
-    return known, [] if mode == "Ignore" else warnings
+        raise _build_strict_error(warnings, request)
+    return cleaned, [] if mode == "Ignore" else warnings
 
 
-def _strict_error(warnings: list[str], request: ApiRequest) -> StrictDecodingError:
+def _build_strict_error(warnings: list[str], request: ApiRequest) -> StrictDecodingError:
     """Return the error for the warnings about a document. Those of the YAML parser name a line."""
-    lines = "".join(f"\n  {text}" for text in warnings if text.startswith("line "))
+    yaml_errors = "".join(f"\n  {text}" for text in warnings if text.startswith("line "))
     parts = [text for text in warnings if not text.startswith("line ")]
-    if lines:
-        parts.insert(0, f"yaml: unmarshal errors:{lines}")
-    if lines and request.patch_type == "apply":
-        why = "error strict decoding YAML: error converting YAML to JSON"
-        return StrictDecodingError(f"{why}: {parts[0]}")
+    if yaml_errors:
+        parts.insert(0, f"yaml: unmarshal errors:{yaml_errors}")
+    if yaml_errors and request.patch_type == "apply":
+        prefix = "error strict decoding YAML: error converting YAML to JSON"
+        return StrictDecodingError(f"{prefix}: {parts[0]}")
     kind = request.place.resource.kind
     version = request.place.resource.version.rpartition("/")[2]
     return StrictDecodingError(
@@ -168,49 +168,51 @@ def _check_kind(document: Mapping[str, Any], resource: Resource) -> None:
     )
 
 
-def _unknown(found: Document, resource: Resource) -> list[str]:
+def _find_unknown_fields(document: Document, resource: Resource) -> list[str]:
     """Return the paths of fields that the API does not have.
 
     Raises:
         BadRequestError: a field has a value of the wrong type.
     """
     unknown = []
-    for field in examined(found):
+    for field in examined(document):
         if isinstance(field, Unknown):
             unknown.append(field.path)
         elif field.met is not None:
-            raise _refused(field, resource)
-    for path, number in _large_numbers(found):
+            raise _build_type_error(field, resource)
+    for path, number in _find_large_numbers(document):
         _, go_type = find_go_field(resource.kind, resource.version, path)
         if go_type == "int32":
-            why = wrong_type(resource.kind, resource.version, path, number)
-            raise BadRequestError(why.replace("number into", f"number {number} into"))
+            message = wrong_type(resource.kind, resource.version, path, number)
+            raise BadRequestError(message.replace("number into", f"number {number} into"))
     kind = resource.kind
-    encoded_values = found.get(BYTES.get(kind, "")) or {}
+    encoded_values = document.get(BYTES.get(kind, "")) or {}
     for key, text in encoded_values.items():
-        if why := invalid_base64(text or ""):
-            error = BadRequestError(f'{kind} in version "v1" cannot be handled as a {kind}: {why}')
-            error.problems = (Problem(f"{BYTES[kind]}.{key}", why),)
+        if message := invalid_base64(text or ""):
+            error = BadRequestError(
+                f'{kind} in version "v1" cannot be handled as a {kind}: {message}'
+            )
+            error.problems = (Problem(f"{BYTES[kind]}.{key}", message),)
             raise error
     return unknown
 
 
-def _large_numbers(part: Any, path: str = "") -> Iterator[tuple[str, int]]:
+def _find_large_numbers(part: Any, path: str = "") -> Iterator[tuple[str, int]]:
     """Yield each number that does not fit into 32 bits, with its path."""
     if isinstance(part, Mapping):
         for name, value in part.items():
-            yield from _large_numbers(value, f"{path}.{name}" if path else name)
+            yield from _find_large_numbers(value, f"{path}.{name}" if path else name)
     elif isinstance(part, list):
-        for place, value in enumerate(part):
-            yield from _large_numbers(value, f"{path}[{place}]")
+        for index, value in enumerate(part):
+            yield from _find_large_numbers(value, f"{path}[{index}]")
     elif isinstance(part, int) and not -(2**31) <= part < 2**31:
         yield path, part
 
 
-def _refused(error: FieldError, resource: Resource) -> BadRequestError:
+def _build_type_error(error: FieldError, resource: Resource) -> BadRequestError:
     """Return the server's error for a value of the wrong type."""
-    say = invalid_quantity if error.expected == QUANTITY else wrong_type
-    return BadRequestError(say(resource.kind, resource.version, error.path, error.met))
+    describe = invalid_quantity if error.expected == QUANTITY else wrong_type
+    return BadRequestError(describe(resource.kind, resource.version, error.path, error.met))
 
 
 def without_paths(document: Document, paths: Iterable[str]) -> Document:
@@ -224,12 +226,14 @@ def without_paths(document: Document, paths: Iterable[str]) -> Document:
     paths = list(paths)
     document = copy.deepcopy(document) if paths else document
     for path in paths:
-        *above, last = re.findall(r"[^.\[\]]+", path)
-        holder: Any = document
-        for word in above:
-            holder = holder[int(word)] if isinstance(holder, list) else holder.get(word, {})
-        if isinstance(holder, dict):
-            holder.pop(last, None)
+        *parents, last = re.findall(r"[^.\[\]]+", path)
+        container: Any = document
+        for step in parents:
+            container = (
+                container[int(step)] if isinstance(container, list) else container.get(step, {})
+            )
+        if isinstance(container, dict):
+            container.pop(last, None)
     return document
 
 
@@ -240,35 +244,37 @@ def object_of(document: Document, resource: Resource) -> ApiObject:
         InvalidError, BadRequestError: a field has an invalid value.
     """
     cls = resource.cls
-    kept = to_storage_version(document, resource.version, resource.kind, cls.API_VERSION)
+    converted = to_storage_version(document, resource.version, resource.kind, cls.API_VERSION)
     try:
-        return cls.of(kept)
+        return cls.of(converted)
     except ChoiceError as error:
-        name = kept.get("metadata", {}).get("name", "")
-        raise InvalidError.of(cls, name, _all_wrong(cls, kept, error)) from None
+        name = converted.get("metadata", {}).get("name", "")
+        raise InvalidError.of(cls, name, _collect_problems(cls, converted, error)) from None
     except FieldError as error:
-        raise _refused(error, resource) from None
+        raise _build_type_error(error, resource) from None
 
 
-def _all_wrong(cls: type[ApiObject], document: Document, error: ChoiceError) -> list[Problem]:
+def _collect_problems(
+    cls: type[ApiObject], document: Document, error: ChoiceError
+) -> list[Problem]:
     """Return all problems of a document that has a value outside its allowed choices.
 
     Parsing stops at the first such value, so these fields are removed one at a time until the rest
     can be validated.
     """
-    choices: list[Problem] = []
-    others = None
-    while others is None:
-        choices.append(no_choice(error))
+    choice_problems: list[Problem] = []
+    other_problems = None
+    while other_problems is None:
+        choice_problems.append(no_choice(error))
         document = without_paths(document, [re.sub(r"\[\d+\]$", "", error.path)])
         try:
-            others = problems_of(with_defaults(cls.of(document)))
-        except ChoiceError as another:
-            if another.path == error.path:
-                return choices
-            error = another
+            other_problems = problems_of(with_defaults(cls.of(document)))
+        except ChoiceError as next_error:
+            if next_error.path == error.path:
+                return choice_problems
+            error = next_error
         except FieldError:
-            return choices
-    fields = {problem.field for problem in choices}
-    others = [problem for problem in others if problem.field not in fields]
-    return in_order([*others, *choices], cls.BUILT_IN)
+            return choice_problems
+    fields = {problem.field for problem in choice_problems}
+    other_problems = [problem for problem in other_problems if problem.field not in fields]
+    return in_order([*other_problems, *choice_problems], cls.BUILT_IN)

@@ -40,22 +40,22 @@ def wrong_type(kind: str, version: str, path: str, met: Any) -> str:
 
 def find_go_field(kind: str, version: str, path: str) -> tuple[str, str]:
     """Return the name of a field in Go's error messages, and the type that the decoder expects."""
-    holder = type_of(version, kind)
-    wanted = ""
-    place = []
-    for word in re.sub(r"\[\d+\]", "", path).split("."):
-        if wanted.startswith("map") or wanted in MAPS:
+    struct = type_of(version, kind)
+    field_type = ""
+    steps = []
+    for step in re.sub(r"\[\d+\]", "", path).split("."):
+        if field_type.startswith("map") or field_type in MAPS:
             # the message names the type of the mapping's values, but not the key
-            wanted = wanted.partition("]")[2] or wanted
+            field_type = field_type.partition("]")[2] or field_type
             break
-        holder = wanted.removeprefix("[]") or holder
-        place.append(word)
-        field = by_word(holder).get(word)
-        wanted = field.type.lstrip("*") if field else ""
+        struct = field_type.removeprefix("[]") or struct
+        steps.append(step)
+        field = by_word(struct).get(step)
+        field_type = field.type.lstrip("*") if field else ""
     if path.endswith("]"):
-        wanted = wanted.removeprefix("[]")
-    struct_name = holder.rpartition(".")[2]
-    return f"{struct_name}.{'.'.join(place)}", READ_AS.get(wanted, wanted)
+        field_type = field_type.removeprefix("[]")
+    struct_name = struct.rpartition(".")[2]
+    return f"{struct_name}.{'.'.join(steps)}", READ_AS.get(field_type, field_type)
 
 
 UNSTRUCTURED = {"object": "map", "array": "slice", "number": "int64", "string": "string"}
@@ -71,18 +71,18 @@ def not_convertible(message: str) -> str:
     >>> not_convertible(start.format("object", "[]v1.Container"))
     'cannot restore slice from map'
     """
-    found = re.search(r"cannot unmarshal (\w+)( [\d.]+)? into .* of type (.+)$", message)
-    if found is None:
+    match = re.search(r"cannot unmarshal (\w+)( [\d.]+)? into .* of type (.+)$", message)
+    if match is None:
         return message
-    met, fraction, wanted = found.groups()
-    kind = "float64" if fraction else UNSTRUCTURED.get(met, met)
-    if wanted.startswith(("[]", "map")):
-        return f"cannot restore {'slice' if wanted[0] == '[' else 'map'} from {kind}"
-    if is_struct(wanted):
-        return f"cannot restore struct from: {kind}"
-    if (kind, wanted) in {("int64", "string"), ("float64", "int32"), ("float64", "int64")}:
-        return f"cannot convert {kind} to {wanted}"
-    return f"unrecognized type: {wanted}"
+    json_type, fraction, go_type = match.groups()
+    actual_type = "float64" if fraction else UNSTRUCTURED.get(json_type, json_type)
+    if go_type.startswith(("[]", "map")):
+        return f"cannot restore {'slice' if go_type[0] == '[' else 'map'} from {actual_type}"
+    if is_struct(go_type):
+        return f"cannot restore struct from: {actual_type}"
+    if (actual_type, go_type) in {("int64", "string"), ("float64", "int32"), ("float64", "int64")}:
+        return f"cannot convert {actual_type} to {go_type}"
+    return f"unrecognized type: {go_type}"
 
 
 NO_QUANTITY = (
@@ -131,29 +131,31 @@ def invalid_json(text: str, error: json.JSONDecodeError) -> str:
     ...     invalid_json("[1,]", error)
     "invalid character ']' looking for beginning of value"
     """
-    place = error.pos
+    offset = error.pos
     if error.msg.startswith("Illegal trailing comma"):
-        place += 1  # Python points at the comma, and Go at the next character
-    while text[place : place + 1].isspace() or (
-        text[place : place + 1] == "," and "property name" in error.msg
+        offset += 1  # Python points at the comma, and Go at the next character
+    while text[offset : offset + 1].isspace() or (
+        text[offset : offset + 1] == "," and "property name" in error.msg
     ):
-        place += 1
-    if place >= len(text) or error.msg.startswith("Unterminated string"):
+        offset += 1
+    if offset >= len(text) or error.msg.startswith("Unterminated string"):
         return "unexpected end of JSON input"
-    letter = {"'": "\\'", "\n": "\\n", "\t": "\\t"}.get(text[place], text[place])
-    where = next((words for met, words in PLACES.items() if error.msg.startswith(met)), "")
-    return f"invalid character '{letter}' {where or _after(text[:place])}"
+    character = {"'": "\\'", "\n": "\\n", "\t": "\\t"}.get(text[offset], text[offset])
+    context = next(
+        (go_context for prefix, go_context in PLACES.items() if error.msg.startswith(prefix)), ""
+    )
+    return f"invalid character '{character}' {context or _describe_last_element(text[:offset])}"
 
 
-def _after(text: str) -> str:
+def _describe_last_element(text: str) -> str:
     """Return the element that ended where Go expected a comma."""
     # Remove strings and all closed lists and objects. The last bracket left is the enclosing one.
-    bare = re.sub(r'"(\\.|[^"\\])*"', "", text)
-    while (shorter := re.sub(r"\{[^{}\[\]]*\}|\[[^{}\[\]]*\]", "", bare)) != bare:
-        bare = shorter
+    skeleton = re.sub(r'"(\\.|[^"\\])*"', "", text)
+    while (shorter := re.sub(r"\{[^{}\[\]]*\}|\[[^{}\[\]]*\]", "", skeleton)) != skeleton:
+        skeleton = shorter
     return (
         "after array element"
-        if bare.rfind("[") > bare.rfind("{")
+        if skeleton.rfind("[") > skeleton.rfind("{")
         else "after object key:value pair"
     )
 
@@ -165,15 +167,15 @@ def invalid_base64(text: str) -> str:
     >>> invalid_base64("admin"), invalid_base64("c2VjcmV0")
     ('illegal base64 data at input byte 4', '')
     """
-    plain = re.sub(r"[\r\n]", "", text)
-    letters = re.match(r"[A-Za-z0-9+/]*", plain)
+    unwrapped = re.sub(r"[\r\n]", "", text)
+    letters = re.match(r"[A-Za-z0-9+/]*", unwrapped)
     assert letters is not None
     end = letters.end()
-    rest = plain[end:]
+    padding = unwrapped[end:]
     if (
-        (not rest and end % 4 == 0)
-        or (rest == "==" and end % 4 == 2)
-        or (rest == "=" and end % 4 == 3)
+        (not padding and end % 4 == 0)
+        or (padding == "==" and end % 4 == 2)
+        or (padding == "=" and end % 4 == 3)
     ):
         return ""
-    return f"illegal base64 data at input byte {end if rest else end - end % 4}"
+    return f"illegal base64 data at input byte {end if padding else end - end % 4}"

@@ -71,10 +71,10 @@ class ApiRequest(NamedTuple):
             namespace = name
         if not name and self.verb in {"list", "watch"} and resource.cls.IS_STORED:
             # This is how `kubectl wait` follows an object that a role names in `resourceNames`.
-            only = re.fullmatch(
+            name_match = re.fullmatch(
                 r"metadata\.name==?([\w.:-]+)", self.options.get("fieldSelector") or ""
             )
-            name = only[1] if only else ""
+            name = name_match[1] if name_match else ""
         return Attributes(self.verb, resource.group, resource=path, namespace=namespace, name=name)
 
     def has_flag(self, name: str) -> bool:

@@ -33,13 +33,13 @@ def scale(changes: Write) -> ApiObject:
     """Write the scale of an object, and return the object."""
     request = changes.request
     old = changes.old()
-    places = changes.place.resource.replicas
-    wanted = request.body
+    replica_paths = changes.place.resource.replicas
+    new_scale = request.body
     if request.verb == "patch":
         if request.patch_type not in PATCHES:
             raise UnsupportedMediaTypeError
-        wanted = PATCHES[request.patch_type](scale_of(old, places), wanted)
-    replicas = (wanted.get("spec") or {}).get("replicas", 0)
+        new_scale = PATCHES[request.patch_type](scale_of(old, replica_paths), new_scale)
+    replicas = (new_scale.get("spec") or {}).get("replicas", 0)
     if not isinstance(replicas, int) or isinstance(replicas, bool):
         raise BadRequestError(f"spec.replicas is {json.dumps(replicas)}, expected a number")
     if replicas < 0:
@@ -47,11 +47,12 @@ def scale(changes: Write) -> ApiObject:
         raise InvalidError.of_kind("Scale", "autoscaling", old.name, [problem])
     document = changes.shown(old)
     version = (
-        wanted.get("metadata", {}).get("resourceVersion") or document["metadata"]["resourceVersion"]
+        new_scale.get("metadata", {}).get("resourceVersion")
+        or document["metadata"]["resourceVersion"]
     )
-    spec_path, _ = places
-    wanted_size = patch_at(spec_path.split("."), replicas)
-    new = merge(document, {**wanted_size, "metadata": {"resourceVersion": version}})
+    spec_path, _ = replica_paths
+    replicas_patch = patch_at(spec_path.split("."), replicas)
+    new = merge(document, {**replicas_patch, "metadata": {"resourceVersion": version}})
     return changes.change(document, changes.recorded(document, new))
 
 
@@ -60,15 +61,17 @@ def evict(changes: Write) -> Document:
     options = changes.request.body.get("deleteOptions") or {}
     server = changes.server
     place = changes.place
-    grace = options.get("gracePeriodSeconds")
-    more = {} if grace is None else {"grace_period_s": grace}
+    grace_period_s = options.get("gracePeriodSeconds")
+    grace_option = {} if grace_period_s is None else {"grace_period_s": grace_period_s}
     pod = server.storage.get(Pod, place.namespace, place.name)
     admission: AbstractContextManager[None] = nullcontext()
     if server.policy is not None and pod is not None:
         admission = with_subresources(server.policy).eviction(server, pod, options)
     with admission:
         if not options.get("dryRun") and not changes.is_trial:
-            server.evict(place.name, namespace=place.namespace, now_ms=changes.now_ms, **more)
+            server.evict(
+                place.name, namespace=place.namespace, now_ms=changes.now_ms, **grace_option
+            )
     return CREATED
 
 
@@ -108,25 +111,27 @@ def check_token_request(server: Any, document: Mapping[str, Any], namespace: str
     spec = document.get("spec") or {}
     seconds = spec.get("expirationSeconds")
     if seconds is not None and not LEAST_S <= seconds <= 2**32:
-        why = (
+        detail = (
             "may not specify a duration less than 10 minutes"
             if seconds < LEAST_S
             else "may not specify a duration larger than 2^32 seconds"
         )
-        problem = invalid("spec.expirationSeconds", seconds, why)
+        problem = invalid("spec.expirationSeconds", seconds, detail)
         raise InvalidError.of_kind("TokenRequest", "authentication.k8s.io", "", [problem])
-    _bound_object(server, spec.get("boundObjectRef") or {}, namespace)
+    _find_bound_object(server, spec.get("boundObjectRef") or {}, namespace)
 
 
-def _bound_object(server: Any, bound: Mapping[str, str], namespace: str) -> Any:
+def _find_bound_object(server: Any, reference: Mapping[str, str], namespace: str) -> Any:
     """Return the object that a `boundObjectRef` names, or None if it is empty."""
-    if not bound:
+    if not reference:
         return None
     kinds: Mapping[str, type[ApiObject]] = {"Pod": Pod, "Secret": Secret, "Node": Node}
-    kind = kinds.get(bound.get("kind", ""))
+    kind = kinds.get(reference.get("kind", ""))
     if kind is None:
-        raise BadRequestError(f"cannot bind token to object of type {bound.get('kind', '')}")
-    return server.get(kind, bound.get("name", ""), namespace=namespace if kind.NAMESPACED else "")
+        raise BadRequestError(f"cannot bind token to object of type {reference.get('kind', '')}")
+    return server.get(
+        kind, reference.get("name", ""), namespace=namespace if kind.NAMESPACED else ""
+    )
 
 
 def with_binding(server: Any, spec: Mapping[str, Any], account: ApiObject) -> Mapping[str, Any]:
@@ -135,19 +140,19 @@ def with_binding(server: Any, spec: Mapping[str, Any], account: ApiObject) -> Ma
     Raises:
         ApiError: the object has another UID, or is a Pod with another service account.
     """
-    bound = spec.get("boundObjectRef") or {}
-    found = _bound_object(server, bound, account.namespace)
-    if found is None:
+    reference = spec.get("boundObjectRef") or {}
+    target = _find_bound_object(server, reference, account.namespace)
+    if target is None:
         return spec
-    if isinstance(found, Pod) and (found.spec.service_account_name or "default") != account.name:
+    if isinstance(target, Pod) and (target.spec.service_account_name or "default") != account.name:
         raise BadRequestError(
             f'cannot bind token for serviceaccount "{account.name}" to pod running with different'
             " serviceaccount name."
         )
-    if bound.get("uid", "") not in {"", found.metadata.uid}:
+    if reference.get("uid", "") not in {"", target.metadata.uid}:
         raise ConflictError(
-            f'Operation cannot be fulfilled on {found.KIND} "{found.name}": the UID in the bound'
-            f" object reference ({bound['uid']}) does not match the UID in record. The object might"
+            f'Operation cannot be fulfilled on {target.KIND} "{target.name}": the UID in the bound'
+            f" object reference ({reference['uid']}) does not match the UID in record. The object might"
             " have been deleted and then recreated"
         )
-    return {**spec, "boundObjectRef": {**bound, "uid": found.metadata.uid}}
+    return {**spec, "boundObjectRef": {**reference, "uid": target.metadata.uid}}

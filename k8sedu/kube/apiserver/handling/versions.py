@@ -21,7 +21,7 @@ Document = dict[str, Any]
 CPU = "cpu"
 KEPT = "autoscaling.alpha.kubernetes.io/"
 """The prefix of annotations for fields that the older version does not have."""
-_EVENT = (
+_EVENT_FIELD_NAMES = (
     ("involvedObject", "regarding"),
     ("message", "note"),
     ("source", "deprecatedSource"),
@@ -33,21 +33,21 @@ _EVENT = (
 """The name of an Event's field in the core API, and its name in `events.k8s.io/v1`."""
 
 
-def _renamed(document: Mapping[str, Any], names: Mapping[str, str]) -> Document:
+def _rename_fields(document: Mapping[str, Any], names: Mapping[str, str]) -> Document:
     return {names.get(name, name): value for name, value in document.items()}
 
 
-def _scaler_in(document: Mapping[str, Any]) -> Document:
+def _convert_autoscaler_from_v1(document: Mapping[str, Any]) -> Document:
     """Return an autoscaling/v1 autoscaler in the storage version."""
     spec = dict(document.get("spec") or {})
-    share = spec.pop("targetCPUUtilizationPercentage", None)
-    if share is not None:
+    percent = spec.pop("targetCPUUtilizationPercentage", None)
+    if percent is not None:
         spec["metrics"] = [
             {
                 "type": "Resource",
                 "resource": {
                     "name": CPU,
-                    "target": {"type": "Utilization", "averageUtilization": share},
+                    "target": {"type": "Utilization", "averageUtilization": percent},
                 },
             }
         ]
@@ -56,32 +56,32 @@ def _scaler_in(document: Mapping[str, Any]) -> Document:
     return {**document, "spec": spec, **({"status": status} if "status" in document else {})}
 
 
-def _scaler_out(document: Mapping[str, Any]) -> Document:
+def _convert_autoscaler_to_v1(document: Mapping[str, Any]) -> Document:
     """Return an autoscaler as autoscaling/v1; annotations hold the other metrics."""
     spec = dict(document.get("spec") or {})
     status = dict(document.get("status") or {})
-    others = {}
+    other_metrics = {}
     for part, name, field in ((spec, "metrics", "target"), (status, "currentMetrics", "current")):
         metrics = part.pop(name, None) or []
         for metric in metrics:
-            share = metric.get("resource", {}).get(field, {}).get("averageUtilization")
-            if metric.get("resource", {}).get("name") == CPU and share is not None:
-                part[f"{field}CPUUtilizationPercentage"] = share
-        others[name] = [
+            percent = metric.get("resource", {}).get(field, {}).get("averageUtilization")
+            if metric.get("resource", {}).get("name") == CPU and percent is not None:
+                part[f"{field}CPUUtilizationPercentage"] = percent
+        other_metrics[name] = [
             metric for metric in metrics if metric.get("resource", {}).get("name") != CPU
         ]
-    notes = {
+    v2_only_fields = {
         name: part.pop(name)
         for name, part in (("conditions", status), ("behavior", spec))
         if name in part
     }
-    if others["metrics"]:
-        notes["metrics"] = others["metrics"]
-    if notes:
+    if other_metrics["metrics"]:
+        v2_only_fields["metrics"] = other_metrics["metrics"]
+    if v2_only_fields:
         metadata = dict(document["metadata"])
         added = {
             f"{KEPT}{name}": json.dumps(value, separators=(",", ":"))
-            for name, value in notes.items()
+            for name, value in v2_only_fields.items()
         }
         metadata["annotations"] = {**(metadata.get("annotations") or {}), **added}
         document = {**document, "metadata": metadata}
@@ -92,10 +92,13 @@ CONVERSIONS: Mapping[
     tuple[str, str],
     tuple[Callable[[Mapping[str, Any]], Document], Callable[[Mapping[str, Any]], Document]],
 ] = {
-    ("autoscaling/v1", "HorizontalPodAutoscaler"): (_scaler_in, _scaler_out),
+    ("autoscaling/v1", "HorizontalPodAutoscaler"): (
+        _convert_autoscaler_from_v1,
+        _convert_autoscaler_to_v1,
+    ),
     ("events.k8s.io/v1", "Event"): (
-        lambda document: _renamed(document, {new: old for old, new in _EVENT}),
-        lambda document: {"eventTime": None, **_renamed(document, dict(_EVENT))},
+        lambda document: _rename_fields(document, {new: old for old, new in _EVENT_FIELD_NAMES}),
+        lambda document: {"eventTime": None, **_rename_fields(document, dict(_EVENT_FIELD_NAMES))},
     ),
 }
 """(version, kind) → the conversions to and from the storage version."""

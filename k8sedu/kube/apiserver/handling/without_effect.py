@@ -147,11 +147,11 @@ def fields_without_effect(found: ApiObject) -> Iterator[str]:
     ['spec.timeZone: has no effect here: this machine has no rules of the time zone, so the schedule
     is in UTC']
     """
-    yield from _broken(found.document(), KINDS.get(found.BUILT_IN, ()), "")
+    yield from _apply_rules(found.document(), KINDS.get(found.BUILT_IN, ()), "")
     if _changes_corefile(found):
-        yield _warning("data.Corefile", "names resolve as with the default Corefile")
+        yield _format_warning("data.Corefile", "names resolve as with the default Corefile")
     if found.BUILT_IN == "Namespace":
-        yield from _older_standards(found.labels)
+        yield from _warn_about_old_standards(found.labels)
     if isinstance(found, Node) and not all(taint.gives("effect") for taint in found.spec.taints):
         yield NO_TAINT_EFFECT
     try:
@@ -159,45 +159,55 @@ def fields_without_effect(found: ApiObject) -> Iterator[str]:
     except CommandError:
         return
     path = ".".join(path_of_spec(found.KIND))
-    yield from _broken(spec, POD, f"{path}.")
-    for place, volume in enumerate(spec.get("volumes") or ()):
+    yield from _apply_rules(spec, POD, f"{path}.")
+    for index, volume in enumerate(spec.get("volumes") or ()):
         for name in volume.keys() - VOLUMES:
-            yield _warning(f"{path}.volumes[{place}].{name}", "the volume is an empty folder")
+            yield _format_warning(
+                f"{path}.volumes[{index}].{name}", "the volume is an empty folder"
+            )
 
 
-def _older_standards(labels: Mapping[str, str]) -> Iterator[str]:
+def _warn_about_old_standards(labels: Mapping[str, str]) -> Iterator[str]:
     """Yield warnings about versions of the Pod Security Standards that lack common checks."""
     for mode in ("enforce", "warn"):
         key = f"pod-security.kubernetes.io/{mode}-version"
         if re.fullmatch(r"v1\.(1?\d|2[0-2])", labels.get(key, "")):  # up to v1.22
-            yield _warning(f"metadata.labels[{key}]", "Pods are checked against the latest version")
+            yield _format_warning(
+                f"metadata.labels[{key}]", "Pods are checked against the latest version"
+            )
 
 
-def _changes_corefile(found: ApiObject) -> bool:
+def _changes_corefile(api_object: ApiObject) -> bool:
     """Return whether an object is the ConfigMap of CoreDNS, without the default configuration."""
-    if (found.BUILT_IN, found.namespace, found.name) != ("ConfigMap", "kube-system", "coredns"):
+    if (api_object.BUILT_IN, api_object.namespace, api_object.name) != (
+        "ConfigMap",
+        "kube-system",
+        "coredns",
+    ):
         return False
-    data = found.document().get("data") or {}
+    data = api_object.document().get("data") or {}
     return str(data.get("Corefile", "")).split() != COREFILE.split()
 
 
-def _broken(document: Mapping[str, Any], rules: tuple[Rule, ...], prefix: str) -> Iterator[str]:
-    for path, has_no_effect, why in rules:
-        for place, value in _values(document, path.split("."), ""):
+def _apply_rules(
+    document: Mapping[str, Any], rules: tuple[Rule, ...], prefix: str
+) -> Iterator[str]:
+    for path, has_no_effect, reason in rules:
+        for field_path, value in _find_values(document, path.split("."), ""):
             if has_no_effect(value):
-                yield _warning(prefix + place, why)
+                yield _format_warning(prefix + field_path, reason)
 
 
-def _values(part: Any, path: list[str], place: str) -> Iterator[tuple[str, Any]]:
+def _find_values(part: Any, path: list[str], prefix: str) -> Iterator[tuple[str, Any]]:
     """Yield each existing field with this path, and its value."""
     if not path:
-        yield place.lstrip("."), part
+        yield prefix.lstrip("."), part
     elif path[0] == "*":
-        for number, item in enumerate(part or ()):
-            yield from _values(item, path[1:], f"{place}[{number}]")
+        for index, item in enumerate(part or ()):
+            yield from _find_values(item, path[1:], f"{prefix}[{index}]")
     elif isinstance(part, Mapping) and path[0] in part:
-        yield from _values(part[path[0]], path[1:], f"{place}.{path[0]}")
+        yield from _find_values(part[path[0]], path[1:], f"{prefix}.{path[0]}")
 
 
-def _warning(path: str, why: str) -> str:
-    return f"{path}: has no effect here: {why}"
+def _format_warning(path: str, reason: str) -> str:
+    return f"{path}: has no effect here: {reason}"

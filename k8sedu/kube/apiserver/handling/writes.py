@@ -150,7 +150,7 @@ class Write:
         return written(old, new, by=self.manager(), schema=self.place.resource.schema)
 
     @contextmanager
-    def _trying(self) -> Iterator[None]:
+    def _honor_dry_run(self) -> Iterator[None]:
         if self.is_trial:
             with self.server.storage.trial():
                 yield
@@ -161,34 +161,34 @@ class Write:
 
     def create(self) -> ApiObject:
         """Create an object."""
-        document = self._placed(self._validated(self.request.body))
+        document = self._add_namespace(self._validate_document(self.request.body))
         if self.request.program:
-            document = self.recorded({"metadata": {}}, self._defaulted(document))
-        return self._store(document)
+            document = self.recorded({"metadata": {}}, self._add_defaults(document))
+        return self._store_new(document)
 
-    def _placed(self, document: Document) -> Document:
+    def _add_namespace(self, document: Document) -> Document:
         """Return a document with the namespace of the request, if it has none."""
         metadata = document.get("metadata") or {}
         if self.place.namespace and not metadata.get("namespace"):
             metadata = {**metadata, "namespace": self.place.namespace}
         return {**document, "metadata": metadata}
 
-    def _defaulted(self, document: Document) -> Document:
+    def _add_defaults(self, document: Document) -> Document:
         """Return a document with its defaults, which belong to the client's field manager, too."""
         return self.shown(with_defaults(object_of(document, self.place.resource)))
 
-    def _managed(self, new: Document, old: Document) -> Document:
+    def _prepare_update(self, new: Document, old: Document) -> Document:
         """Return the part of a client's change that this endpoint stores, with its managers."""
-        new = self._with_owners(self._defaulted(self._placed(new)), old)
+        new = self._keep_managers(self._add_defaults(self._add_namespace(new)), old)
         return self.recorded(old, restrict_update(new, old, self.place))
 
-    def _validated(self, document: Any) -> Document:
+    def _validate_document(self, document: Any) -> Document:
         """Return the validated document, and record warnings about it."""
         validated, warnings = known_fields(document, self.request)
         self.warnings += warnings
-        return self._decoded(validated)
+        return self._normalize_document(validated)
 
-    def _decoded(self, document: Document) -> Document:
+    def _normalize_document(self, document: Document) -> Document:
         """Return a whole object as the server stores it. A custom resource gets the defaults of its
         schema, and is checked against it.
         """
@@ -203,7 +203,7 @@ class Write:
         cleaned: Document = without_zeros(document, type_of(resource.version, resource.kind))
         return cleaned
 
-    def _store(self, document: Document) -> ApiObject:
+    def _store_new(self, document: Document) -> ApiObject:
         if self.place.resource.kind == "CustomResourceDefinition":
             refuse(object_of(document, self.place.resource), list(definition_problems(document)))
         new = object_of(document, self.place.resource)
@@ -211,34 +211,34 @@ class Write:
         check_defined(self.server, new)
         self._check_policy(new, document)
         self._check_rules(new, document, None)
-        self._warn(new)
+        self._collect_warnings(new)
         check_size(new, document)
-        with self._trying():
-            made: ApiObject = self.server.create(
+        with self._honor_dry_run():
+            created: ApiObject = self.server.create(
                 new, namespace=self.place.namespace, now_ms=self.now_ms
             )
-        if self.is_trial and isinstance(made, Service):
-            self.server.addresses.take_back(made)
-        return made
+        if self.is_trial and isinstance(created, Service):
+            self.server.addresses.take_back(created)
+        return created
 
-    def _check_policy(self, found: ApiObject, document: Document) -> None:
+    def _check_policy(self, api_object: ApiObject, document: Document) -> None:
         """Check the expressions in an admission policy."""
         if self.place.resource.group == policies.ADMISSION and not self.place.subresource:
-            refuse(found, list(policies.problems(document)))
+            refuse(api_object, list(policies.problems(document)))
             self.warnings += policies.warnings(document, self.server, is_served=self.is_served)
 
-    def _warn(self, found: ApiObject) -> None:
+    def _collect_warnings(self, api_object: ApiObject) -> None:
         """Record the warnings about a valid object."""
-        if found.IS_CUSTOM:
+        if api_object.IS_CUSTOM:
             self.warnings += (
                 f'metadata.finalizers: "{name}": {UNQUALIFIED}'
-                for name in found.metadata.finalizers
+                for name in api_object.metadata.finalizers
                 if "/" not in name and name not in GARBAGE_FINALIZERS
             )
-        security = security_warnings(self.server.storage, found)
-        self.warnings += (*warnings_of(found), *security, *fields_without_effect(found))
+        security = security_warnings(self.server.storage, api_object)
+        self.warnings += (*warnings_of(api_object), *security, *fields_without_effect(api_object))
 
-    def _check_rules(self, found: ApiObject, document: Document, old: Document | None) -> None:
+    def _check_rules(self, api_object: ApiObject, document: Document, old: Document | None) -> None:
         """Check the rules of a custom resource, or the rules in a new definition."""
         resource = self.place.resource
         is_definition = _is_definition(self.place)
@@ -250,7 +250,7 @@ class Write:
                 errors = wrong_rules(document["spec"], "spec", warn=warn)
             else:
                 errors = broken_rules(document, old, plain(resource.schema), warn=warn)
-            refuse(found, list(errors))
+            refuse(api_object, list(errors))
         except NoCelError as error:
             self.warnings.append(f"{RULES} have no effect: {error}")
 
@@ -271,18 +271,18 @@ class Write:
 
     def update(self) -> ApiObject:
         """Replace the stored object. Some kinds are created if they do not exist."""
-        document = self._validated(self.request.body)
-        named = document.get("metadata", {}).get("name", "")
-        if named != self.place.name:
+        document = self._validate_document(self.request.body)
+        name = document.get("metadata", {}).get("name", "")
+        if name != self.place.name:
             raise BadRequestError(
-                f"the name of the object ({named}) does not match the name on the URL"
+                f"the name of the object ({name}) does not match the name on the URL"
                 f" ({self.place.name})"
             )
-        self._check_place(document["metadata"])
+        self._check_replacement(document["metadata"])
         old = self.shown(self.old())
-        return self.change(old, self._managed(document, old))
+        return self.change(old, self._prepare_update(document, old))
 
-    def _check_place(self, metadata: Mapping[str, Any]) -> None:
+    def _check_replacement(self, metadata: Mapping[str, Any]) -> None:
         """Check the namespace and the version of an object that replaces the stored one. Some kinds
         can only be replaced by a client that knows the current version.
         """
@@ -293,16 +293,16 @@ class Write:
         is_strict = resource.group in STRICT_GROUPS or resource.kind in STRICT_KINDS
         if (is_strict or resource.cls.IS_CUSTOM) and not metadata.get("resourceVersion"):
             self.old()  # raises an error if the object does not exist
-            why = invalid("metadata.resourceVersion", 0, "must be specified for an update")
-            raise InvalidError.of_kind(resource.name, resource.group, place.name, [why])
+            problem = invalid("metadata.resourceVersion", 0, "must be specified for an update")
+            raise InvalidError.of_kind(resource.name, resource.group, place.name, [problem])
 
-    def _with_owners(self, document: Document, old: Document) -> Document:
+    def _keep_managers(self, document: Document, old: Document) -> Document:
         """Keep the recorded field managers if the client sends none."""
-        owners = old["metadata"].get("managedFields")
-        given = stored_entries(
-            document.get("metadata", {}).get("managedFields") or (), owners or ()
+        old_entries = old["metadata"].get("managedFields")
+        sent_entries = stored_entries(
+            document.get("metadata", {}).get("managedFields") or (), old_entries or ()
         )
-        metadata = {**document.get("metadata", {}), "managedFields": given or owners}
+        metadata = {**document.get("metadata", {}), "managedFields": sent_entries or old_entries}
         if not metadata["managedFields"]:
             del metadata["managedFields"]
         return {**document, "metadata": metadata}
@@ -326,48 +326,48 @@ class Write:
         self._check_policy(updated, new)
         self._check_rules(updated, new, old)
         if self.place.subresource != "status":
-            self._warn(updated)
+            self._collect_warnings(updated)
         check_size(updated, new)
-        with self._trying():
+        with self._honor_dry_run():
             has_status = has_model(self.place.resource) or self.place.resource.cls.IS_CUSTOM
             if self.place.subresource == "status" and has_status:
-                return self.server.update_status(self._with_notes(updated, stored))
-            part = cast(Subresource, self.place.subresource)
-            changed: ApiObject = self.server.update(updated, subresource=part)
+                return self.server.update_status(self._store_metadata(updated, stored))
+            subresource = cast(Subresource, self.place.subresource)
+            changed: ApiObject = self.server.update(updated, subresource=subresource)
             return changed
 
-    def _with_notes(self, updated: ApiObject, stored: ApiObject) -> ApiObject:
+    def _store_metadata(self, updated: ApiObject, stored: ApiObject) -> ApiObject:
         """Store labels and annotations that a status update changes, since they belong neither to
         the spec nor to the status. For a Deployment, a status update does not change the labels.
         """
-        notes = {"annotations": updated.metadata.annotations}
+        metadata_changes = {"annotations": updated.metadata.annotations}
         if isinstance(updated, Deployment):
             labels = stored.metadata.labels
             updated = updated.evolve(metadata=updated.metadata.evolve(labels=labels))
         else:
-            notes["labels"] = updated.metadata.labels
-        changed = stored.evolve(metadata=stored.metadata.evolve(**notes))
+            metadata_changes["labels"] = updated.metadata.labels
+        changed = stored.evolve(metadata=stored.metadata.evolve(**metadata_changes))
         if changed == stored:
             return updated
         return updated.evolve(metadata=self.server.update(changed, subresource="status").metadata)
 
     def patch(self) -> tuple[ApiObject, bool]:
         """Patch an object. Return the object, and whether the patch has created it."""
-        kind = self.request.patch_type
+        patch_type = self.request.patch_type
         patch = self.request.body
-        if kind == "apply":
-            return self._apply()
-        if kind == "strategic" and self.place.resource.cls.IS_CUSTOM:
+        if patch_type == "apply":
+            return self._run_apply()
+        if patch_type == "strategic" and self.place.resource.cls.IS_CUSTOM:
             accepted = (name for name in (*PATCH_TYPES, APPLY) if "strategic" not in name)
             raise UnsupportedMediaTypeError(*accepted)
         old = self.shown(self.old())
-        if kind == "merge" and not isinstance(patch, Mapping):
+        if patch_type == "merge" and not isinstance(patch, Mapping):
             raise BadRequestError(f"error decoding patch: {no_mapping(patch)}")
         try:
-            new = PATCHES[kind](old, patch)
+            new = PATCHES[patch_type](old, patch)
         except AttributeError:
             raise BadRequestError(
-                f"the patch does not match the object: {_compact(patch)[:200]}"
+                f"the patch does not match the object: {_to_compact_json(patch)[:200]}"
             ) from None
         except InvalidError:
             error = InvalidError(REJECTED)
@@ -375,14 +375,14 @@ class Write:
             raise error from None
         if not isinstance(new, dict) or not isinstance(new.get("metadata"), Mapping):
             raise BadRequestError("the patch removes metadata, which every object must have")
-        if kind == "strategic":
+        if patch_type == "strategic":
             # The server ignores these fields of a patch.
             new |= {"apiVersion": old["apiVersion"], "kind": old["kind"]}
         self._check_identity(new["metadata"], old["metadata"])
-        if kind == "strategic":
+        if patch_type == "strategic":
             self._check_types(new, patch)
-        new = self._validated_patch({**new, "metadata": {**new["metadata"]}})
-        return self.change(old, self._managed(new, old)), False
+        new = self._validate_patched({**new, "metadata": {**new["metadata"]}})
+        return self.change(old, self._prepare_update(new, old)), False
 
     def _check_identity(self, new: Mapping[str, Any], old: Mapping[str, Any]) -> None:
         """Check that a patch does not change the identity of the object."""
@@ -404,72 +404,76 @@ class Write:
         try:
             object_of(new, self.place.resource)
         except BadRequestError as error:
-            raise _invalid_patch(go_text(patch), not_convertible(error.message)) from None
+            raise _build_patch_error(go_text(patch), not_convertible(error.message)) from None
 
-    def _validated_patch(self, new: Document) -> Document:
+    def _validate_patched(self, new: Document) -> Document:
         """Return the validated object after a patch. The error for an unknown field or for a value
         of the wrong type quotes the patch or the whole object.
         """
         try:
-            return self._validated(new)
+            return self._validate_document(new)
         except BadRequestError as error:
             is_strict = isinstance(error, StrictDecodingError)
             cause = "strict decoding error" if is_strict else "json: cannot unmarshal"
-            _, start, why = error.message.partition(cause)
-            if not start:
+            _, prefix, detail = error.message.partition(cause)
+            if not prefix:
                 raise
             if is_strict and self.request.patch_type == "strategic":
-                raise _invalid_patch(go_text(self.request.body), start + why) from None
-            raise _invalid_patch(_compact(new).replace('"', '\\"'), start + why) from None
+                raise _build_patch_error(go_text(self.request.body), prefix + detail) from None
+            raise _build_patch_error(
+                _to_compact_json(new).replace('"', '\\"'), prefix + detail
+            ) from None
 
-    def _typed(self, document: Any) -> Document:
+    def _validate_applied(self, document: Any) -> Document:
         """Check the types in an applied document, which may be only a part of an object."""
         resource = self.place.resource
         namespace = self.place.namespace
         if not isinstance(document, Mapping):
-            return self._validated(document)
-        named = {"apiVersion": resource.version, "kind": resource.kind, **document}
-        refuse_wrong_types(named, namespace, resource.schema)
+            return self._validate_document(document)
+        with_kind = {"apiVersion": resource.version, "kind": resource.kind, **document}
+        refuse_wrong_types(with_kind, namespace, resource.schema)
         if (document.get("metadata") or {}).get("managedFields") is not None:
             raise BadRequestError("metadata.managedFields must be nil")
         try:
-            typed, warnings = known_fields(document, self.request)
+            validated, warnings = known_fields(document, self.request)
         except BadRequestError as error:
-            has_other_version = named["apiVersion"] and named["apiVersion"] != resource.version
-            has_other_kind = named["kind"] and named["kind"] != resource.kind
+            has_other_version = (
+                with_kind["apiVersion"] and with_kind["apiVersion"] != resource.version
+            )
+            has_other_kind = with_kind["kind"] and with_kind["kind"] != resource.kind
             # An apply reports the cause of a decoding error with a different prefix.
-            _, cannot, why = error.message.partition(f"cannot be handled as a {resource.kind}: ")
-            if not cannot or has_other_version or has_other_kind:
+            _, prefix, cause = error.message.partition(f"cannot be handled as a {resource.kind}: ")
+            if not prefix or has_other_version or has_other_kind:
                 raise
-            kind = title(named, "").partition("; ")[2]
+            kind = title(with_kind, "").partition("; ")[2]
             raise ApiError(
-                f"failed to convert new object ({title(named, namespace)}) to proper version: unable"
-                f" to convert unstructured object to {kind}: {why}"
+                f"failed to convert new object ({title(with_kind, namespace)}) to proper version: unable"
+                f" to convert unstructured object to {kind}: {cause}"
             ) from None
         self.warnings += warnings
-        return typed
+        return validated
 
-    def _apply(self) -> tuple[ApiObject, bool]:
+    def _run_apply(self) -> tuple[ApiObject, bool]:
         """Run a server-side apply."""
         if not self.request.options.get("fieldManager"):
-            why = (
+            message = (
                 'PatchOptions.meta.k8s.io "" is invalid: fieldManager: Required value: is required'
                 " for apply patch"
             )
-            raise BadRequestError(why)
-        sent = self._typed(self.request.body)
+            raise BadRequestError(message)
+        sent = self._validate_applied(self.request.body)
         document = restrict_apply(sent, self.place)
         schema = self.place.resource.schema
-        by = self.manager("Apply")
+        manager = self.manager("Apply")
         force = self.request.has_flag("force")
         try:
             stored = self.old()
         except NotFoundError:
             metadata = {**document.get("metadata", {}), "name": self.place.name}
             new = applied(
-                None, document | {"metadata": metadata}, by=by, force=force, schema=schema
+                None, document | {"metadata": metadata}, by=manager, force=force, schema=schema
             )
-            return self._store(self._decoded(new)), True
+            return self._store_new(self._normalize_document(new)), True
         old = self.shown(stored)
         version = document["metadata"].get("resourceVersion")
         if version and version != old["metadata"]["resourceVersion"]:
@@ -477,22 +481,24 @@ class Write:
         new = applied(
             old,
             document,
-            by=by,
+            by=manager,
             force=force,
-            ceded=ceded_by_client_side_apply(old, schema) if by.name == "kubectl" else frozenset(),
+            ceded=ceded_by_client_side_apply(old, schema)
+            if manager.name == "kubectl"
+            else frozenset(),
             components=managers_of({"metadata": {"managedFields": component_entries(stored)}}),
             schema=schema,
         )
-        if by.name == "kubectl":
+        if manager.name == "kubectl":
             new = remembering(new, sent)
-        new = self._defaulted(self._placed(self._decoded(new)))
+        new = self._add_defaults(self._add_namespace(self._normalize_document(new)))
         return self.change(old, restrict_update(new, old, self.place)), False
 
     # -- delete ------------------------------------------------------------------------------------
 
     def delete(self) -> ApiObject:
         """Delete the object, or mark it as terminating if it has finalizers or a grace period."""
-        return self._delete(self.old(), self.options())
+        return self._delete_object(self.old(), self.options())
 
     def options(self) -> Document:
         """Return the options of the request. Those of a delete may also be in its body."""
@@ -502,29 +508,29 @@ class Write:
             options |= body
         return options
 
-    def _delete(self, found: ApiObject, options: Document) -> ApiObject:
-        given = options.get("preconditions") or {}
-        needed = {
-            "uid": given.get("uid", ""),
-            "resource_version": given.get("resourceVersion", ""),
+    def _delete_object(self, api_object: ApiObject, options: Document) -> ApiObject:
+        requested = options.get("preconditions") or {}
+        preconditions = {
+            "uid": requested.get("uid", ""),
+            "resource_version": requested.get("resourceVersion", ""),
         }
         grace = options.get("gracePeriodSeconds")
         propagation = requested_propagation(options)
-        if propagation is None and found.BUILT_IN == "Job":
+        if propagation is None and api_object.BUILT_IN == "Job":
             self.warnings.append(PODS_STAY)
         if not self.is_trial:
-            delete_objects_of(self.server, found, now_ms=self.now_ms, **needed)
-        with self._trying():
-            last: ApiObject = self.server.delete(
-                type(found),
-                found.name,
-                namespace=found.namespace,
+            delete_objects_of(self.server, api_object, now_ms=self.now_ms, **preconditions)
+        with self._honor_dry_run():
+            final_state: ApiObject = self.server.delete(
+                type(api_object),
+                api_object.name,
+                namespace=api_object.namespace,
                 propagation=propagation,
                 grace_period_s=int(grace) if grace is not None and grace != "" else None,
                 now_ms=self.now_ms,
-                **needed,
+                **preconditions,
             )
-        return last
+        return final_state
 
     def delete_all(self) -> tuple[ApiObject, ...]:
         """Delete all selected objects. Return the objects as they were before the deletion."""
@@ -535,17 +541,17 @@ class Write:
             label_selector=options.get("labelSelector", ""),
             field_selector=options.get("fieldSelector", ""),
         ).items
-        for item in items:
-            self._delete(item, options)
+        for api_object in items:
+            self._delete_object(api_object, options)
         return tuple(items)
 
 
-def _compact(value: Any) -> str:
+def _to_compact_json(value: Any) -> str:
     return json.dumps(value, separators=(",", ":"), ensure_ascii=False)
 
 
-def _invalid_patch(shown: str, why: str) -> InvalidError:
-    problem = Problem("patch", f'Invalid value: "{shown}": {why}')
+def _build_patch_error(patch_text: str, reason: str) -> InvalidError:
+    problem = Problem("patch", f'Invalid value: "{patch_text}": {reason}')
     return InvalidError.of_kind("", "", "", [problem])
 
 

@@ -46,8 +46,8 @@ def listed(items: Iterable[str], otherwise: str, *, most: int = MOST) -> str:
     ('a,b,c + 2 more...', '<none>')
     """
     texts = list(items)
-    more = f" + {len(texts) - most} more..." if len(texts) > most else ""
-    return ",".join(texts[:most]) + more if texts else otherwise
+    suffix = f" + {len(texts) - most} more..." if len(texts) > most else ""
+    return ",".join(texts[:most]) + suffix if texts else otherwise
 
 
 def labels(found: Mapping[str, str]) -> str:
@@ -63,10 +63,10 @@ def size(found: Any) -> int:
 def node_status(node: Node, _: int) -> str:
     """Return whether a node is ready, and whether Pods can be scheduled on it."""
     ready = condition_of(node.status.conditions, "Ready")
-    word = "Unknown"
+    readiness = "Unknown"
     if ready is not None:
-        word = "Ready" if ready.status == "True" else "NotReady"
-    return f"{word},SchedulingDisabled" if node.spec.unschedulable else word
+        readiness = "Ready" if ready.status == "True" else "NotReady"
+    return f"{readiness},SchedulingDisabled" if node.spec.unschedulable else readiness
 
 
 def roles(node: Node, _: int) -> str:
@@ -90,9 +90,9 @@ def address(kind: str) -> Callable[[Node, int], str]:
     )
 
 
-def _given(found: Any) -> str:
+def _format_load_balancer(api_object: Any) -> str:
     """Return the addresses of a load balancer."""
-    addresses = status_of(found, "loadBalancer", {}).get("ingress") or ()
+    addresses = status_of(api_object, "loadBalancer", {}).get("ingress") or ()
     return ",".join(
         sorted(address.get("ip") or address.get("hostname") or "" for address in addresses)
     )
@@ -104,14 +104,14 @@ def external_ip(service: Service, _: int) -> str:
     if spec.type == "ExternalName":
         return spec.external_name
     is_load_balancer = spec.type == "LoadBalancer"
-    assigned = _given(service) if is_load_balancer else ""
+    assigned = _format_load_balancer(service) if is_load_balancer else ""
     addresses = ",".join(filter(None, (assigned, *spec.external_ips)))
     return addresses or ("<pending>" if is_load_balancer else NONE)
 
 
 def ingress_addresses(found: Any, _: int) -> str:
     """Return the addresses of an Ingress."""
-    return _given(found)
+    return _format_load_balancer(found)
 
 
 def hosts(found: Any, _: int) -> str:
@@ -195,8 +195,12 @@ def selector(found: Any, _: int) -> str:
     """Return an object's selector as a string. Depending on the kind, the selector is a map of
     labels or a list of conditions.
     """
-    chosen = found.spec.selector
-    return labels(chosen) if isinstance(chosen, Mapping) else selector_text(chosen)
+    spec_selector = found.spec.selector
+    return (
+        labels(spec_selector)
+        if isinstance(spec_selector, Mapping)
+        else selector_text(spec_selector)
+    )
 
 
 def selector_text(chosen: LabelSelector | None) -> str:
@@ -214,11 +218,11 @@ def status_of(found: Any, name: str, otherwise: Any) -> Any:
 
 def gates(pod: Pod, _: int) -> str:
     """Return how many readiness gates of a Pod are true."""
-    asked = [gate.condition_type for gate in pod.spec.readiness_gates]
-    if not asked:
+    gate_types = [gate.condition_type for gate in pod.spec.readiness_gates]
+    if not gate_types:
         return NONE
-    passed = sum(is_true(pod.status.conditions, gate) for gate in asked)
-    return f"{passed}/{len(asked)}"
+    passed = sum(is_true(pod.status.conditions, gate) for gate in gate_types)
+    return f"{passed}/{len(gate_types)}"
 
 
 def modes(found: Iterable[str]) -> str:
@@ -229,15 +233,15 @@ def modes(found: Iterable[str]) -> str:
 def targets(found: HorizontalPodAutoscaler, _: int) -> str:
     """Return the current and target values of an autoscaler's metrics."""
     texts = []
-    for place, metric in enumerate(found.spec.metrics):
-        now, wanted = compared(metric, found.status.current_metrics[place : place + 1])
+    for index, metric in enumerate(found.spec.metrics):
+        current, target = compared(metric, found.status.current_metrics[index : index + 1])
         name = f"{metric.source.name}: " if metric.source.name else ""
-        is_part = (
+        is_average = (
             metric.type in {"Object", "External"} and metric.source.target.average_value is not None
         )
-        texts.append(f"{name}{now}/{wanted}{' (avg)' if is_part else ''}")
-    more = f" + {len(texts) - 2} more..." if len(texts) > 2 else ""
-    return ", ".join(texts[:2]) + more if texts else NONE
+        texts.append(f"{name}{current}/{target}{' (avg)' if is_average else ''}")
+    suffix = f" + {len(texts) - 2} more..." if len(texts) > 2 else ""
+    return ", ".join(texts[:2]) + suffix if texts else NONE
 
 
 def compared(
@@ -250,16 +254,16 @@ def compared(
     ('<unknown>', '80%')
     """
     target = metric.source.target
-    now = measured[0].source.current if measured else MetricValue()
+    current = measured[0].source.current if measured else MetricValue()
     if target.average_value is None and metric.type in {"Resource", "ContainerResource"}:
-        share = now.average_utilization
-        wanted = target.average_utilization
-        value = f" ({now.average_value})" if with_value else ""
-        current_text = "<unknown>" if share is None else f"{share}%{value}"
-        target_text = "<auto>" if wanted is None else f"{wanted}%"
+        current_percent = current.average_utilization
+        target_percent = target.average_utilization
+        value = f" ({current.average_value})" if with_value else ""
+        current_text = "<unknown>" if current_percent is None else f"{current_percent}%{value}"
+        target_text = "<auto>" if target_percent is None else f"{target_percent}%"
         return current_text, target_text
     name = "value" if target.average_value is None else "average_value"
-    field = getattr(now, name)
+    field = getattr(current, name)
     return "<unknown>" if field is None else str(field), str(getattr(target, name))
 
 
@@ -268,10 +272,10 @@ def used(*, is_limit: bool) -> Callable[[Any, int], str]:
     everything else.
     """
 
-    def cell(found: Any, _: int) -> str:
-        names = sorted(name for name in found.status.hard if name.startswith("limits") == is_limit)
+    def cell(quota: Any, _: int) -> str:
+        names = sorted(name for name in quota.status.hard if name.startswith("limits") == is_limit)
         return ", ".join(
-            f"{name}: {found.status.used.get(name, 0)}/{found.status.hard[name]}" for name in names
+            f"{name}: {quota.status.used.get(name, 0)}/{quota.status.hard[name]}" for name in names
         )
 
     return cell
@@ -299,13 +303,17 @@ def _format_reference(kind: str, group: str | None, name: str) -> str:
 def subjects(kind: str) -> Callable[[Any, int], str]:
     """Return the function for a cell with the users, groups or service accounts of a binding."""
 
-    def cell(found: Any, _: int) -> str:
-        own = [
-            subject for subject in found.extra.get("subjects") or () if subject.get("kind") == kind
+    def cell(binding: Any, _: int) -> str:
+        matching = [
+            subject
+            for subject in binding.extra.get("subjects") or ()
+            if subject.get("kind") == kind
         ]
         return ", ".join(
-            f"{item['namespace']}/{item['name']}" if "namespace" in item else item["name"]
-            for item in own
+            f"{subject['namespace']}/{subject['name']}"
+            if "namespace" in subject
+            else subject["name"]
+            for subject in matching
         )
 
     return cell

@@ -18,8 +18,8 @@ Fields = Mapping[str, Any]
 HEALTHY = "Healthy"
 
 
-def _duration(found: Fields) -> str:
-    seconds = found["spec"].get("expirationSeconds")
+def _format_duration(request: Fields) -> str:
+    seconds = request["spec"].get("expirationSeconds")
     return age(1000 * seconds) if seconds else NONE
 
 
@@ -39,60 +39,64 @@ def condition(found: Fields) -> str:
     return state
 
 
-def _available(found: Fields) -> str:
-    conditions = (found.get("status") or {}).get("conditions") or ()
+def _format_availability(api_service: Fields) -> str:
+    conditions = (api_service.get("status") or {}).get("conditions") or ()
     entry = next((entry for entry in conditions if entry["type"] == "Available"), None)
     if entry is None:
         return "Unknown"
     return str(entry["status"]) + (f" ({entry['reason']})" if entry["status"] != "True" else "")
 
 
-def _service(found: Fields) -> str:
-    service = found["spec"].get("service")
+def _format_service(api_service: Fields) -> str:
+    service = api_service["spec"].get("service")
     return f"{service['namespace']}/{service['name']}" if service else "Local"
 
 
-def _kind(entry: Fields | None) -> str:
+def _format_param_kind(entry: Fields | None) -> str:
     return f"{entry['apiVersion']}/{entry['kind']}" if entry else UNSET
 
 
-def _parameters(entry: Fields | None) -> str:
+def _format_param_ref(entry: Fields | None) -> str:
     if not entry:
         return UNSET
     name = entry.get("name") or "*"
     return f"{entry['namespace']}/{name}" if entry.get("namespace") else str(name)
 
 
-def _flag(value: object) -> str:
+def _format_flag(value: object) -> str:
     return str(bool(value)).lower()
 
 
-def _health(field: str) -> Callable[[Fields], str]:
-    def cell(found: Fields) -> str:
-        conditions = found.get("conditions") or ()
+def _build_health_cell(field: str) -> Callable[[Fields], str]:
+    def cell(component: Fields) -> str:
+        conditions = component.get("conditions") or ()
         return next((entry.get(field, "") for entry in conditions if entry["type"] == HEALTHY), "")
 
     return cell
 
 
-def _is_healthy(found: Fields) -> str:
-    read_status = _health("status")
-    return {"True": HEALTHY, "": "Unknown"}.get(read_status(found), "Unhealthy")
+def _format_health(component: Fields) -> str:
+    read_status = _build_health_cell("status")
+    return {"True": HEALTHY, "": "Unknown"}.get(read_status(component), "Unhealthy")
 
 
 Cells = Mapping[str, Any]
 """Title → a function that returns the cell from the fields of an object."""
 WEBHOOKS: Cells = {"WEBHOOKS": lambda document: len(document.get("webhooks") or ())}
 FIELD_COLUMNS: Mapping[str, Cells] = {
-    "APIService": {"SERVICE": _service, "AVAILABLE": _available},
+    "APIService": {"SERVICE": _format_service, "AVAILABLE": _format_availability},
     "CSIDriver": {
-        "ATTACHREQUIRED": lambda document: _flag(document["spec"].get("attachRequired", True)),
-        "PODINFOONMOUNT": lambda document: _flag(document["spec"].get("podInfoOnMount")),
-        "STORAGECAPACITY": lambda document: _flag(document["spec"].get("storageCapacity")),
+        "ATTACHREQUIRED": lambda document: _format_flag(
+            document["spec"].get("attachRequired", True)
+        ),
+        "PODINFOONMOUNT": lambda document: _format_flag(document["spec"].get("podInfoOnMount")),
+        "STORAGECAPACITY": lambda document: _format_flag(document["spec"].get("storageCapacity")),
         "TOKENREQUESTS": lambda document: listed(
             (entry["audience"] for entry in document["spec"].get("tokenRequests") or ()), UNSET
         ),
-        "REQUIRESREPUBLISH": lambda document: _flag(document["spec"].get("requiresRepublish")),
+        "REQUIRESREPUBLISH": lambda document: _format_flag(
+            document["spec"].get("requiresRepublish")
+        ),
         "MODES": lambda document: ",".join(
             document["spec"].get("volumeLifecycleModes") or ("Persistent",)
         ),
@@ -103,26 +107,26 @@ FIELD_COLUMNS: Mapping[str, Cells] = {
     "ServiceCIDR": {"CIDRS": lambda document: ",".join(document["spec"].get("cidrs") or ())},
     "ValidatingAdmissionPolicy": {
         "VALIDATIONS": lambda document: len(document["spec"].get("validations") or ()),
-        "PARAMKIND": lambda document: _kind(document["spec"].get("paramKind")),
+        "PARAMKIND": lambda document: _format_param_kind(document["spec"].get("paramKind")),
     },
     "ValidatingAdmissionPolicyBinding": {
         "POLICYNAME": lambda document: document["spec"]["policyName"],
-        "PARAMREF": lambda document: _parameters(document["spec"].get("paramRef")),
+        "PARAMREF": lambda document: _format_param_ref(document["spec"].get("paramRef")),
     },
     "ValidatingWebhookConfiguration": WEBHOOKS,
     "VolumeAttributesClass": {"DRIVERNAME": lambda document: document["driverName"]},
 }
 """Kind → its columns between NAME and AGE."""
 COMPONENT_STATUS: Cells = {
-    "STATUS": _is_healthy,
-    "MESSAGE": _health("message"),
-    "ERROR": _health("error"),
+    "STATUS": _format_health,
+    "MESSAGE": _build_health_cell("message"),
+    "ERROR": _build_health_cell("error"),
 }
 """The columns of a component status, which has no age."""
 SIGNING_REQUEST: Cells = {
     "SIGNERNAME": lambda document: document["spec"]["signerName"],
     "REQUESTOR": lambda document: document["spec"].get("username", ""),
-    "REQUESTEDDURATION": _duration,
+    "REQUESTEDDURATION": _format_duration,
     "CONDITION": condition,
 }
 """The columns of a certificate signing request, which follow AGE."""

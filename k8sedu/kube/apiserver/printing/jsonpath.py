@@ -77,40 +77,40 @@ def find(path: str, value: Any) -> list[Any]:
         UnfitError: the path has an index beyond the end of a list.
     """
     values = [value]
-    place = 1 if path.startswith(("$", "@")) else 0
-    while place < len(path):
-        step = STEP.match(path, place)
-        if step is None or step.end() == place:
-            if path[place:] == ".":
+    offset = 1 if path.startswith(("$", "@")) else 0
+    while offset < len(path):
+        step = STEP.match(path, offset)
+        if step is None or step.end() == offset:
+            if path[offset:] == ".":
                 return []
-            why = (
+            reason = (
                 "unterminated array"
-                if path[place] == "["
+                if path[offset] == "["
                 else "expected a path such as {.metadata.name}"
             )
-            raise PathError(path, why)
+            raise PathError(path, reason)
         if step["items"] is None:
-            values = [inner for value_found in values for inner in _inside(value_found, step)]
+            values = [child for parent in values for child in _apply_step(parent, step)]
         else:
             values = [
-                inner
+                child
                 for part in step["items"].split(",")
-                for value_found in values
-                for inner in _items(value_found, part.strip(), path)
+                for parent in values
+                for child in _apply_subscript(parent, part.strip(), path)
             ]
-        place = step.end()
+        offset = step.end()
     return values
 
 
-def _inside(value: Any, step: re.Match[str]) -> Iterable[Any]:
+def _apply_step(value: Any, step: re.Match[str]) -> Iterable[Any]:
     """Return the values that one step of a path selects."""
     if step["name"]:
         name = re.sub(r"\\(.)", r"\1", step["name"])
         return [value[name]] if isinstance(value, Mapping) and name in value else []
     if step["deep"]:
-        return _anywhere(value, step["deep"])
+        return _find_recursively(value, step["deep"])
     items = _list_children(value)
-    return items if step["all"] else [item for item in items if _holds(item, step)]
+    return items if step["all"] else [item for item in items if _matches_filter(item, step)]
 
 
 def _list_children(value: Any) -> list[Any]:
@@ -120,48 +120,48 @@ def _list_children(value: Any) -> list[Any]:
     return value if isinstance(value, list) else []
 
 
-def _items(value: Any, part: str, path: str) -> Iterable[Any]:
+def _apply_subscript(value: Any, subscript: str, path: str) -> Iterable[Any]:
     """Return the values that square brackets select: a quoted name, an index, or several of
     them.
     """
-    if re.fullmatch("'[^']*'", part):
-        return find(f".{part[1:-1]}", value)
-    places = PLACES.fullmatch("" if part == "*" else part)
-    if places is None:
-        raise PathError(path, f"invalid array index {part}")
-    if part in {"", "*"}:
+    if re.fullmatch("'[^']*'", subscript):
+        return find(f".{subscript[1:-1]}", value)
+    bounds = PLACES.fullmatch("" if subscript == "*" else subscript)
+    if bounds is None:
+        raise PathError(path, f"invalid array index {subscript}")
+    if subscript in {"", "*"}:
         return _list_children(value)
     if not isinstance(value, list):
         raise UnfitError(f"{GO_TYPES.get(type(value), 'interface {}')} is not array or slice")
-    if ":" in part:
-        start, stop, stride = (int(bound) if bound else None for bound in places.groups())
+    if ":" in subscript:
+        start, stop, stride = (int(bound) if bound else None for bound in bounds.groups())
         return value[start:stop:stride]
-    return [_item(value, int(part))]
+    return [_select_item(value, int(subscript))]
 
 
-def _item(items: list[Any], number: int) -> Any:
-    place = number + len(items) if number < 0 else number
-    if not 0 <= place < len(items):
-        raise UnfitError(f"array index out of bounds: index {place}, length {len(items)}")
-    return items[place]
+def _select_item(items: list[Any], index: int) -> Any:
+    position = index + len(items) if index < 0 else index
+    if not 0 <= position < len(items):
+        raise UnfitError(f"array index out of bounds: index {position}, length {len(items)}")
+    return items[position]
 
 
-def _anywhere(value: Any, name: str) -> Iterator[Any]:
+def _find_recursively(value: Any, name: str) -> Iterator[Any]:
     if isinstance(value, Mapping) and name in value:
         yield value[name]
-    for inner in _list_children(value):
-        yield from _anywhere(inner, name)
+    for child in _list_children(value):
+        yield from _find_recursively(child, name)
 
 
-def _holds(value: Any, step: re.Match[str]) -> bool:
+def _matches_filter(value: Any, step: re.Match[str]) -> bool:
     """Return whether a condition such as `@.type=="Ready"` is true for a value."""
     values = find(step["inner"], value)
     if not step["sign"]:
         return bool(values)
-    wanted = _parse_literal(step["value"])
-    if values and isinstance(values[0], str) != isinstance(wanted, str):
+    operand = _parse_literal(step["value"])
+    if values and isinstance(values[0], str) != isinstance(operand, str):
         raise UnfitError("incompatible types for comparison")
-    return bool(values) and bool(COMPARED[step["sign"]](values[0], wanted))
+    return bool(values) and bool(COMPARED[step["sign"]](values[0], operand))
 
 
 def _parse_literal(text: str) -> str | bool | float:
@@ -184,7 +184,7 @@ def render(template: str, value: Any) -> str:
     """
     return "".join(
         text if isinstance(text, str) else " ".join(map(shown, text))
-        for text in _results(template, value)
+        for text in _evaluate_template(template, value)
     )
 
 
@@ -195,17 +195,17 @@ def values(template: str, value: Any) -> list[Any]:
     [1, {}]
     """
     return [
-        value_found
-        for result in _results(template, value)
+        selected
+        for result in _evaluate_template(template, value)
         if not isinstance(result, str)
-        for value_found in result
+        for selected in result
     ]
 
 
-def _results(template: str, value: Any) -> list[str | list[Any]]:
-    parts = list(_parts(template))
+def _evaluate_template(template: str, value: Any) -> list[str | list[Any]]:
+    parts = list(_parse_template(template))
     try:
-        parts_filled, end = _filled(parts, 0, value)
+        results, end = _evaluate_parts(parts, 0, value)
         if end < len(parts):
             raise UnfitError("not in range, nothing to end")
     except PathError as error:
@@ -215,23 +215,23 @@ def _results(template: str, value: Any) -> list[str | list[Any]]:
         raise CommandError(
             f'error executing jsonpath "{quoted}": Error executing template: {error}'
         ) from None
-    return parts_filled
+    return results
 
 
-def _parts(template: str) -> Iterator[tuple[str, str]]:
+def _parse_template(template: str) -> Iterator[tuple[str, str]]:
     """Yield the parts of a template: strings, paths, and where ranges begin and end."""
-    place = 0
+    offset = 0
     for action in ACTION.finditer(template):
-        yield "text", _closed(template[place : action.start()], template)
-        place = action.end()
+        yield "text", _reject_unclosed_action(template[offset : action.start()], template)
+        offset = action.end()
         words = WORD.findall(action[1])
-        if strange := WORD.sub("", action[1]).strip():
-            why = (
+        if unparsed := WORD.sub("", action[1]).strip():
+            reason = (
                 "unterminated array"
-                if strange[0] == "["
-                else f"unrecognized character in action: U+{ord(strange[0]):04X} '{strange[0]}'"
+                if unparsed[0] == "["
+                else f"unrecognized character in action: U+{ord(unparsed[0]):04X} '{unparsed[0]}'"
             )
-            raise PathError(template, why)
+            raise PathError(template, reason)
         if words[:1] == ["range"]:
             yield "range", " ".join(words[1:])
         elif not words:
@@ -240,66 +240,67 @@ def _parts(template: str) -> Iterator[tuple[str, str]]:
             yield "end", ""
         else:
             yield from (
-                ("text", _unquoted(word)) if word[0] in "\"'" else ("path", word) for word in words
+                ("text", _unquote_string(word)) if word[0] in "\"'" else ("path", word)
+                for word in words
             )
-    yield "text", _closed(template[place:], template)
+    yield "text", _reject_unclosed_action(template[offset:], template)
 
 
-def _closed(text: str, template: str) -> str:
+def _reject_unclosed_action(text: str, template: str) -> str:
     if "{" in text:
-        why = (
+        reason = (
             "unterminated quoted string"
             if text.count('"') % 2 or text.count("'") % 2
             else "unclosed action"
         )
-        raise PathError(template, why)
+        raise PathError(template, reason)
     return text
 
 
-def _unquoted(said: str) -> str:
+def _unquote_string(quoted: str) -> str:
     return re.sub(
         r"\\(.)",
-        lambda found: {"n": "\n", "t": "\t", "r": "\r"}.get(found[1], found[1]),
-        said[1:-1],
+        lambda escape: {"n": "\n", "t": "\t", "r": "\r"}.get(escape[1], escape[1]),
+        quoted[1:-1],
     )
 
 
-def _filled(
+def _evaluate_parts(
     parts: list[tuple[str, str]], start: int, value: Any
 ) -> tuple[list[str | list[Any]], int]:
     """Return the strings and values up to the end of a range or of the template, and the position
     of that end.
     """
-    parts_filled: list[str | list[Any]] = []
-    place = start
-    while place < len(parts):
-        kind, content = parts[place]
+    results: list[str | list[Any]] = []
+    position = start
+    while position < len(parts):
+        kind, content = parts[position]
         if kind == "end":
             break
-        place += 1
+        position += 1
         if kind == "range":
-            inside = place
-            place = _end_of(parts, inside)
+            body_start = position
+            position = _find_range_end(parts, body_start)
             for item in find(content, value):
-                body_results, _ = _filled(parts, inside, item)
-                parts_filled += body_results
+                body_results, _ = _evaluate_parts(parts, body_start, item)
+                results += body_results
         elif kind == "path" and content[:1].isalpha():
             raise UnfitError(f"unrecognized identifier {content}")
         else:
-            parts_filled.append(content if kind == "text" else find(content, value))
-    return parts_filled, place
+            results.append(content if kind == "text" else find(content, value))
+    return results, position
 
 
-def _end_of(parts: list[tuple[str, str]], start: int) -> int:
+def _find_range_end(parts: list[tuple[str, str]], start: int) -> int:
     """Return the position after a range. If the range is never closed, return the position of its
     start; its content is then printed a second time.
     """
     depth = 1
-    for place in range(start, len(parts)):
-        kind, _ = parts[place]
+    for position in range(start, len(parts)):
+        kind, _ = parts[position]
         depth += {"range": 1, "end": -1}.get(kind, 0)
         if not depth:
-            return place + 1
+            return position + 1
     return start
 
 

@@ -41,31 +41,31 @@ def pod_cells(pod: Pod, now_ms: int) -> PodCells:
     >>> pod_cells(Pod.of(pod), 0)
     PodCells(ready='0/1', status='CrashLoopBackOff', restarts='3')
     """
-    ready, shown, counted = _counted(pod)
-    return PodCells(ready, shown, _restarts(counted, now_ms))
+    ready, status, containers = _summarize_pod(pod)
+    return PodCells(ready, status, _format_restarts(containers, now_ms))
 
 
 @memoized
-def _counted(pod: Pod) -> tuple[str, str, tuple[ContainerStatus, ...]]:
+def _summarize_pod(pod: Pod) -> tuple[str, str, tuple[ContainerStatus, ...]]:
     """Return the cells that do not depend on the time: the number of ready containers, the status,
     and the containers whose restarts count.
     """
     status = pod.status
-    begins = _initializing(pod)
-    is_begun = not begins or is_true(status.conditions, "Initialized")
+    init_progress = _describe_init_progress(pod)
+    is_initialized = not init_progress or is_true(status.conditions, "Initialized")
     sidecars = [
         container_status
         for container_status in status.init_container_statuses
         if is_sidecar(pod, container_status)
     ]
-    long_running = (*sidecars, *status.container_statuses) if is_begun else tuple(sidecars)
-    ready = sum(container.ready and _runs(container) for container in long_running)
-    shown = _shown(pod, begins, is_initialized=is_begun)
+    long_running = (*sidecars, *status.container_statuses) if is_initialized else tuple(sidecars)
+    ready = sum(container.ready and _is_running(container) for container in long_running)
+    status_text = _describe_status(pod, init_progress, is_initialized=is_initialized)
     total = len(pod.spec.containers) + sum(
         container.restart_policy == "Always" for container in pod.spec.init_containers
     )
-    counted = long_running if is_begun else tuple(status.init_container_statuses)
-    return f"{ready}/{total}", shown, counted
+    restart_sources = long_running if is_initialized else tuple(status.init_container_statuses)
+    return f"{ready}/{total}", status_text, restart_sources
 
 
 def is_sidecar(pod: Pod, found: ContainerStatus) -> bool:
@@ -78,33 +78,33 @@ def is_sidecar(pod: Pod, found: ContainerStatus) -> bool:
     )
 
 
-def _runs(found: ContainerStatus) -> bool:
-    return found.state.waiting is None and found.state.terminated is None
+def _is_running(status: ContainerStatus) -> bool:
+    return status.state.waiting is None and status.state.terminated is None
 
 
-def _initializing(pod: Pod) -> str:
+def _describe_init_progress(pod: Pod) -> str:
     """Return the progress of the init containers, or "" when they are done."""
-    for place, container_status in enumerate(pod.status.init_container_statuses):
-        ended = container_status.state.terminated
-        waits = container_status.state.waiting
-        has_succeeded = ended is not None and ended.exit_code == 0
+    for index, container_status in enumerate(pod.status.init_container_statuses):
+        terminated = container_status.state.terminated
+        waiting = container_status.state.waiting
+        has_succeeded = terminated is not None and terminated.exit_code == 0
         if has_succeeded or (is_sidecar(pod, container_status) and container_status.started):
             continue
-        if ended is not None:
-            return f"Init:{_end_of(ended)}"
-        if waits is not None and waits.reason not in {"", "PodInitializing"}:
-            return f"Init:{waits.reason}"
-        return f"Init:{place}/{len(pod.spec.init_containers)}"
+        if terminated is not None:
+            return f"Init:{_describe_termination(terminated)}"
+        if waiting is not None and waiting.reason not in {"", "PodInitializing"}:
+            return f"Init:{waiting.reason}"
+        return f"Init:{index}/{len(pod.spec.init_containers)}"
     return ""
 
 
-def _end_of(ended: StateTerminated) -> str:
-    return ended.reason or (
-        f"Signal:{ended.signal}" if ended.signal else f"ExitCode:{ended.exit_code}"
+def _describe_termination(terminated: StateTerminated) -> str:
+    return terminated.reason or (
+        f"Signal:{terminated.signal}" if terminated.signal else f"ExitCode:{terminated.exit_code}"
     )
 
 
-def _shown(pod: Pod, begins: str, *, is_initialized: bool) -> str:
+def _describe_status(pod: Pod, init_progress: str, *, is_initialized: bool) -> str:
     status = pod.status
     if pod.metadata.deletion_timestamp and status.reason == "NodeLost":
         return "Unknown"
@@ -115,40 +115,44 @@ def _shown(pod: Pod, begins: str, *, is_initialized: bool) -> str:
         for condition in status.conditions
     )
     pod_reason = "SchedulingGated" if is_gated else status.reason
-    word = begins or pod_reason or status.phase
-    return _of_containers(pod, word) if is_initialized else word
+    reason = init_progress or pod_reason or status.phase
+    return _describe_containers(pod, reason) if is_initialized else reason
 
 
-def _of_containers(pod: Pod, word: str) -> str:
+def _describe_containers(pod: Pod, reason: str) -> str:
     """Return the status that follows from the containers: the reason of the first one that is
     waiting or has terminated, or else `reason`.
     """
-    runs = False
-    failed = ""
+    has_running = False
+    failure = ""
     for container_status in reversed(pod.status.container_statuses):
-        ended = container_status.state.terminated
-        waits = container_status.state.waiting
-        if waits is not None and waits.reason:
-            word = waits.reason
-        elif ended is not None:
-            word = _end_of(ended)
-            failed = word if ended.exit_code else failed
+        terminated = container_status.state.terminated
+        waiting = container_status.state.waiting
+        if waiting is not None and waiting.reason:
+            reason = waiting.reason
+        elif terminated is not None:
+            reason = _describe_termination(terminated)
+            failure = reason if terminated.exit_code else failure
         elif container_status.ready:
-            runs = True
-    if word != "Completed":
-        return word
-    if runs and is_true(pod.status.conditions, "Ready"):
+            has_running = True
+    if reason != "Completed":
+        return reason
+    if has_running and is_true(pod.status.conditions, "Ready"):
         return "Running"
-    return failed or ("NotReady" if runs else word)
+    return failure or ("NotReady" if has_running else reason)
 
 
-def _restarts(found: Sequence[ContainerStatus], now_ms: int) -> str:
+def _format_restarts(statuses: Sequence[ContainerStatus], now_ms: int) -> str:
     """Return the number of restarts, and the age of the last one."""
-    times = sum(container_status.restart_count for container_status in found)
-    last = [
+    count = sum(container_status.restart_count for container_status in statuses)
+    terminations = [
         container_status.last_state.terminated
-        for container_status in found
+        for container_status in statuses
         if container_status.last_state.terminated is not None
     ]
-    ends = [to_ms(termination.finished_at) for termination in last if termination.finished_at]
-    return f"{times} ({age(now_ms - max(ends))} ago)" if times and ends else str(times)
+    end_times_ms = [
+        to_ms(termination.finished_at) for termination in terminations if termination.finished_at
+    ]
+    return (
+        f"{count} ({age(now_ms - max(end_times_ms))} ago)" if count and end_times_ms else str(count)
+    )

@@ -63,15 +63,18 @@ def table(
     """
     columns = own or columns_of(kind, is_wide=True)
     rows = [
-        {"cells": [_cell(column, item, now_ms) for column in columns], **_object(item, include)}
-        for item in objects
+        {
+            "cells": [_compute_cell(column, api_object, now_ms) for column in columns],
+            **_embed_object(api_object, include),
+        }
+        for api_object in objects
     ]
-    return {"columnDefinitions": [_definition(column, kind) for column in columns], "rows": rows}
+    return {"columnDefinitions": [_define_column(column, kind) for column in columns], "rows": rows}
 
 
-def _definition(column: Column, kind: str) -> dict[str, Any]:
-    usual = " ".join(word.capitalize() for word in column.title.split())
-    name = SPELT.get(column.title) or re.sub(r"\bip\b", "IP", usual, flags=re.IGNORECASE)
+def _define_column(column: Column, kind: str) -> dict[str, Any]:
+    capitalized = " ".join(word.capitalize() for word in column.title.split())
+    name = SPELT.get(column.title) or re.sub(r"\bip\b", "IP", capitalized, flags=re.IGNORECASE)
     is_number = kind in COUNTED and column.title in {
         "DESIRED",
         "CURRENT",
@@ -88,39 +91,41 @@ def _definition(column: Column, kind: str) -> dict[str, Any]:
     }
 
 
-def _cell(column: Column, found: ApiObject, now_ms: int) -> Any:
-    value = column.cell(found, now_ms)
+def _compute_cell(column: Column, api_object: ApiObject, now_ms: int) -> Any:
+    value = column.cell(api_object, now_ms)
     return value if isinstance(value, int | str) and not isinstance(value, bool) else str(value)
 
 
-def _object(found: ApiObject, include: str) -> dict[str, Any]:
+def _embed_object(api_object: ApiObject, include: str) -> dict[str, Any]:
     """Return the object in a table row: only its metadata, the whole object, or None. kubectl reads
     labels and namespaces from this object.
     """
     if include == "None":
         return {"object": None}
-    return {"object": found.document() if include == "Object" else _partial(found)}
+    return {
+        "object": api_object.document() if include == "Object" else _to_partial_metadata(api_object)
+    }
 
 
 @memoized
-def _partial(found: ApiObject) -> dict[str, Any]:
+def _to_partial_metadata(found: ApiObject) -> dict[str, Any]:
     return {**PARTIAL, "metadata": found.metadata.document()}
 
 
 def own_columns(defined: Iterable[Any]) -> tuple[Column, ...]:
     """Return the additional columns of a CustomResourceDefinition."""
 
-    def column(line: Any) -> Column:
-        def cell(found: ApiObject, now_ms: int) -> object:
-            value = next(iter(find(line["jsonPath"], found.document())), None)
-            if line.get("type") == "date" and isinstance(value, str):
+    def build_column(definition: Any) -> Column:
+        def cell(api_object: ApiObject, now_ms: int) -> object:
+            value = next(iter(find(definition["jsonPath"], api_object.document())), None)
+            if definition.get("type") == "date" and isinstance(value, str):
                 return age(now_ms - to_ms(value))
             if value is None:
                 return ""
             return value if isinstance(value, int) else shown(value)
 
-        return Column(line["name"].upper(), cell, is_wide=bool(line.get("priority")))
+        return Column(definition["name"].upper(), cell, is_wide=bool(definition.get("priority")))
 
-    columns = [column(line) for line in defined]
+    columns = [build_column(definition) for definition in defined]
     # The server adds the column AGE only if the definition has no columns of its own.
     return (NAME, *columns) if columns else ()

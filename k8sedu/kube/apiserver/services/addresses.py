@@ -73,8 +73,10 @@ class ServiceAddresses:
             InternalError: a range is exhausted.
         """
         spec = document["spec"]
-        _Giving(self, document, rng).run(
-            [_families, _cluster_ips, _node_ports] if _has_addresses(spec) else []
+        _Allocation(self, document, rng).run(
+            [_assign_families, _assign_cluster_ips, _assign_node_ports]
+            if _has_addresses(spec)
+            else []
         )
 
     def given(self, found: Service, *, rng: Random) -> Service:
@@ -95,22 +97,26 @@ class ServiceAddresses:
             InvalidError, InternalError: as for `give`.
         """
         document = new.document()
-        old_ips, old_ports = _taken(old.document().get("spec", {}))
+        old_ips, old_ports = _list_allocations(old.document().get("spec", {}))
         spec = document["spec"]
-        allocation = _Giving(self, document, rng, existing=(old_ips, old_ports))
-        allocation.run([_families, _cluster_ips, _node_ports] if _has_addresses(spec) else [])
-        new_ips, new_ports = _taken(spec)
-        self._free(old_ips - new_ips, old_ports - new_ports)
+        allocation = _Allocation(self, document, rng, existing=(old_ips, old_ports))
+        allocation.run(
+            [_assign_families, _assign_cluster_ips, _assign_node_ports]
+            if _has_addresses(spec)
+            else []
+        )
+        new_ips, new_ports = _list_allocations(spec)
+        self._release_all(old_ips - new_ips, old_ports - new_ports)
         return Service.of(document)
 
     def take_back(self, old: Service) -> None:
         """Release the addresses and ports of a deleted Service."""
-        self._free(*_taken(old.document()["spec"]))
+        self._release_all(*_list_allocations(old.document()["spec"]))
 
     def learn(self, services: Iterable[Service]) -> None:
         """Mark the addresses and ports of existing Services as allocated."""
         for service in services:
-            ips, ports = _taken(service.document().get("spec", {}))
+            ips, ports = _list_allocations(service.document().get("spec", {}))
             for ip in sorted(ips):
                 with suppress(TakenError, OutsideError):
                     self.range_of(ip).take(ip)
@@ -129,13 +135,13 @@ class ServiceAddresses:
             raise OutsideError(f"{family} is not configured on this cluster")
         return self.ranges[family]
 
-    def _free(self, ips: set[str], ports: set[int]) -> None:
+    def _release_all(self, ips: set[str], ports: set[int]) -> None:
         for ip_range in self.ranges.values():
             ip_range.free(sorted(ip for ip in ips if _detect_family(ip) == ip_range.family))
         self.node_ports.free(sorted(ports))
 
 
-class _Giving:
+class _Allocation:
     """The allocation of all values for one Service. If one part fails, everything is released
     again.
     """
@@ -156,13 +162,13 @@ class _Giving:
         self.new_ips: list[str] = []
         self.new_ports: list[int] = []
 
-    def run(self, parts: list[Callable[[_Giving], None]]) -> None:
+    def run(self, parts: list[Callable[[_Allocation], None]]) -> None:
         """Run all parts, or undo them all."""
         try:
             for part in parts:
                 part(self)
         except K8sEduError:
-            self.addresses._free(set(self.new_ips), set(self.new_ports))
+            self.addresses._release_all(set(self.new_ips), set(self.new_ports))
             raise
 
     def build_error(self, problem: Problem) -> InvalidError:
@@ -224,28 +230,30 @@ def _has_addresses(spec: Mapping[str, Any]) -> bool:
     return spec.get("type") != "ExternalName"
 
 
-def _families(allocation: _Giving) -> None:
+def _assign_families(allocation: _Allocation) -> None:
     """Set the IP families of a Service. They are determined by its own fields, its addresses, or
     the cluster's default.
     """
     spec = allocation.spec
-    known = list(allocation.addresses.ranges)
-    wished = [
+    cluster_families = list(allocation.addresses.ranges)
+    requested_ips = [
         ip
         for ip in spec.get("clusterIPs") or [spec.get("clusterIP", "")]
         if ip not in {"", HEADLESS}
     ]
     policy = spec.get("ipFamilyPolicy") or (
-        "RequireDualStack" if _is_bare_headless(spec) and len(known) > 1 else "SingleStack"
+        "RequireDualStack"
+        if _is_bare_headless(spec) and len(cluster_families) > 1
+        else "SingleStack"
     )
-    requested_families = list(spec.get("ipFamilies") or map(_detect_family, wished))
-    families = requested_families or known[:1]
-    for place, family in enumerate(families):
-        if family not in known:
+    requested_families = list(spec.get("ipFamilies") or map(_detect_family, requested_ips))
+    families = requested_families or cluster_families[:1]
+    for index, family in enumerate(families):
+        if family not in cluster_families:
             raise allocation.build_error(
-                invalid(f"spec.ipFamilies[{place}]", family, "not configured on this cluster")
+                invalid(f"spec.ipFamilies[{index}]", family, "not configured on this cluster")
             )
-    if policy == "RequireDualStack" and len(known) < 2:
+    if policy == "RequireDualStack" and len(cluster_families) < 2:
         raise allocation.build_error(
             invalid(
                 "spec.ipFamilyPolicy",
@@ -254,10 +262,12 @@ def _families(allocation: _Giving) -> None:
             )
         )
     if policy == "SingleStack" and len(families) > 1:
-        why = "must be RequireDualStack or PreferDualStack when multiple IP families are specified"
-        raise allocation.build_error(invalid("spec.ipFamilyPolicy", policy, why))
+        detail = (
+            "must be RequireDualStack or PreferDualStack when multiple IP families are specified"
+        )
+        raise allocation.build_error(invalid("spec.ipFamilyPolicy", policy, detail))
     if policy != "SingleStack":
-        families += [family for family in known if family not in families]
+        families += [family for family in cluster_families if family not in families]
     spec |= {"ipFamilyPolicy": policy, "ipFamilies": families}
 
 
@@ -265,32 +275,32 @@ def _is_bare_headless(spec: Mapping[str, Any]) -> bool:
     return spec.get("clusterIP") == HEADLESS and not spec.get("selector")
 
 
-def _cluster_ips(allocation: _Giving) -> None:
+def _assign_cluster_ips(allocation: _Allocation) -> None:
     spec = allocation.spec
     if spec.get("clusterIP") == HEADLESS:
         spec["clusterIPs"] = [HEADLESS]
         return
-    wished = list(spec.get("clusterIPs") or ())
-    if not wished and spec.get("clusterIP"):
-        wished = [spec["clusterIP"]]
-    for place, (ip, family) in enumerate(zip(wished, spec["ipFamilies"], strict=False)):
+    requested = list(spec.get("clusterIPs") or ())
+    if not requested and spec.get("clusterIP"):
+        requested = [spec["clusterIP"]]
+    for index, (ip, family) in enumerate(zip(requested, spec["ipFamilies"], strict=False)):
         if _detect_family(ip) != family:
             raise allocation.build_error(
                 invalid(
-                    f"spec.clusterIPs[{place}]",
+                    f"spec.clusterIPs[{index}]",
                     ip,
                     f"expected an {family} value as indicated by `ipFamilies`",
                 )
             )
         allocation.allocate_ip(ip)
-    given = [
-        wished[place] if place < len(wished) else allocation.allocate_any_ip(family)
-        for place, family in enumerate(spec["ipFamilies"])
+    ips = [
+        requested[index] if index < len(requested) else allocation.allocate_any_ip(family)
+        for index, family in enumerate(spec["ipFamilies"])
     ]
-    spec |= {"clusterIP": given[0], "clusterIPs": given}
+    spec |= {"clusterIP": ips[0], "clusterIPs": ips}
 
 
-def _node_ports(allocation: _Giving) -> None:
+def _assign_node_ports(allocation: _Allocation) -> None:
     """Set the node ports. Ports with the same number share a node port even if their protocols
     differ.
     """
@@ -298,40 +308,42 @@ def _node_ports(allocation: _Giving) -> None:
     if spec.get("type") not in NODE_PORT_TYPES:
         return
     ports = spec.get("ports") or []
-    given = {}
-    is_wanted = spec["type"] == "NodePort" or spec.get("allocateLoadBalancerNodePorts", True)
-    for place, port in enumerate(ports):
-        if not port.get("nodePort") and not is_wanted:
+    node_ports = {}
+    needs_node_ports = spec["type"] == "NodePort" or spec.get("allocateLoadBalancerNodePorts", True)
+    for index, port in enumerate(ports):
+        if not port.get("nodePort") and not needs_node_ports:
             continue
         number = port.get("port", 0)
-        if number not in given:
-            same_number = (other for other in ports[place:] if other.get("port", 0) == number)
-            wished = next((other["nodePort"] for other in same_number if other.get("nodePort")), 0)
-            if wished:
-                allocation.allocate_port(place, wished)
-            given[number] = wished or allocation.allocate_any_port()
-        if port.get("nodePort") and port["nodePort"] != given[number]:
-            allocation.allocate_port(place, port["nodePort"])
-        port["nodePort"] = port.get("nodePort") or given[number]
-    _health_check(allocation)
+        if number not in node_ports:
+            same_number = (other for other in ports[index:] if other.get("port", 0) == number)
+            requested = next(
+                (other["nodePort"] for other in same_number if other.get("nodePort")), 0
+            )
+            if requested:
+                allocation.allocate_port(index, requested)
+            node_ports[number] = requested or allocation.allocate_any_port()
+        if port.get("nodePort") and port["nodePort"] != node_ports[number]:
+            allocation.allocate_port(index, port["nodePort"])
+        port["nodePort"] = port.get("nodePort") or node_ports[number]
+    _assign_health_check_port(allocation)
 
 
-def _health_check(allocation: _Giving) -> None:
+def _assign_health_check_port(allocation: _Allocation) -> None:
     spec = allocation.spec
     if spec["type"] == "LoadBalancer" and spec.get("externalTrafficPolicy") == "Local":
-        wished = spec.get("healthCheckNodePort", 0)
-        if not wished:
+        requested = spec.get("healthCheckNodePort", 0)
+        if not requested:
             spec["healthCheckNodePort"] = allocation.allocate_any_port()
         else:
-            _take_health_check(allocation, wished)
+            _reserve_health_check_port(allocation, requested)
 
 
-def _take_health_check(allocation: _Giving, wished: int) -> None:
+def _reserve_health_check_port(allocation: _Allocation, port: int) -> None:
     try:
-        allocation.reserve_port(wished)
+        allocation.reserve_port(port)
     except (TakenError, OutsideError) as error:
         raise InternalError.of(
-            f"failed to allocate requested HealthCheck NodePort {wished}: {error}"
+            f"failed to allocate requested HealthCheck NodePort {port}: {error}"
         ) from None
 
 
@@ -352,58 +364,64 @@ def keep(spec: Document, before: Mapping[str, Any]) -> None:
     _drop_load_balancer(spec, before)
 
 
-def _keep_ips(spec: Document, before: Mapping[str, Any]) -> None:
+def _keep_ips(spec: Document, old_spec: Mapping[str, Any]) -> None:
     if not _has_addresses(spec):
         for name in (*IP_FIELDS, "healthCheckNodePort"):
-            if spec.get(name) == before.get(name):
+            if spec.get(name) == old_spec.get(name):
                 spec.pop(name, None)
-    elif _has_addresses(before):
+    elif _has_addresses(old_spec):
         spec.update(
-            {name: before[name] for name in IP_FIELDS if not spec.get(name) and before.get(name)}
+            {
+                name: old_spec[name]
+                for name in IP_FIELDS
+                if not spec.get(name) and old_spec.get(name)
+            }
         )
-        was_single_stack = before.get("ipFamilyPolicy") == "SingleStack"
+        was_single_stack = old_spec.get("ipFamilyPolicy") == "SingleStack"
         if spec.get("ipFamilyPolicy") == "SingleStack" and not was_single_stack:
             # A Service that is no longer dual-stack keeps only its primary family.
             for name in ("clusterIPs", "ipFamilies"):
-                if spec.get(name) == before.get(name):
+                if spec.get(name) == old_spec.get(name):
                     spec[name] = spec[name][:1]
 
 
-def _keep_node_ports(spec: Document, before: Mapping[str, Any]) -> None:
-    had = {
+def _keep_node_ports(spec: Document, old_spec: Mapping[str, Any]) -> None:
+    old_node_ports = {
         (port.get("protocol", "TCP"), port["port"]): port.get("nodePort", 0)
-        for port in before.get("ports") or ()
+        for port in old_spec.get("ports") or ()
     }
     for port in spec.get("ports") or ():
-        old = had.get((port.get("protocol", "TCP"), port.get("port")), 0)
+        old_node_port = old_node_ports.get((port.get("protocol", "TCP"), port.get("port")), 0)
         if spec.get("type") in NODE_PORT_TYPES:
-            if old and not port.get("nodePort"):
-                port["nodePort"] = old
-        elif port.get("nodePort") == old:
+            if old_node_port and not port.get("nodePort"):
+                port["nodePort"] = old_node_port
+        elif port.get("nodePort") == old_node_port:
             port.pop("nodePort", None)
 
 
-def _drop_load_balancer(spec: Document, before: Mapping[str, Any]) -> None:
+def _drop_load_balancer(spec: Document, old_spec: Mapping[str, Any]) -> None:
     """Remove the unchanged settings of a load balancer if the Service no longer has one."""
-    if before.get("type") == "LoadBalancer" and spec.get("type") != "LoadBalancer":
+    if old_spec.get("type") == "LoadBalancer" and spec.get("type") != "LoadBalancer":
         for name in ("allocateLoadBalancerNodePorts", "loadBalancerClass"):
-            if spec.get(name) == before.get(name):
+            if spec.get(name) == old_spec.get(name):
                 spec.pop(name, None)
 
 
-def _keep_health_check(spec: Document, before: Mapping[str, Any]) -> None:
-    old = before.get("healthCheckNodePort", 0)
+def _keep_health_check(spec: Document, old_spec: Mapping[str, Any]) -> None:
+    old_port = old_spec.get("healthCheckNodePort", 0)
     is_needed = spec.get("externalTrafficPolicy") == "Local" and spec.get("type") == "LoadBalancer"
-    if is_needed and old and not spec.get("healthCheckNodePort"):
-        spec["healthCheckNodePort"] = old
-    elif not is_needed and spec.get("healthCheckNodePort") == old:
+    if is_needed and old_port and not spec.get("healthCheckNodePort"):
+        spec["healthCheckNodePort"] = old_port
+    elif not is_needed and spec.get("healthCheckNodePort") == old_port:
         spec.pop("healthCheckNodePort", None)
-    is_outside = spec.get("type") in NODE_PORT_TYPES or spec.get("externalIPs")
-    if not is_outside and spec.get("externalTrafficPolicy") == before.get("externalTrafficPolicy"):
+    is_external = spec.get("type") in NODE_PORT_TYPES or spec.get("externalIPs")
+    if not is_external and spec.get("externalTrafficPolicy") == old_spec.get(
+        "externalTrafficPolicy"
+    ):
         spec.pop("externalTrafficPolicy", None)
 
 
-def _taken(spec: Mapping[str, Any]) -> tuple[set[str], set[int]]:
+def _list_allocations(spec: Mapping[str, Any]) -> tuple[set[str], set[int]]:
     """Return the addresses and ports of a Service."""
     if not _has_addresses(spec):
         return set(), set()

@@ -37,26 +37,34 @@ def obstacle_of(reference: Mapping[str, Any], storage: Storage) -> Obstacle | No
     namespace = reference.get("namespace", "")
     name = reference.get("name", "")
     number = reference.get("port") or DEFAULT_PORT
-    about = f'service/{name} in "{namespace}"'
+    subject = f'service/{name} in "{namespace}"'
     service = storage.get(Service, namespace, name)
     if service is None:
-        return Obstacle("ServiceNotFound", f"{about} is not present", f'service "{name}" not found')
+        return Obstacle(
+            "ServiceNotFound", f"{subject} is not present", f'service "{name}" not found'
+        )
     port = next((port for port in service.spec.ports if port.port == number), None)
     if port is None:
         error = f'no service port {number} found for service "{name}"'
-        return Obstacle("ServicePortError", f"{about} is not listening on port {number}", error)
-    pieces = storage.all(EndpointSlice, namespace)
-    own = [piece for piece in pieces if piece.labels.get(SERVICE_NAME) == name]
-    if any(_is_ready(piece, port.name) for piece in own):
+        return Obstacle("ServicePortError", f"{subject} is not listening on port {number}", error)
+    all_slices = storage.all(EndpointSlice, namespace)
+    service_slices = [
+        endpoint_slice
+        for endpoint_slice in all_slices
+        if endpoint_slice.labels.get(SERVICE_NAME) == name
+    ]
+    if any(_is_ready(endpoint_slice, port.name) for endpoint_slice in service_slices):
         return None
     error = f'no endpoints available for service "{name}"'
-    if not own:
-        return Obstacle("EndpointsNotFound", f"cannot find endpointslices for {about}", error)
-    message = f'endpointslices for {about} have no addresses with port name "{port.name}"'
+    if not service_slices:
+        return Obstacle("EndpointsNotFound", f"cannot find endpointslices for {subject}", error)
+    message = f'endpointslices for {subject} have no addresses with port name "{port.name}"'
     return Obstacle("MissingEndpoints", message, error)
 
 
-def _is_ready(piece: EndpointSlice, port_name: str) -> bool:
+def _is_ready(endpoint_slice: EndpointSlice, port_name: str) -> bool:
     """Return whether a slice has a ready endpoint for a port. An unknown state counts as ready."""
-    has_port = any((port.name or "") == port_name for port in piece.ports)
-    return has_port and any(endpoint.conditions.ready is not False for endpoint in piece.endpoints)
+    has_port = any((port.name or "") == port_name for port in endpoint_slice.ports)
+    return has_port and any(
+        endpoint.conditions.ready is not False for endpoint in endpoint_slice.endpoints
+    )

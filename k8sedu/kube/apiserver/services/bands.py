@@ -96,20 +96,20 @@ class Band:
             FullError: no position is free.
         """
         for first, end in ((self.static, self.size), (0, self.static)):
-            number = next(self._free_from(first, end, rng), None)
+            number = next(self._scan_free_positions(first, end, rng), None)
             if number is not None:
                 self._taken.add(number)
                 return number
         raise FullError("range is full")
 
-    def _free_from(self, first: int, end: int, rng: Random) -> Iterator[int]:
+    def _scan_free_positions(self, first: int, end: int, rng: Random) -> Iterator[int]:
         if end <= first or len(self._taken) >= self.size:
             return
         start = first + rng.randrange(end - first)
         yield from (
-            place
-            for place in chain(range(start, end), range(first, start))
-            if place not in self._taken
+            position
+            for position in chain(range(start, end), range(first, start))
+            if position not in self._taken
         )
 
 
@@ -137,25 +137,25 @@ class IpRange:
     @property
     def static_band(self) -> tuple[str, str]:
         """The first and the last address for static allocation."""
-        return self._text(0), self._text(self.band.static - 1)
+        return self._to_address(0), self._to_address(self.band.static - 1)
 
     @property
     def dynamic_band(self) -> tuple[str, str]:
         """The first and the last address for dynamic allocation."""
-        return self._text(self.band.static), self._text(self.band.size - 1)
+        return self._to_address(self.band.static), self._to_address(self.band.size - 1)
 
-    def _text(self, place: int) -> str:
-        number = self._first + place
+    def _to_address(self, position: int) -> str:
+        number = self._first + position
         return str(ip_address(number.to_bytes(16 if self.family == "IPv6" else 4, "big")))
 
-    def _place(self, ip: str) -> int:
-        place = int(ip_address(ip)) - self._first
-        if not 0 <= place < self.band.size:
+    def _to_position(self, ip: str) -> int:
+        position = int(ip_address(ip)) - self._first
+        if not 0 <= position < self.band.size:
             raise OutsideError(
                 f"the provided IP ({ip}) is not in the valid range. The range of valid IPs is"
                 f" {self.cidr}"
             )
-        return place
+        return position
 
     def take(self, ip: str) -> None:
         """Allocate a specific address.
@@ -164,10 +164,10 @@ class IpRange:
             OutsideError: the address is not in the range.
             TakenError: the address is already allocated.
         """
-        place = self._place(ip)
-        if place in self.band:
+        position = self._to_position(ip)
+        if position in self.band:
             raise TakenError("provided IP is already allocated")
-        self.band.take(place)
+        self.band.take(position)
 
     def give(self, rng: Random) -> str:
         """Allocate any address.
@@ -175,14 +175,14 @@ class IpRange:
         Raises:
             FullError: no address is free.
         """
-        return self._text(self.band.give(rng))
+        return self._to_address(self.band.give(rng))
 
     def free(self, ips: Iterable[str]) -> None:
         """Release addresses; those outside the range are ignored."""
         for ip in ips:
-            place = int(ip_address(ip)) - self._first
-            if 0 <= place < self.band.size:
-                self.band.free(place)
+            position = int(ip_address(ip)) - self._first
+            if 0 <= position < self.band.size:
+                self.band.free(position)
 
 
 class PortRange:

@@ -83,24 +83,29 @@ class Dns:
         specification requires that only for headless Services.
         """
         self._services: dict[str, tuple[Service, list[EndpointSlice]]] = {}
-        items = list(objects)
+        api_objects = list(objects)
         slices: dict[tuple[str, str], list[EndpointSlice]] = {}
-        for item in items:
-            if isinstance(item, EndpointSlice):
-                service_key = item.namespace or "default", item.labels.get(SERVICE_NAME, "")
-                slices.setdefault(service_key, []).append(item)
-        for service in items:
+        for api_object in api_objects:
+            if isinstance(api_object, EndpointSlice):
+                service_key = (
+                    api_object.namespace or "default",
+                    api_object.labels.get(SERVICE_NAME, ""),
+                )
+                slices.setdefault(service_key, []).append(api_object)
+        for service in api_objects:
             if isinstance(service, Service):
-                self._add(service, slices.get((service.namespace or "default", service.name), []))
+                self._add_service(
+                    service, slices.get((service.namespace or "default", service.name), [])
+                )
 
-    def _add(self, service: Service, slices: list[EndpointSlice]) -> None:
+    def _add_service(self, service: Service, slices: list[EndpointSlice]) -> None:
         for record in records(service, slices, zone=self.zone):
             self._records.setdefault(record.name, []).append(record)
         name = f"{service.name}.{service.namespace or 'default'}.svc.{self.zone}"
         self._services[name] = service, slices
         if service.spec.type == "ExternalName" or service.spec.cluster_ip == "None":
             return
-        for record in _headless(service, name, slices):
+        for record in _list_headless_records(service, name, slices):
             if record.type != "SRV" and record.name != name:
                 self._endpoints.setdefault(record.name, []).append(record)
 
@@ -115,18 +120,22 @@ class Dns:
         """Resolve a name as a Pod in that namespace does; `type` restricts the answer to one record
         type. The resolver of a Pod can have more search domains.
         """
-        more = () if name.endswith(".") else (f"{name}.{domain}" for domain in more_domains)
-        tried = tuple(dict.fromkeys((*search(name, namespace=namespace, zone=self.zone), *more)))
-        for name_tried in tried:
-            key = name_tried.lower()
-            known = self._records.get(key) or self._endpoints.get(key) or []
+        extra_names = () if name.endswith(".") else (f"{name}.{domain}" for domain in more_domains)
+        tried = tuple(
+            dict.fromkeys((*search(name, namespace=namespace, zone=self.zone), *extra_names))
+        )
+        for full_name in tried:
+            key = full_name.lower()
+            candidates = self._records.get(key) or self._endpoints.get(key) or []
             if type == "SRV" and key in self._services:
-                known = _all_ports(key, *self._services[key])
+                candidates = _list_peer_records(key, *self._services[key])
             answers = tuple(
-                record for record in known if type in {"", record.type, ADDRESS.get(record.type)}
+                record
+                for record in candidates
+                if type in {"", record.type, ADDRESS.get(record.type)}
             )
             if answers:
-                return Answer(name_tried, answers, tried)
+                return Answer(full_name, answers, tried)
         return Answer(name, (), tried)
 
     def name_of(self, ip: str) -> str:
@@ -136,8 +145,8 @@ class Dns:
         for table in (self._records, self._endpoints):
             names = [
                 record.name
-                for known in table.values()
-                for record in known
+                for name_records in table.values()
+                for record in name_records
                 if record.value == ip and record.type in {"A", "AAAA"}
             ]
             if names:
@@ -172,61 +181,67 @@ def records(
         yield Record(name, "CNAME", spec.external_name)
         return
     if spec.cluster_ip == "None":
-        yield from _headless(service, name, slices)
+        yield from _list_headless_records(service, name, slices)
         return
     for ip in spec.cluster_ips or ((spec.cluster_ip,) if spec.cluster_ip else ()):
-        yield _address(name, ip)
+        yield _build_address_record(name, ip)
     for port in spec.ports:
         if port.name:
-            yield _srv(port.name, port.protocol, name, port.port, name)
+            yield _build_srv_record(port.name, port.protocol, name, port.port, name)
 
 
-def _headless(service: Service, name: str, slices: Iterable[EndpointSlice]) -> Iterator[Record]:
+def _list_headless_records(
+    service: Service, name: str, slices: Iterable[EndpointSlice]
+) -> Iterator[Record]:
     """Yield an address record for each ready endpoint, under the Service's name and under its own
     name, and an SRV record for each named port and endpoint.
     """
     seen: dict[Record, None] = {}
-    for piece in slices:
-        for endpoint in piece.endpoints:
+    for endpoint_slice in slices:
+        for endpoint in endpoint_slice.endpoints:
             if endpoint.conditions.ready is not False or service.spec.publish_not_ready_addresses:
-                seen |= dict.fromkeys(_of_endpoint(endpoint, piece, name))
+                seen |= dict.fromkeys(_list_endpoint_records(endpoint, endpoint_slice, name))
     yield from seen
 
 
-def _all_ports(name: str, service: Service, slices: list[EndpointSlice]) -> list[Record]:
+def _list_peer_records(name: str, service: Service, slices: list[EndpointSlice]) -> list[Record]:
     """Return the SRV records of the Service's own name, with which the Pods of a StatefulSet find
     their peers. CoreDNS includes ports without a name, and gives all records the same weight.
     """
     targets = [f"{port.port} {name}" for port in service.spec.ports if service.spec.cluster_ip]
     if service.spec.cluster_ip == "None":
         targets = []
-        for piece in slices:
-            for record in _headless(service, name, [piece]):
+        for endpoint_slice in slices:
+            for record in _list_headless_records(service, name, [endpoint_slice]):
                 if record.type != "SRV" and record.name != name:  # an endpoint's own address
-                    targets += [f"{port.port} {record.name}" for port in piece.ports]
+                    targets += [f"{port.port} {record.name}" for port in endpoint_slice.ports]
     if not targets:
         return []
     weight = max(100 // len(targets), 1)
     return [Record(name, "SRV", f"0 {weight} {target}") for target in targets]
 
 
-def _of_endpoint(endpoint: Endpoint, piece: EndpointSlice, name: str) -> Iterator[Record]:
+def _list_endpoint_records(
+    endpoint: Endpoint, endpoint_slice: EndpointSlice, name: str
+) -> Iterator[Record]:
     for ip in endpoint.addresses:
-        own = f"{endpoint.hostname or ip.replace('.', '-').replace(':', '-')}.{name}"
-        yield _address(name, ip)
-        yield _address(own, ip)
-        for port in piece.ports:
+        endpoint_name = f"{endpoint.hostname or ip.replace('.', '-').replace(':', '-')}.{name}"
+        yield _build_address_record(name, ip)
+        yield _build_address_record(endpoint_name, ip)
+        for port in endpoint_slice.ports:
             if port.name and port.port:
-                yield _srv(port.name, port.protocol, name, port.port, own)
+                yield _build_srv_record(port.name, port.protocol, name, port.port, endpoint_name)
 
 
-def _address(name: str, ip: str) -> Record:
+def _build_address_record(name: str, ip: str) -> Record:
     return Record(name.lower(), "AAAA" if ":" in ip else "A", ip)
 
 
-def _srv(port: str, protocol: str, name: str, number: int, target: str) -> Record:
+def _build_srv_record(port_name: str, protocol: str, name: str, number: int, target: str) -> Record:
     return Record(
-        f"_{port}._{(protocol or 'TCP').lower()}.{name}".lower(), "SRV", f"0 100 {number} {target}"
+        f"_{port_name}._{(protocol or 'TCP').lower()}.{name}".lower(),
+        "SRV",
+        f"0 100 {number} {target}",
     )
 
 

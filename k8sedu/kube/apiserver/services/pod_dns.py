@@ -50,9 +50,13 @@ class PodDns(NamedTuple):
         split_options = (option.partition(":") for option in self.options)
         options = {key: value for key, _, value in split_options}
         ndots = options.get("ndots", "")
-        least = int(ndots[:9]) if ndots.isdecimal() else 1
-        longer = tuple(f"{name}.{domain.rstrip('.')}." for domain in self.searches)
-        return (*longer, f"{name}.") if name.count(".") < least else (f"{name}.", *longer)
+        min_dots = int(ndots[:9]) if ndots.isdecimal() else 1
+        with_domains = tuple(f"{name}.{domain.rstrip('.')}." for domain in self.searches)
+        return (
+            (*with_domains, f"{name}.")
+            if name.count(".") < min_dots
+            else (f"{name}.", *with_domains)
+        )
 
 
 def resolv_conf(namespace: str, *, nameserver: str = CLUSTER_DNS, zone: str = ZONE) -> str:
@@ -80,18 +84,18 @@ def pod_dns(spec: PodSpec, namespace: str) -> PodDns:
     """
     policy = spec.dns_policy
     if policy == "None":
-        usual = PodDns()
+        defaults = PodDns()
     elif policy == "Default" or (spec.host_network and policy != "ClusterFirstWithHostNet"):
-        usual = PodDns((NODE_DNS,))
+        defaults = PodDns((NODE_DNS,))
     else:
-        usual = _cluster_dns(namespace)
+        defaults = _cluster_dns(namespace)
     config = spec.extra.get("dnsConfig") or {}
-    options = {option.partition(":")[0]: option for option in usual.options}
+    options = {option.partition(":")[0]: option for option in defaults.options}
     for option in config.get("options") or ():
         value = option.get("value")
         options[option["name"]] = option["name"] + (f":{value}" if value else "")
-    nameservers = _merge_unique(usual.nameservers, config.get("nameservers") or ())
-    searches = _merge_unique(usual.searches, config.get("searches") or ())
+    nameservers = _merge_unique(defaults.nameservers, config.get("nameservers") or ())
+    searches = _merge_unique(defaults.searches, config.get("searches") or ())
     return PodDns(nameservers, searches, tuple(options.values()))
 
 

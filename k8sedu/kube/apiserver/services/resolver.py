@@ -122,10 +122,10 @@ def is_forwarded(name: str, namespaces: Collection[str]) -> bool:
     """Return whether the cluster's DNS forwards a name. A name with two parts could also be a
     Service and its namespace.
     """
-    *rest, last = name.split(".")
-    if not rest or last in {"svc", "pod", *namespaces} or name.endswith(f".{ZONE}"):
+    *subdomains, top_level = name.split(".")
+    if not subdomains or top_level in {"svc", "pod", *namespaces} or name.endswith(f".{ZONE}"):
         return False
-    return not name.replace(".", "").isdigit() and (last in ENDINGS or len(rest) > 1)
+    return not name.replace(".", "").isdigit() and (top_level in ENDINGS or len(subdomains) > 1)
 
 
 def is_on_internet(name: str, namespaces: Collection[str]) -> bool:
