@@ -16,7 +16,7 @@ Read in this order:
 8. `managed_fields`: server-side apply, and which field manager owns which field; its parts are in
    `field_management/`
 9. `crd_rules`, `policies`, `webhooks`, `cel`: the rules that an administrator adds; `scale`: the
-   object that they see when a workload is scaled
+   object that they see when a workload is scaled; `policy_matching`: the writes that they apply to
 10. `sim`, `views`: scripted requests of several clients, and an animation that shows them
 
 >>> from random import Random

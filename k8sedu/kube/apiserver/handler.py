@@ -226,12 +226,13 @@ class Handler:
                 raise BadRequestError(f"pod {place.name} does not have a host assigned")
             return api_object
         field_selector = options.get("fieldSelector", "")
+        label_selector = options.get("labelSelector", "")
         selects_by_name = "metadata.name=" in field_selector
         limit = 0 if selects_by_name else number_in(options, "limit")
         return self.server.list(
             place.resource.cls,
             namespace=place.namespace,
-            label_selector=options.get("labelSelector", ""),
+            label_selector=label_selector,
             field_selector=field_selector,
             limit=limit,
             continue_=options.get("continue", ""),

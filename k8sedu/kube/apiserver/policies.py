@@ -15,9 +15,8 @@ import json
 import re
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
-from typing import Any, NamedTuple
+from typing import Any
 
-from k8sedu.kube.api import selectors
 from k8sedu.kube.api.errors import (
     ApiError,
     ForbiddenError,
@@ -29,12 +28,18 @@ from k8sedu.kube.api.errors import (
 from k8sedu.kube.api.field_errors import FieldError
 from k8sedu.kube.api.kinds import group, qualified
 from k8sedu.kube.api.objects import Namespace
-from k8sedu.kube.api.objects.meta import ApiObject, LabelSelector
+from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.patches import json_patch
 from k8sedu.kube.apiserver.cel.checking import checked_type
 from k8sedu.kube.apiserver.cel.evaluation import evaluate
 from k8sedu.kube.apiserver.cel.values import DYN, CelError, UnsupportedError
 from k8sedu.kube.apiserver.crd_rules import message_of
+from k8sedu.kube.apiserver.policy_matching import (
+    Write,
+    list_resource_patterns,
+    matches_constraints,
+    selects_object,
+)
 from k8sedu.kube.apiserver.rbac import User
 from k8sedu.kube.apiserver.resources import Catalog
 from k8sedu.kube.apiserver.scale import scale_of
@@ -80,32 +85,6 @@ UNCHECKED = {
 """The subresources whose requests no policy or webhook sees here, each with its operation."""
 NOT_CHECKED = "this simulation applies no policies or webhooks to {}; a real cluster does"
 NOT_PATCHED = "this simulation ignores the patch of the webhook {} for a Scale"
-
-
-class Write(NamedTuple):
-    """A write that admission has to check."""
-
-    operation: str
-    """CREATE, UPDATE or DELETE."""
-    new: ApiObject | None
-    old: ApiObject | None
-    subresource: str = ""
-    sent: tuple[Document, Document | None] | None = None
-    """The new and the old document, if the subresource has a kind of its own, such as Scale."""
-
-    @property
-    def documents(self) -> tuple[Document | None, Document | None]:
-        """The new and the old document, as a policy or a webhook sees them."""
-        new = self.new.document() if self.new is not None else None
-        old = self.old.document() if self.old is not None else None
-        return self.sent or (new, old)
-
-    @property
-    def object(self) -> ApiObject:
-        """The new object, or the deleted one."""
-        api_object = self.new if self.new is not None else self.old
-        assert api_object is not None
-        return api_object
 
 
 class PolicyError(ForbiddenError):
@@ -262,9 +241,9 @@ class Policies:
         spec = policy["spec"]
         binding_spec = binding["spec"]
         constraints = spec.get("matchConstraints") or {}
-        if not _matches_constraints(server, constraints, write, must_match=True):
+        if not matches_constraints(server, constraints, write, must_match=True):
             return
-        if not _matches_constraints(
+        if not matches_constraints(
             server, binding_spec.get("matchResources") or {}, write, must_match=False
         ):
             return
@@ -385,7 +364,7 @@ class Policies:
             candidate.document()
             for candidate in candidates
             if (
-                _selects_object(selector, candidate)
+                selects_object(selector, candidate)
                 if selector
                 else candidate.name == reference.get("name")
             )
@@ -426,7 +405,7 @@ class Policies:
     def _consult_webhook(self, server: Any, webhook: Document, write: Write) -> Any:
         """Let a webhook review a write, if it matches. Return its patch, if any."""
         constraints = {**webhook, "resourceRules": webhook.get("rules") or []}
-        if not _matches_constraints(server, constraints, write, must_match=True):
+        if not matches_constraints(server, constraints, write, must_match=True):
             return None
         try:
             variables = self._build_variables(server, write, None)
@@ -479,78 +458,6 @@ def _apply_webhook_patch(api_object: ApiObject, patch: Any) -> ApiObject:
         return type(api_object).of(json_patch(api_object.document(), patch))
     except (ApiError, FieldError) as error:
         raise InternalError.of(str(error)) from None
-
-
-def _matches_constraints(
-    server: Any, constraints: Document, write: Write, *, must_match: bool
-) -> bool:
-    """Return whether constraints select a write. Constraints without rules select every resource,
-    or none if `must_match` is set.
-    """
-    api_object = write.object
-    rules = constraints.get("resourceRules")
-    is_included = any(_matches_rule(rule, write) for rule in rules) if rules else not must_match
-    if not is_included:
-        return False
-    if any(_matches_rule(rule, write) for rule in constraints.get("excludeResourceRules") or ()):
-        return False
-    selector = constraints.get("objectSelector")
-    if selector and not _selects_write(selector, write):
-        return False
-    selector = constraints.get("namespaceSelector")
-    if not selector or not (api_object.NAMESPACED or isinstance(api_object, Namespace)):
-        return True
-    namespace = (
-        server.storage.get(Namespace, "", api_object.namespace)
-        if api_object.NAMESPACED
-        else api_object
-    )
-    return namespace is not None and _selects_object(selector, namespace)
-
-
-def _selects_object(selector: Document, api_object: ApiObject) -> bool:
-    return selectors.of(LabelSelector.of(selector)).matches(api_object.labels)
-
-
-def _selects_write(selector: Document, write: Write) -> bool:
-    """Return whether an `objectSelector` matches the new or the old object. A Scale and an Eviction
-    have no labels.
-    """
-    if write.sent is not None:
-        return selectors.of(LabelSelector.of(selector)).matches({})
-    return any(
-        _selects_object(selector, api_object)
-        for api_object in (write.new, write.old)
-        if api_object is not None
-    )
-
-
-def _list_resource_patterns(resource: str, subresource: str) -> set[str]:
-    """Return the entries in the `resources` of a rule that match a request. `*` matches no
-    subresource, but `pods/*` also matches Pods themselves.
-
-    >>> (
-    ...     sorted(_list_resource_patterns("pods", "")),
-    ...     sorted(_list_resource_patterns("pods", "status")),
-    ... )
-    (['*', '*/*', 'pods', 'pods/*'], ['*/*', '*/status', 'pods/*', 'pods/status'])
-    """
-    ends = ("/*", f"/{subresource}" if subresource else "")
-    return {start + end for start in ("*", resource) for end in ends}
-
-
-def _matches_rule(rule: Document, write: Write) -> bool:
-    cls = type(write.object)
-    matching = {
-        "operations": {"*", write.operation},
-        "apiGroups": {"*", group(cls)},
-        "resources": _list_resource_patterns(cls.RESOURCE, write.subresource),
-    }
-    if (rule.get("scope") or "*") not in {"*", "Namespaced" if cls.NAMESPACED else "Cluster"}:
-        return False
-    names = rule.get("resourceNames")
-    matches_request = all(values & set(rule.get(name) or ()) for name, values in matching.items())
-    return matches_request and (not names or write.object.name in names)
 
 
 def problems(document: Document) -> Iterator[Problem]:
@@ -624,7 +531,7 @@ def _covers_unchecked(rule: Document, name: str) -> bool:
     matching = {
         "apiGroups": {"*", ""},
         "operations": {"*", UNCHECKED[name]},
-        "resources": _list_resource_patterns(resource, subresource),
+        "resources": list_resource_patterns(resource, subresource),
     }
     return all(values & set(rule.get(field) or ()) for field, values in matching.items())
 

@@ -108,8 +108,8 @@ def _embed_object(api_object: ApiObject, include: str) -> dict[str, Any]:
 
 
 @memoized
-def _to_partial_metadata(found: ApiObject) -> dict[str, Any]:
-    return {**PARTIAL, "metadata": found.metadata.document()}
+def _to_partial_metadata(api_object: ApiObject) -> dict[str, Any]:
+    return {**PARTIAL, "metadata": api_object.metadata.document()}
 
 
 def own_columns(defined: Iterable[Any]) -> tuple[Column, ...]:
