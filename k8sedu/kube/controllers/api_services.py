@@ -66,7 +66,8 @@ class AvailabilityController:
         document = registration.document()
         wanted = {"type": "Available", **self._state(_reference(registration))}
         self.report(key, wanted["status"] == "True")
-        old: dict[str, Any] = next(iter((document.get("status") or {}).get("conditions") or ()), {})
+        conditions = (document.get("status") or {}).get("conditions") or ()
+        old: dict[str, Any] = next(iter(conditions), {})
         if wanted.items() <= old.items():
             return
         since = old.get("lastTransitionTime") if old.get("status") == wanted["status"] else None

@@ -163,9 +163,9 @@ class DisruptionController:
         self.owners: dict[str, Informer[Any]] = {
             kind.KIND: Informer(server, kind) for kind in SCALABLE
         }
-        self.pods = Informer(server, Pod, indexes={"room": index_keys})
-        by_room = {"room": lambda budget: [index_key(budget.namespace, budget.spec.selector)]}
-        self.budgets = Informer(server, PodDisruptionBudget, indexes=by_room)
+        self.pods = Informer(server, Pod, indexes={"label": index_keys})
+        by_label = {"label": lambda budget: [index_key(budget.namespace, budget.spec.selector)]}
+        self.budgets = Informer(server, PodDisruptionBudget, indexes=by_label)
         self.loop = Loop(self.sync, *self.owners.values(), self.budgets, self.pods)
         self.budgets.handlers.append(lambda change: self.loop.queue.add(change.object.key))
         self.pods.handlers.append(self._on_change)
@@ -177,9 +177,11 @@ class DisruptionController:
     def _on_change(self, change: Change[Pod]) -> None:
         """Queue the budgets that match the old or new labels of a changed Pod."""
         for pod in (change.old, change.new):
-            for room in index_keys(pod) if pod is not None else ():
-                for budget in self.budgets.cache.by("room", room):
-                    if pod is not None and selectors.of(budget.spec.selector).matches(pod.labels):
+            if pod is None:
+                continue
+            for label_key in index_keys(pod):
+                for budget in self.budgets.cache.by("label", label_key):
+                    if selectors.of(budget.spec.selector).matches(pod.labels):
                         self.loop.queue.add(budget.key)
         if change.new is not None and is_targeted(change.new):
             self.loop.queue.add(POD + change.new.key)
@@ -199,16 +201,13 @@ class DisruptionController:
             self.server.update_status(budget.evolve(status=status))
             yield f"allow {key}: {status.disruptions_allowed} of {status.expected_pods}"
         if status.disrupted_pods:
-            self.loop.queue.add_after(
-                key,
-                min(map(to_ms, status.disrupted_pods.values())) + PATIENCE_MS - now_ms,
-                now_ms=now_ms,
-            )
+            deadline_ms = min(map(to_ms, status.disrupted_pods.values())) + PATIENCE_MS
+            self.loop.queue.add_after(key, deadline_ms - now_ms, now_ms=now_ms)
 
     def _count(self, budget: PodDisruptionBudget, now_ms: int) -> PodDisruptionBudgetStatus:
         selector = selectors.of(budget.spec.selector)
-        room = index_key(budget.namespace, budget.spec.selector)
-        pods = [pod for pod in self.pods.cache.by("room", room) if selector.matches(pod.labels)]
+        candidates = self.pods.cache.by("label", index_key(budget.namespace, budget.spec.selector))
+        pods = [pod for pod in candidates if selector.matches(pod.labels)]
         if not pods:
             self._record_event(budget, "NoPods", "No matching pods found", now_ms)
         try:
@@ -244,12 +243,12 @@ class DisruptionController:
             pod.controller.uid: (pod, pod.controller) for pod in pods if pod.controller is not None
         }
         owners = [self._owner(pod, reference) for pod, reference in references.values()]
-        return sum(
-            {
-                owner.metadata.uid: 1 if owner.spec.replicas is None else owner.spec.replicas
-                for owner in owners
-            }.values()
-        )
+        # During a rollout, several ReplicaSets lead to the same Deployment, which counts once.
+        replicas_by_owner: dict[str, int] = {
+            owner.metadata.uid: 1 if owner.spec.replicas is None else owner.spec.replicas
+            for owner in owners
+        }
+        return sum(replicas_by_owner.values())
 
     def _owner(self, pod: Pod, reference: OwnerReference) -> Any:
         """Return the object that sets the number of Pods: the Pod's owner, or the Deployment that
@@ -262,17 +261,15 @@ class DisruptionController:
         if owner is None:
             raise ScaleError(_why_unknown(pod, reference))
         above = owner.controller
-        return (
-            self._find(pod.namespace, above)
-            if above is not None and above.kind == "Deployment"
-            else None
-        ) or owner
+        if above is not None and above.kind == "Deployment":
+            return self._find(pod.namespace, above) or owner
+        return owner
 
     def _find(self, namespace: str, reference: OwnerReference) -> Any:
         informer = self.owners.get(reference.kind)
-        owner = (
-            informer.cache.get(f"{namespace}/{reference.name}") if informer is not None else None
-        )
+        if informer is None:
+            return None
+        owner = informer.cache.get(f"{namespace}/{reference.name}")
         return owner if owner is not None and owner.metadata.uid == reference.uid else None
 
     def _calm(self, key: str, now_ms: int) -> Iterator[str]:
@@ -280,12 +277,10 @@ class DisruptionController:
         its disruption.
         """
         pod = self.pods.cache.get(key.removeprefix(POD))
-        target = (
-            condition_of(pod.status.conditions, TARGET)
-            if pod is not None and is_targeted(pod)
-            else None
-        )
-        if pod is None or target is None:
+        if pod is None or not is_targeted(pod):
+            return
+        target = condition_of(pod.status.conditions, TARGET)
+        if target is None:
             return
         left_ms = to_ms(target.last_transition_time or to_text(now_ms)) + PATIENCE_MS - now_ms
         if left_ms > 0:
@@ -341,4 +336,5 @@ def _why_unknown(pod: Pod, owner: OwnerReference) -> str:
     if cls is None or cls in SCALABLE:
         return f'found no controllers for pod "{pod.name}"'
     group = owner.api_version.rpartition("/")[0]
-    return f"{cls.RESOURCE}{group and '.' + group} does not implement the scale subresource"
+    resource = f"{cls.RESOURCE}.{group}" if group else cls.RESOURCE
+    return f"{resource} does not implement the scale subresource"

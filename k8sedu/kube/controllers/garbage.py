@@ -184,35 +184,32 @@ class GarbageCollector:
         owner = self.known.get(reference.uid) or self._look_up(api_object, reference)
         if owner is None or (owner.NAMESPACED and owner.namespace != api_object.namespace):
             return None
-        same = (owner.KIND, owner.API_VERSION.rpartition("/")[0]) == (
-            reference.kind,
-            reference.api_version.rpartition("/")[0],
+        is_same_kind = reference.kind == owner.KIND and _api_group(owner.API_VERSION) == _api_group(
+            reference.api_version
         )
-        return owner if same and owner.name == reference.name else None
+        return owner if is_same_kind and owner.name == reference.name else None
 
     def _look_up(self, api_object: ApiObject, reference: OwnerReference) -> ApiObject | None:
         """Read an owner that is not in the graph. Each kind has its own watch, so the collector may
         see a dependent before its owner.
         """
-        cls = self.classes.get((reference.api_version.rpartition("/")[0], reference.kind))
+        cls = self.classes.get((_api_group(reference.api_version), reference.kind))
+        if cls is None:
+            return None
         try:
-            owner = (
-                self.server.get(cls, reference.name, namespace=api_object.namespace)
-                if cls is not None
-                else None
-            )
+            owner: ApiObject = self.server.get(cls, reference.name, namespace=api_object.namespace)
         except NotFoundError:
             return None
-        return owner if owner is not None and owner.metadata.uid == reference.uid else None
+        return owner if owner.metadata.uid == reference.uid else None
 
     def _is_waiting(self, api_object: ApiObject, reference: OwnerReference) -> bool:
         owner = self._owner(api_object, reference)
         return owner is not None and _waits_for_dependents(owner)
 
     def _is_solid(self, api_object: ApiObject, reference: OwnerReference) -> bool:
-        return self._owner(api_object, reference) is not None and not self._is_waiting(
-            api_object, reference
-        )
+        """Return whether the owner exists and is not waiting for its dependents' deletion."""
+        exists = self._owner(api_object, reference) is not None
+        return exists and not self._is_waiting(api_object, reference)
 
     def _children(self, api_object: ApiObject) -> list[ApiObject]:
         return [
@@ -243,8 +240,10 @@ class GarbageCollector:
     # -- writing -----------------------------------------------------------------------------------
 
     def _delete(self, api_object: ApiObject, policy: Any, now_ms: int) -> str:
-        if ORPHAN in api_object.metadata.finalizers or FOREGROUND in api_object.metadata.finalizers:
-            policy = "Orphan" if ORPHAN in api_object.metadata.finalizers else "Foreground"
+        if ORPHAN in api_object.metadata.finalizers:
+            policy = "Orphan"
+        elif FOREGROUND in api_object.metadata.finalizers:
+            policy = "Foreground"
         uid = api_object.metadata.uid
         last = self.server.delete(
             type(api_object),
@@ -254,9 +253,8 @@ class GarbageCollector:
             uid=uid,
             now_ms=now_ms,
         )
-        self.known[uid] = (
-            last  # the watch will confirm it, but until then it must not be deleted again
-        )
+        # The watch will confirm the deletion, but until then the object must not be deleted again.
+        self.known[uid] = last
         return f"delete {api_object.RESOURCE} {api_object.key} ({policy})"
 
     def _cut_references(self, api_object: ApiObject, uids: list[str]) -> str:
@@ -300,6 +298,10 @@ class GarbageCollector:
                 expected.setdefault(owner.uid, set()).add(uid)
         assert {uid: set(dependents) for uid, dependents in self.dependents.items()} == expected
         self.queue.check()
+
+
+def _api_group(api_version: str) -> str:
+    return api_version.rpartition("/")[0]
 
 
 def _waits_for_dependents(api_object: ApiObject) -> bool:

@@ -104,7 +104,8 @@ class NamespaceController:
             self.server.finalize_namespace(name)
             yield f"finalize {name}"
             return
-        wait_s = wait_s or FINALIZER_S * any(item.metadata.finalizers for item in left)
+        if not wait_s and any(item.metadata.finalizers for item in left):
+            wait_s = FINALIZER_S
         if not wait_s:
             raise ApiError(f"unexpected items still remain in namespace: {name}")
         self.loop.queue.add_after(name, 1000 * (wait_s // 2 + 1), now_ms=now_ms)

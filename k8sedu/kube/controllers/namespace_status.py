@@ -60,22 +60,17 @@ def with_rest(namespace: Namespace, left: Iterable[ApiObject], *, now_ms: int) -
     ):
         return namespace
     now = to_text(now_ms)
-    conditions = [
-        Condition.of(
-            {
-                "type": name,
-                "status": status,
-                "reason": reason,
-                "message": message,
-                "lastTransitionTime": (
-                    known[name].last_transition_time
-                    if name in known and known[name].status == status
-                    else now
-                ),
-            }
-        )
-        for name, status, reason, message in updated
-    ]
+    conditions = []
+    for name, status, reason, message in updated:
+        has_same_status = name in known and known[name].status == status
+        document = {
+            "type": name,
+            "status": status,
+            "reason": reason,
+            "message": message,
+            "lastTransitionTime": known[name].last_transition_time if has_same_status else now,
+        }
+        conditions.append(Condition.of(document))
     return namespace.evolve(status=namespace.status.evolve(conditions=tuple(conditions)))
 
 

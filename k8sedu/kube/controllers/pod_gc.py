@@ -96,7 +96,7 @@ class PodGarbageCollector:
     def sync(self, _: str, now_ms: int) -> Iterator[str]:
         """Run one round."""
         self.loop.queue.add_after(COLLECT, PERIOD_MS, now_ms=now_ms)
-        leaving = self.pods.cache.by("state", "leaving")
+        leaving = self.pods.cache.by("state", "terminating")
         stuck = [
             pod for pod in leaving if is_out_of_service(self.nodes.cache.get(pod.spec.node_name))
         ]
@@ -184,4 +184,4 @@ def _state(pod: Pod) -> Iterator[str]:
     if pod.status.phase not in {"Pending", "Running", "Unknown"}:
         yield "finished"
     if pod.metadata.deletion_timestamp:
-        yield "leaving"
+        yield "terminating"

@@ -80,11 +80,9 @@ class ResourceQuotaController:
         """Queue the quotas in the namespace of a changed or deleted object. A new object was
         already counted at admission.
         """
-        for quota in (
-            self.quotas.cache.by("namespace", change.object.namespace)
-            if change.type != "added"
-            else ()
-        ):
+        if change.type == "added":
+            return
+        for quota in self.quotas.cache.by("namespace", change.object.namespace):
             self.loop.queue.add(quota.key)
 
     def sync(self, key: str, now_ms: int) -> Iterator[str]:  # noqa: ARG002 (all loops pass the same arguments)
@@ -102,17 +100,14 @@ class ResourceQuotaController:
         if new != quota:
             self.server.update_status(new)
             used: Mapping[str, Any] = new.status.used
-            yield (
-                f"count {key}:"
-                f" {', '.join(f'{name}={used[name]}/{amount}' for name, amount in new.status.hard.items())}"
+            usage = ", ".join(
+                f"{name}={used[name]}/{amount}" for name, amount in new.status.hard.items()
             )
+            yield f"count {key}: {usage}"
 
 
 def counted(quota: ResourceQuota, found: Iterable[ApiObject]) -> ResourceQuota:
-    """Return the quota with its usage computed from `found`, the objects in its namespace."""
+    """Return the quota with its usage computed from the objects in its namespace."""
     hard = quota.spec.hard
-    return quota.evolve(
-        status=ResourceQuotaStatus(
-            hard=hard, used=total((item for item in found if counts(quota, item)), hard)
-        )
-    )
+    used = total((item for item in found if counts(quota, item)), hard)
+    return quota.evolve(status=ResourceQuotaStatus(hard=hard, used=used))

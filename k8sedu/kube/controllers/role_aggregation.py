@@ -33,7 +33,8 @@ class RoleAggregationController:
     """
 
     def __init__(self, server: ApiServer, *, built_in: Iterable[Mapping[str, Any]] = ()) -> None:
-        self.server, self.roles = server, Informer(server, ClusterRole)
+        self.server = server
+        self.roles = Informer(server, ClusterRole)
         self.built_in = [ClusterRole.of(role) for role in built_in]
         self.loop = Loop(self.sync, self.roles)
         self.roles.handlers.append(lambda _: self.loop.queue.add(ALL))
@@ -63,6 +64,7 @@ def _selected_rules(aggregation: Mapping[str, Any], roles: list[ClusterRole]) ->
     for written in aggregation.get("clusterRoleSelectors") or ():
         selector = selectors.of(LabelSelector.of(written))
         for role in roles:
-            chosen = role.document().get("rules") if selector.matches(role.labels) else ()
-            rules.extend(rule for rule in chosen or () if rule not in rules)
+            if selector.matches(role.labels):
+                role_rules = role.document().get("rules") or ()
+                rules.extend(rule for rule in role_rules if rule not in rules)
     return rules

@@ -73,11 +73,11 @@ class NamespaceDefaults:
         self.objects: Informer[Any] = Informer(server, self.kind)
         self.loop = Loop(self.sync, self.namespaces, self.objects)
         self.namespaces.handlers.append(lambda change: self.loop.queue.add(change.object.name))
-        self.objects.handlers.append(
-            lambda change: (
-                self.loop.queue.add(change.object.namespace) if change.type != "added" else None
-            )
-        )
+        self.objects.handlers.append(self._on_object_change)
+
+    def _on_object_change(self, change: Change[Any]) -> None:
+        if change.type != "added":
+            self.loop.queue.add(change.object.namespace)
 
     def run(self, *, now_ms: int) -> list[str]:
         """Process the queue until it is empty. Return the actions taken."""

@@ -65,9 +65,13 @@ class DesiredReplicas(NamedTuple):
     """The number of replicas that the metrics recommend, and its limits."""
 
     now: int
+    """The current number of replicas."""
     wanted: int
+    """The number that the metrics recommend."""
     least: int
+    """The autoscaler's `minReplicas`."""
     most: int
+    """The autoscaler's `maxReplicas`."""
 
 
 class Allowed(NamedTuple):
@@ -93,12 +97,11 @@ def allowed(
     """Return the number of replicas that the behavior currently allows, and the new memory.
 
     >>> memory = Memory(recommended=(Past(0, 8),))
-    >>> allowed(DesiredReplicas(now=8, wanted=3, least=1, most=10), None, memory, now_ms=60_000)[0]
+    >>> desired = DesiredReplicas(now=8, wanted=3, least=1, most=10)
+    >>> allowed(desired, None, memory, now_ms=60_000)[0]
     Allowed(replicas=8, stabilized='ScaleDownStabilized', limited='DesiredWithinRange',
     is_limited=False)
-    >>> allowed(DesiredReplicas(now=8, wanted=3, least=1, most=10), None, memory, now_ms=301_000)[
-    ...     0
-    ... ].replicas
+    >>> allowed(desired, None, memory, now_ms=301_000)[0].replicas
     3
     """
     if behavior is None:
@@ -113,15 +116,9 @@ def allowed(
             else "ScaleDownStabilized"
         )
         replicas, limit = _at_rate(held, desired_replicas, behavior, memory, now_ms)
-    return (
-        Allowed(
-            replicas,
-            reason if held != desired_replicas.wanted else "ReadyForNewScale",
-            limit,
-            replicas != held,
-        ),
-        memory,
-    )
+    if held == desired_replicas.wanted:
+        reason = "ReadyForNewScale"
+    return Allowed(replicas, reason, limit, is_limited=replicas != held), memory
 
 
 # -- windows ---------------------------------------------------------------------------------------
@@ -148,18 +145,10 @@ def _held(
     up_ms = now_ms - 1_000 * (up.stabilization_window_seconds or 0)
     window_s = down.stabilization_window_seconds
     down_ms = now_ms - 1_000 * (DOWN_WINDOW_S if window_s is None else window_s)
-    lowest = min(
-        [
-            desired_replicas.wanted,
-            *(past.replicas for past in memory.recommended if past.at_ms > up_ms),
-        ]
-    )
-    highest = max(
-        [
-            desired_replicas.wanted,
-            *(past.replicas for past in memory.recommended if past.at_ms > down_ms),
-        ]
-    )
+    in_up_window = [past.replicas for past in memory.recommended if past.at_ms > up_ms]
+    in_down_window = [past.replicas for past in memory.recommended if past.at_ms > down_ms]
+    lowest = min([desired_replicas.wanted, *in_up_window])
+    highest = max([desired_replicas.wanted, *in_down_window])
     oldest_ms = min(up_ms, down_ms)
     noted = _noted(
         memory.recommended,
@@ -173,13 +162,27 @@ def _noted(pasts: tuple[Past, ...], new: Past, is_over: Callable[[Past], bool]) 
     """Return the records with a new one added. It replaces an expired record, so that the list
     stays short.
     """
-    place = next(
-        (place for place in reversed(range(len(pasts))) if is_over(pasts[place])), len(pasts)
-    )
-    return (*pasts[:place], new, *pasts[place + 1 :])
+    for place in reversed(range(len(pasts))):
+        if is_over(pasts[place]):
+            return (*pasts[:place], new, *pasts[place + 1 :])
+    return (*pasts, new)
 
 
 # -- limits ----------------------------------------------------------------------------------------
+
+
+def _upper_limit(rate_limit: int, max_replicas: int) -> tuple[int, str]:
+    """Return the stricter of two upper limits, and its reason."""
+    if max_replicas > rate_limit:
+        return rate_limit, "ScaleUpLimit"
+    return max_replicas, "TooManyReplicas"
+
+
+def _lower_limit(rate_limit: int, min_replicas: int) -> tuple[int, str]:
+    """Return the stricter of two lower limits, and its reason."""
+    if min_replicas < rate_limit:
+        return rate_limit, "ScaleDownLimit"
+    return min_replicas, "TooFewReplicas"
 
 
 def _within(held: int, desired_replicas: DesiredReplicas) -> tuple[int, str]:
@@ -187,11 +190,7 @@ def _within(held: int, desired_replicas: DesiredReplicas) -> tuple[int, str]:
     of Pods, or at 4 if that is greater.
     """
     rate = max(2 * desired_replicas.now, 4)
-    most, reason = (
-        (rate, "ScaleUpLimit")
-        if desired_replicas.most > rate
-        else (desired_replicas.most, "TooManyReplicas")
-    )
+    most, reason = _upper_limit(rate, desired_replicas.most)
     if held < desired_replicas.least:
         return desired_replicas.least, "TooFewReplicas"
     return (most, reason) if held > most else (held, "DesiredWithinRange")
@@ -210,11 +209,7 @@ def _at_rate(
             desired_replicas.now,
             most_allowed(desired_replicas.now, behavior.scale_up, memory, now_ms=now_ms),
         )
-        most, reason = (
-            (rate, "ScaleUpLimit")
-            if desired_replicas.most > rate
-            else (desired_replicas.most, "TooManyReplicas")
-        )
+        most, reason = _upper_limit(rate, desired_replicas.most)
         if held > most:
             return most, reason
     elif held < desired_replicas.now and behavior.scale_down is not None:
@@ -222,11 +217,7 @@ def _at_rate(
             desired_replicas.now,
             least_allowed(desired_replicas.now, behavior.scale_down, memory, now_ms=now_ms),
         )
-        least, reason = (
-            (rate, "ScaleDownLimit")
-            if desired_replicas.least < rate
-            else (desired_replicas.least, "TooFewReplicas")
-        )
+        least, reason = _lower_limit(rate, desired_replicas.least)
         if held < least:
             return least, reason
     return held, "DesiredWithinRange"
@@ -293,7 +284,9 @@ def rescaled(
     """Return the memory after a change of the count. The change is recorded only if there are
     policies.
     """
-    rules = behavior and (behavior.scale_up if after > before else behavior.scale_down)
+    if not behavior:
+        return memory
+    rules = behavior.scale_up if after > before else behavior.scale_down
     if not rules:
         return memory
     over_ms = now_ms - 1_000 * max((policy.period_seconds for policy in rules.policies), default=0)

@@ -52,8 +52,11 @@ class Scale(NamedTuple):
     """The scale subresource of the target."""
 
     found: Any
+    """The target, such as a Deployment."""
     replicas: int
+    """The desired number of Pods, from the target's spec."""
     counted: int
+    """The current number of Pods, from the target's status."""
     selector: selectors.Selector
 
 
@@ -75,12 +78,10 @@ class HorizontalPodAutoscalerController:
         events: EventRecorder | None = None,
         options: Options | None = None,
     ) -> None:
-        self.server, self.metrics, self.events, self.options = (
-            server,
-            metrics,
-            events,
-            options or Options(),
-        )
+        self.server = server
+        self.metrics = metrics
+        self.events = events
+        self.options = options or Options()
         self.autoscalers = Informer(
             server, HorizontalPodAutoscaler, indexes={"namespace": by_namespace}
         )
@@ -218,11 +219,11 @@ class HorizontalPodAutoscalerController:
         named = [
             key for key in mine if any(self._selectors[key].matches(pod.labels) for pod in pods)
         ]
-        return (
-            [f"{{{key.partition('/')[2]} {stored.namespace}}}" for key in sorted(named)]
-            if len(named) > 1
-            else []
-        )
+        if len(named) < 2:
+            return []
+        names = [key.partition("/")[2] for key in sorted(named)]
+        # Go prints the key of an autoscaler as `{name namespace}`.
+        return [f"{{{name} {stored.namespace}}}" for name in names]
 
     # -- writing -----------------------------------------------------------------------------------
 
@@ -268,19 +269,17 @@ class HorizontalPodAutoscalerController:
                     now_ms,
                 )
                 message = f"the HPA controller was able to update the target scale to {after}"
-                conditions, scaled_at = (
-                    said(conditions, ABLE, "SucceededRescale", message, now_ms=now_ms),
-                    to_text(now_ms),
-                )
+                conditions = said(conditions, ABLE, "SucceededRescale", message, now_ms=now_ms)
+                scaled_at = to_text(now_ms)
         status = HorizontalPodAutoscalerStatus(
             current_replicas=before,
             desired_replicas=wanted,
             conditions=conditions,
             current_metrics=decision.recommendation.status,
         )
-        self._report(
-            stored, status.evolve(last_scale_time=scaled_at) if scaled_at else status, now_ms
-        )
+        if scaled_at:
+            status = status.evolve(last_scale_time=scaled_at)
+        self._report(stored, status, now_ms)
         if after is None:
             self._record_event(
                 stored, "FailedComputeMetricsReplicas", decision.recommendation.error, now_ms
@@ -323,7 +322,7 @@ def _as_owner(found: ApiObject) -> dict[str, Any]:
     >>> kubectl = {"manager": "kubectl", "fieldsV1": {"f:spec": {"f:replicas": {}, "f:paused": {}}}}
     >>> web = ApiObject.of({"metadata": {"name": "web", "managedFields": [kubectl]}})
     >>> owners = _as_owner(web)["metadata"]["managedFields"]
-    >>> [(each["manager"], each["fieldsV1"]) for each in owners]
+    >>> [(owner["manager"], owner["fieldsV1"]) for owner in owners]
     [('kubectl', {'f:spec': {'f:paused': {}}}),
     ('kube-controller-manager', {'f:spec': {'f:replicas': {}}})]
     """
@@ -333,9 +332,11 @@ def _as_owner(found: ApiObject) -> dict[str, Any]:
     for entry in plain(found.metadata.managed_fields):
         fields = entry.get("fieldsV1") or {}
         spec = {name: part for name, part in fields.get("f:spec", {}).items() if name != REPLICAS}
-        rest = {name: part for name, part in fields.items() if name != "f:spec"}
-        owned = rest | ({"f:spec": spec} if spec else {})
-        owners += [{**entry, "fieldsV1": owned}] if owned else []
+        owned = {name: part for name, part in fields.items() if name != "f:spec"}
+        if spec:
+            owned["f:spec"] = spec
+        if owned:
+            owners.append({**entry, "fieldsV1": owned})
     mine = {
         "manager": "kube-controller-manager",
         "operation": "Update",

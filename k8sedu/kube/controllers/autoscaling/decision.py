@@ -71,9 +71,8 @@ def decide(
     conditions = said(
         found.status.conditions, ABLE, "SucceededGetScale", scale_found, now_ms=now_ms
     )
-    memory = (
-        memory if memory.recommended else memory._replace(recommended=(Past(now_ms, replicas),))
-    )
+    if not memory.recommended:
+        memory = memory._replace(recommended=(Past(now_ms, replicas),))
     if not replicas and least:
         message = "scaling is disabled since the replica count of the target is zero"
         return Decision(
@@ -112,12 +111,16 @@ def decide(
     conditions = said(
         conditions, LIMITED, may.limited, MESSAGES[may.limited], now_ms=now_ms, status=is_limited
     )
-    reason = (
-        f"{recommendation.name} above target"
-        if recommendation.replicas > replicas
-        else "All metrics below target" * (recommendation.replicas < replicas)
-    )
+    reason = _explain_rescale(recommendation.name, replicas, recommendation.replicas)
     return Decision(may.replicas, conditions, memory, reason, recommendation)
+
+
+def _explain_rescale(metric_name: str, current: int, recommended: int) -> str:
+    if recommended > current:
+        return f"{metric_name} above target"
+    if recommended < current:
+        return "All metrics below target"
+    return ""
 
 
 def said(

@@ -218,10 +218,8 @@ def _shared(metric: MetricSource, workload: Workload, value: int) -> Proposal:
 def _resource_name(metric: MetricSource) -> str:
     if metric.target.average_value is not None:
         return f"{metric.name} resource"
-    return (
-        f"{metric.name} {'container ' if metric.container else ''}resource utilization (percentage"
-        " of request)"
-    )
+    scope = "container " if metric.container else ""
+    return f"{metric.name} {scope}resource utilization (percentage of request)"
 
 
 def _shared_name(metric: MetricSource) -> str:
@@ -231,10 +229,8 @@ def _shared_name(metric: MetricSource) -> str:
 
 
 def _resource_failed(metric: MetricSource, error: str) -> tuple[str, str]:
-    text = (
-        f"failed to get {metric.name}"
-        f" {'usage' if metric.target.average_value is not None else 'utilization'}: {error}"
-    )
+    measure = "usage" if metric.target.average_value is not None else "utilization"
+    text = f"failed to get {metric.name} {measure}: {error}"
     whose = f"{metric.container} container" if metric.container else f"{metric.name} resource"
     return text, f"failed to get {whose} metric value: {text}"
 
@@ -266,7 +262,7 @@ READERS = {
     "ContainerResource": Reader(_resource, _resource_name, _resource_failed),
     "Pods": Reader(
         _pods,
-        lambda found: f"pods metric {found.metric.name}",
+        lambda source: f"pods metric {source.metric.name}",
         lambda _, error: (error, f"failed to get pods metric value: {error}"),
     ),
     "Object": Reader(_object, _shared_name, _object_failed),

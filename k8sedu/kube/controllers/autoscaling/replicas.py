@@ -201,7 +201,8 @@ def by_part(workload: Workload, value: int, target: int) -> Proposal:
     there = workload.counted
     ratio = value / (target * there) if there else inf
     replicas = there if workload.tolerance.covers(ratio) else min(MOST, ceil(value / target))
-    return Proposal(replicas, -(-value // there) if there else 0)
+    average = -(-value // there) if there else 0  # integer division, rounded up
+    return Proposal(replicas, average)
 
 
 # -- Pods without usable samples -------------------------------------------------------------------
@@ -273,7 +274,7 @@ def _proposed(
 ) -> Proposal:
     """Return the recommended count. Pods without a sample can only make the change smaller."""
     now = workload.replicas
-    (ratio, measured) = calculator.read(used)
+    ratio, measured = calculator.read(used)
     with_unready = bool(groups.unready) and ratio > 1.0
     if not with_unready and not groups.missing:
         steady = workload.tolerance.covers(ratio)
@@ -286,9 +287,9 @@ def _proposed(
     count = min(MOST, ceil(again * len(used)))
     is_turned = ratio < 1.0 < again or again < 1.0 < ratio
     goes_wrong = (again < 1.0 and count > now) or (again > 1.0 and count < now)
-    return measured._replace(
-        replicas=now if workload.tolerance.covers(again) or is_turned or goes_wrong else count
-    )
+    if workload.tolerance.covers(again) or is_turned or goes_wrong:
+        return measured._replace(replicas=now)
+    return measured._replace(replicas=count)
 
 
 # -- requests --------------------------------------------------------------------------------------

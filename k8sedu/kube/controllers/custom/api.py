@@ -131,11 +131,11 @@ class Api:
         uid = "" if owner is None else owner["metadata"]["uid"]
 
         def is_wanted(item: ApiObject) -> bool:
-            return (
-                (not (room and cls.NAMESPACED) or item.namespace == room)
-                and (not uid or any(owner.uid == uid for owner in item.metadata.owner_references))
-                and all(item.labels.get(name) == value for name, value in labels.items())
-            )
+            if room and cls.NAMESPACED and item.namespace != room:
+                return False
+            if uid and all(reference.uid != uid for reference in item.metadata.owner_references):
+                return False
+            return all(item.labels.get(name) == value for name, value in labels.items())
 
         found = self._caches.select(cls, is_wanted)
         return [as_received(item) for item in sorted(found, key=attrgetter("key"))]
@@ -206,13 +206,14 @@ class Api:
         moment = to_text(self._caches.now_us // 1_000)
         about = {name: found.get(name, "") for name in ("apiVersion", "kind")}
         about |= {name: meta.get(name, "") for name in ("name", "namespace", "uid")}
+        event_metadata = {
+            "generateName": f"{meta['name']}.",
+            "namespace": meta.get("namespace") or "default",
+        }
         document = {
             "apiVersion": "v1",
             "kind": "Event",
-            "metadata": {
-                "generateName": f"{meta['name']}.",
-                "namespace": meta.get("namespace") or "default",
-            },
+            "metadata": event_metadata,
             "involvedObject": about,
             "reason": reason,
             "message": message,
@@ -254,9 +255,8 @@ def as_received(found: ApiObject) -> Document:
 def reference_to(owner: Document) -> Document:
     """Return the reference of an object to the owner that manages it.
 
-    >>> reference_to({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "web", "uid": "u1"}})[
-    ...     "uid"
-    ... ]
+    >>> pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "web", "uid": "u1"}}
+    >>> reference_to(pod)["uid"]
     'u1'
     """
     meta = owner["metadata"]

@@ -201,11 +201,11 @@ def _defined_kind(documents: Sequence[Any]) -> str:
         if isinstance(document, dict) and document.get("kind") == DEFINITION:
             names = (document.get("spec") or {}).get("names") or {}
             return str(names.get("kind", ""))
+    if documents:
+        raise ControllerError(f"the definition contains no {DEFINITION}")
     raise ControllerError(
         f"the controller has neither a definition nor a kind, expected a {DEFINITION}, or"
         ' kind="ConfigMap" for a kind of Kubernetes'
-        if not documents
-        else f"the definition contains no {DEFINITION}"
     )
 
 

@@ -40,12 +40,14 @@ ERRORS: dict[str, tuple[type[ApiError], ...]] = {
 """Request → the errors with which it can fail. `ApiError` stands for any other failure."""
 ASKS_MAX = 60
 """Maximum number of reads and requests in one call."""
-CALLS_MAX, FIRST_CALLS = 2_000, 50
-"""Maximum number of calls for one state of an object, and how many are enough to find out which
-objects the function creates.
-"""
-OBJECTS_MAX, STATES_MAX = 10, 30
-"""Maximum number of objects that the function creates, and of states of its own objects."""
+CALLS_MAX = 2_000
+"""Maximum number of calls for one state of an object."""
+FIRST_CALLS = 50
+"""The number of calls that is enough to find out which objects the function creates."""
+OBJECTS_MAX = 10
+"""Maximum number of objects that the function creates."""
+STATES_MAX = 30
+"""Maximum number of states of the objects that the function is called with."""
 
 
 class EndlessCallError(BaseException):
@@ -67,6 +69,7 @@ class Choice(NamedTuple):
     """A choice between several possible answers to a read or request."""
 
     taken: int
+    """The number of the answer that was given."""
     failures: tuple[str, ...]
     """For each possible answer, the error and the request that fails, or "" for a success.
     """
@@ -89,8 +92,9 @@ class World(NamedTuple):
         if metadata.get("finalizers"):
             deleted = {**metadata, "deletionTimestamp": "2026-01-01T00:00:00Z"}
             states.append({**found, "metadata": deleted})
-        for state in states if len(self.states) < STATES_MAX else ():
-            self.states.setdefault(state_of(state), state)
+        if len(self.states) < STATES_MAX:
+            for state in states:
+                self.states.setdefault(state_of(state), state)
 
 
 def state_of(found: Document) -> str:
@@ -116,6 +120,8 @@ def every_call(reconcile: Callable[[Any, Any], Any], objects: Iterable[Document]
     world = World({}, {})
     for found in objects:
         world.add_state(found)
+    # Calls reveal new states and objects, which allow new calls. So repeat a short exploration
+    # until the world stops growing, and only then run the full one.
     most = FIRST_CALLS
     known = (0, 0)
     while True:
@@ -150,7 +156,7 @@ def _explored(
     root: Document = {}
     unhandled: set[str] = set()
     waiting: list[tuple[tuple[int, ...], str]] = [((), "")]
-    for choices, failure in waiting:  # the list grows; short ones come first
+    for choices, failure in waiting:  # breadth-first: the list grows during the loop
         if failure in unhandled:
             continue
         call = ImaginedApi(found, world, choices)
@@ -160,6 +166,7 @@ def _explored(
         elif failure:
             unhandled.add(failure)
         taken = [choice.taken for choice in call.choices]
+        # Choices after the planned ones took answer 0. Plan a call for each of their other answers.
         for place, choice in list(enumerate(call.choices))[len(choices) :]:
             for other, possible in enumerate(choice.failures[1:], 1):
                 if len(waiting) < most and possible not in unhandled:
@@ -168,6 +175,7 @@ def _explored(
 
 
 def _insert(node: Document, asked: Sequence[tuple[Ask, str]], end: Ask) -> None:
+    """Add the requests and answers of one call to the tree."""
     for ask, answer in asked:
         if node.setdefault("ask", ask) != ask:
             return  # the function is not deterministic
@@ -201,11 +209,11 @@ class ImaginedApi:
         self.choices: list[Choice] = []
         self.asked: list[tuple[Ask, str]] = []
         self._exists: dict[tuple[str, str], bool] = {}
-        self._shown: list[Document] = []
+        self._versions: list[Document] = []
         """All objects that the function has received. The position of an object is its version.
         """
         self._failure: ApiError | None = None
-        self._own = self._show(found)
+        self._reconciled = self._show(found)
 
     def run(self, reconcile: Callable[[Any, Any], Any]) -> Ask:
         """Call the function, and return how the call ended. Return an empty list if the function
@@ -213,7 +221,7 @@ class ImaginedApi:
         """
         try:
             with redirect_stdout(Silence()):  # the function is called hundreds of times
-                return ["return", fresh(reconcile)(copy.deepcopy(self._own), self)]
+                return ["return", fresh(reconcile)(copy.deepcopy(self._reconciled), self)]
         except NotImplementedError:
             raise  # the student has not written the function yet
         except EndlessCallError:
@@ -224,6 +232,7 @@ class ImaginedApi:
             return ["raise", type(error).__name__, str(error)]
 
     def _choose(self, *failures: str) -> int:
+        """Return the number of the planned answer, and record which answers were possible."""
         place = len(self.choices)
         taken = self._planned[place] if place < len(self._planned) else 0
         self.choices.append(Choice(taken, failures))
@@ -236,16 +245,17 @@ class ImaginedApi:
         self.asked.append((json.loads(json.dumps(ask, default=str)), ""))
 
     def _answer(self, answer: str) -> None:
-        self.asked[-1] = self.asked[-1][0], answer
+        request, _ = self.asked[-1]
+        self.asked[-1] = (request, answer)
 
     def _show(self, found: Document) -> Document:
         """Return an object with a UID and a version."""
         name = found.get("metadata", {}).get("name", "")
         uid = f"{found.get('kind')}/{name}"
         metadata = {**found.get("metadata", {}), "uid": uid}
-        metadata |= {"namespace": "default", "resourceVersion": str(len(self._shown))}
-        self._shown.append(copy.deepcopy({"apiVersion": "v1", **found, "metadata": metadata}))
-        return copy.deepcopy(self._shown[-1])
+        metadata |= {"namespace": "default", "resourceVersion": str(len(self._versions))}
+        self._versions.append(copy.deepcopy({"apiVersion": "v1", **found, "metadata": metadata}))
+        return copy.deepcopy(self._versions[-1])
 
     # -- reading -----------------------------------------------------------------------------------
 
@@ -255,6 +265,7 @@ class ImaginedApi:
         """
         key = kind, name
         if key not in self._exists:
+            # Neither answer is a failure: 0 means that the object is absent, and 1 that it exists.
             self._exists[key] = key in self._world.created and self._choose("", "") == 1
         return self._exists[key]
 
@@ -279,8 +290,9 @@ class ImaginedApi:
             has = metadata.get("labels") or {}
             if other != kind or (uid and uid not in owners):
                 continue
-            if all(has.get(key) == value for key, value in labels.items()):
-                found += [item] if self._is_there(kind, name) else []
+            has_labels = all(has.get(key) == value for key, value in labels.items())
+            if has_labels and self._is_there(kind, name):
+                found.append(item)
         self._answer(" ".join(item["metadata"]["name"] for item in found))
         return [self._show(item) for item in found]
 
@@ -290,8 +302,11 @@ class ImaginedApi:
         return self._show(self._world.created.get((kind, name)) or self._named(kind, name))
 
     def _named(self, kind: str, name: str) -> Document:
-        own = self._own["kind"], self._own["metadata"]["name"]
-        return self._own if own == (kind, name) else {"kind": kind, "metadata": {"name": name}}
+        """Return the reconciled object if it has this kind and name, or else an empty object."""
+        own = self._reconciled["kind"], self._reconciled["metadata"]["name"]
+        return (
+            self._reconciled if own == (kind, name) else {"kind": kind, "metadata": {"name": name}}
+        )
 
     # -- writing -----------------------------------------------------------------------------------
 
@@ -303,9 +318,9 @@ class ImaginedApi:
         if taken:
             self._fail(ERRORS[verb][taken - 1])
 
-    def _fail(self, kind: type[ApiError]) -> NoReturn:
-        self._answer(kind.__name__)
-        self._failure = kind("the API server refuses the request")
+    def _fail(self, error_class: type[ApiError]) -> NoReturn:
+        self._answer(error_class.__name__)
+        self._failure = error_class("the API server refuses the request")
         raise self._failure
 
     def create(self, manifest: Document, owner: Document | None = None) -> Document:
@@ -317,8 +332,9 @@ class ImaginedApi:
         if owner is not None:
             reference = {"kind": owner["kind"], "name": owner["metadata"]["name"], "uid": uid}
             metadata["ownerReferences"] = [*(metadata.get("ownerReferences") or ()), reference]
-        key = str(found.get("kind")), str(metadata.get("name", ""))
-        if key[1] and len(self._world.created) < OBJECTS_MAX:
+        name = str(metadata.get("name", ""))
+        key = (str(found.get("kind")), name)
+        if name and len(self._world.created) < OBJECTS_MAX:
             self._world.created.setdefault(key, found)
         self._exists.pop(key, None)  # the cache may or may not include it
         return self._show(found)
@@ -327,12 +343,14 @@ class ImaginedApi:
         """Replace an object with a changed copy."""
         metadata = found["metadata"]
         version = metadata.get("resourceVersion")
-        same = [shown for shown in self._shown if shown["metadata"]["uid"] == metadata.get("uid")]
-        before = same[-1] if version is None else self._shown[int(version)]
+        same = [
+            shown for shown in self._versions if shown["metadata"]["uid"] == metadata.get("uid")
+        ]
+        before = same[-1] if version is None else self._versions[int(version)]
         self._request(
             "update", before["metadata"]["resourceVersion"], changes_between(before, found)
         )
-        is_own = metadata.get("uid") == self._own["metadata"]["uid"]
+        is_own = metadata.get("uid") == self._reconciled["metadata"]["uid"]
         if is_own and not metadata.get("deletionTimestamp"):
             self._world.add_state(copy.deepcopy(found))
         return self._show(found)

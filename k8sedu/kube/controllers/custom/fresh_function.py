@@ -31,31 +31,31 @@ def fresh(function: Callable[..., Any]) -> Callable[..., Any]:
     (1, 2, 1, [])
     """
     if not isinstance(function, FunctionType):
-        return _Copies({}, {}).of(function)  # type: ignore[no-any-return]  # an object with __call__
+        return _Copies({}, {}).copy_value(function)  # type: ignore[no-any-return]  # an object with __call__
     names = dict(function.__globals__)
     copies = _Copies(function.__globals__, names)
     for name in _used(function):
-        names[name] = copies.of(function.__globals__[name])
-    return copies.of(function)  # type: ignore[no-any-return]  # a function again
+        names[name] = copies.copy_value(function.__globals__[name])
+    return copies.copy_value(function)  # type: ignore[no-any-return]  # a function again
 
 
 class _Copies:
     """Copies values. Copied functions use the new global variables instead of the old ones."""
 
-    def __init__(self, before: dict[str, Any], names: dict[str, Any]) -> None:
-        self.before = before
-        self.names = names
+    def __init__(self, old_globals: dict[str, Any], new_globals: dict[str, Any]) -> None:
+        self.old_globals = old_globals
+        self.new_globals = new_globals
         self.functions: dict[FunctionType, FunctionType] = {}
-        self.known: dict[int, Any] = {}
+        self.deepcopy_memo: dict[int, Any] = {}
 
-    def of(self, value: Any) -> Any:
+    def copy_value(self, value: Any) -> Any:
         """Return a copy of a value, or the value itself if it cannot be copied, such as a module
         or an open file.
         """
-        if isinstance(value, FunctionType) and value.__globals__ is self.before:
+        if isinstance(value, FunctionType) and value.__globals__ is self.old_globals:
             return self.functions.get(value) or self._function(value)
         try:
-            return copy.deepcopy(value, self.known)
+            return copy.deepcopy(value, self.deepcopy_memo)
         except Exception:
             return value
 
@@ -63,15 +63,16 @@ class _Copies:
         cells = function.__closure__
         closure = None if cells is None else tuple(CellType() for _ in cells)
         made = FunctionType(
-            function.__code__, self.names, function.__name__, function.__defaults__, closure
+            function.__code__, self.new_globals, function.__name__, function.__defaults__, closure
         )
         self.functions[function] = made  # a recursive function contains itself
         made.__kwdefaults__ = function.__kwdefaults__
-        made.__qualname__, made.__module__ = function.__qualname__, function.__module__
+        made.__qualname__ = function.__qualname__
+        made.__module__ = function.__module__
         made.__dict__.update(function.__dict__)
         for before, cell in zip(cells or (), closure or (), strict=True):
             try:
-                cell.cell_contents = self.of(before.cell_contents)
+                cell.cell_contents = self.copy_value(before.cell_contents)
             except ValueError:  # the enclosing function has not set this variable yet
                 continue
         return made
@@ -104,6 +105,8 @@ def _names(function: FunctionType) -> Iterator[str]:
 @lru_cache(maxsize=256)
 def _global_names(code: CodeType) -> tuple[str, ...]:
     """Return the global variables that a piece of code uses, including functions inside it."""
-    own = [step.argval for step in get_instructions(code) if "GLOBAL" in step.opname]
-    inner = [part for part in code.co_consts if isinstance(part, CodeType)]
-    return tuple(dict.fromkeys([*own, *(name for part in inner for name in _global_names(part))]))
+    names = [step.argval for step in get_instructions(code) if "GLOBAL" in step.opname]
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            names.extend(_global_names(constant))
+    return tuple(dict.fromkeys(names))

@@ -30,7 +30,12 @@ class KnownCalls:
     """
 
     def __init__(self, table: Mapping[str, Any]) -> None:
-        self.calls, self.asks, self.steps = table["calls"], table["asks"], table["steps"]
+        self.calls = table["calls"]
+        """State of an object → the number of the first step."""
+        self.asks = table["asks"]
+        """The reads, requests and ends of calls, each as a verb followed by its arguments."""
+        self.steps = table["steps"]
+        """Each step is an index into `asks`, and the number of the next step for each answer."""
 
     def __deepcopy__(self, _: dict[int, Any]) -> KnownCalls:
         """Return the same object, because it has no variables that a restart could reset."""
@@ -49,7 +54,9 @@ class KnownCalls:
                 return arguments[0]  # type: ignore[no-any-return]  # pause_of checks the value
             if verb == "raise":
                 name, text = arguments
-                raise type(str(name), (Exception,), {})(text)
+                # The table has only the name of the exception's class.
+                error_class = type(str(name), (Exception,), {})
+                raise error_class(text)
             try:
                 answer = getattr(call, verb)(*arguments)
             except ApiError as error:
@@ -71,12 +78,12 @@ class Call:
 
     def __init__(self, found: Document, api: Any) -> None:
         self._api = api
-        self._shown = [found]
-        self._uids = {f"{found['kind']}/{found['metadata']['name']}": found}
+        self._versions = [found]
+        self._objects_by_table_uid = {f"{found['kind']}/{found['metadata']['name']}": found}
 
     def _show(self, found: Document) -> None:
-        self._shown.append(found)
-        self._uids[f"{found['kind']}/{found['metadata']['name']}"] = found
+        self._versions.append(found)
+        self._objects_by_table_uid[f"{found['kind']}/{found['metadata']['name']}"] = found
 
     def _real(self, value: Any) -> Any:
         """Replace the UIDs from the table with those of the real objects."""
@@ -84,8 +91,8 @@ class Call:
             return {name: self._real(inner) for name, inner in value.items()}
         if isinstance(value, list):
             return [self._real(inner) for inner in value]
-        is_uid = isinstance(value, str) and value in self._uids
-        return self._uids[value]["metadata"]["uid"] if is_uid else value
+        is_uid = isinstance(value, str) and value in self._objects_by_table_uid
+        return self._objects_by_table_uid[value]["metadata"]["uid"] if is_uid else value
 
     def get(self, kind: str, name: str, namespace: str | None) -> str:
         """Read an object from the cache."""
@@ -96,7 +103,7 @@ class Call:
 
     def list(self, kind: str, uid: str, namespace: str | None, labels: dict[str, str]) -> str:
         """Read several objects from the cache."""
-        found = self._api.list(kind, self._uids.get(uid), namespace, **labels)
+        found = self._api.list(kind, self._objects_by_table_uid.get(uid), namespace, **labels)
         for item in found:
             self._show(item)
         return " ".join(item["metadata"]["name"] for item in found)
@@ -108,17 +115,17 @@ class Call:
 
     def create(self, manifest: Document, uid: str) -> str:
         """Create an object."""
-        self._show(self._api.create(self._real(manifest), self._uids.get(uid)))
+        self._show(self._api.create(self._real(manifest), self._objects_by_table_uid.get(uid)))
         return ""
 
     def update(self, version: str, changes: Document) -> str:
         """Change an object that the function has received before."""
-        self._show(self._api.update(merge(self._shown[int(version)], self._real(changes))))
+        self._show(self._api.update(merge(self._versions[int(version)], self._real(changes))))
         return ""
 
     def status(self, version: str, fields: Document) -> str:
         """Change the status of an object."""
-        self._show(self._api.status(self._shown[int(version)], **self._real(fields)))
+        self._show(self._api.status(self._versions[int(version)], **self._real(fields)))
         return ""
 
     def delete(self, kind: str, name: str, namespace: str | None, uid: str | None) -> str:

@@ -3,8 +3,8 @@
 A DaemonSet has no `replicas` field: the number of its Pods depends on the nodes. A new node gets
 its daemon, a node with changed labels may lose it, and a cordoned node keeps it.
 
-`daemonset_plan` decides and `daemonset_pods` builds the Pods. This module reads the actual state
-and carries out the decisions.
+The module `plan` decides and `pods` builds the Pods. This module reads the actual state and carries
+out the decisions.
 
 Source: kubernetes 1.35, pkg/controller/daemon/daemon_controller.go.
 """
@@ -47,7 +47,8 @@ from k8sedu.kube.controllers.services.pod_endpoints import is_ready
 ObjectT = TypeVar("ObjectT", bound=ApiObject)
 MOST = 250
 """Maximum number of Pods created or deleted in one sync."""
-FIRST_MS, LONGEST_MS = 1_000, 900_000
+FIRST_MS = 1_000
+LONGEST_MS = 900_000
 """The first and the longest wait before a failed daemon is replaced."""
 
 
@@ -86,27 +87,20 @@ class DaemonSetController:
     """
 
     def __init__(self, server: ApiServer, *, events: EventRecorder | None = None) -> None:
-        self.server, self.control = server, PodControl(server, events)
-        self.sets = Informer(
-            server,
-            DaemonSet,
-            indexes={"room": lambda found: [index_key(found.namespace, found.spec.selector)]},
-        )
+        self.server = server
+        self.control = PodControl(server, events)
+        self.sets = Informer(server, DaemonSet, indexes={"label": _index_by_selector})
         self.nodes = Informer(server, Node)
         self.revisions = Informer(
-            server, ControllerRevision, indexes={"owner": owner_index, "strays": orphan_index}
+            server, ControllerRevision, indexes={"owner": owner_index, "orphans": orphan_index}
         )
         self.pods = Informer(
             server,
             Pod,
             indexes={
                 "owner": owner_index,
-                "strays": lambda pod: index_keys(pod) if pod.controller is None else [],
-                "node": lambda pod: (
-                    [f"{pod.spec.node_name} {manager_key(DaemonSet, pod)}"]
-                    if manager_key(DaemonSet, pod)
-                    else []
-                ),
+                "orphans": lambda pod: index_keys(pod) if pod.controller is None else [],
+                "node": _index_by_node_and_owner,
             },
         )
         self.loop = Loop(self.sync, self.sets, self.nodes, self.revisions, self.pods)
@@ -141,11 +135,11 @@ class DaemonSetController:
         for daemon_set in self.sets.cache:
             here = fit(pattern_of(daemon_set), new)
             is_there = bool(self.pods.cache.by("node", f"{new.name} {daemon_set.key}"))
-            if (
-                (not here.stays or daemon_set.status.number_misscheduled > 0)
-                if is_there
-                else here.runs
-            ):
+            if is_there:
+                needs_sync = not here.stays or daemon_set.status.number_misscheduled > 0
+            else:
+                needs_sync = here.runs
+            if needs_sync:
                 self.loop.queue.add(daemon_set.key)
 
     def _on_revision(self, change: Change[ControllerRevision]) -> None:
@@ -156,9 +150,8 @@ class DaemonSetController:
     def _on_pod(self, change: Change[Pod]) -> None:
         old = change.old
         new = change.new
-        for key in sorted(
-            {manager_key(DaemonSet, pod) for pod in (old, new) if pod is not None} - {""}
-        ):
+        owner_keys = {manager_key(DaemonSet, pod) for pod in (old, new) if pod is not None}
+        for key in sorted(owner_keys - {""}):
             self.control.notice(change, key)
             self.loop.queue.add(key)
             daemon_set = self.sets.cache.get(key)
@@ -170,12 +163,12 @@ class DaemonSetController:
                     key, 1000 * (daemon_set.spec.min_ready_seconds + 1), now_ms=self.loop.now_ms
                 )
         if new is not None and new.controller is None:
-            for daemon_set in (
-                daemon_set
-                for room in index_keys(new)
-                for daemon_set in self.sets.cache.by("room", room)
-            ):
-                if selectors.of(daemon_set.spec.selector).matches(new.labels):
+            self._queue_possible_owners(new)
+
+    def _queue_possible_owners(self, orphan: Pod) -> None:
+        for label_key in index_keys(orphan):
+            for daemon_set in self.sets.cache.by("label", label_key):
+                if selectors.of(daemon_set.spec.selector).matches(orphan.labels):
                     self.loop.queue.add(daemon_set.key)
 
     # -- reconciliation ----------------------------------------------------------------------------
@@ -191,9 +184,8 @@ class DaemonSetController:
             message = "This daemon set is selecting all pods. A non-empty selector is required."
             self.control.record_event(daemon_set, "SelectingAll", message, now_ms, warns=True)
             return
-        revisions = in_order(
-            (yield from self._claimed(daemon_set, self.revisions, daemon_set.namespace))
-        )
+        owned_revisions = yield from self._claimed(daemon_set, self.revisions, daemon_set.namespace)
+        revisions = in_order(owned_revisions)
         current, collisions = update_revision(self.server, daemon_set, revisions, now_ms=now_ms)
         daemon_set = daemon_set.evolve(
             status=daemon_set.status.evolve(collision_count=collisions or None)
@@ -201,7 +193,7 @@ class DaemonSetController:
         pods = yield from self._claimed(
             daemon_set, self.pods, index_key(daemon_set.namespace, daemon_set.spec.selector)
         )
-        where = by_node((node, pod) for pod in pods for node in [node_of(pod)] if node)
+        where = by_node((node, pod) for pod in pods if (node := node_of(pod)))
         placement = Placement(
             daemon_set,
             revision_hash=current.labels.get(POD_REVISION, ""),
@@ -237,7 +229,7 @@ class DaemonSetController:
         """Adopt and release objects, and return those that the DaemonSet now manages."""
         candidates = (
             *informer.cache.by("owner", daemon_set.metadata.uid),
-            *informer.cache.by("strays", strays),
+            *informer.cache.by("orphans", strays),
         )
         claims = claim(daemon_set, selectors.of(daemon_set.spec.selector), candidates)
         yield from write_claims(self.server, daemon_set, claims)
@@ -294,14 +286,10 @@ class DaemonSetController:
                 self._record_end(daemon_set, pod, node, now_ms)
                 if pod.status.phase == "Failed":
                     self._backoff.raise_(f"{age}/{node}", failed_ms=now_ms, now_ms=now_ms)
-        for node in (
-            node
-            for node, pods in failed.items()
-            if any(pod not in following.delete for pod in pods)
-        ):
-            self.loop.queue.add_after(
-                daemon_set.key, self._backoff.wait_ms(f"{age}/{node}"), now_ms=now_ms
-            )
+        for node, failed_pods in failed.items():
+            if any(pod not in following.delete for pod in failed_pods):
+                wait_ms = self._backoff.wait_ms(f"{age}/{node}")
+                self.loop.queue.add_after(daemon_set.key, wait_ms, now_ms=now_ms)
         return following
 
     def _record_end(self, daemon_set: DaemonSet, pod: Pod, node: str, now_ms: int) -> None:
@@ -352,6 +340,15 @@ class DaemonSetController:
         except ConflictError:
             newer = self.server.get(DaemonSet, daemon_set.name, namespace=daemon_set.namespace)
             self.server.update_status(newer.evolve(status=status))
+
+
+def _index_by_selector(daemon_set: DaemonSet) -> list[str]:
+    return [index_key(daemon_set.namespace, daemon_set.spec.selector)]
+
+
+def _index_by_node_and_owner(pod: Pod) -> list[str]:
+    owner_key = manager_key(DaemonSet, pod)
+    return [f"{pod.spec.node_name} {owner_key}"] if owner_key else []
 
 
 def _has_failed(pod: Pod) -> bool:

@@ -75,14 +75,15 @@ class Placement(NamedTuple):
 
 def by_node(pods: Iterable[tuple[str, Pod]]) -> dict[str, list[Pod]]:
     """Group Pods by node. On each node, scheduled Pods come first, then the oldest."""
-    by_node: dict[str, list[Pod]] = {}
+    pods_by_node: dict[str, list[Pod]] = {}
     for node, pod in pods:
         # a deleted and finished Pod does not occupy its node
         if not (pod.metadata.deletion_timestamp and pod.status.phase in FINISHED):
-            by_node.setdefault(node, []).append(pod)
-    for several in (node_pods for node_pods in by_node.values() if len(node_pods) > 1):
-        several.sort(key=_by_age)
-    return by_node
+            pods_by_node.setdefault(node, []).append(pod)
+    for node_pods in pods_by_node.values():
+        if len(node_pods) > 1:
+            node_pods.sort(key=_by_age)
+    return pods_by_node
 
 
 def _by_age(pod: Pod) -> tuple[bool, str, str]:
@@ -108,12 +109,11 @@ def bounds_for(daemon_set: DaemonSet, nodes: int) -> Bounds:
     """
     strategy = daemon_set.spec.update_strategy
     rolling = strategy.rolling_update if strategy.type == "RollingUpdate" else None
-    surge, unavailable = (
-        (rounded_up(rolling.max_surge, nodes), rounded_up(rolling.max_unavailable, nodes))
-        if rolling
-        else (0, 0)
-    )
-    return Bounds(surge, unavailable or int(nodes > 0 and not surge))
+    surge = rounded_up(rolling.max_surge, nodes) if rolling else 0
+    unavailable = rounded_up(rolling.max_unavailable, nodes) if rolling else 0
+    if nodes > 0 and not surge and not unavailable:
+        unavailable = 1  # otherwise the update could never replace a Pod
+    return Bounds(surge, unavailable)
 
 
 # -- one daemon for each node ----------------------------------------------------------------------
@@ -122,12 +122,9 @@ def bounds_for(daemon_set: DaemonSet, nodes: int) -> Bounds:
 def plan(found: Placement, *, held: Iterable[str] = ()) -> Plan:
     """Decide on which nodes to create a daemon, and which daemons to delete.
 
-    >>> found = plan(
-    ...     Placement(
-    ...         DaemonSet(), "a", {"n1": Fit(runs=True, stays=True), "n2": NOWHERE}, {"n2": [Pod()]}
-    ...     )
-    ... )
-    >>> found.create, len(found.delete)
+    >>> fits = {"n1": Fit(runs=True, stays=True), "n2": NOWHERE}
+    >>> changes = plan(Placement(DaemonSet(), "a", fits, {"n2": [Pod()]}))
+    >>> changes.create, len(changes.delete)
     (('n1',), 1)
 
     Args:
@@ -146,10 +143,13 @@ def plan(found: Placement, *, held: Iterable[str] = ()) -> Plan:
             delete += alive
             continue
         failed = [pod for pod in alive if pod.status.phase == "Failed"]
-        delete += [] if node in waiting else failed[:1]
+        if failed and node not in waiting:
+            delete.append(failed[0])
         delete += [pod for pod in alive if pod.status.phase == "Succeeded"]
         delete += _surplus(found, running) if may_have_two else running[1:]
-        if fit.runs and not (running if may_have_two else pods):
+        # With a surge, a replacement need not wait until the previous Pod is gone.
+        blocking = running if may_have_two else pods
+        if fit.runs and not blocking:
             create.append(node)
     return Plan(tuple(create), tuple(delete))
 
@@ -174,10 +174,8 @@ def _surplus(placement: Placement, running: Sequence[Pod]) -> list[Pod]:
     """
     if len(running) <= 1:
         return []
-    new, old = (
-        next((pod for pod in running if placement.is_new(pod) == kind), None)
-        for kind in (True, False)
-    )
+    new = next((pod for pod in running if placement.is_new(pod)), None)
+    old = next((pod for pod in running if not placement.is_new(pod)), None)
     surplus = [pod for pod in running if pod is not new and pod is not old]
     if new is not None and old is not None and (not is_ready(old) or placement.is_available(new)):
         surplus.append(old)
@@ -219,17 +217,12 @@ def _pairs(placement: Placement) -> Iterator[tuple[str, Pair | None]]:
     )
     for node in nodes:
         alive = [pod for pod in placement.pods.get(node, ()) if not pod.metadata.deletion_timestamp]
-        new, old = (
-            [pod for pod in alive if placement.is_new(pod) == kind] for kind in (True, False)
-        )
-        yield (
-            node,
-            (
-                Pair(*(pods[0] if pods else None for pods in (new, old)))
-                if len(new) <= 1 and len(old) <= 1
-                else None
-            ),
-        )
+        new = [pod for pod in alive if placement.is_new(pod)]
+        old = [pod for pod in alive if not placement.is_new(pod)]
+        if len(new) > 1 or len(old) > 1:
+            yield node, None
+        else:
+            yield node, Pair(new[0] if new else None, old[0] if old else None)
 
 
 def _old_first(placement: Placement, most: int) -> Plan:
@@ -241,9 +234,11 @@ def _old_first(placement: Placement, most: int) -> Plan:
     unserved = 0
     for _, pair in _pairs(placement):
         if pair is None or (pair.new is None) == (pair.old is None):
+            # The node has no daemon, or more than one.
             unserved += 1
         elif pair.old is None:
-            unserved += pair.new is not None and not placement.is_available(pair.new)
+            if pair.new is not None and not placement.is_available(pair.new):
+                unserved += 1
         elif placement.is_available(pair.old):
             good.append(pair.old)
         else:
@@ -266,7 +261,8 @@ def _new_first(placement: Placement, most: int) -> Plan:
             surging += 1
             continue
         shown = pair.old or pair.new
-        served += shown is not None and placement.is_available(shown)
+        if shown is not None and placement.is_available(shown):
+            served += 1
         if pair.old is None:
             continue
         if pair.new is not None:
@@ -275,9 +271,14 @@ def _new_first(placement: Placement, most: int) -> Plan:
             else:
                 surging += 1
         elif _fit(placement, node).runs:
-            (candidates if placement.is_available(pair.old) else create).append(node)
+            if placement.is_available(pair.old):
+                candidates.append(node)
+            else:
+                create.append(node)
+        elif placement.is_available(pair.old):
+            leaving.append(pair.old)
         else:
-            (leaving if placement.is_available(pair.old) else delete).append(pair.old)
+            delete.append(pair.old)
     # where daemons move to other nodes, create the new Pods before deleting the old ones
     delete += leaving[: max(0, served - placement.wanted)]
     return Plan((*create, *candidates[: max(0, most - surging)]), tuple(delete))
@@ -300,14 +301,17 @@ def counted(placement: Placement) -> DaemonSetStatus:
     wanted = [node for node, fit in placement.fits.items() if fit.runs]
     first = [placement.pods[node][0] for node in wanted if node in placement.pods]
     available = sum(map(placement.is_available, first))
+    misscheduled = sum(
+        node in placement.pods for node, fit in placement.fits.items() if not fit.runs
+    )
+    ready = sum(map(is_ready, first))
+    updated = sum(map(placement.is_new, first))
     counts = DaemonSetStatus(
         current_number_scheduled=len(first),
         desired_number_scheduled=len(wanted),
-        number_misscheduled=sum(
-            node in placement.pods for node, fit in placement.fits.items() if not fit.runs
-        ),
-        number_ready=sum(map(is_ready, first)),
-        updated_number_scheduled=sum(map(placement.is_new, first)),
+        number_misscheduled=misscheduled,
+        number_ready=ready,
+        updated_number_scheduled=updated,
         number_available=available,
         number_unavailable=len(wanted) - available,
         observed_generation=status.observed_generation,

@@ -105,13 +105,8 @@ def fit(pattern: Pod, node: Node) -> Fit:
     tolerations = pattern.spec.tolerations
     if first_untolerated(tolerations, taints) is None:
         return Fit(runs=True, stays=True)
-    return Fit(
-        runs=False,
-        stays=first_untolerated(
-            tolerations, [taint for taint in taints if taint.effect == "NoExecute"]
-        )
-        is None,
-    )
+    evicting_taints = [taint for taint in taints if taint.effect == "NoExecute"]
+    return Fit(runs=False, stays=first_untolerated(tolerations, evicting_taints) is None)
 
 
 def node_of(pod: Pod) -> str:
@@ -119,11 +114,8 @@ def node_of(pod: Pod) -> str:
     empty string.
     """
     needed = required_terms(pod.spec)
-    fields = (
-        field
-        for term in (needed.node_selector_terms if needed else ())
-        for field in term.match_fields
-    )
+    terms = needed.node_selector_terms if needed else ()
+    fields = (field for term in terms for field in term.match_fields)
     names = (
         requirement.values[0]
         for requirement in fields

@@ -338,15 +338,13 @@ class DeploymentController:
                 now_ms=now_ms,
             )
             yield f"delete {replica_set.name}"
-        status = (counted if only_counts else rollout_status)(
-            deployment, replica_sets, now_ms=now_ms
-        )
+        compute_status = counted if only_counts else rollout_status
+        status = compute_status(deployment, replica_sets, now_ms=now_ms)
         self._report(stored, _with_revision(deployment, replica_sets), status)
-        wait_ms = (
-            next_look_ms(stored, now_ms=now_ms)
-            if status == stored.status and not only_counts
-            else None
-        )
+        if only_counts or status != stored.status:
+            return
+        # The rollout has made no progress, so sync again when its deadline expires.
+        wait_ms = next_look_ms(stored, now_ms=now_ms)
         if wait_ms is not None:
             self.loop.queue.add_after(stored.key, wait_ms, now_ms=now_ms)
 
@@ -358,9 +356,8 @@ class DeploymentController:
             for replica_set in replica_sets.old
             for pod in self.pods.cache.by("owner", replica_set.metadata.uid)
         )
-        return any(replica_set.status.replicas for replica_set in replica_sets.old) or any(
-            pod.status.phase not in FINISHED for pod in pods
-        )
+        has_old_replicas = any(replica_set.status.replicas for replica_set in replica_sets.old)
+        return has_old_replicas or any(pod.status.phase not in FINISHED for pod in pods)
 
     def _create(self, deployment: Deployment, made: ReplicaSet, now_ms: int) -> ReplicaSet:
         """Create a ReplicaSet, or return the existing one. If a different ReplicaSet has this name,
@@ -459,11 +456,9 @@ def _with_created(deployment: Deployment, made: ReplicaSet, now_ms: int) -> Depl
 
 def _with_revision(deployment: Deployment, replica_sets: ReplicaSetHistory) -> Deployment:
     """Return the Deployment with the revision of its new ReplicaSet."""
-    number = (
-        replica_sets.new.metadata.annotations.get(REVISION)
-        if replica_sets.new is not None
-        else None
-    )
+    if replica_sets.new is None:
+        return deployment
+    number = replica_sets.new.metadata.annotations.get(REVISION)
     if number is None or deployment.metadata.annotations.get(REVISION) == number:
         return deployment
     annotations = {**deployment.metadata.annotations, REVISION: number}
