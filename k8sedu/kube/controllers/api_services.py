@@ -64,18 +64,25 @@ class AvailabilityController:
             self.report(key, None)
             return
         document = registration.document()
-        wanted = {"type": "Available", **self._state(_reference(registration))}
-        self.report(key, wanted["status"] == "True")
+        condition = {
+            "type": "Available",
+            **self._check_availability(_service_reference(registration)),
+        }
+        self.report(key, condition["status"] == "True")
         conditions = (document.get("status") or {}).get("conditions") or ()
-        old: dict[str, Any] = next(iter(conditions), {})
-        if wanted.items() <= old.items():
+        old_condition: dict[str, Any] = next(iter(conditions), {})
+        if condition.items() <= old_condition.items():
             return
-        since = old.get("lastTransitionTime") if old.get("status") == wanted["status"] else None
-        status = {"conditions": [{**wanted, "lastTransitionTime": since or to_text(now_ms)}]}
+        since = (
+            old_condition.get("lastTransitionTime")
+            if old_condition.get("status") == condition["status"]
+            else None
+        )
+        status = {"conditions": [{**condition, "lastTransitionTime": since or to_text(now_ms)}]}
         self.server.update(type(registration).of({**document, "status": status}))
         yield f"update {key}"
 
-    def _state(self, reference: dict[str, Any] | None) -> dict[str, str]:
+    def _check_availability(self, reference: dict[str, Any] | None) -> dict[str, str]:
         if not reference:
             return LOCAL
         obstacle = obstacle_of(reference, self.server.storage)
@@ -84,15 +91,15 @@ class AvailabilityController:
         return {"status": "False", "reason": obstacle.reason, "message": obstacle.message}
 
 
-def _reference(registration: ApiObject) -> dict[str, Any] | None:
+def _service_reference(registration: ApiObject) -> dict[str, Any] | None:
     spec: dict[str, Any] = registration.document().get("spec") or {}
     return spec.get("service")
 
 
 def _service_keys(registration: ApiObject) -> list[str]:
-    reference = _reference(registration)
+    reference = _service_reference(registration)
     return [f"{reference.get('namespace')}/{reference.get('name')}"] if reference else []
 
 
-def _owner_key(piece: EndpointSlice) -> str:
-    return f"{piece.namespace}/{piece.labels.get(SERVICE_NAME)}"
+def _owner_key(endpoint_slice: EndpointSlice) -> str:
+    return f"{endpoint_slice.namespace}/{endpoint_slice.labels.get(SERVICE_NAME)}"

@@ -126,9 +126,11 @@ def budget_status(
 
 def disrupted(noted: dict[str, str], pods: Iterable[Pod], *, now_ms: int) -> Disrupted:
     """Separate the evicted Pods that are still expected to be deleted from those that are late."""
-    there = [pod for pod in pods if pod.name in noted and not pod.metadata.deletion_timestamp]
-    late = [pod for pod in there if to_ms(noted[pod.name]) + PATIENCE_MS <= now_ms]
-    return Disrupted({pod.name: noted[pod.name] for pod in there if pod not in late}, tuple(late))
+    undeleted = [pod for pod in pods if pod.name in noted and not pod.metadata.deletion_timestamp]
+    late = [pod for pod in undeleted if to_ms(noted[pod.name]) + PATIENCE_MS <= now_ms]
+    return Disrupted(
+        {pod.name: noted[pod.name] for pod in undeleted if pod not in late}, tuple(late)
+    )
 
 
 class DisruptionController:
@@ -191,12 +193,12 @@ class DisruptionController:
     def sync(self, key: str, now_ms: int) -> Iterator[str]:
         """Update one budget, or check whether an evicted Pod still exists."""
         if key.startswith(POD):
-            yield from self._calm(key, now_ms)
+            yield from self._clear_stale_disruption(key, now_ms)
             return
         budget = self.budgets.cache.get(key)
         if budget is None:
             return
-        status = self._count(budget, now_ms)
+        status = self._compute_status(budget, now_ms)
         if status != budget.status:
             self.server.update_status(budget.evolve(status=status))
             yield f"allow {key}: {status.disruptions_allowed} of {status.expected_pods}"
@@ -204,7 +206,9 @@ class DisruptionController:
             deadline_ms = min(map(to_ms, status.disrupted_pods.values())) + PATIENCE_MS
             self.loop.queue.add_after(key, deadline_ms - now_ms, now_ms=now_ms)
 
-    def _count(self, budget: PodDisruptionBudget, now_ms: int) -> PodDisruptionBudgetStatus:
+    def _compute_status(
+        self, budget: PodDisruptionBudget, now_ms: int
+    ) -> PodDisruptionBudgetStatus:
         selector = selectors.of(budget.spec.selector)
         candidates = self.pods.cache.by("label", index_key(budget.namespace, budget.spec.selector))
         pods = [pod for pod in candidates if selector.matches(pod.labels)]
@@ -219,7 +223,7 @@ class DisruptionController:
                 f"Failed to calculate the number of expected pods: {error}",
                 now_ms,
             )
-            return _failed(budget.status, str(error), now_ms)
+            return _build_failed_status(budget.status, str(error), now_ms)
         awaited, late = disrupted(dict(budget.status.disrupted_pods), pods, now_ms=now_ms)
         for pod in late:
             self._record_event(pod, "NotDeleted", NOT_DELETED.format(budget.namespace), now_ms)
@@ -242,7 +246,9 @@ class DisruptionController:
         references = {
             pod.controller.uid: (pod, pod.controller) for pod in pods if pod.controller is not None
         }
-        owners = [self._owner(pod, reference) for pod, reference in references.values()]
+        owners = [
+            self._find_scaling_owner(pod, reference) for pod, reference in references.values()
+        ]
         # During a rollout, several ReplicaSets lead to the same Deployment, which counts once.
         replicas_by_owner: dict[str, int] = {
             owner.metadata.uid: 1 if owner.spec.replicas is None else owner.spec.replicas
@@ -250,29 +256,29 @@ class DisruptionController:
         }
         return sum(replicas_by_owner.values())
 
-    def _owner(self, pod: Pod, reference: OwnerReference) -> Any:
+    def _find_scaling_owner(self, pod: Pod, reference: OwnerReference) -> Any:
         """Return the object that sets the number of Pods: the Pod's owner, or the Deployment that
         owns it.
 
         Raises:
             ScaleError: the Pod has no such owner.
         """
-        owner = self._find(pod.namespace, reference)
+        owner = self._resolve_reference(pod.namespace, reference)
         if owner is None:
-            raise ScaleError(_why_unknown(pod, reference))
-        above = owner.controller
-        if above is not None and above.kind == "Deployment":
-            return self._find(pod.namespace, above) or owner
+            raise ScaleError(_explain_missing_owner(pod, reference))
+        grandparent = owner.controller
+        if grandparent is not None and grandparent.kind == "Deployment":
+            return self._resolve_reference(pod.namespace, grandparent) or owner
         return owner
 
-    def _find(self, namespace: str, reference: OwnerReference) -> Any:
+    def _resolve_reference(self, namespace: str, reference: OwnerReference) -> Any:
         informer = self.owners.get(reference.kind)
         if informer is None:
             return None
         owner = informer.cache.get(f"{namespace}/{reference.name}")
         return owner if owner is not None and owner.metadata.uid == reference.uid else None
 
-    def _calm(self, key: str, now_ms: int) -> Iterator[str]:
+    def _clear_stale_disruption(self, key: str, now_ms: int) -> Iterator[str]:
         """Remove the condition `DisruptionTarget` from a Pod that still exists two minutes after
         its disruption.
         """
@@ -282,21 +288,21 @@ class DisruptionController:
         target = condition_of(pod.status.conditions, TARGET)
         if target is None:
             return
-        left_ms = to_ms(target.last_transition_time or to_text(now_ms)) + PATIENCE_MS - now_ms
-        if left_ms > 0:
-            self.loop.queue.add_after(key, left_ms, now_ms=now_ms)
+        remaining_ms = to_ms(target.last_transition_time or to_text(now_ms)) + PATIENCE_MS - now_ms
+        if remaining_ms > 0:
+            self.loop.queue.add_after(key, remaining_ms, now_ms=now_ms)
             return
-        calm = with_condition(
+        conditions = with_condition(
             pod.status.conditions,
             Condition(type=TARGET, status="False", last_transition_time=to_text(now_ms)),
         )
-        self.server.update_status(pod.evolve(status=pod.status.evolve(conditions=calm)))
+        self.server.update_status(pod.evolve(status=pod.status.evolve(conditions=conditions)))
         yield f"calm {pod.key}"
 
-    def _record_event(self, about: ApiObject, reason: str, message: str, now_ms: int) -> None:
+    def _record_event(self, subject: ApiObject, reason: str, message: str, now_ms: int) -> None:
         if self.events is not None:
             self.events.write(
-                about,
+                subject,
                 reason,
                 message,
                 type="Normal" if reason == "NoPods" else "Warning",
@@ -307,22 +313,24 @@ class DisruptionController:
 def is_targeted(pod: Pod) -> bool:
     """Return whether this Pod was marked for disruption but not deleted."""
     target = condition_of(pod.status.conditions, TARGET)
-    is_there = not pod.metadata.deletion_timestamp and pod.status.phase not in FINISHED
+    is_active = not pod.metadata.deletion_timestamp and pod.status.phase not in FINISHED
     return (
-        is_there
+        is_active
         and target is not None
         and target.status == "True"
         and target.reason != "TerminationByKubelet"
     )
 
 
-def _failed(status: PodDisruptionBudgetStatus, why: str, now_ms: int) -> PodDisruptionBudgetStatus:
+def _build_failed_status(
+    status: PodDisruptionBudgetStatus, message: str, now_ms: int
+) -> PodDisruptionBudgetStatus:
     """Return the status of a budget whose Pods cannot be counted: it allows no disruptions."""
     condition = Condition(
         type=ALLOWED,
         status="False",
         reason=FAILED,
-        message=why,
+        message=message,
         observed_generation=status.observed_generation,
         last_transition_time=to_text(now_ms),
     )
@@ -331,7 +339,7 @@ def _failed(status: PodDisruptionBudgetStatus, why: str, now_ms: int) -> PodDisr
     )
 
 
-def _why_unknown(pod: Pod, owner: OwnerReference) -> str:
+def _explain_missing_owner(pod: Pod, owner: OwnerReference) -> str:
     cls = KINDS.get((owner.api_version, owner.kind))
     if cls is None or cls in SCALABLE:
         return f'found no controllers for pod "{pod.name}"'

@@ -97,38 +97,38 @@ class GarbageCollector:
         if change.old is not None and (
             change.new is None or change.new.metadata.uid != change.old.metadata.uid
         ):
-            self._forget(change.old)
+            self._remove_from_graph(change.old)
         if change.new is not None:
-            self._learn(change.new, change.old)
+            self._update_graph(change.new, change.old)
 
-    def _learn(self, new: ApiObject, old: ApiObject | None) -> None:
+    def _update_graph(self, new: ApiObject, old: ApiObject | None) -> None:
         uid = new.metadata.uid
         self.known[uid] = new
-        before = (
+        old_owners = (
             {owner.uid for owner in old.metadata.owner_references} if old is not None else set()
         )
-        after = {owner.uid for owner in new.metadata.owner_references}
-        for owner in sorted(before - after):
-            self._cut(owner, uid)
-        for owner in sorted(after):
+        new_owners = {owner.uid for owner in new.metadata.owner_references}
+        for owner in sorted(old_owners - new_owners):
+            self._remove_edge(owner, uid)
+        for owner in sorted(new_owners):
             self.dependents.setdefault(owner, {})[uid] = None
         # nothing else affects garbage collection
-        if old is None or before != after or _going(new) != _going(old):
+        if old is None or old_owners != new_owners or _deletion_state(new) != _deletion_state(old):
             self.queue.add(uid)
-        for owner in sorted(after | before):
+        for owner in sorted(new_owners | old_owners):
             if owner in self.known and self.known[owner].metadata.deletion_timestamp:
                 self.queue.add(owner)
 
-    def _forget(self, old: ApiObject) -> None:
+    def _remove_from_graph(self, old: ApiObject) -> None:
         uid = old.metadata.uid
         self.known.pop(uid, None)
         for owner in old.metadata.owner_references:
-            self._cut(owner.uid, uid)
+            self._remove_edge(owner.uid, uid)
             self.queue.add(owner.uid)
         for dependent in self.dependents.get(uid, {}):
             self.queue.add(dependent)
 
-    def _cut(self, owner: str, dependent: str) -> None:
+    def _remove_edge(self, owner: str, dependent: str) -> None:
         dependents = self.dependents.get(owner, {})
         dependents.pop(dependent, None)
         if not dependents:
@@ -145,43 +145,47 @@ class GarbageCollector:
         nothing.
         """
         try:
-            yield from self._look(uid, now_ms)
+            yield from self._process_object(uid, now_ms)
         except NotFoundError:
             return
 
-    def _look(self, uid: str, now_ms: int) -> Iterator[str]:
-        node = self.known.get(uid)
-        if node is None:
+    def _process_object(self, uid: str, now_ms: int) -> Iterator[str]:
+        api_object = self.known.get(uid)
+        if api_object is None:
             return
-        meta = node.metadata
+        meta = api_object.metadata
         if meta.deletion_timestamp:
             if ORPHAN in meta.finalizers:
-                yield from self._orphan(node)
+                yield from self._orphan_dependents(api_object)
             elif FOREGROUND in meta.finalizers:
-                yield from self._wait_for_dependents(node, now_ms)
+                yield from self._wait_for_dependents(api_object, now_ms)
             return
         if meta.owner_references:
-            yield from self._judge(node, now_ms)
+            yield from self._attempt_to_delete(api_object, now_ms)
 
-    def _judge(self, api_object: ApiObject, now_ms: int) -> Iterator[str]:
+    def _attempt_to_delete(self, api_object: ApiObject, now_ms: int) -> Iterator[str]:
         """Keep an object that has owners, remove its references to deleted owners, or delete it."""
         references = api_object.metadata.owner_references
-        solid = [owner for owner in references if self._is_solid(api_object, owner)]
-        waiting = [owner for owner in references if self._is_waiting(api_object, owner)]
-        if solid:
-            gone = [owner for owner in references if owner not in solid]
-            if gone:
-                yield self._cut_references(api_object, [owner.uid for owner in gone])
-        elif waiting and (children := self._children(api_object)):
+        live_owners = [owner for owner in references if self._is_owner_alive(api_object, owner)]
+        waiting_owners = [
+            owner for owner in references if self._is_owner_waiting(api_object, owner)
+        ]
+        if live_owners:
+            deleted_owners = [owner for owner in references if owner not in live_owners]
+            if deleted_owners:
+                yield self._remove_owner_references(
+                    api_object, [owner.uid for owner in deleted_owners]
+                )
+        elif waiting_owners and (children := self._list_dependents(api_object)):
             if any(map(_waits_for_dependents, children)):  # probably a cycle of owners
-                yield self._unblock(api_object)
-            yield self._delete(api_object, "Foreground", now_ms)
+                yield self._unblock_owners(api_object)
+            yield self._delete_object(api_object, "Foreground", now_ms)
         else:
-            yield self._delete(api_object, "Background", now_ms)
+            yield self._delete_object(api_object, "Background", now_ms)
 
-    def _owner(self, api_object: ApiObject, reference: OwnerReference) -> ApiObject | None:
+    def _find_owner(self, api_object: ApiObject, reference: OwnerReference) -> ApiObject | None:
         """Return the owner if it exists. An owner in another namespace does not count."""
-        owner = self.known.get(reference.uid) or self._look_up(api_object, reference)
+        owner = self.known.get(reference.uid) or self._fetch_owner(api_object, reference)
         if owner is None or (owner.NAMESPACED and owner.namespace != api_object.namespace):
             return None
         is_same_kind = reference.kind == owner.KIND and _api_group(owner.API_VERSION) == _api_group(
@@ -189,7 +193,7 @@ class GarbageCollector:
         )
         return owner if is_same_kind and owner.name == reference.name else None
 
-    def _look_up(self, api_object: ApiObject, reference: OwnerReference) -> ApiObject | None:
+    def _fetch_owner(self, api_object: ApiObject, reference: OwnerReference) -> ApiObject | None:
         """Read an owner that is not in the graph. Each kind has its own watch, so the collector may
         see a dependent before its owner.
         """
@@ -202,16 +206,16 @@ class GarbageCollector:
             return None
         return owner if owner.metadata.uid == reference.uid else None
 
-    def _is_waiting(self, api_object: ApiObject, reference: OwnerReference) -> bool:
-        owner = self._owner(api_object, reference)
+    def _is_owner_waiting(self, api_object: ApiObject, reference: OwnerReference) -> bool:
+        owner = self._find_owner(api_object, reference)
         return owner is not None and _waits_for_dependents(owner)
 
-    def _is_solid(self, api_object: ApiObject, reference: OwnerReference) -> bool:
+    def _is_owner_alive(self, api_object: ApiObject, reference: OwnerReference) -> bool:
         """Return whether the owner exists and is not waiting for its dependents' deletion."""
-        exists = self._owner(api_object, reference) is not None
-        return exists and not self._is_waiting(api_object, reference)
+        exists = self._find_owner(api_object, reference) is not None
+        return exists and not self._is_owner_waiting(api_object, reference)
 
-    def _children(self, api_object: ApiObject) -> list[ApiObject]:
+    def _list_dependents(self, api_object: ApiObject) -> list[ApiObject]:
         return [
             self.known[uid]
             for uid in self.dependents.get(api_object.metadata.uid, {})
@@ -220,32 +224,32 @@ class GarbageCollector:
 
     def _wait_for_dependents(self, api_object: ApiObject, now_ms: int) -> Iterator[str]:
         """Remove the finalizer of an owner with foreground deletion once no dependent blocks it."""
-        children = self._children(api_object)
+        children = self._list_dependents(api_object)
         blocking = [
             child
             for child in children
-            if any(_blocks(owner, api_object) for owner in child.metadata.owner_references)
+            if any(_blocks_deletion(owner, api_object) for owner in child.metadata.owner_references)
         ]
         if not blocking:
             yield self._drop_finalizer(api_object, FOREGROUND)
         for child in blocking:
             if not child.metadata.deletion_timestamp:
-                yield from self._judge(child, now_ms)
+                yield from self._attempt_to_delete(child, now_ms)
 
-    def _orphan(self, api_object: ApiObject) -> Iterator[str]:
-        for child in self._children(api_object):
-            yield self._cut_references(child, [api_object.metadata.uid])
+    def _orphan_dependents(self, api_object: ApiObject) -> Iterator[str]:
+        for child in self._list_dependents(api_object):
+            yield self._remove_owner_references(child, [api_object.metadata.uid])
         yield self._drop_finalizer(api_object, ORPHAN)
 
     # -- writing -----------------------------------------------------------------------------------
 
-    def _delete(self, api_object: ApiObject, policy: Any, now_ms: int) -> str:
+    def _delete_object(self, api_object: ApiObject, policy: Any, now_ms: int) -> str:
         if ORPHAN in api_object.metadata.finalizers:
             policy = "Orphan"
         elif FOREGROUND in api_object.metadata.finalizers:
             policy = "Foreground"
         uid = api_object.metadata.uid
-        last = self.server.delete(
+        deleted = self.server.delete(
             type(api_object),
             api_object.name,
             namespace=api_object.namespace,
@@ -254,18 +258,18 @@ class GarbageCollector:
             now_ms=now_ms,
         )
         # The watch will confirm the deletion, but until then the object must not be deleted again.
-        self.known[uid] = last
+        self.known[uid] = deleted
         return f"delete {api_object.RESOURCE} {api_object.key} ({policy})"
 
-    def _cut_references(self, api_object: ApiObject, uids: list[str]) -> str:
-        fresh = self._fresh(api_object)
-        kept = tuple(owner for owner in fresh.metadata.owner_references if owner.uid not in uids)
-        self.server.update(fresh.evolve(metadata=fresh.metadata.evolve(owner_references=kept)))
+    def _remove_owner_references(self, api_object: ApiObject, uids: list[str]) -> str:
+        fresh = self._fetch_latest(api_object)
+        owners = tuple(owner for owner in fresh.metadata.owner_references if owner.uid not in uids)
+        self.server.update(fresh.evolve(metadata=fresh.metadata.evolve(owner_references=owners)))
         return f"cut {api_object.RESOURCE} {api_object.key}"
 
-    def _unblock(self, api_object: ApiObject) -> str:
+    def _unblock_owners(self, api_object: ApiObject) -> str:
         """Allow the owners of an object to be deleted before the object itself."""
-        fresh = self._fresh(api_object)
+        fresh = self._fetch_latest(api_object)
         owners = tuple(
             owner.evolve(block_owner_deletion=False) for owner in fresh.metadata.owner_references
         )
@@ -274,12 +278,12 @@ class GarbageCollector:
         return f"unblock the owners of {api_object.RESOURCE} {api_object.key}"
 
     def _drop_finalizer(self, api_object: ApiObject, finalizer: str) -> str:
-        fresh = self._fresh(api_object)
-        kept = tuple(other for other in fresh.metadata.finalizers if other != finalizer)
-        self.server.update(fresh.evolve(metadata=fresh.metadata.evolve(finalizers=kept)))
+        fresh = self._fetch_latest(api_object)
+        finalizers = tuple(other for other in fresh.metadata.finalizers if other != finalizer)
+        self.server.update(fresh.evolve(metadata=fresh.metadata.evolve(finalizers=finalizers)))
         return f"release {api_object.RESOURCE} {api_object.key} ({finalizer})"
 
-    def _fresh(self, api_object: ApiObject) -> ApiObject:
+    def _fetch_latest(self, api_object: ApiObject) -> ApiObject:
         """Read the current version of an object from the API server. Raise an error if a different
         object now has this name.
         """
@@ -310,10 +314,10 @@ def _waits_for_dependents(api_object: ApiObject) -> bool:
     return bool(meta.deletion_timestamp) and FOREGROUND in meta.finalizers
 
 
-def _going(api_object: ApiObject) -> tuple[object, ...]:
+def _deletion_state(api_object: ApiObject) -> tuple[object, ...]:
     """Return whether an object is being deleted, and its finalizers."""
     return api_object.metadata.deletion_timestamp, api_object.metadata.finalizers
 
 
-def _blocks(owner: OwnerReference, api_object: ApiObject) -> bool:
+def _blocks_deletion(owner: OwnerReference, api_object: ApiObject) -> bool:
     return owner.uid == api_object.metadata.uid and bool(owner.block_owner_deletion)

@@ -88,33 +88,35 @@ class NamespaceController:
         if not namespace.metadata.deletion_timestamp or not namespace.spec.finalizers:
             return
         wait_s = longest_s(
-            self._content(name, (Pod,)),
+            self._list_content(name, (Pod,)),
             waited_ms=now_ms - to_ms(namespace.metadata.deletion_timestamp),
         )
-        yield from self._delete(name, (Pod,), now_ms)
-        left = self._content(name, (Pod,))
-        if not left:
-            others = (*OTHERS, *(cls for cls in self.more_kinds() if cls.NAMESPACED))
-            yield from self._delete(name, others, now_ms)
-            left = self._content(name, others)
-        updated = with_rest(namespace, left, now_ms=now_ms)
+        yield from self._delete_content(name, (Pod,), now_ms)
+        remaining = self._list_content(name, (Pod,))
+        if not remaining:
+            other_kinds = (*OTHERS, *(cls for cls in self.more_kinds() if cls.NAMESPACED))
+            yield from self._delete_content(name, other_kinds, now_ms)
+            remaining = self._list_content(name, other_kinds)
+        updated = with_rest(namespace, remaining, now_ms=now_ms)
         if updated is not namespace:
             self.server.update_status(updated)
-        if not left:
+        if not remaining:
             self.server.finalize_namespace(name)
             yield f"finalize {name}"
             return
-        if not wait_s and any(item.metadata.finalizers for item in left):
+        if not wait_s and any(item.metadata.finalizers for item in remaining):
             wait_s = FINALIZER_S
         if not wait_s:
             raise ApiError(f"unexpected items still remain in namespace: {name}")
         self.loop.queue.add_after(name, 1000 * (wait_s // 2 + 1), now_ms=now_ms)
 
-    def _content(self, name: str, kinds: Iterable[type[ApiObject]]) -> list[ApiObject]:
+    def _list_content(self, name: str, kinds: Iterable[type[ApiObject]]) -> list[ApiObject]:
         return [item for cls in kinds for item in self.server.list(cls, namespace=name).items]
 
-    def _delete(self, name: str, kinds: Iterable[type[ApiObject]], now_ms: int) -> Iterator[str]:
-        for item in self._content(name, kinds):
+    def _delete_content(
+        self, name: str, kinds: Iterable[type[ApiObject]], now_ms: int
+    ) -> Iterator[str]:
+        for item in self._list_content(name, kinds):
             if not item.metadata.deletion_timestamp:
                 self.server.delete(
                     type(item), item.name, namespace=name, propagation="Background", now_ms=now_ms

@@ -49,36 +49,41 @@ def with_rest(namespace: Namespace, left: Iterable[ApiObject], *, now_ms: int) -
     >>> with_rest(Namespace(), [], now_ms=0).status.conditions[-1].message
     'All content-preserving finalizers finished'
     """
-    known = {condition.type: condition for condition in namespace.status.conditions}
+    old_conditions = {condition.type: condition for condition in namespace.status.conditions}
     updated = [
         *((name, "False", reason, message) for name, reason, message in FINE),
-        *_rest(list(left)),
+        *_describe_remaining_content(list(left)),
     ]
     if all(
-        name in known and (known[name].status, known[name].message) == (status, message)
+        name in old_conditions
+        and (old_conditions[name].status, old_conditions[name].message) == (status, message)
         for name, status, _, message in updated
     ):
         return namespace
     now = to_text(now_ms)
     conditions = []
     for name, status, reason, message in updated:
-        has_same_status = name in known and known[name].status == status
+        has_same_status = name in old_conditions and old_conditions[name].status == status
         document = {
             "type": name,
             "status": status,
             "reason": reason,
             "message": message,
-            "lastTransitionTime": known[name].last_transition_time if has_same_status else now,
+            "lastTransitionTime": old_conditions[name].last_transition_time
+            if has_same_status
+            else now,
         }
         conditions.append(Condition.of(document))
     return namespace.evolve(status=namespace.status.evolve(conditions=tuple(conditions)))
 
 
-def _rest(left: Sequence[ApiObject]) -> Iterator[tuple[str, str, str, str]]:
+def _describe_remaining_content(
+    remaining: Sequence[ApiObject],
+) -> Iterator[tuple[str, str, str, str]]:
     """Yield type, status, reason and message of the two conditions about remaining content."""
-    kinds = Counter(qualified(type(item)) for item in left)
-    resources = _listed({f"{name}.": number for name, number in kinds.items()}, "has")
-    if left:
+    kinds = Counter(qualified(type(item)) for item in remaining)
+    resources = _format_counts({f"{name}.": number for name, number in kinds.items()}, "has")
+    if remaining:
         yield (
             "NamespaceContentRemaining",
             "True",
@@ -92,9 +97,9 @@ def _rest(left: Sequence[ApiObject]) -> Iterator[tuple[str, str, str, str]]:
             "ContentRemoved",
             "All content successfully removed",
         )
-    if holders := Counter(name for item in left for name in item.metadata.finalizers):
-        held = f"Some content in the namespace has finalizers remaining: {_listed(holders, 'in')}"
-        yield "NamespaceFinalizersRemaining", "True", "SomeFinalizersRemain", held
+    if finalizers := Counter(name for item in remaining for name in item.metadata.finalizers):
+        message = f"Some content in the namespace has finalizers remaining: {_format_counts(finalizers, 'in')}"
+        yield "NamespaceFinalizersRemaining", "True", "SomeFinalizersRemain", message
     else:
         yield (
             "NamespaceFinalizersRemaining",
@@ -104,7 +109,7 @@ def _rest(left: Sequence[ApiObject]) -> Iterator[tuple[str, str, str, str]]:
         )
 
 
-def _listed(counted: Mapping[str, int], word: str) -> str:
+def _format_counts(counts: Mapping[str, int], connective: str) -> str:
     return ", ".join(
-        f"{name} {word} {counted[name]} resource instances" for name in sorted(counted)
+        f"{name} {connective} {counts[name]} resource instances" for name in sorted(counts)
     )

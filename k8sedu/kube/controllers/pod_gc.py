@@ -65,7 +65,7 @@ class PodGarbageCollector:
         self.server = server
         self.most_finished = most_finished
         self.nodes = Informer(server, Node)
-        self.pods = Informer(server, Pod, indexes={"node": node_of, "state": _state})
+        self.pods = Informer(server, Pod, indexes={"node": node_of, "state": _index_by_state})
         self.quarantine: WorkQueue[str] = WorkQueue()
         """Names of nodes that were missing in the last round."""
         self._missing: dict[str, None] = {}
@@ -96,29 +96,37 @@ class PodGarbageCollector:
     def sync(self, _: str, now_ms: int) -> Iterator[str]:
         """Run one round."""
         self.loop.queue.add_after(COLLECT, PERIOD_MS, now_ms=now_ms)
-        leaving = self.pods.cache.by("state", "terminating")
+        terminating = self.pods.cache.by("state", "terminating")
         stuck = [
-            pod for pod in leaving if is_out_of_service(self.nodes.cache.get(pod.spec.node_name))
+            pod
+            for pod in terminating
+            if is_out_of_service(self.nodes.cache.get(pod.spec.node_name))
         ]
-        for pod in (*self._surplus(), *sorted(stuck, key=_age)):
-            yield from self._delete(pod, now_ms)
-        for name in self._gone(now_ms):
+        for pod in (*self._find_surplus_pods(), *sorted(stuck, key=_deletion_order)):
+            yield from self._force_delete(pod, now_ms)
+        for name in self._find_deleted_nodes(now_ms):
             for pod in self.pods.cache.by("node", name):
                 marked = disrupted(
                     pod, "DeletionByPodGC", "PodGC: node no longer exists", now_ms=now_ms
                 )
-                yield from self._delete(pod, now_ms, condition_of(marked.status.conditions, TARGET))
-        for pod in leaving:
+                yield from self._force_delete(
+                    pod, now_ms, condition_of(marked.status.conditions, TARGET)
+                )
+        for pod in terminating:
             if not pod.spec.node_name:
-                yield from self._delete(pod, now_ms)
+                yield from self._force_delete(pod, now_ms)
 
-    def _surplus(self) -> Iterable[Pod]:
+    def _find_surplus_pods(self) -> Iterable[Pod]:
         """Return the finished Pods beyond the limit."""
         finished = self.pods.cache.by("state", "finished")
         surplus = len(finished) - self.most_finished
-        return sorted(finished, key=_age)[:surplus] if self.most_finished and surplus > 0 else ()
+        return (
+            sorted(finished, key=_deletion_order)[:surplus]
+            if self.most_finished and surplus > 0
+            else ()
+        )
 
-    def _gone(self, now_ms: int) -> Iterator[str]:
+    def _find_deleted_nodes(self, now_ms: int) -> Iterator[str]:
         """Yield the nodes that have been missing from the cache for long enough and do not exist on
         the API server either.
         """
@@ -129,12 +137,12 @@ class PodGarbageCollector:
         }
         for name in self._missing:
             self.quarantine.add_after(name, QUARANTINE_MS, now_ms=now_ms)
-        while (freed := self.quarantine.get(now_ms=now_ms)) is not None:
-            self.quarantine.done(freed)
-            if self.nodes.cache.get(freed) is None and not self._exists(freed):
-                yield freed
+        while (due_name := self.quarantine.get(now_ms=now_ms)) is not None:
+            self.quarantine.done(due_name)
+            if self.nodes.cache.get(due_name) is None and not self._node_exists(due_name):
+                yield due_name
 
-    def _exists(self, name: str) -> bool:
+    def _node_exists(self, name: str) -> bool:
         try:
             self.server.get(Node, name)
         except NotFoundError:
@@ -143,7 +151,9 @@ class PodGarbageCollector:
             return True
         return True
 
-    def _delete(self, pod: Pod, now_ms: int, condition: Condition | None = None) -> Iterator[str]:
+    def _force_delete(
+        self, pod: Pod, now_ms: int, condition: Condition | None = None
+    ) -> Iterator[str]:
         """Mark a Pod as failed, and force-delete it. If the API server refuses this, the next round
         retries it.
         """
@@ -174,13 +184,13 @@ def is_out_of_service(node: Node | None) -> bool:
     return not is_true(node.status.conditions, "Ready")
 
 
-def _age(pod: Pod) -> tuple[bool, str, str]:
+def _deletion_order(pod: Pod) -> tuple[bool, str, str]:
     """Return the sort key of a Pod: evicted Pods come first, then the oldest."""
     is_evicted = pod.status.phase == "Failed" and pod.status.reason == "Evicted"
     return not is_evicted, str(pod.metadata.creation_timestamp or ""), pod.name
 
 
-def _state(pod: Pod) -> Iterator[str]:
+def _index_by_state(pod: Pod) -> Iterator[str]:
     if pod.status.phase not in {"Pending", "Running", "Unknown"}:
         yield "finished"
     if pod.metadata.deletion_timestamp:

@@ -175,9 +175,9 @@ def in_words(name: str) -> Words:
     >>> in_words("my-own-controller").en
     'my own controller'
     """
-    listed = CONTROLLERS.get(name)
-    if listed is not None and listed.words is not None:
-        return listed.words
-    about = name.removesuffix("-controller")
-    kind = _KINDS.get(about)
-    return Words(f"{kind or about.replace('-', ' ')} controller", f"{kind or about} 控制器")
+    descriptor = CONTROLLERS.get(name)
+    if descriptor is not None and descriptor.words is not None:
+        return descriptor.words
+    stem = name.removesuffix("-controller")
+    kind = _KINDS.get(stem)
+    return Words(f"{kind or stem.replace('-', ' ')} controller", f"{kind or stem} 控制器")

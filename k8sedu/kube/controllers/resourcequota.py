@@ -96,12 +96,12 @@ class ResourceQuotaController:
             if limited(kind(), quota.spec.hard)
             for item in self.server.list(kind, namespace=quota.namespace).items
         ]
-        new = counted(quota, items)
-        if new != quota:
-            self.server.update_status(new)
-            used: Mapping[str, Any] = new.status.used
+        updated = counted(quota, items)
+        if updated != quota:
+            self.server.update_status(updated)
+            used: Mapping[str, Any] = updated.status.used
             usage = ", ".join(
-                f"{name}={used[name]}/{amount}" for name, amount in new.status.hard.items()
+                f"{name}={used[name]}/{amount}" for name, amount in updated.status.hard.items()
             )
             yield f"count {key}: {usage}"
 

@@ -52,17 +52,17 @@ class RoleAggregationController:
             if "aggregationRule" not in document:
                 continue
             others = [other for other in ordered if other.name != role.name]
-            rules = _selected_rules(document["aggregationRule"] or {}, others)
+            rules = _collect_rules(document["aggregationRule"] or {}, others)
             if rules != (document.get("rules") or []):
                 self.server.update(ClusterRole.of({**document, "rules": rules}))
                 yield f"update {role.name}"
 
 
-def _selected_rules(aggregation: Mapping[str, Any], roles: list[ClusterRole]) -> list[Any]:
+def _collect_rules(aggregation: Mapping[str, Any], roles: list[ClusterRole]) -> list[Any]:
     """Return the rules of the selected roles, each rule once."""
     rules: list[Any] = []
-    for written in aggregation.get("clusterRoleSelectors") or ():
-        selector = selectors.of(LabelSelector.of(written))
+    for selector_document in aggregation.get("clusterRoleSelectors") or ():
+        selector = selectors.of(LabelSelector.of(selector_document))
         for role in roles:
             if selector.matches(role.labels):
                 role_rules = role.document().get("rules") or ()

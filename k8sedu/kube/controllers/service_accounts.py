@@ -88,23 +88,24 @@ class NamespaceDefaults:
         namespace = self.namespaces.cache.get(key)
         if namespace is None or namespace.metadata.deletion_timestamp:
             return
-        item = self.objects.cache.get(f"{key}/{self.name}")
-        if item is None:
-            self.server.create(self._document(now_ms), namespace=key, now_ms=now_ms)
+        existing = self.objects.cache.get(f"{key}/{self.name}")
+        if existing is None:
+            self.server.create(self._build_document(now_ms), namespace=key, now_ms=now_ms)
             yield f"create {key}/{self.name}"
-        elif isinstance(item, ConfigMap) and (
-            item.data != self.document["data"] or DESCRIPTION not in item.metadata.annotations
+        elif isinstance(existing, ConfigMap) and (
+            existing.data != self.document["data"]
+            or DESCRIPTION not in existing.metadata.annotations
         ):
-            annotations = {**item.metadata.annotations, DESCRIPTION: WHY}
+            annotations = {**existing.metadata.annotations, DESCRIPTION: WHY}
             self.server.update(
-                item.evolve(
+                existing.evolve(
                     data=self.document["data"],
-                    metadata=item.metadata.evolve(annotations=annotations),
+                    metadata=existing.metadata.evolve(annotations=annotations),
                 )
             )
             yield f"update {key}/{self.name}"
 
-    def _document(self, now_ms: int) -> dict[str, Any]:
+    def _build_document(self, now_ms: int) -> dict[str, Any]:
         if self.kind is ServiceAccount:
             return self.document
         manager = {

@@ -105,36 +105,43 @@ def allowed(
     3
     """
     if behavior is None:
-        held, memory = _held_down(desired_replicas.wanted, memory, now_ms)
+        stabilized, memory = _stabilize_by_default(desired_replicas.wanted, memory, now_ms)
         reason = "ScaleDownStabilized"
-        replicas, limit = _within(held, desired_replicas)
+        replicas, limit_reason = _apply_default_limits(stabilized, desired_replicas)
     else:
-        held, memory = _held(desired_replicas, behavior, memory, now_ms)
+        stabilized, memory = _stabilize_by_behavior(desired_replicas, behavior, memory, now_ms)
         reason = (
             "ScaleUpStabilized"
             if desired_replicas.wanted >= desired_replicas.now
             else "ScaleDownStabilized"
         )
-        replicas, limit = _at_rate(held, desired_replicas, behavior, memory, now_ms)
-    if held == desired_replicas.wanted:
+        replicas, limit_reason = _apply_policies(
+            stabilized, desired_replicas, behavior, memory, now_ms
+        )
+    if stabilized == desired_replicas.wanted:
         reason = "ReadyForNewScale"
-    return Allowed(replicas, reason, limit, is_limited=replicas != held), memory
+    return Allowed(replicas, reason, limit_reason, is_limited=replicas != stabilized), memory
 
 
 # -- windows ---------------------------------------------------------------------------------------
 
 
-def _held_down(wanted: int, memory: Memory, now_ms: int) -> tuple[int, Memory]:
+def _stabilize_by_default(recommended: int, memory: Memory, now_ms: int) -> tuple[int, Memory]:
     """Return the highest recommendation within the downscale window."""
     since_ms = now_ms - DOWN_WINDOW_S * 1_000
     highest = max(
-        [wanted, *(past.replicas for past in memory.recommended if past.at_ms >= since_ms)]
+        [
+            recommended,
+            *(record.replicas for record in memory.recommended if record.at_ms >= since_ms),
+        ]
     )
-    noted = _noted(memory.recommended, Past(now_ms, wanted), lambda past: past.at_ms < since_ms)
-    return highest, memory._replace(recommended=noted)
+    records = _add_record(
+        memory.recommended, Past(now_ms, recommended), lambda record: record.at_ms < since_ms
+    )
+    return highest, memory._replace(recommended=records)
 
 
-def _held(
+def _stabilize_by_behavior(
     desired_replicas: DesiredReplicas, behavior: ScalingBehavior, memory: Memory, now_ms: int
 ) -> tuple[int, Memory]:
     """Return the current count, changed only as much as all recommendations in the window
@@ -142,30 +149,34 @@ def _held(
     """
     up = behavior.scale_up or ScalingRules()
     down = behavior.scale_down or ScalingRules()
-    up_ms = now_ms - 1_000 * (up.stabilization_window_seconds or 0)
+    up_cutoff_ms = now_ms - 1_000 * (up.stabilization_window_seconds or 0)
     window_s = down.stabilization_window_seconds
-    down_ms = now_ms - 1_000 * (DOWN_WINDOW_S if window_s is None else window_s)
-    in_up_window = [past.replicas for past in memory.recommended if past.at_ms > up_ms]
-    in_down_window = [past.replicas for past in memory.recommended if past.at_ms > down_ms]
+    down_cutoff_ms = now_ms - 1_000 * (DOWN_WINDOW_S if window_s is None else window_s)
+    in_up_window = [record.replicas for record in memory.recommended if record.at_ms > up_cutoff_ms]
+    in_down_window = [
+        record.replicas for record in memory.recommended if record.at_ms > down_cutoff_ms
+    ]
     lowest = min([desired_replicas.wanted, *in_up_window])
     highest = max([desired_replicas.wanted, *in_down_window])
-    oldest_ms = min(up_ms, down_ms)
-    noted = _noted(
+    oldest_ms = min(up_cutoff_ms, down_cutoff_ms)
+    records = _add_record(
         memory.recommended,
         Past(now_ms, desired_replicas.wanted),
-        lambda past: past.at_ms < oldest_ms,
+        lambda record: record.at_ms < oldest_ms,
     )
-    return min(max(desired_replicas.now, lowest), highest), memory._replace(recommended=noted)
+    return min(max(desired_replicas.now, lowest), highest), memory._replace(recommended=records)
 
 
-def _noted(pasts: tuple[Past, ...], new: Past, is_over: Callable[[Past], bool]) -> tuple[Past, ...]:
+def _add_record(
+    records: tuple[Past, ...], new: Past, is_expired: Callable[[Past], bool]
+) -> tuple[Past, ...]:
     """Return the records with a new one added. It replaces an expired record, so that the list
     stays short.
     """
-    for place in reversed(range(len(pasts))):
-        if is_over(pasts[place]):
-            return (*pasts[:place], new, *pasts[place + 1 :])
-    return (*pasts, new)
+    for index in reversed(range(len(records))):
+        if is_expired(records[index]):
+            return (*records[:index], new, *records[index + 1 :])
+    return (*records, new)
 
 
 # -- limits ----------------------------------------------------------------------------------------
@@ -185,42 +196,42 @@ def _lower_limit(rate_limit: int, min_replicas: int) -> tuple[int, str]:
     return min_replicas, "TooFewReplicas"
 
 
-def _within(held: int, desired_replicas: DesiredReplicas) -> tuple[int, str]:
+def _apply_default_limits(stabilized: int, desired_replicas: DesiredReplicas) -> tuple[int, str]:
     """Keep the count between the minimum and the maximum, and at most at twice the current number
     of Pods, or at 4 if that is greater.
     """
-    rate = max(2 * desired_replicas.now, 4)
-    most, reason = _upper_limit(rate, desired_replicas.most)
-    if held < desired_replicas.least:
+    rate_limit = max(2 * desired_replicas.now, 4)
+    highest, reason = _upper_limit(rate_limit, desired_replicas.most)
+    if stabilized < desired_replicas.least:
         return desired_replicas.least, "TooFewReplicas"
-    return (most, reason) if held > most else (held, "DesiredWithinRange")
+    return (highest, reason) if stabilized > highest else (stabilized, "DesiredWithinRange")
 
 
-def _at_rate(
-    held: int,
+def _apply_policies(
+    stabilized: int,
     desired_replicas: DesiredReplicas,
     behavior: ScalingBehavior,
     memory: Memory,
     now_ms: int,
 ) -> tuple[int, str]:
     """Keep the count between the minimum and the maximum, and within the configured policies."""
-    if held > desired_replicas.now and behavior.scale_up is not None:
-        rate = max(
+    if stabilized > desired_replicas.now and behavior.scale_up is not None:
+        rate_limit = max(
             desired_replicas.now,
             most_allowed(desired_replicas.now, behavior.scale_up, memory, now_ms=now_ms),
         )
-        most, reason = _upper_limit(rate, desired_replicas.most)
-        if held > most:
-            return most, reason
-    elif held < desired_replicas.now and behavior.scale_down is not None:
-        rate = min(
+        highest, reason = _upper_limit(rate_limit, desired_replicas.most)
+        if stabilized > highest:
+            return highest, reason
+    elif stabilized < desired_replicas.now and behavior.scale_down is not None:
+        rate_limit = min(
             desired_replicas.now,
             least_allowed(desired_replicas.now, behavior.scale_down, memory, now_ms=now_ms),
         )
-        least, reason = _lower_limit(rate, desired_replicas.least)
-        if held < least:
-            return least, reason
-    return held, "DesiredWithinRange"
+        lowest, reason = _lower_limit(rate_limit, desired_replicas.least)
+        if stabilized < lowest:
+            return lowest, reason
+    return stabilized, "DesiredWithinRange"
 
 
 def most_allowed(now: int, rules: ScalingRules, memory: Memory, *, now_ms: int) -> int:
@@ -235,15 +246,15 @@ def most_allowed(now: int, rules: ScalingRules, memory: Memory, *, now_ms: int) 
     """
     if rules.select_policy == "Disabled" or not rules.policies:
         return now
-    reached = []
+    limits = []
     for policy in rules.policies:
-        start = _at_start(now, policy.period_seconds, memory, now_ms)
-        reached.append(
+        start = _replicas_at_period_start(now, policy.period_seconds, memory, now_ms)
+        limits.append(
             start + policy.value
             if policy.type == "Pods"
             else ceil(start * (1 + policy.value / 100))
         )
-    return min(reached) if rules.select_policy == "Min" else max(reached)
+    return min(limits) if rules.select_policy == "Min" else max(limits)
 
 
 def least_allowed(now: int, rules: ScalingRules, memory: Memory, *, now_ms: int) -> int:
@@ -257,25 +268,25 @@ def least_allowed(now: int, rules: ScalingRules, memory: Memory, *, now_ms: int)
     """
     if rules.select_policy == "Disabled" or not rules.policies:
         return now
-    reached = []
+    limits = []
     for policy in rules.policies:
-        start = _at_start(now, policy.period_seconds, memory, now_ms)
-        reached.append(
+        start = _replicas_at_period_start(now, policy.period_seconds, memory, now_ms)
+        limits.append(
             start - policy.value if policy.type == "Pods" else int(start * (1 - policy.value / 100))
         )
-    return max(reached) if rules.select_policy == "Min" else min(reached)
+    return max(limits) if rules.select_policy == "Min" else min(limits)
 
 
-def _at_start(now: int, period_s: int, memory: Memory, now_ms: int) -> int:
+def _replicas_at_period_start(replicas: int, period_s: int, memory: Memory, now_ms: int) -> int:
     """Return the count at the start of the period, computed from the changes that this autoscaler
     made.
     """
     since_ms = now_ms - 1_000 * period_s
-    return now - _changed(memory.added, since_ms) + _changed(memory.removed, since_ms)
+    return replicas - _sum_changes(memory.added, since_ms) + _sum_changes(memory.removed, since_ms)
 
 
-def _changed(pasts: Sequence[Past], since_ms: int) -> int:
-    return sum(past.replicas for past in pasts if past.at_ms > since_ms)
+def _sum_changes(records: Sequence[Past], since_ms: int) -> int:
+    return sum(record.replicas for record in records if record.at_ms > since_ms)
 
 
 def rescaled(
@@ -289,8 +300,14 @@ def rescaled(
     rules = behavior.scale_up if after > before else behavior.scale_down
     if not rules:
         return memory
-    over_ms = now_ms - 1_000 * max((policy.period_seconds for policy in rules.policies), default=0)
+    cutoff_ms = now_ms - 1_000 * max(
+        (policy.period_seconds for policy in rules.policies), default=0
+    )
     new = Past(now_ms, abs(after - before))
     if after > before:
-        return memory._replace(added=_noted(memory.added, new, lambda past: past.at_ms < over_ms))
-    return memory._replace(removed=_noted(memory.removed, new, lambda past: past.at_ms < over_ms))
+        return memory._replace(
+            added=_add_record(memory.added, new, lambda record: record.at_ms < cutoff_ms)
+        )
+    return memory._replace(
+        removed=_add_record(memory.removed, new, lambda record: record.at_ms < cutoff_ms)
+    )

@@ -111,84 +111,84 @@ class HorizontalPodAutoscalerController:
 
     def sync(self, key: str, now_ms: int) -> Iterator[str]:
         """Sync one autoscaler, and queue it again after the usual period, whatever the result."""
-        stored = self.autoscalers.cache.get(key)
-        if stored is None:
+        autoscaler = self.autoscalers.cache.get(key)
+        if autoscaler is None:
             return
         self.loop.queue.add_after(key, self.options.sync_ms, now_ms=now_ms)
         try:
-            scale = self._scale(stored)
+            scale = self._read_scale(autoscaler)
         except ApiError as error:
-            self._record_event(stored, "FailedGetScale", str(error), now_ms)
+            self._record_event(autoscaler, "FailedGetScale", str(error), now_ms)
             message = f"the HPA controller was unable to get the target's current scale: {error}"
             conditions = said(
-                stored.status.conditions,
+                autoscaler.status.conditions,
                 ABLE,
                 "FailedGetScale",
                 message,
                 now_ms=now_ms,
                 status="False",
             )
-            self._report(stored, stored.status.evolve(conditions=conditions), now_ms)
+            self._write_status(autoscaler, autoscaler.status.evolve(conditions=conditions), now_ms)
             return
         decision = decide(
-            stored,
+            autoscaler,
             scale.replicas,
-            lambda: self._recommended_replicas(stored, scale, now_ms),
+            lambda: self._recommend_replicas(autoscaler, scale, now_ms),
             self.memories.get(key, Memory()),
             now_ms=now_ms,
         )
         self.memories[key] = decision.memory
         for event in decision.recommendation.events:
-            self._record_event(stored, *event, now_ms)
-        yield from self._carry_out(stored, scale, decision, now_ms)
+            self._record_event(autoscaler, *event, now_ms)
+        yield from self._apply_decision(autoscaler, scale, decision, now_ms)
 
-    def _scale(self, stored: HorizontalPodAutoscaler) -> Scale:
+    def _read_scale(self, autoscaler: HorizontalPodAutoscaler) -> Scale:
         """Read the scale of the target.
 
         Raises:
             ApiError: the target does not exist, or its kind has no scale subresource.
         """
-        target = stored.spec.scale_target_ref
+        target = autoscaler.spec.scale_target_ref
         cls = SPOKEN.get(target.kind.lower())
         if (
             cls is None
             or target.kind not in {cls.KIND, cls.KIND.lower()}
             or group(cls) != target.api_version.rpartition("/")[0]
         ):
-            raise NotFoundError(_no_match(target))
+            raise NotFoundError(_describe_unknown_kind(target))
         if cls not in SCALABLE:
             raise NotFoundError("the server could not find the requested resource")
-        scaled: Any = self.server.get(cls, target.name, namespace=stored.namespace)
-        wanted = scaled.spec.selector
+        workload: Any = self.server.get(cls, target.name, namespace=autoscaler.namespace)
+        spec_selector = workload.spec.selector
         selector = (
-            selectors.of(wanted)
-            if isinstance(wanted, LabelSelector | None)
-            else selectors.of_labels(wanted)
+            selectors.of(spec_selector)
+            if isinstance(spec_selector, LabelSelector | None)
+            else selectors.of_labels(spec_selector)
         )
         return Scale(
-            scaled,
-            1 if scaled.spec.replicas is None else scaled.spec.replicas,
-            scaled.status.replicas,
+            workload,
+            1 if workload.spec.replicas is None else workload.spec.replicas,
+            workload.status.replicas,
             selector,
         )
 
-    def _recommended_replicas(
-        self, stored: HorizontalPodAutoscaler, scale: Scale, now_ms: int
+    def _recommend_replicas(
+        self, autoscaler: HorizontalPodAutoscaler, scale: Scale, now_ms: int
     ) -> MetricsRecommendation:
         """Return the number of replicas that the metrics recommend, or an error if several
         autoscalers scale the same Pods.
         """
-        self._selectors[stored.key] = scale.selector
+        self._selectors[autoscaler.key] = scale.selector
         pods = tuple(
             pod
-            for pod in self.pods.cache.by("namespace", stored.namespace)
+            for pod in self.pods.cache.by("namespace", autoscaler.namespace)
             if scale.selector.matches(pod.labels)
         )
-        others = self._others(stored, pods)
-        if others:
+        conflicting = self._find_conflicting_autoscalers(autoscaler, pods)
+        if conflicting:
             message = (
                 f"pods by selector {scale.selector} are controlled by multiple HPAs:"
-                f" [{' '.join(others)}]"
+                f" [{' '.join(conflicting)}]"
             )
             return MetricsRecommendation(
                 None,
@@ -196,58 +196,62 @@ class HorizontalPodAutoscalerController:
                 events=(("AmbiguousSelector", message),),
                 error=message,
             )
-        tolerance = tolerance_of(stored.spec.behavior, self.options.tolerance)
+        tolerance = tolerance_of(autoscaler.spec.behavior, self.options.tolerance)
         workload = Workload(
             pods, scale.replicas, scale.counted, now_ms, tolerance, self.options.cpu_initialization
         )
         return recommended_replicas(
-            stored.spec.metrics,
-            MetricsQuery(self.metrics, stored.namespace, str(scale.selector), workload),
+            autoscaler.spec.metrics,
+            MetricsQuery(self.metrics, autoscaler.namespace, str(scale.selector), workload),
         )
 
-    def _others(self, stored: HorizontalPodAutoscaler, pods: tuple[Pod, ...]) -> list[str]:
+    def _find_conflicting_autoscalers(
+        self, stored: HorizontalPodAutoscaler, pods: tuple[Pod, ...]
+    ) -> list[str]:
         """Return all autoscalers that scale these Pods if there is more than one, because they
         would undo each other's changes.
         """
-        mine = [
+        synced_keys = [
             autoscaler.key
             for autoscaler in self.autoscalers.cache.by("namespace", stored.namespace)
             if autoscaler.key in self._selectors
         ]
-        if len(mine) < 2:
+        if len(synced_keys) < 2:
             return []
-        named = [
-            key for key in mine if any(self._selectors[key].matches(pod.labels) for pod in pods)
+        matching_keys = [
+            key
+            for key in synced_keys
+            if any(self._selectors[key].matches(pod.labels) for pod in pods)
         ]
-        if len(named) < 2:
+        if len(matching_keys) < 2:
             return []
-        names = [key.partition("/")[2] for key in sorted(named)]
+        names = [key.partition("/")[2] for key in sorted(matching_keys)]
         # Go prints the key of an autoscaler as `{name namespace}`.
         return [f"{{{name} {stored.namespace}}}" for name in names]
 
     # -- writing -----------------------------------------------------------------------------------
 
-    def _carry_out(
-        self, stored: HorizontalPodAutoscaler, scale: Scale, decision: Decision, now_ms: int
+    def _apply_decision(
+        self, autoscaler: HorizontalPodAutoscaler, scale: Scale, decision: Decision, now_ms: int
     ) -> Iterator[str]:
         """Change the number of replicas if necessary, and update the conditions."""
         before = scale.replicas
         after = decision.replicas
         conditions = decision.conditions
-        scaled_at = stored.status.last_scale_time
-        wanted = stored.status.desired_replicas if after is None else after
+        scaled_at = autoscaler.status.last_scale_time
+        desired = autoscaler.status.desired_replicas if after is None else after
         if after is not None and after != before:
             try:
                 self.server.patch(
                     type(scale.found),
                     scale.found.name,
-                    {"spec": {"replicas": after}, **_as_owner(scale.found)},
-                    namespace=stored.namespace,
+                    {"spec": {"replicas": after}, **_build_ownership_patch(scale.found)},
+                    namespace=autoscaler.namespace,
                     subresource="scale",
                 )
             except ApiError as error:
                 self._record_event(
-                    stored,
+                    autoscaler,
                     "FailedRescale",
                     f"New size: {after}; reason: {decision.reason}; error: {error}",
                     now_ms,
@@ -256,14 +260,18 @@ class HorizontalPodAutoscalerController:
                 conditions = said(
                     conditions, ABLE, "FailedUpdateScale", message, now_ms=now_ms, status="False"
                 )
-                wanted = stored.status.desired_replicas
+                desired = autoscaler.status.desired_replicas
             else:
                 yield f"scale {scale.found.name} {before} {after}"
-                self.memories[stored.key] = rescaled(
-                    decision.memory, stored.spec.behavior, before=before, after=after, now_ms=now_ms
+                self.memories[autoscaler.key] = rescaled(
+                    decision.memory,
+                    autoscaler.spec.behavior,
+                    before=before,
+                    after=after,
+                    now_ms=now_ms,
                 )
                 self._record_event(
-                    stored,
+                    autoscaler,
                     "SuccessfulRescale",
                     f"New size: {after}; reason: {decision.reason}",
                     now_ms,
@@ -273,63 +281,70 @@ class HorizontalPodAutoscalerController:
                 scaled_at = to_text(now_ms)
         status = HorizontalPodAutoscalerStatus(
             current_replicas=before,
-            desired_replicas=wanted,
+            desired_replicas=desired,
             conditions=conditions,
             current_metrics=decision.recommendation.status,
         )
         if scaled_at:
             status = status.evolve(last_scale_time=scaled_at)
-        self._report(stored, status, now_ms)
+        self._write_status(autoscaler, status, now_ms)
         if after is None:
             self._record_event(
-                stored, "FailedComputeMetricsReplicas", decision.recommendation.error, now_ms
+                autoscaler, "FailedComputeMetricsReplicas", decision.recommendation.error, now_ms
             )
 
     def _record_event(
-        self, stored: HorizontalPodAutoscaler, reason: str, message: str, now_ms: int
+        self, autoscaler: HorizontalPodAutoscaler, reason: str, message: str, now_ms: int
     ) -> None:
         if self.events is not None:
             is_normal = reason == "SuccessfulRescale"
             self.events.write(
-                stored, reason, message, type="Normal" if is_normal else "Warning", now_ms=now_ms
+                autoscaler,
+                reason,
+                message,
+                type="Normal" if is_normal else "Warning",
+                now_ms=now_ms,
             )
 
-    def _report(
-        self, stored: HorizontalPodAutoscaler, status: HorizontalPodAutoscalerStatus, now_ms: int
+    def _write_status(
+        self,
+        autoscaler: HorizontalPodAutoscaler,
+        status: HorizontalPodAutoscalerStatus,
+        now_ms: int,
     ) -> None:
         """Write the status if it has changed."""
-        if status != stored.status:
+        if status != autoscaler.status:
             try:
-                self.server.update_status(stored.evolve(status=status))
+                self.server.update_status(autoscaler.evolve(status=status))
             except ApiError as error:
-                self._record_event(stored, "FailedUpdateStatus", str(error), now_ms)
+                self._record_event(autoscaler, "FailedUpdateStatus", str(error), now_ms)
 
 
-def _no_match(target: ScaleTarget) -> str:
+def _describe_unknown_kind(target: ScaleTarget) -> str:
     """Return the API server's message about an unknown kind.
 
-    >>> _no_match(ScaleTarget(api_version="apps/v1", kind="Deploy", name="web"))
+    >>> _describe_unknown_kind(ScaleTarget(api_version="apps/v1", kind="Deploy", name="web"))
     'no matches for kind "Deploy" in group "apps"'
     """
     return f'no matches for kind "{target.kind}" in group "{target.api_version.rpartition("/")[0]}"'
 
 
-def _as_owner(found: ApiObject) -> dict[str, Any]:
+def _build_ownership_patch(target: ApiObject) -> dict[str, Any]:
     """Return the change that makes the controller manager the field manager of `replicas`, so that
     a client that applies a different number gets a conflict. The change is empty if there are no
     field managers.
 
     >>> kubectl = {"manager": "kubectl", "fieldsV1": {"f:spec": {"f:replicas": {}, "f:paused": {}}}}
     >>> web = ApiObject.of({"metadata": {"name": "web", "managedFields": [kubectl]}})
-    >>> owners = _as_owner(web)["metadata"]["managedFields"]
+    >>> owners = _build_ownership_patch(web)["metadata"]["managedFields"]
     >>> [(owner["manager"], owner["fieldsV1"]) for owner in owners]
     [('kubectl', {'f:spec': {'f:paused': {}}}),
     ('kube-controller-manager', {'f:spec': {'f:replicas': {}}})]
     """
-    if not found.metadata.managed_fields:
+    if not target.metadata.managed_fields:
         return {}
     owners = []
-    for entry in plain(found.metadata.managed_fields):
+    for entry in plain(target.metadata.managed_fields):
         fields = entry.get("fieldsV1") or {}
         spec = {name: part for name, part in fields.get("f:spec", {}).items() if name != REPLICAS}
         owned = {name: part for name, part in fields.items() if name != "f:spec"}
@@ -337,12 +352,12 @@ def _as_owner(found: ApiObject) -> dict[str, Any]:
             owned["f:spec"] = spec
         if owned:
             owners.append({**entry, "fieldsV1": owned})
-    mine = {
+    controller_entry = {
         "manager": "kube-controller-manager",
         "operation": "Update",
-        "apiVersion": found.API_VERSION,
+        "apiVersion": target.API_VERSION,
         "fieldsType": "FieldsV1",
         "fieldsV1": {"f:spec": {REPLICAS: {}}},
         "subresource": "scale",
     }
-    return {"metadata": {"managedFields": [*owners, mine]}}
+    return {"metadata": {"managedFields": [*owners, controller_entry]}}

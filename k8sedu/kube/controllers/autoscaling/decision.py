@@ -66,14 +66,14 @@ def decide(
         now_ms: the time.
     """
     spec = found.spec
-    least = spec.min_replicas
-    scale_found = "the HPA controller was able to get the target's current scale"
+    min_replicas = spec.min_replicas
+    scale_message = "the HPA controller was able to get the target's current scale"
     conditions = said(
-        found.status.conditions, ABLE, "SucceededGetScale", scale_found, now_ms=now_ms
+        found.status.conditions, ABLE, "SucceededGetScale", scale_message, now_ms=now_ms
     )
     if not memory.recommended:
         memory = memory._replace(recommended=(Past(now_ms, replicas),))
-    if not replicas and least:
+    if not replicas and min_replicas:
         message = "scaling is disabled since the replica count of the target is zero"
         return Decision(
             0,
@@ -87,9 +87,9 @@ def decide(
             memory,
             "Current number of replicas above Spec.MaxReplicas",
         )
-    if replicas < least:
+    if replicas < min_replicas:
         return Decision(
-            least, conditions, memory, "Current number of replicas below Spec.MinReplicas"
+            min_replicas, conditions, memory, "Current number of replicas below Spec.MinReplicas"
         )
     recommendation = recommend()
     if recommendation.replicas is None:
@@ -100,19 +100,26 @@ def decide(
             recommendation=recommendation,
         )
     conditions = said(conditions, ACTIVE, *recommendation.active, now_ms=now_ms)
-    may, memory = allowed(
-        DesiredReplicas(replicas, recommendation.replicas, least, spec.max_replicas),
+    limits, memory = allowed(
+        DesiredReplicas(replicas, recommendation.replicas, min_replicas, spec.max_replicas),
         spec.behavior,
         memory,
         now_ms=now_ms,
     )
-    conditions = said(conditions, ABLE, may.stabilized, MESSAGES[may.stabilized], now_ms=now_ms)
-    is_limited: Literal["True", "False"] = "True" if may.is_limited else "False"
     conditions = said(
-        conditions, LIMITED, may.limited, MESSAGES[may.limited], now_ms=now_ms, status=is_limited
+        conditions, ABLE, limits.stabilized, MESSAGES[limits.stabilized], now_ms=now_ms
+    )
+    is_limited: Literal["True", "False"] = "True" if limits.is_limited else "False"
+    conditions = said(
+        conditions,
+        LIMITED,
+        limits.limited,
+        MESSAGES[limits.limited],
+        now_ms=now_ms,
+        status=is_limited,
     )
     reason = _explain_rescale(recommendation.name, replicas, recommendation.replicas)
-    return Decision(may.replicas, conditions, memory, reason, recommendation)
+    return Decision(limits.replicas, conditions, memory, reason, recommendation)
 
 
 def _explain_rescale(metric_name: str, current: int, recommended: int) -> str:

@@ -70,14 +70,14 @@ def recommended_replicas(metrics: Sequence[Metric], query: MetricsQuery) -> Metr
     measurements = [measured(metric, query) for metric in metrics]
     valid = [measurement for measurement in measurements if not measurement.error]
     failed = [measurement for measurement in measurements if measurement.error]
-    best = max(valid, key=lambda found: found.replicas, default=Measured())
+    highest = max(valid, key=lambda measurement: measurement.replicas, default=Measured())
     recommendation = MetricsRecommendation(
-        best.replicas,
+        highest.replicas,
         active=(
             "ValidMetricFound",
-            f"the HPA was able to successfully calculate a replica count from {best.name}",
+            f"the HPA was able to successfully calculate a replica count from {highest.name}",
         ),
-        name=best.name,
+        name=highest.name,
         status=tuple(measurement.status for measurement in measurements),
         events=tuple(measurement.event for measurement in failed),
     )
@@ -87,7 +87,7 @@ def recommended_replicas(metrics: Sequence[Metric], query: MetricsQuery) -> Metr
         f"invalid metrics ({len(failed)} invalid out of {len(measurements)}), first error is:"
         f" {failed[0].error}"
     )
-    if valid and best.replicas >= query.workload.replicas:
+    if valid and highest.replicas >= query.workload.replicas:
         return recommendation
     reason, text = failed[0].event
     return recommendation._replace(
@@ -100,20 +100,20 @@ def recommended_replicas(metrics: Sequence[Metric], query: MetricsQuery) -> Metr
 def measured(metric: Metric, query: MetricsQuery) -> Measured:
     """Evaluate one metric."""
     source = metric.source
-    about = READERS[metric.type]
+    reader = READERS[metric.type]
     try:
-        proposal = about.read(source, query)
+        proposal = reader.read(source, query)
     except MetricsError as error:
-        text, whole = about.failed(source, str(error))
-        return Measured(event=(f"FailedGet{metric.type}Metric", text), error=whole)
+        event_message, full_error = reader.failed(source, str(error))
+        return Measured(event=(f"FailedGet{metric.type}Metric", event_message), error=full_error)
     return Measured(
         proposal.replicas,
-        about.name(source),
-        Metric(type=metric.type, **{SOURCES[metric.type]: _current(source, proposal)}),
+        reader.name(source),
+        Metric(type=metric.type, **{SOURCES[metric.type]: _build_metric_status(source, proposal)}),
     )
 
 
-def _current(metric: MetricSource, proposal: Proposal) -> MetricSource:
+def _build_metric_status(metric: MetricSource, proposal: Proposal) -> MetricSource:
     """Return the metric's status, which contains the current value instead of the target."""
     is_total = metric.target.value is not None and metric.target.average_value is None
     amount = Quantity.of_nano(
@@ -137,7 +137,7 @@ class Reader(NamedTuple):
     """Return the event about an error, and the text for the message about all metrics."""
 
 
-def _samples(metric: MetricSource, query: MetricsQuery) -> Mapping[str, Sample]:
+def _fetch_samples(metric: MetricSource, query: MetricsQuery) -> Mapping[str, Sample]:
     client, namespace, selector, workload = query
     try:
         return client.resource(
@@ -151,9 +151,9 @@ def _samples(metric: MetricSource, query: MetricsQuery) -> Mapping[str, Sample]:
         raise MetricsError(f"unable to get metrics for resource {metric.name}: {error}") from None
 
 
-def _resource(metric: MetricSource, query: MetricsQuery) -> Proposal:
+def _read_resource_metric(metric: MetricSource, query: MetricsQuery) -> Proposal:
     target = metric.target
-    samples = _samples(metric, query)
+    samples = _fetch_samples(metric, query)
     if target.average_value is not None:
         return by_average(
             query.workload, samples, target.average_value.milli_value, resource=metric.name
@@ -164,7 +164,7 @@ def _resource(metric: MetricSource, query: MetricsQuery) -> Proposal:
     )
 
 
-def _pods(metric: MetricSource, query: MetricsQuery) -> Proposal:
+def _read_pods_metric(metric: MetricSource, query: MetricsQuery) -> Proposal:
     client, namespace, selector, workload = query
     name = metric.metric.name
     target = metric.target.average_value or Quantity(0)
@@ -175,22 +175,22 @@ def _pods(metric: MetricSource, query: MetricsQuery) -> Proposal:
     return by_average(workload, samples, target.milli_value)
 
 
-def _object(metric: MetricSource, query: MetricsQuery) -> Proposal:
+def _read_object_metric(metric: MetricSource, query: MetricsQuery) -> Proposal:
     name = metric.metric.name
-    about = metric.described_object
+    subject = metric.described_object
     namespace = query.namespace
     try:
         value = query.client.object(
-            name, namespace=namespace, about=about, now_ms=query.workload.now_ms
+            name, namespace=namespace, about=subject, now_ms=query.workload.now_ms
         )
     except MetricsError as error:  # the real message has this order, too
         raise MetricsError(
-            f"unable to get metric {name}: {about.kind} on {namespace} {about.name}/{error}"
+            f"unable to get metric {name}: {subject.kind} on {namespace} {subject.name}/{error}"
         ) from None
-    return _shared(metric, query.workload, value)
+    return _propose_for_shared_value(metric, query.workload, value)
 
 
-def _external(metric: MetricSource, query: MetricsQuery) -> Proposal:
+def _read_external_metric(metric: MetricSource, query: MetricsQuery) -> Proposal:
     name = metric.metric.name
     selector = metric.metric.selector
     namespace = query.namespace
@@ -202,10 +202,10 @@ def _external(metric: MetricSource, query: MetricsQuery) -> Proposal:
         raise MetricsError(
             f"unable to get external metric {namespace}/{name}/{selectors.in_go(selector)}: {error}"
         ) from None
-    return _shared(metric, query.workload, sum(values))
+    return _propose_for_shared_value(metric, query.workload, sum(values))
 
 
-def _shared(metric: MetricSource, workload: Workload, value: int) -> Proposal:
+def _propose_for_shared_value(metric: MetricSource, workload: Workload, value: int) -> Proposal:
     """Return the recommended count for a value that all Pods share. Its target is either a total or
     an average per Pod.
     """
@@ -228,23 +228,23 @@ def _shared_name(metric: MetricSource) -> str:
     return f"external metric {metric.metric.name}({selectors.in_go(metric.metric.selector)})"
 
 
-def _resource_failed(metric: MetricSource, error: str) -> tuple[str, str]:
+def _describe_resource_error(metric: MetricSource, error: str) -> tuple[str, str]:
     measure = "usage" if metric.target.average_value is not None else "utilization"
     text = f"failed to get {metric.name} {measure}: {error}"
-    whose = f"{metric.container} container" if metric.container else f"{metric.name} resource"
-    return text, f"failed to get {whose} metric value: {text}"
+    subject = f"{metric.container} container" if metric.container else f"{metric.name} resource"
+    return text, f"failed to get {subject} metric value: {text}"
 
 
-def _object_failed(metric: MetricSource, error: str) -> tuple[str, str]:
-    inner = (
+def _describe_object_error(metric: MetricSource, error: str) -> tuple[str, str]:
+    cause = (
         f"failed to get {metric.metric.name} object metric: {error}"
         if metric.target.average_value is not None
         else error
     )
-    return error, f"failed to get object metric value: {inner}"
+    return error, f"failed to get object metric value: {cause}"
 
 
-def _external_failed(metric: MetricSource, error: str) -> tuple[str, str]:
+def _describe_external_error(metric: MetricSource, error: str) -> tuple[str, str]:
     name = metric.metric.name
     description = (
         f"{name} external metric"
@@ -258,13 +258,13 @@ def _external_failed(metric: MetricSource, error: str) -> tuple[str, str]:
 
 
 READERS = {
-    "Resource": Reader(_resource, _resource_name, _resource_failed),
-    "ContainerResource": Reader(_resource, _resource_name, _resource_failed),
+    "Resource": Reader(_read_resource_metric, _resource_name, _describe_resource_error),
+    "ContainerResource": Reader(_read_resource_metric, _resource_name, _describe_resource_error),
     "Pods": Reader(
-        _pods,
+        _read_pods_metric,
         lambda source: f"pods metric {source.metric.name}",
         lambda _, error: (error, f"failed to get pods metric value: {error}"),
     ),
-    "Object": Reader(_object, _shared_name, _object_failed),
-    "External": Reader(_external, _shared_name, _external_failed),
+    "Object": Reader(_read_object_metric, _shared_name, _describe_object_error),
+    "External": Reader(_read_external_metric, _shared_name, _describe_external_error),
 }

@@ -106,13 +106,13 @@ class Share(NamedTuple):
         """Like `ReplicaCalculator.read`. The percentage is truncated to an integer, as in the real
         controller.
         """
-        known = [pod for pod in used if pod in self.requests]
-        total = sum(map(used.__getitem__, known))
-        requested = sum(map(self.requests.__getitem__, known))
+        pods = [pod for pod in used if pod in self.requests]
+        total = sum(map(used.__getitem__, pods))
+        requested = sum(map(self.requests.__getitem__, pods))
         if not requested:
             raise MetricsError("no metrics returned matched known pods")
         percent = total * 100 // requested
-        return percent / self.target, Proposal(0, total // len(known), percent)
+        return percent / self.target, Proposal(0, total // len(pods), percent)
 
     def busy(self, pod: str) -> int:
         """Return the Pod's request, or the target if it is higher."""
@@ -148,9 +148,9 @@ def by_utilization(
     Raises:
         MetricsError: no Pod has a sample that counts, or a Pod has no request.
     """
-    groups, used = _counted(workload, samples, resource)
+    groups, usage = _select_usable_samples(workload, samples, resource)
     requests = {pod.name: request_of(pod, resource, container) for pod in workload.pods}
-    return _proposed(workload, groups, used, Share(requests, target))
+    return _propose_replicas(workload, groups, usage, Share(requests, target))
 
 
 def by_average(
@@ -173,7 +173,9 @@ def by_average(
     Raises:
         MetricsError: no Pod has a sample that counts.
     """
-    return _proposed(workload, *_counted(workload, samples, resource), Average(target))
+    return _propose_replicas(
+        workload, *_select_usable_samples(workload, samples, resource), Average(target)
+    )
 
 
 def by_total(workload: Workload, value: int, target: int) -> Proposal:
@@ -198,28 +200,28 @@ def by_part(workload: Workload, value: int, target: int) -> Proposal:
     """Return how many Pods are needed so that each Pod's share of the value is the target
     average.
     """
-    there = workload.counted
-    ratio = value / (target * there) if there else inf
-    replicas = there if workload.tolerance.covers(ratio) else min(MOST, ceil(value / target))
-    average = -(-value // there) if there else 0  # integer division, rounded up
+    pod_count = workload.counted
+    ratio = value / (target * pod_count) if pod_count else inf
+    replicas = pod_count if workload.tolerance.covers(ratio) else min(MOST, ceil(value / target))
+    average = -(-value // pod_count) if pod_count else 0  # integer division, rounded up
     return Proposal(replicas, average)
 
 
 # -- Pods without usable samples -------------------------------------------------------------------
 
 
-def _counted(
+def _select_usable_samples(
     workload: Workload, samples: Mapping[str, Sample], resource: str
 ) -> tuple[Groups, dict[str, int]]:
     """Return the groups of Pods, and the samples that count."""
     if not workload.pods:
         raise MetricsError("no pods returned by selector while calculating replica count")
     groups = grouped(workload, samples, resource)
-    out = {*groups.ignored, *groups.unready}
-    used = {pod: sample.value for pod, sample in samples.items() if pod not in out}
-    if not used:
+    excluded = {*groups.ignored, *groups.unready}
+    usage = {pod: sample.value for pod, sample in samples.items() if pod not in excluded}
+    if not usage:
         raise MetricsError("did not receive metrics for targeted pods (pods might be unready)")
-    return groups, used
+    return groups, usage
 
 
 def grouped(workload: Workload, samples: Mapping[str, Sample], resource: str) -> Groups:
@@ -238,26 +240,26 @@ def grouped(workload: Workload, samples: Mapping[str, Sample], resource: str) ->
             unready.append(meta.name)
         elif sample is None:
             missing.append(meta.name)
-        elif resource == "cpu" and _is_young(status, sample, workload):
+        elif resource == "cpu" and _is_initializing(status, sample, workload):
             unready.append(meta.name)
         else:
             ready += 1
     return Groups(ready, tuple(unready), tuple(missing), tuple(ignored))
 
 
-def _is_young(status: PodStatus, sample: Sample, workload: Workload) -> bool:
+def _is_initializing(status: PodStatus, sample: Sample, workload: Workload) -> bool:
     """Return whether this Pod's CPU usage may still be caused by its start."""
-    readiness = _readiness(status)
+    readiness = _read_readiness(status)
     if readiness is None:
         return True
-    is_out, since_ms, started_ms = readiness
+    is_unready, since_ms, started_ms = readiness
     if workload.now_ms < started_ms + workload.cpu_initialization.initialization_ms:
-        return is_out or sample.at_ms < since_ms + sample.window_ms
-    return is_out and since_ms < started_ms + workload.cpu_initialization.readiness_ms
+        return is_unready or sample.at_ms < since_ms + sample.window_ms
+    return is_unready and since_ms < started_ms + workload.cpu_initialization.readiness_ms
 
 
 @memoized
-def _readiness(status: PodStatus) -> tuple[bool, int, int] | None:
+def _read_readiness(status: PodStatus) -> tuple[bool, int, int] | None:
     """Return whether a Pod is unready, the time when that last changed, and its start time."""
     condition = condition_of(status.conditions, "Ready")
     if condition is None or not status.start_time:
@@ -269,27 +271,31 @@ def _readiness(status: PodStatus) -> tuple[bool, int, int] | None:
     )
 
 
-def _proposed(
-    workload: Workload, groups: Groups, used: dict[str, int], calculator: ReplicaCalculator
+def _propose_replicas(
+    workload: Workload, groups: Groups, usage: dict[str, int], calculator: ReplicaCalculator
 ) -> Proposal:
     """Return the recommended count. Pods without a sample can only make the change smaller."""
-    now = workload.replicas
-    ratio, measured = calculator.read(used)
-    with_unready = bool(groups.unready) and ratio > 1.0
-    if not with_unready and not groups.missing:
-        steady = workload.tolerance.covers(ratio)
-        return measured._replace(replicas=now if steady else min(MOST, ceil(ratio * groups.ready)))
+    current = workload.replicas
+    ratio, proposal = calculator.read(usage)
+    counts_unready = bool(groups.unready) and ratio > 1.0
+    if not counts_unready and not groups.missing:
+        is_within_tolerance = workload.tolerance.covers(ratio)
+        return proposal._replace(
+            replicas=current if is_within_tolerance else min(MOST, ceil(ratio * groups.ready))
+        )
     if ratio != 1.0:
-        used = used | {pod: calculator.busy(pod) if ratio < 1.0 else 0 for pod in groups.missing}
-    if with_unready:
-        used = used | dict.fromkeys(groups.unready, 0)
-    again, _ = calculator.read(used)
-    count = min(MOST, ceil(again * len(used)))
-    is_turned = ratio < 1.0 < again or again < 1.0 < ratio
-    goes_wrong = (again < 1.0 and count > now) or (again > 1.0 and count < now)
-    if workload.tolerance.covers(again) or is_turned or goes_wrong:
-        return measured._replace(replicas=now)
-    return measured._replace(replicas=count)
+        usage = usage | {pod: calculator.busy(pod) if ratio < 1.0 else 0 for pod in groups.missing}
+    if counts_unready:
+        usage = usage | dict.fromkeys(groups.unready, 0)
+    adjusted_ratio, _ = calculator.read(usage)
+    count = min(MOST, ceil(adjusted_ratio * len(usage)))
+    is_reversed = ratio < 1.0 < adjusted_ratio or adjusted_ratio < 1.0 < ratio
+    contradicts_ratio = (adjusted_ratio < 1.0 and count > current) or (
+        adjusted_ratio > 1.0 and count < current
+    )
+    if workload.tolerance.covers(adjusted_ratio) or is_reversed or contradicts_ratio:
+        return proposal._replace(replicas=current)
+    return proposal._replace(replicas=count)
 
 
 # -- requests --------------------------------------------------------------------------------------
@@ -301,29 +307,29 @@ def request_of(pod: Pod, resource: str, container: str = "") -> int:
     Raises:
         MetricsError: there is no request, so the percentage cannot be computed.
     """
-    asked = _request(pod.spec, resource, container)
-    if isinstance(asked, int):
-        return asked
-    raise MetricsError(f"{asked} {pod.name}")
+    amount_or_error = _sum_requests(pod.spec, resource, container)
+    if isinstance(amount_or_error, int):
+        return amount_or_error
+    raise MetricsError(f"{amount_or_error} {pod.name}")
 
 
 @memoized
-def _request(spec: PodSpec, resource: str, container: str) -> int | str:
+def _sum_requests(spec: PodSpec, resource: str, container: str) -> int | str:
     """Return the amount, or the start of the error message that names the missing request."""
-    own = spec.resources.requests if spec.resources is not None else {}
-    if not container and any(map(is_pod_level, own)):
+    pod_requests = spec.resources.requests if spec.resources is not None else {}
+    if not container and any(map(is_pod_level, pod_requests)):
         return (
-            own[resource].milli_value
-            if resource in own
+            pod_requests[resource].milli_value
+            if resource in pod_requests
             else f"missing pod-level request for {resource} in Pod"
         )
     running: Iterable[Container] = (*spec.containers, *filter(is_sidecar, spec.init_containers))
-    asked = 0
+    total = 0
     for template in running:
         if container in {"", template.name}:
             if resource not in template.resources.requests:
                 return f"missing request for {resource} in container {template.name} of Pod"
-            asked += template.resources.requests[resource].milli_value
+            total += template.resources.requests[resource].milli_value
             if container:
-                return asked
-    return asked if not container else f"container {container} not found in Pod"
+                return total
+    return total if not container else f"container {container} not found in Pod"

@@ -110,9 +110,9 @@ class Api:
     def get(self, kind: str, name: str, namespace: str | None = None) -> Document | None:
         """Return an object from the cache, or None."""
         cls = self._caches.kind(kind)
-        room = self._namespace_of(cls, namespace)
-        found = self._caches.find(cls, f"{room}/{name}" if room else name)
-        return None if found is None else as_received(found)
+        object_namespace = self._namespace_of(cls, namespace)
+        cached = self._caches.find(cls, f"{object_namespace}/{name}" if object_namespace else name)
+        return None if cached is None else as_received(cached)
 
     def list(
         self, kind: str, owner: Document | None = None, namespace: str | None = None, **labels: str
@@ -127,18 +127,18 @@ class Api:
             labels: only objects with these labels, such as `app="shop"`.
         """
         cls = self._caches.kind(kind)
-        room = self._namespace if namespace is None else namespace
+        target_namespace = self._namespace if namespace is None else namespace
         uid = "" if owner is None else owner["metadata"]["uid"]
 
         def is_wanted(item: ApiObject) -> bool:
-            if room and cls.NAMESPACED and item.namespace != room:
+            if target_namespace and cls.NAMESPACED and item.namespace != target_namespace:
                 return False
             if uid and all(reference.uid != uid for reference in item.metadata.owner_references):
                 return False
             return all(item.labels.get(name) == value for name, value in labels.items())
 
-        found = self._caches.select(cls, is_wanted)
-        return [as_received(item) for item in sorted(found, key=attrgetter("key"))]
+        matches = self._caches.select(cls, is_wanted)
+        return [as_received(item) for item in sorted(matches, key=attrgetter("key"))]
 
     def read(self, kind: str, name: str, namespace: str | None = None) -> Document:
         """Return an object from the API server.
@@ -166,7 +166,7 @@ class Api:
             metadata = manifest.get("metadata") or {}
             owners = [*(metadata.get("ownerReferences") or ()), reference_to(owner)]
             manifest = {**manifest, "metadata": {**metadata, "ownerReferences": owners}}
-        return as_received(self._server.create(self._object(manifest)))
+        return as_received(self._server.create(self._parse_document(manifest)))
 
     def update(self, found: Document) -> Document:
         """Replace an object with a changed copy, but keep its status. Return the new version.
@@ -174,7 +174,7 @@ class Api:
         Raises:
             ConflictError: the object has changed since this copy was made.
         """
-        return as_received(self._server.update(self._object(found)))
+        return as_received(self._server.update(self._parse_document(found)))
 
     def status(self, found: Document, **fields: Any) -> Document:
         """Change fields in the status of an object. Return the new version.
@@ -183,10 +183,10 @@ class Api:
             ConflictError: the object has changed since this copy was made.
         """
         status = {**(found.get("status") or {}), **fields}
-        item = self._object({**found, "status": status})
-        has_own_part = "status" in item.SUBRESOURCES
-        write = self._server.update_status if has_own_part else self._server.update
-        return as_received(write(item))
+        api_object = self._parse_document({**found, "status": status})
+        has_subresource = "status" in api_object.SUBRESOURCES
+        write = self._server.update_status if has_subresource else self._server.update
+        return as_received(write(api_object))
 
     def delete(
         self, kind: str, name: str, namespace: str | None = None, uid: str | None = None
@@ -203,9 +203,9 @@ class Api:
     def event(self, found: Document, reason: str, message: str, type: str = "Normal") -> None:  # noqa: A002 (the name of the field)
         """Write an event about an object, which `kubectl describe` shows."""
         meta = found["metadata"]
-        moment = to_text(self._caches.now_us // 1_000)
-        about = {name: found.get(name, "") for name in ("apiVersion", "kind")}
-        about |= {name: meta.get(name, "") for name in ("name", "namespace", "uid")}
+        timestamp = to_text(self._caches.now_us // 1_000)
+        involved_object = {name: found.get(name, "") for name in ("apiVersion", "kind")}
+        involved_object |= {name: meta.get(name, "") for name in ("name", "namespace", "uid")}
         event_metadata = {
             "generateName": f"{meta['name']}.",
             "namespace": meta.get("namespace") or "default",
@@ -214,29 +214,29 @@ class Api:
             "apiVersion": "v1",
             "kind": "Event",
             "metadata": event_metadata,
-            "involvedObject": about,
+            "involvedObject": involved_object,
             "reason": reason,
             "message": message,
             "type": type,
             "count": 1,
-            "firstTimestamp": moment,
-            "lastTimestamp": moment,
+            "firstTimestamp": timestamp,
+            "lastTimestamp": timestamp,
             "source": {"component": self._name},
         }
         self._server.create(Event.of(document))
 
-    def _object(self, document: Any) -> ApiObject:
+    def _parse_document(self, document: Any) -> ApiObject:
         """Return an object to send, with its kind and its namespace."""
         if not isinstance(document, Mapping) or "kind" not in document:
             raise BadRequestError(
                 f"got {document!r}, expected a dict with a kind, as in a manifest"
             )
         cls = self._caches.kind(document["kind"], document.get("apiVersion") or "")
-        found = read(cls, {**document, "apiVersion": cls.API_VERSION})
-        if cls.NAMESPACED and not found.namespace:
+        api_object = read(cls, {**document, "apiVersion": cls.API_VERSION})
+        if cls.NAMESPACED and not api_object.namespace:
             namespace = self._namespace_of(cls)
-            found = found.evolve(metadata=found.metadata.evolve(namespace=namespace))
-        return found
+            api_object = api_object.evolve(metadata=api_object.metadata.evolve(namespace=namespace))
+        return api_object
 
     def _namespace_of(self, cls: type[ApiObject], namespace: str | None = None) -> str:
         """Return the namespace of a single object, or "" if its kind has no namespaces. An object
@@ -260,9 +260,9 @@ def reference_to(owner: Document) -> Document:
     'u1'
     """
     meta = owner["metadata"]
-    named = {"apiVersion": owner["apiVersion"], "kind": owner["kind"]}
-    named |= {"name": meta["name"], "uid": meta["uid"]}
-    return {**named, "controller": True, "blockOwnerDeletion": True}
+    identity = {"apiVersion": owner["apiVersion"], "kind": owner["kind"]}
+    identity |= {"name": meta["name"], "uid": meta["uid"]}
+    return {**identity, "controller": True, "blockOwnerDeletion": True}
 
 
 def key_of_owner(found: ApiObject, cls: type[ApiObject]) -> str:

@@ -80,9 +80,9 @@ class Controller:
     defined: tuple[Any, ...] = field(default=(), init=False, repr=False, compare=False)
 
     def __post_init__(self) -> None:
-        _check(self.reconcile)
+        _check_reconcile_function(self.reconcile)
         watches = (self.watches,) if isinstance(self.watches, str) else tuple(self.watches)
-        definition = _text(self.definition)
+        definition = _read_definition(self.definition)
         documents = tuple(part.value for part in manifest.parts(definition, "the definition"))
         kind = self.kind or _defined_kind(documents)
         values: dict[str, Any] = {
@@ -119,19 +119,23 @@ class Controller:
             source = read_text(file)
         except (OSError, TextInputError) as error:
             raise ControllerError(f"cannot read {path}, expected a Python file ({error})") from None
-        names = _run(source, str(file))
-        if "reconcile" not in names:
+        variables = _execute_source(source, str(file))
+        if "reconcile" not in variables:
             raise ControllerError(f"{path} has no function {ARGUMENTS}")
-        in_file = {
-            "definition": names.get("DEFINITION", ""),
-            "watches": names.get("WATCHES", names.get("WATCH", ("Pod",))),
+        file_settings = {
+            "definition": variables.get("DEFINITION", ""),
+            "watches": variables.get("WATCHES", variables.get("WATCH", ("Pod",))),
         }
-        given = {name: value for name, value in settings.items() if value is not None}
-        if not (given.get("kind") or given.get("definition") or in_file["definition"]):
+        overrides = {name: value for name, value in settings.items() if value is not None}
+        if not (
+            overrides.get("kind") or overrides.get("definition") or file_settings["definition"]
+        ):
             raise ControllerError(
                 f"{path} has no DEFINITION, expected the text or the file of a {DEFINITION}"
             )
-        return cls(names["reconcile"], **{**in_file, **given}, file=str(file), source=source)
+        return cls(
+            variables["reconcile"], **{**file_settings, **overrides}, file=str(file), source=source
+        )
 
     def start(self) -> Reconcile:
         """Return the function as it is right after its process has started: with its variables
@@ -139,7 +143,7 @@ class Controller:
         """
         if not self.source:
             return fresh(self.reconcile)
-        function: Reconcile = _run(self.source, self.file)["reconcile"]
+        function: Reconcile = _execute_source(self.source, self.file)["reconcile"]
         return function
 
     def replaced(self, **settings: Any) -> Controller:
@@ -153,17 +157,17 @@ def controllers_of(given: Any) -> tuple[Controller, ...]:
     Raises:
         ControllerError: one of the values is not a `Controller`.
     """
-    found = (given,) if isinstance(given, Controller) or callable(given) else tuple(given)
-    for item in found:
-        if not isinstance(item, Controller):
-            name = getattr(item, "__name__", repr(item))
+    controllers = (given,) if isinstance(given, Controller) or callable(given) else tuple(given)
+    for controller in controllers:
+        if not isinstance(controller, Controller):
+            name = getattr(controller, "__name__", repr(controller))
             raise ControllerError(
                 f"got {name}, expected a controller: kube.Controller({name}, definition=…)"
             )
-    return found
+    return controllers
 
 
-def _check(function: Any) -> None:
+def _check_reconcile_function(function: Any) -> None:
     """Raise an error unless this is a function with two arguments, the object and the API."""
     if not callable(function):
         raise ControllerError(f"got {function!r}, expected a function {ARGUMENTS}")
@@ -180,7 +184,7 @@ def _check(function: Any) -> None:
         return
 
 
-def _text(definition: str | Path) -> str:
+def _read_definition(definition: str | Path) -> str:
     """Return the text of a definition, which may be in a file."""
     if isinstance(definition, str):
         text = definition.strip()
@@ -210,7 +214,7 @@ def _defined_kind(documents: Sequence[Any]) -> str:
 
 
 @lru_cache(maxsize=64)
-def _compiled(source: str, file: str) -> CodeType:
+def _compile_source(source: str, file: str) -> CodeType:
     return compile(source, file, "exec")
 
 
@@ -219,18 +223,18 @@ def _folder_of(file: Path) -> str:
     return str(file.resolve().parent)
 
 
-def _run(source: str, file: str) -> dict[str, Any]:
+def _execute_source(source: str, file: str) -> dict[str, Any]:
     """Run the code of a file and return its variables."""
     folder = _folder_of(Path(file).absolute())
     if folder not in sys.path:
         sys.path.append(folder)  # the controller may import other files of its folder
-    names: dict[str, Any] = {"__name__": Path(file).stem, "__file__": file}
+    variables: dict[str, Any] = {"__name__": Path(file).stem, "__file__": file}
     try:
-        exec(_compiled(source, file), names)
+        exec(_compile_source(source, file), variables)
     except SyntaxError as error:
         raise ControllerError(f"{file}, line {error.lineno}: {error.msg}") from None
     except (Exception, SystemExit) as error:
         raise ControllerError(
             f"{file} stops before it defines reconcile: {type(error).__name__}: {error}"
         ) from error
-    return names
+    return variables

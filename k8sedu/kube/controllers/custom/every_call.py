@@ -118,36 +118,45 @@ def every_call(reconcile: Callable[[Any, Any], Any], objects: Iterable[Document]
         objects: the objects of the controller's kind, in each state that users can create.
     """
     world = World({}, {})
-    for found in objects:
-        world.add_state(found)
+    for document in objects:
+        world.add_state(document)
     # Calls reveal new states and objects, which allow new calls. So repeat a short exploration
     # until the world stops growing, and only then run the full one.
-    most = FIRST_CALLS
-    known = (0, 0)
+    max_calls = FIRST_CALLS
+    world_size = (0, 0)
     while True:
         steps: dict[str, int] = {}
         calls = {
-            state: _numbered(_explored(reconcile, found, world, most), steps)
-            for state, found in list(world.states.items())
+            state: _number_steps(_explore_calls(reconcile, document, world, max_calls), steps)
+            for state, document in list(world.states.items())
         }
-        before = known
-        known = (len(world.states), len(world.created))
-        if before == known and most == CALLS_MAX:
-            return _table(calls, [json.loads(step) for step in steps])
-        most = CALLS_MAX if before == known else FIRST_CALLS
+        previous_size = world_size
+        world_size = (len(world.states), len(world.created))
+        if previous_size == world_size and max_calls == CALLS_MAX:
+            return _build_table(calls, [json.loads(step) for step in steps])
+        max_calls = CALLS_MAX if previous_size == world_size else FIRST_CALLS
 
 
-def _table(calls: dict[str, int], steps: Sequence[tuple[Ask, dict[str, int]]]) -> dict[str, Any]:
+def _build_table(
+    calls: dict[str, int], steps: Sequence[tuple[Ask, dict[str, int]]]
+) -> dict[str, Any]:
     """Return the table. Each read or request is listed once, and the steps refer to it by
     number.
     """
-    asks: dict[str, int] = {}
-    numbered = [[asks.setdefault(json.dumps(ask), len(asks)), then] for ask, then in steps]
-    return {"calls": calls, "asks": [json.loads(ask) for ask in asks], "steps": numbered}
+    request_numbers: dict[str, int] = {}
+    numbered = [
+        [request_numbers.setdefault(json.dumps(request), len(request_numbers)), next_steps]
+        for request, next_steps in steps
+    ]
+    return {
+        "calls": calls,
+        "asks": [json.loads(request) for request in request_numbers],
+        "steps": numbered,
+    }
 
 
-def _explored(
-    reconcile: Callable[[Any, Any], Any], found: Document, world: World, most: int
+def _explore_calls(
+    reconcile: Callable[[Any, Any], Any], document: Document, world: World, max_calls: int
 ) -> Document:
     """Return the tree of all calls with an object: the first read or request of the function, and
     for each answer, what the function does next. An error that the function does not handle always
@@ -155,38 +164,40 @@ def _explored(
     """
     root: Document = {}
     unhandled: set[str] = set()
-    waiting: list[tuple[tuple[int, ...], str]] = [((), "")]
-    for choices, failure in waiting:  # breadth-first: the list grows during the loop
+    queue: list[tuple[tuple[int, ...], str]] = [((), "")]
+    for choices, failure in queue:  # breadth-first: the list grows during the loop
         if failure in unhandled:
             continue
-        call = ImaginedApi(found, world, choices)
-        end = call.run(reconcile)
-        if end:
-            _insert(root, call.asked, end)
+        call = ImaginedApi(document, world, choices)
+        outcome = call.run(reconcile)
+        if outcome:
+            _insert_call(root, call.asked, outcome)
         elif failure:
             unhandled.add(failure)
         taken = [choice.taken for choice in call.choices]
         # Choices after the planned ones took answer 0. Plan a call for each of their other answers.
-        for place, choice in list(enumerate(call.choices))[len(choices) :]:
-            for other, possible in enumerate(choice.failures[1:], 1):
-                if len(waiting) < most and possible not in unhandled:
-                    waiting.append(((*taken[:place], other), possible))
+        for position, choice in list(enumerate(call.choices))[len(choices) :]:
+            for alternative, alternative_failure in enumerate(choice.failures[1:], 1):
+                if len(queue) < max_calls and alternative_failure not in unhandled:
+                    queue.append(((*taken[:position], alternative), alternative_failure))
     return root
 
 
-def _insert(node: Document, asked: Sequence[tuple[Ask, str]], end: Ask) -> None:
+def _insert_call(node: Document, exchanges: Sequence[tuple[Ask, str]], outcome: Ask) -> None:
     """Add the requests and answers of one call to the tree."""
-    for ask, answer in asked:
-        if node.setdefault("ask", ask) != ask:
+    for request, answer in exchanges:
+        if node.setdefault("ask", request) != request:
             return  # the function is not deterministic
         node = node.setdefault("then", {}).setdefault(answer, {})
-    node.setdefault("ask", end)
+    node.setdefault("ask", outcome)
 
 
-def _numbered(node: Document, steps: dict[str, int]) -> int:
+def _number_steps(node: Document, steps: dict[str, int]) -> int:
     """Store a tree as numbered steps, each only once, and return the number of its root."""
-    then = {answer: _numbered(inner, steps) for answer, inner in node.get("then", {}).items()}
-    step = json.dumps([node.get("ask", ["return", None]), then], sort_keys=True, default=str)
+    next_steps = {
+        answer: _number_steps(child, steps) for answer, child in node.get("then", {}).items()
+    }
+    step = json.dumps([node.get("ask", ["return", None]), next_steps], sort_keys=True, default=str)
     return steps.setdefault(step, len(steps))
 
 
@@ -213,7 +224,7 @@ class ImaginedApi:
         """All objects that the function has received. The position of an object is its version.
         """
         self._failure: ApiError | None = None
-        self._reconciled = self._show(found)
+        self._reconciled = self._add_version(found)
 
     def run(self, reconcile: Callable[[Any, Any], Any]) -> Ask:
         """Call the function, and return how the call ended. Return an empty list if the function
@@ -231,140 +242,148 @@ class ImaginedApi:
                 return []
             return ["raise", type(error).__name__, str(error)]
 
-    def _choose(self, *failures: str) -> int:
+    def _choose_answer(self, *failures: str) -> int:
         """Return the number of the planned answer, and record which answers were possible."""
-        place = len(self.choices)
-        taken = self._planned[place] if place < len(self._planned) else 0
+        position = len(self.choices)
+        taken = self._planned[position] if position < len(self._planned) else 0
         self.choices.append(Choice(taken, failures))
         return taken
 
-    def _ask(self, *ask: Any) -> None:
+    def _record_request(self, *request: Any) -> None:
         """Record a read or request of the function. The answer is added later."""
         if len(self.asked) >= ASKS_MAX:
             raise EndlessCallError
-        self.asked.append((json.loads(json.dumps(ask, default=str)), ""))
+        self.asked.append((json.loads(json.dumps(request, default=str)), ""))
 
-    def _answer(self, answer: str) -> None:
+    def _record_answer(self, answer: str) -> None:
         request, _ = self.asked[-1]
         self.asked[-1] = (request, answer)
 
-    def _show(self, found: Document) -> Document:
+    def _add_version(self, document: Document) -> Document:
         """Return an object with a UID and a version."""
-        name = found.get("metadata", {}).get("name", "")
-        uid = f"{found.get('kind')}/{name}"
-        metadata = {**found.get("metadata", {}), "uid": uid}
+        name = document.get("metadata", {}).get("name", "")
+        uid = f"{document.get('kind')}/{name}"
+        metadata = {**document.get("metadata", {}), "uid": uid}
         metadata |= {"namespace": "default", "resourceVersion": str(len(self._versions))}
-        self._versions.append(copy.deepcopy({"apiVersion": "v1", **found, "metadata": metadata}))
+        self._versions.append(copy.deepcopy({"apiVersion": "v1", **document, "metadata": metadata}))
         return copy.deepcopy(self._versions[-1])
 
     # -- reading -----------------------------------------------------------------------------------
 
-    def _is_there(self, kind: str, name: str) -> bool:
+    def _is_cached(self, kind: str, name: str) -> bool:
         """Return whether the cache has an object. The answer stays the same during a call, until
         the function itself creates or deletes the object.
         """
         key = kind, name
         if key not in self._exists:
             # Neither answer is a failure: 0 means that the object is absent, and 1 that it exists.
-            self._exists[key] = key in self._world.created and self._choose("", "") == 1
+            self._exists[key] = key in self._world.created and self._choose_answer("", "") == 1
         return self._exists[key]
 
     def get(self, kind: str, name: str, namespace: str | None = None) -> Document | None:
         """Return an object from the cache, or None."""
-        self._ask("get", kind, name, namespace)
-        if not self._is_there(kind, name):
+        self._record_request("get", kind, name, namespace)
+        if not self._is_cached(kind, name):
             return None
-        self._answer("yes")
-        return self._show(self._world.created[kind, name])
+        self._record_answer("yes")
+        return self._add_version(self._world.created[kind, name])
 
     def list(
         self, kind: str, owner: Document | None = None, namespace: str | None = None, **labels: str
     ) -> list[Document]:
         """Return objects from the cache."""
         uid = "" if owner is None else owner["metadata"]["uid"]
-        self._ask("list", kind, uid, namespace, labels)
-        found = []
-        for (other, name), item in sorted(self._world.created.items()):
+        self._record_request("list", kind, uid, namespace, labels)
+        matches = []
+        for (item_kind, name), item in sorted(self._world.created.items()):
             metadata = item["metadata"]
             owners = [reference["uid"] for reference in metadata.get("ownerReferences") or ()]
-            has = metadata.get("labels") or {}
-            if other != kind or (uid and uid not in owners):
+            item_labels = metadata.get("labels") or {}
+            if item_kind != kind or (uid and uid not in owners):
                 continue
-            has_labels = all(has.get(key) == value for key, value in labels.items())
-            if has_labels and self._is_there(kind, name):
-                found.append(item)
-        self._answer(" ".join(item["metadata"]["name"] for item in found))
-        return [self._show(item) for item in found]
+            has_labels = all(item_labels.get(key) == value for key, value in labels.items())
+            if has_labels and self._is_cached(kind, name):
+                matches.append(item)
+        self._record_answer(" ".join(item["metadata"]["name"] for item in matches))
+        return [self._add_version(item) for item in matches]
 
     def read(self, kind: str, name: str, namespace: str | None = None) -> Document:
         """Return an object from the API server."""
-        self._request("read", kind, name, namespace)
-        return self._show(self._world.created.get((kind, name)) or self._named(kind, name))
+        self._attempt_request("read", kind, name, namespace)
+        return self._add_version(
+            self._world.created.get((kind, name)) or self._default_object(kind, name)
+        )
 
-    def _named(self, kind: str, name: str) -> Document:
+    def _default_object(self, kind: str, name: str) -> Document:
         """Return the reconciled object if it has this kind and name, or else an empty object."""
-        own = self._reconciled["kind"], self._reconciled["metadata"]["name"]
+        reconciled_key = self._reconciled["kind"], self._reconciled["metadata"]["name"]
         return (
-            self._reconciled if own == (kind, name) else {"kind": kind, "metadata": {"name": name}}
+            self._reconciled
+            if reconciled_key == (kind, name)
+            else {"kind": kind, "metadata": {"name": name}}
         )
 
     # -- writing -----------------------------------------------------------------------------------
 
-    def _request(self, verb: str, *ask: Any) -> None:
+    def _attempt_request(self, verb: str, *arguments: Any) -> None:
         """Record a request, and raise an error if it is chosen to fail."""
-        self._ask(verb, *ask)
+        self._record_request(verb, *arguments)
         request = json.dumps(self.asked[-1][0])
-        taken = self._choose("", *(f"{kind.__name__} {request}" for kind in ERRORS[verb]))
-        if taken:
-            self._fail(ERRORS[verb][taken - 1])
+        answer_number = self._choose_answer(
+            "", *(f"{error_class.__name__} {request}" for error_class in ERRORS[verb])
+        )
+        if answer_number:
+            self._fail_request(ERRORS[verb][answer_number - 1])
 
-    def _fail(self, error_class: type[ApiError]) -> NoReturn:
-        self._answer(error_class.__name__)
+    def _fail_request(self, error_class: type[ApiError]) -> NoReturn:
+        self._record_answer(error_class.__name__)
         self._failure = error_class("the API server refuses the request")
         raise self._failure
 
     def create(self, manifest: Document, owner: Document | None = None) -> Document:
         """Create an object."""
         uid = "" if owner is None else owner["metadata"]["uid"]
-        self._request("create", manifest, uid)
-        found = copy.deepcopy(dict(manifest))
-        metadata = found.setdefault("metadata", {})
+        self._attempt_request("create", manifest, uid)
+        created = copy.deepcopy(dict(manifest))
+        metadata = created.setdefault("metadata", {})
         if owner is not None:
             reference = {"kind": owner["kind"], "name": owner["metadata"]["name"], "uid": uid}
             metadata["ownerReferences"] = [*(metadata.get("ownerReferences") or ()), reference]
         name = str(metadata.get("name", ""))
-        key = (str(found.get("kind")), name)
+        key = (str(created.get("kind")), name)
         if name and len(self._world.created) < OBJECTS_MAX:
-            self._world.created.setdefault(key, found)
+            self._world.created.setdefault(key, created)
         self._exists.pop(key, None)  # the cache may or may not include it
-        return self._show(found)
+        return self._add_version(created)
 
     def update(self, found: Document) -> Document:
         """Replace an object with a changed copy."""
         metadata = found["metadata"]
         version = metadata.get("resourceVersion")
-        same = [
-            shown for shown in self._versions if shown["metadata"]["uid"] == metadata.get("uid")
+        history = [
+            document
+            for document in self._versions
+            if document["metadata"]["uid"] == metadata.get("uid")
         ]
-        before = same[-1] if version is None else self._versions[int(version)]
-        self._request(
+        before = history[-1] if version is None else self._versions[int(version)]
+        self._attempt_request(
             "update", before["metadata"]["resourceVersion"], changes_between(before, found)
         )
-        is_own = metadata.get("uid") == self._reconciled["metadata"]["uid"]
-        if is_own and not metadata.get("deletionTimestamp"):
+        is_reconciled = metadata.get("uid") == self._reconciled["metadata"]["uid"]
+        if is_reconciled and not metadata.get("deletionTimestamp"):
             self._world.add_state(copy.deepcopy(found))
-        return self._show(found)
+        return self._add_version(found)
 
     def status(self, found: Document, **fields: Any) -> Document:
         """Change fields in the status of an object."""
-        self._request("status", found["metadata"]["resourceVersion"], fields)
-        return self._show({**found, "status": {**(found.get("status") or {}), **fields}})
+        self._attempt_request("status", found["metadata"]["resourceVersion"], fields)
+        return self._add_version({**found, "status": {**(found.get("status") or {}), **fields}})
 
     def delete(
         self, kind: str, name: str, namespace: str | None = None, uid: str | None = None
     ) -> None:
         """Delete an object."""
-        self._request("delete", kind, name, namespace, uid)
+        self._attempt_request("delete", kind, name, namespace, uid)
         self._exists.pop((kind, name), None)
 
     def event(self, *_: Any, **__: Any) -> None:
@@ -379,8 +398,8 @@ def changes_between(before: Any, after: Any) -> Any:
     """
     if not isinstance(before, dict) or not isinstance(after, dict):
         return after
-    changed = {name: None for name in before if name not in after}
-    return changed | {
+    removals = {name: None for name in before if name not in after}
+    return removals | {
         name: changes_between(before.get(name), value)
         for name, value in after.items()
         if name not in before or before[name] != value

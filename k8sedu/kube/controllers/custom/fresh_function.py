@@ -31,15 +31,15 @@ def fresh(function: Callable[..., Any]) -> Callable[..., Any]:
     (1, 2, 1, [])
     """
     if not isinstance(function, FunctionType):
-        return _Copies({}, {}).copy_value(function)  # type: ignore[no-any-return]  # an object with __call__
-    names = dict(function.__globals__)
-    copies = _Copies(function.__globals__, names)
-    for name in _used(function):
-        names[name] = copies.copy_value(function.__globals__[name])
-    return copies.copy_value(function)  # type: ignore[no-any-return]  # a function again
+        return _Copier({}, {}).copy_value(function)  # type: ignore[no-any-return]  # an object with __call__
+    new_globals = dict(function.__globals__)
+    copier = _Copier(function.__globals__, new_globals)
+    for name in _find_reachable_globals(function):
+        new_globals[name] = copier.copy_value(function.__globals__[name])
+    return copier.copy_value(function)  # type: ignore[no-any-return]  # a function again
 
 
-class _Copies:
+class _Copier:
     """Copies values. Copied functions use the new global variables instead of the old ones."""
 
     def __init__(self, old_globals: dict[str, Any], new_globals: dict[str, Any]) -> None:
@@ -53,59 +53,63 @@ class _Copies:
         or an open file.
         """
         if isinstance(value, FunctionType) and value.__globals__ is self.old_globals:
-            return self.functions.get(value) or self._function(value)
+            return self.functions.get(value) or self._copy_function(value)
         try:
             return copy.deepcopy(value, self.deepcopy_memo)
         except Exception:
             return value
 
-    def _function(self, function: FunctionType) -> FunctionType:
+    def _copy_function(self, function: FunctionType) -> FunctionType:
         cells = function.__closure__
         closure = None if cells is None else tuple(CellType() for _ in cells)
-        made = FunctionType(
+        clone = FunctionType(
             function.__code__, self.new_globals, function.__name__, function.__defaults__, closure
         )
-        self.functions[function] = made  # a recursive function contains itself
-        made.__kwdefaults__ = function.__kwdefaults__
-        made.__qualname__ = function.__qualname__
-        made.__module__ = function.__module__
-        made.__dict__.update(function.__dict__)
-        for before, cell in zip(cells or (), closure or (), strict=True):
+        self.functions[function] = clone  # a recursive function contains itself
+        clone.__kwdefaults__ = function.__kwdefaults__
+        clone.__qualname__ = function.__qualname__
+        clone.__module__ = function.__module__
+        clone.__dict__.update(function.__dict__)
+        for old_cell, cell in zip(cells or (), closure or (), strict=True):
             try:
-                cell.cell_contents = self.copy_value(before.cell_contents)
+                cell.cell_contents = self.copy_value(old_cell.cell_contents)
             except ValueError:  # the enclosing function has not set this variable yet
                 continue
-        return made
+        return clone
 
 
-def _used(function: FunctionType) -> list[str]:
+def _find_reachable_globals(function: FunctionType) -> list[str]:
     """Return the global variables that a function and its helpers use."""
-    names = function.__globals__
-    found = dict[str, None]()
-    waiting = [function]
-    while waiting:
-        for name in _names(waiting.pop()):
-            if name in names and name not in found:
-                found[name] = None
-                if isinstance(names[name], FunctionType):
-                    waiting.append(names[name])
-    return list(found)
+    variables = function.__globals__
+    reachable = dict[str, None]()
+    unvisited = [function]
+    while unvisited:
+        for name in _find_direct_globals(unvisited.pop()):
+            if name in variables and name not in reachable:
+                reachable[name] = None
+                if isinstance(variables[name], FunctionType):
+                    unvisited.append(variables[name])
+    return list(reachable)
 
 
-def _names(function: FunctionType) -> Iterator[str]:
+def _find_direct_globals(function: FunctionType) -> Iterator[str]:
     """Yield the global variables that a function and the functions in its closure use."""
     yield from _global_names(function.__code__)
     for cell in function.__closure__ or ():
         with suppress(ValueError):
-            inner = getattr(cell.cell_contents, "__code__", None)
-            if isinstance(inner, CodeType):
-                yield from _global_names(inner)
+            code = getattr(cell.cell_contents, "__code__", None)
+            if isinstance(code, CodeType):
+                yield from _global_names(code)
 
 
 @lru_cache(maxsize=256)
 def _global_names(code: CodeType) -> tuple[str, ...]:
     """Return the global variables that a piece of code uses, including functions inside it."""
-    names = [step.argval for step in get_instructions(code) if "GLOBAL" in step.opname]
+    names = [
+        instruction.argval
+        for instruction in get_instructions(code)
+        if "GLOBAL" in instruction.opname
+    ]
     for constant in code.co_consts:
         if isinstance(constant, CodeType):
             names.extend(_global_names(constant))

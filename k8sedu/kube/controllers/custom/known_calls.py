@@ -43,13 +43,13 @@ class KnownCalls:
 
     def __call__(self, found: Document, api: Any) -> float | None:
         """Do what the original function did with an object in this state."""
-        number = self.calls.get(state_of(found))
-        if number is None:
+        step_number = self.calls.get(state_of(found))
+        if step_number is None:
             return None
         call = Call(found, api)
         for _ in range(ASKS_MAX + 1):
-            ask, then = self.steps[number]
-            verb, *arguments = self.asks[ask]
+            request_number, next_steps = self.steps[step_number]
+            verb, *arguments = self.asks[request_number]
             if verb == "return":
                 return arguments[0]  # type: ignore[no-any-return]  # pause_of checks the value
             if verb == "raise":
@@ -60,14 +60,14 @@ class KnownCalls:
             try:
                 answer = getattr(call, verb)(*arguments)
             except ApiError as error:
-                kinds = [kind.__name__ for kind in type(error).__mro__]
-                handled = [kind for kind in kinds if kind in then]
+                error_names = [kind.__name__ for kind in type(error).__mro__]
+                handled = [kind for kind in error_names if kind in next_steps]
                 if not handled:
                     raise
                 answer = handled[0]
-            if answer not in then:
+            if answer not in next_steps:
                 return AGAIN_S
-            number = then[answer]
+            step_number = next_steps[answer]
         return AGAIN_S
 
 
@@ -81,54 +81,60 @@ class Call:
         self._versions = [found]
         self._objects_by_table_uid = {f"{found['kind']}/{found['metadata']['name']}": found}
 
-    def _show(self, found: Document) -> None:
-        self._versions.append(found)
-        self._objects_by_table_uid[f"{found['kind']}/{found['metadata']['name']}"] = found
+    def _add_version(self, document: Document) -> None:
+        self._versions.append(document)
+        self._objects_by_table_uid[f"{document['kind']}/{document['metadata']['name']}"] = document
 
-    def _real(self, value: Any) -> Any:
+    def _substitute_uids(self, value: Any) -> Any:
         """Replace the UIDs from the table with those of the real objects."""
         if isinstance(value, dict):
-            return {name: self._real(inner) for name, inner in value.items()}
+            return {name: self._substitute_uids(child) for name, child in value.items()}
         if isinstance(value, list):
-            return [self._real(inner) for inner in value]
+            return [self._substitute_uids(child) for child in value]
         is_uid = isinstance(value, str) and value in self._objects_by_table_uid
         return self._objects_by_table_uid[value]["metadata"]["uid"] if is_uid else value
 
     def get(self, kind: str, name: str, namespace: str | None) -> str:
         """Read an object from the cache."""
-        found = self._api.get(kind, name, namespace)
-        if found is not None:
-            self._show(found)
-        return "" if found is None else "yes"
+        document = self._api.get(kind, name, namespace)
+        if document is not None:
+            self._add_version(document)
+        return "" if document is None else "yes"
 
     def list(self, kind: str, uid: str, namespace: str | None, labels: dict[str, str]) -> str:
         """Read several objects from the cache."""
-        found = self._api.list(kind, self._objects_by_table_uid.get(uid), namespace, **labels)
-        for item in found:
-            self._show(item)
-        return " ".join(item["metadata"]["name"] for item in found)
+        documents = self._api.list(kind, self._objects_by_table_uid.get(uid), namespace, **labels)
+        for document in documents:
+            self._add_version(document)
+        return " ".join(document["metadata"]["name"] for document in documents)
 
     def read(self, kind: str, name: str, namespace: str | None) -> str:
         """Read an object from the API server."""
-        self._show(self._api.read(kind, name, namespace))
+        self._add_version(self._api.read(kind, name, namespace))
         return ""
 
     def create(self, manifest: Document, uid: str) -> str:
         """Create an object."""
-        self._show(self._api.create(self._real(manifest), self._objects_by_table_uid.get(uid)))
+        self._add_version(
+            self._api.create(self._substitute_uids(manifest), self._objects_by_table_uid.get(uid))
+        )
         return ""
 
     def update(self, version: str, changes: Document) -> str:
         """Change an object that the function has received before."""
-        self._show(self._api.update(merge(self._versions[int(version)], self._real(changes))))
+        self._add_version(
+            self._api.update(merge(self._versions[int(version)], self._substitute_uids(changes)))
+        )
         return ""
 
     def status(self, version: str, fields: Document) -> str:
         """Change the status of an object."""
-        self._show(self._api.status(self._versions[int(version)], **self._real(fields)))
+        self._add_version(
+            self._api.status(self._versions[int(version)], **self._substitute_uids(fields))
+        )
         return ""
 
     def delete(self, kind: str, name: str, namespace: str | None, uid: str | None) -> str:
         """Delete an object."""
-        self._api.delete(kind, name, namespace, self._real(uid))
+        self._api.delete(kind, name, namespace, self._substitute_uids(uid))
         return ""

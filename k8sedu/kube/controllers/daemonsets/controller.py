@@ -133,12 +133,12 @@ class DaemonSetController:
         if new is None:
             return
         for daemon_set in self.sets.cache:
-            here = fit(pattern_of(daemon_set), new)
-            is_there = bool(self.pods.cache.by("node", f"{new.name} {daemon_set.key}"))
-            if is_there:
-                needs_sync = not here.stays or daemon_set.status.number_misscheduled > 0
+            node_fit = fit(pattern_of(daemon_set), new)
+            has_daemon = bool(self.pods.cache.by("node", f"{new.name} {daemon_set.key}"))
+            if has_daemon:
+                needs_sync = not node_fit.stays or daemon_set.status.number_misscheduled > 0
             else:
-                needs_sync = here.runs
+                needs_sync = node_fit.runs
             if needs_sync:
                 self.loop.queue.add(daemon_set.key)
 
@@ -184,33 +184,35 @@ class DaemonSetController:
             message = "This daemon set is selecting all pods. A non-empty selector is required."
             self.control.record_event(daemon_set, "SelectingAll", message, now_ms, warns=True)
             return
-        owned_revisions = yield from self._claimed(daemon_set, self.revisions, daemon_set.namespace)
+        owned_revisions = yield from self._claim_objects(
+            daemon_set, self.revisions, daemon_set.namespace
+        )
         revisions = in_order(owned_revisions)
         current, collisions = update_revision(self.server, daemon_set, revisions, now_ms=now_ms)
         daemon_set = daemon_set.evolve(
             status=daemon_set.status.evolve(collision_count=collisions or None)
         )
-        pods = yield from self._claimed(
+        pods = yield from self._claim_objects(
             daemon_set, self.pods, index_key(daemon_set.namespace, daemon_set.spec.selector)
         )
-        where = by_node((node, pod) for pod in pods if (node := node_of(pod)))
+        pods_by_node = by_node((node, pod) for pod in pods if (node := node_of(pod)))
         placement = Placement(
             daemon_set,
             revision_hash=current.labels.get(POD_REVISION, ""),
             fits=self._fits_of(daemon_set),
-            pods=where,
+            pods=pods_by_node,
             now_ms=now_ms,
         )
         if self.control.expectations.are_met(key, now_ms=now_ms):
-            yield from self._act(placement)
-            self._forget(
+            yield from self._manage_pods(placement)
+            self._prune_revisions(
                 [revision for revision in revisions if revision.name != current.name],
                 pods,
                 daemon_set.spec.revision_history_limit,
                 now_ms,
             )
         else:
-            self._report(placement, daemon_set.status.observed_generation)
+            self._update_status(placement, daemon_set.status.observed_generation)
 
     def _fits_of(self, daemon_set: DaemonSet) -> Mapping[str, Fit]:
         """Return for each node whether it matches a DaemonSet. The result is cached until a node or
@@ -223,88 +225,94 @@ class DaemonSetController:
             self._fits[daemon_set.key] = daemon_set.spec.template, fits
         return fits
 
-    def _claimed(
-        self, daemon_set: DaemonSet, informer: Informer[ObjectT], strays: str
+    def _claim_objects(
+        self, daemon_set: DaemonSet, informer: Informer[ObjectT], orphan_key: str
     ) -> Generator[str, None, tuple[ObjectT, ...]]:
         """Adopt and release objects, and return those that the DaemonSet now manages."""
         candidates = (
             *informer.cache.by("owner", daemon_set.metadata.uid),
-            *informer.cache.by("orphans", strays),
+            *informer.cache.by("orphans", orphan_key),
         )
         claims = claim(daemon_set, selectors.of(daemon_set.spec.selector), candidates)
         yield from write_claims(self.server, daemon_set, claims)
         return (*claims.kept, *claims.adopted)
 
-    def _act(self, placement: Placement) -> Iterator[str]:
+    def _manage_pods(self, placement: Placement) -> Iterator[str]:
         """Create and delete Pods, and continue a rolling update. Write the status even after an
         error.
         """
         daemon_set = placement.daemon_set
         refusal = None
         try:
-            yield from self._write(placement, self._plan(placement))
+            yield from self._apply_plan(placement, self._plan_with_backoff(placement))
             if self.control.expectations.are_met(daemon_set.key, now_ms=placement.now_ms):
-                yield from self._write(placement, update(placement))
+                yield from self._apply_plan(placement, update(placement))
         except ApiError as error:
             refusal = error
-        self._report(placement, daemon_set.metadata.generation)
+        self._update_status(placement, daemon_set.metadata.generation)
         if refusal is not None:
             raise refusal
 
-    def _forget(
+    def _prune_revisions(
         self, old: Sequence[ControllerRevision], pods: Iterable[Pod], limit: int | None, now_ms: int
     ) -> None:
         """Delete the oldest revisions beyond the limit. Revisions that Pods still use count towards
         the limit, but are kept.
         """
-        used = {pod.labels.get(POD_REVISION) for pod in pods}
-        live = {revision.name for revision in old if revision.labels.get(POD_REVISION) in used}
+        used_hashes = {pod.labels.get(POD_REVISION) for pod in pods}
+        live = {
+            revision.name for revision in old if revision.labels.get(POD_REVISION) in used_hashes
+        }
         for revision in surplus(old, live, None if limit is None else limit - len(live)):
             self.server.delete(
                 ControllerRevision, revision.name, namespace=revision.namespace, now_ms=now_ms
             )
 
-    def _plan(self, placement: Placement) -> Plan:
+    def _plan_with_backoff(self, placement: Placement) -> Plan:
         """Decide which Pods to create and delete. If a daemon keeps failing on a node, each retry
         waits longer.
         """
         daemon_set = placement.daemon_set
         now_ms = placement.now_ms
-        age = f"{daemon_set.metadata.uid}/{daemon_set.status.observed_generation}"
+        backoff_prefix = f"{daemon_set.metadata.uid}/{daemon_set.status.observed_generation}"
         failed = {
             node: [pod for pod in pods if _has_failed(pod)] for node, pods in placement.pods.items()
         }
-        held = [
+        backing_off = [
             node
             for node, pods in failed.items()
-            if pods and self._backoff.is_waiting(f"{age}/{node}", now_ms=now_ms)
+            if pods and self._backoff.is_waiting(f"{backoff_prefix}/{node}", now_ms=now_ms)
         ]
-        following = plan(placement, held=held)
-        for pod in following.delete:
+        changes = plan(placement, held=backing_off)
+        for pod in changes.delete:
             node = node_of(pod)
             if pod.status.phase in FINISHED and placement.fits[node].stays:
-                self._record_end(daemon_set, pod, node, now_ms)
+                self._record_finished_pod(daemon_set, pod, node, now_ms)
                 if pod.status.phase == "Failed":
-                    self._backoff.raise_(f"{age}/{node}", failed_ms=now_ms, now_ms=now_ms)
+                    self._backoff.raise_(
+                        f"{backoff_prefix}/{node}", failed_ms=now_ms, now_ms=now_ms
+                    )
         for node, failed_pods in failed.items():
-            if any(pod not in following.delete for pod in failed_pods):
-                wait_ms = self._backoff.wait_ms(f"{age}/{node}")
+            if any(pod not in changes.delete for pod in failed_pods):
+                wait_ms = self._backoff.wait_ms(f"{backoff_prefix}/{node}")
                 self.loop.queue.add_after(daemon_set.key, wait_ms, now_ms=now_ms)
-        return following
+        return changes
 
-    def _record_end(self, daemon_set: DaemonSet, pod: Pod, node: str, now_ms: int) -> None:
-        ended, act = ("failed", "kill") if pod.status.phase == "Failed" else ("succeeded", "delete")
-        message = f"Found {ended} daemon pod {pod.key} on node {node}, will try to {act} it"
-        self.control.record_event(daemon_set, f"{ended.capitalize()}DaemonPod", message, now_ms)
+    def _record_finished_pod(self, daemon_set: DaemonSet, pod: Pod, node: str, now_ms: int) -> None:
+        outcome, action = (
+            ("failed", "kill") if pod.status.phase == "Failed" else ("succeeded", "delete")
+        )
+        message = f"Found {outcome} daemon pod {pod.key} on node {node}, will try to {action} it"
+        self.control.record_event(daemon_set, f"{outcome.capitalize()}DaemonPod", message, now_ms)
 
-    def _write(self, placement: Placement, following: Plan) -> Iterator[str]:
+    def _apply_plan(self, placement: Placement, changes: Plan) -> Iterator[str]:
         """Create and delete Pods, and set the expectations that must be met before the next sync
         acts.
         """
         daemon_set = placement.daemon_set
         now_ms = placement.now_ms
-        create = following.create[:MOST]
-        delete = following.delete[:MOST]
+        create = changes.create[:MOST]
+        delete = changes.delete[:MOST]
         self.control.expectations.expect(
             daemon_set.key,
             creations=len(create),
@@ -318,7 +326,7 @@ class DaemonSetController:
         )
         yield from self.control.delete(daemon_set, delete, now_ms)
 
-    def _report(self, placement: Placement, observed_generation: int) -> None:
+    def _update_status(self, placement: Placement, observed_generation: int) -> None:
         """Write the status if it has changed. Schedule another sync for when the ready Pods become
         available.
         """

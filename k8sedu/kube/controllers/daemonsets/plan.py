@@ -82,11 +82,11 @@ def by_node(pods: Iterable[tuple[str, Pod]]) -> dict[str, list[Pod]]:
             pods_by_node.setdefault(node, []).append(pod)
     for node_pods in pods_by_node.values():
         if len(node_pods) > 1:
-            node_pods.sort(key=_by_age)
+            node_pods.sort(key=_age_order)
     return pods_by_node
 
 
-def _by_age(pod: Pod) -> tuple[bool, str, str]:
+def _age_order(pod: Pod) -> tuple[bool, str, str]:
     return not pod.spec.node_name, str(pod.metadata.creation_timestamp or ""), pod.name
 
 
@@ -132,8 +132,8 @@ def plan(found: Placement, *, held: Iterable[str] = ()) -> Plan:
         held: nodes on which a daemon failed too recently to be replaced now.
     """
     create = []
-    delete = list(_without_node(found))
-    waiting = set(held)
+    delete = list(_find_pods_of_deleted_nodes(found))
+    backing_off = set(held)
     may_have_two = bounds_for(found.daemon_set, 1).surge > 0
     for node, fit in found.fits.items():
         pods = found.pods.get(node, ())
@@ -143,10 +143,10 @@ def plan(found: Placement, *, held: Iterable[str] = ()) -> Plan:
             delete += alive
             continue
         failed = [pod for pod in alive if pod.status.phase == "Failed"]
-        if failed and node not in waiting:
+        if failed and node not in backing_off:
             delete.append(failed[0])
         delete += [pod for pod in alive if pod.status.phase == "Succeeded"]
-        delete += _surplus(found, running) if may_have_two else running[1:]
+        delete += _find_surplus_daemons(found, running) if may_have_two else running[1:]
         # With a surge, a replacement need not wait until the previous Pod is gone.
         blocking = running if may_have_two else pods
         if fit.runs and not blocking:
@@ -154,7 +154,7 @@ def plan(found: Placement, *, held: Iterable[str] = ()) -> Plan:
     return Plan(tuple(create), tuple(delete))
 
 
-def _without_node(placement: Placement) -> Iterator[Pod]:
+def _find_pods_of_deleted_nodes(placement: Placement) -> Iterator[Pod]:
     """Return the Pods that are waiting for a deleted node. They never ran, so no other controller
     would delete them.
     """
@@ -167,7 +167,7 @@ def _without_node(placement: Placement) -> Iterator[Pod]:
     )
 
 
-def _surplus(placement: Placement, running: Sequence[Pod]) -> list[Pod]:
+def _find_surplus_daemons(placement: Placement, running: Sequence[Pod]) -> list[Pod]:
     """Return the daemons to delete on one node. During a surge the node keeps two daemons, the
     oldest with the old template and the oldest with the new one, until the new one is available or
     the old one fails.
@@ -204,10 +204,10 @@ def update(found: Placement) -> Plan:
     if is_done or found.daemon_set.spec.update_strategy.type != "RollingUpdate":
         return Plan()
     surge, unavailable = bounds_for(found.daemon_set, found.wanted)
-    return _new_first(found, surge) if surge else _old_first(found, unavailable)
+    return _plan_with_surge(found, surge) if surge else _plan_without_surge(found, unavailable)
 
 
-def _pairs(placement: Placement) -> Iterator[tuple[str, Pair | None]]:
+def _pair_daemons(placement: Placement) -> Iterator[tuple[str, Pair | None]]:
     """Yield each node with its new and its old daemon, or with None if the node has several new or
     several old daemons. In that case `plan` must delete the surplus first.
     """
@@ -225,14 +225,14 @@ def _pairs(placement: Placement) -> Iterator[tuple[str, Pair | None]]:
             yield node, Pair(new[0] if new else None, old[0] if old else None)
 
 
-def _old_first(placement: Placement, most: int) -> Plan:
+def _plan_without_surge(placement: Placement, max_unavailable: int) -> Plan:
     """Plan an update without a surge: delete unavailable old daemons at once, others within
     `maxUnavailable`.
     """
     broken = []
-    good = []
+    available = []
     unserved = 0
-    for _, pair in _pairs(placement):
+    for _, pair in _pair_daemons(placement):
         if pair is None or (pair.new is None) == (pair.old is None):
             # The node has no daemon, or more than one.
             unserved += 1
@@ -240,28 +240,28 @@ def _old_first(placement: Placement, most: int) -> Plan:
             if pair.new is not None and not placement.is_available(pair.new):
                 unserved += 1
         elif placement.is_available(pair.old):
-            good.append(pair.old)
+            available.append(pair.old)
         else:
             broken.append(pair.old)
             unserved += 1
-    return Plan(delete=(*broken, *good[: max(0, most - unserved)]))
+    return Plan(delete=(*broken, *available[: max(0, max_unavailable - unserved)]))
 
 
-def _new_first(placement: Placement, most: int) -> Plan:
+def _plan_with_surge(placement: Placement, max_surge: int) -> Plan:
     """Plan an update with a surge: create new daemons next to old ones, and delete each old one
     when the new one is available.
     """
     delete: list[Pod] = []
-    leaving: list[Pod] = []
+    misscheduled: list[Pod] = []
     create: list[str] = []
     candidates: list[str] = []
     surging = served = 0
-    for node, pair in _pairs(placement):
+    for node, pair in _pair_daemons(placement):
         if pair is None:
             surging += 1
             continue
-        shown = pair.old or pair.new
-        if shown is not None and placement.is_available(shown):
+        daemon = pair.old or pair.new
+        if daemon is not None and placement.is_available(daemon):
             served += 1
         if pair.old is None:
             continue
@@ -270,21 +270,21 @@ def _new_first(placement: Placement, most: int) -> Plan:
                 delete.append(pair.old)
             else:
                 surging += 1
-        elif _fit(placement, node).runs:
+        elif _look_up_fit(placement, node).runs:
             if placement.is_available(pair.old):
                 candidates.append(node)
             else:
                 create.append(node)
         elif placement.is_available(pair.old):
-            leaving.append(pair.old)
+            misscheduled.append(pair.old)
         else:
             delete.append(pair.old)
     # where daemons move to other nodes, create the new Pods before deleting the old ones
-    delete += leaving[: max(0, served - placement.wanted)]
-    return Plan((*create, *candidates[: max(0, most - surging)]), tuple(delete))
+    delete += misscheduled[: max(0, served - placement.wanted)]
+    return Plan((*create, *candidates[: max(0, max_surge - surging)]), tuple(delete))
 
 
-def _fit(placement: Placement, node: str) -> Fit:
+def _look_up_fit(placement: Placement, node: str) -> Fit:
     if node not in placement.fits:
         raise NotFoundError.of(Node, node)
     return placement.fits[node]
@@ -298,22 +298,22 @@ def counted(placement: Placement) -> DaemonSetStatus:
     one counts.
     """
     status = placement.daemon_set.status
-    wanted = [node for node, fit in placement.fits.items() if fit.runs]
-    first = [placement.pods[node][0] for node in wanted if node in placement.pods]
-    available = sum(map(placement.is_available, first))
+    matching_nodes = [node for node, fit in placement.fits.items() if fit.runs]
+    daemons = [placement.pods[node][0] for node in matching_nodes if node in placement.pods]
+    available = sum(map(placement.is_available, daemons))
     misscheduled = sum(
         node in placement.pods for node, fit in placement.fits.items() if not fit.runs
     )
-    ready = sum(map(is_ready, first))
-    updated = sum(map(placement.is_new, first))
+    ready = sum(map(is_ready, daemons))
+    updated = sum(map(placement.is_new, daemons))
     counts = DaemonSetStatus(
-        current_number_scheduled=len(first),
-        desired_number_scheduled=len(wanted),
+        current_number_scheduled=len(daemons),
+        desired_number_scheduled=len(matching_nodes),
         number_misscheduled=misscheduled,
         number_ready=ready,
         updated_number_scheduled=updated,
         number_available=available,
-        number_unavailable=len(wanted) - available,
+        number_unavailable=len(matching_nodes) - available,
         observed_generation=status.observed_generation,
         collision_count=status.collision_count,
         conditions=status.conditions,

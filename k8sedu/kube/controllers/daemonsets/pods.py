@@ -66,13 +66,13 @@ def tolerations_of(spec: PodSpec) -> tuple[Toleration, ...]:
         (toleration.key, toleration.operator, toleration.effect, toleration.value)
         for toleration in added
     }
-    own = (
+    from_template = (
         toleration
         for toleration in spec.tolerations
         if (toleration.key, toleration.operator, toleration.effect, toleration.value)
         not in replaced
     )
-    return (*own, *added)
+    return (*from_template, *added)
 
 
 def pattern_of(daemon_set: DaemonSet) -> Pod:
@@ -113,8 +113,8 @@ def node_of(pod: Pod) -> str:
     """Return the node of a Pod. If it is not scheduled, return the node in its affinity, or an
     empty string.
     """
-    needed = required_terms(pod.spec)
-    terms = needed.node_selector_terms if needed else ()
+    affinity = required_terms(pod.spec)
+    terms = affinity.node_selector_terms if affinity else ()
     fields = (field for term in terms for field in term.match_fields)
     names = (
         requirement.values[0]
@@ -128,22 +128,22 @@ def node_of(pod: Pod) -> str:
 
 def new_pod(daemon_set: DaemonSet, revision_hash: str, node: str) -> dict[str, Any]:
     """Return a new Pod for one node; the API server completes its name."""
-    pattern = pattern_of(daemon_set)
-    labels = {**pattern.labels, POD_REVISION: revision_hash}
+    daemon = pattern_of(daemon_set)
+    labels = {**daemon.labels, POD_REVISION: revision_hash}
     if TEMPLATE_GENERATION in daemon_set.metadata.annotations:
         labels[GENERATION] = daemon_set.metadata.annotations[TEMPLATE_GENERATION]
     metadata = {
         "generateName": f"{daemon_set.name}-",
         "namespace": daemon_set.namespace,
         "labels": labels,
-        "annotations": dict(pattern.metadata.annotations),
+        "annotations": dict(daemon.metadata.annotations),
         "ownerReferences": [controller_reference(daemon_set)],
     }
     return {
         "apiVersion": Pod.API_VERSION,
         "kind": Pod.KIND,
         "metadata": metadata,
-        "spec": pinned(pattern.spec, node).document(),
+        "spec": pinned(daemon.spec, node).document(),
     }
 
 
@@ -153,8 +153,8 @@ def pinned(spec: PodSpec, node: str) -> PodSpec:
     """
     document = spec.document()
     affinity = document.setdefault("affinity", {}).setdefault("nodeAffinity", {})
-    name = {"key": "metadata.name", "operator": "In", "values": [node]}
+    requirement = {"key": "metadata.name", "operator": "In", "values": [node]}
     affinity["requiredDuringSchedulingIgnoredDuringExecution"] = {
-        "nodeSelectorTerms": [{"matchFields": [name]}]
+        "nodeSelectorTerms": [{"matchFields": [requirement]}]
     }
     return PodSpec.of(document)

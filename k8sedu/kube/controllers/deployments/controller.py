@@ -94,7 +94,7 @@ def plan(
             this.
     """
     if replica_sets.new is not None:
-        renewed = _renewed(deployment, replica_sets, replica_sets.new)
+        renewed = _refresh_replica_set(deployment, replica_sets, replica_sets.new)
         if renewed != replica_sets.new:
             return Plan(renew=renewed)
     if deployment.spec.paused:
@@ -105,17 +105,17 @@ def plan(
     if is_scaled(deployment, replica_sets):
         return Plan(resize=tuple(scaled(deployment, replica_sets)))
     if deployment.spec.strategy.type == "Recreate":
-        old = tuple(
+        scale_downs = tuple(
             Resize(replica_set, size_of(replica_set), 0)
             for replica_set in replica_sets.old
             if size_of(replica_set)
         )
-        if old or old_pods_run:
-            return Plan(resize=old)
-    return _go_on(deployment, replica_sets)
+        if scale_downs or old_pods_run:
+            return Plan(resize=scale_downs)
+    return _plan_rollout_step(deployment, replica_sets)
 
 
-def _go_on(deployment: Deployment, replica_sets: ReplicaSetHistory) -> Plan:
+def _plan_rollout_step(deployment: Deployment, replica_sets: ReplicaSetHistory) -> Plan:
     """Return the next step of a rollout."""
     new = replica_sets.new
     if new is None:
@@ -142,16 +142,16 @@ def new_replica_set(deployment: Deployment, replica_sets: ReplicaSetHistory) -> 
         name=f"{deployment.name}-{digest}",
         namespace=deployment.namespace,
         labels=labels,
-        annotations={**new_annotations(deployment, replica_sets), **_size_notes(deployment)},
+        annotations={**new_annotations(deployment, replica_sets), **_size_annotations(deployment)},
         owner_references=(OwnerReference.of(controller_reference(deployment)),),
     )
-    made = ReplicaSetSpec(
+    replica_set_spec = ReplicaSetSpec(
         replicas=grown(deployment, replica_sets),
         min_ready_seconds=spec.min_ready_seconds,
         selector=selector.evolve(match_labels={**selector.match_labels, HASH_LABEL: digest}),
         template=template.evolve(metadata=template.metadata.evolve(labels=labels)),
     )
-    return ReplicaSet(metadata=metadata, spec=made)
+    return ReplicaSet(metadata=metadata, spec=replica_set_spec)
 
 
 def obsolete(deployment: Deployment, replica_sets: ReplicaSetHistory) -> tuple[ReplicaSet, ...]:
@@ -181,7 +181,7 @@ def _is_observed(replica_set: ReplicaSet) -> bool:
     return replica_set.status.observed_generation >= replica_set.metadata.generation
 
 
-def _renewed(
+def _refresh_replica_set(
     deployment: Deployment, replica_sets: ReplicaSetHistory, new: ReplicaSet
 ) -> ReplicaSet:
     annotations = new_annotations(deployment, replica_sets)
@@ -194,12 +194,12 @@ def _renewed(
     return new.evolve(metadata=new.metadata.evolve(annotations=annotations), spec=spec)
 
 
-def _size_notes(deployment: Deployment) -> dict[str, str]:
+def _size_annotations(deployment: Deployment) -> dict[str, str]:
     """Return the annotations that record the Deployment's replica count at the time when a
     ReplicaSet was sized. If the Deployment now has a different count, it has been scaled since.
     """
-    wanted = wanted_by(deployment)
-    return {DESIRED: str(wanted), MOST: str(wanted + bounds_for(deployment).surge)}
+    desired = wanted_by(deployment)
+    return {DESIRED: str(desired), MOST: str(desired + bounds_for(deployment).surge)}
 
 
 class DeploymentController:
@@ -239,7 +239,7 @@ class DeploymentController:
         self.server = server
         self.events = events
         self.deployments = Informer(
-            server, Deployment, indexes={"namespace": lambda found: [found.namespace]}
+            server, Deployment, indexes={"namespace": lambda deployment: [deployment.namespace]}
         )
         self.sets = Informer(
             server, ReplicaSet, indexes={"owner": owner_index, "unmanaged": orphan_index}
@@ -276,9 +276,9 @@ class DeploymentController:
         """
         owner = change.object.controller if change.type == "deleted" else None
         if owner is not None and owner.kind == ReplicaSet.KIND:
-            deployment = self.sets.cache.get(f"{change.object.namespace}/{owner.name}")
-            if deployment is not None and deployment.controller is not None:
-                self.loop.queue.add(f"{deployment.namespace}/{deployment.controller.name}")
+            replica_set = self.sets.cache.get(f"{change.object.namespace}/{owner.name}")
+            if replica_set is not None and replica_set.controller is not None:
+                self.loop.queue.add(f"{replica_set.namespace}/{replica_set.controller.name}")
 
     # -- reconciliation ----------------------------------------------------------------------------
 
@@ -294,7 +294,7 @@ class DeploymentController:
                 "This deployment is selecting all pods. A non-empty selector is required.",
                 now_ms,
             )
-            self._report(
+            self._write_status(
                 stored, stored, stored.status.evolve(observed_generation=stored.metadata.generation)
             )
             return
@@ -308,28 +308,30 @@ class DeploymentController:
             return  # these ReplicaSets arrive again as updates, with the new owner
         replica_sets = replica_set_history(stored, claims.kept)
         if stored.metadata.deletion_timestamp:
-            self._report(stored, stored, counted(stored, replica_sets, now_ms=now_ms))
+            self._write_status(stored, stored, counted(stored, replica_sets, now_ms=now_ms))
             return
-        yield from self._roll(stored, replica_sets, now_ms)
+        yield from self._advance_rollout(stored, replica_sets, now_ms)
 
-    def _roll(
+    def _advance_rollout(
         self, stored: Deployment, replica_sets: ReplicaSetHistory, now_ms: int
     ) -> Iterator[str]:
         deployment = with_pause(stored, now_ms=now_ms)
-        only_counts = deployment.spec.paused or is_scaled(deployment, replica_sets)
-        following = plan(
-            deployment, replica_sets, old_pods_run=self._old_pods_run(deployment, replica_sets)
+        is_only_scaling = deployment.spec.paused or is_scaled(deployment, replica_sets)
+        step = plan(
+            deployment,
+            replica_sets,
+            old_pods_run=self._has_running_old_pods(deployment, replica_sets),
         )
-        if following.create is not None:
-            made = self._create(deployment, following.create, now_ms)
-            yield f"create {made.name} {size_of(made)}"
-            deployment = _with_created(deployment, made, now_ms)
-            replica_sets = replica_sets._replace(new=made)
-        if following.renew is not None:
-            self.server.update(following.renew)
+        if step.create is not None:
+            created = self._create_replica_set(deployment, step.create, now_ms)
+            yield f"create {created.name} {size_of(created)}"
+            deployment = _add_created_condition(deployment, created, now_ms)
+            replica_sets = replica_sets._replace(new=created)
+        if step.renew is not None:
+            self.server.update(step.renew)
             return
-        yield from self._resize(deployment, following.resize, now_ms)
-        for replica_set in following.delete:
+        yield from self._scale_replica_sets(deployment, step.resize, now_ms)
+        for replica_set in step.delete:
             self.server.delete(
                 ReplicaSet,
                 replica_set.name,
@@ -338,17 +340,19 @@ class DeploymentController:
                 now_ms=now_ms,
             )
             yield f"delete {replica_set.name}"
-        compute_status = counted if only_counts else rollout_status
+        compute_status = counted if is_only_scaling else rollout_status
         status = compute_status(deployment, replica_sets, now_ms=now_ms)
-        self._report(stored, _with_revision(deployment, replica_sets), status)
-        if only_counts or status != stored.status:
+        self._write_status(stored, _copy_revision(deployment, replica_sets), status)
+        if is_only_scaling or status != stored.status:
             return
         # The rollout has made no progress, so sync again when its deadline expires.
         wait_ms = next_look_ms(stored, now_ms=now_ms)
         if wait_ms is not None:
             self.loop.queue.add_after(stored.key, wait_ms, now_ms=now_ms)
 
-    def _old_pods_run(self, deployment: Deployment, replica_sets: ReplicaSetHistory) -> bool:
+    def _has_running_old_pods(
+        self, deployment: Deployment, replica_sets: ReplicaSetHistory
+    ) -> bool:
         if deployment.spec.strategy.type != "Recreate":
             return False
         pods = (
@@ -359,29 +363,31 @@ class DeploymentController:
         has_old_replicas = any(replica_set.status.replicas for replica_set in replica_sets.old)
         return has_old_replicas or any(pod.status.phase not in FINISHED for pod in pods)
 
-    def _create(self, deployment: Deployment, made: ReplicaSet, now_ms: int) -> ReplicaSet:
+    def _create_replica_set(
+        self, deployment: Deployment, new: ReplicaSet, now_ms: int
+    ) -> ReplicaSet:
         """Create a ReplicaSet, or return the existing one. If a different ReplicaSet has this name,
         two templates have the same hash.
         """
         try:
-            created = self.server.create(made, now_ms=now_ms)
+            created = self.server.create(new, now_ms=now_ms)
         except AlreadyExistsError:
-            replica_set = self.server.get(ReplicaSet, made.name, namespace=made.namespace)
-            owner = replica_set.controller
+            existing = self.server.get(ReplicaSet, new.name, namespace=new.namespace)
+            owner = existing.controller
             if (
                 owner
                 and owner.uid == deployment.metadata.uid
-                and is_same_template(replica_set.spec.template, deployment.spec.template)
+                and is_same_template(existing.spec.template, deployment.spec.template)
             ):
-                return replica_set
+                return existing
             collisions = (deployment.status.collision_count or 0) + 1
-            self._report(
+            self._write_status(
                 deployment, deployment, deployment.status.evolve(collision_count=collisions)
             )
             raise
         except ApiError as error:
-            self._fail(
-                deployment, f'Failed to create new replica set "{made.name}": {error}', now_ms
+            self._report_create_error(
+                deployment, f'Failed to create new replica set "{new.name}": {error}', now_ms
             )
             raise
         if size_of(created):
@@ -393,7 +399,7 @@ class DeploymentController:
             )
         return created
 
-    def _fail(self, deployment: Deployment, message: str, now_ms: int) -> None:
+    def _report_create_error(self, deployment: Deployment, message: str, now_ms: int) -> None:
         if has_deadline(deployment):
             status = with_condition(
                 deployment.status,
@@ -403,23 +409,25 @@ class DeploymentController:
                 message,
                 now_ms=now_ms,
             )
-            self._report(deployment, deployment, status)
+            self._write_status(deployment, deployment, status)
         self._record_event(deployment, "ReplicaSetCreateError", message, now_ms)
 
-    def _resize(
+    def _scale_replica_sets(
         self, deployment: Deployment, resizes: tuple[Resize, ...], now_ms: int
     ) -> Iterator[str]:
         latest: dict[str, ReplicaSet] = {}
         for replica_set, before, after in resizes:
             current = latest.get(replica_set.name, replica_set)
-            notes = {**current.metadata.annotations, **_size_notes(deployment)}
-            metadata = current.metadata.evolve(annotations=notes)
+            annotations = {**current.metadata.annotations, **_size_annotations(deployment)}
+            metadata = current.metadata.evolve(annotations=annotations)
             latest[replica_set.name] = self.server.update(
                 current.evolve(metadata=metadata, spec=current.spec.evolve(replicas=after))
             )
             if before != after:
-                way = "up" if after > before else "down"
-                message = f"Scaled {way} replica set {replica_set.name} from {before} to {after}"
+                direction = "up" if after > before else "down"
+                message = (
+                    f"Scaled {direction} replica set {replica_set.name} from {before} to {after}"
+                )
                 self._record_event(deployment, "ScalingReplicaSet", message, now_ms)
                 yield f"scale {replica_set.name} {before} {after}"
 
@@ -434,19 +442,23 @@ class DeploymentController:
                 now_ms=now_ms,
             )
 
-    def _report(self, stored: Deployment, deployment: Deployment, status: DeploymentStatus) -> None:
+    def _write_status(
+        self, stored: Deployment, deployment: Deployment, status: DeploymentStatus
+    ) -> None:
         """Write the status and the revision if they have changed."""
         if status != stored.status or deployment.metadata != stored.metadata:
             self.server.update_status(deployment.evolve(status=status))
 
 
-def _with_created(deployment: Deployment, made: ReplicaSet, now_ms: int) -> Deployment:
+def _add_created_condition(
+    deployment: Deployment, replica_set: ReplicaSet, now_ms: int
+) -> Deployment:
     """Return the Deployment with a condition which says that a ReplicaSet was created. The progress
     deadline starts again.
     """
     if not has_deadline(deployment):
         return deployment
-    message = f'Created new replica set "{made.name}"'
+    message = f'Created new replica set "{replica_set.name}"'
     return deployment.evolve(
         status=with_condition(
             deployment.status, PROGRESSING, "True", CREATED, message, now_ms=now_ms
@@ -454,12 +466,12 @@ def _with_created(deployment: Deployment, made: ReplicaSet, now_ms: int) -> Depl
     )
 
 
-def _with_revision(deployment: Deployment, replica_sets: ReplicaSetHistory) -> Deployment:
+def _copy_revision(deployment: Deployment, replica_sets: ReplicaSetHistory) -> Deployment:
     """Return the Deployment with the revision of its new ReplicaSet."""
     if replica_sets.new is None:
         return deployment
-    number = replica_sets.new.metadata.annotations.get(REVISION)
-    if number is None or deployment.metadata.annotations.get(REVISION) == number:
+    revision = replica_sets.new.metadata.annotations.get(REVISION)
+    if revision is None or deployment.metadata.annotations.get(REVISION) == revision:
         return deployment
-    annotations = {**deployment.metadata.annotations, REVISION: number}
+    annotations = {**deployment.metadata.annotations, REVISION: revision}
     return deployment.evolve(metadata=deployment.metadata.evolve(annotations=annotations))
