@@ -215,7 +215,7 @@ class DisruptionController:
         if not pods:
             self._record_event(budget, "NoPods", "No matching pods found", now_ms)
         try:
-            expected = self._expected(budget, pods, now_ms)
+            expected = self._count_expected_pods(budget, pods, now_ms)
         except ScaleError as error:
             self._record_event(
                 budget,
@@ -229,7 +229,7 @@ class DisruptionController:
             self._record_event(pod, "NotDeleted", NOT_DELETED.format(budget.namespace), now_ms)
         return budget_status(budget, pods, expected, awaited, now_ms=now_ms)
 
-    def _expected(self, budget: PodDisruptionBudget, pods: Sequence[Pod], now_ms: int) -> int:
+    def _count_expected_pods(self, budget: PodDisruptionBudget, pods: Sequence[Pod], now_ms: int) -> int:
         """Return the number of expected Pods: the existing ones, or for a percentage the sum of
         their owners' desired replicas.
         """

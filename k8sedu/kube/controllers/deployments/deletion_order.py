@@ -27,6 +27,7 @@ from k8sedu.kube.controllers.services.pod_endpoints import is_ready
 from k8sedu.kube.validation.pod_rules import DELETION_COST
 
 PHASES = {"Pending": 0, "": 1, "Unknown": 1}
+"""Phase → its rank; Pods with a lower rank are deleted first. All other phases have rank 2."""
 
 
 def least_needed(
@@ -43,9 +44,8 @@ def least_needed(
     crowd = Counter(pod.spec.node_name for pod in siblings)
 
     def compare(one: Pod, other: Pod) -> int:
-        return _compare(_worth(one, crowd), _worth(other, crowd)) or _compare_ages(
-            one, other, now_ms
-        )
+        order = _compare(_worth(one, crowd), _worth(other, crowd))
+        return order or _compare_ages(one, other, now_ms)
 
     newest_first = [*reversed(pods)]
     return sorted(newest_first, key=cmp_to_key(compare))
@@ -89,18 +89,19 @@ def _compare_ages(one: Pod, other: Pod, now_ms: int) -> int:
     time, has restarted more often, or was created later.
     """
     if is_ready(one) and ready_since(one) != ready_since(other):
-        return _younger_first(ready_since(one), ready_since(other), now_ms) or _compare(
-            one.metadata.uid, other.metadata.uid
-        )
+        order = _younger_first(ready_since(one), ready_since(other), now_ms)
+        return order or _compare(one.metadata.uid, other.metadata.uid)
     if _restarts(one) != _restarts(other):
         return _compare(_restarts(other), _restarts(one))
-    created, others = (str(pod.metadata.creation_timestamp or "") for pod in (one, other))
+    created = str(one.metadata.creation_timestamp or "")
+    others = str(other.metadata.creation_timestamp or "")
     if created == others:
         return 0
     return _younger_first(created, others, now_ms) or _compare(one.metadata.uid, other.metadata.uid)
 
 
 def _younger_first(one: str, other: str, now_ms: int) -> int:
+    """Return a negative number if the first timestamp is missing or much more recent."""
     if not one or not other:
         return -1 if not one else 1
     return _compare(_rough_age(now_ms - to_ms(one)), _rough_age(now_ms - to_ms(other)))
@@ -118,18 +119,16 @@ def _restarts(pod: Pod) -> tuple[int, int]:
         for container in pod.spec.init_containers
         if container.restart_policy == "Always"
     }
-    return (
-        max((status.restart_count for status in pod.status.container_statuses), default=0),
-        max(
-            (
-                status.restart_count
-                for status in pod.status.init_container_statuses
-                if status.name in sidecars
-            ),
-            default=0,
-        ),
-    )
+    container_restarts = [status.restart_count for status in pod.status.container_statuses]
+    sidecar_restarts = [
+        status.restart_count
+        for status in pod.status.init_container_statuses
+        if status.name in sidecars
+    ]
+    return max(container_restarts, default=0), max(sidecar_restarts, default=0)
 
 
 def _compare(one: tuple[int, ...] | int | str, other: tuple[int, ...] | int | str) -> int:
-    return (one > other) - (one < other)  # type: ignore[operator]  # both have the same type
+    if one == other:
+        return 0
+    return -1 if one < other else 1  # type: ignore[operator]  # both have the same type

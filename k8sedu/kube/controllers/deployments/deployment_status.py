@@ -24,6 +24,7 @@ from k8sedu.kube.controllers.deployments.revisions import ReplicaSetHistory, siz
 from k8sedu.kube.controllers.deployments.rolling import bounds_for, wanted_by
 
 NEVER = 2**31 - 1
+"""The value of `progressDeadlineSeconds` that disables the deadline."""
 AVAILABLE = "Available"
 PROGRESSING = "Progressing"
 COMPLETE = "NewReplicaSetAvailable"
@@ -74,9 +75,8 @@ def with_condition(
         last_update_time=now,
         last_transition_time=since,
     )
-    return status.evolve(
-        conditions=(*(condition for condition in status.conditions if condition.type != type), made)
-    )
+    others = [condition for condition in status.conditions if condition.type != type]
+    return status.evolve(conditions=(*others, made))
 
 
 def without_condition(status: DeploymentStatus, type: str) -> DeploymentStatus:  # noqa: A002 (the field's name)
@@ -117,14 +117,19 @@ def counted(
     statuses = [replica_set.status for replica_set in replica_sets.all]
     before = deployment.status
     available = sum(part.available_replicas for part in statuses)
+    total = sum(part.replicas for part in statuses)
+    updated = replica_sets.new.status.replicas if replica_sets.new is not None else 0
+    ready = sum(part.ready_replicas for part in statuses)
+    unavailable = max(0, sum(map(size_of, replica_sets.all)) - available)
+    terminating = _sum_of_known([part.terminating_replicas for part in statuses])
     status = DeploymentStatus(
         observed_generation=deployment.metadata.generation,
-        replicas=sum(part.replicas for part in statuses),
-        updated_replicas=replica_sets.new.status.replicas if replica_sets.new is not None else 0,
-        ready_replicas=sum(part.ready_replicas for part in statuses),
+        replicas=total,
+        updated_replicas=updated,
+        ready_replicas=ready,
         available_replicas=available,
-        unavailable_replicas=max(0, sum(map(size_of, replica_sets.all)) - available),
-        terminating_replicas=_sum_of_known([part.terminating_replicas for part in statuses]),
+        unavailable_replicas=unavailable,
+        terminating_replicas=terminating,
         collision_count=before.collision_count,
         conditions=before.conditions,
     )
@@ -159,7 +164,9 @@ def rollout_status(
         if has_deadline(deployment)
         else without_condition(status, PROGRESSING)
     )
-    sets = ([replica_sets.new] if replica_sets.new is not None else []) + list(replica_sets.old)
+    sets = list(replica_sets.old)
+    if replica_sets.new is not None:
+        sets.insert(0, replica_sets.new)  # its failure is reported in preference to older ones
     failure = next(
         (
             condition

@@ -97,11 +97,10 @@ def replica_status(
     )
     replicas = sum(active.values())
     ready = sum(count for state, count in active.items() if state.is_ready)
+    fully_labeled = sum(count for state, count in active.items() if labels.items() <= state.labels)
     status = ReplicaStatus(
         replicas=replicas,
-        fully_labeled_replicas=sum(
-            count for state, count in active.items() if labels.items() <= state.labels
-        ),
+        fully_labeled_replicas=fully_labeled,
         ready_replicas=ready,
         available_replicas=ready if available is None else available,
         observed_generation=replica_set.metadata.generation,
@@ -122,8 +121,11 @@ def _conditions(
     others = tuple(
         condition for condition in replica_set.status.conditions if condition.type != FAILURE
     )
-    if not failure or len(others) < len(replica_set.status.conditions):
-        return replica_set.status.conditions if failure else others
+    if not failure:
+        return others
+    is_already_reported = len(others) < len(replica_set.status.conditions)
+    if is_already_reported:
+        return replica_set.status.conditions
     reason = "FailedCreate" if pods < (replica_set.spec.replicas or 0) else "FailedDelete"
     return (
         *others,

@@ -78,11 +78,9 @@ def difference(
     """
     if len(pods) <= wanted:
         return Difference(missing=min(wanted - len(pods), MOST))
-    return Difference(
-        surplus=tuple(
-            least_needed(pods, siblings=siblings, now_ms=now_ms)[: min(len(pods) - wanted, MOST)]
-        )
-    )
+    surplus_count = min(len(pods) - wanted, MOST)
+    ordered = least_needed(pods, siblings=siblings, now_ms=now_ms)
+    return Difference(surplus=tuple(ordered[:surplus_count]))
 
 
 class ReplicaSetController:
@@ -180,7 +178,7 @@ class ReplicaSetController:
         selector = selector_of(replica_set)
         counts = self.pods.cache.count("owner", replica_set.metadata.uid)
         own = {state: count for state, count in counts.items() if _matches(selector, state)}
-        claims = self._claims(replica_set, selector, is_sorted=len(own) == len(counts))
+        claims = self._claims(replica_set, selector, all_match=len(own) == len(counts))
         yield from write_claims(self.server, replica_set, claims)
         pods = (*claims.kept, *claims.adopted)
         failure: ApiError | None = None
@@ -192,11 +190,13 @@ class ReplicaSetController:
         min_ready_s = replica_set.spec.min_ready_seconds
         waits = [available_in_ms(pod, min_ready_s, now_ms) for pod in pods] if min_ready_s else []
         active = Counter({state: own[state] for state in own if state.stage == "active"})
+        active += Counter(map(state_of, claims.adopted))
+        terminating = sum(own[state] for state in own if state.stage == "terminating")
         status = replica_status(
             replica_set,
-            active + Counter(map(state_of, claims.adopted)),
+            active,
             available=waits.count(0) if min_ready_s else None,
-            terminating=sum(own[state] for state in own if state.stage == "terminating"),
+            terminating=terminating,
             failure=str(failure or ""),
             now_ms=now_ms,
         )
@@ -207,7 +207,7 @@ class ReplicaSetController:
             self.loop.queue.add_after(key, min(wait for wait in waits if wait), now_ms=now_ms)
 
     def _claims(
-        self, replicated: Replicated, selector: Selector, *, is_sorted: bool
+        self, replicated: Replicated, selector: Selector, *, all_match: bool
     ) -> Claims[Pod]:
         """Return the active Pods that a ReplicaSet keeps, adopts and releases. If all its Pods
         match and there are no Pods without a controller, the ReplicaSet keeps exactly the Pods that
@@ -216,7 +216,7 @@ class ReplicaSetController:
         own = self.pods.cache.by("active", replicated.metadata.uid)
         unmanaged = filter(is_active, self.pods.cache.by("unmanaged", replicated.namespace))
         candidates = (*own, *unmanaged)
-        if is_sorted and len(candidates) == len(own):
+        if all_match and len(candidates) == len(own):
             return Claims(candidates)
         return claim(replicated, selector, candidates)
 
@@ -240,8 +240,8 @@ class ReplicaSetController:
         yield from self.control.delete(replicated, surplus, now_ms)
 
     def _siblings(self, replicated: Replicated) -> list[Pod]:
-        """Return the Pods of all ReplicaSets with the same owner. If the ReplicaSet has no owner,
-        return only its own Pods.
+        """Return the active Pods of all ReplicaSets with the same owner, or none if the ReplicaSet
+        has no owner.
         """
         if replicated.controller is None:
             return []
@@ -305,8 +305,6 @@ def pod_of(found: Replicated | StatefulSet | DaemonSet | Job) -> dict[str, Any]:
         "generateName": f"{found.name}-",
         "namespace": found.namespace,
         "ownerReferences": [owner],
-    }
-    meta |= {
         "labels": dict(template.metadata.labels),
         "annotations": dict(template.metadata.annotations),
     }

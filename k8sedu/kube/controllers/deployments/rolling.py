@@ -79,9 +79,8 @@ def shrunk(deployment: Deployment, replica_sets: ReplicaSetHistory) -> list[Resi
     old = [replica_set for replica_set in replica_sets.old if size_of(replica_set)]
     assert new is not None, "an update has a new ReplicaSet"
     least = wanted_by(deployment) - bounds_for(deployment).unavailable
-    budget = (
-        sum(map(size_of, replica_sets.all)) - least - (size_of(new) - new.status.available_replicas)
-    )
+    new_unavailable = size_of(new) - new.status.available_replicas
+    budget = sum(map(size_of, replica_sets.all)) - least - new_unavailable
     sizes = {replica_set.name: size_of(replica_set) for replica_set in old}
     missed = {
         replica_set.name: size_of(replica_set) - replica_set.status.available_replicas
@@ -98,7 +97,7 @@ def shrunk(deployment: Deployment, replica_sets: ReplicaSetHistory) -> list[Resi
 def _take(
     old: Sequence[ReplicaSet], sizes: dict[str, int], most: dict[str, int], budget: int
 ) -> list[Resize]:
-    """Remove up to `budget` Pods, starting with the oldest ReplicaSet."""
+    """Remove up to `budget` Pods, starting with the oldest ReplicaSet, and update `sizes`."""
     done = []
     for replica_set in old:
         number = min(most[replica_set.name], sizes[replica_set.name], budget)
@@ -125,9 +124,7 @@ def scaled(deployment: Deployment, replica_sets: ReplicaSetHistory) -> list[Resi
     wanted = wanted_by(deployment)
     active = replica_sets.active
     if len(active) <= 1:
-        only = active or (
-            (replica_sets.new,) if replica_sets.new is not None else replica_sets.old[-1:]
-        )
+        only = active or replica_sets.all[-1:]  # if all are empty, scale the newest one
         return [
             Resize(replica_set, size_of(replica_set), wanted)
             for replica_set in only
@@ -144,16 +141,17 @@ def scaled(deployment: Deployment, replica_sets: ReplicaSetHistory) -> list[Resi
 
 def _is_saturated(new: ReplicaSet, wanted: int) -> bool:
     """Return whether the new ReplicaSet has all desired Pods."""
-    return size_of(new) == new.status.available_replicas == wanted and new.metadata.annotations.get(
-        DESIRED
-    ) == str(wanted)
+    is_fully_available = size_of(new) == new.status.available_replicas == wanted
+    return is_fully_available and new.metadata.annotations.get(DESIRED) == str(wanted)
 
 
 def _in_proportion(deployment: Deployment, active: tuple[ReplicaSet, ...]) -> list[Resize]:
     wanted = wanted_by(deployment)
     allowed = wanted + bounds_for(deployment).surge if wanted else 0
     missing = allowed - sum(map(size_of, active))
-    ordered = sorted(sorted(active, key=by_age, reverse=missing > 0), key=size_of, reverse=True)
+    # The largest comes first. Among equal sizes, newer ones grow first and older ones shrink first.
+    ordered = sorted(active, key=by_age, reverse=missing > 0)
+    ordered.sort(key=size_of, reverse=True)
     left = missing
     sizes = []
     for replica_set in ordered:
@@ -174,5 +172,10 @@ def _share(replica_set: ReplicaSet, deployment: Deployment, allowed: int) -> int
     if not allowed:
         return -size
     maximum = replica_set.metadata.annotations.get(MOST, "")
-    before = (int(maximum) if maximum.isdecimal() else 0) or deployment.status.replicas
-    return (2 * size * allowed + before) // (2 * before) - size if before else 0
+    annotated_total = int(maximum) if maximum.isdecimal() else 0
+    before = annotated_total or deployment.status.replicas
+    if not before:
+        return 0
+    # Multiply the size by the ratio of the totals, and add a half before rounding down.
+    new_size = (2 * size * allowed + before) // (2 * before)
+    return new_size - size

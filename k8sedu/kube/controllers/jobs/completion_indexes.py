@@ -52,14 +52,14 @@ def shown(runs: Runs) -> str:
     >>> shown((range(0, 3), range(5, 7), range(9, 10)))
     '0-2,5,6,9'
     """
-    return ",".join(
-        (
-            f"{run.start}{'-' if len(run) > 2 else ','}{run.stop - 1}"
-            if len(run) > 1
-            else str(run.start)
-        )
-        for run in runs
-    )
+    return ",".join(map(_format_range, runs))
+
+
+def _format_range(run: range) -> str:
+    if len(run) <= 1:
+        return str(run.start)
+    separator = "-" if len(run) > 2 else ","
+    return f"{run.start}{separator}{run.stop - 1}"
 
 
 def parsed(text: str, completions: int) -> Runs:

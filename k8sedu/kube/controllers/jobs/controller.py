@@ -4,17 +4,17 @@ The Pods of a ReplicaSet run indefinitely; those of a Job terminate when their w
 controller creates as many Pods as may run in parallel, and replaces failed ones after increasing
 delays. It stops when enough have succeeded, too many have failed, or the deadline has passed.
 
-`job_plan` decides and `job_tracking` counts. This module reads the actual state and carries out the
-decisions. It syncs a Job one second after its Pods have changed, so that many finished Pods need
-only one write.
+The module `plan` decides and `tracking` counts. This module reads the actual state and carries out
+the decisions. It syncs a Job one second after its Pods have changed, so that many finished Pods
+need only one write.
 
 If its cache has an old version of the Job, the controller counts finished Pods as missing and
 creates too many. The real one does the same up to Kubernetes 1.35; since 1.36 it waits until its
 cache contains its own writes.
 
 Source: kubernetes 1.35, pkg/controller/job/job_controller.go; kubernetes#137210 (1.36).
-Left out: Jobs that another controller manages (`managedBy`), and everything that `job_plan` leaves
-out.
+Left out: Jobs that another controller manages (`managedBy`), and everything that the module `plan`
+leaves out.
 """
 
 from __future__ import annotations
@@ -77,6 +77,7 @@ class Round(NamedTuple):
     """The changes that one sync made to the Pods."""
 
     lines: list[str]
+    """The actions taken, such as `create pi-x7k2p`."""
     active: int
     ready: int
     terminating: int
@@ -108,16 +109,19 @@ class JobController:
     """
 
     def __init__(self, server: ApiServer, *, events: EventRecorder | None = None) -> None:
-        self.server, self.control = server, PodControl(server, events)
+        self.server = server
+        self.control = PodControl(server, events)
         self.jobs = Informer(
-            server, Job, indexes={"room": lambda job: [index_key(job.namespace, job.spec.selector)]}
+            server,
+            Job,
+            indexes={"label": lambda job: [index_key(job.namespace, job.spec.selector)]},
         )
         self.pods = Informer(
             server,
             Pod,
             indexes={
                 "owner": lambda pod: [pod.controller.uid] if pod.controller is not None else [],
-                "strays": lambda pod: index_keys(pod) if pod.controller is None else [],
+                "orphans": lambda pod: index_keys(pod) if pod.controller is None else [],
             },
         )
         self.loop = Loop(self.sync, self.jobs, self.pods)
@@ -154,19 +158,20 @@ class JobController:
         new = change.new
         if new is None or not _is_held(new):
             self._released.discard(change.object.metadata.uid)
-        for key in sorted(
-            {manager_key(Job, pod) for pod in (change.old, new) if pod is not None} - {""}
-        ):
+        owner_keys = {manager_key(Job, pod) for pod in (change.old, new) if pod is not None}
+        for key in sorted(owner_keys - {""}):
             self.control.notice(change, key)
             self._look_soon(key)
         if new is not None and new.controller is None:
-            for job in (
-                job for room in index_keys(new) for job in self.jobs.cache.by("room", room)
-            ):
-                if selectors.of(job.spec.selector).matches(new.labels):
-                    self._look_soon(job.key)
+            self._queue_possible_owners(new)
         if new is not None and self._is_forgotten(new):
             self.loop.queue.add(POD + new.key)
+
+    def _queue_possible_owners(self, orphan: Pod) -> None:
+        for label_key in index_keys(orphan):
+            for job in self.jobs.cache.by("label", label_key):
+                if selectors.of(job.spec.selector).matches(orphan.labels):
+                    self._look_soon(job.key)
 
     def _look_soon(self, key: str) -> None:
         self.loop.queue.add_after(key, BATCH_MS, now_ms=self.loop.now_ms)
@@ -205,11 +210,11 @@ class JobController:
             return
         is_settled = self.control.expectations.are_met(key, now_ms=now_ms)
         pods = yield from self._pods_of(job)
-        yield from self._look(job, pods, now_ms, is_settled=is_settled)
+        yield from self._look(job, pods, now_ms, are_expectations_met=is_settled)
 
     def _pods_of(self, job: Job) -> Generator[str, None, list[Pod]]:
         """Adopt and release Pods, and return the Job's Pods, the oldest first."""
-        strays = self.pods.cache.by("strays", index_key(job.namespace, job.spec.selector))
+        strays = self.pods.cache.by("orphans", index_key(job.namespace, job.spec.selector))
         claims = claim(
             job,
             selectors.of(job.spec.selector),
@@ -225,8 +230,9 @@ class JobController:
         )
 
     def _look(
-        self, job: Job, pods: Sequence[Pod], now_ms: int, *, is_settled: bool
+        self, job: Job, pods: Sequence[Pod], now_ms: int, *, are_expectations_met: bool
     ) -> Iterator[str]:
+        """Create or delete Pods, count the finished ones, and write the status."""
         tracked = [pod for pod in pods if _is_held(pod) and pod.metadata.uid not in self._released]
         count = count_pods(job, pods, tracked)
         status = job.status
@@ -236,35 +242,21 @@ class JobController:
         end = ending(job.evolve(status=status), count, pods, now_ms=now_ms)
         if end is not None:
             done = self._delete(job, count, count.active, now_ms)
-            end = end if is_settled and done.refusal is None else None
+            if not are_expectations_met or done.refusal is not None:
+                end = None  # Pods may remain, so a later sync finishes the Job
         else:
-            may_act = is_settled and not job.metadata.deletion_timestamp
+            may_act = are_expectations_met and not job.metadata.deletion_timestamp
             done = self._manage(job, pods, count, failures, now_ms) if may_act else _nothing(count)
             end = REACHED if is_complete(job, count, done.active) else None
-            status = (
-                self._with_suspension(job, status, now_ms) if may_act and end is None else status
-            )
+            if may_act and end is None:
+                status = self._with_suspension(job, status, now_ms)
         yield from done.lines
-        status = with_numbers(status, active=done.active).evolve(
-            ready=done.ready, terminating=done.terminating
-        )
-        if job.spec.completion_mode == "Indexed":
-            status = with_numbers(status, succeeded=count.succeeded).evolve(
-                completed_indexes=shown(count.completed)
-            )
-            status = (
-                status.evolve(failed_indexes=shown(count.given_up))
-                if has_own_limits(job)
-                else status
-            )
-        waiting = (
-            {pod.metadata.uid for pod in count.replaced.values()}
-            if end is None and not job.metadata.deletion_timestamp
-            else set()
-        )
-        yield from self._track(
-            job, status, [pod for pod in tracked if pod.metadata.uid not in waiting], end, now_ms
-        )
+        status = _update_pod_counts(job, status, count, done)
+        if end is None and not job.metadata.deletion_timestamp:
+            # These Pods keep their finalizer until a replacement has copied their failure count.
+            awaiting_replacement = {pod.metadata.uid for pod in count.replaced.values()}
+            tracked = [pod for pod in tracked if pod.metadata.uid not in awaiting_replacement]
+        yield from self._track(job, status, tracked, end, now_ms)
         self._failures[job.key] = failures
         if done.refusal is not None:
             raise done.refusal
@@ -286,12 +278,11 @@ class JobController:
             )
         if updated is status:
             return status
-        self.control.record_event(
-            job,
-            *(("Suspended", "Job suspended") if job.spec.suspend else ("Resumed", "Job resumed")),
-            now_ms,
-        )
-        return updated if job.spec.suspend else updated.evolve(start_time=to_text(now_ms))
+        if job.spec.suspend:
+            self.control.record_event(job, "Suspended", "Job suspended", now_ms)
+            return updated
+        self.control.record_event(job, "Resumed", "Job resumed", now_ms)
+        return updated.evolve(start_time=to_text(now_ms))
 
     # -- Pods --------------------------------------------------------------------------------------
 
@@ -370,8 +361,8 @@ class JobController:
         end: JobFinishReason | None,
         now_ms: int,
     ) -> Iterator[str]:
-        """Count finished Pods in the three steps of `job_tracking`, and finish the Job when all are
-        counted.
+        """Count finished Pods in the three steps of the module `tracking`, and finish the Job when
+        all are counted.
         """
         held = {pod.metadata.uid for pod in tracked}
         noted = note_ends(job.evolve(status=with_counted(status, held)), tracked, end)
@@ -404,6 +395,17 @@ class JobController:
 
     def _write(self, job: Job, status: JobStatus) -> Job:
         return self.server.update_status(job.evolve(status=status)) if status != job.status else job
+
+
+def _update_pod_counts(job: Job, status: JobStatus, count: Count, outcome: Round) -> JobStatus:
+    status = with_numbers(status, active=outcome.active)
+    status = status.evolve(ready=outcome.ready, terminating=outcome.terminating)
+    if job.spec.completion_mode == "Indexed":
+        status = with_numbers(status, succeeded=count.succeeded)
+        status = status.evolve(completed_indexes=shown(count.completed))
+        if has_own_limits(job):
+            status = status.evolve(failed_indexes=shown(count.given_up))
+    return status
 
 
 def _nothing(count: Count) -> Round:

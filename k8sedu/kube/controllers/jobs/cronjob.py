@@ -111,12 +111,10 @@ def job_of(found: CronJob, at_ms: int, *, clock_ms: int = 0) -> dict[str, Any]:
     meta: dict[str, Any] = {
         "name": f"{found.name}-{(UNIX_MS + at_ms + clock_ms) // MINUTE_MS}",
         "namespace": found.namespace,
-    }
-    meta |= {
         "labels": dict(template.metadata.labels),
         "ownerReferences": [controller_reference(found)],
+        "annotations": {**template.metadata.annotations, SCHEDULED: to_text(at_ms)},
     }
-    meta["annotations"] = {**template.metadata.annotations, SCHEDULED: to_text(at_ms)}
     return {
         "apiVersion": Job.API_VERSION,
         "kind": Job.KIND,
@@ -228,20 +226,19 @@ class CronJobController:
                         now_ms,
                     )
                 continue
-            ends.append(
-                (is_true(job.status.conditions, COMPLETE) and job.status.completion_time) or ""
-            )
+            is_complete = is_true(job.status.conditions, COMPLETE)
+            if is_complete and job.status.completion_time:
+                ends.append(job.status.completion_time)
             if active.pop(job.metadata.uid, None) is not None:
-                condition = COMPLETE if is_true(job.status.conditions, COMPLETE) else FAILED
+                condition = COMPLETE if is_complete else FAILED
                 self._record_event(
                     cron_job,
                     "SawCompletedJob",
                     f"Saw completed job: {job.name}, condition: {condition}",
                     now_ms,
                 )
-        for lost in [
-            reference for reference in active.values() if self._is_missing(reference, jobs)
-        ]:
+        missing = [reference for reference in active.values() if self._is_missing(reference, jobs)]
+        for lost in missing:
             self._record_event(
                 cron_job, "MissingJob", f"Active job went missing: {lost.name}", now_ms
             )
@@ -350,6 +347,7 @@ class CronJobController:
                 for job in jobs
                 if is_true(job.status.conditions, end) and not job.metadata.deletion_timestamp
             ]
+            # "~" sorts after every timestamp, so a Job that never started comes last.
             ended.sort(key=lambda job: (job.status.start_time or "~", job.name))
             for job in ended[: max(0, len(ended) - kept)]:
                 gone.add(job.metadata.uid)

@@ -47,8 +47,11 @@ def wait_ms(failures: Failures, *, now_ms: int) -> int:
     >>> [wait_ms(Failures(number, last_ms=0), now_ms=0) for number in (0, 1, 2, 3, 7, 8)]
     [0, 10000, 20000, 40000, 600000, 600000]
     """
-    delay_ms = min(FIRST_MS << min(failures.number - 1, 10), LONGEST_MS) if failures.number else 0
-    return max(0, failures.last_ms + delay_ms - now_ms) if delay_ms else 0
+    if not failures.number:
+        return 0
+    doublings = min(failures.number - 1, 10)  # more would exceed the longest delay anyway
+    delay_ms = min(FIRST_MS << doublings, LONGEST_MS)
+    return max(0, failures.last_ms + delay_ms - now_ms)
 
 
 def ended_ms(pod: Pod) -> int:
@@ -106,6 +109,7 @@ class PodFailurePolicyResult(NamedTuple):
     """The result of a Pod failure policy for one Pod."""
 
     counts: bool = True
+    """Whether the failure counts toward the backoff limit."""
     message: str = ""
     """Why the whole Job fails, or an empty string."""
     gives_up: bool = False

@@ -39,18 +39,22 @@ def has_own_limits(job: Job) -> bool:
 def is_given_up(job: Job, failed: Pod) -> bool:
     """Return whether this failure was the last attempt for its index."""
     judgement = judged(job.spec.pod_failure_policy, failed)
-    return judgement.gives_up or (
-        judgement.counts and _noted(failed, FAILURES) >= (job.spec.backoff_limit_per_index or 0)
-    )
+    if judgement.gives_up:
+        return True
+    limit = job.spec.backoff_limit_per_index or 0
+    return judgement.counts and _noted(failed, FAILURES) >= limit
 
 
 def failures_of(job: Job, replaced: Pod | None) -> dict[str, str]:
     """Return the annotations of an index's next Pod, which hold the number of failures so far."""
     if replaced is None:
         return {FAILURES: "0"}
-    counts = judged(job.spec.pod_failure_policy, replaced).counts
-    failures = _noted(replaced, FAILURES) + counts
-    ignored = _noted(replaced, IGNORED) + (not counts)
+    failures = _noted(replaced, FAILURES)
+    ignored = _noted(replaced, IGNORED)
+    if judged(job.spec.pod_failure_policy, replaced).counts:
+        failures += 1
+    else:
+        ignored += 1
     return {FAILURES: str(failures)} | ({IGNORED: str(ignored)} if ignored else {})
 
 
@@ -73,15 +77,15 @@ def due(
     """
     waits = {index: _wait_ms(replaced.get(index), now_ms) for index in indexes}
     now = [index for index, wait in waits.items() if not wait]
-    return now, 0 if now else min(waits.values(), default=0)
+    if now:
+        return now, 0
+    return [], min(waits.values(), default=0)
 
 
 def _wait_ms(replaced: Pod | None, now_ms: int) -> int:
-    return (
-        wait_ms(Failures(_tries(replaced) + 1, ended_ms(replaced)), now_ms=now_ms)
-        if replaced is not None
-        else 0
-    )
+    if replaced is None:
+        return 0
+    return wait_ms(Failures(_tries(replaced) + 1, ended_ms(replaced)), now_ms=now_ms)
 
 
 def _tries(pod: Pod) -> int:
@@ -109,11 +113,11 @@ def is_met(rule: SuccessPolicyRule, completed: Runs, completions: int) -> bool:
         return rule.succeeded_count is not None and sum(map(len, completed)) >= rule.succeeded_count
     runs = parsed(rule.succeeded_indexes, completions)
     wanted = sum(map(len, runs))
-    done = sum(
-        len(range(max(run.start, other.start), min(run.stop, other.stop)))
-        for run in runs
-        for other in completed
-    )
-    return bool(wanted) and (
-        done == wanted or (rule.succeeded_count is not None and done >= rule.succeeded_count)
-    )
+    if not wanted:
+        return False
+    done = sum(_overlap_length(run, other) for run in runs for other in completed)
+    return done == wanted or (rule.succeeded_count is not None and done >= rule.succeeded_count)
+
+
+def _overlap_length(first: range, second: range) -> int:
+    return len(range(max(first.start, second.start), min(first.stop, second.stop)))

@@ -37,7 +37,8 @@ TRACKING = "batch.kubernetes.io/job-tracking"
 COMPLETE = "Complete"
 FAILED = "Failed"
 SUSPENDED = "Suspended"
-ENOUGH, FAILING = "SuccessCriteriaMet", "FailureTarget"
+ENOUGH = "SuccessCriteriaMet"
+FAILING = "FailureTarget"
 """The conditions of a Job while its last Pods terminate, before it is complete or failed."""
 
 
@@ -127,9 +128,8 @@ def new_ends(job: Job, tracked: Iterable[Pod]) -> tuple[list[Pod], list[Pod]]:
         for pod in pods
         if pod.status.phase == "Succeeded" and pod.metadata.uid not in known.succeeded
     ]
-    return succeeded, [
-        pod for pod in pods if has_failed(pod, job) and pod.metadata.uid not in known.failed
-    ]
+    failed = [pod for pod in pods if has_failed(pod, job) and pod.metadata.uid not in known.failed]
+    return succeeded, failed
 
 
 def count_pods(job: Job, pods: Sequence[Pod], tracked: Sequence[Pod]) -> Count:
@@ -141,12 +141,14 @@ def count_pods(job: Job, pods: Sequence[Pod], tracked: Sequence[Pod]) -> Count:
         tracked: the Pods that the status does not count yet.
     """
     known = uncounted(job)
-    (succeeded, failed) = new_ends(job, tracked)
+    succeeded, failed = new_ends(job, tracked)
     failures = sum(judged(job.spec.pod_failure_policy, pod).counts for pod in failed)
+    total_succeeded = job.status.succeeded + len(known.succeeded) + len(succeeded)
+    total_failed = job.status.failed + len(known.failed) + failures
     count = Count(
         active=tuple(filter(is_active, pods)),
-        succeeded=job.status.succeeded + len(known.succeeded) + len(succeeded),
-        failed=job.status.failed + len(known.failed) + failures,
+        succeeded=total_succeeded,
+        failed=total_failed,
         terminating=sum(map(is_leaving, pods)),
     )
     if job.spec.completion_mode != "Indexed":
@@ -164,9 +166,8 @@ def _with_failures(job: Job, count: Count, failed: Sequence[Pod]) -> Count:
     parts = job.spec.completions or 0
     last = _indexes((pod for pod in failed if is_given_up(job, pod)), parts)
     given_up = with_indexes(parsed(job.status.failed_indexes or "", parts), last)
-    busy = {index for run in (*count.completed, *given_up) for index in run} | _indexes(
-        count.active, parts
-    )
+    finished = {index for run in (*count.completed, *given_up) for index in run}
+    busy = finished | _indexes(count.active, parts)
     return count._replace(given_up=given_up, replaced=last_failed(job, failed, busy))
 
 
@@ -202,13 +203,16 @@ def next_indexes(job: Job, count: Count, pods: Iterable[Pod], number: int) -> li
     progress.
     """
     parts = job.spec.completions or 0
-    busy = (*count.active, *(filter(is_leaving, pods) if waits_for_the_end(job) else ()))
+    busy = list(count.active)
+    if waits_for_the_end(job):
+        busy.extend(filter(is_leaving, pods))
     settled = joined((*count.completed, *count.given_up))
-    return list(islice(pending(with_indexes(settled, _indexes(busy, parts)), parts), number))
+    taken = with_indexes(settled, _indexes(busy, parts))
+    return list(islice(pending(taken, parts), number))
 
 
 def _indexes(pods: Iterable[Pod], parts: int) -> set[int]:
-    return {index for pod in pods for index in [index_of(pod, parts)] if index is not None}
+    return {index for pod in pods if (index := index_of(pod, parts)) is not None}
 
 
 def _surplus(job: Job, pods: Sequence[Pod], number: int, now_ms: int) -> tuple[Pod, ...]:
@@ -221,15 +225,17 @@ def _surplus(job: Job, pods: Sequence[Pod], number: int, now_ms: int) -> tuple[P
 
 
 def _doubles(job: Job, pods: Sequence[Pod], now_ms: int) -> list[Pod]:
+    """Return the Pods without a valid index, and all but the most useful Pod of each index."""
     groups: dict[int | None, list[Pod]] = {}
     for pod in pods:
         groups.setdefault(index_of(pod, job.spec.completions or 0), []).append(pod)
-    return [
-        pod
-        for index, group in groups.items()
-        if index is None or len(group) > 1
-        for pod in (group if index is None else least_needed(group, now_ms=now_ms)[:-1])
-    ]
+    redundant: list[Pod] = []
+    for index, group in groups.items():
+        if index is None:
+            redundant += group
+        elif len(group) > 1:
+            redundant += least_needed(group, now_ms=now_ms)[:-1]
+    return redundant
 
 
 # -- how a Job finishes ----------------------------------------------------------------------------
@@ -250,7 +256,8 @@ def ending(job: Job, count: Count, pods: Sequence[Pod], *, now_ms: int) -> JobFi
         return JobFinishReason("PodFailurePolicy", message)
     if count.failed > backoff_limit(job) or has_restarted_too_often(job, pods):
         return TOO_OFTEN
-    if deadline_ms(job) is not None and (deadline_ms(job) or 0) <= now_ms:
+    expires_ms = deadline_ms(job)
+    if expires_ms is not None and expires_ms <= now_ms:
         return TOO_LONG
     return _ending_of_parts(job, count) if job.spec.completion_mode == "Indexed" else None
 
@@ -268,22 +275,14 @@ def _ending_of_parts(job: Job, count: Count) -> JobFinishReason | None:
         )
     if lost and lost + count.succeeded >= (job.spec.completions or 0):
         return JobFinishReason("FailedIndexes", "Job has failed indexes")
-    rules = (
-        job.spec.success_policy.rules
-        if job.spec.success_policy is not None and count.completed
-        else ()
-    )
-    met = (
-        place
-        for place, rule in enumerate(rules)
-        if is_met(rule, count.completed, job.spec.completions or 0)
-    )
-    place = next(met, None)
-    return (
-        JobFinishReason("SuccessPolicy", f"Matched rules at index {place}", is_success=True)
-        if place is not None
-        else None
-    )
+    if job.spec.success_policy is None or not count.completed:
+        return None
+    for place, rule in enumerate(job.spec.success_policy.rules):
+        if is_met(rule, count.completed, job.spec.completions or 0):
+            return JobFinishReason(
+                "SuccessPolicy", f"Matched rules at index {place}", is_success=True
+            )
+    return None
 
 
 def deadline_ms(job: Job) -> int | None:
@@ -303,6 +302,5 @@ def deadline_ms(job: Job) -> int | None:
 
 def is_complete(job: Job, count: Count, active: int) -> bool:
     """Return whether enough Pods have succeeded and none are still running."""
-    return not active and count.succeeded >= (
-        1 if job.spec.completions is None else job.spec.completions
-    )
+    required = 1 if job.spec.completions is None else job.spec.completions
+    return not active and count.succeeded >= required

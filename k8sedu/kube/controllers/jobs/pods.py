@@ -40,20 +40,22 @@ def new_pod(job: Job, index: int | None = None, *, replaced: Pod | None = None) 
     pod = pod_of(job)
     meta = pod["metadata"]
     spec = pod["spec"]
-    own = job.spec.template.metadata.finalizers
-    meta["finalizers"] = [*own, *([TRACKING] if TRACKING not in own else [])]
+    meta["finalizers"] = list(job.spec.template.metadata.finalizers)
+    if TRACKING not in meta["finalizers"]:
+        meta["finalizers"].append(TRACKING)
     if index is None:
         return pod
     tail = f"-{index}-"
     meta["generateName"] = job.name[: LONGEST_PREFIX - len(tail)] + tail
     meta["annotations"][INDEX] = meta["labels"][INDEX] = str(index)
-    meta["annotations"] |= failures_of(job, replaced) if has_own_limits(job) else {}
+    if has_own_limits(job):
+        meta["annotations"] |= failures_of(job, replaced)
     spec["hostname"] = f"{job.name}-{index}"
     variable = {
         "name": VARIABLE,
         "valueFrom": {"fieldRef": {"fieldPath": f"metadata.labels['{INDEX}']"}},
     }
     for container in (*spec.get("initContainers", ()), *spec["containers"]):
-        if all(variable["name"] != VARIABLE for variable in container.get("env", ())):
+        if all(existing["name"] != VARIABLE for existing in container.get("env", ())):
             container["env"] = [*container.get("env", ()), variable]
     return pod

@@ -58,6 +58,7 @@ def note_ends(job: Job, tracked: Sequence[Pod], end: JobFinishReason | None) -> 
     succeeded = list(known.succeeded)
     failed = list(known.failed)
     released = list[Pod]()
+    is_job_failing = end is not None and not end.is_success
     for pod in tracked:
         uid = pod.metadata.uid
         is_lost = has_failed(pod, job)
@@ -71,17 +72,19 @@ def note_ends(job: Job, tracked: Sequence[Pod], end: JobFinishReason | None) -> 
         if len(succeeded) + len(failed) >= MOST_UNCOUNTED:
             return Noted(_with_list(job.status, succeeded, failed), tuple(released), is_all=False)
         released.append(pod)
-        if pod.status.phase == "Succeeded" and uid not in failed:
-            succeeded += (
-                [uid] if job.spec.completion_mode != "Indexed" and uid not in succeeded else []
-            )
-        elif (is_lost or (end is not None and not end.is_success)) and uid not in failed:
-            failed += (
-                [uid]
-                if is_part(pod, job) and judged(job.spec.pod_failure_policy, pod).counts
-                else []
-            )
+        if uid in failed:
+            continue
+        if pod.status.phase == "Succeeded":
+            # An Indexed Job counts its successes by index instead.
+            if job.spec.completion_mode != "Indexed" and uid not in succeeded:
+                succeeded.append(uid)
+        elif (is_lost or is_job_failing) and _does_failure_count(pod, job):
+            failed.append(uid)
     return Noted(_with_list(job.status, succeeded, failed), tuple(released))
+
+
+def _does_failure_count(pod: Pod, job: Job) -> bool:
+    return is_part(pod, job) and judged(job.spec.pod_failure_policy, pod).counts
 
 
 def with_counted(status: JobStatus, tracked: Collection[str]) -> JobStatus:
@@ -94,9 +97,8 @@ def with_counted(status: JobStatus, tracked: Collection[str]) -> JobStatus:
     JobStatus(failed=2, uncounted_terminated_pods=UncountedTerminatedPods(failed=('b',)))
     """
     known = status.uncounted_terminated_pods or UncountedTerminatedPods()
-    succeeded, failed = (
-        [uid for uid in uids if uid in tracked] for uids in (known.succeeded, known.failed)
-    )
+    succeeded = [uid for uid in known.succeeded if uid in tracked]
+    failed = [uid for uid in known.failed if uid in tracked]
     return with_numbers(
         _with_list(status, succeeded, failed),
         succeeded=status.succeeded + len(known.succeeded) - len(succeeded),
@@ -131,10 +133,10 @@ def with_told(
     """
     before = condition_of(status.conditions, type)
     now = to_text(now_ms)
-    if (before is None and value == "False") or (
-        before is not None
-        and (before.status, before.reason, before.message) == (value, reason, message)
-    ):
+    if before is None:
+        if value == "False":
+            return status
+    elif (before.status, before.reason, before.message) == (value, reason, message):
         return status
     made = Condition(
         type=type,

@@ -38,11 +38,9 @@ def expires_ms(job: Job, *, least_ttl_s: int = 0) -> int | None:
         None,
     )
     ttl_s = job.spec.ttl_seconds_after_finished
-    return (
-        None
-        if ttl_s is None or end is None or job.metadata.deletion_timestamp
-        else to_ms(end) + 1000 * max(ttl_s, least_ttl_s)
-    )
+    if ttl_s is None or end is None or job.metadata.deletion_timestamp:
+        return None
+    return to_ms(end) + 1000 * max(ttl_s, least_ttl_s)
 
 
 class TtlAfterFinishedController:
@@ -57,7 +55,8 @@ class TtlAfterFinishedController:
 
     def __init__(self, server: ApiServer, *, least_ttl_s: int = 0) -> None:
         self.least_ttl_s = least_ttl_s
-        self.server, self.jobs = server, Informer(server, Job)
+        self.server = server
+        self.jobs = Informer(server, Job)
         self.loop = Loop(self.sync, self.jobs)
         self.jobs.handlers.append(lambda change: self.loop.queue.add(change.object.key))
 

@@ -52,9 +52,9 @@ def heard(before: Health | None, node: Node, lease: Lease | None, *, now_ms: int
     ready = condition_of(node.status.conditions, READY)
     known_lease = before.lease if before is not None else None
     if ready is None:
-        now = (before or Health(None, None, _ms(node.metadata.creation_timestamp)))._replace(
-            ready=None
-        )
+        # The grace period of a node that has never reported starts at its creation.
+        previous = before or Health(None, None, _ms(node.metadata.creation_timestamp))
+        now = previous._replace(ready=None)
     elif (
         before is None
         or before.ready is None
@@ -83,10 +83,8 @@ def silenced(node: Node, *, now_ms: int) -> Node:
     ...         "status": {"conditions": [{"type": "Ready", "status": "True"}]},
     ...     }
     ... )
-    >>> [
-    ...     (each.type, each.status, each.reason)
-    ...     for each in silenced(node, now_ms=0).status.conditions
-    ... ][:2]
+    >>> conditions = silenced(node, now_ms=0).status.conditions
+    >>> [(condition.type, condition.status, condition.reason) for condition in conditions[:2]]
     [('Ready', 'Unknown', 'NodeStatusUnknown'), ('MemoryPressure', 'Unknown',
     'NodeStatusNeverUpdated')]
     """

@@ -45,7 +45,8 @@ from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
 
 LEASES = "kube-node-lease"
-MONITOR, TAINT = "look at all nodes", "taint the next node"
+MONITOR = "look at all nodes"
+TAINT = "taint the next node"
 """Items of the queue besides nodes and Pods; no object can have these names."""
 TAINT_MS = 100
 """How often the real controller checks whether a node may be tainted."""
@@ -73,7 +74,8 @@ class NodeLifecycleConfig(NamedTuple):
     """
 
 
-DEFAULT_CONFIG, DEFAULT_RATES = NodeLifecycleConfig(), EvictionRateConfig()
+DEFAULT_CONFIG = NodeLifecycleConfig()
+DEFAULT_RATES = EvictionRateConfig()
 
 
 class Look(NamedTuple):
@@ -136,17 +138,17 @@ class NodeLifecycleController:
         self.pods = Informer(server, Pod, indexes={"node": node_of})
         self.health: dict[str, Health] = {}
         self.zones = Zones(eviction_rates)
-        self._known: dict[str, Node] = {}
-        self._zone: dict[str, str] = {}
+        self._registered_nodes: dict[str, Node] = {}
+        self._zone_by_node: dict[str, str] = {}
         """Node → its zone, which is stored because every check needs it."""
-        self._unfinished: dict[str, None] = {}
+        self._nodes_to_retry: dict[str, None] = {}
         """Lost nodes with Pods that could not yet be marked as not ready."""
         self._late_ms = 0
         """How late the checks are. Each check begins five seconds after the end of the previous
         one, and takes longer if it writes. So a node is lost after the tenth check since its last
         heartbeat if one of them has written, and after the eleventh if not.
         """
-        self._done: list[str] = []
+        self._actions: list[str] = []
         self.loop = Loop(self.sync, self.nodes, self.leases, self.pods)
         self.nodes.handlers.append(self._on_node)
         self.pods.handlers.append(self._on_pod)
@@ -166,9 +168,9 @@ class NodeLifecycleController:
 
     def _on_node(self, change: Change[Node]) -> None:
         if change.new is None:
-            self._unfinished.pop(change.object.name, None)
+            self._nodes_to_retry.pop(change.object.name, None)
             return
-        self._zone[change.new.name] = zone_key(change.new)
+        self._zone_by_node[change.new.name] = zone_key(change.new)
         self.loop.queue.add(change.new.name)
 
     def _on_pod(self, change: Change[Pod]) -> None:
@@ -184,7 +186,7 @@ class NodeLifecycleController:
 
     def sync(self, key: str, now_ms: int) -> Iterator[str]:
         """Check all nodes, taint the next ones, or handle one node or Pod. Yield the actions."""
-        self._done = []
+        self._actions = []
         if key == MONITOR:
             self._monitor(now_ms)
         elif key == TAINT:
@@ -193,7 +195,7 @@ class NodeLifecycleController:
             self._see_to_pod(key, now_ms)
         else:
             self._see_to_node(key, now_ms)
-        return iter(self._done)
+        return iter(self._actions)
 
     # -- one node, one Pod -------------------------------------------------------------------------
 
@@ -232,7 +234,7 @@ class NodeLifecycleController:
             self.server.update_status(marked)
         except NotFoundError:
             return
-        self._done.append(f"unready {pod.key}")
+        self._actions.append(f"unready {pod.key}")
         if self.events is not None:
             self.events.write(
                 pod, "NodeNotReady", "Node is not ready", type="Warning", now_ms=now_ms
@@ -250,46 +252,47 @@ class NodeLifecycleController:
         looks = [look for node in nodes if (look := self._look_at(node, now_ms)) is not None]
         for look in looks:
             self._act_on(look, now_ms)
-        self._late_ms += bool(self._done)
+        if self._actions:
+            self._late_ms += 1
         change = self.zones.adapt(self._by_zone(looks), now_ms=now_ms)
         if change == "stopped":
             for node in nodes:
                 self._spare(node, now_ms)
         # the control plane itself may have been down, so every node gets a new grace period
         elif change == "resumed":
-            self.health.update(
-                {
-                    node.name: self.health[node.name]._replace(heard_ms=now_ms + self._late_ms)
-                    for node in nodes
-                    if node.name in self.health
-                }
-            )
+            heard_ms = now_ms + self._late_ms
+            for node in nodes:
+                if node.name in self.health:
+                    self.health[node.name] = self.health[node.name]._replace(heard_ms=heard_ms)
         self._plan_taints(now_ms)
 
     def _register(self, nodes: list[Node], now_ms: int) -> None:
         """Register new nodes, and remove deleted ones."""
         for node in nodes:
-            self._queue(node)
-            if node.name not in self._known:
+            self._queue(node)  # registers the node's zone if it is new
+            if node.name not in self._registered_nodes:
                 self._record_event(
                     node,
                     "RegisteredNode",
                     f"Node {node.name} event: Registered Node {node.name} in Controller",
                     now_ms,
                 )
-                self._known[node.name] = node
+                self._registered_nodes[node.name] = node
                 self._spare(node, now_ms)
-        if len(self._known) > len(nodes):
-            for node in [
-                node for name, node in self._known.items() if self.nodes.cache.get(name) is None
-            ]:
+        if len(self._registered_nodes) > len(nodes):
+            deleted = [
+                node
+                for name, node in self._registered_nodes.items()
+                if self.nodes.cache.get(name) is None
+            ]
+            for node in deleted:
                 self._record_event(
                     node,
                     "RemovingNode",
                     f"Node {node.name} event: Removing Node {node.name} from Controller",
                     now_ms,
                 )
-                del self._known[node.name]
+                del self._registered_nodes[node.name]
 
     def _look_at(self, node: Node, now_ms: int) -> Look | None:
         """Check the heartbeat of a node, and update its status if it is lost. Return None if the
@@ -307,19 +310,18 @@ class NodeLifecycleController:
         before = condition_of(node.status.conditions, READY)
         lease = self.leases.cache.get(f"{LEASES}/{node.name}")
         status = before.status if before is not None else "Unknown"
-        health = self.health[node.name] = heard(
-            self.health.get(node.name), node, lease, now_ms=now_ms + self._late_ms
-        )
-        if now_ms + self._late_ms - health.heard_ms <= (
-            self.config.grace_ms if before is not None else self.config.startup_ms
-        ):
+        check_ms = now_ms + self._late_ms
+        health = heard(self.health.get(node.name), node, lease, now_ms=check_ms)
+        self.health[node.name] = health
+        grace_ms = self.config.grace_ms if before is not None else self.config.startup_ms
+        if check_ms - health.heard_ms <= grace_ms:
             return Look(node, status, before)
         silent = silenced(node, now_ms=now_ms)
         ready = condition_of(silent.status.conditions, READY)
         if ready == before:
             return Look(node, status, before)
         self.server.update_status(silent)
-        self._done.append(f"lose {node.name}")
+        self._actions.append(f"lose {node.name}")
         self.health[node.name] = health._replace(ready=ready, lease=lease)
         return Look(silent, status, ready)
 
@@ -327,25 +329,25 @@ class NodeLifecycleController:
         """Update taints and Pods, and record events, after a check of a node."""
         name = look.node.name
         if look.ready is None:
-            self._unfinished.pop(name, None)
+            self._nodes_to_retry.pop(name, None)
             return
         self._follow(look.node, look.ready.status, now_ms)
         if look.is_lost:
             self._record_event(
                 look.node, "NodeNotReady", f"Node {name} status is now: NodeNotReady", now_ms
             )
-        if look.is_lost or (name in self._unfinished and look.before != "True"):
+        if look.is_lost or (name in self._nodes_to_retry and look.before != "True"):
             self._mark_all(name, now_ms)
         else:
-            self._unfinished.pop(name, None)
+            self._nodes_to_retry.pop(name, None)
 
     def _mark_all(self, name: str, now_ms: int) -> None:
-        self._unfinished.pop(name, None)
+        self._nodes_to_retry.pop(name, None)
         for pod in self.pods.cache.by("node", name):
             try:
                 self._mark(pod, now_ms)
             except ApiError:
-                self._unfinished[name] = None
+                self._nodes_to_retry[name] = None
 
     def _by_zone(self, looks: Iterable[Look]) -> dict[str, tuple[int, int]]:
         """Return the number of ready nodes and of lost nodes in each zone."""
@@ -353,8 +355,9 @@ class NodeLifecycleController:
         for look in looks:
             if APART not in look.node.labels:
                 is_ready = look.ready is not None and look.ready.status == "True"
-                ready, lost = counts.get(self._zone[look.node.name], (0, 0))
-                counts[self._zone[look.node.name]] = (ready + is_ready, lost + (not is_ready))
+                zone = self._zone_by_node[look.node.name]
+                ready, lost = counts.get(zone, (0, 0))
+                counts[zone] = (ready + 1, lost) if is_ready else (ready, lost + 1)
         return counts
 
     # -- taints that evict Pods --------------------------------------------------------------------
@@ -366,9 +369,8 @@ class NodeLifecycleController:
         if ready == "True":
             self._spare(node, now_ms)
             return
-        taint, other = (
-            (FOR["False"], FOR["Unknown"]) if ready == "False" else (FOR["Unknown"], FOR["False"])
-        )
+        taint = FOR["False"] if ready == "False" else FOR["Unknown"]
+        other = FOR["Unknown"] if ready == "False" else FOR["False"]
         if has_taint(node, other):
             self._swap(node, [taint], [other], now_ms)
             return
@@ -397,18 +399,14 @@ class NodeLifecycleController:
                 ready = condition_of(node.status.conditions, READY) if node is not None else None
                 if node is None or ready is None or ready.status == "True":
                     continue
-                if not self._swap(
-                    node,
-                    [FOR[ready.status]],
-                    [taint for status, taint in FOR.items() if status != ready.status],
-                    now_ms,
-                ):
+                outdated = [taint for status, taint in FOR.items() if status != ready.status]
+                if not self._swap(node, [FOR[ready.status]], outdated, now_ms):
                     queue.again(name)
         self._plan_taints(now_ms)
 
     def _queue(self, node: Node) -> TaintQueue:
         """Return the taint queue of the node's zone."""
-        return self.zones.meet(self._zone[node.name])
+        return self.zones.meet(self._zone_by_node[node.name])
 
     def _swap(self, node: Node, add: Iterable[Taint], remove: Iterable[Taint], now_ms: int) -> bool:
         """Replace taints, and return whether that succeeded. If the write failed, the next check
@@ -421,7 +419,7 @@ class NodeLifecycleController:
         except ApiError:
             return False
         for verb, taints in (("taint", add), ("untaint", remove)):
-            self._done += [f"{verb} {node.name} {taint.key}:{taint.effect}" for taint in taints]
+            self._actions += [f"{verb} {node.name} {taint.key}:{taint.effect}" for taint in taints]
         return True
 
     def _record_event(self, node: Node, reason: str, message: str, now_ms: int) -> None:

@@ -49,7 +49,8 @@ def condition_taints(node: Node) -> tuple[list[Taint], list[Taint]]:
         for condition in node.status.conditions
         if (condition.type, condition.status) in KEYS
     ]
-    keys += [CORDONED] if node.spec.unschedulable else []
+    if node.spec.unschedulable:
+        keys.append(CORDONED)
     there = [
         taint for taint in node.spec.taints if taint.effect == "NoSchedule" and taint.key in OWN
     ]
@@ -83,6 +84,7 @@ def swap_taints(
     added = [taint.evolve(time_added=to_text(now_ms)) for taint in add]
     if added:
         stored = server.get(Node, node.name)
+        # A new taint takes the place of an existing one with the same key and effect.
         kept = [
             next((new for new in added if is_same(new, old)), old) for old in stored.spec.taints
         ]
@@ -90,15 +92,10 @@ def swap_taints(
     removed = [taint for taint in remove if has_taint(node, taint)]
     if removed:
         stored = server.get(Node, node.name)
-        _write(
-            server,
-            stored,
-            [
-                old
-                for old in stored.spec.taints
-                if not any(is_same(old, taint) for taint in removed)
-            ],
-        )
+        remaining = [
+            old for old in stored.spec.taints if not any(is_same(old, taint) for taint in removed)
+        ]
+        _write(server, stored, remaining)
 
 
 def _write(server: ApiServer, stored: Node, taints: list[Taint]) -> None:
