@@ -41,11 +41,13 @@ def least_needed(
         siblings: the Pods of all ReplicaSets with the same owner; they are counted per node.
         now_ms: the time.
     """
-    crowd = Counter(pod.spec.node_name for pod in siblings)
+    pods_per_node = Counter(pod.spec.node_name for pod in siblings)
 
-    def compare(one: Pod, other: Pod) -> int:
-        order = _compare(_worth(one, crowd), _worth(other, crowd))
-        return order or _compare_ages(one, other, now_ms)
+    def compare(first: Pod, second: Pod) -> int:
+        order = _compare_keys(
+            _rank_usefulness(first, pods_per_node), _rank_usefulness(second, pods_per_node)
+        )
+        return order or _compare_ages(first, second, now_ms)
 
     newest_first = [*reversed(pods)]
     return sorted(newest_first, key=cmp_to_key(compare))
@@ -74,37 +76,39 @@ def ready_since(pod: Pod) -> str:
     return next((condition.last_transition_time or "" for condition in conditions), "")
 
 
-def _worth(pod: Pod, crowd: Counter[str]) -> tuple[int, ...]:
+def _rank_usefulness(pod: Pod, pods_per_node: Counter[str]) -> tuple[int, ...]:
     return (
         bool(pod.spec.node_name),
         PHASES.get(pod.status.phase, 2),
         is_ready(pod),
         deletion_cost(pod),
-        -crowd[pod.spec.node_name],
+        -pods_per_node[pod.spec.node_name],
     )
 
 
-def _compare_ages(one: Pod, other: Pod, now_ms: int) -> int:
+def _compare_ages(first: Pod, second: Pod, now_ms: int) -> int:
     """Return a negative number if the first Pod is deleted first: it has been ready for a shorter
     time, has restarted more often, or was created later.
     """
-    if is_ready(one) and ready_since(one) != ready_since(other):
-        order = _younger_first(ready_since(one), ready_since(other), now_ms)
-        return order or _compare(one.metadata.uid, other.metadata.uid)
-    if _restarts(one) != _restarts(other):
-        return _compare(_restarts(other), _restarts(one))
-    created = str(one.metadata.creation_timestamp or "")
-    others = str(other.metadata.creation_timestamp or "")
-    if created == others:
+    if is_ready(first) and ready_since(first) != ready_since(second):
+        order = _compare_timestamps(ready_since(first), ready_since(second), now_ms)
+        return order or _compare_keys(first.metadata.uid, second.metadata.uid)
+    if _max_restart_counts(first) != _max_restart_counts(second):
+        return _compare_keys(_max_restart_counts(second), _max_restart_counts(first))
+    first_created = str(first.metadata.creation_timestamp or "")
+    second_created = str(second.metadata.creation_timestamp or "")
+    if first_created == second_created:
         return 0
-    return _younger_first(created, others, now_ms) or _compare(one.metadata.uid, other.metadata.uid)
+    return _compare_timestamps(first_created, second_created, now_ms) or _compare_keys(
+        first.metadata.uid, second.metadata.uid
+    )
 
 
-def _younger_first(one: str, other: str, now_ms: int) -> int:
+def _compare_timestamps(first: str, second: str, now_ms: int) -> int:
     """Return a negative number if the first timestamp is missing or much more recent."""
-    if not one or not other:
-        return -1 if not one else 1
-    return _compare(_rough_age(now_ms - to_ms(one)), _rough_age(now_ms - to_ms(other)))
+    if not first or not second:
+        return -1 if not first else 1
+    return _compare_keys(_rough_age(now_ms - to_ms(first)), _rough_age(now_ms - to_ms(second)))
 
 
 def _rough_age(age_ms: int) -> int:
@@ -112,7 +116,7 @@ def _rough_age(age_ms: int) -> int:
     return (age_ms * 1_000_000).bit_length() if age_ms > 0 else 0
 
 
-def _restarts(pod: Pod) -> tuple[int, int]:
+def _max_restart_counts(pod: Pod) -> tuple[int, int]:
     """Return the highest restart count of the containers, and that of the sidecars."""
     sidecars = {
         container.name
@@ -128,7 +132,7 @@ def _restarts(pod: Pod) -> tuple[int, int]:
     return max(container_restarts, default=0), max(sidecar_restarts, default=0)
 
 
-def _compare(one: tuple[int, ...] | int | str, other: tuple[int, ...] | int | str) -> int:
-    if one == other:
+def _compare_keys(first: tuple[int, ...] | int | str, second: tuple[int, ...] | int | str) -> int:
+    if first == second:
         return 0
-    return -1 if one < other else 1  # type: ignore[operator]  # both have the same type
+    return -1 if first < second else 1  # type: ignore[operator]  # both have the same type

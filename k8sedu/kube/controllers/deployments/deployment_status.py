@@ -62,12 +62,20 @@ def with_condition(
     """Return the status with a condition added or updated. If only the time would change, return
     the status unchanged, unless `renew` is set.
     """
-    before = condition_of(status, type)
+    old_condition = condition_of(status, type)
     now = to_text(now_ms)
-    if before is not None and (before.status, before.reason) == (value, reason) and not renew:
+    if (
+        old_condition is not None
+        and (old_condition.status, old_condition.reason) == (value, reason)
+        and not renew
+    ):
         return status
-    since = before.last_transition_time if before is not None and before.status == value else now
-    made = Condition(
+    since = (
+        old_condition.last_transition_time
+        if old_condition is not None and old_condition.status == value
+        else now
+    )
+    new_condition = Condition(
         type=type,
         status=value,
         reason=reason,
@@ -76,7 +84,7 @@ def with_condition(
         last_transition_time=since,
     )
     others = [condition for condition in status.conditions if condition.type != type]
-    return status.evolve(conditions=(*others, made))
+    return status.evolve(conditions=(*others, new_condition))
 
 
 def without_condition(status: DeploymentStatus, type: str) -> DeploymentStatus:  # noqa: A002 (the field's name)
@@ -115,13 +123,13 @@ def counted(
 ) -> DeploymentStatus:
     """Return the status with its Pod counts and the condition `Available`."""
     statuses = [replica_set.status for replica_set in replica_sets.all]
-    before = deployment.status
-    available = sum(part.available_replicas for part in statuses)
-    total = sum(part.replicas for part in statuses)
+    old_status = deployment.status
+    available = sum(set_status.available_replicas for set_status in statuses)
+    total = sum(set_status.replicas for set_status in statuses)
     updated = replica_sets.new.status.replicas if replica_sets.new is not None else 0
-    ready = sum(part.ready_replicas for part in statuses)
+    ready = sum(set_status.ready_replicas for set_status in statuses)
     unavailable = max(0, sum(map(size_of, replica_sets.all)) - available)
-    terminating = _sum_of_known([part.terminating_replicas for part in statuses])
+    terminating = _sum_if_all_reported([set_status.terminating_replicas for set_status in statuses])
     status = DeploymentStatus(
         observed_generation=deployment.metadata.generation,
         replicas=total,
@@ -130,8 +138,8 @@ def counted(
         available_replicas=available,
         unavailable_replicas=unavailable,
         terminating_replicas=terminating,
-        collision_count=before.collision_count,
-        conditions=before.conditions,
+        collision_count=old_status.collision_count,
+        conditions=old_status.conditions,
     )
     if available >= wanted_by(deployment) - bounds_for(deployment).unavailable:
         return with_condition(
@@ -148,10 +156,10 @@ def counted(
     )
 
 
-def _sum_of_known(numbers: list[int | None]) -> int | None:
+def _sum_if_all_reported(numbers: list[int | None]) -> int | None:
     """Return the sum, or None if a ReplicaSet has not reported its number."""
-    known = [number for number in numbers if number is not None]
-    return sum(known) if len(known) == len(numbers) else None
+    reported = [number for number in numbers if number is not None]
+    return sum(reported) if len(reported) == len(numbers) else None
 
 
 def rollout_status(
@@ -160,7 +168,7 @@ def rollout_status(
     """Return the status with the Pod counts and the progress of the rollout."""
     status = counted(deployment, replica_sets, now_ms=now_ms)
     status = (
-        _progress(deployment, replica_sets, status, now_ms)
+        _update_progress_condition(deployment, replica_sets, status, now_ms)
         if has_deadline(deployment)
         else without_condition(status, PROGRESSING)
     )
@@ -183,7 +191,7 @@ def rollout_status(
     )
 
 
-def _progress(
+def _update_progress_condition(
     deployment: Deployment, replica_sets: ReplicaSetHistory, status: DeploymentStatus, now_ms: int
 ) -> DeploymentStatus:
     condition = condition_of(deployment.status, PROGRESSING)

@@ -44,8 +44,8 @@ def state_of(pod: Pod) -> PodState:
     labels = frozenset(pod.metadata.labels.items())
     if pod.status.phase in FINISHED:
         return _shared_state("finished", is_ready(pod), labels)
-    is_leaving = bool(pod.metadata.deletion_timestamp)
-    return _shared_state("terminating" if is_leaving else "active", is_ready(pod), labels)
+    is_terminating = bool(pod.metadata.deletion_timestamp)
+    return _shared_state("terminating" if is_terminating else "active", is_ready(pod), labels)
 
 
 _shared_state = lru_cache(maxsize=1024)(PodState)
@@ -104,7 +104,7 @@ def replica_status(
         ready_replicas=ready,
         available_replicas=ready if available is None else available,
         observed_generation=replica_set.metadata.generation,
-        conditions=_conditions(replica_set, replicas, failure, now_ms),
+        conditions=_update_conditions(replica_set, replicas, failure, now_ms),
     )
     # a ReplicationController does not have this field
     return (
@@ -114,8 +114,8 @@ def replica_status(
     )
 
 
-def _conditions(
-    replica_set: ReplicaSet | ReplicationController, pods: int, failure: str, now_ms: int
+def _update_conditions(
+    replica_set: ReplicaSet | ReplicationController, pod_count: int, failure: str, now_ms: int
 ) -> tuple[Condition, ...]:
     """Return the conditions. The first failure is reported until the ReplicaSet recovers."""
     others = tuple(
@@ -126,7 +126,7 @@ def _conditions(
     is_already_reported = len(others) < len(replica_set.status.conditions)
     if is_already_reported:
         return replica_set.status.conditions
-    reason = "FailedCreate" if pods < (replica_set.spec.replicas or 0) else "FailedDelete"
+    reason = "FailedCreate" if pod_count < (replica_set.spec.replicas or 0) else "FailedDelete"
     return (
         *others,
         Condition(

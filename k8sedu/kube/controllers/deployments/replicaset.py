@@ -128,7 +128,10 @@ class ReplicaSetController:
         self.sets: Informer[Any] = Informer(
             server,
             kind,
-            indexes={"owner": owner_index, "namespace": lambda found: [found.namespace]},
+            indexes={
+                "owner": owner_index,
+                "namespace": lambda replica_set: [replica_set.namespace],
+            },
         )
         self.pods = Informer(
             server,
@@ -148,7 +151,7 @@ class ReplicaSetController:
 
     def _on_change(self, change: Change[Pod]) -> None:
         """Queue the ReplicaSets that manage, used to manage or could adopt a changed Pod."""
-        owners = {self._manager(pod) for pod in (change.old, change.new) if pod is not None}
+        owners = {self._owner_key(pod) for pod in (change.old, change.new) if pod is not None}
         for key in sorted(owners - {""}):
             self.control.notice(change, key)
             self.loop.queue.add(key)
@@ -158,7 +161,7 @@ class ReplicaSetController:
                 if selector_of(replica_set).matches(pod.labels):
                     self.loop.queue.add(replica_set.key)
 
-    def _manager(self, pod: Pod) -> str:
+    def _owner_key(self, pod: Pod) -> str:
         owner = pod.controller
         return (
             f"{pod.namespace}/{owner.name}"
@@ -174,59 +177,67 @@ class ReplicaSetController:
         if replica_set is None:
             self.expectations.forget(key)
             return
-        is_settled = self.expectations.are_met(key, now_ms=now_ms)
+        are_expectations_met = self.expectations.are_met(key, now_ms=now_ms)
         selector = selector_of(replica_set)
         counts = self.pods.cache.count("owner", replica_set.metadata.uid)
-        own = {state: count for state, count in counts.items() if _matches(selector, state)}
-        claims = self._claims(replica_set, selector, all_match=len(own) == len(counts))
+        matching = {
+            state: count for state, count in counts.items() if _is_selected(selector, state)
+        }
+        claims = self._claim_pods(replica_set, selector, all_match=len(matching) == len(counts))
         yield from write_claims(self.server, replica_set, claims)
         pods = (*claims.kept, *claims.adopted)
         failure: ApiError | None = None
-        if is_settled and not replica_set.metadata.deletion_timestamp:
+        if are_expectations_met and not replica_set.metadata.deletion_timestamp:
             try:
-                yield from self._manage(replica_set, pods, now_ms)
+                yield from self._manage_replicas(replica_set, pods, now_ms)
             except ApiError as error:
                 failure = error
         min_ready_s = replica_set.spec.min_ready_seconds
-        waits = [available_in_ms(pod, min_ready_s, now_ms) for pod in pods] if min_ready_s else []
-        active = Counter({state: own[state] for state in own if state.stage == "active"})
+        waits_ms = (
+            [available_in_ms(pod, min_ready_s, now_ms) for pod in pods] if min_ready_s else []
+        )
+        active = Counter({state: matching[state] for state in matching if state.stage == "active"})
         active += Counter(map(state_of, claims.adopted))
-        terminating = sum(own[state] for state in own if state.stage == "terminating")
+        terminating = sum(matching[state] for state in matching if state.stage == "terminating")
         status = replica_status(
             replica_set,
             active,
-            available=waits.count(0) if min_ready_s else None,
+            available=waits_ms.count(0) if min_ready_s else None,
             terminating=terminating,
             failure=str(failure or ""),
             now_ms=now_ms,
         )
-        self._report(replica_set, status)
+        self._write_status(replica_set, status)
         if failure is not None:
             raise failure
-        if any(waits):
-            self.loop.queue.add_after(key, min(wait for wait in waits if wait), now_ms=now_ms)
+        if any(waits_ms):
+            self.loop.queue.add_after(
+                key, min(wait_ms for wait_ms in waits_ms if wait_ms), now_ms=now_ms
+            )
 
-    def _claims(
+    def _claim_pods(
         self, replicated: Replicated, selector: Selector, *, all_match: bool
     ) -> Claims[Pod]:
         """Return the active Pods that a ReplicaSet keeps, adopts and releases. If all its Pods
         match and there are no Pods without a controller, the ReplicaSet keeps exactly the Pods that
         it has.
         """
-        own = self.pods.cache.by("active", replicated.metadata.uid)
+        owned = self.pods.cache.by("active", replicated.metadata.uid)
         unmanaged = filter(is_active, self.pods.cache.by("unmanaged", replicated.namespace))
-        candidates = (*own, *unmanaged)
-        if all_match and len(candidates) == len(own):
+        candidates = (*owned, *unmanaged)
+        if all_match and len(candidates) == len(owned):
             return Claims(candidates)
         return claim(replicated, selector, candidates)
 
-    def _manage(self, replicated: Replicated, pods: Sequence[Pod], now_ms: int) -> Iterator[str]:
-        wanted = replicated.spec.replicas
+    def _manage_replicas(
+        self, replicated: Replicated, pods: Sequence[Pod], now_ms: int
+    ) -> Iterator[str]:
+        desired = replicated.spec.replicas
         siblings: list[Pod] = []
-        if len(pods) > wanted:
+        if len(pods) > desired:
             pods = sorted(pods, key=lambda pod: str(pod.metadata.creation_timestamp))
-            siblings = self._siblings(replicated)
-        missing, surplus = difference(wanted, pods, siblings=siblings, now_ms=now_ms)
+            siblings = self._list_sibling_pods(replicated)
+        missing, surplus = difference(desired, pods, siblings=siblings, now_ms=now_ms)
         missing = self.control.within_burst(missing)
         surplus = surplus[: self.control.burst]
         self.expectations.expect(
@@ -239,21 +250,21 @@ class ReplicaSetController:
             yield from self.control.create(replicated, [pod_of(replicated)] * missing, now_ms)
         yield from self.control.delete(replicated, surplus, now_ms)
 
-    def _siblings(self, replicated: Replicated) -> list[Pod]:
+    def _list_sibling_pods(self, replicated: Replicated) -> list[Pod]:
         """Return the active Pods of all ReplicaSets with the same owner, or none if the ReplicaSet
         has no owner.
         """
         if replicated.controller is None:
             return []
-        family = self.sets.cache.by("owner", replicated.controller.uid)
+        replica_sets = self.sets.cache.by("owner", replicated.controller.uid)
         return [
             pod
-            for sibling in family
+            for sibling in replica_sets
             for pod in self.pods.cache.by("owner", sibling.metadata.uid)
             if is_active(pod)
         ]
 
-    def _report(self, replicated: Replicated, status: ReplicaStatus) -> None:
+    def _write_status(self, replicated: Replicated, status: ReplicaStatus) -> None:
         """Write the status if it has changed. On a conflict, write the same numbers to the newer
         version, because they depend only on the Pods.
         """
@@ -292,7 +303,7 @@ def _owner_of_active(pod: Pod) -> Iterator[str]:
         yield from owner_index(pod)
 
 
-def _matches(selector: Selector, state: PodState) -> bool:
+def _is_selected(selector: Selector, state: PodState) -> bool:
     return selector.matches(dict(state.labels))
 
 

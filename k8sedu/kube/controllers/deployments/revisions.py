@@ -92,24 +92,26 @@ def new_annotations(deployment: Deployment, replica_sets: ReplicaSetHistory) -> 
     If an old ReplicaSet becomes new again, its previous number is added to its revision history
     annotation.
     """
-    has = dict(replica_sets.new.metadata.annotations) if replica_sets.new is not None else {}
-    has |= {
+    annotations = (
+        dict(replica_sets.new.metadata.annotations) if replica_sets.new is not None else {}
+    )
+    annotations |= {
         name: value
         for name, value in deployment.metadata.annotations.items()
         if name not in NOT_COPIED
     }
     next_number = 1 + max(map(revision_of, replica_sets.old), default=0)
-    before = has.get(REVISION, "")
-    if before and not before.isdecimal():
-        return has
-    if int(before or 0) < next_number:
-        has[REVISION] = str(next_number)
-        if before:
-            has[HISTORY] = _longer(has.get(HISTORY, ""), before)
-    return has
+    old_revision = annotations.get(REVISION, "")
+    if old_revision and not old_revision.isdecimal():
+        return annotations
+    if int(old_revision or 0) < next_number:
+        annotations[REVISION] = str(next_number)
+        if old_revision:
+            annotations[HISTORY] = _append_to_history(annotations.get(HISTORY, ""), old_revision)
+    return annotations
 
 
-def _longer(history: str, number: str) -> str:
+def _append_to_history(history: str, number: str) -> str:
     """Return the revision history with a number appended. If it becomes too long, drop the oldest
     numbers.
     """
@@ -141,36 +143,36 @@ def undo(
         RevisionError: the Deployment is paused, the revision does not exist, or it is the current
             one.
     """
-    whose = f"deployment {deployment.name!r}"
+    subject = f"deployment {deployment.name!r}"
     if deployment.spec.paused:
-        raise RevisionError(f"{whose} is paused, expected a running rollout; resume it first")
-    sets = {
+        raise RevisionError(f"{subject} is paused, expected a running rollout; resume it first")
+    by_revision = {
         revision_of(replica_set): replica_set for replica_set in found if revision_of(replica_set)
     }
-    numbers = sorted(sets)
+    numbers = sorted(by_revision)
     if not revision and len(numbers) < 2:
         raise RevisionError(
-            f"{whose} has {plural(len(numbers), 'revision')}, expected at least 2 to roll back"
+            f"{subject} has {plural(len(numbers), 'revision')}, expected at least 2 to roll back"
         )
-    wanted = revision or numbers[-2]
-    if wanted not in sets:
+    target_revision = revision or numbers[-2]
+    if target_revision not in by_revision:
         raise RevisionError(
-            f"{whose} has no revision {wanted}{choices(numbers, nothing='it has no revisions yet')}"
+            f"{subject} has no revision {target_revision}{choices(numbers, nothing='it has no revisions yet')}"
         )
-    chosen = sets[wanted]
-    if is_same_template(chosen.spec.template, deployment.spec.template):
+    target = by_revision[target_revision]
+    if is_same_template(target.spec.template, deployment.spec.template):
         raise RevisionError(
-            f"{whose} already has the template of revision {wanted}, expected a different revision"
+            f"{subject} already has the template of revision {target_revision}, expected a different revision"
         )
-    kept = {
+    preserved = {
         name: value for name, value in deployment.metadata.annotations.items() if name in NOT_COPIED
     }
     removed = dict.fromkeys(deployment.metadata.annotations)
     annotations = {
-        name: value for name, value in chosen.metadata.annotations.items() if name not in NOT_COPIED
+        name: value for name, value in target.metadata.annotations.items() if name not in NOT_COPIED
     }
-    template = {**without_hash(chosen.spec.template).document(), "$patch": "replace"}
+    template = {**without_hash(target.spec.template).document(), "$patch": "replace"}
     return {
-        "metadata": {"annotations": {**removed, **annotations, **kept}},
+        "metadata": {"annotations": {**removed, **annotations, **preserved}},
         "spec": {"template": template},
     }

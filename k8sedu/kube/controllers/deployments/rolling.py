@@ -54,21 +54,21 @@ def bounds_for(deployment: Deployment) -> Bounds:
     if deployment.spec.strategy.type == "Recreate":
         return Bounds(0, 0)
     rolling = deployment.spec.strategy.rolling_update or RollingUpdateDeployment()
-    wanted = wanted_by(deployment)
-    surge, unavailable = bounds_of(rolling.max_surge, rolling.max_unavailable, wanted)
-    return Bounds(surge, min(unavailable, wanted))
+    desired = wanted_by(deployment)
+    surge, unavailable = bounds_of(rolling.max_surge, rolling.max_unavailable, desired)
+    return Bounds(surge, min(unavailable, desired))
 
 
 def grown(deployment: Deployment, replica_sets: ReplicaSetHistory) -> int:
     """Return the number of Pods that the new ReplicaSet may have now."""
-    wanted = wanted_by(deployment)
+    desired = wanted_by(deployment)
     if deployment.spec.strategy.type == "Recreate":
-        return wanted
+        return desired
     sizes = Sizes(
         sum(map(size_of, replica_sets.old)),
         size_of(replica_sets.new) if replica_sets.new is not None else 0,
     )
-    return next_sizes(sizes, wanted, bounds_for(deployment), ready=0).new
+    return next_sizes(sizes, desired, bounds_for(deployment), ready=0).new
 
 
 def shrunk(deployment: Deployment, replica_sets: ReplicaSetHistory) -> list[Resize]:
@@ -78,36 +78,36 @@ def shrunk(deployment: Deployment, replica_sets: ReplicaSetHistory) -> list[Resi
     new = replica_sets.new
     old = [replica_set for replica_set in replica_sets.old if size_of(replica_set)]
     assert new is not None, "an update has a new ReplicaSet"
-    least = wanted_by(deployment) - bounds_for(deployment).unavailable
+    min_available = wanted_by(deployment) - bounds_for(deployment).unavailable
     new_unavailable = size_of(new) - new.status.available_replicas
-    budget = sum(map(size_of, replica_sets.all)) - least - new_unavailable
+    budget = sum(map(size_of, replica_sets.all)) - min_available - new_unavailable
     sizes = {replica_set.name: size_of(replica_set) for replica_set in old}
-    missed = {
+    unavailable = {
         replica_set.name: size_of(replica_set) - replica_set.status.available_replicas
         for replica_set in old
     }
     # an outdated status would allow too many deletions
-    if budget <= 0 or min(missed.values(), default=0) < 0:
+    if budget <= 0 or min(unavailable.values(), default=0) < 0:
         return []
-    bad = _take(old, sizes, missed, budget)
+    cleanup = _remove_replicas(old, sizes, unavailable, budget)
     available = sum(replica_set.status.available_replicas for replica_set in (*old, new))
-    return bad + _take(old, sizes, dict(sizes), available - least)
+    return cleanup + _remove_replicas(old, sizes, dict(sizes), available - min_available)
 
 
-def _take(
-    old: Sequence[ReplicaSet], sizes: dict[str, int], most: dict[str, int], budget: int
+def _remove_replicas(
+    old: Sequence[ReplicaSet], sizes: dict[str, int], removable: dict[str, int], budget: int
 ) -> list[Resize]:
     """Remove up to `budget` Pods, starting with the oldest ReplicaSet, and update `sizes`."""
-    done = []
+    resizes = []
     for replica_set in old:
-        number = min(most[replica_set.name], sizes[replica_set.name], budget)
-        if number > 0:
-            done.append(
-                Resize(replica_set, sizes[replica_set.name], sizes[replica_set.name] - number)
+        count = min(removable[replica_set.name], sizes[replica_set.name], budget)
+        if count > 0:
+            resizes.append(
+                Resize(replica_set, sizes[replica_set.name], sizes[replica_set.name] - count)
             )
-            sizes[replica_set.name] -= number
-            budget -= number
-    return done
+            sizes[replica_set.name] -= count
+            budget -= count
+    return resizes
 
 
 # -- scaling during an update ----------------------------------------------------------------------
@@ -121,61 +121,65 @@ def is_scaled(deployment: Deployment, replica_sets: ReplicaSetHistory) -> bool:
 
 def scaled(deployment: Deployment, replica_sets: ReplicaSetHistory) -> list[Resize]:
     """Scale the ReplicaSets to a new desired number, without continuing the update."""
-    wanted = wanted_by(deployment)
+    desired = wanted_by(deployment)
     active = replica_sets.active
     if len(active) <= 1:
-        only = active or replica_sets.all[-1:]  # if all are empty, scale the newest one
+        targets = active or replica_sets.all[-1:]  # if all are empty, scale the newest one
         return [
-            Resize(replica_set, size_of(replica_set), wanted)
-            for replica_set in only
-            if size_of(replica_set) != wanted
+            Resize(replica_set, size_of(replica_set), desired)
+            for replica_set in targets
+            if size_of(replica_set) != desired
         ]
-    if replica_sets.new is not None and _is_saturated(replica_sets.new, wanted):
+    if replica_sets.new is not None and _is_saturated(replica_sets.new, desired):
         return [
             Resize(replica_set, size_of(replica_set), 0)
             for replica_set in replica_sets.old
             if size_of(replica_set)
         ]
-    return _in_proportion(deployment, active) if deployment.spec.strategy.type != "Recreate" else []
+    return (
+        _scale_proportionally(deployment, active)
+        if deployment.spec.strategy.type != "Recreate"
+        else []
+    )
 
 
-def _is_saturated(new: ReplicaSet, wanted: int) -> bool:
+def _is_saturated(new: ReplicaSet, desired: int) -> bool:
     """Return whether the new ReplicaSet has all desired Pods."""
-    is_fully_available = size_of(new) == new.status.available_replicas == wanted
-    return is_fully_available and new.metadata.annotations.get(DESIRED) == str(wanted)
+    is_fully_available = size_of(new) == new.status.available_replicas == desired
+    return is_fully_available and new.metadata.annotations.get(DESIRED) == str(desired)
 
 
-def _in_proportion(deployment: Deployment, active: tuple[ReplicaSet, ...]) -> list[Resize]:
-    wanted = wanted_by(deployment)
-    allowed = wanted + bounds_for(deployment).surge if wanted else 0
-    missing = allowed - sum(map(size_of, active))
+def _scale_proportionally(deployment: Deployment, active: tuple[ReplicaSet, ...]) -> list[Resize]:
+    desired = wanted_by(deployment)
+    new_total = desired + bounds_for(deployment).surge if desired else 0
+    total_change = new_total - sum(map(size_of, active))
     # The largest comes first. Among equal sizes, newer ones grow first and older ones shrink first.
-    ordered = sorted(active, key=by_age, reverse=missing > 0)
+    ordered = sorted(active, key=by_age, reverse=total_change > 0)
     ordered.sort(key=size_of, reverse=True)
-    left = missing
+    remaining = total_change
     sizes = []
     for replica_set in ordered:
-        share = _share(replica_set, deployment, allowed) if left else 0
-        share = min(share, left) if missing > 0 else max(share, left)
+        share = _proportional_change(replica_set, deployment, new_total) if remaining else 0
+        share = min(share, remaining) if total_change > 0 else max(share, remaining)
         sizes.append(size_of(replica_set) + share)
-        left -= share
-    sizes[0] = max(0, sizes[0] + left)  # the remainder from rounding
+        remaining -= share
+    sizes[0] = max(0, sizes[0] + remaining)  # the remainder from rounding
     return [
         Resize(replica_set, size_of(replica_set), size)
         for replica_set, size in zip(ordered, sizes, strict=True)
     ]
 
 
-def _share(replica_set: ReplicaSet, deployment: Deployment, allowed: int) -> int:
+def _proportional_change(replica_set: ReplicaSet, deployment: Deployment, new_total: int) -> int:
     """Return the change of one ReplicaSet's size that keeps the proportions, rounded half up."""
     size = size_of(replica_set)
-    if not allowed:
+    if not new_total:
         return -size
     maximum = replica_set.metadata.annotations.get(MOST, "")
     annotated_total = int(maximum) if maximum.isdecimal() else 0
-    before = annotated_total or deployment.status.replicas
-    if not before:
+    old_total = annotated_total or deployment.status.replicas
+    if not old_total:
         return 0
     # Multiply the size by the ratio of the totals, and add a half before rounding down.
-    new_size = (2 * size * allowed + before) // (2 * before)
+    new_size = (2 * size * new_total + old_total) // (2 * old_total)
     return new_size - size

@@ -53,7 +53,7 @@ def rounded_up(value: IntOrString | None, whole: int) -> int:
     >>> rounded_up("25%", 10), rounded_up(2, 10)
     (3, 2)
     """
-    return -(-_share(value, whole) // 100)
+    return -(-_to_hundredths(value, whole) // 100)
 
 
 def rounded_down(value: IntOrString | None, whole: int) -> int:
@@ -62,12 +62,12 @@ def rounded_down(value: IntOrString | None, whole: int) -> int:
     >>> rounded_down("25%", 10), rounded_down(2, 10)
     (2, 2)
     """
-    return _share(value, whole) // 100
+    return _to_hundredths(value, whole) // 100
 
 
-def _share(value: IntOrString | None, wanted: int) -> int:
+def _to_hundredths(value: IntOrString | None, total: int) -> int:
     """Return a number or a percentage of the whole, times 100."""
-    return int(value.removesuffix("%")) * wanted if isinstance(value, str) else 100 * (value or 0)
+    return int(value.removesuffix("%")) * total if isinstance(value, str) else 100 * (value or 0)
 
 
 def next_sizes(now: Sizes, wanted: int, bounds: Bounds, *, ready: int) -> Sizes:
@@ -80,10 +80,10 @@ def next_sizes(now: Sizes, wanted: int, bounds: Bounds, *, ready: int) -> Sizes:
         bounds: how far the update may deviate from the desired number.
         ready: how many new Pods are available.
     """
-    room = wanted + bounds.surge - now.old - now.new
-    grown = min(wanted, now.new + max(0, room))
-    if grown != now.new:
-        return now._replace(new=grown)
+    headroom = wanted + bounds.surge - now.old - now.new
+    new_size = min(wanted, now.new + max(0, headroom))
+    if new_size != now.new:
+        return now._replace(new=new_size)
     spare = now.old + ready - (wanted - bounds.unavailable)
     return now._replace(old=now.old - min(now.old, max(0, spare)))
 
@@ -102,13 +102,13 @@ def first_wave(spec: DeploymentSpec, now: Sizes, *, ready: int = 0) -> Sizes:
     ... )
     Sizes(old=8, new=5)
     """
-    wanted = spec.replicas
+    desired = spec.replicas
     if spec.strategy.type == "Recreate":
-        return Sizes(0, wanted)
+        return Sizes(0, desired)
     rolling = spec.strategy.rolling_update or RollingUpdateDeployment()
-    bounds = bounds_of(rolling.max_surge, rolling.max_unavailable, wanted)
-    following = next_sizes(now, wanted, bounds, ready=ready)
-    while following != now:
-        now = following
-        following = next_sizes(following, wanted, bounds, ready=ready)
+    bounds = bounds_of(rolling.max_surge, rolling.max_unavailable, desired)
+    after_sync = next_sizes(now, desired, bounds, ready=ready)
+    while after_sync != now:
+        now = after_sync
+        after_sync = next_sizes(after_sync, desired, bounds, ready=ready)
     return now

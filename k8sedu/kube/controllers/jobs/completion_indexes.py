@@ -33,7 +33,7 @@ def joined(runs: Iterable[range]) -> Runs:
     (range(0, 4), range(6, 8))
     """
     ranges: list[range] = []
-    for run in sorted(runs, key=lambda each: each.start):
+    for run in sorted(runs, key=lambda indexes: indexes.start):
         if ranges and run.start <= ranges[-1].stop:
             ranges[-1] = range(ranges[-1].start, max(ranges[-1].stop, run.stop))
         else:

@@ -147,7 +147,7 @@ class JobController:
             and old is not None
             and old.metadata.generation == job.metadata.generation
         ):
-            self._look_soon(job.key)
+            self._queue_batched(job.key)
         else:
             self.loop.queue.add(job.key)
         if change.new is None or is_finished(job):
@@ -156,27 +156,27 @@ class JobController:
 
     def _on_pod(self, change: Change[Pod]) -> None:
         new = change.new
-        if new is None or not _is_held(new):
+        if new is None or not _has_tracking_finalizer(new):
             self._released.discard(change.object.metadata.uid)
         owner_keys = {manager_key(Job, pod) for pod in (change.old, new) if pod is not None}
         for key in sorted(owner_keys - {""}):
             self.control.notice(change, key)
-            self._look_soon(key)
+            self._queue_batched(key)
         if new is not None and new.controller is None:
             self._queue_possible_owners(new)
-        if new is not None and self._is_forgotten(new):
+        if new is not None and self._has_stale_finalizer(new):
             self.loop.queue.add(POD + new.key)
 
     def _queue_possible_owners(self, orphan: Pod) -> None:
         for label_key in index_keys(orphan):
             for job in self.jobs.cache.by("label", label_key):
                 if selectors.of(job.spec.selector).matches(orphan.labels):
-                    self._look_soon(job.key)
+                    self._queue_batched(job.key)
 
-    def _look_soon(self, key: str) -> None:
+    def _queue_batched(self, key: str) -> None:
         self.loop.queue.add_after(key, BATCH_MS, now_ms=self.loop.now_ms)
 
-    def _is_forgotten(self, pod: Pod) -> bool:
+    def _has_stale_finalizer(self, pod: Pod) -> bool:
         """Return whether a Pod still has the finalizer although its Job is finished or deleted."""
         job = self.jobs.cache.get(manager_key(Job, pod))
         is_counted = (
@@ -186,7 +186,7 @@ class JobController:
             and not is_finished(job)
         )
         return (
-            _is_held(pod)
+            _has_tracking_finalizer(pod)
             and not is_counted
             and (pod.controller is None or bool(manager_key(Job, pod)))
         )
@@ -197,8 +197,8 @@ class JobController:
         """Sync one Job and its Pods, or remove the finalizer of a Pod that no Job will count."""
         if key.startswith(POD):
             pod = self.pods.cache.get(key.removeprefix(POD))
-            if pod is not None and self._is_forgotten(pod):
-                self._release([pod])
+            if pod is not None and self._has_stale_finalizer(pod):
+                self._remove_finalizers([pod])
             return
         job = self.jobs.cache.get(key)
         if job is None:
@@ -208,17 +208,17 @@ class JobController:
             return
         if job.spec.extra.get("managedBy") not in {None, MANAGER}:  # another controller runs it
             return
-        is_settled = self.control.expectations.are_met(key, now_ms=now_ms)
-        pods = yield from self._pods_of(job)
-        yield from self._look(job, pods, now_ms, are_expectations_met=is_settled)
+        are_expectations_met = self.control.expectations.are_met(key, now_ms=now_ms)
+        pods = yield from self._claim_pods(job)
+        yield from self._sync_job(job, pods, now_ms, are_expectations_met=are_expectations_met)
 
-    def _pods_of(self, job: Job) -> Generator[str, None, list[Pod]]:
+    def _claim_pods(self, job: Job) -> Generator[str, None, list[Pod]]:
         """Adopt and release Pods, and return the Job's Pods, the oldest first."""
-        strays = self.pods.cache.by("orphans", index_key(job.namespace, job.spec.selector))
+        orphans = self.pods.cache.by("orphans", index_key(job.namespace, job.spec.selector))
         claims = claim(
             job,
             selectors.of(job.spec.selector),
-            (*self.pods.cache.by("owner", job.metadata.uid), *strays),
+            (*self.pods.cache.by("owner", job.metadata.uid), *orphans),
         )
         yield from write_claims(self.server, job, claims)
         for pod in claims.adopted:
@@ -229,42 +229,50 @@ class JobController:
             (*claims.kept, *claims.adopted), key=lambda pod: str(pod.metadata.creation_timestamp)
         )
 
-    def _look(
+    def _sync_job(
         self, job: Job, pods: Sequence[Pod], now_ms: int, *, are_expectations_met: bool
     ) -> Iterator[str]:
         """Create or delete Pods, count the finished ones, and write the status."""
-        tracked = [pod for pod in pods if _is_held(pod) and pod.metadata.uid not in self._released]
+        tracked = [
+            pod
+            for pod in pods
+            if _has_tracking_finalizer(pod) and pod.metadata.uid not in self._released
+        ]
         count = count_pods(job, pods, tracked)
         status = job.status
         failures = with_ended(self._failures.get(job.key, Failures()), *new_ends(job, tracked))
         if status.start_time is None and not job.spec.suspend:
             status = status.evolve(start_time=to_text(now_ms))
-        end = ending(job.evolve(status=status), count, pods, now_ms=now_ms)
-        if end is not None:
-            done = self._delete(job, count, count.active, now_ms)
-            if not are_expectations_met or done.refusal is not None:
-                end = None  # Pods may remain, so a later sync finishes the Job
+        finish_reason = ending(job.evolve(status=status), count, pods, now_ms=now_ms)
+        if finish_reason is not None:
+            outcome = self._delete_pods(job, count, count.active, now_ms)
+            if not are_expectations_met or outcome.refusal is not None:
+                finish_reason = None  # Pods may remain, so a later sync finishes the Job
         else:
             may_act = are_expectations_met and not job.metadata.deletion_timestamp
-            done = self._manage(job, pods, count, failures, now_ms) if may_act else _nothing(count)
-            end = REACHED if is_complete(job, count, done.active) else None
-            if may_act and end is None:
-                status = self._with_suspension(job, status, now_ms)
-        yield from done.lines
-        status = _update_pod_counts(job, status, count, done)
-        if end is None and not job.metadata.deletion_timestamp:
+            outcome = (
+                self._manage_pods(job, pods, count, failures, now_ms)
+                if may_act
+                else _unchanged_outcome(count)
+            )
+            finish_reason = REACHED if is_complete(job, count, outcome.active) else None
+            if may_act and finish_reason is None:
+                status = self._update_suspension(job, status, now_ms)
+        yield from outcome.lines
+        status = _update_pod_counts(job, status, count, outcome)
+        if finish_reason is None and not job.metadata.deletion_timestamp:
             # These Pods keep their finalizer until a replacement has copied their failure count.
             awaiting_replacement = {pod.metadata.uid for pod in count.replaced.values()}
             tracked = [pod for pod in tracked if pod.metadata.uid not in awaiting_replacement]
-        yield from self._track(job, status, tracked, end, now_ms)
+        yield from self._track_finished_pods(job, status, tracked, finish_reason, now_ms)
         self._failures[job.key] = failures
-        if done.refusal is not None:
-            raise done.refusal
+        if outcome.refusal is not None:
+            raise outcome.refusal
         due_ms = deadline_ms(job.evolve(status=status))
-        if due_ms is not None and end is None:
+        if due_ms is not None and finish_reason is None:
             self.loop.queue.add_after(job.key, max(due_ms - now_ms, 1), now_ms=now_ms)
 
-    def _with_suspension(self, job: Job, status: JobStatus, now_ms: int) -> JobStatus:
+    def _update_suspension(self, job: Job, status: JobStatus, now_ms: int) -> JobStatus:
         """Return the status with a condition which says that the Job was suspended or resumed. A
         resumed Job gets a new start time.
         """
@@ -286,7 +294,7 @@ class JobController:
 
     # -- Pods --------------------------------------------------------------------------------------
 
-    def _manage(
+    def _manage_pods(
         self, job: Job, pods: Sequence[Pod], count: Count, failures: Failures, now_ms: int
     ) -> Round:
         """Create missing Pods, or delete surplus ones."""
@@ -298,50 +306,50 @@ class JobController:
                 job.key, deletions=[pod.metadata.uid for pod in surplus], now_ms=now_ms
             )
             # these Pods have not failed, so they are not counted
-            self._release([pod for pod in surplus if _is_held(pod)])
-            return self._delete(job, count, surplus, now_ms)
+            self._remove_finalizers([pod for pod in surplus if _has_tracking_finalizer(pod)])
+            return self._delete_pods(job, count, surplus, now_ms)
         is_indexed = job.spec.completion_mode == "Indexed"
         indexes: Sequence[int | None] = (
             next_indexes(job, count, pods, missing) if is_indexed else [None] * missing
         )
-        pause_ms = wait_ms(failures, now_ms=now_ms)
+        backoff_ms = wait_ms(failures, now_ms=now_ms)
         if has_own_limits(job):
-            indexes, pause_ms = due(
+            indexes, backoff_ms = due(
                 [index for index in indexes if index is not None], count.replaced, now_ms=now_ms
             )
-        if missing and pause_ms:
-            self.loop.queue.add_after(job.key, max(pause_ms, BATCH_MS), now_ms=now_ms)
+        if missing and backoff_ms:
+            self.loop.queue.add_after(job.key, max(backoff_ms, BATCH_MS), now_ms=now_ms)
             # The real controller also writes 0, even if others still run. If one of those is ready,
             # the API server rejects the status, so the failure is counted only after the next Pod
             # appears.
-            return _nothing(count)._replace(active=0)
+            return _unchanged_outcome(count)._replace(active=0)
         self.control.expectations.expect(job.key, creations=len(indexes), now_ms=now_ms)
-        pods_made = [
+        new_pods = [
             new_pod(job, index, replaced=None if index is None else count.replaced.get(index))
             for index in indexes
         ]
-        lines, refusal = _done(self.control.create(job, pods_made, now_ms))
-        return _nothing(count)._replace(
-            lines=lines, active=len(count.active) + len(lines), refusal=refusal
+        actions, refusal = _collect_actions(self.control.create(job, new_pods, now_ms))
+        return _unchanged_outcome(count)._replace(
+            lines=actions, active=len(count.active) + len(actions), refusal=refusal
         )
 
-    def _delete(self, job: Job, count: Count, surplus: Sequence[Pod], now_ms: int) -> Round:
-        lines, refusal = _done(self.control.delete(job, surplus, now_ms))
-        gone = (
+    def _delete_pods(self, job: Job, count: Count, surplus: Sequence[Pod], now_ms: int) -> Round:
+        actions, refusal = _collect_actions(self.control.delete(job, surplus, now_ms))
+        deleted_names = (
             {pod.name for pod in surplus}
             if refusal is None
-            else {line.split()[-1] for line in lines}
+            else {action.split()[-1] for action in actions}
         )
-        left = [pod for pod in count.active if pod.name not in gone]
+        remaining = [pod for pod in count.active if pod.name not in deleted_names]
         return Round(
-            lines,
-            active=len(left),
-            ready=sum(map(is_ready, left)),
-            terminating=count.terminating + len(gone),
+            actions,
+            active=len(remaining),
+            ready=sum(map(is_ready, remaining)),
+            terminating=count.terminating + len(deleted_names),
             refusal=refusal,
         )
 
-    def _release(self, pods: Sequence[Pod]) -> None:
+    def _remove_finalizers(self, pods: Sequence[Pod]) -> None:
         """Remove the finalizers. Pods that no longer exist are skipped."""
         for pod in pods:
             try:
@@ -353,47 +361,57 @@ class JobController:
 
     # -- the status --------------------------------------------------------------------------------
 
-    def _track(
+    def _track_finished_pods(
         self,
         job: Job,
         status: JobStatus,
         tracked: Sequence[Pod],
-        end: JobFinishReason | None,
+        finish_reason: JobFinishReason | None,
         now_ms: int,
     ) -> Iterator[str]:
         """Count finished Pods in the three steps of the module `tracking`, and finish the Job when
         all are counted.
         """
-        held = {pod.metadata.uid for pod in tracked}
-        noted = note_ends(job.evolve(status=with_counted(status, held)), tracked, end)
-        status = with_reason(noted.status, end, now_ms=now_ms) if end is not None else noted.status
-        job = self._write(job, status)
-        self._release(noted.released)
-        status = with_counted(status, held - {pod.metadata.uid for pod in noted.released})
-        known = uncounted(job.evolve(status=status))
-        is_over = (
-            end is not None
-            and noted.is_all
-            and not (known.succeeded or known.failed or status.terminating)
+        tracked_uids = {pod.metadata.uid for pod in tracked}
+        listing = note_ends(
+            job.evolve(status=with_counted(status, tracked_uids)), tracked, finish_reason
         )
-        if end is None or not is_over:
-            self._write(job, status)
+        status = (
+            with_reason(listing.status, finish_reason, now_ms=now_ms)
+            if finish_reason is not None
+            else listing.status
+        )
+        job = self._write_status(job, status)
+        self._remove_finalizers(listing.released)
+        status = with_counted(status, tracked_uids - {pod.metadata.uid for pod in listing.released})
+        still_uncounted = uncounted(job.evolve(status=status))
+        can_finish = (
+            finish_reason is not None
+            and listing.is_all
+            and not (still_uncounted.succeeded or still_uncounted.failed or status.terminating)
+        )
+        if finish_reason is None or not can_finish:
+            self._write_status(job, status)
             return
-        self._write(job, with_end(status, end, now_ms=now_ms))
+        self._write_status(job, with_end(status, finish_reason, now_ms=now_ms))
         if (
-            end.is_success
+            finish_reason.is_success
             and job.spec.completions is not None
             and status.succeeded > job.spec.completions
         ):
             message = "Too many succeeded pods running after completion count reached"
             self.control.record_event(job, "TooManySucceededPods", message, now_ms, warns=True)
         reason_and_message = (
-            ("Completed", "Job completed") if end.is_success else (end.reason, end.message)
+            ("Completed", "Job completed")
+            if finish_reason.is_success
+            else (finish_reason.reason, finish_reason.message)
         )
-        self.control.record_event(job, *reason_and_message, now_ms, warns=not end.is_success)
-        yield f"{'complete' if end.is_success else 'fail'} {job.name}"
+        self.control.record_event(
+            job, *reason_and_message, now_ms, warns=not finish_reason.is_success
+        )
+        yield f"{'complete' if finish_reason.is_success else 'fail'} {job.name}"
 
-    def _write(self, job: Job, status: JobStatus) -> Job:
+    def _write_status(self, job: Job, status: JobStatus) -> Job:
         return self.server.update_status(job.evolve(status=status)) if status != job.status else job
 
 
@@ -408,20 +426,20 @@ def _update_pod_counts(job: Job, status: JobStatus, count: Count, outcome: Round
     return status
 
 
-def _nothing(count: Count) -> Round:
+def _unchanged_outcome(count: Count) -> Round:
     return Round([], len(count.active), sum(map(is_ready, count.active)), count.terminating)
 
 
-def _done(work: Iterator[str]) -> tuple[list[str], ApiError | None]:
+def _collect_actions(work: Iterator[str]) -> tuple[list[str], ApiError | None]:
     """Return the actions, and the error that interrupted them."""
-    lines: list[str] = []
+    actions: list[str] = []
     try:
-        for line in work:
-            lines.append(line)  # noqa: PERF402 (earlier actions are reported even after an error)
+        for action in work:
+            actions.append(action)  # noqa: PERF402 (earlier actions are reported even after an error)
     except ApiError as error:
-        return lines, error
-    return lines, None
+        return actions, error
+    return actions, None
 
 
-def _is_held(pod: Pod) -> bool:
+def _has_tracking_finalizer(pod: Pod) -> bool:
     return TRACKING in pod.metadata.finalizers

@@ -84,21 +84,21 @@ def due(schedule: Schedule | LocalSchedule, since_ms: int, now_ms: int) -> NextR
     >>> due(parse("*/5 * * * *"), 0, 12 * MINUTE_MS), due(parse("@hourly"), 0, 12 * MINUTE_MS)
     (NextRun(at_ms=600000, missed=2), NextRun(at_ms=None, missed=0))
     """
-    first = schedule.after(since_ms)
-    if first is None or first > now_ms:
+    first_ms = schedule.after(since_ms)
+    if first_ms is None or first_ms > now_ms:
         return NextRun()
-    second = schedule.after(first)
-    if second is None or second > now_ms:
-        return NextRun(first, 1)
-    missed = (now_ms - first) // (second - first) + 1
+    second_ms = schedule.after(first_ms)
+    if second_ms is None or second_ms > now_ms:
+        return NextRun(first_ms, 1)
+    missed = (now_ms - first_ms) // (second_ms - first_ms) + 1
     # counting every minute of several years would take too long
-    near_ms = first + (missed - 2) * (second - first)
-    last = first
-    following = schedule.after(max(since_ms, near_ms))
-    while following is not None and following <= now_ms:
-        last = following
-        following = schedule.after(following)
-    return NextRun(last, missed)
+    search_start_ms = first_ms + (missed - 2) * (second_ms - first_ms)
+    last_ms = first_ms
+    next_ms = schedule.after(max(since_ms, search_start_ms))
+    while next_ms is not None and next_ms <= now_ms:
+        last_ms = next_ms
+        next_ms = schedule.after(next_ms)
+    return NextRun(last_ms, missed)
 
 
 def job_of(found: CronJob, at_ms: int, *, clock_ms: int = 0) -> dict[str, Any]:
@@ -195,17 +195,17 @@ class CronJobController:
         if cron_job is None:
             return
         jobs = self.jobs.cache.by("owner", cron_job.metadata.uid)
-        gone = yield from self._clean_up(cron_job, jobs, now_ms)
-        status = self._noted(cron_job, jobs, gone, now_ms)
+        deleted_uids = yield from self._prune_history(cron_job, jobs, now_ms)
+        status = self._compute_status(cron_job, jobs, deleted_uids, now_ms)
         try:
             if not cron_job.metadata.deletion_timestamp and not cron_job.spec.suspend:
-                status = yield from self._create_due(cron_job, status, now_ms)
+                status = yield from self._start_due_job(cron_job, status, now_ms)
         finally:
             if status != cron_job.status:
                 self.server.update_status(cron_job.evolve(status=status))
 
-    def _noted(
-        self, cron_job: CronJob, jobs: Sequence[Job], gone: Collection[str], now_ms: int
+    def _compute_status(
+        self, cron_job: CronJob, jobs: Sequence[Job], deleted_uids: Collection[str], now_ms: int
     ) -> CronJobStatus:
         """Return the status updated from the Jobs. Do not record events for finished Jobs that the
         controller has just deleted.
@@ -213,9 +213,9 @@ class CronJobController:
         active = {
             reference.uid: reference
             for reference in cron_job.status.active
-            if reference.uid not in gone
+            if reference.uid not in deleted_uids
         }
-        ends = [cron_job.status.last_successful_time or ""]
+        success_times = [cron_job.status.last_successful_time or ""]
         for job in jobs:
             if not is_finished(job):
                 if job.metadata.uid not in active:
@@ -228,7 +228,7 @@ class CronJobController:
                 continue
             is_complete = is_true(job.status.conditions, COMPLETE)
             if is_complete and job.status.completion_time:
-                ends.append(job.status.completion_time)
+                success_times.append(job.status.completion_time)
             if active.pop(job.metadata.uid, None) is not None:
                 condition = COMPLETE if is_complete else FAILED
                 self._record_event(
@@ -238,17 +238,19 @@ class CronJobController:
                     now_ms,
                 )
         missing = [reference for reference in active.values() if self._is_missing(reference, jobs)]
-        for lost in missing:
+        for missing_job in missing:
             self._record_event(
-                cron_job, "MissingJob", f"Active job went missing: {lost.name}", now_ms
+                cron_job, "MissingJob", f"Active job went missing: {missing_job.name}", now_ms
             )
-            del active[lost.uid]
+            del active[missing_job.uid]
         status = (
             cron_job.status.evolve(active=tuple(active.values()))
             if active
             else cron_job.status.without("active")
         )
-        return status.evolve(last_successful_time=max(ends)) if max(ends) else status
+        return (
+            status.evolve(last_successful_time=max(success_times)) if max(success_times) else status
+        )
 
     def _is_missing(self, reference: ObjectReference, jobs: Sequence[Job]) -> bool:
         """Return whether a Job has been deleted. The cache may be outdated, so this reads from the
@@ -262,7 +264,7 @@ class CronJobController:
             return True
         return False
 
-    def _create_due(
+    def _start_due_job(
         self, cron_job: CronJob, status: CronJobStatus, now_ms: int
     ) -> Generator[str, None, CronJobStatus]:
         """Create the Job that is due, if the concurrency policy allows it. Return the updated
@@ -278,20 +280,20 @@ class CronJobController:
                 now_ms,
             )
             return status
-        following = schedule.after(now_ms)
-        if following is not None:
-            self.loop.queue.add_after(cron_job.key, following + LATER_MS - now_ms, now_ms=now_ms)
-        at_ms = self._due(cron_job, schedule, now_ms)
-        if at_ms is None or status.last_schedule_time == to_text(at_ms):
+        next_ms = schedule.after(now_ms)
+        if next_ms is not None:
+            self.loop.queue.add_after(cron_job.key, next_ms + LATER_MS - now_ms, now_ms=now_ms)
+        due_ms = self._find_due_ms(cron_job, schedule, now_ms)
+        if due_ms is None or status.last_schedule_time == to_text(due_ms):
             return status
         if cron_job.spec.concurrency_policy == "Forbid" and status.active:
             self._record_event(cron_job, "JobAlreadyActive", STILL_ACTIVE, now_ms)
             return status
         if cron_job.spec.concurrency_policy == "Replace":
             for running in status.active:
-                yield from self._delete(cron_job, running.name, now_ms)
+                yield from self._delete_job(cron_job, running.name, now_ms)
             status = status.without("active")
-        job = self._create(cron_job, at_ms, now_ms)
+        job = self._create_job(cron_job, due_ms, now_ms)
         yield f"create {job.name}"
         reference = ObjectReference(
             api_version=Job.API_VERSION,
@@ -301,9 +303,9 @@ class CronJobController:
             uid=job.metadata.uid,
             resource_version=job.metadata.resource_version,
         )
-        return status.evolve(active=(*status.active, reference), last_schedule_time=to_text(at_ms))
+        return status.evolve(active=(*status.active, reference), last_schedule_time=to_text(due_ms))
 
-    def _due(self, cron_job: CronJob, schedule: LocalSchedule, now_ms: int) -> int | None:
+    def _find_due_ms(self, cron_job: CronJob, schedule: LocalSchedule, now_ms: int) -> int | None:
         """Return the time of the last Job that was due and has not been created."""
         since_ms = to_ms(
             cron_job.status.last_schedule_time
@@ -313,48 +315,49 @@ class CronJobController:
         deadline_s = cron_job.spec.starting_deadline_seconds
         if deadline_s is not None:
             since_ms = max(since_ms, now_ms - 1000 * deadline_s)
-        at_ms, missed = due(schedule, since_ms, now_ms)
+        due_ms, missed = due(schedule, since_ms, now_ms)
         if missed > MANY:
             self._record_event(cron_job, "TooManyMissedTimes", TOO_MANY, now_ms)
-        return at_ms
+        return due_ms
 
     # -- Jobs --------------------------------------------------------------------------------------
 
-    def _create(self, cron_job: CronJob, at_ms: int, now_ms: int) -> Job:
+    def _create_job(self, cron_job: CronJob, due_ms: int, now_ms: int) -> Job:
         """Create a Job. If it already exists, the controller created it before a crash."""
-        wanted = job_of(cron_job, at_ms, clock_ms=self.clock_ms)
+        manifest = job_of(cron_job, due_ms, clock_ms=self.clock_ms)
         try:
-            job: Job = self.server.create(wanted, now_ms=now_ms)
+            job: Job = self.server.create(manifest, now_ms=now_ms)
         except AlreadyExistsError:
-            return self.server.get(Job, wanted["metadata"]["name"], namespace=cron_job.namespace)
+            return self.server.get(Job, manifest["metadata"]["name"], namespace=cron_job.namespace)
         except ApiError as error:
             self._record_event(cron_job, "FailedCreate", f"Error creating job: {error}", now_ms)
             raise
         self._record_event(cron_job, "SuccessfulCreate", f"Created job {job.name}", now_ms)
         return job
 
-    def _clean_up(
+    def _prune_history(
         self, cron_job: CronJob, jobs: Sequence[Job], now_ms: int
     ) -> Generator[str, None, set[str]]:
         """Delete the oldest finished Jobs beyond the history limits. Return their UIDs."""
-        gone = set()
-        for end, kept in (
+        deleted_uids = set()
+        for condition_type, limit in (
             (COMPLETE, cron_job.spec.successful_jobs_history_limit),
             (FAILED, cron_job.spec.failed_jobs_history_limit),
         ):
-            ended = [
+            finished = [
                 job
                 for job in jobs
-                if is_true(job.status.conditions, end) and not job.metadata.deletion_timestamp
+                if is_true(job.status.conditions, condition_type)
+                and not job.metadata.deletion_timestamp
             ]
             # "~" sorts after every timestamp, so a Job that never started comes last.
-            ended.sort(key=lambda job: (job.status.start_time or "~", job.name))
-            for job in ended[: max(0, len(ended) - kept)]:
-                gone.add(job.metadata.uid)
-                yield from self._delete(cron_job, job.name, now_ms)
-        return gone
+            finished.sort(key=lambda job: (job.status.start_time or "~", job.name))
+            for job in finished[: max(0, len(finished) - limit)]:
+                deleted_uids.add(job.metadata.uid)
+                yield from self._delete_job(cron_job, job.name, now_ms)
+        return deleted_uids
 
-    def _delete(self, cron_job: CronJob, name: str, now_ms: int) -> Iterator[str]:
+    def _delete_job(self, cron_job: CronJob, name: str, now_ms: int) -> Iterator[str]:
         try:
             self.server.delete(
                 Job, name, namespace=cron_job.namespace, propagation="Background", now_ms=now_ms

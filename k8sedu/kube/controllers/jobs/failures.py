@@ -33,12 +33,14 @@ class Failures(NamedTuple):
 
 def with_ended(before: Failures, succeeded: Sequence[Pod], failed: Sequence[Pod]) -> Failures:
     """Return the failures updated with newly finished Pods."""
-    times = sorted(map(ended_ms, failed))
+    failure_times = sorted(map(ended_ms, failed))
     if succeeded:
         success_ms = max(map(ended_ms, succeeded))
         before = Failures()
-        times = [when for when in times if when > success_ms]
-    return Failures(before.number + len(times), times[-1]) if times else before
+        failure_times = [failed_ms for failed_ms in failure_times if failed_ms > success_ms]
+    return (
+        Failures(before.number + len(failure_times), failure_times[-1]) if failure_times else before
+    )
 
 
 def wait_ms(failures: Failures, *, now_ms: int) -> int:
@@ -67,12 +69,12 @@ def ended_ms(pod: Pod) -> int:
         *pod.status.container_statuses,
         *(status for status in pod.status.init_container_statuses if status.name in sidecars),
     )
-    ends = [
+    finish_times = [
         status.state.terminated.finished_at if status.state.terminated is not None else None
         for status in statuses
     ]
-    if ends and all(ends):
-        return max(to_ms(end) for end in ends if end)
+    if finish_times and all(finish_times):
+        return max(to_ms(finish_time) for finish_time in finish_times if finish_time)
     ready = condition_of(pod.status.conditions, "Ready")
     meta = pod.metadata
     if ready is not None and ready.status == "False" and ready.last_transition_time:
@@ -118,32 +120,34 @@ class PodFailurePolicyResult(NamedTuple):
 
 def judged(policy: PodFailurePolicy | None, pod: Pod) -> PodFailurePolicyResult:
     """Return the result of the first matching rule. If none matches, the failure counts."""
-    for place, rule in enumerate(policy.rules if policy is not None else ()):
-        if why := _fits(rule, pod):
-            ends = (
-                f"{why} matching FailJob rule at index {place}" if rule.action == "FailJob" else ""
+    for index, rule in enumerate(policy.rules if policy is not None else ()):
+        if match := _describe_rule_match(rule, pod):
+            message = (
+                f"{match} matching FailJob rule at index {index}"
+                if rule.action == "FailJob"
+                else ""
             )
             return PodFailurePolicyResult(
-                counts=rule.action != "Ignore", message=ends, gives_up=rule.action == "FailIndex"
+                counts=rule.action != "Ignore", message=message, gives_up=rule.action == "FailIndex"
             )
     return PodFailurePolicyResult()
 
 
-def _fits(rule: PodFailurePolicyRule, pod: Pod) -> str:
+def _describe_rule_match(rule: PodFailurePolicyRule, pod: Pod) -> str:
     """Return a message that says how the Pod matches a rule, or an empty string."""
     if rule.on_exit_codes is not None:
-        for container, code in _exit_codes(pod, rule.on_exit_codes):
+        for container, code in _match_exit_codes(pod, rule.on_exit_codes):
             return (
                 f"Container {container} for pod {pod.namespace}/{pod.name} failed with exit code"
                 f" {code}"
             )
         return ""
-    wanted = {(pattern.type, pattern.status) for pattern in rule.on_pod_conditions}
+    patterns = {(pattern.type, pattern.status) for pattern in rule.on_pod_conditions}
     condition_type = next(
         (
             condition.type
             for condition in pod.status.conditions
-            if (condition.type, condition.status) in wanted
+            if (condition.type, condition.status) in patterns
         ),
         "",
     )
@@ -152,7 +156,7 @@ def _fits(rule: PodFailurePolicyRule, pod: Pod) -> str:
     )
 
 
-def _exit_codes(pod: Pod, wanted: OnExitCodes) -> Iterator[tuple[str, int]]:
+def _match_exit_codes(pod: Pod, requirement: OnExitCodes) -> Iterator[tuple[str, int]]:
     """Yield each container that failed with a matching exit code, and the code."""
     statuses: tuple[ContainerStatus, ...] = (
         *pod.status.container_statuses,
@@ -162,7 +166,7 @@ def _exit_codes(pod: Pod, wanted: OnExitCodes) -> Iterator[tuple[str, int]]:
         code = status.state.terminated.exit_code if status.state.terminated is not None else 0
         if (
             code
-            and wanted.container_name in {None, status.name}
-            and (code in wanted.values) == (wanted.operator == "In")
+            and requirement.container_name in {None, status.name}
+            and (code in requirement.values) == (requirement.operator == "In")
         ):
             yield status.name, code

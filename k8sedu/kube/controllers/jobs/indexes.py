@@ -38,19 +38,19 @@ def has_own_limits(job: Job) -> bool:
 
 def is_given_up(job: Job, failed: Pod) -> bool:
     """Return whether this failure was the last attempt for its index."""
-    judgement = judged(job.spec.pod_failure_policy, failed)
-    if judgement.gives_up:
+    verdict = judged(job.spec.pod_failure_policy, failed)
+    if verdict.gives_up:
         return True
     limit = job.spec.backoff_limit_per_index or 0
-    return judgement.counts and _noted(failed, FAILURES) >= limit
+    return verdict.counts and _read_count_annotation(failed, FAILURES) >= limit
 
 
 def failures_of(job: Job, replaced: Pod | None) -> dict[str, str]:
     """Return the annotations of an index's next Pod, which hold the number of failures so far."""
     if replaced is None:
         return {FAILURES: "0"}
-    failures = _noted(replaced, FAILURES)
-    ignored = _noted(replaced, IGNORED)
+    failures = _read_count_annotation(replaced, FAILURES)
+    ignored = _read_count_annotation(replaced, IGNORED)
     if judged(job.spec.pod_failure_policy, replaced).counts:
         failures += 1
     else:
@@ -61,10 +61,10 @@ def failures_of(job: Job, replaced: Pod | None) -> dict[str, str]:
 def last_failed(job: Job, failed: Iterable[Pod], busy: Iterable[int]) -> dict[int, Pod]:
     """Return the last failed Pod of each index, except for the indexes in `busy`."""
     pods: dict[int, Pod] = {}
-    settled = set(busy)
-    for pod in sorted(failed, key=lambda pod: (_tries(pod), ended_ms(pod))):
+    excluded = set(busy)
+    for pod in sorted(failed, key=lambda pod: (_count_attempts(pod), ended_ms(pod))):
         index = index_of(pod, job.spec.completions or 0)
-        if index is not None and index not in settled:
+        if index is not None and index not in excluded:
             pods[index] = pod
     return pods
 
@@ -76,23 +76,23 @@ def due(
     until the first attempt.
     """
     waits = {index: _wait_ms(replaced.get(index), now_ms) for index in indexes}
-    now = [index for index, wait in waits.items() if not wait]
-    if now:
-        return now, 0
+    retryable = [index for index, wait in waits.items() if not wait]
+    if retryable:
+        return retryable, 0
     return [], min(waits.values(), default=0)
 
 
 def _wait_ms(replaced: Pod | None, now_ms: int) -> int:
     if replaced is None:
         return 0
-    return wait_ms(Failures(_tries(replaced) + 1, ended_ms(replaced)), now_ms=now_ms)
+    return wait_ms(Failures(_count_attempts(replaced) + 1, ended_ms(replaced)), now_ms=now_ms)
 
 
-def _tries(pod: Pod) -> int:
-    return _noted(pod, FAILURES) + _noted(pod, IGNORED)
+def _count_attempts(pod: Pod) -> int:
+    return _read_count_annotation(pod, FAILURES) + _read_count_annotation(pod, IGNORED)
 
 
-def _noted(pod: Pod, name: str) -> int:
+def _read_count_annotation(pod: Pod, name: str) -> int:
     text = pod.metadata.annotations.get(name, "")
     return int(text) if text.isdecimal() else 0
 
@@ -112,11 +112,13 @@ def is_met(rule: SuccessPolicyRule, completed: Runs, completions: int) -> bool:
     if rule.succeeded_indexes is None:
         return rule.succeeded_count is not None and sum(map(len, completed)) >= rule.succeeded_count
     runs = parsed(rule.succeeded_indexes, completions)
-    wanted = sum(map(len, runs))
-    if not wanted:
+    required = sum(map(len, runs))
+    if not required:
         return False
-    done = sum(_overlap_length(run, other) for run in runs for other in completed)
-    return done == wanted or (rule.succeeded_count is not None and done >= rule.succeeded_count)
+    succeeded = sum(_overlap_length(run, other) for run in runs for other in completed)
+    return succeeded == required or (
+        rule.succeeded_count is not None and succeeded >= rule.succeeded_count
+    )
 
 
 def _overlap_length(first: range, second: range) -> int:

@@ -121,14 +121,18 @@ def new_ends(job: Job, tracked: Iterable[Pod]) -> tuple[list[Pod], list[Pod]]:
     """Return the Pods that have succeeded, and those that have failed, since the last status
     update.
     """
-    known = uncounted(job)
+    already_listed = uncounted(job)
     pods = [pod for pod in tracked if is_part(pod, job)]
     succeeded = [
         pod
         for pod in pods
-        if pod.status.phase == "Succeeded" and pod.metadata.uid not in known.succeeded
+        if pod.status.phase == "Succeeded" and pod.metadata.uid not in already_listed.succeeded
     ]
-    failed = [pod for pod in pods if has_failed(pod, job) and pod.metadata.uid not in known.failed]
+    failed = [
+        pod
+        for pod in pods
+        if has_failed(pod, job) and pod.metadata.uid not in already_listed.failed
+    ]
     return succeeded, failed
 
 
@@ -140,11 +144,11 @@ def count_pods(job: Job, pods: Sequence[Pod], tracked: Sequence[Pod]) -> Count:
         pods: all existing Pods of the Job.
         tracked: the Pods that the status does not count yet.
     """
-    known = uncounted(job)
+    awaiting_count = uncounted(job)
     succeeded, failed = new_ends(job, tracked)
     failures = sum(judged(job.spec.pod_failure_policy, pod).counts for pod in failed)
-    total_succeeded = job.status.succeeded + len(known.succeeded) + len(succeeded)
-    total_failed = job.status.failed + len(known.failed) + failures
+    total_succeeded = job.status.succeeded + len(awaiting_count.succeeded) + len(succeeded)
+    total_failed = job.status.failed + len(awaiting_count.failed) + failures
     count = Count(
         active=tuple(filter(is_active, pods)),
         succeeded=total_succeeded,
@@ -153,21 +157,21 @@ def count_pods(job: Job, pods: Sequence[Pod], tracked: Sequence[Pod]) -> Count:
     )
     if job.spec.completion_mode != "Indexed":
         return count
-    parts = job.spec.completions or 0
+    completions = job.spec.completions or 0
     completed = with_indexes(
-        parsed(job.status.completed_indexes, parts), _indexes(succeeded, parts)
+        parsed(job.status.completed_indexes, completions), _collect_indexes(succeeded, completions)
     )
     count = count._replace(completed=completed, succeeded=sum(map(len, completed)))
-    return _with_failures(job, count, failed) if has_own_limits(job) else count
+    return _add_index_failures(job, count, failed) if has_own_limits(job) else count
 
 
-def _with_failures(job: Job, count: Count, failed: Sequence[Pod]) -> Count:
+def _add_index_failures(job: Job, count: Count, failed: Sequence[Pod]) -> Count:
     """Return the count with the failed indexes and the Pods to replace added."""
-    parts = job.spec.completions or 0
-    last = _indexes((pod for pod in failed if is_given_up(job, pod)), parts)
-    given_up = with_indexes(parsed(job.status.failed_indexes or "", parts), last)
+    completions = job.spec.completions or 0
+    newly_given_up = _collect_indexes((pod for pod in failed if is_given_up(job, pod)), completions)
+    given_up = with_indexes(parsed(job.status.failed_indexes or "", completions), newly_given_up)
     finished = {index for run in (*count.completed, *given_up) for index in run}
-    busy = finished | _indexes(count.active, parts)
+    busy = finished | _collect_indexes(count.active, completions)
     return count._replace(given_up=given_up, replaced=last_failed(job, failed, busy))
 
 
@@ -178,11 +182,11 @@ def wanted(job: Job, count: Count) -> int:
     >>> [wanted(job, Count(succeeded=done)) for done in (0, 3, 5)]
     [3, 2, 0]
     """
-    at_once = job.spec.parallelism
+    parallelism = job.spec.parallelism
     # after the first success, no new Pods are created, but running ones may finish
     if job.spec.completions is None:
-        return len(count.active) if count.succeeded else at_once
-    return max(0, min(at_once, job.spec.completions - count.succeeded))
+        return len(count.active) if count.succeeded else parallelism
+    return max(0, min(parallelism, job.spec.completions - count.succeeded))
 
 
 def plan(job: Job, count: Count, *, now_ms: int = 0) -> Plan:
@@ -191,40 +195,42 @@ def plan(job: Job, count: Count, *, now_ms: int = 0) -> Plan:
     """
     if job.spec.suspend:
         return Plan(surplus=count.active)
-    shall_run = wanted(job, count)
-    if surplus := _surplus(job, count.active, len(count.active) - shall_run, now_ms):
+    desired = wanted(job, count)
+    if surplus := _find_surplus_pods(job, count.active, len(count.active) - desired, now_ms):
         return Plan(surplus=surplus[:MOST])
     replaced_later = count.terminating if waits_for_the_end(job) else 0
-    return Plan(missing=min(MOST, max(0, shall_run - len(count.active) - replaced_later)))
+    return Plan(missing=min(MOST, max(0, desired - len(count.active) - replaced_later)))
 
 
 def next_indexes(job: Job, count: Count, pods: Iterable[Pod], number: int) -> list[int]:
     """Return the indexes for the next Pods: the lowest ones that are not completed, failed or in
     progress.
     """
-    parts = job.spec.completions or 0
+    completions = job.spec.completions or 0
     busy = list(count.active)
     if waits_for_the_end(job):
         busy.extend(filter(is_leaving, pods))
-    settled = joined((*count.completed, *count.given_up))
-    taken = with_indexes(settled, _indexes(busy, parts))
-    return list(islice(pending(taken, parts), number))
+    finished = joined((*count.completed, *count.given_up))
+    taken = with_indexes(finished, _collect_indexes(busy, completions))
+    return list(islice(pending(taken, completions), number))
 
 
-def _indexes(pods: Iterable[Pod], parts: int) -> set[int]:
-    return {index for pod in pods if (index := index_of(pod, parts)) is not None}
+def _collect_indexes(pods: Iterable[Pod], completions: int) -> set[int]:
+    return {index for pod in pods if (index := index_of(pod, completions)) is not None}
 
 
-def _surplus(job: Job, pods: Sequence[Pod], number: int, now_ms: int) -> tuple[Pod, ...]:
+def _find_surplus_pods(job: Job, pods: Sequence[Pod], excess: int, now_ms: int) -> tuple[Pod, ...]:
     """Return the Pods to delete: first those with a missing, invalid or duplicate index, then the
     least useful ones.
     """
-    twice = _doubles(job, pods, now_ms) if job.spec.completion_mode == "Indexed" else []
-    others = [pod for pod in pods if pod not in twice] if number > len(twice) else []
-    return (*twice, *least_needed(others, now_ms=now_ms)[: max(0, number - len(twice))])
+    redundant = (
+        _find_redundant_pods(job, pods, now_ms) if job.spec.completion_mode == "Indexed" else []
+    )
+    others = [pod for pod in pods if pod not in redundant] if excess > len(redundant) else []
+    return (*redundant, *least_needed(others, now_ms=now_ms)[: max(0, excess - len(redundant))])
 
 
-def _doubles(job: Job, pods: Sequence[Pod], now_ms: int) -> list[Pod]:
+def _find_redundant_pods(job: Job, pods: Sequence[Pod], now_ms: int) -> list[Pod]:
     """Return the Pods without a valid index, and all but the most useful Pod of each index."""
     groups: dict[int | None, list[Pod]] = {}
     for pod in pods:
@@ -247,40 +253,42 @@ def ending(job: Job, count: Count, pods: Sequence[Pod], *, now_ms: int) -> JobFi
         condition = condition_of(job.status.conditions, type_)
         if condition is not None and condition.status == "True":
             return JobFinishReason(condition.reason, condition.message, is_success=type_ == ENOUGH)
-    judgements = (
+    verdicts = (
         judged(job.spec.pod_failure_policy, pod)
         for pod in pods
         if job.spec.pod_failure_policy and has_failed(pod, job)
     )
-    if message := next((judgement.message for judgement in judgements if judgement.message), ""):
+    if message := next((verdict.message for verdict in verdicts if verdict.message), ""):
         return JobFinishReason("PodFailurePolicy", message)
     if count.failed > backoff_limit(job) or has_restarted_too_often(job, pods):
         return TOO_OFTEN
     expires_ms = deadline_ms(job)
     if expires_ms is not None and expires_ms <= now_ms:
         return TOO_LONG
-    return _ending_of_parts(job, count) if job.spec.completion_mode == "Indexed" else None
+    return (
+        _find_indexed_finish_reason(job, count) if job.spec.completion_mode == "Indexed" else None
+    )
 
 
-def _ending_of_parts(job: Job, count: Count) -> JobFinishReason | None:
+def _find_indexed_finish_reason(job: Job, count: Count) -> JobFinishReason | None:
     """Return why an Indexed Job finishes: too many indexes have failed, all others are completed,
     or the success policy is met.
     """
-    lost = sum(map(len, count.given_up))
-    most = job.spec.max_failed_indexes
-    if most is not None and lost > most:
+    failed_count = sum(map(len, count.given_up))
+    max_failed = job.spec.max_failed_indexes
+    if max_failed is not None and failed_count > max_failed:
         return JobFinishReason(
             "MaxFailedIndexesExceeded",
             "Job has exceeded the specified maximal number of failed indexes",
         )
-    if lost and lost + count.succeeded >= (job.spec.completions or 0):
+    if failed_count and failed_count + count.succeeded >= (job.spec.completions or 0):
         return JobFinishReason("FailedIndexes", "Job has failed indexes")
     if job.spec.success_policy is None or not count.completed:
         return None
-    for place, rule in enumerate(job.spec.success_policy.rules):
+    for rule_index, rule in enumerate(job.spec.success_policy.rules):
         if is_met(rule, count.completed, job.spec.completions or 0):
             return JobFinishReason(
-                "SuccessPolicy", f"Matched rules at index {place}", is_success=True
+                "SuccessPolicy", f"Matched rules at index {rule_index}", is_success=True
             )
     return None
 

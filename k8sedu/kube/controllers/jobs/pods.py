@@ -45,8 +45,8 @@ def new_pod(job: Job, index: int | None = None, *, replaced: Pod | None = None) 
         meta["finalizers"].append(TRACKING)
     if index is None:
         return pod
-    tail = f"-{index}-"
-    meta["generateName"] = job.name[: LONGEST_PREFIX - len(tail)] + tail
+    suffix = f"-{index}-"
+    meta["generateName"] = job.name[: LONGEST_PREFIX - len(suffix)] + suffix
     meta["annotations"][INDEX] = meta["labels"][INDEX] = str(index)
     if has_own_limits(job):
         meta["annotations"] |= failures_of(job, replaced)

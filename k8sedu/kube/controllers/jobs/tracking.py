@@ -54,23 +54,25 @@ class Noted(NamedTuple):
 
 def note_ends(job: Job, tracked: Sequence[Pod], end: JobFinishReason | None) -> Noted:
     """Add finished Pods to the list. When a Job fails, its remaining Pods count as failed."""
-    known = uncounted(job)
-    succeeded = list(known.succeeded)
-    failed = list(known.failed)
+    already_listed = uncounted(job)
+    succeeded = list(already_listed.succeeded)
+    failed = list(already_listed.failed)
     released = list[Pod]()
     is_job_failing = end is not None and not end.is_success
     for pod in tracked:
         uid = pod.metadata.uid
-        is_lost = has_failed(pod, job)
+        is_failed = has_failed(pod, job)
         if not (
-            is_lost
+            is_failed
             or pod.status.phase == "Succeeded"
             or end is not None
             or job.metadata.deletion_timestamp
         ):
             continue
         if len(succeeded) + len(failed) >= MOST_UNCOUNTED:
-            return Noted(_with_list(job.status, succeeded, failed), tuple(released), is_all=False)
+            return Noted(
+                _set_uncounted_pods(job.status, succeeded, failed), tuple(released), is_all=False
+            )
         released.append(pod)
         if uid in failed:
             continue
@@ -78,9 +80,9 @@ def note_ends(job: Job, tracked: Sequence[Pod], end: JobFinishReason | None) -> 
             # An Indexed Job counts its successes by index instead.
             if job.spec.completion_mode != "Indexed" and uid not in succeeded:
                 succeeded.append(uid)
-        elif (is_lost or is_job_failing) and _does_failure_count(pod, job):
+        elif (is_failed or is_job_failing) and _does_failure_count(pod, job):
             failed.append(uid)
-    return Noted(_with_list(job.status, succeeded, failed), tuple(released))
+    return Noted(_set_uncounted_pods(job.status, succeeded, failed), tuple(released))
 
 
 def _does_failure_count(pod: Pod, job: Job) -> bool:
@@ -96,27 +98,29 @@ def with_counted(status: JobStatus, tracked: Collection[str]) -> JobStatus:
     >>> with_counted(status, {"b"})
     JobStatus(failed=2, uncounted_terminated_pods=UncountedTerminatedPods(failed=('b',)))
     """
-    known = status.uncounted_terminated_pods or UncountedTerminatedPods()
-    succeeded = [uid for uid in known.succeeded if uid in tracked]
-    failed = [uid for uid in known.failed if uid in tracked]
+    awaiting_count = status.uncounted_terminated_pods or UncountedTerminatedPods()
+    succeeded = [uid for uid in awaiting_count.succeeded if uid in tracked]
+    failed = [uid for uid in awaiting_count.failed if uid in tracked]
     return with_numbers(
-        _with_list(status, succeeded, failed),
-        succeeded=status.succeeded + len(known.succeeded) - len(succeeded),
-        failed=status.failed + len(known.failed) - len(failed),
+        _set_uncounted_pods(status, succeeded, failed),
+        succeeded=status.succeeded + len(awaiting_count.succeeded) - len(succeeded),
+        failed=status.failed + len(awaiting_count.failed) - len(failed),
     )
 
 
-def _with_list(status: JobStatus, succeeded: Sequence[str], failed: Sequence[str]) -> JobStatus:
-    given = {
+def _set_uncounted_pods(
+    status: JobStatus, succeeded: Sequence[str], failed: Sequence[str]
+) -> JobStatus:
+    fields = {
         name: tuple(uids) for name, uids in (("succeeded", succeeded), ("failed", failed)) if uids
     }
-    return status.evolve(uncounted_terminated_pods=UncountedTerminatedPods(**given))
+    return status.evolve(uncounted_terminated_pods=UncountedTerminatedPods(**fields))
 
 
 def with_numbers(status: JobStatus, **numbers: int) -> JobStatus:
     """Return the status with these numbers. Fields that are 0 are omitted."""
-    given = {name: number for name, number in numbers.items() if number}
-    return status.evolve(**given).without(*(numbers.keys() - given.keys()))
+    nonzero = {name: number for name, number in numbers.items() if number}
+    return status.evolve(**nonzero).without(*(numbers.keys() - nonzero.keys()))
 
 
 def with_told(
@@ -131,14 +135,14 @@ def with_told(
     """Return the status with a condition added or updated. The status does not change if it already
     has this condition, or if the condition would be false and did not exist before.
     """
-    before = condition_of(status.conditions, type)
+    old = condition_of(status.conditions, type)
     now = to_text(now_ms)
-    if before is None:
+    if old is None:
         if value == "False":
             return status
-    elif (before.status, before.reason, before.message) == (value, reason, message):
+    elif (old.status, old.reason, old.message) == (value, reason, message):
         return status
-    made = Condition(
+    new_condition = Condition(
         type=type,
         status=value,
         last_probe_time=now,
@@ -146,11 +150,11 @@ def with_told(
         reason=reason,
         message=message,
     )
-    if before is None:
-        return status.evolve(conditions=(*status.conditions, made))
+    if old is None:
+        return status.evolve(conditions=(*status.conditions, new_condition))
     return status.evolve(
         conditions=tuple(
-            made if condition is before else condition for condition in status.conditions
+            new_condition if condition is old else condition for condition in status.conditions
         )
     )
 

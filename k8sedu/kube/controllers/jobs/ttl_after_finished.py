@@ -28,19 +28,23 @@ def expires_ms(job: Job, *, least_ttl_s: int = 0) -> int | None:
     ... )
     65000
     """
-    ends = (
+    final_conditions = (
         condition
         for condition in job.status.conditions
         if condition.type in {COMPLETE, FAILED} and condition.status == "True"
     )
-    end = next(
-        (condition.last_transition_time for condition in ends if condition.last_transition_time),
+    finish_time = next(
+        (
+            condition.last_transition_time
+            for condition in final_conditions
+            if condition.last_transition_time
+        ),
         None,
     )
     ttl_s = job.spec.ttl_seconds_after_finished
-    if ttl_s is None or end is None or job.metadata.deletion_timestamp:
+    if ttl_s is None or finish_time is None or job.metadata.deletion_timestamp:
         return None
-    return to_ms(end) + 1000 * max(ttl_s, least_ttl_s)
+    return to_ms(finish_time) + 1000 * max(ttl_s, least_ttl_s)
 
 
 class TtlAfterFinishedController:

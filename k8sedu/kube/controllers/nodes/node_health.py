@@ -53,25 +53,27 @@ def heard(before: Health | None, node: Node, lease: Lease | None, *, now_ms: int
     known_lease = before.lease if before is not None else None
     if ready is None:
         # The grace period of a node that has never reported starts at its creation.
-        previous = before or Health(None, None, _ms(node.metadata.creation_timestamp))
-        now = previous._replace(ready=None)
+        previous = before or Health(None, None, _parse_time_ms(node.metadata.creation_timestamp))
+        health = previous._replace(ready=None)
     elif (
         before is None
         or before.ready is None
         or before.ready.last_heartbeat_time != ready.last_heartbeat_time
     ):
-        now = Health(ready, None, now_ms)
+        health = Health(ready, None, now_ms)
     else:
-        now = before
+        health = before
     if lease is None or lease is known_lease:
-        return now
-    if known_lease is None or _ms(known_lease.spec.renew_time) < _ms(lease.spec.renew_time):
-        now = now._replace(lease=lease, heard_ms=now_ms)
-    return now
+        return health
+    if known_lease is None or _parse_time_ms(known_lease.spec.renew_time) < _parse_time_ms(
+        lease.spec.renew_time
+    ):
+        health = health._replace(lease=lease, heard_ms=now_ms)
+    return health
 
 
-def _ms(moment: str | None) -> int:
-    return to_ms(moment) if moment else 0
+def _parse_time_ms(timestamp: str | None) -> int:
+    return to_ms(timestamp) if timestamp else 0
 
 
 def silenced(node: Node, *, now_ms: int) -> Node:
@@ -89,21 +91,21 @@ def silenced(node: Node, *, now_ms: int) -> Node:
     'NodeStatusNeverUpdated')]
     """
     now = to_text(now_ms)
-    known = node.status.conditions
-    stopped = {
+    conditions = node.status.conditions
+    unknown_fields = {
         "status": "Unknown",
         "reason": "NodeStatusUnknown",
         "message": "Kubelet stopped posting node status.",
     }
-    changed = tuple(
+    updated = tuple(
         (
-            condition.evolve(**stopped, last_transition_time=now)
+            condition.evolve(**unknown_fields, last_transition_time=now)
             if condition.type in KUBELETS and condition.status != "Unknown"
             else condition
         )
-        for condition in known
+        for condition in conditions
     )
-    never = tuple(
+    never_reported = tuple(
         Condition(
             type=name,
             status="Unknown",
@@ -113,6 +115,6 @@ def silenced(node: Node, *, now_ms: int) -> Node:
             last_transition_time=now,
         )
         for name in KUBELETS
-        if condition_of(known, name) is None
+        if condition_of(conditions, name) is None
     )
-    return node.evolve(status=node.status.evolve(conditions=changed + never))
+    return node.evolve(status=node.status.evolve(conditions=updated + never_reported))

@@ -188,29 +188,29 @@ class NodeLifecycleController:
         """Check all nodes, taint the next ones, or handle one node or Pod. Yield the actions."""
         self._actions = []
         if key == MONITOR:
-            self._monitor(now_ms)
+            self._monitor_nodes(now_ms)
         elif key == TAINT:
             self._taint_next(now_ms)
         elif "/" in key:
-            self._see_to_pod(key, now_ms)
+            self._sync_pod(key, now_ms)
         else:
-            self._see_to_node(key, now_ms)
+            self._sync_node(key, now_ms)
         return iter(self._actions)
 
     # -- one node, one Pod -------------------------------------------------------------------------
 
-    def _see_to_node(self, name: str, now_ms: int) -> None:
+    def _sync_node(self, name: str, now_ms: int) -> None:
         """Update taints and labels from the node's conditions."""
         node = self.nodes.cache.get(name)
         if node is None:
             return
-        lacking, groundless = condition_taints(node)
-        if (lacking or groundless) and not self._swap(node, lacking, groundless, now_ms):
+        missing, obsolete = condition_taints(node)
+        if (missing or obsolete) and not self._try_swap_taints(node, missing, obsolete, now_ms):
             self.loop.queue.add_after(name, self.config.look_ms, now_ms=now_ms)
         if labels := old_labels(node):
             self.server.patch(Node, name, {"metadata": {"labels": labels}})
 
-    def _see_to_pod(self, key: str, now_ms: int) -> None:
+    def _sync_pod(self, key: str, now_ms: int) -> None:
         pod = self.pods.cache.get(key)
         health = self.health.get(pod.spec.node_name) if pod is not None else None
         if (
@@ -221,9 +221,9 @@ class NodeLifecycleController:
         ):
             return
         if health.ready.status != "True":
-            self._mark(pod, now_ms)
+            self._mark_pod_unready(pod, now_ms)
 
-    def _mark(self, pod: Pod, now_ms: int) -> None:
+    def _mark_pod_unready(self, pod: Pod, now_ms: int) -> None:
         """Mark a Pod on a lost node as not ready. Its phase does not change, since the Pod may
         still be running.
         """
@@ -242,22 +242,22 @@ class NodeLifecycleController:
 
     # -- all nodes ---------------------------------------------------------------------------------
 
-    def _monitor(self, now_ms: int) -> None:
+    def _monitor_nodes(self, now_ms: int) -> None:
         """Check all nodes for missing heartbeats, and update the taints and Pods of those that have
         changed.
         """
         self.loop.queue.add_after(MONITOR, self.config.look_ms, now_ms=now_ms)
         nodes = sorted(self.nodes.cache, key=self.order)
-        self._register(nodes, now_ms)
-        looks = [look for node in nodes if (look := self._look_at(node, now_ms)) is not None]
-        for look in looks:
-            self._act_on(look, now_ms)
+        self._register_nodes(nodes, now_ms)
+        checks = [check for node in nodes if (check := self._check_node(node, now_ms)) is not None]
+        for check in checks:
+            self._act_on_check(check, now_ms)
         if self._actions:
             self._late_ms += 1
-        change = self.zones.adapt(self._by_zone(looks), now_ms=now_ms)
+        change = self.zones.adapt(self._count_nodes_by_zone(checks), now_ms=now_ms)
         if change == "stopped":
             for node in nodes:
-                self._spare(node, now_ms)
+                self._cancel_evictions(node, now_ms)
         # the control plane itself may have been down, so every node gets a new grace period
         elif change == "resumed":
             heard_ms = now_ms + self._late_ms
@@ -266,10 +266,10 @@ class NodeLifecycleController:
                     self.health[node.name] = self.health[node.name]._replace(heard_ms=heard_ms)
         self._plan_taints(now_ms)
 
-    def _register(self, nodes: list[Node], now_ms: int) -> None:
+    def _register_nodes(self, nodes: list[Node], now_ms: int) -> None:
         """Register new nodes, and remove deleted ones."""
         for node in nodes:
-            self._queue(node)  # registers the node's zone if it is new
+            self._taint_queue_of(node)  # registers the node's zone if it is new
             if node.name not in self._registered_nodes:
                 self._record_event(
                     node,
@@ -278,7 +278,7 @@ class NodeLifecycleController:
                     now_ms,
                 )
                 self._registered_nodes[node.name] = node
-                self._spare(node, now_ms)
+                self._cancel_evictions(node, now_ms)
         if len(self._registered_nodes) > len(nodes):
             deleted = [
                 node
@@ -294,95 +294,97 @@ class NodeLifecycleController:
                 )
                 del self._registered_nodes[node.name]
 
-    def _look_at(self, node: Node, now_ms: int) -> Look | None:
+    def _check_node(self, node: Node, now_ms: int) -> Look | None:
         """Check the heartbeat of a node, and update its status if it is lost. Return None if the
         API server refuses the write, which the next check retries.
         """
         try:
             try:
-                return self._measure(node, now_ms)
+                return self._check_heartbeat(node, now_ms)
             except ConflictError:
-                return self._measure(self.server.get(Node, node.name), now_ms)
+                return self._check_heartbeat(self.server.get(Node, node.name), now_ms)
         except ApiError:
             return None
 
-    def _measure(self, node: Node, now_ms: int) -> Look:
-        before = condition_of(node.status.conditions, READY)
+    def _check_heartbeat(self, node: Node, now_ms: int) -> Look:
+        old_ready = condition_of(node.status.conditions, READY)
         lease = self.leases.cache.get(f"{LEASES}/{node.name}")
-        status = before.status if before is not None else "Unknown"
+        status = old_ready.status if old_ready is not None else "Unknown"
         check_ms = now_ms + self._late_ms
         health = heard(self.health.get(node.name), node, lease, now_ms=check_ms)
         self.health[node.name] = health
-        grace_ms = self.config.grace_ms if before is not None else self.config.startup_ms
+        grace_ms = self.config.grace_ms if old_ready is not None else self.config.startup_ms
         if check_ms - health.heard_ms <= grace_ms:
-            return Look(node, status, before)
-        silent = silenced(node, now_ms=now_ms)
-        ready = condition_of(silent.status.conditions, READY)
-        if ready == before:
-            return Look(node, status, before)
-        self.server.update_status(silent)
+            return Look(node, status, old_ready)
+        lost_node = silenced(node, now_ms=now_ms)
+        ready = condition_of(lost_node.status.conditions, READY)
+        if ready == old_ready:
+            return Look(node, status, old_ready)
+        self.server.update_status(lost_node)
         self._actions.append(f"lose {node.name}")
         self.health[node.name] = health._replace(ready=ready, lease=lease)
-        return Look(silent, status, ready)
+        return Look(lost_node, status, ready)
 
-    def _act_on(self, look: Look, now_ms: int) -> None:
+    def _act_on_check(self, check: Look, now_ms: int) -> None:
         """Update taints and Pods, and record events, after a check of a node."""
-        name = look.node.name
-        if look.ready is None:
+        name = check.node.name
+        if check.ready is None:
             self._nodes_to_retry.pop(name, None)
             return
-        self._follow(look.node, look.ready.status, now_ms)
-        if look.is_lost:
+        self._update_eviction_taint(check.node, check.ready.status, now_ms)
+        if check.is_lost:
             self._record_event(
-                look.node, "NodeNotReady", f"Node {name} status is now: NodeNotReady", now_ms
+                check.node, "NodeNotReady", f"Node {name} status is now: NodeNotReady", now_ms
             )
-        if look.is_lost or (name in self._nodes_to_retry and look.before != "True"):
-            self._mark_all(name, now_ms)
+        if check.is_lost or (name in self._nodes_to_retry and check.before != "True"):
+            self._mark_all_pods_unready(name, now_ms)
         else:
             self._nodes_to_retry.pop(name, None)
 
-    def _mark_all(self, name: str, now_ms: int) -> None:
+    def _mark_all_pods_unready(self, name: str, now_ms: int) -> None:
         self._nodes_to_retry.pop(name, None)
         for pod in self.pods.cache.by("node", name):
             try:
-                self._mark(pod, now_ms)
+                self._mark_pod_unready(pod, now_ms)
             except ApiError:
                 self._nodes_to_retry[name] = None
 
-    def _by_zone(self, looks: Iterable[Look]) -> dict[str, tuple[int, int]]:
+    def _count_nodes_by_zone(self, checks: Iterable[Look]) -> dict[str, tuple[int, int]]:
         """Return the number of ready nodes and of lost nodes in each zone."""
         counts: dict[str, tuple[int, int]] = {}
-        for look in looks:
-            if APART not in look.node.labels:
-                is_ready = look.ready is not None and look.ready.status == "True"
-                zone = self._zone_by_node[look.node.name]
+        for check in checks:
+            if APART not in check.node.labels:
+                is_ready = check.ready is not None and check.ready.status == "True"
+                zone = self._zone_by_node[check.node.name]
                 ready, lost = counts.get(zone, (0, 0))
                 counts[zone] = (ready + 1, lost) if is_ready else (ready, lost + 1)
         return counts
 
     # -- taints that evict Pods --------------------------------------------------------------------
 
-    def _follow(self, node: Node, ready: Literal["True", "False", "Unknown"], now_ms: int) -> None:
+    def _update_eviction_taint(
+        self, node: Node, ready: Literal["True", "False", "Unknown"], now_ms: int
+    ) -> None:
         """Queue a lost node for its taint. If it already has the other `NoExecute` taint, replace
         that at once, since its Pods are being evicted anyway.
         """
         if ready == "True":
-            self._spare(node, now_ms)
+            self._cancel_evictions(node, now_ms)
             return
         taint = FOR["False"] if ready == "False" else FOR["Unknown"]
-        other = FOR["Unknown"] if ready == "False" else FOR["False"]
-        if has_taint(node, other):
-            self._swap(node, [taint], [other], now_ms)
+        other_taint = FOR["Unknown"] if ready == "False" else FOR["False"]
+        if has_taint(node, other_taint):
+            self._try_swap_taints(node, [taint], [other_taint], now_ms)
             return
-        queue = self._queue(node)
+        queue = self._taint_queue_of(node)
         if not has_taint(node, taint):
             queue.remove(node.name)
         queue.add(node.name)
 
-    def _spare(self, node: Node, now_ms: int) -> None:
+    def _cancel_evictions(self, node: Node, now_ms: int) -> None:
         """Stop evictions from a node that is ready again."""
-        if not node.spec.taints or self._swap(node, [], FOR.values(), now_ms):
-            self._queue(node).remove(node.name)
+        if not node.spec.taints or self._try_swap_taints(node, [], FOR.values(), now_ms):
+            self._taint_queue_of(node).remove(node.name)
 
     def _plan_taints(self, now_ms: int) -> None:
         due_ms = self.zones.next_ms
@@ -400,15 +402,17 @@ class NodeLifecycleController:
                 if node is None or ready is None or ready.status == "True":
                     continue
                 outdated = [taint for status, taint in FOR.items() if status != ready.status]
-                if not self._swap(node, [FOR[ready.status]], outdated, now_ms):
+                if not self._try_swap_taints(node, [FOR[ready.status]], outdated, now_ms):
                     queue.again(name)
         self._plan_taints(now_ms)
 
-    def _queue(self, node: Node) -> TaintQueue:
+    def _taint_queue_of(self, node: Node) -> TaintQueue:
         """Return the taint queue of the node's zone."""
         return self.zones.meet(self._zone_by_node[node.name])
 
-    def _swap(self, node: Node, add: Iterable[Taint], remove: Iterable[Taint], now_ms: int) -> bool:
+    def _try_swap_taints(
+        self, node: Node, add: Iterable[Taint], remove: Iterable[Taint], now_ms: int
+    ) -> bool:
         """Replace taints, and return whether that succeeded. If the write failed, the next check
         retries it.
         """

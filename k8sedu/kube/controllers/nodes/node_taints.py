@@ -51,15 +51,15 @@ def condition_taints(node: Node) -> tuple[list[Taint], list[Taint]]:
     ]
     if node.spec.unschedulable:
         keys.append(CORDONED)
-    there = [
+    existing = [
         taint for taint in node.spec.taints if taint.effect == "NoSchedule" and taint.key in OWN
     ]
-    lacking = [
+    missing = [
         Taint(key=key, effect="NoSchedule")
         for key in keys
-        if all(taint.key != key for taint in there)
+        if all(taint.key != key for taint in existing)
     ]
-    return lacking, [taint for taint in there if taint.key not in keys]
+    return missing, [taint for taint in existing if taint.key not in keys]
 
 
 def has_taint(node: Node, taint: Taint) -> bool:
@@ -85,20 +85,22 @@ def swap_taints(
     if added:
         stored = server.get(Node, node.name)
         # A new taint takes the place of an existing one with the same key and effect.
-        kept = [
+        updated = [
             next((new for new in added if is_same(new, old)), old) for old in stored.spec.taints
         ]
-        _write(server, stored, [*kept, *(new for new in added if not has_taint(stored, new))])
+        _write_taints(
+            server, stored, [*updated, *(new for new in added if not has_taint(stored, new))]
+        )
     removed = [taint for taint in remove if has_taint(node, taint)]
     if removed:
         stored = server.get(Node, node.name)
         remaining = [
             old for old in stored.spec.taints if not any(is_same(old, taint) for taint in removed)
         ]
-        _write(server, stored, remaining)
+        _write_taints(server, stored, remaining)
 
 
-def _write(server: ApiServer, stored: Node, taints: list[Taint]) -> None:
+def _write_taints(server: ApiServer, stored: Node, taints: list[Taint]) -> None:
     server.update(stored.evolve(spec=stored.spec.evolve(taints=tuple(taints))))
 
 
