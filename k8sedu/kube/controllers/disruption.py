@@ -229,7 +229,9 @@ class DisruptionController:
             self._record_event(pod, "NotDeleted", NOT_DELETED.format(budget.namespace), now_ms)
         return budget_status(budget, pods, expected, awaited, now_ms=now_ms)
 
-    def _count_expected_pods(self, budget: PodDisruptionBudget, pods: Sequence[Pod], now_ms: int) -> int:
+    def _count_expected_pods(
+        self, budget: PodDisruptionBudget, pods: Sequence[Pod], now_ms: int
+    ) -> int:
         """Return the number of expected Pods: the existing ones, or for a percentage the sum of
         their owners' desired replicas.
         """

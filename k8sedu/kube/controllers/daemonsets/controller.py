@@ -299,11 +299,11 @@ class DaemonSetController:
         return changes
 
     def _record_finished_pod(self, daemon_set: DaemonSet, pod: Pod, node: str, now_ms: int) -> None:
-        outcome, action = (
-            ("failed", "kill") if pod.status.phase == "Failed" else ("succeeded", "delete")
-        )
+        has_failed = pod.status.phase == "Failed"
+        outcome, action = ("failed", "kill") if has_failed else ("succeeded", "delete")
+        reason = f"{outcome.capitalize()}DaemonPod"
         message = f"Found {outcome} daemon pod {pod.key} on node {node}, will try to {action} it"
-        self.control.record_event(daemon_set, f"{outcome.capitalize()}DaemonPod", message, now_ms)
+        self.control.record_event(daemon_set, reason, message, now_ms, warns=has_failed)
 
     def _apply_plan(self, placement: Placement, changes: Plan) -> Iterator[str]:
         """Create and delete Pods, and set the expectations that must be met before the next sync

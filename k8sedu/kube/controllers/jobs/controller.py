@@ -20,7 +20,7 @@ leaves out.
 from __future__ import annotations
 
 from collections.abc import Generator, Iterator, Sequence
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
 
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.errors import ApiError, NotFoundError
@@ -65,6 +65,7 @@ from k8sedu.kube.controllers.runtime.ownership import manager_key
 from k8sedu.kube.controllers.runtime.pod_control import PodControl
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
 
+ResultT = TypeVar("ResultT")
 BATCH_MS = 1_000
 MANAGER = "kubernetes.io/job-controller"
 POD = "pod "
@@ -328,18 +329,16 @@ class JobController:
             new_pod(job, index, replaced=None if index is None else count.replaced.get(index))
             for index in indexes
         ]
-        actions, refusal = _collect_actions(self.control.create(job, new_pods, now_ms))
+        actions, refusal = _collect_until_error(self.control.create(job, new_pods, now_ms))
         return _unchanged_outcome(count)._replace(
             lines=actions, active=len(count.active) + len(actions), refusal=refusal
         )
 
     def _delete_pods(self, job: Job, count: Count, surplus: Sequence[Pod], now_ms: int) -> Round:
-        actions, refusal = _collect_actions(self.control.delete(job, surplus, now_ms))
-        deleted_names = (
-            {pod.name for pod in surplus}
-            if refusal is None
-            else {action.split()[-1] for action in actions}
-        )
+        deleted, refusal = _collect_until_error(self.control.delete_each(job, surplus, now_ms))
+        actions = [f"delete {pod.name}" for pod in deleted]
+        # If nothing was refused, the skipped Pods were already gone.
+        deleted_names = {pod.name for pod in (surplus if refusal is None else deleted)}
         remaining = [pod for pod in count.active if pod.name not in deleted_names]
         return Round(
             actions,
@@ -430,15 +429,15 @@ def _unchanged_outcome(count: Count) -> Round:
     return Round([], len(count.active), sum(map(is_ready, count.active)), count.terminating)
 
 
-def _collect_actions(work: Iterator[str]) -> tuple[list[str], ApiError | None]:
-    """Return the actions, and the error that interrupted them."""
-    actions: list[str] = []
+def _collect_until_error(work: Iterator[ResultT]) -> tuple[list[ResultT], ApiError | None]:
+    """Return the results of a series of requests, and the error that interrupted them."""
+    results: list[ResultT] = []
     try:
-        for action in work:
-            actions.append(action)  # noqa: PERF402 (earlier actions are reported even after an error)
+        for result in work:
+            results.append(result)  # noqa: PERF402 (earlier results are reported even after an error)
     except ApiError as error:
-        return actions, error
-    return actions, None
+        return results, error
+    return results, None
 
 
 def _has_tracking_finalizer(pod: Pod) -> bool:

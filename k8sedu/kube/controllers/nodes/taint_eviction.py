@@ -32,6 +32,7 @@ from k8sedu.kube.controllers.runtime.loop import Loop
 TRIES = 5
 AGAIN_MS = 10
 WHY = ("DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint")
+"""The reason and message of the condition `DisruptionTarget` on an evicted Pod."""
 EVICT = "evict "
 """The prefix of queue items for Pods whose time is up."""
 
@@ -99,7 +100,7 @@ class TaintEvictionController:
         """Pod → the time of its eviction."""
         self._taints: dict[str, list[Taint]] = {}
         """Node → its NoExecute taints, if it has any."""
-        self._tries: dict[str, int] = {}
+        self._failed_attempts: dict[str, int] = {}
         """Pod → the number of times that the API server has refused its deletion."""
         # Pods are listed before nodes, so at the start they wait for the taints of their node
         self.loop = Loop(self.sync, self.pods, self.nodes)
@@ -159,9 +160,9 @@ class TaintEvictionController:
     def _see_to_pod(self, pod: Pod, now_ms: int) -> Iterator[str]:
         """Schedule the eviction of a Pod. If it is already scheduled, its time does not change."""
         time_ms = stays_ms(pod.spec.tolerations, self._taints[pod.spec.node_name])
-        if not time_ms:
+        if not time_ms:  # None means that the Pod may stay, and 0 that it must leave at once
             self._cancel(pod.key, now_ms)
-        if time_ms == 0 and pod.key not in self._tries:
+        if time_ms == 0 and pod.key not in self._failed_attempts:
             yield from self._evict(pod.key, now_ms)
         elif time_ms and pod.key not in self.due_ms:
             self.due_ms[pod.key] = now_ms + time_ms
@@ -173,16 +174,18 @@ class TaintEvictionController:
             self._record_event(key, f"Cancelling deletion of Pod {key}", now_ms)
 
     def _when_due(self, key: str, now_ms: int) -> Iterator[str]:
-        due_ms = self.due_ms.get(key, now_ms if key in self._tries else None)
-        if due_ms is not None and due_ms > now_ms:  # an earlier eviction was canceled
+        if key not in self.due_ms and key not in self._failed_attempts:  # the eviction was canceled
+            return
+        due_ms = self.due_ms.get(key, now_ms)  # a retry is due at once
+        if due_ms > now_ms:  # this timer belongs to an earlier eviction, which was canceled
             self.loop.queue.add_after(EVICT + key, due_ms - now_ms, now_ms=now_ms)
-        elif due_ms is not None:
+        else:
             self.due_ms.pop(key, None)
             yield from self._evict(key, now_ms)
 
     def _evict(self, key: str, now_ms: int) -> Iterator[str]:
         """Set the condition, then delete the Pod. Give up after five attempts."""
-        if key not in self._tries:
+        if key not in self._failed_attempts:
             self._record_event(key, f"Marking for deletion Pod {key}", now_ms)
         namespace, _, name = key.partition("/")
         try:
@@ -190,13 +193,13 @@ class TaintEvictionController:
             self.server.update_status(disrupted(pod, *WHY, now_ms=now_ms))
             self.server.delete(Pod, name, namespace=namespace, now_ms=now_ms)
         except ApiError:
-            self._tries[key] = self._tries.get(key, 0) + 1
-            if self._tries[key] < TRIES:
+            self._failed_attempts[key] = self._failed_attempts.get(key, 0) + 1
+            if self._failed_attempts[key] < TRIES:
                 self.loop.queue.add_after(EVICT + key, AGAIN_MS, now_ms=now_ms)
                 return
         else:
             yield f"delete {key}"
-        self._tries.pop(key, None)
+        self._failed_attempts.pop(key, None)
 
     def _record_event(self, key: str, message: str, now_ms: int) -> None:
         """Record an event about a Pod, which is identified by its name alone."""

@@ -84,19 +84,19 @@ class TaintQueue:
 
     def __init__(self, every_ms: int | None) -> None:
         self.every_ms = every_ms
-        self._free_ms = 0
-        self._known: dict[str, None] = {}
+        self._next_allowed_ms = 0
+        self._added: dict[str, None] = {}
         """Nodes that were added and not removed yet, so that none is queued twice."""
         self._waiting: dict[str, None] = {}
 
     def add(self, name: str) -> None:
         """Add a lost node."""
-        if name not in self._known:
-            self._known[name] = self._waiting[name] = None
+        if name not in self._added:
+            self._added[name] = self._waiting[name] = None
 
     def remove(self, name: str) -> None:
         """Remove a node, because it is ready again or will be queued again."""
-        self._known.pop(name, None)
+        self._added.pop(name, None)
         self._waiting.pop(name, None)
 
     def again(self, name: str) -> None:
@@ -107,7 +107,7 @@ class TaintQueue:
         """Return the next node if it may be tainted now, or None."""
         if not self._waiting or not self._is_free(now_ms):
             return None
-        self._free_ms = now_ms + (self.every_ms or 0)
+        self._next_allowed_ms = now_ms + (self.every_ms or 0)
         name = next(iter(self._waiting))
         del self._waiting[name]
         return name
@@ -115,7 +115,7 @@ class TaintQueue:
     @property
     def next_ms(self) -> int | None:
         """Return the time when the next node may be tainted."""
-        return self._free_ms if self._waiting and self.every_ms is not None else None
+        return self._next_allowed_ms if self._waiting and self.every_ms is not None else None
 
     def set_pace(self, every_ms: int | None, *, now_ms: int) -> None:
         """Change the rate, and restart the wait for the next node."""
@@ -123,10 +123,10 @@ class TaintQueue:
             return
         is_free = self._is_free(now_ms)
         self.every_ms = every_ms
-        self._free_ms = now_ms if is_free else now_ms + (every_ms or 0)
+        self._next_allowed_ms = now_ms if is_free else now_ms + (every_ms or 0)
 
     def _is_free(self, now_ms: int) -> bool:
-        return self.every_ms is not None and now_ms >= self._free_ms
+        return self.every_ms is not None and now_ms >= self._next_allowed_ms
 
 
 class Zones:
@@ -155,10 +155,8 @@ class Zones:
             zone: zone_state(*numbers, disturbed_percent=self.rates.disturbed_percent)
             for zone, numbers in nodes.items()
         }
-        was_lost, is_lost = (
-            all(state == "FullDisruption" for state in states.values())
-            for states in (before, self.states)
-        )
+        was_lost = all(state == "FullDisruption" for state in before.values())
+        is_lost = all(state == "FullDisruption" for state in self.states.values())
         if is_lost and was_lost:
             return ""
         for zone, state in self.states.items():
@@ -168,7 +166,9 @@ class Zones:
                 self.queues[zone].set_pace(
                     every_ms(state, sum(nodes[zone]), self.rates), now_ms=now_ms
                 )
-        return "stopped" if is_lost else "resumed" if was_lost else ""
+        if is_lost:
+            return "stopped"
+        return "resumed" if was_lost else ""
 
     @property
     def next_ms(self) -> int | None:

@@ -40,7 +40,9 @@ class Backoff:
     """
 
     def __init__(self, *, first_ms: int = FIRST_MS, most_ms: int = MOST_MS) -> None:
-        self.first_ms, self.most_ms, self.forget_ms = first_ms, most_ms, 2 * most_ms
+        self.first_ms = first_ms
+        self.most_ms = most_ms
+        self.forget_ms = 2 * most_ms
         self._waits: dict[str, Wait] = {}
 
     def wait_ms(self, key: str) -> int:
@@ -66,10 +68,11 @@ class Backoff:
     def raise_(self, key: str, *, failed_ms: int, now_ms: int) -> None:
         """Double the next wait, because a new attempt starts now."""
         wait = self._current(key, now_ms)
-        is_new = wait is None or failed_ms - wait.raised_ms > self.forget_ms
-        self._waits[key] = Wait(
-            self.first_ms if wait is None or is_new else min(2 * wait.wait_ms, self.most_ms), now_ms
-        )
+        if wait is None or failed_ms - wait.raised_ms > self.forget_ms:
+            wait_ms = self.first_ms
+        else:
+            wait_ms = min(2 * wait.wait_ms, self.most_ms)
+        self._waits[key] = Wait(wait_ms, now_ms)
 
     def _current(self, key: str, now_ms: int) -> Wait | None:
         wait = self._waits.get(key)

@@ -80,10 +80,11 @@ def new_revision(owner: Owner, number: int, collisions: int = 0) -> ControllerRe
         if isinstance(owner, DaemonSet)
         else patch_hash(template, collisions)
     )
+    labels = {**template.metadata.labels, LABELS[type(owner)]: digest}
     metadata = ObjectMeta(
         name=f"{owner.name}-{digest}",
         namespace=owner.namespace,
-        labels={**template.metadata.labels, LABELS[type(owner)]: digest},
+        labels=labels,
         annotations=owner.metadata.annotations,
         owner_references=(OwnerReference.of(controller_reference(owner)),),
     )
@@ -96,7 +97,8 @@ def patch_hash(template: PodTemplateSpec, collisions: int) -> str:
     its revisions.
     """
     text = json.dumps(snapshot(template), sort_keys=True, separators=(",", ":"), ensure_ascii=False)
-    return encoded(str(fnv_1((text.translate(ESCAPED) + str(collisions)).encode())))
+    hash_input = text.translate(ESCAPED) + str(collisions)
+    return encoded(str(fnv_1(hash_input.encode())))
 
 
 def write_revision(
@@ -147,12 +149,8 @@ def surplus(
 ) -> list[ControllerRevision]:
     """Return the oldest revisions beyond the limit. Revisions that Pods still use do not count.
 
-    >>> [
-    ...     each.revision
-    ...     for each in surplus(
-    ...         [ControllerRevision(revision=number) for number in (1, 2, 3)], (), 1
-    ...     )
-    ... ]
+    >>> revisions = [ControllerRevision(revision=number) for number in (1, 2, 3)]
+    >>> [old.revision for old in surplus(revisions, (), 1)]
     [1, 2]
     """
     past = [revision for revision in known if revision.name not in live]

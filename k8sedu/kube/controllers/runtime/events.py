@@ -56,6 +56,7 @@ class AggregateRecord(NamedTuple):
 
     last_ms: int
     different: tuple[str, ...] = ()
+    """The distinct messages, the oldest first."""
 
 
 class EventRecorder:
@@ -65,8 +66,8 @@ class EventRecorder:
     >>> from k8sedu.kube.api.objects import Namespace
     >>> server = ApiServer(Random(1))
     >>> recorder = EventRecorder(server, "example-controller")
-    >>> found = server.get(Namespace, "default")
-    >>> [recorder.write(found, "Looked", "It is there.", now_ms=0).count for _ in range(3)]
+    >>> namespace = server.get(Namespace, "default")
+    >>> [recorder.write(namespace, "Looked", "It is there.", now_ms=0).count for _ in range(3)]
     [1, 2, 3]
 
     You can pass an object by its name alone; the event then has no UID. An event costs O(1) besides
@@ -77,11 +78,11 @@ class EventRecorder:
         self.server = server
         self.component = component
         self.host = host
-        self._texts: dict[Similar, AggregateRecord] = {}
-        self._told: dict[tuple[Similar, str], EventSeries] = {}
-        self._room: dict[tuple[str, str], tuple[int, int]] = {}
-        """Object and type → the remaining tokens of its bucket in thousandths, and the time when
-        they were counted.
+        self._aggregates: dict[Similar, AggregateRecord] = {}
+        self._series: dict[tuple[Similar, str], EventSeries] = {}
+        self._buckets: dict[tuple[str, str], tuple[int, int]] = {}
+        """Object and type → the credit in its token bucket, and the time when it was counted. The
+        credit is in milliseconds: it grows with time, and an event costs `REFILL_MS`.
         """
         self._number = 1_000 * (crc32(component.encode()) % 900)
         """A number in the names of events. Each component starts at a different number, so that two
@@ -105,11 +106,11 @@ class EventRecorder:
         subject = about.metadata.uid or f"{about.KIND} {about.key}"
         similar = (subject, type, f"{reason} {part}" if part else reason)
         shown, key = self._combined(similar, message, now_ms)
-        before = self._told.get((similar, key)) or EventSeries(
+        before = self._series.get((similar, key)) or EventSeries(
             self._new_name(about, now_ms), 0, to_text(now_ms)
         )
         count = before._replace(times=before.times + 1)
-        _remember(self._told, (similar, key), count)
+        _remember(self._series, (similar, key), count)
         if not self._has_room((subject, type), now_ms):
             return None
         try:
@@ -126,22 +127,26 @@ class EventRecorder:
 
     def _combined(self, similar: Similar, message: str, now_ms: int) -> tuple[str, str]:
         """Return the message to write, and the key under which the event is stored."""
-        last_ms, texts = self._texts.get(similar, AggregateRecord(now_ms))
+        last_ms, texts = self._aggregates.get(similar, AggregateRecord(now_ms))
         if now_ms - last_ms > SIMILAR_MS:
             texts = ()
-        texts = texts if message in texts else (*texts, message)
+        if message not in texts:
+            texts = (*texts, message)
         if len(texts) < MOST_SIMILAR:
-            _remember(self._texts, similar, AggregateRecord(now_ms, texts))
+            _remember(self._aggregates, similar, AggregateRecord(now_ms, texts))
             return message, message
         # the real recorder drops any one of the ten messages, this one drops the first
-        _remember(self._texts, similar, AggregateRecord(now_ms, texts[1:]))
+        _remember(self._aggregates, similar, AggregateRecord(now_ms, texts[1:]))
         return COMBINED + message, COMBINED
 
     def _has_room(self, whom: tuple[str, str], now_ms: int) -> bool:
-        room, since_ms = self._room.get(whom, (BURST * REFILL_MS, now_ms))
+        """Take a token from a bucket, and return whether there was one."""
+        room, since_ms = self._buckets.get(whom, (BURST * REFILL_MS, now_ms))
         room = min(BURST * REFILL_MS, room + now_ms - since_ms)
         has = room >= REFILL_MS
-        _remember(self._room, whom, (room - REFILL_MS * has, now_ms))
+        if has:
+            room -= REFILL_MS
+        _remember(self._buckets, whom, (room, now_ms))
         return has
 
     def _again(
@@ -179,10 +184,11 @@ class EventRecorder:
             "fieldPath": part,
         }
         named = {name: value for name, value in reference.items() if value}
+        event_metadata = {"name": told.name, "namespace": about.namespace or "default"}
         document: dict[str, Any] = {
             "apiVersion": "v1",
             "kind": "Event",
-            "metadata": {"name": told.name, "namespace": about.namespace or "default"},
+            "metadata": event_metadata,
             "involvedObject": named,
             "type": kind,
             "reason": reason,

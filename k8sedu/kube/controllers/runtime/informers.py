@@ -80,9 +80,13 @@ class Cache(Generic[ObjectT]):
         *,
         sort: SortFunction = lambda _: None,
     ) -> None:
-        self.cls, self.indexes, self.sort = cls, dict(indexes or {}), sort
+        self.cls = cls
+        self.indexes = dict(indexes or {})
+        self.sort = sort
         self._objects: dict[str, ObjectT] = {}
-        self._found: dict[str, dict[str, dict[str, Hashable]]] = {name: {} for name in self.indexes}
+        self._index_tables: dict[str, dict[str, dict[str, Hashable]]] = {
+            name: {} for name in self.indexes
+        }
         """Index → value → key → the category of that object."""
         self._values: dict[str, list[tuple[str, ...]]] = {}
         """Key → the values under which each index finds that object."""
@@ -103,11 +107,11 @@ class Cache(Generic[ObjectT]):
 
     def by(self, index: str, value: str) -> list[ObjectT]:
         """Return the objects that an index finds for a value; O(number of results)."""
-        return [self._objects[key] for key in self._found[index].get(value, ())]
+        return [self._objects[key] for key in self._index_tables[index].get(value, ())]
 
     def count(self, index: str, value: str) -> Counter[Any]:
         """Return how many objects of each category an index finds."""
-        return Counter(self._found[index].get(value, {}).values())
+        return Counter(self._index_tables[index].get(value, {}).values())
 
     def put(self, found: ObjectT) -> ObjectT | None:
         """Store an object, and return the older version that it replaces."""
@@ -118,7 +122,9 @@ class Cache(Generic[ObjectT]):
             sort = self.sort(found)
             before = self._values.get(key) or [()] * len(self.indexes)
             values = self._values[key] = [tuple(of(found)) for of in self.indexes.values()]
-            for places, now, earlier in zip(self._found.values(), values, before, strict=True):
+            for places, now, earlier in zip(
+                self._index_tables.values(), values, before, strict=True
+            ):
                 if now != earlier:
                     _leave(places, earlier, key)
                 for value in now:
@@ -128,7 +134,9 @@ class Cache(Generic[ObjectT]):
     def drop(self, key: str) -> None:
         """Remove an object."""
         if self._objects.pop(key, None) is not None and self.indexes:
-            for places, values in zip(self._found.values(), self._values.pop(key), strict=True):
+            for places, values in zip(
+                self._index_tables.values(), self._values.pop(key), strict=True
+            ):
                 _leave(places, values, key)
 
     def check(self) -> None:
@@ -138,7 +146,7 @@ class Cache(Generic[ObjectT]):
             for key, item in self._objects.items():
                 for value in of(item):
                     expected.setdefault(value, {})[key] = self.sort(item)
-            assert self._found[name] == expected
+            assert self._index_tables[name] == expected
 
 
 def _leave(places: dict[str, dict[str, Hashable]], values: Iterable[str], key: str) -> None:
@@ -180,7 +188,8 @@ class Informer(Generic[ObjectT]):
         sort: SortFunction = lambda _: None,
         resync_ms: int = 0,
     ) -> None:
-        self.server, self.cls = server, resource(kind)
+        self.server = server
+        self.cls = resource(kind)
         self.cache: Cache[ObjectT] = Cache(kind, indexes, sort=sort)
         self.handlers: list[Handler[ObjectT]] = []
         self.resync_ms = resync_ms
@@ -189,7 +198,7 @@ class Informer(Generic[ObjectT]):
         """The latest resource version that the cache includes."""
         self.lists = 0
         """The number of times that the informer has listed all objects."""
-        self._selected: dict[str, Any] = {
+        self._filters: dict[str, Any] = {
             "namespace": namespace,
             "label_selector": label_selector,
             "field_selector": field_selector,
@@ -235,16 +244,16 @@ class Informer(Generic[ObjectT]):
 
     def _open(self) -> None:
         self._watch = self.server.watch(
-            self.cls, resource_version=self.resource_version, allow_bookmarks=True, **self._selected
+            self.cls, resource_version=self.resource_version, allow_bookmarks=True, **self._filters
         )
 
     def _list(self) -> None:
         """List the objects in pages, compare them with the cache, and start a watch."""
-        pages: list[Any] = [self.server.list(self.cls, limit=PAGE, **self._selected)]
+        pages: list[Any] = [self.server.list(self.cls, limit=PAGE, **self._filters)]
         while pages[-1].continue_:
             pages.append(
                 self.server.list(
-                    self.cls, limit=PAGE, continue_=pages[-1].continue_, **self._selected
+                    self.cls, limit=PAGE, continue_=pages[-1].continue_, **self._filters
                 )
             )
         items = {item.key: cast(ObjectT, item) for page in pages for item in page.items}

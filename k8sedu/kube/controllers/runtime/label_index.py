@@ -23,7 +23,10 @@ def index_key(namespace: str, selector: LabelSelector | None) -> str:
     ('default/app/web', 'default')
     """
     labels = selector.match_labels if selector is not None else {}
-    return "/".join((namespace, *next(iter(sorted(labels.items())), ())))
+    if not labels:
+        return namespace
+    name, value = min(labels.items())
+    return f"{namespace}/{name}/{value}"
 
 
 def index_keys(pod: Pod) -> list[str]:

@@ -33,13 +33,8 @@ class Dependents:
     >>> owner = {"kind": "ReplicaSet", "name": "web-1", "controller": True}
     >>> pod = Pod.of({"metadata": {"name": "web-1-x", "ownerReferences": [owner]}})
     >>> dependents = Dependents([pod])
-    >>> (
-    ...     [
-    ...         found.name
-    ...         for found in dependents.of(ReplicaSet.of({"metadata": {"name": "web-1"}}), Pod)
-    ...     ],
-    ...     dependents.is_managed(pod),
-    ... )
+    >>> replica_set = ReplicaSet.of({"metadata": {"name": "web-1"}})
+    >>> [owned.name for owned in dependents.of(replica_set, Pod)], dependents.is_managed(pod)
     (['web-1-x'], False)
 
     Building it costs O(objects), a lookup O(results).
@@ -47,26 +42,26 @@ class Dependents:
 
     def __init__(self, objects: Iterable[ApiObject] = ()) -> None:
         self._managed: dict[Key, list[ApiObject]] = {}
-        self._there: set[Key] = set()
-        self._lost: dict[Key, dict[str, list[Pod]]] = {}
+        self._existing: set[Key] = set()
+        self._pods_of_missing_sets: dict[Key, dict[str, list[Pod]]] = {}
         """Deployment → name of a ReplicaSet that is not among the objects → its Pods."""
         items = list(objects)
         for item in items:
-            self._there.add(_key(item.kind or item.KIND, item.namespace, item.name))
+            self._existing.add(_key(item.kind or item.KIND, item.namespace, item.name))
             if item.controller is not None:
                 self._managed.setdefault(_owner_key(item, item.controller), []).append(item)
         for item in items:
             if (
                 isinstance(item, Pod)
                 and item.controller is not None
-                and _owner_key(item, item.controller) not in self._there
+                and _owner_key(item, item.controller) not in self._existing
             ):
                 self._keep_lost(item, item.controller)
 
     def _keep_lost(self, pod: Pod, owner: OwnerReference) -> None:
         key = _deployment_key(pod, owner)
         if key is not None:
-            self._lost.setdefault(key, {}).setdefault(owner.name, []).append(pod)
+            self._pods_of_missing_sets.setdefault(key, {}).setdefault(owner.name, []).append(pod)
 
     def of(self, owner: ApiObject, kind: type[ObjectT]) -> tuple[ObjectT, ...]:
         """Return the objects of a kind that an owner manages. An owner with the same name and a
@@ -79,17 +74,17 @@ class Dependents:
 
     def has(self, kind: type[ApiObject], namespace: str, name: str) -> bool:
         """Return whether an object with this name exists."""
-        return _key(kind.KIND, namespace, name) in self._there
+        return _key(kind.KIND, namespace, name) in self._existing
 
     def reserve(self, kind: type[ApiObject], namespace: str, name: str) -> None:
         """Reserve a name for an object that will be created later."""
-        self._there.add(_key(kind.KIND, namespace, name))
+        self._existing.add(_key(kind.KIND, namespace, name))
 
     def is_managed(self, api_object: ApiObject) -> bool:
         """Return whether the object's controller is also among the objects."""
         return (
             api_object.controller is not None
-            and _owner_key(api_object, api_object.controller) in self._there
+            and _owner_key(api_object, api_object.controller) in self._existing
         )
 
     def is_replaced(self, pod: Pod) -> bool:
@@ -97,7 +92,7 @@ class Dependents:
         even if its ReplicaSet is not among the objects.
         """
         return self.is_managed(pod) or (
-            pod.controller is not None and _deployment_key(pod, pod.controller) in self._there
+            pod.controller is not None and _deployment_key(pod, pod.controller) in self._existing
         )
 
     def active_pods(self, owner: ApiObject) -> tuple[Pod, ...]:
@@ -112,7 +107,9 @@ class Dependents:
         """Return the ReplicaSets of a Deployment; missing ones are reconstructed from their
         Pods.
         """
-        lost = self._lost.get(_key("Deployment", deployment.namespace, deployment.name), {})
+        lost = self._pods_of_missing_sets.get(
+            _key("Deployment", deployment.namespace, deployment.name), {}
+        )
         return (
             *self.of(deployment, ReplicaSet),
             *(_from_pods(name, pods, deployment) for name, pods in lost.items()),
@@ -156,6 +153,7 @@ def _deployment_key(pod: Pod, owner: OwnerReference) -> Key | None:
 
 
 def _is_same(reference: OwnerReference | None, owner: ApiObject) -> bool:
+    """Return whether a reference may refer to this owner. A missing UID matches any other."""
     return reference is not None and (
         not reference.uid or not owner.metadata.uid or reference.uid == owner.metadata.uid
     )
@@ -197,6 +195,6 @@ def _includes(found: Any, part: Any) -> bool:
         )
     if isinstance(part, list):
         return isinstance(found, list) and all(
-            any(_includes(part, other) for part in found) for other in part
+            any(_includes(element, required) for element in found) for required in part
         )
     return bool(found == part)

@@ -63,14 +63,16 @@ class PodControl:
     def _create_batch(
         self, owner: ApiObject, pods: Iterable[dict[str, Any]], now_ms: int
     ) -> Iterator[str]:
-        """Create all Pods of a batch. Return the first error, or None."""
+        """Try to create all Pods of a batch, and then raise the first error, if any."""
         failure: ApiError | None = None
         for pod in pods:
             try:
                 name = self.server.create(pod, now_ms=now_ms).name
             except ApiError as error:
                 failure = failure or error
-                self.record_event(owner, "FailedCreate", f"Error creating: {error}", now_ms)
+                self.record_event(
+                    owner, "FailedCreate", f"Error creating: {error}", now_ms, warns=True
+                )
                 continue
             self.record_event(owner, "SuccessfulCreate", f"Created pod: {name}", now_ms)
             yield f"create {name}"
@@ -78,8 +80,14 @@ class PodControl:
             raise failure
 
     def delete(self, owner: ApiObject, pods: Iterable[Pod], now_ms: int) -> Iterator[str]:
-        """Delete Pods. Pods that no longer exist are skipped. If a request fails, the others are
-        still sent, and no notification about the failed deletion is expected.
+        """Delete Pods as `delete_each` does, and yield each action."""
+        for pod in self.delete_each(owner, pods, now_ms):
+            yield f"delete {pod.name}"
+
+    def delete_each(self, owner: ApiObject, pods: Iterable[Pod], now_ms: int) -> Iterator[Pod]:
+        """Delete Pods, and yield each deleted one. Pods that no longer exist are skipped. If a
+        request fails, the others are still sent, and no notification about the failed deletion is
+        expected.
 
         Raises:
             ApiError: a request failed; if several failed, this is the first error.
@@ -96,7 +104,7 @@ class PodControl:
                     failure = failure or error
                 continue
             self.record_event(owner, "SuccessfulDelete", f"Deleted pod: {pod.name}", now_ms)
-            yield f"delete {pod.name}"
+            yield pod
         if failure is not None:
             raise failure
 
@@ -105,9 +113,7 @@ class PodControl:
     ) -> None:
         """Record an event, as a warning if `warns` is set."""
         if self.events is not None:
-            kind: Literal["Normal", "Warning"] = (
-                "Warning" if warns or reason.startswith("Failed") else "Normal"
-            )
+            kind: Literal["Normal", "Warning"] = "Warning" if warns else "Normal"
             self.events.write(owner, reason, message, type=kind, now_ms=now_ms)
 
     def notice(self, change: Change[Pod], key: str) -> None:

@@ -32,13 +32,9 @@ def template_hash(template: PodTemplateSpec, collisions: int | None = None) -> s
     >>> template_hash(PodTemplateSpec()), template_hash(PodTemplateSpec(), collisions=1)
     ('7dbfdbdbc9', '579566997d')
     """
-    return encoded(
-        str(
-            fnv_1a(
-                b"" if collisions is None else collisions.to_bytes(8, "little"), _begun(template)
-            )
-        )
-    )
+    suffix = b"" if collisions is None else collisions.to_bytes(8, "little")
+    digest = fnv_1a(suffix, _begun(template))
+    return encoded(str(digest))
 
 
 @memoized
@@ -55,9 +51,10 @@ def fnv_1a(data: bytes, found: int = OFFSET) -> int:
     >>> hex(fnv_1a(b"a"))
     '0xe40c292c'
     """
+    digest = found
     for byte in data:
-        found = (found ^ byte) * PRIME % 2**32
-    return found
+        digest = (digest ^ byte) * PRIME % 2**32
+    return digest
 
 
 def fnv_1(data: bytes) -> int:
@@ -68,7 +65,7 @@ def fnv_1(data: bytes) -> int:
     """
     digest = OFFSET
     for byte in data:
-        digest = digest * PRIME % 2**32 ^ byte
+        digest = (digest * PRIME % 2**32) ^ byte
     return digest
 
 

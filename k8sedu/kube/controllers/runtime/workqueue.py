@@ -82,6 +82,8 @@ class TokenBucket:
         gained = (now_ms - self._last_ms) * self.per_s
         self._tokens_milli = min(self._tokens_milli + gained, self.burst * 1000) - 1000
         self._last_ms = now_ms
+        # A negative balance is a debt. The bucket gains `per_s` thousandths of a token in each
+        # millisecond, and floor division of a negative number rounds the wait up.
         return max(0, -(self._tokens_milli // self.per_s))
 
 
@@ -116,13 +118,17 @@ class WorkQueue(Generic[Item]):
     def __init__(
         self, *, backoff: Backoff | None = None, bucket: TokenBucket | None = None
     ) -> None:
-        self.backoff, self.bucket = backoff or Backoff(), bucket or TokenBucket()
+        self.backoff = backoff or Backoff()
+        self.bucket = bucket or TokenBucket()
         self._ready: deque[Item] = deque()
         self._dirty: dict[Item, None] = {}
+        """Items that have been added since they were last taken."""
         self._working: dict[Item, None] = {}
-        self._later: list[tuple[int, int, Item]] = []
+        self._delayed: list[tuple[int, int, Item]] = []
+        """A heap of delayed items: the due time, a sequence number for ties, and the item."""
         self._due: dict[Item, int] = {}
-        self._count = 0
+        """Delayed item → its due time. Heap entries with another time are stale."""
+        self._sequence_number = 0
         self.noticed: Callable[[Item], None] | None = None
         """A function that is called with every added item, including delayed ones. With it, a
         program can find out why an item was processed.
@@ -152,10 +158,10 @@ class WorkQueue(Generic[Item]):
         if self.noticed is not None:
             self.noticed(item)
         due = now_ms + delay_ms
-        if due < self._due.get(item, due + 1):
+        if item not in self._due or due < self._due[item]:
             self._due[item] = due
-            self._count += 1
-            heapq.heappush(self._later, (due, self._count, item))
+            self._sequence_number += 1
+            heapq.heappush(self._delayed, (due, self._sequence_number, item))
 
     def add_rate_limited(self, item: Item, *, now_ms: int) -> int:
         """Add an item after a failure. It is delayed until its back-off has passed and the bucket
@@ -191,7 +197,7 @@ class WorkQueue(Generic[Item]):
     def next_ms(self) -> int | None:
         """Return the time when the first delayed item is due."""
         self._drop_stale()
-        return self._later[0][0] if self._later else None
+        return self._delayed[0][0] if self._delayed else None
 
     @property
     def ready(self) -> tuple[Item, ...]:
@@ -201,7 +207,7 @@ class WorkQueue(Generic[Item]):
     def waiting(self) -> Waiting[Item]:
         """Return the content of the queue."""
         later = sorted(
-            (due, place, item) for due, place, item in self._later if self._due.get(item) == due
+            (due, place, item) for due, place, item in self._delayed if self._due.get(item) == due
         )
         return Waiting(
             self.ready, tuple(self._working), tuple((due, item) for due, _, item in later)
@@ -214,18 +220,21 @@ class WorkQueue(Generic[Item]):
         assert len(set(self._ready)) == len(self._ready), "an item is queued twice"
         assert set(self._ready) == self._dirty.keys() - self._working.keys()
         assert self._due.keys() == {
-            item for due, _, item in self._later if self._due.get(item) == due
+            item for due, _, item in self._delayed if self._due.get(item) == due
         }
 
     def _wake(self, now_ms: int) -> None:
         self._drop_stale()
-        while self._later and self._later[0][0] <= now_ms:
-            _, _, item = heapq.heappop(self._later)
+        while self._delayed and self._delayed[0][0] <= now_ms:
+            _, _, item = heapq.heappop(self._delayed)
             del self._due[item]
             self._add(item)
             self._drop_stale()
 
     def _drop_stale(self) -> None:
         """Remove entries that were replaced by an earlier time."""
-        while self._later and self._due.get(self._later[0][2]) != self._later[0][0]:
-            heapq.heappop(self._later)
+        while self._delayed:
+            due_ms, _, item = self._delayed[0]
+            if self._due.get(item) == due_ms:
+                return
+            heapq.heappop(self._delayed)

@@ -22,6 +22,7 @@ class Seen(NamedTuple):
     """The state of a Service at the last sync."""
 
     service: str
+    """The creation time of the Service."""
     pods: Mapping[str, str]
     """Pod → the time when its readiness last changed."""
 
@@ -48,7 +49,9 @@ class TriggerTimeTracker:
         if before is None:
             return made
         changes = [moment for name, moment in times.items() if moment > before.pods.get(name, "")]
-        return min([*changes, *([made] if made > before.service else [])], default="")
+        if made > before.service:  # the Service has been created again
+            changes.append(made)
+        return min(changes, default="")
 
     def forget(self, key: str) -> None:
         """Forget a deleted Service."""

@@ -48,14 +48,15 @@ MANAGED_BY = "endpoints.kubernetes.io/managed-by"
 MANAGER = "endpoint-controller"
 OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity"
 Document = dict[str, Any]
+Port = tuple[str, str, int, str]
+"""The name, protocol, number and application protocol of a port."""
 
 
 class Place(NamedTuple):
     """One address with one set of ports."""
 
     address: Document
-    ports: tuple[tuple[str, str, int, str], ...]
-    """The name, protocol, number and application protocol of each port."""
+    ports: tuple[Port, ...]
     is_ready: bool
 
 
@@ -82,7 +83,8 @@ class EndpointsController:
     def __init__(self, server: ApiServer, *, most: int = MOST) -> None:
         self.server = server
         self.most = most
-        self.selected, self.times = SelectedPods(server), TriggerTimeTracker()
+        self.selected = SelectedPods(server)
+        self.times = TriggerTimeTracker()
         self.endpoints = Informer(server, Endpoints)
         self.loop = Loop(self.sync, self.selected.services, self.selected.pods, self.endpoints)
         self.selected.call_on_change(self.loop.queue.add)
@@ -182,12 +184,15 @@ def _places(pod: Pod, service: Service) -> Iterator[Place]:
     spec = service.spec
     if not belongs(pod, with_terminating=spec.publish_not_ready_addresses):
         return
-    ip = next((ip for family in families_of(service)[:1] for ip in ips_of(pod, family)), "")
+    primary_family = families_of(service)[0]
+    ip = next(iter(ips_of(pod, primary_family)), "")
     if not ip:
         return
     address: Document = {"ip": ip, "targetRef": reference(pod).document()}
-    address |= {"nodeName": pod.spec.node_name} if pod.spec.node_name else {}
-    address |= {"hostname": pod.spec.hostname} if has_hostname(pod, service) else {}
+    if pod.spec.node_name:
+        address["nodeName"] = pod.spec.node_name
+    if has_hostname(pod, service):
+        address["hostname"] = pod.spec.hostname
     ready = spec.publish_not_ready_addresses or is_ready(pod)
     if not spec.ports and spec.cluster_ip == "None":
         yield Place(address, (), ready)
@@ -203,29 +208,28 @@ def _places(pod: Pod, service: Service) -> Iterator[Place]:
 
 def repacked(places: Iterable[Place]) -> list[Document]:
     """Group addresses with the same ports into the subsets of an Endpoints object."""
-    by_address: dict[
-        tuple[str, str], tuple[Document, bool, dict[tuple[str, str, int, str], None]]
-    ] = {}
+    by_address: dict[tuple[str, str], tuple[Place, set[Port]]] = {}
     for place in places:
         key = (place.address["ip"], place.address.get("targetRef", {}).get("uid", ""))
-        by_address.setdefault(key, (place.address, place.is_ready, {}))[2].update(
-            dict.fromkeys(place.ports)
-        )
-    groups: dict[tuple[tuple[str, str, int, str], ...], tuple[list[Document], list[Document]]] = {}
-    for address, ready, ports in by_address.values():
-        groups.setdefault(tuple(sorted(ports)), ([], []))[0 if ready else 1].append(address)
+        _, address_ports = by_address.setdefault(key, (place, set()))
+        address_ports.update(place.ports)
+    groups: dict[tuple[Port, ...], tuple[list[Document], list[Document]]] = {}
+    for place, address_ports in by_address.values():
+        ready, waiting = groups.setdefault(tuple(sorted(address_ports)), ([], []))
+        if place.is_ready:
+            ready.append(place.address)
+        else:
+            waiting.append(place.address)
     subsets = [_subset(ports, ready, waiting) for ports, (ready, waiting) in groups.items()]
-    return sorted(
-        subsets,
-        key=lambda subset: _address_order(
-            (subset.get("addresses") or subset["notReadyAddresses"])[0]
-        ),
-    )
+    return sorted(subsets, key=_subset_order)
 
 
-def _subset(
-    ports: Iterable[tuple[str, str, int, str]], ready: list[Document], waiting: list[Document]
-) -> Document:
+def _subset_order(subset: Document) -> tuple[int, int, str]:
+    addresses = subset.get("addresses") or subset["notReadyAddresses"]
+    return _address_order(addresses[0])
+
+
+def _subset(ports: Iterable[Port], ready: list[Document], waiting: list[Document]) -> Document:
     subset: Document = {}
     for name, addresses in (("addresses", ready), ("notReadyAddresses", waiting)):
         if addresses:
@@ -236,11 +240,10 @@ def _subset(
 
 def _port(name: str, protocol: str, number: int, app_protocol: str) -> Document:
     port: Document = {"name": name} if name else {}
-    return (
-        port
-        | {"port": number, "protocol": protocol}
-        | ({"appProtocol": app_protocol} if app_protocol else {})
-    )
+    port |= {"port": number, "protocol": protocol}
+    if app_protocol:
+        port["appProtocol"] = app_protocol
+    return port
 
 
 def _address_order(address: Document) -> tuple[int, int, str]:
@@ -268,29 +271,33 @@ def truncated(subsets: list[Document], *, most: int = MOST) -> tuple[list[Docume
         return subsets, False
     kept = _shortened(subsets, "addresses", most) if ready > most else subsets
     kept = _shortened(kept, "notReadyAddresses", max(most - ready, 0))
-    return [
+    nonempty = [
         subset for subset in kept if subset.get("addresses") or subset.get("notReadyAddresses")
-    ], True
+    ]
+    return nonempty, True
 
 
-def _shortened(subsets: list[Document], name: str, most: int) -> list[Document]:
-    """Return the subsets with at most `most` addresses of one kind in total, in proportion to their
-    sizes.
+def _shortened(subsets: list[Document], field: str, limit: int) -> list[Document]:
+    """Return the subsets with a limited total of ready or unready addresses, which they share in
+    proportion to their sizes.
     """
-    total = _count(subsets, name)
-    left = most
+    total = _count(subsets, field)
+    left = limit
     kept = []
     for subset in subsets:
-        addresses = subset.get(name, [])
-        share = min(left, ceil(len(addresses) * most / total)) if total else 0
+        addresses = subset.get(field, [])
+        share = min(left, ceil(len(addresses) * limit / total)) if total else 0
         left -= min(share, len(addresses))
-        rest = {key: value for key, value in subset.items() if key != name}
-        kept.append({**({name: addresses[:share]} if share and addresses else {}), **rest})
+        rest = {key: value for key, value in subset.items() if key != field}
+        if share and addresses:
+            kept.append({field: addresses[:share], **rest})
+        else:
+            kept.append(rest)
     return kept
 
 
-def _count(subsets: Iterable[Document], name: str) -> int:
-    return sum(len(subset.get(name, ())) for subset in subsets)
+def _count(subsets: Iterable[Document], field: str) -> int:
+    return sum(len(subset.get(field, ())) for subset in subsets)
 
 
 def _labels(service: Service) -> dict[str, str]:

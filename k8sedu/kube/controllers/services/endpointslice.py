@@ -87,8 +87,10 @@ class EndpointSliceController:
     def __init__(self, server: ApiServer, *, most: int = MOST_PER_SLICE) -> None:
         self.server = server
         self.most = most
-        self.selected, self.times = SelectedPods(server), TriggerTimeTracker()
-        self.nodes, self.slices = Informer(server, Node), slices_kept_by(CONTROLLER, server)
+        self.selected = SelectedPods(server)
+        self.times = TriggerTimeTracker()
+        self.nodes = Informer(server, Node)
+        self.slices = slices_kept_by(CONTROLLER, server)
         self.loop = Loop(
             self.sync, self.selected.services, self.nodes, self.selected.pods, self.slices
         )
@@ -163,7 +165,8 @@ class EndpointSliceController:
     ) -> None:
         """Plan the writes for one address family."""
         owned = [endpoint_slice for endpoint_slice in existing if is_owned(endpoint_slice, service)]
-        before = (len(writes.create), len(writes.delete))
+        creations_before = len(writes.create)
+        deletions_before = len(writes.delete)
         writes.delete.extend(
             endpoint_slice for endpoint_slice in existing if endpoint_slice not in owned
         )
@@ -176,8 +179,9 @@ class EndpointSliceController:
         writes.delete.extend(
             endpoint_slice for group in by_ports.values() for endpoint_slice in group
         )
-        if len(writes.delete) - before[1] == len(existing) and len(writes.create) == before[0]:
-            _keep_one_empty(Draft(family, (), ()), writes, before[1])
+        deletes_all = len(writes.delete) - deletions_before == len(existing)
+        if deletes_all and len(writes.create) == creations_before:
+            _keep_one_empty(Draft(family, (), ()), writes, deletions_before)
 
     def _plan_ports(
         self, service: Service, slices: list[EndpointSlice], draft: Draft, writes: Writes
@@ -208,7 +212,8 @@ def wanted_of(
         if belongs(pod, with_terminating=True) and ips_of(pod, family):
             ports = ports_of(pod, service)
             endpoint = endpoint_of(pod, service, family, nodes.get(pod.spec.node_name))
-            groups.setdefault(ports_key(ports), (ports, []))[1].append(endpoint)
+            _, group = groups.setdefault(ports_key(ports), (ports, []))
+            group.append(endpoint)
     hint = _hinting(service, nodes)
     groups = {key: (ports, hint(endpoints)) for key, (ports, endpoints) in groups.items()}
     return {
@@ -286,11 +291,8 @@ def write_slices(
     """
     for draft in writes.create:
         new = new_slice(kept_for, draft, labels)
-        new = (
-            new.evolve(metadata=new.metadata.evolve(annotations=with_time({}, changed_at)))
-            if changed_at
-            else new
-        )
+        if changed_at:
+            new = new.evolve(metadata=new.metadata.evolve(annotations=with_time({}, changed_at)))
         made = server.create(new, now_ms=now_ms)
         created(made.metadata.uid)
         yield f"create endpointslices {made.key} ({len(made.endpoints)} endpoints)"

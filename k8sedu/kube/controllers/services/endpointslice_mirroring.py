@@ -57,7 +57,8 @@ class EndpointSliceMirroringController:
     def __init__(self, server: ApiServer, *, most: int = MOST_PER_SLICE) -> None:
         self.server = server
         self.most = most
-        self.services, self.endpoints = Informer(server, Service), Informer(server, Endpoints)
+        self.services = Informer(server, Service)
+        self.endpoints = Informer(server, Endpoints)
         self.slices = slices_kept_by(CONTROLLER, server)
         self.loop = Loop(self.sync, self.services, self.endpoints, self.slices)
         self.services.handlers.append(self._on_change)
@@ -85,19 +86,14 @@ class EndpointSliceMirroringController:
             or not is_mirrored(endpoints)
         ):
             if existing:
-                yield from write_slices(
-                    self.server, existing[0], Writes([], [], existing), {}, now_ms
-                )
+                deletions = Writes(create=[], update=[], delete=existing)
+                # Deletions need no owner, so any object will do as the second argument.
+                yield from write_slices(self.server, existing[0], deletions, {}, now_ms)
             return
-        writes = Writes(
-            [],
-            [],
-            [
-                endpoint_slice
-                for endpoint_slice in existing
-                if not is_owned(endpoint_slice, endpoints)
-            ],
-        )
+        stale = [
+            endpoint_slice for endpoint_slice in existing if not is_owned(endpoint_slice, endpoints)
+        ]
+        writes = Writes(create=[], update=[], delete=stale)
         for family in ("IPv4", "IPv6"):
             ours = [
                 endpoint_slice
@@ -154,13 +150,13 @@ def mirrored(endpoints: Endpoints, family: str) -> dict[PortsKey, Draft]:
         pairs = [(address, True) for address in subset.get("addresses") or ()]
         pairs += [(address, False) for address in subset.get("notReadyAddresses") or ()]
         ours = [
-            pair for pair in pairs[:MOST_PER_SUBSET] if (":" in pair[0]["ip"]) == (family == "IPv6")
+            _endpoint(address, ready=ready)
+            for address, ready in pairs[:MOST_PER_SUBSET]
+            if (":" in address["ip"]) == (family == "IPv6")
         ]
         if ours:
             draft = drafts.setdefault(ports_key(ports), Draft(family, ports, ()))
-            drafts[ports_key(ports)] = draft._replace(
-                endpoints=(*draft.endpoints, *(_endpoint(*pair) for pair in ours))
-            )
+            drafts[ports_key(ports)] = draft._replace(endpoints=(*draft.endpoints, *ours))
     return drafts
 
 
@@ -170,22 +166,20 @@ def _port(port: Mapping[str, Any]) -> EndpointPort:
         "port": port["port"],
         "protocol": port.get("protocol", "TCP"),
     }
-    return EndpointPort(
-        **given, **({"app_protocol": port["appProtocol"]} if port.get("appProtocol") else {})
-    )
+    if port.get("appProtocol"):
+        given["app_protocol"] = port["appProtocol"]
+    return EndpointPort(**given)
 
 
-def _endpoint(address: Mapping[str, Any], ready: bool) -> Endpoint:  # noqa: FBT001 (a pair, taken apart)
+def _endpoint(address: Mapping[str, Any], *, ready: bool) -> Endpoint:
     endpoint = Endpoint(addresses=(address["ip"],), conditions=EndpointConditions(ready=ready))
     if address.get("hostname"):
         endpoint = endpoint.evolve(hostname=address["hostname"])
     if address.get("nodeName"):
         endpoint = endpoint.evolve(node_name=address["nodeName"])
-    return (
-        endpoint.evolve(target_ref=ObjectReference.of(address["targetRef"]))
-        if address.get("targetRef")
-        else endpoint
-    )
+    if address.get("targetRef"):
+        endpoint = endpoint.evolve(target_ref=ObjectReference.of(address["targetRef"]))
+    return endpoint
 
 
 def _labels(endpoints: Endpoints) -> dict[str, str]:

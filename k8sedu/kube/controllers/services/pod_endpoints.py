@@ -60,9 +60,9 @@ def ips_of(pod: Pod, family: str = "") -> tuple[str, ...]:
 
 @memoized
 def _ips(status: PodStatus, family: str) -> tuple[str, ...]:
-    ips = tuple(pod_ip.ip for pod_ip in status.pod_ips) or (
-        (status.pod_ip,) if status.pod_ip else ()
-    )
+    ips = [pod_ip.ip for pod_ip in status.pod_ips]
+    if not ips and status.pod_ip:
+        ips = [status.pod_ip]
     return tuple(ip for ip in ips if not family or (":" in ip) == (family == "IPv6"))
 
 
@@ -172,8 +172,7 @@ def families_of(service: Service) -> tuple[str, ...]:
     """Return the address families of a Service."""
     if service.spec.ip_families:
         return service.spec.ip_families
-    ips = [ip for ip in (service.spec.cluster_ip,) if ip not in {"", "None"}]
-    return tuple("IPv6" if ":" in ip else "IPv4" for ip in ips) or ("IPv4",)
+    return ("IPv6",) if ":" in service.spec.cluster_ip else ("IPv4",)
 
 
 def in_order(pods: Iterable[Pod]) -> list[Pod]:

@@ -36,10 +36,8 @@ class SelectedPods:
         """Call `add` with the key of every Service that a change affects."""
 
         def on_change(change: Change[Pod]) -> None:
-            for key in services_of(
-                (change.old, change.new),
-                self.services.cache.by("namespace", change.object.namespace),
-            ):
+            services = self.services.cache.by("namespace", change.object.namespace)
+            for key in services_of((change.old, change.new), services):
                 add(key)
 
         self.services.handlers.append(lambda change: add(change.object.key))

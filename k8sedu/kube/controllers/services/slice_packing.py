@@ -40,11 +40,9 @@ def identity(endpoint: Endpoint) -> Identity:
     conditions.
     """
     target = endpoint.target_ref
-    return (
-        endpoint.addresses,
-        endpoint.hostname,
-        *((target.namespace, target.name, target.uid) if target is not None else ()),
-    )
+    if target is None:
+        return endpoint.addresses, endpoint.hostname
+    return endpoint.addresses, endpoint.hostname, target.namespace, target.name, target.uid
 
 
 def ports_key(ports: Iterable[EndpointPort]) -> PortsKey:
@@ -82,13 +80,13 @@ class _Packer:
         self,
         existing: Sequence[EndpointSlice],
         desired: Iterable[Endpoint],
-        most: int,
-        is_relabelled: Callable[[EndpointSlice], bool],
+        capacity: int,
+        is_relabeled: Callable[[EndpointSlice], bool],
     ) -> None:
         self.existing = existing
-        self.most = most
-        self.is_relabelled = is_relabelled
-        self.left = {identity(endpoint): endpoint for endpoint in desired}
+        self.capacity = capacity
+        self.is_relabeled = is_relabeled
+        self.unplaced = {identity(endpoint): endpoint for endpoint in desired}
         """Desired endpoints that are not in a slice yet."""
         self.update: dict[str, list[Endpoint]] = {}
         self.unchanged: dict[str, list[Endpoint]] = {}
@@ -100,7 +98,7 @@ class _Packer:
             self._keep(endpoint_slice)
         for name in sorted(self.update, key=lambda name: -len(self.update[name])):
             self._fill(self.update[name])
-        while self.left:
+        while self.unplaced:
             self._place_rest()
         update = {name: tuple(endpoints) for name, endpoints in self.update.items()}
         return Packing(tuple(map(tuple, self.create)), update, tuple(self.delete))
@@ -110,31 +108,31 @@ class _Packer:
         kept = [
             endpoint if found == endpoint else found  # an unchanged endpoint is not parsed again
             for endpoint in each.endpoints
-            if (found := self.left.pop(identity(endpoint), None)) is not None
+            if (found := self.unplaced.pop(identity(endpoint), None)) is not None
         ]
         is_changed = tuple(kept) != each.endpoints
         if is_changed and not kept:
             self.delete.append(each.name)
-        elif is_changed or self.is_relabelled(each):
+        elif is_changed or self.is_relabeled(each):
             self.update[each.name] = kept
         else:
             self.unchanged[each.name] = kept
 
     def _fill(self, endpoints: list[Endpoint]) -> None:
-        while self.left and len(endpoints) < self.most:
-            endpoints.append(self.left.pop(next(iter(self.left))))
+        while self.unplaced and len(endpoints) < self.capacity:
+            endpoints.append(self.unplaced.pop(next(iter(self.unplaced))))
 
     def _place_rest(self) -> None:
         """Put all remaining endpoints into one unchanged slice if they fit, otherwise into a new
         one.
         """
         room = {
-            name: self.most - len(endpoints) - len(self.left)
+            name: self.capacity - len(endpoints) - len(self.unplaced)
             for name, endpoints in self.unchanged.items()
         }
         fitting = (
             [name for name, spare in room.items() if spare >= 0]
-            if len(self.left) < self.most
+            if len(self.unplaced) < self.capacity
             else []
         )
         if fitting:

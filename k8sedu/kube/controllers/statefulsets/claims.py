@@ -61,7 +61,9 @@ def has_other_controller(claim: PersistentVolumeClaim, stateful_set: StatefulSet
         return False
     for owner in claim.metadata.owner_references:
         mine = next((item for item in (stateful_set, pod) if _is_named(owner, item)), None)
-        if owner.controller if mine is None else owner.uid != mine.metadata.uid:
+        if mine is None and owner.controller:
+            return True
+        if mine is not None and owner.uid != mine.metadata.uid:  # an earlier object of that name
             return True
     return False
 
@@ -80,9 +82,9 @@ def has_right_owner(claim: PersistentVolumeClaim, stateful_set: StatefulSet, pod
     if has_other_controller(claim, stateful_set, pod):
         return not mine
     wanted = owner_of(stateful_set, pod)
-    return all(owner.controller for owner in mine) and [owner.uid for owner in mine] == (
-        [wanted.metadata.uid] if wanted else []
-    )
+    required_uids = [wanted.metadata.uid] if wanted else []
+    actual_uids = [owner.uid for owner in mine]
+    return all(owner.controller for owner in mine) and actual_uids == required_uids
 
 
 def with_right_owner(
