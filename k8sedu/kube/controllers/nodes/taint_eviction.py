@@ -53,15 +53,15 @@ def stays_ms(tolerations: Sequence[Toleration], taints: Iterable[Taint]) -> int 
     ... )
     60000
     """
-    used = [
+    matching = [
         next((toleration for toleration in tolerations if bears(toleration, taint)), None)
         for taint in taints
     ]
-    if any(toleration is None for toleration in used):
+    if any(toleration is None for toleration in matching):
         return 0
     seconds = [
         toleration.toleration_seconds
-        for toleration in used
+        for toleration in matching
         if toleration is not None and toleration.toleration_seconds is not None
     ]
     return 1000 * max(0, min(seconds)) if seconds else None
@@ -134,15 +134,15 @@ class TaintEvictionController:
     def sync(self, key: str, now_ms: int) -> Iterator[str]:
         """Handle a node with changed taints or a changed Pod, or evict a Pod whose time is up."""
         if key.startswith(EVICT):
-            yield from self._when_due(key.removeprefix(EVICT), now_ms)
+            yield from self._evict_if_due(key.removeprefix(EVICT), now_ms)
         elif "/" not in key:
-            yield from self._see_to_node(key, now_ms)
+            yield from self._sync_node(key, now_ms)
         elif (pod := self.pods.cache.get(key)) is None:
-            self._cancel(key, now_ms)
+            self._cancel_eviction(key, now_ms)
         elif pod.spec.node_name in self._taints:
-            yield from self._see_to_pod(pod, now_ms)
+            yield from self._sync_pod(pod, now_ms)
 
-    def _see_to_node(self, name: str, now_ms: int) -> Iterator[str]:
+    def _sync_node(self, name: str, now_ms: int) -> Iterator[str]:
         node = self.nodes.cache.get(name)
         taints = driving(node) if node is not None else []
         if taints:
@@ -153,27 +153,27 @@ class TaintEvictionController:
             return
         for pod in self.pods.cache.by("node", name):
             if taints:
-                yield from self._see_to_pod(pod, now_ms)
+                yield from self._sync_pod(pod, now_ms)
             else:
-                self._cancel(pod.key, now_ms)
+                self._cancel_eviction(pod.key, now_ms)
 
-    def _see_to_pod(self, pod: Pod, now_ms: int) -> Iterator[str]:
+    def _sync_pod(self, pod: Pod, now_ms: int) -> Iterator[str]:
         """Schedule the eviction of a Pod. If it is already scheduled, its time does not change."""
-        time_ms = stays_ms(pod.spec.tolerations, self._taints[pod.spec.node_name])
-        if not time_ms:  # None means that the Pod may stay, and 0 that it must leave at once
-            self._cancel(pod.key, now_ms)
-        if time_ms == 0 and pod.key not in self._failed_attempts:
-            yield from self._evict(pod.key, now_ms)
-        elif time_ms and pod.key not in self.due_ms:
-            self.due_ms[pod.key] = now_ms + time_ms
-            self.loop.queue.add_after(EVICT + pod.key, time_ms, now_ms=now_ms)
+        tolerated_ms = stays_ms(pod.spec.tolerations, self._taints[pod.spec.node_name])
+        if not tolerated_ms:  # None means that the Pod may stay, and 0 that it must leave at once
+            self._cancel_eviction(pod.key, now_ms)
+        if tolerated_ms == 0 and pod.key not in self._failed_attempts:
+            yield from self._evict_pod(pod.key, now_ms)
+        elif tolerated_ms and pod.key not in self.due_ms:
+            self.due_ms[pod.key] = now_ms + tolerated_ms
+            self.loop.queue.add_after(EVICT + pod.key, tolerated_ms, now_ms=now_ms)
 
-    def _cancel(self, key: str, now_ms: int) -> None:
+    def _cancel_eviction(self, key: str, now_ms: int) -> None:
         """Cancel a scheduled eviction, because the Pod may now stay or must leave at once."""
         if self.due_ms.pop(key, None) is not None:
             self._record_event(key, f"Cancelling deletion of Pod {key}", now_ms)
 
-    def _when_due(self, key: str, now_ms: int) -> Iterator[str]:
+    def _evict_if_due(self, key: str, now_ms: int) -> Iterator[str]:
         if key not in self.due_ms and key not in self._failed_attempts:  # the eviction was canceled
             return
         due_ms = self.due_ms.get(key, now_ms)  # a retry is due at once
@@ -181,9 +181,9 @@ class TaintEvictionController:
             self.loop.queue.add_after(EVICT + key, due_ms - now_ms, now_ms=now_ms)
         else:
             self.due_ms.pop(key, None)
-            yield from self._evict(key, now_ms)
+            yield from self._evict_pod(key, now_ms)
 
-    def _evict(self, key: str, now_ms: int) -> Iterator[str]:
+    def _evict_pod(self, key: str, now_ms: int) -> Iterator[str]:
         """Set the condition, then delete the Pod. Give up after five attempts."""
         if key not in self._failed_attempts:
             self._record_event(key, f"Marking for deletion Pod {key}", now_ms)

@@ -105,7 +105,7 @@ class TaintQueue:
 
     def take(self, *, now_ms: int) -> str | None:
         """Return the next node if it may be tainted now, or None."""
-        if not self._waiting or not self._is_free(now_ms):
+        if not self._waiting or not self._may_taint(now_ms):
             return None
         self._next_allowed_ms = now_ms + (self.every_ms or 0)
         name = next(iter(self._waiting))
@@ -121,11 +121,11 @@ class TaintQueue:
         """Change the rate, and restart the wait for the next node."""
         if every_ms == self.every_ms:
             return
-        is_free = self._is_free(now_ms)
+        may_taint = self._may_taint(now_ms)
         self.every_ms = every_ms
-        self._next_allowed_ms = now_ms if is_free else now_ms + (every_ms or 0)
+        self._next_allowed_ms = now_ms if may_taint else now_ms + (every_ms or 0)
 
-    def _is_free(self, now_ms: int) -> bool:
+    def _may_taint(self, now_ms: int) -> bool:
         return self.every_ms is not None and now_ms >= self._next_allowed_ms
 
 
@@ -150,25 +150,25 @@ class Zones:
         """Set the rate of each zone from its ready and lost nodes. Return whether all evictions
         stop or resume.
         """
-        before = {zone: self.states.get(zone, "Initial") for zone in nodes}
+        old_states = {zone: self.states.get(zone, "Initial") for zone in nodes}
         self.states = {
-            zone: zone_state(*numbers, disturbed_percent=self.rates.disturbed_percent)
-            for zone, numbers in nodes.items()
+            zone: zone_state(*node_counts, disturbed_percent=self.rates.disturbed_percent)
+            for zone, node_counts in nodes.items()
         }
-        was_lost = all(state == "FullDisruption" for state in before.values())
-        is_lost = all(state == "FullDisruption" for state in self.states.values())
-        if is_lost and was_lost:
+        were_all_lost = all(state == "FullDisruption" for state in old_states.values())
+        are_all_lost = all(state == "FullDisruption" for state in self.states.values())
+        if are_all_lost and were_all_lost:
             return ""
         for zone, state in self.states.items():
-            if is_lost:
+            if are_all_lost:
                 self.queues[zone].set_pace(None, now_ms=now_ms)
-            elif was_lost or state != before[zone]:
+            elif were_all_lost or state != old_states[zone]:
                 self.queues[zone].set_pace(
                     every_ms(state, sum(nodes[zone]), self.rates), now_ms=now_ms
                 )
-        if is_lost:
+        if are_all_lost:
             return "stopped"
-        return "resumed" if was_lost else ""
+        return "resumed" if were_all_lost else ""
 
     @property
     def next_ms(self) -> int | None:

@@ -51,12 +51,12 @@ class Backoff:
 
     def is_waiting(self, key: str, *, now_ms: int) -> bool:
         """Return whether the key is still in back-off since its delay was last increased."""
-        wait = self._current(key, now_ms)
+        wait = self._find_unexpired_wait(key, now_ms)
         return wait is not None and now_ms - wait.raised_ms < wait.wait_ms
 
     def until_ms(self, key: str, *, failed_ms: int, now_ms: int) -> int | None:
         """Return the time when the wait after a failure ends, or None if there is no wait."""
-        wait = self._current(key, now_ms)
+        wait = self._find_unexpired_wait(key, now_ms)
         if (
             wait is None
             or failed_ms - wait.raised_ms > self.forget_ms
@@ -67,14 +67,14 @@ class Backoff:
 
     def raise_(self, key: str, *, failed_ms: int, now_ms: int) -> None:
         """Double the next wait, because a new attempt starts now."""
-        wait = self._current(key, now_ms)
+        wait = self._find_unexpired_wait(key, now_ms)
         if wait is None or failed_ms - wait.raised_ms > self.forget_ms:
             wait_ms = self.first_ms
         else:
             wait_ms = min(2 * wait.wait_ms, self.most_ms)
         self._waits[key] = Wait(wait_ms, now_ms)
 
-    def _current(self, key: str, now_ms: int) -> Wait | None:
+    def _find_unexpired_wait(self, key: str, now_ms: int) -> Wait | None:
         wait = self._waits.get(key)
         if wait is not None and now_ms - wait.raised_ms > self.forget_ms:
             del self._waits[key]

@@ -45,26 +45,26 @@ def claim(owner: ApiObject, selector: Selector, found: Iterable[ObjectT]) -> Cla
     ... ).adopted[0].name
     'stray'
     """
-    kept = []
+    retained = []
     adopted = []
     released = []
     uid = owner.metadata.uid
-    is_leaving = bool(owner.metadata.deletion_timestamp)
+    is_owner_deleted = bool(owner.metadata.deletion_timestamp)
     labels = None
     matches = False
-    for pod in found:
-        if pod.metadata.labels != labels:  # Pods from one template share their labels
-            labels = pod.metadata.labels
+    for candidate in found:
+        if candidate.metadata.labels != labels:  # Pods from one template share their labels
+            labels = candidate.metadata.labels
             matches = selector.matches(labels)
-        controller = pod.controller
+        controller = candidate.controller
         if controller is None:
-            if matches and not is_leaving and not pod.metadata.deletion_timestamp:
-                adopted.append(pod)
+            if matches and not is_owner_deleted and not candidate.metadata.deletion_timestamp:
+                adopted.append(candidate)
         elif controller.uid == uid and matches:
-            kept.append(pod)
-        elif controller.uid == uid and not is_leaving:
-            released.append(pod)
-    return Claims(tuple(kept), tuple(adopted), tuple(released))
+            retained.append(candidate)
+        elif controller.uid == uid and not is_owner_deleted:
+            released.append(candidate)
+    return Claims(tuple(retained), tuple(adopted), tuple(released))
 
 
 def controller_reference(owner: ApiObject) -> dict[str, object]:
@@ -82,12 +82,12 @@ def controller_reference(owner: ApiObject) -> dict[str, object]:
 def write_claims(server: ApiServer, owner: ApiObject, claims: Claims[ObjectT]) -> Iterator[str]:
     """Write the owner references of adopted and released objects, and yield each action."""
     uid = owner.metadata.uid
-    for pod in claims.released:
-        if _patch_owners(server, pod, {"$patch": "delete", "uid": uid}):
-            yield f"release {pod.name}"
-    for pod in claims.adopted:
-        if _patch_owners(server, pod, controller_reference(owner)):
-            yield f"adopt {pod.name}"
+    for api_object in claims.released:
+        if _patch_owners(server, api_object, {"$patch": "delete", "uid": uid}):
+            yield f"release {api_object.name}"
+    for api_object in claims.adopted:
+        if _patch_owners(server, api_object, controller_reference(owner)):
+            yield f"adopt {api_object.name}"
 
 
 def _patch_owners(server: ApiServer, api_object: ApiObject, owner: dict[str, object]) -> bool:

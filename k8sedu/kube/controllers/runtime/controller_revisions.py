@@ -51,15 +51,19 @@ def template_of(revision: ControllerRevision) -> PodTemplateSpec:
     >>> template_of(ControllerRevision(data=snapshot(template))) == template
     True
     """
-    kept = plain(revision.data)["spec"]["template"]
-    return PodTemplateSpec.of({name: value for name, value in kept.items() if name != "$patch"})
+    document = plain(revision.data)["spec"]["template"]
+    return PodTemplateSpec.of({name: value for name, value in document.items() if name != "$patch"})
 
 
 def in_order(found: Iterable[ControllerRevision]) -> list[ControllerRevision]:
     """Return the revisions sorted by number, the newest last."""
     return sorted(
         found,
-        key=lambda each: (each.revision, str(each.metadata.creation_timestamp or ""), each.name),
+        key=lambda revision: (
+            revision.revision,
+            str(revision.metadata.creation_timestamp or ""),
+            revision.name,
+        ),
     )
 
 
@@ -109,13 +113,13 @@ def write_revision(
     """
     collisions = owner.status.collision_count or 0
     while True:
-        made = new_revision(owner, number, collisions)
+        revision = new_revision(owner, number, collisions)
         try:
-            return server.create(made, now_ms=now_ms), collisions
+            return server.create(revision, now_ms=now_ms), collisions
         except AlreadyExistsError:
-            there = server.get(ControllerRevision, made.name, namespace=made.namespace)
-            if template_of(there) == owner.spec.template:
-                return there, collisions
+            existing = server.get(ControllerRevision, revision.name, namespace=revision.namespace)
+            if template_of(existing) == owner.spec.template:
+                return existing, collisions
             collisions += 1
 
 
@@ -153,5 +157,5 @@ def surplus(
     >>> [old.revision for old in surplus(revisions, (), 1)]
     [1, 2]
     """
-    past = [revision for revision in known if revision.name not in live]
-    return past[: max(0, len(past) - limit)] if limit is not None else []
+    unused = [revision for revision in known if revision.name not in live]
+    return unused[: max(0, len(unused) - limit)] if limit is not None else []

@@ -105,96 +105,102 @@ class EventRecorder:
         """
         subject = about.metadata.uid or f"{about.KIND} {about.key}"
         similar = (subject, type, f"{reason} {part}" if part else reason)
-        shown, key = self._combined(similar, message, now_ms)
-        before = self._series.get((similar, key)) or EventSeries(
+        final_message, key = self._aggregate_message(similar, message, now_ms)
+        previous = self._series.get((similar, key)) or EventSeries(
             self._new_name(about, now_ms), 0, to_text(now_ms)
         )
-        count = before._replace(times=before.times + 1)
-        _remember(self._series, (similar, key), count)
-        if not self._has_room((subject, type), now_ms):
+        series = previous._replace(times=previous.times + 1)
+        _put_in_cache(self._series, (similar, key), series)
+        if not self._take_token((subject, type), now_ms):
             return None
         try:
-            event = self._again(about, count, shown, now_ms) if count.times > 1 else None
-            return event or self._first(about, count, (type, reason, shown), part, now_ms)
+            event = (
+                self._patch_event(about, series, final_message, now_ms)
+                if series.times > 1
+                else None
+            )
+            return event or self._create_event(
+                about, series, (type, reason, final_message), part, now_ms
+            )
         except ApiError:  # a failed event is not retried
             return None
 
-    def _new_name(self, about: ApiObject, now_ms: int) -> str:
+    def _new_name(self, subject: ApiObject, now_ms: int) -> str:
         # the real name ends with the time in nanoseconds; here several events may occur at the same
         # time
         self._number += 1
-        return f"{about.name}.{(UNIX_MS + now_ms) * 1_000_000 + self._number:x}"
+        return f"{subject.name}.{(UNIX_MS + now_ms) * 1_000_000 + self._number:x}"
 
-    def _combined(self, similar: Similar, message: str, now_ms: int) -> tuple[str, str]:
+    def _aggregate_message(self, similar: Similar, message: str, now_ms: int) -> tuple[str, str]:
         """Return the message to write, and the key under which the event is stored."""
-        last_ms, texts = self._aggregates.get(similar, AggregateRecord(now_ms))
+        last_ms, messages = self._aggregates.get(similar, AggregateRecord(now_ms))
         if now_ms - last_ms > SIMILAR_MS:
-            texts = ()
-        if message not in texts:
-            texts = (*texts, message)
-        if len(texts) < MOST_SIMILAR:
-            _remember(self._aggregates, similar, AggregateRecord(now_ms, texts))
+            messages = ()
+        if message not in messages:
+            messages = (*messages, message)
+        if len(messages) < MOST_SIMILAR:
+            _put_in_cache(self._aggregates, similar, AggregateRecord(now_ms, messages))
             return message, message
         # the real recorder drops any one of the ten messages, this one drops the first
-        _remember(self._aggregates, similar, AggregateRecord(now_ms, texts[1:]))
+        _put_in_cache(self._aggregates, similar, AggregateRecord(now_ms, messages[1:]))
         return COMBINED + message, COMBINED
 
-    def _has_room(self, whom: tuple[str, str], now_ms: int) -> bool:
+    def _take_token(self, bucket_key: tuple[str, str], now_ms: int) -> bool:
         """Take a token from a bucket, and return whether there was one."""
-        room, since_ms = self._buckets.get(whom, (BURST * REFILL_MS, now_ms))
-        room = min(BURST * REFILL_MS, room + now_ms - since_ms)
-        has = room >= REFILL_MS
-        if has:
-            room -= REFILL_MS
-        _remember(self._buckets, whom, (room, now_ms))
-        return has
+        credit_ms, since_ms = self._buckets.get(bucket_key, (BURST * REFILL_MS, now_ms))
+        credit_ms = min(BURST * REFILL_MS, credit_ms + now_ms - since_ms)
+        has_token = credit_ms >= REFILL_MS
+        if has_token:
+            credit_ms -= REFILL_MS
+        _put_in_cache(self._buckets, bucket_key, (credit_ms, now_ms))
+        return has_token
 
-    def _again(
-        self, about: ApiObject, told: EventSeries, message: str, now_ms: int
+    def _patch_event(
+        self, subject: ApiObject, series: EventSeries, message: str, now_ms: int
     ) -> Event | None:
         """Increase the count of an event. Return None if the event does not exist because it was
         deleted or never written.
         """
-        changes = {"count": told.times, "lastTimestamp": to_text(now_ms), "message": message}
+        changes = {"count": series.times, "lastTimestamp": to_text(now_ms), "message": message}
         try:
             event: Event = self.server.patch(
-                Event, told.name, changes, namespace=about.namespace or "default"
+                Event, series.name, changes, namespace=subject.namespace or "default"
             )
         except NotFoundError:
             return None
         return event
 
-    def _first(
+    def _create_event(
         self,
-        about: ApiObject,
-        told: EventSeries,
-        what: tuple[str, str, str],
-        part: str,
+        subject: ApiObject,
+        series: EventSeries,
+        content: tuple[str, str, str],
+        field_path: str,
         now_ms: int,
     ) -> Event:
-        kind, reason, message = what
-        meta = about.metadata
+        event_type, reason, message = content
+        meta = subject.metadata
         reference = {
-            "apiVersion": about.API_VERSION,
-            "kind": about.KIND,
+            "apiVersion": subject.API_VERSION,
+            "kind": subject.KIND,
             "namespace": meta.namespace,
             "name": meta.name,
             "uid": meta.uid,
             "resourceVersion": meta.resource_version,
-            "fieldPath": part,
+            "fieldPath": field_path,
         }
-        named = {name: value for name, value in reference.items() if value}
-        event_metadata = {"name": told.name, "namespace": about.namespace or "default"}
+        involved_object = {name: value for name, value in reference.items() if value}
+        event_metadata = {"name": series.name, "namespace": subject.namespace or "default"}
         document: dict[str, Any] = {
             "apiVersion": "v1",
             "kind": "Event",
             "metadata": event_metadata,
-            "involvedObject": named,
-            "type": kind,
+            "involvedObject": involved_object,
+            "type": event_type,
             "reason": reason,
             "message": message,
-            "count": told.times,
-            "firstTimestamp": told.first,
+            "count": series.times,
+            "firstTimestamp": series.first,
             "lastTimestamp": to_text(now_ms),
             "source": {"component": self.component},
             "reportingComponent": self.component,
@@ -205,7 +211,7 @@ class EventRecorder:
         return event
 
 
-def _remember(cache: dict[KeyT, ValueT], key: KeyT, value: ValueT) -> None:
+def _put_in_cache(cache: dict[KeyT, ValueT], key: KeyT, value: ValueT) -> None:
     """Set a value in a cache of limited size. If the cache is full, drop the least recently used
     key.
     """

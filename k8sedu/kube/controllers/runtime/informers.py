@@ -119,43 +119,47 @@ class Cache(Generic[ObjectT]):
         old = self._objects.get(key)
         self._objects[key] = found
         if self.indexes:
-            sort = self.sort(found)
-            before = self._values.get(key) or [()] * len(self.indexes)
-            values = self._values[key] = [tuple(of(found)) for of in self.indexes.values()]
-            for places, now, earlier in zip(
-                self._index_tables.values(), values, before, strict=True
+            category = self.sort(found)
+            previous = self._values.get(key) or [()] * len(self.indexes)
+            values = self._values[key] = [
+                tuple(index_function(found)) for index_function in self.indexes.values()
+            ]
+            for table, new_values, old_values in zip(
+                self._index_tables.values(), values, previous, strict=True
             ):
-                if now != earlier:
-                    _leave(places, earlier, key)
-                for value in now:
-                    places.setdefault(value, {})[key] = sort
+                if new_values != old_values:
+                    _remove_from_index(table, old_values, key)
+                for value in new_values:
+                    table.setdefault(value, {})[key] = category
         return old
 
     def drop(self, key: str) -> None:
         """Remove an object."""
         if self._objects.pop(key, None) is not None and self.indexes:
-            for places, values in zip(
+            for table, values in zip(
                 self._index_tables.values(), self._values.pop(key), strict=True
             ):
-                _leave(places, values, key)
+                _remove_from_index(table, values, key)
 
     def check(self) -> None:
         """Assert that every index contains exactly the matching objects; O(objects)."""
-        for name, of in self.indexes.items():
+        for name, index_function in self.indexes.items():
             expected: dict[str, dict[str, Hashable]] = {}
             for key, item in self._objects.items():
-                for value in of(item):
+                for value in index_function(item):
                     expected.setdefault(value, {})[key] = self.sort(item)
             assert self._index_tables[name] == expected
 
 
-def _leave(places: dict[str, dict[str, Hashable]], values: Iterable[str], key: str) -> None:
+def _remove_from_index(
+    table: dict[str, dict[str, Hashable]], values: Iterable[str], key: str
+) -> None:
     """Remove an object from an index, where it is listed under these values."""
     for value in values:
-        keys = places.get(value, {})
+        keys = table.get(value, {})
         keys.pop(key, None)
         if not keys:
-            places.pop(value, None)
+            table.pop(value, None)
 
 
 class Informer(Generic[ObjectT]):
@@ -218,16 +222,16 @@ class Informer(Generic[ObjectT]):
         or an empty string.
         """
         if self._watch is None:
-            self._list()
+            self._list_and_watch()
             self._synced_ms = now_ms
             return "listed"
         events = self._watch.receive()
         if events:
-            return self._receive(events)
+            return self._apply_events(events)
         if self.resync_ms and now_ms - self._synced_ms >= self.resync_ms:
             self._synced_ms = now_ms
             for item in list(self.cache):
-                self._notify(Change("synced", item, item))
+                self._notify_handlers(Change("synced", item, item))
             return "resynced"
         return ""
 
@@ -240,14 +244,14 @@ class Informer(Generic[ObjectT]):
         """Close the watch; the next step resumes it from the last known version."""
         if self._watch is not None:
             self._watch.close()
-            self._open()
+            self._open_watch()
 
-    def _open(self) -> None:
+    def _open_watch(self) -> None:
         self._watch = self.server.watch(
             self.cls, resource_version=self.resource_version, allow_bookmarks=True, **self._filters
         )
 
-    def _list(self) -> None:
+    def _list_and_watch(self) -> None:
         """List the objects in pages, compare them with the cache, and start a watch."""
         pages: list[Any] = [self.server.list(self.cls, limit=PAGE, **self._filters)]
         while pages[-1].continue_:
@@ -259,21 +263,21 @@ class Informer(Generic[ObjectT]):
         items = {item.key: cast(ObjectT, item) for page in pages for item in page.items}
         self.resource_version = pages[0].resource_version
         self.lists += 1
-        self._open()
+        self._open_watch()
         for key in self.cache.beyond(items):
             old = self.cache.get(key)
             self.cache.drop(key)
-            self._notify(Change("deleted", None, old, is_stale=True))
-        for listed in items.values():
-            self._take(listed)
+            self._notify_handlers(Change("deleted", None, old, is_stale=True))
+        for api_object in items.values():
+            self._store_object(api_object)
 
-    def _take(self, new: ObjectT) -> None:
+    def _store_object(self, new: ObjectT) -> None:
         """Store a new or changed object."""
         old = self.cache.put(new)
         if old is None or old.metadata.resource_version != new.metadata.resource_version:
-            self._notify(Change("updated" if old is not None else "added", new, old))
+            self._notify_handlers(Change("updated" if old is not None else "added", new, old))
 
-    def _receive(self, events: list[WatchEvent]) -> str:
+    def _apply_events(self, events: list[WatchEvent]) -> str:
         for event in events:
             if event.type == "ERROR":
                 self._watch = None
@@ -282,11 +286,11 @@ class Informer(Generic[ObjectT]):
             self.resource_version = item.metadata.resource_version
             if event.type == "DELETED":
                 self.cache.drop(item.key)
-                self._notify(Change("deleted", None, item))
+                self._notify_handlers(Change("deleted", None, item))
             elif event.type != "BOOKMARK":
-                self._take(item)
+                self._store_object(item)
         return f"heard {len(events)}"
 
-    def _notify(self, change: Change[ObjectT]) -> None:
+    def _notify_handlers(self, change: Change[ObjectT]) -> None:
         for handler in self.handlers:
             handler(change)

@@ -38,10 +38,10 @@ class Loop:
 
     def run(self, *, now_ms: int) -> list[str]:
         """Process the queue until it is empty. Return the actions taken."""
-        done: list[str] = []
+        all_actions: list[str] = []
         while (actions := self.step(now_ms=now_ms)) is not None:
-            done += actions
-        return done
+            all_actions += actions
+        return all_actions
 
     def step(self, *, now_ms: int) -> list[str] | None:
         """Receive changes and reconcile one key. Return the actions, or None if the queue is
@@ -57,9 +57,9 @@ class Loop:
         key = self.queue.get(now_ms=now_ms)
         if key is None:
             return None
-        done: list[str] = []
-        self._try(key, now_ms, done)
-        return done
+        actions: list[str] = []
+        self._reconcile_key(key, now_ms, actions)
+        return actions
 
     def run_informers(self, *, now_ms: int) -> None:
         """Receive changes through the informers, without reconciling any key."""
@@ -67,15 +67,15 @@ class Loop:
         for informer in self.informers:
             informer.run(now_ms=now_ms)
 
-    def _try(self, key: str, now_ms: int, done: list[str]) -> None:
+    def _reconcile_key(self, key: str, now_ms: int, actions: list[str]) -> None:
         """Reconcile one key. If the API server refuses a write, retry the key later, because
         something has changed.
         """
         try:
-            for word in self.sync(key, now_ms):
-                done.append(word)  # noqa: PERF402 (earlier actions are reported even after a failure)
+            for action in self.sync(key, now_ms):
+                actions.append(action)  # noqa: PERF402 (earlier actions are reported even after a failure)
             self.queue.forget(key)
         except ApiError as error:
-            done.append(f"retry {key}: {error}")
+            actions.append(f"retry {key}: {error}")
             self.queue.add_rate_limited(key, now_ms=now_ms)
         self.queue.done(key)

@@ -47,7 +47,7 @@ class Dependents:
         """Deployment → name of a ReplicaSet that is not among the objects → its Pods."""
         items = list(objects)
         for item in items:
-            self._existing.add(_key(item.kind or item.KIND, item.namespace, item.name))
+            self._existing.add(_object_key(item.kind or item.KIND, item.namespace, item.name))
             if item.controller is not None:
                 self._managed.setdefault(_owner_key(item, item.controller), []).append(item)
         for item in items:
@@ -56,9 +56,9 @@ class Dependents:
                 and item.controller is not None
                 and _owner_key(item, item.controller) not in self._existing
             ):
-                self._keep_lost(item, item.controller)
+                self._record_pod_of_missing_set(item, item.controller)
 
-    def _keep_lost(self, pod: Pod, owner: OwnerReference) -> None:
+    def _record_pod_of_missing_set(self, pod: Pod, owner: OwnerReference) -> None:
         key = _deployment_key(pod, owner)
         if key is not None:
             self._pods_of_missing_sets.setdefault(key, {}).setdefault(owner.name, []).append(pod)
@@ -67,18 +67,20 @@ class Dependents:
         """Return the objects of a kind that an owner manages. An owner with the same name and a
         different UID manages none of them.
         """
-        items = self._managed.get(_key(owner.KIND, owner.namespace, owner.name), ())
+        items = self._managed.get(_object_key(owner.KIND, owner.namespace, owner.name), ())
         return tuple(
-            item for item in items if isinstance(item, kind) and _is_same(item.controller, owner)
+            item
+            for item in items
+            if isinstance(item, kind) and _has_matching_uid(item.controller, owner)
         )
 
     def has(self, kind: type[ApiObject], namespace: str, name: str) -> bool:
         """Return whether an object with this name exists."""
-        return _key(kind.KIND, namespace, name) in self._existing
+        return _object_key(kind.KIND, namespace, name) in self._existing
 
     def reserve(self, kind: type[ApiObject], namespace: str, name: str) -> None:
         """Reserve a name for an object that will be created later."""
-        self._existing.add(_key(kind.KIND, namespace, name))
+        self._existing.add(_object_key(kind.KIND, namespace, name))
 
     def is_managed(self, api_object: ApiObject) -> bool:
         """Return whether the object's controller is also among the objects."""
@@ -107,21 +109,24 @@ class Dependents:
         """Return the ReplicaSets of a Deployment; missing ones are reconstructed from their
         Pods.
         """
-        lost = self._pods_of_missing_sets.get(
-            _key("Deployment", deployment.namespace, deployment.name), {}
+        missing_sets = self._pods_of_missing_sets.get(
+            _object_key("Deployment", deployment.namespace, deployment.name), {}
         )
         return (
             *self.of(deployment, ReplicaSet),
-            *(_from_pods(name, pods, deployment) for name, pods in lost.items()),
+            *(
+                _reconstruct_replica_set(name, pods, deployment)
+                for name, pods in missing_sets.items()
+            ),
         )
 
 
-def _key(kind: str, namespace: str, name: str) -> Key:
+def _object_key(kind: str, namespace: str, name: str) -> Key:
     return kind, namespace or "default", name
 
 
 def _owner_key(api_object: ApiObject, owner: OwnerReference) -> Key:
-    return _key(owner.kind, api_object.namespace, owner.name)
+    return _object_key(owner.kind, api_object.namespace, owner.name)
 
 
 def manager_key(kind: type[ApiObject], item: ApiObject) -> str:
@@ -149,17 +154,17 @@ def _deployment_key(pod: Pod, owner: OwnerReference) -> Key | None:
     digest = pod.labels.get(HASH_LABEL)
     if owner.kind != "ReplicaSet" or not digest or not owner.name.endswith(f"-{digest}"):
         return None
-    return _key("Deployment", pod.namespace, owner.name.removesuffix(f"-{digest}"))
+    return _object_key("Deployment", pod.namespace, owner.name.removesuffix(f"-{digest}"))
 
 
-def _is_same(reference: OwnerReference | None, owner: ApiObject) -> bool:
+def _has_matching_uid(reference: OwnerReference | None, owner: ApiObject) -> bool:
     """Return whether a reference may refer to this owner. A missing UID matches any other."""
     return reference is not None and (
         not reference.uid or not owner.metadata.uid or reference.uid == owner.metadata.uid
     )
 
 
-def _from_pods(name: str, pods: list[Pod], deployment: Deployment) -> ReplicaSet:
+def _reconstruct_replica_set(name: str, pods: list[Pod], deployment: Deployment) -> ReplicaSet:
     """Return a ReplicaSet reconstructed from its Pods."""
     first = pods[0]
     owner = OwnerReference(
@@ -183,18 +188,18 @@ def has_template(replica_set: ReplicaSet, template: PodTemplateSpec) -> bool:
     """Return whether a ReplicaSet has this Pod template. Fields that the API server has added are
     ignored.
     """
-    return _includes(plain(with_defaults(replica_set).spec.template), plain(template))
+    return _includes_fields(plain(with_defaults(replica_set).spec.template), plain(template))
 
 
-def _includes(found: Any, part: Any) -> bool:
+def _includes_fields(document: Any, part: Any) -> bool:
     """Return whether a document includes all fields of another one. Empty values are ignored."""
     if isinstance(part, Mapping):
-        given = {name: value for name, value in part.items() if value not in ({}, [], "")}
-        return isinstance(found, Mapping) and all(
-            _includes(found.get(name), value) for name, value in given.items()
+        nonempty = {name: value for name, value in part.items() if value not in ({}, [], "")}
+        return isinstance(document, Mapping) and all(
+            _includes_fields(document.get(name), value) for name, value in nonempty.items()
         )
     if isinstance(part, list):
-        return isinstance(found, list) and all(
-            any(_includes(element, required) for element in found) for required in part
+        return isinstance(document, list) and all(
+            any(_includes_fields(element, required) for element in document) for required in part
         )
-    return bool(found == part)
+    return bool(document == part)

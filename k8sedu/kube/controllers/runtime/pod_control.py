@@ -51,14 +51,14 @@ class PodControl:
         Raises:
             ApiError: the API server refused a Pod; this is the first such error.
         """
-        done = 0
+        start = 0
         for size in batches(len(pods)):
             try:
-                yield from self._create_batch(owner, pods[done : done + size], now_ms)
+                yield from self._create_batch(owner, pods[start : start + size], now_ms)
             except ApiError:
-                self.expectations.created(owner.key, len(pods) - done)
+                self.expectations.created(owner.key, len(pods) - start)
                 raise
-            done += size
+            start += size
 
     def _create_batch(
         self, owner: ApiObject, pods: Iterable[dict[str, Any]], now_ms: int

@@ -33,12 +33,12 @@ def template_hash(template: PodTemplateSpec, collisions: int | None = None) -> s
     ('7dbfdbdbc9', '579566997d')
     """
     suffix = b"" if collisions is None else collisions.to_bytes(8, "little")
-    digest = fnv_1a(suffix, _begun(template))
+    digest = fnv_1a(suffix, _hash_template_alone(template))
     return encoded(str(digest))
 
 
 @memoized
-def _begun(template: PodTemplateSpec) -> int:
+def _hash_template_alone(template: PodTemplateSpec) -> int:
     """Return the hash state of the template alone. It is cached because computing it takes a
     thousand times as long as the rest.
     """

@@ -141,9 +141,9 @@ class WorkQueue(Generic[Item]):
         """Add an item that has changed."""
         if self.noticed is not None:
             self.noticed(item)
-        self._add(item)
+        self._mark_dirty(item)
 
-    def _add(self, item: Item) -> None:
+    def _mark_dirty(self, item: Item) -> None:
         if item in self._dirty:
             return
         self._dirty[item] = None
@@ -177,7 +177,7 @@ class WorkQueue(Generic[Item]):
 
     def get(self, *, now_ms: int) -> Item | None:
         """Return the next item to process, or None. Call `done` afterwards."""
-        self._wake(now_ms)
+        self._release_due_items(now_ms)
         if not self._ready:
             return None
         item = self._ready.popleft()
@@ -206,11 +206,13 @@ class WorkQueue(Generic[Item]):
 
     def waiting(self) -> Waiting[Item]:
         """Return the content of the queue."""
-        later = sorted(
-            (due, place, item) for due, place, item in self._delayed if self._due.get(item) == due
+        delayed = sorted(
+            (due, sequence, item)
+            for due, sequence, item in self._delayed
+            if self._due.get(item) == due
         )
         return Waiting(
-            self.ready, tuple(self._working), tuple((due, item) for due, _, item in later)
+            self.ready, tuple(self._working), tuple((due, item) for due, _, item in delayed)
         )
 
     def check(self) -> None:
@@ -223,12 +225,12 @@ class WorkQueue(Generic[Item]):
             item for due, _, item in self._delayed if self._due.get(item) == due
         }
 
-    def _wake(self, now_ms: int) -> None:
+    def _release_due_items(self, now_ms: int) -> None:
         self._drop_stale()
         while self._delayed and self._delayed[0][0] <= now_ms:
             _, _, item = heapq.heappop(self._delayed)
             del self._due[item]
-            self._add(item)
+            self._mark_dirty(item)
             self._drop_stale()
 
     def _drop_stale(self) -> None:

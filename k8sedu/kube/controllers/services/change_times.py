@@ -37,20 +37,26 @@ class TriggerTimeTracker:
         """Return the time of the earliest change since the last sync, or "" if nothing has changed.
         The first sync returns the creation time of the Service.
         """
-        ready = ((pod.name, condition_of(pod.status.conditions, "Ready")) for pod in pods)
+        ready_conditions = (
+            (pod.name, condition_of(pod.status.conditions, "Ready")) for pod in pods
+        )
         times = {
-            name: time.last_transition_time
-            for name, time in ready
-            if time is not None and time.last_transition_time
+            name: condition.last_transition_time
+            for name, condition in ready_conditions
+            if condition is not None and condition.last_transition_time
         }
-        made = service.metadata.creation_timestamp or ""
-        before = self._seen.get(service.key)
-        self._seen[service.key] = Seen(made, times)
-        if before is None:
-            return made
-        changes = [moment for name, moment in times.items() if moment > before.pods.get(name, "")]
-        if made > before.service:  # the Service has been created again
-            changes.append(made)
+        created_at = service.metadata.creation_timestamp or ""
+        last_seen = self._seen.get(service.key)
+        self._seen[service.key] = Seen(created_at, times)
+        if last_seen is None:
+            return created_at
+        changes = [
+            timestamp
+            for name, timestamp in times.items()
+            if timestamp > last_seen.pods.get(name, "")
+        ]
+        if created_at > last_seen.service:  # the Service has been created again
+            changes.append(created_at)
         return min(changes, default="")
 
     def forget(self, key: str) -> None:

@@ -99,11 +99,11 @@ class EndpointsController:
         that this controller has left behind. Changed Endpoints are not corrected until the next
         sync.
         """
-        found = change.object
-        is_ours = change.type == "added" and found.labels.get(MANAGED_BY) == MANAGER
-        is_left = is_ours and self.selected.services.cache.get(found.key) is None
-        if change.type == "deleted" or is_left:
-            self.loop.queue.add(found.key)
+        endpoints = change.object
+        is_managed = change.type == "added" and endpoints.labels.get(MANAGED_BY) == MANAGER
+        is_orphaned = is_managed and self.selected.services.cache.get(endpoints.key) is None
+        if change.type == "deleted" or is_orphaned:
+            self.loop.queue.add(endpoints.key)
 
     # -- reconciliation ----------------------------------------------------------------------------
 
@@ -113,17 +113,19 @@ class EndpointsController:
         old = self.endpoints.cache.get(key)
         if service is None:
             self.times.forget(key)
-            yield from self._remove(old, now_ms)
+            yield from self._delete_endpoints(old, now_ms)
             return
         if makes_endpoints(service):
             pods = self.selected.of(service)
             changed_at = self.times.of(service, pods)
-            subsets = repacked(place for pod in pods for place in _places(pod, service))
-            kept, is_over = truncated(subsets, most=self.most)
-            notes = with_time({OVER_CAPACITY: "truncated"} if is_over else {}, changed_at)
-            yield from self._write(service, old, kept, notes, now_ms)
+            subsets = repacked(entry for pod in pods for entry in _list_addresses(pod, service))
+            limited, is_truncated = truncated(subsets, most=self.most)
+            new_annotations = with_time(
+                {OVER_CAPACITY: "truncated"} if is_truncated else {}, changed_at
+            )
+            yield from self._write(service, old, limited, new_annotations, now_ms)
 
-    def _remove(self, old: Endpoints | None, now_ms: int) -> Iterator[str]:
+    def _delete_endpoints(self, old: Endpoints | None, now_ms: int) -> Iterator[str]:
         """Delete the Endpoints of a deleted Service, even if you wrote them by hand."""
         if old is not None:
             try:
@@ -146,10 +148,8 @@ class EndpointsController:
         annotations: Mapping[str, str],
         now_ms: int,
     ) -> Iterator[str]:
-        labels = _labels(service)
-        counts = (
-            f"({_count(subsets, 'addresses')} ready, {_count(subsets, 'notReadyAddresses')} not)"
-        )
+        labels = _build_labels(service)
+        counts = f"({_count_addresses(subsets, 'addresses')} ready, {_count_addresses(subsets, 'notReadyAddresses')} not)"
         if old is None:
             meta = {
                 "name": service.name,
@@ -163,23 +163,27 @@ class EndpointsController:
             )
             yield f"create endpoints {service.key} {counts}"
             return
-        others = {
+        other_annotations = {
             name: value
             for name, value in old.metadata.annotations.items()
             if name not in {OVER_CAPACITY, TRIGGER_TIME}
         }
-        notes = {**others, **annotations}
+        merged = {**other_annotations, **annotations}
         new = old.evolve(
-            metadata=old.metadata.evolve(labels=labels, annotations=notes), subsets=tuple(subsets)
+            metadata=old.metadata.evolve(labels=labels, annotations=merged), subsets=tuple(subsets)
         )
         # a new timestamp alone does not count as a change
-        is_noted = with_time(old.metadata.annotations, "") == with_time(notes, "")
-        if plain(new.subsets) != plain(old.subsets) or dict(old.labels) != labels or not is_noted:
+        has_same_annotations = with_time(old.metadata.annotations, "") == with_time(merged, "")
+        if (
+            plain(new.subsets) != plain(old.subsets)
+            or dict(old.labels) != labels
+            or not has_same_annotations
+        ):
             self.server.update(new)
             yield f"update endpoints {service.key} {counts}"
 
 
-def _places(pod: Pod, service: Service) -> Iterator[Place]:
+def _list_addresses(pod: Pod, service: Service) -> Iterator[Place]:
     """Yield the address of a Pod, once for each port of the Service that the Pod has."""
     spec = service.spec
     if not belongs(pod, with_terminating=spec.publish_not_ready_addresses):
@@ -209,18 +213,18 @@ def _places(pod: Pod, service: Service) -> Iterator[Place]:
 def repacked(places: Iterable[Place]) -> list[Document]:
     """Group addresses with the same ports into the subsets of an Endpoints object."""
     by_address: dict[tuple[str, str], tuple[Place, set[Port]]] = {}
-    for place in places:
-        key = (place.address["ip"], place.address.get("targetRef", {}).get("uid", ""))
-        _, address_ports = by_address.setdefault(key, (place, set()))
-        address_ports.update(place.ports)
+    for entry in places:
+        key = (entry.address["ip"], entry.address.get("targetRef", {}).get("uid", ""))
+        _, address_ports = by_address.setdefault(key, (entry, set()))
+        address_ports.update(entry.ports)
     groups: dict[tuple[Port, ...], tuple[list[Document], list[Document]]] = {}
-    for place, address_ports in by_address.values():
-        ready, waiting = groups.setdefault(tuple(sorted(address_ports)), ([], []))
-        if place.is_ready:
-            ready.append(place.address)
+    for entry, address_ports in by_address.values():
+        ready, unready = groups.setdefault(tuple(sorted(address_ports)), ([], []))
+        if entry.is_ready:
+            ready.append(entry.address)
         else:
-            waiting.append(place.address)
-    subsets = [_subset(ports, ready, waiting) for ports, (ready, waiting) in groups.items()]
+            unready.append(entry.address)
+    subsets = [_build_subset(ports, ready, unready) for ports, (ready, unready) in groups.items()]
     return sorted(subsets, key=_subset_order)
 
 
@@ -229,16 +233,18 @@ def _subset_order(subset: Document) -> tuple[int, int, str]:
     return _address_order(addresses[0])
 
 
-def _subset(ports: Iterable[Port], ready: list[Document], waiting: list[Document]) -> Document:
+def _build_subset(
+    ports: Iterable[Port], ready: list[Document], unready: list[Document]
+) -> Document:
     subset: Document = {}
-    for name, addresses in (("addresses", ready), ("notReadyAddresses", waiting)):
+    for name, addresses in (("addresses", ready), ("notReadyAddresses", unready)):
         if addresses:
             subset[name] = sorted(addresses, key=_address_order)
-    subset["ports"] = [_port(*port) for port in ports]
+    subset["ports"] = [_build_port(*port) for port in ports]
     return subset
 
 
-def _port(name: str, protocol: str, number: int, app_protocol: str) -> Document:
+def _build_port(name: str, protocol: str, number: int, app_protocol: str) -> Document:
     port: Document = {"name": name} if name else {}
     port |= {"port": number, "protocol": protocol}
     if app_protocol:
@@ -265,42 +271,42 @@ def truncated(subsets: list[Document], *, most: int = MOST) -> tuple[list[Docume
     >>> len(kept[0]["addresses"]), "notReadyAddresses" in kept[0], is_over
     (4, False, True)
     """
-    ready = _count(subsets, "addresses")
-    waiting = _count(subsets, "notReadyAddresses")
-    if ready + waiting <= most:
+    ready = _count_addresses(subsets, "addresses")
+    unready = _count_addresses(subsets, "notReadyAddresses")
+    if ready + unready <= most:
         return subsets, False
-    kept = _shortened(subsets, "addresses", most) if ready > most else subsets
-    kept = _shortened(kept, "notReadyAddresses", max(most - ready, 0))
+    limited = _limit_addresses(subsets, "addresses", most) if ready > most else subsets
+    limited = _limit_addresses(limited, "notReadyAddresses", max(most - ready, 0))
     nonempty = [
-        subset for subset in kept if subset.get("addresses") or subset.get("notReadyAddresses")
+        subset for subset in limited if subset.get("addresses") or subset.get("notReadyAddresses")
     ]
     return nonempty, True
 
 
-def _shortened(subsets: list[Document], field: str, limit: int) -> list[Document]:
+def _limit_addresses(subsets: list[Document], field: str, limit: int) -> list[Document]:
     """Return the subsets with a limited total of ready or unready addresses, which they share in
     proportion to their sizes.
     """
-    total = _count(subsets, field)
-    left = limit
-    kept = []
+    total = _count_addresses(subsets, field)
+    remaining = limit
+    limited = []
     for subset in subsets:
         addresses = subset.get(field, [])
-        share = min(left, ceil(len(addresses) * limit / total)) if total else 0
-        left -= min(share, len(addresses))
-        rest = {key: value for key, value in subset.items() if key != field}
+        share = min(remaining, ceil(len(addresses) * limit / total)) if total else 0
+        remaining -= min(share, len(addresses))
+        other_fields = {key: value for key, value in subset.items() if key != field}
         if share and addresses:
-            kept.append({field: addresses[:share], **rest})
+            limited.append({field: addresses[:share], **other_fields})
         else:
-            kept.append(rest)
-    return kept
+            limited.append(other_fields)
+    return limited
 
 
-def _count(subsets: Iterable[Document], field: str) -> int:
+def _count_addresses(subsets: Iterable[Document], field: str) -> int:
     return sum(len(subset.get(field, ())) for subset in subsets)
 
 
-def _labels(service: Service) -> dict[str, str]:
+def _build_labels(service: Service) -> dict[str, str]:
     headless = {HEADLESS: ""} if service.spec.cluster_ip in {"", "None"} else {}
     return (
         {name: value for name, value in service.labels.items() if name != HEADLESS}

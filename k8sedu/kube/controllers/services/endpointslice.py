@@ -134,15 +134,15 @@ class EndpointSliceController:
         ]
         writes = Writes([], [], [])
         for family in ("IPv4", "IPv6"):
-            ours = [
+            family_slices = [
                 endpoint_slice
                 for endpoint_slice in existing
                 if endpoint_slice.address_type == family
             ]
             if family in families_of(service):
-                self._plan(service, pods, ours, family, writes)
+                self._plan_family(service, pods, family_slices, family, writes)
             else:
-                writes.delete.extend(ours)
+                writes.delete.extend(family_slices)
         if service.metadata.deletion_timestamp:
             writes.create.clear()
         yield from write_slices(
@@ -155,7 +155,7 @@ class EndpointSliceController:
             created=lambda uid: self._unseen.update({uid: (key, self.slices.lists)}),
         )
 
-    def _plan(
+    def _plan_family(
         self,
         service: Service,
         pods: list[Pod],
@@ -170,11 +170,11 @@ class EndpointSliceController:
         writes.delete.extend(
             endpoint_slice for endpoint_slice in existing if endpoint_slice not in owned
         )
-        wanted = wanted_of(service, pods, family, {node.name: node for node in self.nodes.cache})
+        drafts = wanted_of(service, pods, family, {node.name: node for node in self.nodes.cache})
         by_ports: dict[PortsKey, list[EndpointSlice]] = {}
         for endpoint_slice in owned:
             by_ports.setdefault(ports_key(endpoint_slice.ports), []).append(endpoint_slice)
-        for key, draft in wanted.items():
+        for key, draft in drafts.items():
             self._plan_ports(service, by_ports.pop(key, []), draft, writes)
         writes.delete.extend(
             endpoint_slice for group in by_ports.values() for endpoint_slice in group
@@ -191,14 +191,14 @@ class EndpointSliceController:
             slices,
             draft.endpoints,
             most=self.most,
-            is_relabelled=lambda each: dict(each.labels) != labels,
+            is_relabelled=lambda existing: dict(existing.labels) != labels,
         )
-        named = {endpoint_slice.name: endpoint_slice for endpoint_slice in slices}
+        by_name = {endpoint_slice.name: endpoint_slice for endpoint_slice in slices}
         writes.create.extend(draft._replace(endpoints=endpoints) for endpoints in packing.create)
         writes.update.extend(
-            named[name].evolve(endpoints=endpoints) for name, endpoints in packing.update.items()
+            by_name[name].evolve(endpoints=endpoints) for name, endpoints in packing.update.items()
         )
-        writes.delete.extend(named[name] for name in packing.delete)
+        writes.delete.extend(by_name[name] for name in packing.delete)
 
 
 def wanted_of(
@@ -214,14 +214,14 @@ def wanted_of(
             endpoint = endpoint_of(pod, service, family, nodes.get(pod.spec.node_name))
             _, group = groups.setdefault(ports_key(ports), (ports, []))
             group.append(endpoint)
-    hint = _hinting(service, nodes)
-    groups = {key: (ports, hint(endpoints)) for key, (ports, endpoints) in groups.items()}
+    add_hints = _choose_hint_function(service, nodes)
+    groups = {key: (ports, add_hints(endpoints)) for key, (ports, endpoints) in groups.items()}
     return {
         key: Draft(family, ports, tuple(endpoints)) for key, (ports, endpoints) in groups.items()
     }
 
 
-def _hinting(
+def _choose_hint_function(
     service: Service, nodes: Mapping[str, Node]
 ) -> Callable[[list[Endpoint]], list[Endpoint]]:
     """Return the function that adds hints to a Service's endpoints. The Service's annotation takes
@@ -252,13 +252,13 @@ def recycled(writes: Writes, kept_for: ApiObject) -> Writes:
     return Writes(create, update, delete)
 
 
-def _keep_one_empty(draft: Draft, writes: Writes, begin: int) -> None:
+def _keep_one_empty(draft: Draft, writes: Writes, first_deletion: int) -> None:
     """Keep one empty slice for a Service without endpoints, so that clients can see that there are
     none.
     """
-    going = writes.delete[begin:]
-    if len(going) == 1 and not going[0].endpoints and not going[0].ports:
-        del writes.delete[begin:]
+    deleted = writes.delete[first_deletion:]
+    if len(deleted) == 1 and not deleted[0].endpoints and not deleted[0].ports:
+        del writes.delete[first_deletion:]
     else:
         writes.create.append(draft)
 
@@ -293,14 +293,14 @@ def write_slices(
         new = new_slice(kept_for, draft, labels)
         if changed_at:
             new = new.evolve(metadata=new.metadata.evolve(annotations=with_time({}, changed_at)))
-        made = server.create(new, now_ms=now_ms)
-        created(made.metadata.uid)
-        yield f"create endpointslices {made.key} ({len(made.endpoints)} endpoints)"
+        stored = server.create(new, now_ms=now_ms)
+        created(stored.metadata.uid)
+        yield f"create endpointslices {stored.key} ({len(stored.endpoints)} endpoints)"
     for endpoint_slice in writes.update:
-        notes = with_time(endpoint_slice.metadata.annotations, changed_at)
+        new_annotations = with_time(endpoint_slice.metadata.annotations, changed_at)
         server.update(
             endpoint_slice.evolve(
-                metadata=endpoint_slice.metadata.evolve(labels=labels, annotations=notes)
+                metadata=endpoint_slice.metadata.evolve(labels=labels, annotations=new_annotations)
             )
         )
         yield f"update endpointslices {endpoint_slice.key} ({len(endpoint_slice.endpoints)} endpoints)"
@@ -337,7 +337,7 @@ def slices_kept_by(controller: str, server: ApiServer) -> Informer[EndpointSlice
         server,
         EndpointSlice,
         label_selector=f"{MANAGED_BY}={controller}",
-        indexes={"service": _by_service},
+        indexes={"service": _index_by_service},
     )
 
 
@@ -345,7 +345,7 @@ def add_services(slices: Informer[EndpointSlice], queue: WorkQueue[str]) -> None
     """Queue the Service of each changed slice, because the slice may no longer be correct."""
 
     def on_change(change: Change[EndpointSlice]) -> None:
-        for key in _by_service(change.object):
+        for key in _index_by_service(change.object):
             queue.add(key)
 
     slices.handlers.append(on_change)
@@ -355,13 +355,13 @@ def owner(found: ApiObject) -> OwnerReference:
     """Return an owner reference to an object, so that its EndpointSlices are deleted with that
     object.
     """
-    kind = {
+    identity = {
         "api_version": found.API_VERSION,
         "kind": found.KIND,
         "name": found.name,
         "uid": found.metadata.uid,
     }
-    return OwnerReference(**kind, controller=True, block_owner_deletion=True)
+    return OwnerReference(**identity, controller=True, block_owner_deletion=True)
 
 
 def is_owned(api_object: ApiObject, by: ApiObject) -> bool:
@@ -369,9 +369,9 @@ def is_owned(api_object: ApiObject, by: ApiObject) -> bool:
     return api_object.controller is not None and api_object.controller.uid == by.metadata.uid
 
 
-def _by_service(stored: Any) -> list[str]:
+def _index_by_service(endpoint_slice: Any) -> list[str]:
     return (
-        [f"{stored.namespace}/{stored.labels[SERVICE_NAME]}"]
-        if SERVICE_NAME in stored.labels
+        [f"{endpoint_slice.namespace}/{endpoint_slice.labels[SERVICE_NAME]}"]
+        if SERVICE_NAME in endpoint_slice.labels
         else []
     )

@@ -95,19 +95,19 @@ class EndpointSliceMirroringController:
         ]
         writes = Writes(create=[], update=[], delete=stale)
         for family in ("IPv4", "IPv6"):
-            ours = [
+            family_slices = [
                 endpoint_slice
                 for endpoint_slice in existing
                 if endpoint_slice.address_type == family and is_owned(endpoint_slice, endpoints)
             ]
-            self._plan(mirrored(endpoints, family), ours, family, writes)
+            self._plan_family(mirrored(endpoints, family), family_slices, family, writes)
         yield from write_slices(
-            self.server, endpoints, recycled(writes, endpoints), _labels(endpoints), now_ms
+            self.server, endpoints, recycled(writes, endpoints), _build_labels(endpoints), now_ms
         )
 
-    def _plan(
+    def _plan_family(
         self,
-        wanted: Mapping[PortsKey, Draft],
+        drafts: Mapping[PortsKey, Draft],
         existing: list[EndpointSlice],
         family: str,
         writes: Writes,
@@ -115,19 +115,19 @@ class EndpointSliceMirroringController:
         by_ports: dict[PortsKey, list[EndpointSlice]] = {}
         for endpoint_slice in existing:
             by_ports.setdefault(ports_key(endpoint_slice.ports), []).append(endpoint_slice)
-        for key, draft in wanted.items():
+        for key, draft in drafts.items():
             packing = pack(by_ports.get(key, []), draft.endpoints, most=self.most)
-            named = {
+            by_name = {
                 endpoint_slice.name: endpoint_slice for endpoint_slice in by_ports.pop(key, [])
             }
             writes.create.extend(
                 Draft(family, draft.ports, endpoints) for endpoints in packing.create
             )
             writes.update.extend(
-                named[name].evolve(endpoints=endpoints)
+                by_name[name].evolve(endpoints=endpoints)
                 for name, endpoints in packing.update.items()
             )
-            writes.delete.extend(named[name] for name in packing.delete)
+            writes.delete.extend(by_name[name] for name in packing.delete)
         writes.delete.extend(
             endpoint_slice for group in by_ports.values() for endpoint_slice in group
         )
@@ -146,32 +146,34 @@ def mirrored(endpoints: Endpoints, family: str) -> dict[PortsKey, Draft]:
     """
     drafts: dict[PortsKey, Draft] = {}
     for subset in plain(endpoints.subsets):
-        ports = tuple(_port(port) for port in subset.get("ports") or ())
+        ports = tuple(_convert_port(port) for port in subset.get("ports") or ())
         pairs = [(address, True) for address in subset.get("addresses") or ()]
         pairs += [(address, False) for address in subset.get("notReadyAddresses") or ()]
-        ours = [
-            _endpoint(address, ready=ready)
+        family_endpoints = [
+            _convert_address(address, ready=ready)
             for address, ready in pairs[:MOST_PER_SUBSET]
             if (":" in address["ip"]) == (family == "IPv6")
         ]
-        if ours:
+        if family_endpoints:
             draft = drafts.setdefault(ports_key(ports), Draft(family, ports, ()))
-            drafts[ports_key(ports)] = draft._replace(endpoints=(*draft.endpoints, *ours))
+            drafts[ports_key(ports)] = draft._replace(
+                endpoints=(*draft.endpoints, *family_endpoints)
+            )
     return drafts
 
 
-def _port(port: Mapping[str, Any]) -> EndpointPort:
-    given = {
+def _convert_port(port: Mapping[str, Any]) -> EndpointPort:
+    fields = {
         "name": port.get("name", ""),
         "port": port["port"],
         "protocol": port.get("protocol", "TCP"),
     }
     if port.get("appProtocol"):
-        given["app_protocol"] = port["appProtocol"]
-    return EndpointPort(**given)
+        fields["app_protocol"] = port["appProtocol"]
+    return EndpointPort(**fields)
 
 
-def _endpoint(address: Mapping[str, Any], *, ready: bool) -> Endpoint:
+def _convert_address(address: Mapping[str, Any], *, ready: bool) -> Endpoint:
     endpoint = Endpoint(addresses=(address["ip"],), conditions=EndpointConditions(ready=ready))
     if address.get("hostname"):
         endpoint = endpoint.evolve(hostname=address["hostname"])
@@ -182,5 +184,5 @@ def _endpoint(address: Mapping[str, Any], *, ready: bool) -> Endpoint:
     return endpoint
 
 
-def _labels(endpoints: Endpoints) -> dict[str, str]:
+def _build_labels(endpoints: Endpoints) -> dict[str, str]:
     return {**endpoints.labels, SERVICE_NAME: endpoints.name, MANAGED_BY: CONTROLLER}

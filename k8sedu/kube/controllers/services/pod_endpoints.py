@@ -55,11 +55,11 @@ def belongs(pod: Pod, *, with_terminating: bool) -> bool:
 
 def ips_of(pod: Pod, family: str = "") -> tuple[str, ...]:
     """Return the Pod's IP addresses. If a family is given, return only addresses of that family."""
-    return _ips(pod.status, family)
+    return _read_ips(pod.status, family)
 
 
 @memoized
-def _ips(status: PodStatus, family: str) -> tuple[str, ...]:
+def _read_ips(status: PodStatus, family: str) -> tuple[str, ...]:
     ips = [pod_ip.ip for pod_ip in status.pod_ips]
     if not ips and status.pod_ip:
         ips = [status.pod_ip]
@@ -104,17 +104,17 @@ def find_port(pod: Pod, port: ServicePort) -> int | None:
 def ports_of(pod: Pod, service: Service) -> tuple[EndpointPort, ...]:
     """Return the Service's ports on this Pod, without named ports that the Pod does not have."""
     if any(isinstance(port.target_port, str) for port in service.spec.ports):
-        return _ports(service.spec, pod)
+        return _resolve_ports(service.spec, pod)
     return _numbered_ports(service.spec)
 
 
 @memoized
 def _numbered_ports(service: ServiceSpec) -> tuple[EndpointPort, ...]:
     """Return the ports of a Service that are the same on every Pod."""
-    return _ports(service, Pod())
+    return _resolve_ports(service, Pod())
 
 
-def _ports(service: ServiceSpec, pod: Pod) -> tuple[EndpointPort, ...]:
+def _resolve_ports(service: ServiceSpec, pod: Pod) -> tuple[EndpointPort, ...]:
     pairs = ((port, find_port(pod, port)) for port in service.ports)
     return tuple(
         EndpointPort(name=port.name, protocol=port.protocol, port=number, **_app_protocol(port))
@@ -145,11 +145,11 @@ def endpoint_of(pod: Pod, service: Service, family: str, node: Node | None) -> E
     """Return the endpoint of a Pod in a Service."""
     zone = node.labels.get(ZONE, "") if node is not None else ""
     hostname = pod.spec.hostname if has_hostname(pod, service) else ""
-    return _endpoint(pod, family, service.spec.publish_not_ready_addresses, zone, hostname)
+    return _build_endpoint(pod, family, service.spec.publish_not_ready_addresses, zone, hostname)
 
 
 @memoized
-def _endpoint(
+def _build_endpoint(
     pod: Pod,
     family: str,
     is_always_ready: bool | None,  # noqa: FBT001 (memoized functions have no keywords)

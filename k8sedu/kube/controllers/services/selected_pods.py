@@ -45,11 +45,11 @@ class SelectedPods:
 
     def of(self, service: Service) -> list[Pod]:
         """Return the Pods that a Service selects, sorted by name."""
-        selected = selectors.of_labels(service.spec.selector)
+        selector = selectors.of_labels(service.spec.selector)
         return in_order(
             pod
             for pod in self.pods.cache.by("namespace", service.namespace)
-            if selected.matches(pod.labels)
+            if selector.matches(pod.labels)
         )
 
 
@@ -57,8 +57,8 @@ def services_of(pods: Iterable[Pod | None], services: Iterable[Service]) -> Iter
     """Yield the keys of the Services that select one of these Pods."""
     label_sets = [pod.labels for pod in pods if pod is not None]
     for service in services:
-        selected = selectors.of_labels(service.spec.selector)
-        if service.spec.selector and any(selected.matches(labels) for labels in label_sets):
+        selector = selectors.of_labels(service.spec.selector)
+        if service.spec.selector and any(selector.matches(labels) for labels in label_sets):
             yield service.key
 
 

@@ -95,53 +95,55 @@ class _Packer:
 
     def pack(self) -> Packing:
         for endpoint_slice in self.existing:
-            self._keep(endpoint_slice)
+            self._keep_desired_endpoints(endpoint_slice)
         for name in sorted(self.update, key=lambda name: -len(self.update[name])):
-            self._fill(self.update[name])
+            self._fill_slice(self.update[name])
         while self.unplaced:
-            self._place_rest()
+            self._place_remaining()
         update = {name: tuple(endpoints) for name, endpoints in self.update.items()}
         return Packing(tuple(map(tuple, self.create)), update, tuple(self.delete))
 
-    def _keep(self, each: EndpointSlice) -> None:
+    def _keep_desired_endpoints(self, endpoint_slice: EndpointSlice) -> None:
         """Keep those endpoints of a slice that are still desired."""
-        kept = [
-            endpoint if found == endpoint else found  # an unchanged endpoint is not parsed again
-            for endpoint in each.endpoints
-            if (found := self.unplaced.pop(identity(endpoint), None)) is not None
+        endpoints = [
+            endpoint
+            if desired == endpoint
+            else desired  # an unchanged endpoint is not parsed again
+            for endpoint in endpoint_slice.endpoints
+            if (desired := self.unplaced.pop(identity(endpoint), None)) is not None
         ]
-        is_changed = tuple(kept) != each.endpoints
-        if is_changed and not kept:
-            self.delete.append(each.name)
-        elif is_changed or self.is_relabeled(each):
-            self.update[each.name] = kept
+        is_changed = tuple(endpoints) != endpoint_slice.endpoints
+        if is_changed and not endpoints:
+            self.delete.append(endpoint_slice.name)
+        elif is_changed or self.is_relabeled(endpoint_slice):
+            self.update[endpoint_slice.name] = endpoints
         else:
-            self.unchanged[each.name] = kept
+            self.unchanged[endpoint_slice.name] = endpoints
 
-    def _fill(self, endpoints: list[Endpoint]) -> None:
+    def _fill_slice(self, endpoints: list[Endpoint]) -> None:
         while self.unplaced and len(endpoints) < self.capacity:
             endpoints.append(self.unplaced.pop(next(iter(self.unplaced))))
 
-    def _place_rest(self) -> None:
+    def _place_remaining(self) -> None:
         """Put all remaining endpoints into one unchanged slice if they fit, otherwise into a new
         one.
         """
-        room = {
+        spare_by_slice = {
             name: self.capacity - len(endpoints) - len(self.unplaced)
             for name, endpoints in self.unchanged.items()
         }
         fitting = (
-            [name for name, spare in room.items() if spare >= 0]
+            [name for name, spare in spare_by_slice.items() if spare >= 0]
             if len(self.unplaced) < self.capacity
             else []
         )
         if fitting:
-            name = min(fitting, key=lambda name: room[name])
+            name = min(fitting, key=lambda name: spare_by_slice[name])
             self.update[name] = self.unchanged.pop(name)
-            self._fill(self.update[name])
+            self._fill_slice(self.update[name])
         else:
             self.create.append([])
-            self._fill(self.create[-1])
+            self._fill_slice(self.create[-1])
 
 
 def watch_bytes(endpoints: int, *, per_object: int, nodes: int, changes: int = 1) -> int:

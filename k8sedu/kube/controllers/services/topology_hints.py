@@ -86,19 +86,19 @@ def with_hints(endpoints: list[Endpoint], shares: Mapping[str, float]) -> list[E
     """Assign each endpoint to one zone. An endpoint serves its own zone, unless that zone has
     enough endpoints and another zone has too few.
     """
-    ready = [place for place, endpoint in enumerate(endpoints) if endpoint.conditions.ready]
-    wanted = allocations(len(ready), shares)
-    if wanted is None or any(endpoints[place].zone not in wanted for place in ready):
+    ready_indexes = [index for index, endpoint in enumerate(endpoints) if endpoint.conditions.ready]
+    targets = allocations(len(ready_indexes), shares)
+    if targets is None or any(endpoints[index].zone not in targets for index in ready_indexes):
         return endpoints
-    zones = {place: str(endpoints[place].zone) for place in ready}
-    _even_out(zones, wanted)
+    zones = {index: str(endpoints[index].zone) for index in ready_indexes}
+    _rebalance_zones(zones, targets)
     return [
         (
-            endpoint.evolve(hints={"forZones": [{"name": zones[place]}]})
-            if place in zones
+            endpoint.evolve(hints={"forZones": [{"name": zones[index]}]})
+            if index in zones
             else endpoint
         )
-        for place, endpoint in enumerate(endpoints)
+        for index, endpoint in enumerate(endpoints)
     ]
 
 
@@ -114,25 +114,27 @@ def with_distribution(endpoints: list[Endpoint], distribution: str) -> list[Endp
 
     Source: KEP-4444 (PreferClose, since 1.35 called PreferSameZone), KEP-3015 (PreferSameNode).
     """
-    return [_meant_for_its_place(endpoint, distribution) for endpoint in endpoints]
+    return [_add_locality_hints(endpoint, distribution) for endpoint in endpoints]
 
 
-def _meant_for_its_place(endpoint: Endpoint, distribution: str) -> Endpoint:
+def _add_locality_hints(endpoint: Endpoint, distribution: str) -> Endpoint:
     hints = {"forZones": [{"name": endpoint.zone}]} if endpoint.zone else {}
     if distribution == "PreferSameNode" and endpoint.node_name:
         hints["forNodes"] = [{"name": endpoint.node_name}]
     return endpoint.evolve(hints=hints) if hints else endpoint
 
 
-def _even_out(zones: dict[int, str], wanted: Mapping[str, Allocation]) -> None:
+def _rebalance_zones(zones: dict[int, str], targets: Mapping[str, Allocation]) -> None:
     """Move endpoints from the zones with the largest surplus to zones with too few."""
-    counts = {zone: list(zones.values()).count(zone) for zone in wanted}
+    counts = {zone: list(zones.values()).count(zone) for zone in targets}
     while True:
-        needy = next((zone for zone in sorted(wanted) if counts[zone] < wanted[zone].least), None)
-        rich = max(sorted(wanted), key=lambda zone: counts[zone] - wanted[zone].desired)
-        if needy is None or counts[rich] <= wanted[rich].least:
+        recipient = next(
+            (zone for zone in sorted(targets) if counts[zone] < targets[zone].least), None
+        )
+        donor = max(sorted(targets), key=lambda zone: counts[zone] - targets[zone].desired)
+        if recipient is None or counts[donor] <= targets[donor].least:
             return
-        place = max(place for place, zone in zones.items() if zone == rich)
-        zones[place] = needy
-        counts[rich] -= 1
-        counts[needy] += 1
+        index = max(index for index, zone in zones.items() if zone == donor)
+        zones[index] = recipient
+        counts[donor] -= 1
+        counts[recipient] += 1

@@ -49,8 +49,10 @@ def is_stale(claim: PersistentVolumeClaim, pod: Pod) -> bool:
     """Return whether a claim belongs to an earlier Pod with the same name. It will be deleted with
     that Pod, so the next Pod must wait.
     """
-    named = [owner for owner in claim.metadata.owner_references if _is_named(owner, pod)]
-    return bool(named) and named[0].uid != pod.metadata.uid
+    pod_references = [
+        owner for owner in claim.metadata.owner_references if _refers_by_name(owner, pod)
+    ]
+    return bool(pod_references) and pod_references[0].uid != pod.metadata.uid
 
 
 def has_other_controller(claim: PersistentVolumeClaim, stateful_set: StatefulSet, pod: Pod) -> bool:
@@ -60,31 +62,35 @@ def has_other_controller(claim: PersistentVolumeClaim, stateful_set: StatefulSet
     if not any(policy_of(stateful_set)):
         return False
     for owner in claim.metadata.owner_references:
-        mine = next((item for item in (stateful_set, pod) if _is_named(owner, item)), None)
-        if mine is None and owner.controller:
+        set_or_pod = next(
+            (item for item in (stateful_set, pod) if _refers_by_name(owner, item)), None
+        )
+        if set_or_pod is None and owner.controller:
             return True
-        if mine is not None and owner.uid != mine.metadata.uid:  # an earlier object of that name
+        if (
+            set_or_pod is not None and owner.uid != set_or_pod.metadata.uid
+        ):  # an earlier object of that name
             return True
     return False
 
 
 def has_right_owner(claim: PersistentVolumeClaim, stateful_set: StatefulSet, pod: Pod) -> bool:
     """Return whether the claim has exactly the owners that the retention policy requires."""
-    mine = [
+    references = [
         owner
         for owner in claim.metadata.owner_references
-        if _is_named(owner, stateful_set) or _is_named(owner, pod)
+        if _refers_by_name(owner, stateful_set) or _refers_by_name(owner, pod)
     ]
     uids = {stateful_set.metadata.uid, pod.metadata.uid}
-    if any(owner.uid not in uids for owner in mine):
+    if any(owner.uid not in uids for owner in references):
         # it belongs to an earlier StatefulSet or Pod with that name, and is deleted with it
         return True
     if has_other_controller(claim, stateful_set, pod):
-        return not mine
-    wanted = owner_of(stateful_set, pod)
-    required_uids = [wanted.metadata.uid] if wanted else []
-    actual_uids = [owner.uid for owner in mine]
-    return all(owner.controller for owner in mine) and actual_uids == required_uids
+        return not references
+    required_owner = owner_of(stateful_set, pod)
+    required_uids = [required_owner.metadata.uid] if required_owner else []
+    actual_uids = [owner.uid for owner in references]
+    return all(owner.controller for owner in references) and actual_uids == required_uids
 
 
 def with_right_owner(
@@ -94,13 +100,13 @@ def with_right_owner(
     owners = [
         owner
         for owner in claim.metadata.owner_references
-        if not (_is_named(owner, stateful_set) or _is_named(owner, pod))
+        if not (_refers_by_name(owner, stateful_set) or _refers_by_name(owner, pod))
     ]
-    wanted = owner_of(stateful_set, pod)
-    if wanted is not None and not has_other_controller(claim, stateful_set, pod):
-        owners.append(OwnerReference.of(controller_reference(wanted)))
+    required_owner = owner_of(stateful_set, pod)
+    if required_owner is not None and not has_other_controller(claim, stateful_set, pod):
+        owners.append(OwnerReference.of(controller_reference(required_owner)))
     return claim.evolve(metadata=claim.metadata.evolve(owner_references=tuple(owners)))
 
 
-def _is_named(owner: OwnerReference, api_object: ApiObject) -> bool:
+def _refers_by_name(owner: OwnerReference, api_object: ApiObject) -> bool:
     return (owner.kind, owner.name) == (api_object.KIND, api_object.name)
