@@ -6,5 +6,5 @@
 - `shell/`: runs a container's scripts; `file_modes`: the permissions that the scripts see
 - `image_servers/`: answers requests as the servers in these images do
 
-Every kubelet needs the single modules. `shell/` and `image_servers/` load on first use.
+Every kubelet imports the top-level modules. `shell/` and `image_servers/` load on first use.
 """

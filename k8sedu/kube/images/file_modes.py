@@ -31,14 +31,19 @@ from k8sedu.kube.kubelet.volumes import (
 
 FOLDER = 0o755
 FILE = 0o644
-OPEN, STICKY, GROUP = 0o777, 0o1000, 0o2000
-"""Every user can write to the folder of a volume; only the owner of a file in `/tmp` can remove it;
-new files in a folder belong to the folder's group.
-"""
+OPEN = 0o777
+"""Every user can write to the folder of a volume."""
+STICKY = 0o1000
+"""Only the owner of a file in such a folder, such as `/tmp`, can remove it."""
+GROUP = 0o2000
+"""The setgid bit: new files in a folder belong to the folder's group."""
 LETTERS = "rwxrwxrwx"
 READ = 4
 WRITE = 2
 RUN = 1
+_ACCESS_BITS = {"r": READ, "w": WRITE, "x": RUN, "X": RUN}
+_SHIFTS = {"u": 6, "g": 3, "o": 0}
+"""The position in a mode of the three bits for the user, the group and others."""
 SPECIAL_FOLDERS = {"/root": 0o700, **dict.fromkeys(("/dev/shm", "/tmp", "/var/tmp"), OPEN | STICKY)}
 """Folder of an image or a node → its mode, if that is not the usual one."""
 
@@ -61,12 +66,16 @@ def mode_of(files: Files, site: Site, path: str, *, is_folder: bool) -> int:
     is_shared = files.shared_group(site, spot) is not None
     if _is_from_objects(site, spot) and not is_folder:
         is_private = _is_token(spot) and (is_shared or _common_user(site) is not None)
-        return (0o600 if is_private else _asked(spot)) | 0o440 * is_shared
+        base_mode = 0o600 if is_private else _asked(spot)
+        return (base_mode | 0o440) if is_shared else base_mode  # `fsGroup` adds read access
     mode = files.modes.get((spot.place, spot.path))
     if mode is None:
-        mode = _folder_mode(files, site, spot, path) | GROUP * is_shared if is_folder else FILE
+        mode = _folder_mode(files, site, spot, path) if is_folder else FILE
+        if is_folder and is_shared:
+            mode |= GROUP
     if is_shared and _is_inherited(files, site, spot):
-        return mode | (GROUP | 0o770 if is_folder else 0o660)
+        group_access = (GROUP | 0o770) if is_folder else 0o660
+        return mode | group_access
     return mode
 
 
@@ -133,9 +142,12 @@ def permits(files: Files, site: Site, path: str, access: int, *, is_folder: bool
     account = account_of(site.pod, site.container)
     user, group = owner_of(site, path, files)
     if user == account.user:
-        return bool(mode >> 6 & access)
-    shift = 3 if group in account.groups else 0
-    return bool(mode >> shift & access)
+        shift = _SHIFTS["u"]
+    elif group in account.groups:
+        shift = _SHIFTS["g"]
+    else:
+        shift = _SHIFTS["o"]
+    return bool((mode >> shift) & access)
 
 
 def is_known(files: Files, site: Site, path: str) -> bool:
@@ -204,7 +216,7 @@ def text_of(mode: int, kind: str = "-") -> str:
     >>> text_of(0o640), text_of(0o1777, "d"), text_of(0o2775, "d")
     ('-rw-r-----', 'drwxrwxrwt', 'drwxrwsr-x')
     """
-    letters = [letter if mode & 0o400 >> place else "-" for place, letter in enumerate(LETTERS)]
+    letters = [letter if mode & (0o400 >> place) else "-" for place, letter in enumerate(LETTERS)]
     if mode & GROUP:
         letters[5] = "s" if letters[5] == "x" else "S"
     if mode & STICKY:
@@ -222,12 +234,19 @@ def changed_mode(mode: int, word: str) -> int | None:
         return int(word, 8)
     for part in word.split(","):
         sign = next((letter for letter in part if letter in "+-="), "")
-        who, _, what = part.partition(sign) if sign else ("", "", "")
-        if not sign or set(who) - set("ugoa") or set(what) - set("rwxXst"):
+        if not sign:
             return None
-        bits = sum({"r": 4, "w": 2, "x": 1, "X": 1}.get(letter, 0) for letter in set(what))
+        who, _, what = part.partition(sign)
+        if set(who) - set("ugoa") or set(what) - set("rwxXst"):
+            return None
+        bits = sum(_ACCESS_BITS.get(letter, 0) for letter in set(what))
         groups = "ugo" if not who or "a" in who else who
-        mask = sum(bits << {"u": 6, "g": 3, "o": 0}[group] for group in groups)
-        whole = sum(7 << {"u": 6, "g": 3, "o": 0}[group] for group in groups)
-        mode = mode | mask if sign == "+" else mode & ~mask if sign == "-" else mode & ~whole | mask
+        mask = sum(bits << _SHIFTS[group] for group in groups)
+        if sign == "+":
+            mode |= mask
+        elif sign == "-":
+            mode &= ~mask
+        else:
+            cleared_bits = sum(0o7 << _SHIFTS[group] for group in groups)
+            mode = (mode & ~cleared_bits) | mask
     return mode

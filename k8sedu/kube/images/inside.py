@@ -151,7 +151,7 @@ class Inside(NamedTuple):
 
     def may(self, word: str, access: int) -> bool:
         """Return whether the user may reach an existing file or folder, and `READ` or `WRITE` it.
-        If a refusal would rest on a guess, the user may, and gets a notice.
+        If a refusal would depend on a guess, allow the access and show a notice.
         """
         if not self.files.is_detailed or is_allowed(self.site, "DAC_OVERRIDE"):
             return True
@@ -159,6 +159,7 @@ class Inside(NamedTuple):
         if f"{path}/".startswith(MADE_BY_RUNTIME):
             return True
         is_folder = self.content(path) is None
+        # Check the file, then each folder above it. The loop stops at the first one that refuses.
         while path and permits(self.files, self.site, path, access, is_folder=is_folder):
             path = path.rpartition("/")[0]
             access = RUN
@@ -197,8 +198,9 @@ class Inside(NamedTuple):
         >>> Inside(Site(Pod(), Container(), "1"), Files(), {}, folder="/data").path("../tmp/x")
         '/tmp/x'
         """
-        end = "/" * (len(word) > 1 and word.endswith("/"))
-        return f"/{normpath(f'{self.folder}/{word}' if not word.startswith('/') else word).lstrip('/')}{end}"
+        absolute = word if word.startswith("/") else f"{self.folder}/{word}"
+        trailing_slash = "/" if len(word) > 1 and word.endswith("/") else ""
+        return "/" + normpath(absolute).lstrip("/") + trailing_slash
 
     def read(self, word: str) -> str | None:
         """Return the content of a file, or None if it is missing or the user may not read it."""
@@ -259,12 +261,13 @@ class Inside(NamedTuple):
             "\t".join([alias["ip"], *alias.get("hostnames", ())]) + "\n"
             for alias in spec.document().get("hostAliases") or ()
         )
-        return (
-            "# Kubernetes-managed hosts file.\n127.0.0.1\tlocalhost\n"
-            f"{IPV6_HOSTS * self.files.is_detailed}{self.address}\t{own}{name}\n"
-            + f"\n# Entries added by HostAliases.\n{aliases}"
-            * bool(aliases)
-        )
+        text = "# Kubernetes-managed hosts file.\n127.0.0.1\tlocalhost\n"
+        if self.files.is_detailed:
+            text += IPV6_HOSTS
+        text += f"{self.address}\t{own}{name}\n"
+        if aliases:
+            text += f"\n# Entries added by HostAliases.\n{aliases}"
+        return text
 
     def has_folder(self, word: str) -> bool:
         """Return whether this folder exists."""
@@ -272,25 +275,25 @@ class Inside(NamedTuple):
         is_mount = any(
             mount.mount_path.rstrip("/") == path for mount in self.site.container.volume_mounts
         )
-        is_usual = path[1:] in folders(self.site.container.image) or path in {
-            f"/proc/{process.pid}" for process in self.processes
-        }
-        return (
-            not path
-            or (is_mount and self.content(path) is None)
-            or f"{path}/" in self._made_at_start()
-            or is_usual
-            or self.files.read(self.site, f"{path}/") is not None
-            or bool(self.names(path))
-        )
+        if not path or (is_mount and self.content(path) is None):
+            return True
+        if f"{path}/" in self._made_at_start() or path[1:] in folders(self.site.container.image):
+            return True
+        if any(path == f"/proc/{process.pid}" for process in self.processes):
+            return True
+        # An empty folder is stored as a path that ends with a slash.
+        return self.files.read(self.site, f"{path}/") is not None or bool(self.names(path))
 
     def names(self, word: str) -> list[str]:
         """Return the names in a folder."""
         path = self.path(word)
-        top = f"{path.rstrip('/')}/"
-        made = (each[len(top) :] for each in self._made_at_start() if each.startswith(top))
-        names = {*self.files.under(self.site, path), *(each.partition("/")[0] for each in made)}
-        names.update(folders(self.site.container.image) if path == "/" else ())
+        prefix = f"{path.rstrip('/')}/"
+        names = set(self.files.under(self.site, path))
+        for runtime_path in self._made_at_start():
+            if runtime_path.startswith(prefix):
+                names.add(runtime_path.removeprefix(prefix).partition("/")[0])
+        if path == "/":
+            names.update(folders(self.site.container.image))
         return sorted(filter(None, names))
 
     def _made_at_start(self) -> tuple[str, ...]:

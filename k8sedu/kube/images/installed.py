@@ -119,7 +119,8 @@ def lacks(container: Container, program: str) -> bool:
     from k8sedu.kube.images.shell.builtin_commands import BUILTINS
     from k8sedu.kube.images.shell.tools import TOOLS
 
-    image, folder, name = short_name(container.image), *program.rpartition("/")[::2]
+    image = short_name(container.image)
+    folder, _, name = program.rpartition("/")
     if " " in program or (image in EMPTY and name != image):
         return True
     if system_of(container.image) in {"alpine", "busybox"} and name in {"bash", "zsh"}:
@@ -152,7 +153,6 @@ def not_found(program: str) -> str:
     >>> not_found("cat /ok")
     'exec: "cat /ok": stat cat /ok: no such file or directory'
     """
-    return (
-        f'exec: "{program}":'
-        f" {f'stat {program}: no such file or directory' if '/' in program else 'executable file not found in $PATH'}"
-    )
+    if "/" in program:
+        return f'exec: "{program}": stat {program}: no such file or directory'
+    return f'exec: "{program}": executable file not found in $PATH'

@@ -19,7 +19,8 @@ from k8sedu.kube.images.known_images.systems import security_of
 from k8sedu.kube.images.known_images.users import account_of
 from k8sedu.kube.kubelet.volumes import Site, spot_of
 
-DISK_KIB, MEMORY_KIB = 100 * 2**20, 8 * 2**20
+DISK_KIB = 100 * 2**20
+MEMORY_KIB = 8 * 2**20
 """The disk space and the memory of each simulated node, in KiB."""
 CAPABILITIES = (
     "CHOWN", "DAC_OVERRIDE", "DAC_READ_SEARCH", "FOWNER", "FSETID", "KILL", "SETGID", "SETUID",
@@ -85,7 +86,7 @@ def capabilities(container: Container) -> int:
     """
     security = container.security_context or {}
     asked = security.get("capabilities") or {}
-    # The container runtime ignores the case of these names. With the prefix CAP_, it ignores them.
+    # The container runtime accepts these names in any case, but not with the prefix CAP_.
     dropped = {name.upper() for name in asked.get("drop") or ()}
     added = {name.upper() for name in asked.get("add") or ()}
     first = set(CAPABILITIES) if "ALL" in added else USUAL
@@ -102,7 +103,8 @@ def limits(container: Container) -> dict[str, str]:
     >>> [text.strip() for text in files.values()]
     ['70000 100000', 'max']
     """
-    cpu, memory = (container.resources.limits.get(name) for name in ("cpu", "memory"))
+    cpu = container.resources.limits.get("cpu")
+    memory = container.resources.limits.get("memory")
     return {
         "/sys/fs/cgroup/cpu.max": f"{100 * cpu.milli_value if cpu else 'max'} 100000\n",
         "/sys/fs/cgroup/memory.max": f"{memory.value if memory else 'max'}\n",
@@ -118,14 +120,16 @@ def status(pod: Pod, container: Container, *, pid: int, name: str) -> str:
     is_filtered = profile != "Unconfined" and not security.get("privileged")
     own = 0 if user else bits
     sets = {"Inh": 0, "Prm": own, "Eff": own, "Bnd": bits, "Amb": 0}
-    return (
-        f"Name:\t{name}\nState:\tS (sleeping)\nPid:\t{pid}\nPPid:\t0\n"
-        f"Uid:\t{user}\t{user}\t{user}\t{user}\n"
-        f"Gid:\t{group}\t{group}\t{group}\t{group}\nGroups:\t{' '.join(map(str, groups))}\n"
-        + "".join(f"Cap{kind}:\t{value:016x}\n" for kind, value in sets.items())
-        + f"NoNewPrivs:\t{int(security.get('allowPrivilegeEscalation') is False)}\n"
-        + f"Seccomp:\t{FILTERED if is_filtered else 0}\n"
-    )
+    no_new_privileges = 1 if security.get("allowPrivilegeEscalation") is False else 0
+    lines = [f"Name:\t{name}", "State:\tS (sleeping)", f"Pid:\t{pid}", "PPid:\t0"]
+    # The real, effective, saved and file system IDs are all the same.
+    lines.append(f"Uid:\t{user}\t{user}\t{user}\t{user}")
+    lines.append(f"Gid:\t{group}\t{group}\t{group}\t{group}")
+    lines.append(f"Groups:\t{' '.join(map(str, groups))}")
+    lines += [f"Cap{kind}:\t{value:016x}" for kind, value in sets.items()]
+    lines.append(f"NoNewPrivs:\t{no_new_privileges}")
+    lines.append(f"Seccomp:\t{FILTERED if is_filtered else 0}")
+    return "".join(f"{line}\n" for line in lines)
 
 
 def file(site: Site, path: str, processes: Mapping[int, str]) -> str | None:

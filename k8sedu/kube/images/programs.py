@@ -130,7 +130,10 @@ def is_prompt(container: Container) -> bool:
 
 def _perl(words: Words) -> Behavior | None:
     asked = BPI.search(words[-1]) if words else None
-    return Behavior(runs=(Run(0),), prints=((0, pi(int(asked[1]))),)) if asked is not None else None
+    if asked is None:
+        return None
+    digits = int(asked[1])
+    return Behavior(runs=(Run(0),), prints=((0, pi(digits)),))
 
 
 def _agnhost(words: Words) -> Behavior | None:
@@ -151,13 +154,13 @@ def _stress(words: Words) -> Behavior | None:
     """Simulate `stress`, which uses the amounts of memory and CPU in its arguments."""
     options = {name.lstrip("-"): value for name, value in pairwise(words) if name.startswith("-")}
     try:
-        processes, bytes_per_process = (
-            int(options.get("vm", options.get("m", "0"))),
-            _bytes(options.get("vm-bytes", "256M")),
-        )
+        processes = int(options.get("vm", options.get("m", "0")))
+        bytes_per_process = _bytes(options.get("vm-bytes", "256M"))
         cpus = int(options.get("cpus", options.get("cpu", options.get("c", "0"))))
         time = options.get("timeout", options.get("t", ""))
-        runs = (Run(duration_ms(time + "s" * time.isdecimal())),) if time else (Run(),)
+        if time.isdecimal():
+            time += "s"
+        runs = (Run(duration_ms(time)),) if time else (Run(),)
         memory = processes * bytes_per_process + _bytes(options.get("mem-total", "0"))
     except (ValueError, QuantityError, TimeError):
         return None
@@ -191,13 +194,14 @@ def pi(digits: int) -> str:
     >>> pi(20)
     '3.1415926535897932385'
     """
-    unit = 10 ** (digits + 10)
-    rounded = 4 * (4 * _arctan(5, unit) - _arctan(239, unit)) + 5 * 10**10
+    unit = 10 ** (digits + 10)  # fixed-point arithmetic, with extra digits against rounding errors
+    scaled_pi = 4 * (4 * _arctan(5, unit) - _arctan(239, unit))
+    rounded = scaled_pi + 5 * 10**10  # half of the last digit that is kept
     return f"3.{str(rounded)[1:digits]}"
 
 
 def _arctan(inverse: int, one: int) -> int:
-    """Return the arc tangent of 1 / inverse, in units of 1 / one."""
+    """Return the arc tangent of 1 / inverse as a fixed-point number, from its Taylor series."""
     power = one // inverse
     total = 0
     for odd in count(1, 2):

@@ -103,28 +103,41 @@ def read_call(words: list[str], *, redirected_to: str = "") -> Call | None:
     """
     program = words[0]
     options, urls = _options(program, words[1:])
-    match = URL.fullmatch(redirected_to or next(iter([*urls, *options.get("url", [])]), ""))
-    if match is None or int(match[3] or 0) > LAST_PORT:
+    match = URL.fullmatch(redirected_to or _first_url(options, urls))
+    if match is None:
         return None
-    scheme = (match[1] or "http").lower()
-    host = match[2]
-    port = int(match[3] or PORTS[scheme])
-    target = match[4] or "/"
+    scheme, host, port_text, target = match.groups("")
+    if int(port_text or 0) > LAST_PORT:
+        return None
+    scheme = scheme.lower() or "http"
+    port = int(port_text or PORTS[scheme])
     headers = {"user-agent": PROGRAMS[program], "accept": "*/*"}
     for line in options.get("header", ()):
         name, _, value = line.partition(":")
         headers[name.strip().lower()] = value.strip()
     body = "&".join(text for name in DATA for text in options.get(name, ()))
     body = "" if redirected_to else body
-    method = "HEAD" if "head" in options or "spider" in options else "POST" if body else "GET"
     request = HttpRequest(
         f"/{target.lstrip('/')}",
-        next(iter(options.get("request", ())), method),
-        host=f"{host}:{match[3]}" if match[3] else host,
+        _choose_method(options, body),
+        host=f"{host}:{port_text}" if port_text else host,
         headers=headers,
         body=body,
     )
     return Call(program, scheme, host, port, request, options)
+
+
+def _first_url(options: dict[str, list[str]], operands: list[str]) -> str:
+    urls = [*operands, *options.get("url", [])]
+    return urls[0] if urls else ""
+
+
+def _choose_method(options: dict[str, list[str]], body: str) -> str:
+    if methods := options.get("request"):
+        return methods[0]
+    if "head" in options or "spider" in options:
+        return "HEAD"
+    return "POST" if body else "GET"
 
 
 def usage_error(words: list[str]) -> Output | None:
@@ -134,7 +147,7 @@ def usage_error(words: list[str]) -> Output | None:
     [2, 3, 1]
     """
     options, urls = _options(words[0], words[1:])
-    url = next(iter([*urls, *options.get("url", [])]), "")
+    url = _first_url(options, urls)
     if error := _wrong_option(words[0], options):
         return error
     if not url:
@@ -181,7 +194,9 @@ def call_notices(call: Call) -> tuple[str, ...]:
         value for name in ("data", "data-binary", "header") for value in call.options.get(name, ())
     )
     ignored += [f"the file {value}" for value in values if value.startswith("@")]
-    return (f'this simulation ignores {", ".join(ignored)} in "{call.program}"',) * bool(ignored)
+    if not ignored:
+        return ()
+    return (f'this simulation ignores {", ".join(ignored)} in "{call.program}"',)
 
 
 def wrong_authority(words: list[str], inside: Inside) -> Output | None:
@@ -205,7 +220,8 @@ def further_urls(words: list[str]) -> list[str]:
     """
     if words[0] not in PROGRAMS:
         return []
-    return _options(words[0], words[1:])[1][1:]
+    _, urls = _options(words[0], words[1:])
+    return urls[1:]
 
 
 def _options(program: str, words: list[str]) -> tuple[dict[str, list[str]], list[str]]:
@@ -252,22 +268,32 @@ def printed(call: Call, response: HttpResponse) -> tuple[str, str, int]:
     options = call.options
     head = response.head.replace("\r\n", "\n")
     if call.program == "wget":
-        # `-S` is short for `--server-response` here, and for `--show-error` in curl.
-        shows_head = "server-response" in options or "show-error" in options
-        if response.status >= FIRST_ERROR:
-            line = head.partition("\n")[0]
-            return "", f"  {line}\n" * shows_head + f"wget: server returned error: {line}\n", 1
-        shown = "".join(f"  {line}\n" for line in head.splitlines() if line)
-        return "" if "spider" in options else response.body, shown * shows_head, 0
+        return _format_wget_response(call, response, head)
     if "fail" in options and response.status >= FIRST_ERROR:
         error = f"curl: (22) The requested URL returned error: {response.status}\n"
         return written_out(call, response), "" if _is_silent(options) else error, 22
     text = "" if call.request.method == "HEAD" else response.body
-    text = head + text if "include" in options or "head" in options else text
+    if "include" in options or "head" in options:
+        text = head + text
     written = written_out(call, response)
     if options.get("output", ["-"])[0] != "-" and written:
         written = f"{END_OF_PAGE}{written}"
-    return text + written, _conversation(call, response) * ("verbose" in options), 0
+    verbose_log = _conversation(call, response) if "verbose" in options else ""
+    return text + written, verbose_log, 0
+
+
+def _format_wget_response(call: Call, response: HttpResponse, head: str) -> tuple[str, str, int]:
+    # `-S` is short for `--server-response` here, and for `--show-error` in curl.
+    shows_head = "server-response" in call.options or "show-error" in call.options
+    if response.status >= FIRST_ERROR:
+        status_line = head.partition("\n")[0]
+        error = f"wget: server returned error: {status_line}\n"
+        if shows_head:
+            error = f"  {status_line}\n{error}"
+        return "", error, 1
+    page = "" if "spider" in call.options else response.body
+    indented_head = "".join(f"  {line}\n" for line in head.splitlines() if line)
+    return page, indented_head if shows_head else "", 0
 
 
 def with_progress(call: Call, output: Output, address: str) -> Output:
@@ -329,13 +355,17 @@ def written_out(call: Call, response: HttpResponse | None, *, takes_ms: int = 0)
     """
     form = "".join(call.options.get("write-out", ())) if call.program == "curl" else ""
     response = response or HttpResponse("", 0, "")
+    status_code = f"{response.status:03}"
+    size = len(response.body.encode(errors="surrogateescape"))
+    url = f"{call.scheme}://{call.request.host}{call.request.target}"
+    total_s = (takes_ms + 2) / 1000
     known = {
-        "http_code": f"{response.status:03}",
-        "response_code": f"{response.status:03}",
+        "http_code": status_code,
+        "response_code": status_code,
         "content_type": response.kind,
-        "size_download": str(len(response.body.encode(errors="surrogateescape"))),
-        "url_effective": f"{call.scheme}://{call.request.host}{call.request.target}",
-        "time_total": f"{(takes_ms + 2) / 1000:.3f}",
+        "size_download": str(size),
+        "url_effective": url,
+        "time_total": f"{total_s:.3f}",
     }
     text = re.sub(r"%\{(\w+)\}", lambda found: known.get(found[1], ""), form)
     return text.replace("\\n", "\n").replace("\\t", "\t")
@@ -347,12 +377,11 @@ def _conversation(call: Call, response: HttpResponse) -> str:
     asked = [f"{request.method} {request.target} HTTP/1.1"]
     headers = {"host": request.host, **request.headers}
     asked += [f"{name.title()}: {value}" for name, value in headers.items()]
-    lines = [
-        f"* Connected to {call.host} port {call.port}",
-        *(f"> {line}" for line in (*asked, "")),
-        *(f"< {line}" for line in response.head.replace("\r", "").split("\n")[:-1]),
-        f"* Connection #0 to host {call.host} left intact",
-    ]
+    response_lines = response.head.replace("\r", "").split("\n")[:-1]
+    lines = [f"* Connected to {call.host} port {call.port}"]
+    lines += [f"> {line}" for line in (*asked, "")]
+    lines += [f"< {line}" for line in response_lines]
+    lines.append(f"* Connection #0 to host {call.host} left intact")
     return "".join(f"{line}\n" for line in lines)
 
 

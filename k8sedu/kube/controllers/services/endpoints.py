@@ -123,7 +123,7 @@ class EndpointsController:
             new_annotations = with_time(
                 {OVER_CAPACITY: "truncated"} if is_truncated else {}, changed_at
             )
-            yield from self._write(service, old, limited, new_annotations, now_ms)
+            yield from self._write_endpoints(service, old, limited, new_annotations, now_ms)
 
     def _delete_endpoints(self, old: Endpoints | None, now_ms: int) -> Iterator[str]:
         """Delete the Endpoints of a deleted Service, even if you wrote them by hand."""
@@ -140,7 +140,7 @@ class EndpointsController:
                 return
             yield f"delete endpoints {old.key}"
 
-    def _write(
+    def _write_endpoints(
         self,
         service: Service,
         old: Endpoints | None,

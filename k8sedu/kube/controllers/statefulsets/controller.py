@@ -4,7 +4,7 @@ The controller does not need to remember the Pods that it has just created. The 
 derived from its ordinal, and the API server rejects a second Pod with the same name. So a sync with
 an outdated cache fails without harm and is retried.
 
-`statefulset_plan` decides. This module reads the actual state and carries out the decisions. It
+The module `plan` decides. This module reads the actual state and carries out the decisions. It
 creates a claim before its Pod, and never deletes a claim.
 
 Source: kubernetes 1.35, pkg/controller/statefulset (stateful_set.go, stateful_set_control.go,
@@ -98,7 +98,8 @@ class StatefulSetController:
         events: EventRecorder | None = None,
         several_unavailable: bool = False,
     ) -> None:
-        self.server, self.control = server, PodControl(server, events)
+        self.server = server
+        self.control = PodControl(server, events)
         self.several_unavailable = several_unavailable
         self.sets = Informer(
             server, StatefulSet, indexes={"namespace": lambda found: [found.namespace]}
@@ -107,7 +108,9 @@ class StatefulSetController:
             server, ControllerRevision, indexes={"owner": owner_index, "unmanaged": orphan_index}
         )
         self.claims = Informer(server, PersistentVolumeClaim)
-        self.pods = Informer(server, Pod, indexes={"owner": owner_index, "stray": _parent_of_stray})
+        self.pods = Informer(
+            server, Pod, indexes={"owner": owner_index, "orphans": _parent_of_stray}
+        )
         self.loop = Loop(self.sync, self.sets, self.revisions, self.claims, self.pods)
         self.sets.handlers.append(lambda change: self.loop.queue.add(change.object.key))
         self.pods.handlers.append(self._on_change)
@@ -125,8 +128,9 @@ class StatefulSetController:
                 and pod.controller.kind == StatefulSet.KIND
             ):
                 self.loop.queue.add(f"{pod.namespace}/{pod.controller.name}")
-        for key in _parent_of_stray(change.new) if change.new is not None else ():
-            self.loop.queue.add(key)
+        if change.new is not None:
+            for key in _parent_of_stray(change.new):
+                self.loop.queue.add(key)
 
     # -- reading -----------------------------------------------------------------------------------
 
@@ -137,16 +141,15 @@ class StatefulSetController:
             return
         candidates = (
             *self.pods.cache.by("owner", stateful_set.metadata.uid),
-            *self.pods.cache.by("stray", key),
+            *self.pods.cache.by("orphans", key),
         )
         claims = claim(stateful_set, selectors.of(stateful_set.spec.selector), candidates)
         yield from write_claims(self.server, stateful_set, claims)
         pods = (*claims.kept, *claims.adopted)
         known = yield from self._revisions_of(stateful_set)
         update, collisions = update_revision(self.server, stateful_set, known, now_ms=now_ms)
-        current = next(
-            (pod for pod in known if pod.name == stateful_set.status.current_revision), update
-        )
+        current_name = stateful_set.status.current_revision
+        current = next((revision for revision in known if revision.name == current_name), update)
         members = members_of(
             stateful_set,
             (current, update),
@@ -186,11 +189,9 @@ class StatefulSetController:
         self, stateful_set: StatefulSet, pods: Sequence[Pod]
     ) -> dict[str, PersistentVolumeClaim]:
         """Return the claims of the existing Pods, and any existing claims of missing Pods."""
-        numbers = (
-            {*map(ordinal_of, pods), *next_ordinals(stateful_set, len(pods))}
-            if stateful_set.spec.volume_claim_templates
-            else set()
-        )
+        if not stateful_set.spec.volume_claim_templates:
+            return {}
+        numbers = {*map(ordinal_of, pods), *next_ordinals(stateful_set, len(pods))}
         names = (
             claim_name(template.name, stateful_set, number)
             for template in stateful_set.spec.volume_claim_templates
@@ -221,7 +222,8 @@ class StatefulSetController:
         for step in steps(members):
             if refusal is not None and step.act != done[-1].act:
                 break
-            pods += step.act in {"create", "delete"}
+            if step.act in {"create", "delete"}:
+                pods += 1
             if pods > self.control.within_burst(pods):
                 break
             done.append(step)
@@ -237,7 +239,7 @@ class StatefulSetController:
     def _do(self, members: Members, step: Step, now_ms: int) -> Iterator[str]:
         """Carry out one step, and record an event."""
         stateful_set = members.found
-        (act, pod) = step
+        act, pod = step
         if act == "claim":
             yield from self._create_claims(stateful_set, pod, now_ms)
         if act in {"claim", "own"}:
@@ -279,7 +281,7 @@ class StatefulSetController:
 
     def _delete(self, _: Members, pod: Pod, now_ms: int) -> Iterator[str]:
         self.server.delete(Pod, pod.name, namespace=pod.namespace, now_ms=now_ms)
-        yield from ()
+        yield from ()  # a generator like the other two writes, but it has no actions on claims
 
     # -- claims ------------------------------------------------------------------------------------
 
@@ -291,11 +293,8 @@ class StatefulSetController:
         for wanted in claims_of(stateful_set, ordinal_of(pod)):
             there = self.claims.cache.get(wanted.key)
             if there is not None:
-                problems += (
-                    [f"pvc {wanted.name} is being deleted"]
-                    if there.metadata.deletion_timestamp
-                    else []
-                )
+                if there.metadata.deletion_timestamp:
+                    problems.append(f"pvc {wanted.name} is being deleted")
                 continue
             try:
                 self.server.create(wanted, now_ms=now_ms)
@@ -349,7 +348,9 @@ class StatefulSetController:
         fails: bool = False,
     ) -> None:
         reason = f"{'Failed' if fails else 'Successful'}{verb.title()}"
-        self.control.record_event(stateful_set, reason, f"{verb.title()} {message}", now_ms)
+        self.control.record_event(
+            stateful_set, reason, f"{verb.title()} {message}", now_ms, warns=fails
+        )
 
     # -- the status --------------------------------------------------------------------------------
 
@@ -387,12 +388,14 @@ def status_of(
     update = members.update.name
     ready = [pod for pod in pods if pod.status.phase == "Running" and is_ready(pod)]
     staying = [pod.labels.get(POD_REVISION) for pod in pods if not pod.metadata.deletion_timestamp]
+    available_count = sum(map(members.is_available, ready))
+    current_count = max(0, staying.count(current) - replaced)
     status = StatefulSetStatus(
         observed_generation=stateful_set.metadata.generation,
         replicas=len(pods),
         ready_replicas=len(ready),
-        available_replicas=sum(map(members.is_available, ready)),
-        current_replicas=max(0, staying.count(current) - replaced),
+        available_replicas=available_count,
+        current_replicas=current_count,
         updated_replicas=staying.count(update),
         current_revision=current,
         update_revision=update,

@@ -58,6 +58,7 @@ class Members(NamedTuple):
     """The Pods of a StatefulSet, with everything needed to plan the next steps."""
 
     found: StatefulSet
+    """The StatefulSet that the Pods belong to."""
     current: ControllerRevision
     """The revision before the update."""
     update: ControllerRevision
@@ -136,7 +137,9 @@ def draft(
     """Return the Pod to create for an ordinal. Below the partition it has the old template, so that
     a partial update stays partial.
     """
-    revision = revisions[ordinal >= ordinals_of(stateful_set).start + partition_of(stateful_set)]
+    current, update = revisions
+    first_updated = ordinals_of(stateful_set).start + partition_of(stateful_set)
+    revision = update if ordinal >= first_updated else current
     return Pod.of(pod_at(stateful_set, ordinal, template_of(revision), revision.name))
 
 
@@ -164,14 +167,14 @@ def steps(members: Members) -> Iterator[Step]:
     )
     first = _first_lost(members)
     for pod in members.condemned:
-        if members.is_ordered and (
-            pod.metadata.deletion_timestamp or not (members.is_available(pod) or pod is first)
-        ):
+        is_terminating = bool(pod.metadata.deletion_timestamp)
+        if members.is_ordered:
+            # Delete one Pod at a time. An unavailable one may go only if all before it are healthy.
+            if not is_terminating and (members.is_available(pod) or pod is first):
+                yield Step("delete", pod)
             return
-        if not pod.metadata.deletion_timestamp:
+        if not is_terminating:
             yield Step("delete", pod)
-            if members.is_ordered:
-                return
     if members.found.spec.update_strategy.type != "OnDelete":
         yield from (Step("replace", pod) for pod in replaced(members))
 
@@ -184,7 +187,7 @@ def _kept(members: Members, pod: Pod) -> Generator[Step, None, bool]:
         if not is_leaving:
             yield Step("delete", pod)
         return False
-    if not phase:
+    if not phase:  # a draft: the Pod does not exist yet
         if not _waits_for_claims(members, pod):
             yield Step("create", pod)
         return False
@@ -212,7 +215,8 @@ def replaced(members: Members) -> Sequence[Pod]:
     """Return the Pods that the update deletes now. Without `maxUnavailable` it is at most one, and
     only if all Pods with higher ordinals have the new template and are available.
     """
-    targets = members.replicas[partition_of(members.found) :][::-1]
+    partition = partition_of(members.found)
+    targets = list(reversed(members.replicas[partition:]))
     if members.several_unavailable:
         return _several_replaced(members, targets)
     for pod in targets:
@@ -249,9 +253,8 @@ def _waits_for_claims(members: Members, pod: Pod) -> bool:
     """Return whether the garbage collector is about to delete a claim that a new Pod would
     reuse.
     """
-    return policy_of(members.found)[1] and any(
-        is_stale(claim, pod) for claim in _claims(members, pod)
-    )
+    _, deletes_when_scaled = policy_of(members.found)
+    return deletes_when_scaled and any(is_stale(claim, pod) for claim in _claims(members, pod))
 
 
 def _has_right_claims(members: Members, pod: Pod) -> bool:

@@ -90,7 +90,8 @@ def dns_name(found: StatefulSet, ordinal: int, domain: str = "cluster.local") ->
     ... )
     'web-1.nginx.foo.svc.cluster.local'
     """
-    return f"{found.name}-{ordinal}.{found.spec.service_name}.{found.namespace or 'default'}.svc.{domain}"
+    namespace = found.namespace or "default"
+    return f"{found.name}-{ordinal}.{found.spec.service_name}.{namespace}.svc.{domain}"
 
 
 def claims_of(stateful_set: StatefulSet, ordinal: int) -> Iterator[PersistentVolumeClaim]:
@@ -147,11 +148,13 @@ def has_identity(stateful_set: StatefulSet, pod: Pod) -> bool:
     """
     ordinal = ordinal_of(pod)
     claims = {volume.name: volume.persistent_volume_claim for volume in pod.spec.volumes}
-    return pod.labels.get(POD_NAME) == pod.name and all(
-        (claim := claims.get(template.name)) is not None
-        and claim.claim_name == claim_name(template.name, stateful_set, ordinal)
-        for template in stateful_set.spec.volume_claim_templates
-    )
+    if pod.labels.get(POD_NAME) != pod.name:
+        return False
+    for template in stateful_set.spec.volume_claim_templates:
+        claim = claims.get(template.name)
+        if claim is None or claim.claim_name != claim_name(template.name, stateful_set, ordinal):
+            return False
+    return True
 
 
 def with_identity(stateful_set: StatefulSet, pod: Pod) -> Pod:
@@ -160,6 +163,7 @@ def with_identity(stateful_set: StatefulSet, pod: Pod) -> Pod:
     labels = {**pod.labels, POD_NAME: pod.name, POD_INDEX: str(ordinal)}
     volumes = volumes_of(stateful_set, ordinal, PodTemplateSpec(spec=pod.spec))
     document = {**pod.document(), "metadata": pod.metadata.evolve(labels=labels).document()}
-    return Pod.of(
-        {**document, "spec": {**pod.spec.document(), **({"volumes": volumes} if volumes else {})}}
-    )
+    spec = pod.spec.document()
+    if volumes:
+        spec = {**spec, "volumes": volumes}
+    return Pod.of({**document, "spec": spec})

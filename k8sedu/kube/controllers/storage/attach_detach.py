@@ -21,7 +21,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Any
+from typing import Any, Literal
 
 from k8sedu.kube.api.conditions import is_true
 from k8sedu.kube.api.matching.taints import OUT_OF_SERVICE
@@ -82,10 +82,8 @@ class AttachDetachController:
         self.server = server
         self.events = events
         self.nodes = Informer(server, Node)
-        self.claims, self.volumes = (
-            Informer(server, PersistentVolumeClaim),
-            Informer(server, PersistentVolume),
-        )
+        self.claims = Informer(server, PersistentVolumeClaim)
+        self.volumes = Informer(server, PersistentVolume)
         self.pods = Informer(server, Pod, indexes={"claim": claims_of})
         self.attachments = Informer(
             server,
@@ -141,9 +139,8 @@ class AttachDetachController:
         attachment = change.object
         name = attachment.spec.source.persistent_volume_name
         self.loop.queue.add(name)
-        if attachment.status.attached and not (
-            change.old is not None and change.old.status.attached
-        ):
+        was_attached = change.old is not None and change.old.status.attached
+        if attachment.status.attached and not was_attached:
             message = f'AttachVolume.Attach succeeded for volume "{name}" '
             self._record_event(
                 self._users(self.volumes.cache.get(name)),
@@ -211,9 +208,9 @@ class AttachDetachController:
         node = self.nodes.cache.get(attachment.spec.node_name)
         since_ms = self._unneeded_ms.setdefault(attachment.name, now_ms)
         if node is not None:
-            if unique_name(volume) not in node.status.volumes_in_use or any(
-                taint.key == OUT_OF_SERVICE for taint in node.spec.taints
-            ):
+            if unique_name(volume) not in node.status.volumes_in_use:
+                return True
+            if any(taint.key == OUT_OF_SERVICE for taint in node.spec.taints):
                 return True
             if is_true(node.status.conditions, "Ready"):
                 return False
@@ -234,20 +231,21 @@ class AttachDetachController:
         others = [pod.name for pod in users if pod.spec.node_name != node]
         why = f"used by pod(s) {', '.join(others)}" if others else ELSEWHERE
         here = (pod for pod in users if pod.spec.node_name == node)
-        self._record_event(
-            here, "FailedAttachVolume", MULTI_ATTACH.format(volume.name, why), now_ms
-        )
+        message = MULTI_ATTACH.format(volume.name, why)
+        self._record_event(here, "FailedAttachVolume", message, now_ms, event_type="Warning")
 
-    def _record_event(self, pods: Iterable[Pod], reason: str, message: str, now_ms: int) -> None:
-        for pod in pods if self.events is not None else ():
-            assert self.events is not None
-            self.events.write(
-                pod,
-                reason,
-                message,
-                type="Warning" if reason.startswith("Failed") else "Normal",
-                now_ms=now_ms,
-            )
+    def _record_event(
+        self,
+        pods: Iterable[Pod],
+        reason: str,
+        message: str,
+        now_ms: int,
+        *,
+        event_type: Literal["Normal", "Warning"] = "Normal",
+    ) -> None:
+        if self.events is not None:
+            for pod in pods:
+                self.events.write(pod, reason, message, type=event_type, now_ms=now_ms)
 
 
 def _has_ended(pod: Pod) -> bool:

@@ -78,8 +78,8 @@ class PersistentVolumeController:
     ...     "metadata": {"name": "data"},
     ...     "spec": spec,
     ... }
-    >>> for found in (fast, claim):
-    ...     _ = server.create(found, now_ms=0)
+    >>> for manifest in (fast, claim):
+    ...     _ = server.create(manifest, now_ms=0)
     >>> (
     ...     len(PersistentVolumeController(server).run(now_ms=0)),
     ...     server.get("pvc", "data").status.phase,
@@ -97,15 +97,15 @@ class PersistentVolumeController:
         self.server = server
         self.events = events
         self.makers: dict[str, EventRecorder] = {}
-        self.claims, self.volumes = (
-            Informer(
-                server,
-                PersistentVolumeClaim,
-                indexes={"volume": lambda claim: [claim.spec.volume_name]},
-            ),
-            Informer(server, PersistentVolume),
+        """Provisioner → the recorder that writes events in its name."""
+        self.claims = Informer(
+            server,
+            PersistentVolumeClaim,
+            indexes={"volume": lambda claim: [claim.spec.volume_name]},
         )
-        self.classes, self.drivers = Informer(server, StorageClass), Informer(server, CSINode)
+        self.volumes = Informer(server, PersistentVolume)
+        self.classes = Informer(server, StorageClass)
+        self.drivers = Informer(server, CSINode)
         self.attachments = Informer(
             server,
             VolumeAttachment,
@@ -181,11 +181,8 @@ class PersistentVolumeController:
         phase = claim.status.phase
         volume = self.volumes.cache.get(name) or self._read(PersistentVolume, name, "")
         if volume is None and phase == "Bound":
-            self.server.update_status(
-                claim.evolve(
-                    status=claim.status.without("capacity", "access_modes").evolve(phase="Lost")
-                )
-            )
+            lost_status = claim.status.without("capacity", "access_modes").evolve(phase="Lost")
+            self.server.update_status(claim.evolve(status=lost_status))
             self._record_event(claim, LOST, now_ms)
         elif volume is not None and phase == "Pending" and _is_reserved(volume, claim):
             self.server.update_status(with_capacity(bound_to(claim, name), volume))

@@ -92,6 +92,7 @@ FOLDERS = (
 """Provisioners that create a folder on a machine; all others have a driver."""
 
 ATTACHED = (ZONE, REGION)
+"""Volumes that are confined to a zone or a region are cloud disks, which must be attached."""
 ALSO_ATTACHED = ("csi.vsphere.vmware.com", "driver.longhorn.io", "rbd.csi.ceph.com")
 """Drivers whose disks can be attached anywhere, but only to one node at a time."""
 
@@ -111,13 +112,18 @@ def is_attached(volume: PersistentVolume) -> bool:
 
 
 def _is_disk(driver: str) -> bool:
-    reach = next(
-        (reach for name, reach in REACH.items() if driver == name or driver.endswith(f".{name}")),
-        None,
-    )
-    return reach in ATTACHED or any(
-        driver == name or driver.endswith(f".{name}") for name in ALSO_ATTACHED
-    )
+    if _look_up_reach(driver) in ATTACHED:
+        return True
+    return any(_has_name(driver, name) for name in ALSO_ATTACHED)
+
+
+def _look_up_reach(provisioner: str) -> str | None:
+    return next((reach for name, reach in REACH.items() if _has_name(provisioner, name)), None)
+
+
+def _has_name(provisioner: str, name: str) -> bool:
+    """Return whether a provisioner has this name, with or without a prefix."""
+    return provisioner == name or provisioner.endswith(f".{name}")
 
 
 def reach_of(provisioner: str, known: Lookup) -> str | None:
@@ -128,14 +134,7 @@ def reach_of(provisioner: str, known: Lookup) -> str | None:
     >>> reach_of("rook-ceph.rbd.csi.ceph.com", Objects()), reach_of("example.com/disks", Objects())
     ('', None)
     """
-    named = next(
-        (
-            reach
-            for name, reach in REACH.items()
-            if provisioner == name or provisioner.endswith(f".{name}")
-        ),
-        None,
-    )
+    named = _look_up_reach(provisioner)
     if named is not None:
         return named
     drivers = (
@@ -168,8 +167,9 @@ def made_for(
         return NO_NODE.format(storage.name)
     else:
         place = spread(claim.name, _places(storage, reach, nodes))
+    capacity = claim.spec.resources.document().get("requests", {})
     spec: dict[str, Any] = {
-        "capacity": claim.spec.resources.document().get("requests", {}),
+        "capacity": capacity,
         "accessModes": list(claim.spec.access_modes),
         "storageClassName": class_name(claim),
         "volumeMode": claim.spec.volume_mode,
@@ -178,13 +178,12 @@ def made_for(
     if reach and place:
         needed = {"matchExpressions": [{"key": reach, "operator": "In", "values": [place]}]}
         spec["nodeAffinity"] = {"required": {"nodeSelectorTerms": [needed]}}
-    name = f"pvc-{claim.metadata.uid or f'{claim.namespace}-{claim.name}'}"
-    is_folder = storage.provisioner in FOLDERS
-    spec |= (
-        {"hostPath": {"path": f"/var/{name}"}}
-        if is_folder
-        else {"csi": {"driver": storage.provisioner, "volumeHandle": name}}
-    )
+    claim_id = claim.metadata.uid or f"{claim.namespace}-{claim.name}"
+    name = f"pvc-{claim_id}"
+    if storage.provisioner in FOLDERS:
+        spec["hostPath"] = {"path": f"/var/{name}"}
+    else:
+        spec["csi"] = {"driver": storage.provisioner, "volumeHandle": name}
     metadata = {"name": name, "annotations": {PROVISIONED_BY: storage.provisioner}}
     return promised(
         PersistentVolume.of({"metadata": metadata, "spec": spec, "status": {"phase": "Available"}}),
@@ -224,6 +223,7 @@ def spread(claim_name: str, places: Sequence[str]) -> str:
         return ""
     hashed, _, number = claim_name.rpartition("-")
     if number.isdecimal():
+        # For `data-db-1`, hash only `db`, so that `log-db-1` gets the same place.
         hashed = hashed.rpartition("-")[2]
     else:
         hashed = claim_name
@@ -235,5 +235,5 @@ def _fnv_32(text: str) -> int:
     """Return the 32-bit FNV-1 hash, as Go's hash/fnv computes it."""
     value = 2_166_136_261
     for byte in text.encode():
-        value = value * 16_777_619 % 2**32 ^ byte
+        value = (value * 16_777_619 % 2**32) ^ byte
     return value

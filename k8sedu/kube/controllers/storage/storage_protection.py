@@ -47,10 +47,8 @@ class ClaimProtectionController:
 
     def __init__(self, server: ApiServer) -> None:
         self.server = server
-        self.claims, self.pods = (
-            Informer(server, PersistentVolumeClaim),
-            Informer(server, Pod, indexes={"claim": claims_of}),
-        )
+        self.claims = Informer(server, PersistentVolumeClaim)
+        self.pods = Informer(server, Pod, indexes={"claim": claims_of})
         self.loop = Loop(self.sync, self.claims, self.pods)
         self.claims.handlers.append(lambda change: self.loop.queue.add(change.object.key))
         self.pods.handlers.append(self._on_pod)
@@ -83,7 +81,8 @@ class VolumeProtectionController:
     """Removes the finalizer from deleted PersistentVolumes that are not bound."""
 
     def __init__(self, server: ApiServer) -> None:
-        self.server, self.volumes = server, Informer(server, PersistentVolume)
+        self.server = server
+        self.volumes = Informer(server, PersistentVolume)
         self.loop = Loop(self.sync, self.volumes)
         self.volumes.handlers.append(lambda change: self.loop.queue.add(change.object.name))
 

@@ -32,7 +32,9 @@ from k8sedu.kube.controllers.storage.provisioners import PROVISIONED_BY
 
 PENDING = "FileSystemResizePending"
 WAITS = "Waiting for user to (re-)start a pod to finish file system resize of volume on node."
-MANAGER, RESIZER, KUBELET = "volume_expand", "external-resizer", "kubelet"
+MANAGER = "volume_expand"
+RESIZER = "external-resizer"
+KUBELET = "kubelet"
 """The names in events of the controller manager, the driver's resizer and the kubelet."""
 GUESS = (
     "this simulation assumes that the volume's driver is installed and can expand it; otherwise, a"
@@ -59,10 +61,9 @@ class VolumeExpansionController:
             if events is None
             else {name: EventRecorder(server, name) for name in (MANAGER, RESIZER, KUBELET)}
         )
-        self.volumes, self.claims = (
-            Informer(server, PersistentVolume),
-            Informer(server, PersistentVolumeClaim),
-        )
+        """Component → the recorder that writes events in its name."""
+        self.volumes = Informer(server, PersistentVolume)
+        self.claims = Informer(server, PersistentVolumeClaim)
         self.pods = Informer(server, Pod, indexes={"claim": claims_of})
         self.loop = Loop(self.sync, self.volumes, self.claims, self.pods)
         self.claims.handlers.append(lambda change: self.loop.queue.add(change.object.key))
@@ -107,29 +108,29 @@ class VolumeExpansionController:
             )
             if any(source in volume.spec.document() for source in WITHOUT_DRIVER):
                 return
-            # The claim of a provisioned volume already has a notice about its driver.
-            if PROVISIONED_BY not in volume.metadata.annotations:
-                self._record_event(claim, RESIZER, "Simplified", GUESS, now_ms)
-            self._record_event(
-                claim,
-                RESIZER,
-                "Resizing",
-                f"External resizer is resizing volume {volume.name}",
-                now_ms,
-            )
-            self.server.update(
-                volume.evolve(spec=volume.spec.evolve(capacity=claim.spec.resources.requests))
-            )
-            self._record_event(
-                claim,
-                RESIZER,
-                "FileSystemResizeRequired",
-                "Require file system resize of volume on node",
-                now_ms,
-            )
+            self._expand_disk(claim, volume, now_ms)
             yield f"enlarge {volume.name}"
-        users = [pod for pod in self.pods.cache.by("claim", key) if pod.status.phase == "Running"]
-        if users:
+        yield from self._expand_file_system(claim, volume, now_ms)
+
+    def _expand_disk(
+        self, claim: PersistentVolumeClaim, volume: PersistentVolume, now_ms: int
+    ) -> None:
+        # The claim of a provisioned volume already has a notice about its driver.
+        if PROVISIONED_BY not in volume.metadata.annotations:
+            self._record_event(claim, RESIZER, "Simplified", GUESS, now_ms)
+        message = f"External resizer is resizing volume {volume.name}"
+        self._record_event(claim, RESIZER, "Resizing", message, now_ms)
+        self.server.update(
+            volume.evolve(spec=volume.spec.evolve(capacity=claim.spec.resources.requests))
+        )
+        message = "Require file system resize of volume on node"
+        self._record_event(claim, RESIZER, "FileSystemResizeRequired", message, now_ms)
+
+    def _expand_file_system(
+        self, claim: PersistentVolumeClaim, volume: PersistentVolume, now_ms: int
+    ) -> Iterator[str]:
+        """Finish the expansion if a running Pod uses the claim, or else mark it as pending."""
+        if any(pod.status.phase == "Running" for pod in self.pods.cache.by("claim", claim.key)):
             others = tuple(
                 condition for condition in claim.status.conditions if condition.type != PENDING
             )

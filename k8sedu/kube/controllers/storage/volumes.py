@@ -116,7 +116,9 @@ def best_volume(
     """
     ordered = by_size(volumes)
     for volume in ordered:
-        if is_reserved_for(claim, volume) and not _mismatch(claim, volume, is_asked_for=False):
+        if is_reserved_for(claim, volume) and not _mismatch(
+            claim, volume, checks_class_and_access=False
+        ):
             return volume
     fitting = [] if only_reserved else [volume for volume in ordered if could_bind(claim, volume)]
     return min(fitting, key=lambda volume: len(volume.spec.access_modes), default=None)
@@ -136,7 +138,7 @@ def _as_asked(known: Lookup, claim: PersistentVolumeClaim) -> Synced:
                 f'volume "{volume.name}" already bound to a different claim.',
             ),
         )
-    why = _mismatch(claim, volume, is_asked_for=volume.spec.claim_ref is None)
+    why = _mismatch(claim, volume, checks_class_and_access=volume.spec.claim_ref is None)
     if why:
         return Synced(
             claim,
@@ -149,7 +151,9 @@ def _as_asked(known: Lookup, claim: PersistentVolumeClaim) -> Synced:
     return _bound(claim, volume)
 
 
-def _mismatch(claim: PersistentVolumeClaim, volume: PersistentVolume, *, is_asked_for: bool) -> str:
+def _mismatch(
+    claim: PersistentVolumeClaim, volume: PersistentVolume, *, checks_class_and_access: bool
+) -> str:
     """Return why a claim and a volume cannot be bound although one of them names the other. Return
     "" if they can be bound.
     """
@@ -157,28 +161,23 @@ def _mismatch(claim: PersistentVolumeClaim, volume: PersistentVolume, *, is_aske
         return f'the volume is marked for deletion "{volume.name}"'
     if size_of(volume.spec.capacity) < size_of(claim.spec.resources.requests):
         return "requested PV is too small"
-    if is_asked_for and volume.spec.storage_class_name != class_name(claim):
+    if checks_class_and_access and volume.spec.storage_class_name != class_name(claim):
         return "storageClassName does not match"
     if not same_mode(claim, volume):
         return "incompatible volumeMode"
-    return (
-        "incompatible accessMode"
-        if is_asked_for and set(claim.spec.access_modes) - set(volume.spec.access_modes)
-        else ""
-    )
+    if checks_class_and_access and set(claim.spec.access_modes) - set(volume.spec.access_modes):
+        return "incompatible accessMode"
+    return ""
 
 
 def _bound(claim: PersistentVolumeClaim, volume: PersistentVolume) -> Synced:
-    kept = (
-        promised(volume, claim)
-        if volume.spec.claim_ref is not None
-        else _marked(promised(volume, claim))
-    )
-    updated = with_capacity(bound_to(claim, volume.name), volume)
-    return Synced(
-        updated if claim.spec.volume_name else _marked(updated),
-        kept.evolve(status=kept.status.evolve(phase="Bound")),
-    )
+    reserved = promised(volume, claim)
+    if volume.spec.claim_ref is None:
+        reserved = _marked(reserved)
+    bound_claim = with_capacity(bound_to(claim, volume.name), volume)
+    if not claim.spec.volume_name:
+        bound_claim = _marked(bound_claim)
+    return Synced(bound_claim, reserved.evolve(status=reserved.status.evolve(phase="Bound")))
 
 
 def _marked(api_object: ObjectT) -> ObjectT:
@@ -265,25 +264,29 @@ class VolumeController:
         """
         named = class_name(with_default_class(self.known, claim))
         reserved = self._reserved.get(f"{claim.namespace or 'default'}/{claim.name}")
-        candidates = [
-            *self._free.get("", {}).values(),
-            *(self._free.get(named, {}).values() if named else ()),
-        ]
-        result = sync_claim(self.known, claim, [*candidates, *([reserved] if reserved else [])])
+        candidates = list(self._free.get("", {}).values())
+        if named:
+            candidates.extend(self._free.get(named, {}).values())
+        if reserved:
+            candidates.append(reserved)
+        result = sync_claim(self.known, claim, candidates)
         if result.asks is not None and provisions:
-            result = self._provision(result, result.asks)
+            result = self._run_provisioner(result, result.asks)
         if result.volume is not None:
             self.take(result.volume)
         return result
 
-    def _provision(self, synced: Synced, storage: StorageClass) -> Synced:
+    def _run_provisioner(self, synced: Synced, storage: StorageClass) -> Synced:
         if storage.provisioner not in self._reach:
             self._reach[storage.provisioner] = reach_of(storage.provisioner, self.known)
         reach = self._reach[storage.provisioner]
-        made = None if reach is None else made_for(synced.claim, storage, reach, self.nodes)
-        if isinstance(made, str):
-            return Synced(synced.claim, event=ClaimEvent("Warning", "ProvisioningFailed", made))
-        return synced if made is None else _bound(synced.claim, made)._replace(asks=storage)
+        if reach is None:  # nothing shows that the provisioner is running
+            return synced
+        volume_or_error = made_for(synced.claim, storage, reach, self.nodes)
+        if isinstance(volume_or_error, str):
+            event = ClaimEvent("Warning", "ProvisioningFailed", volume_or_error)
+            return Synced(synced.claim, event=event)
+        return _bound(synced.claim, volume_or_error)._replace(asks=storage)
 
     def take(self, volume: PersistentVolume) -> None:
         """Mark a volume as bound, so that no other claim gets it."""

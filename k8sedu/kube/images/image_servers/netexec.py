@@ -46,7 +46,8 @@ def _dial(inside: Inside, request: HttpRequest) -> HttpResponse:
         else:
             responses.append(output.text)
     found = {"responses": responses} if responses else {}
-    found |= {"errors": errors} if errors else {}
+    if errors:
+        found["errors"] = errors
     return HttpResponse(json.dumps(found, separators=(",", ":"), sort_keys=True))
 
 
@@ -72,7 +73,8 @@ def _shell(inside: Inside, request: HttpRequest) -> HttpResponse:
     output = run(inside, ["/bin/sh", "-c", command])
     text = "".join(f"{part}\n" for part in (output.text, output.error) if part)
     found = {"output": text} if text else {}
-    found |= {"error": f"exit status {output.code}"} if output.code else {}
+    if output.code:
+        found["error"] = f"exit status {output.code}"
     return HttpResponse(json.dumps(found, separators=(",", ":"), sort_keys=True))
 
 

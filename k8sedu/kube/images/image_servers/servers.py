@@ -189,24 +189,28 @@ def _simple(inside: Inside, _: Words, __: HttpRequest, ___: int) -> HttpResponse
 
 def _whoami(inside: Inside, _: Words, request: HttpRequest, __: int) -> HttpResponse:
     headers = "".join(f"{name.title()}: {value}\n" for name, value in request.headers.items())
-    return HttpResponse(
-        f"Hostname: {netexec.hostname(inside)}\nIP: 127.0.0.1\nIP: {inside.address}\n"
-        f"RemoteAddr: {request.client}\n{request.method} {request.target} HTTP/1.1\n"
-        f"Host: {request.host}\n{headers}\n"
-    )
+    identity = f"Hostname: {netexec.hostname(inside)}\nIP: 127.0.0.1\nIP: {inside.address}\n"
+    request_head = f"{request.method} {request.target} HTTP/1.1\nHost: {request.host}\n{headers}"
+    return HttpResponse(f"{identity}RemoteAddr: {request.client}\n{request_head}\n")
 
 
 def _echoserver(inside: Inside, _: Words, request: HttpRequest, port: int) -> HttpResponse:
     """Return the request as text, with the address from which it came."""
     headers = "".join(f"\t{name}={value}\n" for name, value in sorted(request.headers.items()))
-    return HttpResponse(
+    client_address = request.client.partition(":")[0]
+    uri = f"http://{request.host}:{port}{request.target}"
+    body = request.body or "-no body in request-"
+    pod_section = (
         f"\n\nHostname: {netexec.hostname(inside)}\n\nPod Information:\n"
-        "\t-no pod information available-\n\nRequest Information:\n"
-        f"\tclient_address={request.client.partition(':')[0]}\n\tmethod={request.method}\n"
-        f"\treal path={request.target}\n\trequest_uri=http://{request.host}:{port}{request.target}\n"
-        f"\nRequest Headers:\n{headers}\thost={request.host}\n\n"
-        f"Request Body:\n\t{request.body or '-no body in request-'}\n\n"
+        "\t-no pod information available-\n\n"
     )
+    request_section = (
+        f"Request Information:\n\tclient_address={client_address}\n\tmethod={request.method}\n"
+        f"\treal path={request.target}\n\trequest_uri={uri}\n"
+        f"\nRequest Headers:\n{headers}\thost={request.host}\n\n"
+        f"Request Body:\n\t{body}\n\n"
+    )
+    return HttpResponse(pod_section + request_section)
 
 
 def _http_echo(_: Inside, words: Words, __: HttpRequest, ___: int) -> HttpResponse:
@@ -226,13 +230,13 @@ SERVERS: Mapping[str, Server] = {
     "httpd": Server(_on(80, "p"), _httpd),
     "httpd-foreground": Server(
         _on(SERVER_PROGRAMS["httpd-foreground"]),
-        lambda inside, _, asked, __: _files(inside, "/usr/local/apache2/htdocs", asked),
+        lambda inside, _, request, __: _files(inside, "/usr/local/apache2/htdocs", request),
     ),
     "kube-proxy": Server(lambda *_: (10249, 10256)),
     "kubernetes-bootcamp": Server(_on(HELLO), _bootcamp),
     "nginx": Server(
         lambda inside, _: nginx.ports(inside),
-        lambda inside, _, asked, port: nginx.answer(inside, asked, port),
+        lambda inside, _, request, port: nginx.answer(inside, request, port),
         lambda inside, _, port: nginx.is_private(inside, port),
     ),
     "serve_hostname": Server(_on(9376), lambda inside, *_: HttpResponse(netexec.hostname(inside))),

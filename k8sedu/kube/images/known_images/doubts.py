@@ -44,7 +44,8 @@ PUBLIC = (
 )
 """How the names of the large public registries end."""
 LARGE = {"cassandra", "elasticsearch", "kafka", "mariadb", "mongo", "mysql", "tomcat"}
-LARGE_BYTES, SMALL_BYTES = 512 * 2**20, 16 * 2**20
+LARGE_BYTES = 512 * 2**20
+SMALL_BYTES = 16 * 2**20
 """The estimated memory limits below which these servers, and all others, may not start."""
 FILLING = re.compile(r"/dev/(zero|u?random)|\b(dd|fallocate|stress-ng) ")
 """Matches the commands with which tutorials fill the memory or the disk."""
@@ -128,8 +129,10 @@ def _about_nginx_command(pod: Pod, container: Container) -> Iterator[str]:
 
 def _about_mounts(pod: Pod, container: Container) -> Iterator[str]:
     """Yield a guess for each volume that hides what a container needs to start."""
+    if not knows_image(container.image):
+        return
     on_node = {volume.name for volume in pod.spec.volumes if volume.host_path}
-    for mount in container.volume_mounts if knows_image(container.image) else ():
+    for mount in container.volume_mounts:
         path = mount.mount_path.rstrip("/")
         is_folder = not (mount.sub_path or mount.sub_path_expr or mount.name in on_node)
         if is_folder and path in image_files(container):

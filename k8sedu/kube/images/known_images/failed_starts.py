@@ -107,9 +107,12 @@ def _check_start(pod: Pod, container: Container) -> Iterator[Mistake]:
         failure = 'unexpected end of parameter, expecting ";" in command line'
         yield Mistake(find_program_field(container), (f"{NGINX} {failure}",))
     if needs_root(pod, container):
+        user_warning = NO_ROOT[0]
         # Linux reports a read-only file system before it checks permissions.
-        field = read_only.field if read_only.log else user
-        yield Mistake(field, NO_ROOT[:1] + (read_only.log or NO_ROOT[1:]))
+        if read_only.log:
+            yield Mistake(read_only.field, (user_warning, *read_only.log))
+        else:
+            yield Mistake(user, NO_ROOT)
     if _is_root_nginx(pod, container) and not has_capability(container, "CHOWN"):
         failure = f'chown("{CACHE}/client_temp", 101) {FORBIDDEN}'
         yield read_only
@@ -154,7 +157,10 @@ def _taken(pod: Pod, container: Container) -> tuple[str, ...]:
     """Return the log of a server whose port an earlier container of its Pod has taken."""
     port = _usual_port(container)
     rivals = [each.name for each in pod.spec.containers if port and _usual_port(each) == port]
-    return IN_USE[short_name(container.image)][1] if container.name in rivals[1:] else ()
+    if container.name not in rivals[1:]:  # the first container gets the port
+        return ()
+    _, log = IN_USE[short_name(container.image)]
+    return log
 
 
 def goes_to_background(container: Container) -> bool:
@@ -231,17 +237,21 @@ def lacks_password(container: Container) -> bool:
         for variable in container.env
         if variable.value or variable.value_from is not None
     }
-    runs_client = container.args and not container.args[0].startswith("-")
-    runs_client = runs_client and container.args[0] not in DATABASE_PROGRAMS
-    return not (runs_client or given.intersection(names))
+    if container.args:
+        program = container.args[0]
+        if not program.startswith("-") and program not in DATABASE_PROGRAMS:
+            return False  # the container runs a client, not the server
+    return given.isdisjoint(names)
 
 
 def _usual_port(container: Container) -> int:
     """Return the port of a server that runs with the configuration of its image, or else 0."""
     name = short_name(container.image)
     is_changed = container.command or container.args or _is_configured(container)
-    is_usual = name in IN_USE and is_official(container.image) and not is_changed
-    return IN_USE[name][0] if is_usual else 0
+    if name not in IN_USE or not is_official(container.image) or is_changed:
+        return 0
+    port, _ = IN_USE[name]
+    return port
 
 
 def _is_configured(container: Container) -> bool:

@@ -5,7 +5,7 @@ A container sees these files until it changes or removes them. After a restart i
 files again.
 
 Source: `docker run IMAGE cat …` for busybox 1.36, alpine 3, nginx 1.27 and httpd 2.4.
-Left out: all other files, and programs, which `shell.installed` lists.
+Left out: all other files, and programs, which `images.installed` lists.
 """
 
 from __future__ import annotations

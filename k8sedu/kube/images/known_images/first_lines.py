@@ -45,7 +45,7 @@ def _nginx(image: str) -> tuple[str, ...]:
         "start worker process 29",
         "start worker process 30",
     )
-    return (
+    script_lines = (
         f"{script} {folder}/ is not empty, will attempt to perform configuration",
         f"{script} Looking for shell scripts in {folder}/",
         f"{script} Launching {folder}/{ipv6}",
@@ -55,8 +55,8 @@ def _nginx(image: str) -> tuple[str, ...]:
         f"{script} Launching {folder}/20-envsubst-on-templates.sh",
         f"{script} Launching {folder}/30-tune-worker-processes.sh",
         f"{script} Configuration complete; ready for start up",
-        *(f"%Y/%m/%d %T [notice] 1#1: {notice}" for notice in notices),
     )
+    return (*script_lines, *(f"%Y/%m/%d %T [notice] 1#1: {notice}" for notice in notices))
 
 
 def needs_root(pod: Pod, container: Container) -> bool:
@@ -66,15 +66,15 @@ def needs_root(pod: Pod, container: Container) -> bool:
     >>> needs_root(Pod(), web), needs_root(Pod(), Container(image="nginx"))
     (True, False)
     """
+    if short_name(container.image) != "nginx" or is_rebuilt(container.image):
+        return False
+    argv = command_line(container)
+    if not argv or not argv[0].endswith("nginx"):
+        return False
+    if {"-c", "-v", "-V"}.intersection(argv):  # another configuration, or only the version
+        return False
     has_cache = any(CACHE.startswith(mount.mount_path) for mount in container.volume_mounts)
-    return (
-        short_name(container.image) == "nginx"
-        and not is_rebuilt(container.image)
-        and "".join(command_line(container)[:1]).endswith("nginx")
-        and not {"-c", "-v", "-V"}.intersection(command_line(container))
-        and user_of(pod, container) != 0
-        and not has_cache
-    )
+    return user_of(pod, container) != 0 and not has_cache
 
 
 def _redis(_: str) -> tuple[str, ...]:

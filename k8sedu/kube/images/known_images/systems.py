@@ -51,7 +51,10 @@ def nginx_version(image: str) -> str:
     ['1.29.4', '1.27.0', '1.25.3']
     """
     found = re.match(r"\d+\.\d+(\.\d+)?", image.rpartition(":")[2])
-    return (found[0] if found[1] else f"{found[0]}.0") if found else NGINX
+    if found is None:
+        return NGINX
+    has_patch_number = bool(found[1])
+    return found[0] if has_patch_number else f"{found[0]}.0"
 
 
 def system_of(image: str) -> str:
@@ -61,8 +64,10 @@ def system_of(image: str) -> str:
     ['busybox', 'alpine', 'debian', '']
     """
     name = software(image)
-    if name == "busybox" or "alpine" in image.rpartition("/")[2]:
-        return "busybox" if name == "busybox" else "alpine"
+    if name == "busybox":
+        return "busybox"
+    if "alpine" in image.rpartition("/")[2]:
+        return "alpine"
     return "debian" if name in SERVERS | SYSTEMS else ""
 
 

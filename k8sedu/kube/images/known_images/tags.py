@@ -37,8 +37,9 @@ NEWEST = {
     "ubuntu": "30",
 }
 """Official image → a version number that its releases will not reach for some years."""
-FEW_PATCHES, MOST_PATCHES = {"alpine", "busybox", "nginx"}, 30
-"""Images whose third version number has always stayed far below this limit."""
+MOST_PATCHES = 30
+FEW_PATCHES = {"alpine", "busybox", "nginx"}
+"""Images whose third version number has always stayed far below the limit above."""
 NO_IMAGE = re.compile(r"not-?exist|not-?found|no-such|^(bad|fake|invalid|missing|wrong)-?image")
 """The names that exercises use for an image that does not exist."""
 OTHERS = {
@@ -58,10 +59,10 @@ KINDS = re.compile(
 """Matches one part of an official tag. Hyphens separate the parts."""
 MALFORMED = re.compile(r"[^\w./:\[\]-]|//|^[/:.-]|[/:]$|:[^/]*:[^/]*$|:[.-]")
 """Matches names such as `nginx=1.29`, `https://host/app`, `nginx:` and `nginx::1`."""
-SHORTEST, LONG = 5, 7
-"""Shorter image names are never compared, because they resemble too many others. A misspelled name
-may contain one mistake, or two if the correct name has at least `LONG` letters.
-"""
+SHORTEST = 5
+"""Shorter image names are never compared, because they resemble too many others."""
+LONG = 7
+"""A misspelled name may contain one mistake, or two if the correct name is at least this long."""
 REAL_WORDS = {"mango", "mongol", "radis"}
 """Names that resemble an official image, but are probably not misspelled."""
 
@@ -80,11 +81,12 @@ def image_problem(image: str) -> str:
     short = name.removeprefix("library/")
     tag = tag or "latest"
     last = short.rpartition("/")[2]
-    whole = f"docker.io/{name if '/' in name else f'library/{name}'}:{tag}"
+    repository = name if "/" in name else f"library/{name}"
+    whole = f"docker.io/{repository}:{tag}"
     failed = f'failed to pull and unpack image "{whole}": failed to resolve reference "{whole}"'
-    if (short in NEWEST and not _has_tag(short, tag)) or (
-        last in OTHERS and OTHERS[last].fullmatch(tag) is None
-    ):
+    lacks_official_tag = short in NEWEST and not _has_tag(short, tag)
+    lacks_tutorial_tag = last in OTHERS and OTHERS[last].fullmatch(tag) is None
+    if lacks_official_tag or lacks_tutorial_tag:
         return f"rpc error: code = NotFound desc = {failed}: {whole}: not found"
     if "/" not in short and (_is_misspelt(short, NEWEST) or NO_IMAGE.search(short)):
         return (
@@ -101,9 +103,8 @@ def _has_tag(name: str, tag: str) -> bool:
     version = re.match(r"\d+(\.\d+)*", tag)
     if version is None:
         return True
-    numbers, newest = (
-        [int(part) for part in text.split(".")] for text in (version[0], NEWEST[name])
-    )
+    numbers = [int(part) for part in version[0].split(".")]
+    newest = [int(part) for part in NEWEST[name].split(".")]
     is_late_patch = name in FEW_PATCHES and len(numbers) > 2 and numbers[2] > MOST_PATCHES
     return numbers[: len(newest)] <= newest and not is_late_patch
 
@@ -116,11 +117,14 @@ def _is_misspelt(name: str, known: Mapping[str, str]) -> bool:
         return True
     if len(name) < SHORTEST - 1 or name in REAL_WORDS:
         return False
-    return any(
-        other not in name and _mistakes(name, other) <= 1 + (len(other) >= LONG)
-        for other in known
-        if len(other) >= SHORTEST and name[0] == other[0]
-    )
+    return any(_is_typo_of(name, official) for official in known)
+
+
+def _is_typo_of(name: str, official: str) -> bool:
+    if len(official) < SHORTEST or name[0] != official[0] or official in name:
+        return False
+    max_distance = 2 if len(official) >= LONG else 1
+    return _mistakes(name, official) <= max_distance
 
 
 def _mistakes(typed: str, meant: str) -> int:
@@ -129,13 +133,17 @@ def _mistakes(typed: str, meant: str) -> int:
     >>> _mistakes("ngnix", "nginx"), _mistakes("busyboks", "busybox")
     (1, 2)
     """
+    # rows[i][j] is the distance between typed[:i] and meant[:j].
     rows = [list(range(len(meant) + 1))]
-    for place, letter in enumerate(typed, 1):
-        row = [place]
-        for at, other in enumerate(meant, 1):
-            cost = min(rows[-1][at] + 1, row[-1] + 1, rows[-1][at - 1] + (letter != other))
-            if place > 1 and at > 1 and typed[place - 2 : place] == meant[at - 2 : at][::-1]:
-                cost = min(cost, rows[-2][at - 2] + 1)
+    for i, typed_letter in enumerate(typed, 1):
+        row = [i]
+        for j, meant_letter in enumerate(meant, 1):
+            deletion = rows[i - 1][j] + 1
+            insertion = row[j - 1] + 1
+            substitution = rows[i - 1][j - 1] + (0 if typed_letter == meant_letter else 1)
+            cost = min(deletion, insertion, substitution)
+            if i > 1 and j > 1 and typed_letter == meant[j - 2] and meant_letter == typed[i - 2]:
+                cost = min(cost, rows[i - 2][j - 2] + 1)  # two neighboring letters are swapped
             row.append(cost)
         rows.append(row)
     return rows[-1][-1]

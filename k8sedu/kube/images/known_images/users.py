@@ -26,6 +26,15 @@ class Account(NamedTuple):
     home: str = "/"
 
 
+def _look_up_user(passwd: str, user: int) -> tuple[str, str]:
+    """Return the primary group and the home folder of a user, or the runtime's defaults."""
+    for line in passwd.splitlines():
+        _name, _password, user_id, group_id, _comment, home, _shell = line.split(":")
+        if user_id == str(user):
+            return group_id, home
+    return "0", "/"
+
+
 def account_of(pod: Pod, container: Container) -> Account:
     """Return the identity of a container's processes.
 
@@ -34,8 +43,7 @@ def account_of(pod: Pod, container: Container) -> Account:
     """
     asked = security_of(pod, container)
     user = int(asked.get("runAsUser") or 0)
-    rows = (line.split(":") for line in image_files(container)["/etc/passwd"].splitlines())
-    usual, home = next(((row[3], row[5]) for row in rows if row[2] == str(user)), ("0", "/"))
+    usual, home = _look_up_user(image_files(container)["/etc/passwd"], user)
     group = int(usual if asked.get("runAsGroup") is None else asked["runAsGroup"])
     groups = {group, asked.get("fsGroup"), *(asked.get("supplementalGroups") or ())}
     return Account(user, group, tuple(sorted(each for each in groups if each is not None)), home)
