@@ -62,18 +62,18 @@ def mode_of(files: Files, site: Site, path: str, *, is_folder: bool) -> int:
     ... ]
     ['-r--------', '-rw-r--r--']
     """
-    spot = spot_of(site, path.rstrip("/") or "/")
-    is_shared = files.shared_group(site, spot) is not None
-    if _is_from_objects(site, spot) and not is_folder:
-        is_private = _is_token(spot) and (is_shared or _common_user(site) is not None)
-        base_mode = 0o600 if is_private else _asked(spot)
-        return (base_mode | 0o440) if is_shared else base_mode  # `fsGroup` adds read access
-    mode = files.modes.get((spot.place, spot.path))
+    location = spot_of(site, path.rstrip("/") or "/")
+    has_fs_group = files.shared_group(site, location) is not None
+    if _is_from_objects(site, location) and not is_folder:
+        is_private = _is_token(location) and (has_fs_group or _common_user(site) is not None)
+        base_mode = 0o600 if is_private else _requested_mode(location)
+        return (base_mode | 0o440) if has_fs_group else base_mode  # `fsGroup` adds read access
+    mode = files.modes.get((location.place, location.path))
     if mode is None:
-        mode = _folder_mode(files, site, spot, path) if is_folder else FILE
-        if is_folder and is_shared:
+        mode = _folder_mode(files, site, location, path) if is_folder else FILE
+        if is_folder and has_fs_group:
             mode |= GROUP
-    if is_shared and _is_inherited(files, site, spot):
+    if has_fs_group and _is_inherited(files, site, location):
         group_access = (GROUP | 0o770) if is_folder else 0o660
         return mode | group_access
     return mode
@@ -170,23 +170,23 @@ def may_run(files: Files, site: Site, path: str) -> bool:
     return not is_object or bool(mode_of(files, site, path, is_folder=False) & 0o111)
 
 
-def _asked(spot: Spot) -> int:
+def _requested_mode(location: Spot) -> int:
     """Return the mode that a volume from API objects specifies for its files."""
-    source = spot.volume.document() if spot.volume is not None else {}
+    source = location.volume.document() if location.volume is not None else {}
     default = FILE
     modes = dict[str, int]()
-    for part in _parts(source):
+    for part in _flatten_sources(source):
         default = part.get("defaultMode") or default
         modes |= {item["path"]: item["mode"] for item in part.get("items") or () if "mode" in item}
-    return modes.get(spot.path.strip("/"), default)
+    return modes.get(location.path.strip("/"), default)
 
 
-def _parts(source: Mapping[str, Any]) -> Iterator[Mapping[str, Any]]:
+def _flatten_sources(source: Mapping[str, Any]) -> Iterator[Mapping[str, Any]]:
     for kind in ("configMap", "secret", "downwardAPI", "projected"):
         if part := source.get(kind):
             yield part
-            for inner in part.get("sources") or ():
-                yield from _parts(inner)
+            for projection in part.get("sources") or ():
+                yield from _flatten_sources(projection)
 
 
 def owner_of(site: Site, path: str, files: Files | None = None) -> tuple[int, int]:
@@ -194,20 +194,20 @@ def owner_of(site: Site, path: str, files: Files | None = None) -> tuple[int, in
     a container has written, the guess is the user of this container.
     """
     files = files or Files()
-    spot = spot_of(site, path.rstrip("/"))
-    shared = files.shared_group(site, spot)
-    if owner := files.owners.get((spot.place, spot.path)):
-        is_changed = shared is not None and _is_inherited(files, site, spot)
-        return (owner[0], shared or 0) if is_changed else owner
-    if _is_token(spot):
-        return _common_user(site) or 0, shared or 0
-    is_in_image = spot.volume is None and (
+    location = spot_of(site, path.rstrip("/"))
+    fs_group = files.shared_group(site, location)
+    if owner := files.owners.get((location.place, location.path)):
+        is_changed = fs_group is not None and _is_inherited(files, site, location)
+        return (owner[0], fs_group or 0) if is_changed else owner
+    if _is_token(location):
+        return _common_user(site) or 0, fs_group or 0
+    is_in_image = location.volume is None and (
         is_plain(site.container.image) or path in {*image_files(site.container), *FROM_KUBELET}
     )
-    if is_in_image or _is_mount(site, path) or _is_from_objects(site, spot):
-        return 0, shared or 0
+    if is_in_image or _is_mount(site, path) or _is_from_objects(site, location):
+        return 0, fs_group or 0
     account = account_of(site.pod, site.container)
-    return account.user, account.group if shared is None else shared
+    return account.user, account.group if fs_group is None else fs_group
 
 
 def text_of(mode: int, kind: str = "-") -> str:
@@ -216,7 +216,9 @@ def text_of(mode: int, kind: str = "-") -> str:
     >>> text_of(0o640), text_of(0o1777, "d"), text_of(0o2775, "d")
     ('-rw-r-----', 'drwxrwxrwt', 'drwxrwsr-x')
     """
-    letters = [letter if mode & (0o400 >> place) else "-" for place, letter in enumerate(LETTERS)]
+    letters = [
+        letter if mode & (0o400 >> position) else "-" for position, letter in enumerate(LETTERS)
+    ]
     if mode & GROUP:
         letters[5] = "s" if letters[5] == "x" else "S"
     if mode & STICKY:
@@ -232,19 +234,19 @@ def changed_mode(mode: int, word: str) -> int | None:
     """
     if word.isdecimal() and len(word) <= 4 and not set(word) & set("89"):
         return int(word, 8)
-    for part in word.split(","):
-        sign = next((letter for letter in part if letter in "+-="), "")
-        if not sign:
+    for clause in word.split(","):
+        operator = next((letter for letter in clause if letter in "+-="), "")
+        if not operator:
             return None
-        who, _, what = part.partition(sign)
-        if set(who) - set("ugoa") or set(what) - set("rwxXst"):
+        targets, _, permissions = clause.partition(operator)
+        if set(targets) - set("ugoa") or set(permissions) - set("rwxXst"):
             return None
-        bits = sum(_ACCESS_BITS.get(letter, 0) for letter in set(what))
-        groups = "ugo" if not who or "a" in who else who
+        bits = sum(_ACCESS_BITS.get(letter, 0) for letter in set(permissions))
+        groups = "ugo" if not targets or "a" in targets else targets
         mask = sum(bits << _SHIFTS[group] for group in groups)
-        if sign == "+":
+        if operator == "+":
             mode |= mask
-        elif sign == "-":
+        elif operator == "-":
             mode &= ~mask
         else:
             cleared_bits = sum(0o7 << _SHIFTS[group] for group in groups)

@@ -175,10 +175,12 @@ class Inside(NamedTuple):
         if self.tell is None:
             return
         path = self.path(word)
-        real = "a real container may be denied access"
+        real_behavior = "a real container may be denied access"
         if self.files.node_folder(spot_of(self.site, path).place):
-            real = "on a real node, only root can write to a new hostPath, even with fsGroup"
-        self.tell(f'this simulation does not check file permissions at "{path}"; {real}')
+            real_behavior = (
+                "on a real node, only root can write to a new hostPath, even with fsGroup"
+            )
+        self.tell(f'this simulation does not check file permissions at "{path}"; {real_behavior}')
 
     def may_have(self, word: str) -> bool:
         """Return whether a real container may have a file that is missing here."""
@@ -189,7 +191,9 @@ class Inside(NamedTuple):
             return not is_plain(image) or f"{path}/".startswith(PARTLY_KNOWN)
         # Any other program may have created files in a volume.
         containers = (*self.site.pod.spec.init_containers, *self.site.pod.spec.containers)
-        return spot.place.scope == "node" or not all(is_plain(each.image) for each in containers)
+        return spot.place.scope == "node" or not all(
+            is_plain(container.image) for container in containers
+        )
 
     def path(self, word: str) -> str:
         """Return the absolute path.
@@ -215,11 +219,11 @@ class Inside(NamedTuple):
         if path == "/dev/null":
             return ""
         if path.startswith("/proc/"):
-            return self._in_proc(path)
+            return self._read_proc_file(path)
         text = self.files.read(self.site, path)
-        return text if text is not None else self._usual().get(path)
+        return text if text is not None else self._build_runtime_files().get(path)
 
-    def _in_proc(self, path: str) -> str | None:
+    def _read_proc_file(self, path: str) -> str | None:
         """Return a file in `/proc`. `/proc/PID/root` has the files of that process's container."""
         text = self.files.read(self.site, path)
         match = ROOT_OF.fullmatch(path)
@@ -229,11 +233,11 @@ class Inside(NamedTuple):
             return proc.file(
                 self.site, path, {process.pid: process.command for process in self.processes}
             )
-        owner = next((known for known in self.processes if str(known.pid) == match[1]), None)
+        owner = next((process for process in self.processes if str(process.pid) == match[1]), None)
         site = self.neighbours.get(owner.container) if owner is not None else None
         return self.files.read(site, match[2]) if site is not None else None
 
-    def _usual(self) -> dict[str, str]:
+    def _build_runtime_files(self) -> dict[str, str]:
         """Return the files that the kubelet and the container runtime write for every container."""
         pod = self.site.pod
         name = self.environment.get("HOSTNAME", pod.name)
@@ -241,22 +245,24 @@ class Inside(NamedTuple):
         # Once a served cluster has admitted a Pod, this file comes from the token's volume, if any.
         is_admitted = self.is_served and bool(pod.spec.service_account_name)
         is_declined = pod.spec.document().get("automountServiceAccountToken") is False
-        account = {} if is_admitted or is_declined else {NAMESPACE_FILE: namespace}
+        account_files = {} if is_admitted or is_declined else {NAMESPACE_FILE: namespace}
         return {
             "/etc/hostname": f"{name}\n",
-            "/etc/hosts": self._hosts(name),
+            "/etc/hosts": self._build_hosts_file(name),
             "/etc/resolv.conf": pod_dns(pod.spec, namespace).text,
-            **account,
+            **account_files,
             **proc.limits(self.site.container),
         }
 
-    def _hosts(self, name: str) -> str:
+    def _build_hosts_file(self, name: str) -> str:
         """Return the content of `/etc/hosts`: the names that a container knows without DNS."""
         spec = self.site.pod.spec
         namespace = self.site.pod.namespace or "default"
         if spec.host_network:
             return "# Kubernetes-managed hosts file (host network).\n127.0.0.1\tlocalhost\n"
-        own = f"{name}.{spec.subdomain}.{namespace}.svc.cluster.local\t" if spec.subdomain else ""
+        qualified_name = (
+            f"{name}.{spec.subdomain}.{namespace}.svc.cluster.local\t" if spec.subdomain else ""
+        )
         aliases = "".join(
             "\t".join([alias["ip"], *alias.get("hostnames", ())]) + "\n"
             for alias in spec.document().get("hostAliases") or ()
@@ -264,7 +270,7 @@ class Inside(NamedTuple):
         text = "# Kubernetes-managed hosts file.\n127.0.0.1\tlocalhost\n"
         if self.files.is_detailed:
             text += IPV6_HOSTS
-        text += f"{self.address}\t{own}{name}\n"
+        text += f"{self.address}\t{qualified_name}{name}\n"
         if aliases:
             text += f"\n# Entries added by HostAliases.\n{aliases}"
         return text
@@ -277,7 +283,9 @@ class Inside(NamedTuple):
         )
         if not path or (is_mount and self.content(path) is None):
             return True
-        if f"{path}/" in self._made_at_start() or path[1:] in folders(self.site.container.image):
+        if f"{path}/" in self._list_runtime_paths() or path[1:] in folders(
+            self.site.container.image
+        ):
             return True
         if any(path == f"/proc/{process.pid}" for process in self.processes):
             return True
@@ -289,14 +297,14 @@ class Inside(NamedTuple):
         path = self.path(word)
         prefix = f"{path.rstrip('/')}/"
         names = set(self.files.under(self.site, path))
-        for runtime_path in self._made_at_start():
+        for runtime_path in self._list_runtime_paths():
             if runtime_path.startswith(prefix):
                 names.add(runtime_path.removeprefix(prefix).partition("/")[0])
         if path == "/":
             names.update(folders(self.site.container.image))
         return sorted(filter(None, names))
 
-    def _made_at_start(self) -> tuple[str, ...]:
+    def _list_runtime_paths(self) -> tuple[str, ...]:
         """Return what the container runtime adds to an image. Folders end with a slash."""
         if not self.files.is_detailed:
             return ()
@@ -304,8 +312,8 @@ class Inside(NamedTuple):
 
     def as_typed(self, path: str, words: Iterable[str]) -> str:
         """Return the word that names a path, as an error message shows it, or else the path."""
-        same = (word for word in words if self.path(word).rstrip("/") == path.rstrip("/"))
-        return next(filter(None, same), path)
+        matches = (word for word in words if self.path(word).rstrip("/") == path.rstrip("/"))
+        return next(filter(None, matches), path)
 
     def walk(self, word: str, depth: int = DEPTH) -> Iterator[str]:
         """Yield a path and, if it is a folder, the paths of everything in it."""
@@ -334,8 +342,10 @@ def check_write(inside: Inside, word: str) -> None:
         if not inside.may(path if exists else folder, WRITE):
             raise DeniedError(f"the user may not write {path}", path=word)
     elif not inside.may_have(folder):
-        why = MISSING if inside.content(folder) is None else "Not a directory"
-        raise ReadOnlyError(f"the folder {folder} does not exist", path=word, why=why)
+        reason = MISSING if inside.content(folder) is None else "Not a directory"
+        raise ReadOnlyError(f"the folder {folder} does not exist", path=word, why=reason)
     elif not is_placeholder(image):
-        real = f'fails unless "{image}" has this folder'
-        inside.tell(f'this simulation creates the missing folder "{folder}"; a real command {real}')
+        real_behavior = f'fails unless "{image}" has this folder'
+        inside.tell(
+            f'this simulation creates the missing folder "{folder}"; a real command {real_behavior}'
+        )

@@ -127,8 +127,8 @@ def lacks(container: Container, program: str) -> bool:
         return True
     if any(mount.mount_path == program for mount in container.volume_mounts):
         return False
-    is_there = any(name in group for group in (BUILTINS, TOOLS, LASTING, BRIEF, CLIENTS))
-    return image in SYSTEMS and not folder and not is_there
+    is_installed = any(name in group for group in (BUILTINS, TOOLS, LASTING, BRIEF, CLIENTS))
+    return image in SYSTEMS and not folder and not is_installed
 
 
 def start_problem(container: Container) -> str:
@@ -139,12 +139,12 @@ def start_problem(container: Container) -> str:
     """
     if lacks_memory(container):
         return f"{RUNC}: container init was OOM-killed (memory limit too low?)"
-    words = (*container.command, *container.args)
+    argv = (*container.command, *container.args)
     if not container.command and short_name(container.image) not in SYSTEMS:
         return ""
-    if not words or not lacks(container, words[0]):
+    if not argv or not lacks(container, argv[0]):
         return ""
-    return f"{CREATE}: {not_found(words[0])}"
+    return f"{CREATE}: {not_found(argv[0])}"
 
 
 def not_found(program: str) -> str:

@@ -85,12 +85,12 @@ def capabilities(container: Container) -> int:
     ['a80425fb', 'aa0435fb']
     """
     security = container.security_context or {}
-    asked = security.get("capabilities") or {}
+    changes = security.get("capabilities") or {}
     # The container runtime accepts these names in any case, but not with the prefix CAP_.
-    dropped = {name.upper() for name in asked.get("drop") or ()}
-    added = {name.upper() for name in asked.get("add") or ()}
-    first = set(CAPABILITIES) if "ALL" in added else USUAL
-    names = (added if "ALL" in dropped else added | first) - dropped
+    dropped = {name.upper() for name in changes.get("drop") or ()}
+    added = {name.upper() for name in changes.get("add") or ()}
+    initial = set(CAPABILITIES) if "ALL" in added else USUAL
+    names = (added if "ALL" in dropped else added | initial) - dropped
     if security.get("privileged"):
         names = set(CAPABILITIES)
     return sum(1 << bit for bit, name in enumerate(CAPABILITIES) if name in names)
@@ -118,15 +118,15 @@ def status(pod: Pod, container: Container, *, pid: int, name: str) -> str:
     security = security_of(pod, container)
     profile = (security.get("seccompProfile") or {}).get("type", "Unconfined")
     is_filtered = profile != "Unconfined" and not security.get("privileged")
-    own = 0 if user else bits
-    sets = {"Inh": 0, "Prm": own, "Eff": own, "Bnd": bits, "Amb": 0}
+    effective = 0 if user else bits
+    capability_sets = {"Inh": 0, "Prm": effective, "Eff": effective, "Bnd": bits, "Amb": 0}
     no_new_privileges = 1 if security.get("allowPrivilegeEscalation") is False else 0
     lines = [f"Name:\t{name}", "State:\tS (sleeping)", f"Pid:\t{pid}", "PPid:\t0"]
     # The real, effective, saved and file system IDs are all the same.
     lines.append(f"Uid:\t{user}\t{user}\t{user}\t{user}")
     lines.append(f"Gid:\t{group}\t{group}\t{group}\t{group}")
     lines.append(f"Groups:\t{' '.join(map(str, groups))}")
-    lines += [f"Cap{kind}:\t{value:016x}" for kind, value in sets.items()]
+    lines += [f"Cap{kind}:\t{value:016x}" for kind, value in capability_sets.items()]
     lines.append(f"NoNewPrivs:\t{no_new_privileges}")
     lines.append(f"Seccomp:\t{FILTERED if is_filtered else 0}")
     return "".join(f"{line}\n" for line in lines)

@@ -56,29 +56,29 @@ def behavior_of(container: Container) -> Behavior | None:
     ... )
     False
     """
-    words = (*container.command, *container.args)
+    argv = (*container.command, *container.args)
     image = short_name(container.image)
-    if not container.command and image in OWN_PROGRAM and words[-1:] != ("liveness",):
+    if not container.command and image in OWN_PROGRAM and argv[-1:] != ("liveness",):
         return Behavior(command=command_line(container))
-    if not container.command and image == "curl" and words and not _is_installed(words[0]):
-        return Behavior(command=("curl", *words))
-    name = words[0].rpartition("/")[2] if container.command else image
-    if name in PROGRAMS and (behavior := PROGRAMS[name](words)) is not None:
+    if not container.command and image == "curl" and argv and not _is_installed(argv[0]):
+        return Behavior(command=("curl", *argv))
+    name = argv[0].rpartition("/")[2] if container.command else image
+    if name in PROGRAMS and (behavior := PROGRAMS[name](argv)) is not None:
         return behavior
     if is_prompt(container):
         return None
-    if not words:
+    if not argv:
         return Behavior(command=("sh",)) if image in DEFAULT_SHELLS else None
     if _is_subcommand(container):
         return None
-    name = words[0].rpartition("/")[2]
+    name = argv[0].rpartition("/")[2]
     is_mounted = any(
-        words[0].startswith(f"{mount.mount_path.rstrip('/')}/") for mount in container.volume_mounts
+        argv[0].startswith(f"{mount.mount_path.rstrip('/')}/") for mount in container.volume_mounts
     )
     is_known = (
         is_mounted or _is_installed(name) or name in INTERPRETERS or name.startswith("agnhost")
     )
-    return Behavior(command=words) if is_known else None
+    return Behavior(command=argv) if is_known else None
 
 
 def _is_subcommand(container: Container) -> bool:
@@ -116,73 +116,73 @@ def is_prompt(container: Container) -> bool:
     ... ]
     [True, False]
     """
-    words = (*container.command, *container.args)
+    argv = (*container.command, *container.args)
     is_shell = short_name(container.image) in DEFAULT_SHELLS
-    if words:
+    if argv:
         from k8sedu.kube.images.shell.interactive import is_interactive
 
-        is_shell = is_interactive(list(words))
+        is_shell = is_interactive(list(argv))
     return is_shell and any(container.document().get(key) for key in ("stdin", "tty"))
 
 
 # -- programs that tutorials use -------------------------------------------------------------------
 
 
-def _perl(words: Words) -> Behavior | None:
-    asked = BPI.search(words[-1]) if words else None
-    if asked is None:
+def _simulate_perl(argv: Words) -> Behavior | None:
+    match = BPI.search(argv[-1]) if argv else None
+    if match is None:
         return None
-    digits = int(asked[1])
+    digits = int(match[1])
     return Behavior(runs=(Run(0),), prints=((0, pi(digits)),))
 
 
-def _agnhost(words: Words) -> Behavior | None:
+def _simulate_agnhost(argv: Words) -> Behavior | None:
     """Simulate `agnhost liveness`, which is healthy for ten seconds and then returns the status
     500.
     """
-    if words[-1:] != ("liveness",):
+    if argv[-1:] != ("liveness",):
         return None
-    moments: tuple[tuple[int, Answer], ...] = ((0, True), (FALLS_ILL_MS, False))
+    timeline: tuple[tuple[int, Answer], ...] = ((0, True), (FALLS_ILL_MS, False))
     return Behavior(
-        answers=dict.fromkeys(("startup", "readiness", "liveness"), moments),
+        answers=dict.fromkeys(("startup", "readiness", "liveness"), timeline),
         error_status=500,
         port=8080,
     )
 
 
-def _stress(words: Words) -> Behavior | None:
+def _simulate_stress(argv: Words) -> Behavior | None:
     """Simulate `stress`, which uses the amounts of memory and CPU in its arguments."""
-    options = {name.lstrip("-"): value for name, value in pairwise(words) if name.startswith("-")}
+    options = {name.lstrip("-"): value for name, value in pairwise(argv) if name.startswith("-")}
     try:
         processes = int(options.get("vm", options.get("m", "0")))
-        bytes_per_process = _bytes(options.get("vm-bytes", "256M"))
+        bytes_per_process = _parse_size(options.get("vm-bytes", "256M"))
         cpus = int(options.get("cpus", options.get("cpu", options.get("c", "0"))))
-        time = options.get("timeout", options.get("t", ""))
-        if time.isdecimal():
-            time += "s"
-        runs = (Run(duration_ms(time)),) if time else (Run(),)
-        memory = processes * bytes_per_process + _bytes(options.get("mem-total", "0"))
+        timeout = options.get("timeout", options.get("t", ""))
+        if timeout.isdecimal():
+            timeout += "s"
+        runs = (Run(duration_ms(timeout)),) if timeout else (Run(),)
+        memory = processes * bytes_per_process + _parse_size(options.get("mem-total", "0"))
     except (ValueError, QuantityError, TimeError):
         return None
-    busy = cpus + (0 if "vm-hang" in options else processes)
-    return Behavior(runs=runs, memory_bytes=memory, cpu_milli=1_000 * min(busy, MOST_CPUS))
+    busy_cpus = cpus + (0 if "vm-hang" in options else processes)
+    return Behavior(runs=runs, memory_bytes=memory, cpu_milli=1_000 * min(busy_cpus, MOST_CPUS))
 
 
-def _bytes(text: str) -> int:
+def _parse_size(text: str) -> int:
     """Convert a size as `stress` does, with powers of two, so that 150M means 150 Mi."""
     return Quantity(f"{text}i" if text[-1:] in {"M", "G"} else text.replace("K", "Ki")).value
 
 
-def _hello(_: Words) -> Behavior:
+def _simulate_hello_world(_: Words) -> Behavior:
     """Simulate `docker run hello-world`."""
     return Behavior(runs=(Run(0),), prints=tuple((0, line) for line in HELLO))
 
 
 PROGRAMS: Mapping[str, Callable[[Words], Behavior | None]] = {
-    "agnhost": _agnhost,
-    "hello-world": _hello,
-    "perl": _perl,
-    "stress": _stress,
+    "agnhost": _simulate_agnhost,
+    "hello-world": _simulate_hello_world,
+    "perl": _simulate_perl,
+    "stress": _simulate_stress,
 }
 """Program, or image with this program → the function that parses its arguments."""
 
@@ -195,18 +195,18 @@ def pi(digits: int) -> str:
     '3.1415926535897932385'
     """
     unit = 10 ** (digits + 10)  # fixed-point arithmetic, with extra digits against rounding errors
-    scaled_pi = 4 * (4 * _arctan(5, unit) - _arctan(239, unit))
+    scaled_pi = 4 * (4 * _arctan_of_inverse(5, unit) - _arctan_of_inverse(239, unit))
     rounded = scaled_pi + 5 * 10**10  # half of the last digit that is kept
     return f"3.{str(rounded)[1:digits]}"
 
 
-def _arctan(inverse: int, one: int) -> int:
+def _arctan_of_inverse(inverse: int, unit: int) -> int:
     """Return the arc tangent of 1 / inverse as a fixed-point number, from its Taylor series."""
-    power = one // inverse
+    power = unit // inverse
     total = 0
-    for odd in count(1, 2):
+    for exponent in count(1, 2):
         if not power:
             break
-        total += power // odd if odd % 4 == 1 else -(power // odd)
+        total += power // exponent if exponent % 4 == 1 else -(power // exponent)
         power //= inverse * inverse
     return total

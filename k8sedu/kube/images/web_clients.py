@@ -102,7 +102,7 @@ def read_call(words: list[str], *, redirected_to: str = "") -> Call | None:
     >>> read_call(["curl", "-k"])
     """
     program = words[0]
-    options, urls = _options(program, words[1:])
+    options, urls = _parse_arguments(program, words[1:])
     match = URL.fullmatch(redirected_to or _first_url(options, urls))
     if match is None:
         return None
@@ -146,15 +146,15 @@ def usage_error(words: list[str]) -> Output | None:
     >>> [usage_error(text.split()).code for text in ("curl -m 2s web", "curl web:http", "wget")]
     [2, 3, 1]
     """
-    options, urls = _options(words[0], words[1:])
+    options, urls = _parse_arguments(words[0], words[1:])
     url = _first_url(options, urls)
-    if error := _wrong_option(words[0], options):
+    if error := _find_option_error(words[0], options):
         return error
     if not url:
         return Output(error=f"{words[0]}: no URL specified\n", code=2 if words[0] == "curl" else 1)
     if read_call(words) is not None:
         return None
-    output = _wrong_url(words[0], url)
+    output = _describe_url_error(words[0], url)
     return output._replace(error="") if _is_silent(options) else output
 
 
@@ -162,12 +162,12 @@ def _is_silent(options: dict[str, list[str]]) -> bool:
     return "silent" in options and "show-error" not in options
 
 
-def _wrong_option(program: str, options: dict[str, list[str]]) -> Output | None:
+def _find_option_error(program: str, options: dict[str, list[str]]) -> Output | None:
     if program == "wget":
         if "0" in options:  # a zero instead of the letter in `-O-`
             return Output(error="wget: invalid option -- '0'\n", code=1)
-        wrong = [value for value in options.get("timeout", ()) if not value.isdecimal()]
-        return Output(error=f"wget: invalid number '{wrong[0]}'\n", code=1) if wrong else None
+        invalid = [value for value in options.get("timeout", ()) if not value.isdecimal()]
+        return Output(error=f"wget: invalid number '{invalid[0]}'\n", code=1) if invalid else None
     for name, option in (("max-time", "-m"), ("connect-timeout", "--connect-timeout")):
         if not all(re.fullmatch(r"\d*\.?\d+", value) for value in options.get(name, ())):
             error = f"curl: option {option}: expected a proper numerical parameter\n{TRY_HELP}"
@@ -175,7 +175,7 @@ def _wrong_option(program: str, options: dict[str, list[str]]) -> Output | None:
     return None
 
 
-def _wrong_url(program: str, url: str) -> Output:
+def _describe_url_error(program: str, url: str) -> Output:
     port = re.fullmatch(r"(?:https?://)?[\w.-]+:(\w+)(/\S*)?", url)
     if port is None:
         notice = "this simulation knows only HTTP and HTTPS URLs with a name or an IPv4 address"
@@ -220,26 +220,31 @@ def further_urls(words: list[str]) -> list[str]:
     """
     if words[0] not in PROGRAMS:
         return []
-    _, urls = _options(words[0], words[1:])
+    _, urls = _parse_arguments(words[0], words[1:])
     return urls[1:]
 
 
-def _options(program: str, words: list[str]) -> tuple[dict[str, list[str]], list[str]]:
+def _parse_arguments(program: str, arguments: list[str]) -> tuple[dict[str, list[str]], list[str]]:
     """Return the options with their values, and the other words. A word after an unknown long
     option may be its value, as in `--tls-max 1.2`, so such words come last.
     """
     options = dict[str, list[str]]()
-    plain = list[str]()
-    left = list(words)
-    doubtful: list[str] = []
-    while left:
-        word = left.pop(0)
+    operands = list[str]()
+    remaining = list(arguments)
+    ambiguous: list[str] = []
+    while remaining:
+        word = remaining.pop(0)
         if word.startswith("--"):
-            name, sign, value = word[2:].partition("=")
-            if not sign and name in LONG_VALUES and left:
-                value = left.pop(0)
-            elif not sign and name not in NAMES.values() and left and not left[0].startswith("-"):
-                doubtful.append(left.pop(0))
+            name, equals, value = word[2:].partition("=")
+            if not equals and name in LONG_VALUES and remaining:
+                value = remaining.pop(0)
+            elif (
+                not equals
+                and name not in NAMES.values()
+                and remaining
+                and not remaining[0].startswith("-")
+            ):
+                ambiguous.append(remaining.pop(0))
             options.setdefault(name, []).append(value)
         elif word.startswith("-") and len(word) > 1:
             letters = word[1:]
@@ -248,12 +253,12 @@ def _options(program: str, words: list[str]) -> tuple[dict[str, list[str]], list
                 letters = letters[1:]
                 value = ""
                 if letter in VALUES[program]:
-                    value = letters or (left.pop(0) if left else "")
+                    value = letters or (remaining.pop(0) if remaining else "")
                     letters = ""
                 options.setdefault(NAMES.get(letter, letter), []).append(value)
         else:
-            plain.append(word)
-    return options, [*plain, *sorted(doubtful, key=lambda word: "://" not in word)]
+            operands.append(word)
+    return options, [*operands, *sorted(ambiguous, key=lambda word: "://" not in word)]
 
 
 def printed(call: Call, response: HttpResponse) -> tuple[str, str, int]:
@@ -275,11 +280,11 @@ def printed(call: Call, response: HttpResponse) -> tuple[str, str, int]:
     text = "" if call.request.method == "HEAD" else response.body
     if "include" in options or "head" in options:
         text = head + text
-    written = written_out(call, response)
-    if options.get("output", ["-"])[0] != "-" and written:
-        written = f"{END_OF_PAGE}{written}"
-    verbose_log = _conversation(call, response) if "verbose" in options else ""
-    return text + written, verbose_log, 0
+    write_out = written_out(call, response)
+    if options.get("output", ["-"])[0] != "-" and write_out:
+        write_out = f"{END_OF_PAGE}{write_out}"
+    verbose_log = _format_verbose_log(call, response) if "verbose" in options else ""
+    return text + write_out, verbose_log, 0
 
 
 def _format_wget_response(call: Call, response: HttpResponse, head: str) -> tuple[str, str, int]:
@@ -319,13 +324,15 @@ def with_progress(call: Call, output: Output, address: str) -> Output:
     file = next(iter(call.options.get("output-document", ())), "")
     file = file or call.request.path.rpartition("/")[2] or "index.html"
     size = len(output.text.encode(errors="surrogateescape"))
-    begins = "writing to stdout"
-    ends = "written to stdout"
+    start_message = "writing to stdout"
+    end_message = "written to stdout"
     if file != "-":
-        begins = f"saving to '{file}'"
-        ends = f"'{file}' saved"
+        start_message = f"saving to '{file}'"
+        end_message = f"'{file}' saved"
     bar = f"{file.rpartition('/')[2]:<20.20} 100% |{'*' * 32}| {size:>5}  0:00:00 ETA"
-    return output._replace(preface=f"{preface}{begins}\n", error=f"{output.error}{bar}\n{ends}\n")
+    return output._replace(
+        preface=f"{preface}{start_message}\n", error=f"{output.error}{bar}\n{end_message}\n"
+    )
 
 
 def not_saved(program: str, output: Output, path: str, why: str) -> Output:
@@ -338,8 +345,8 @@ def not_saved(program: str, output: Output, path: str, why: str) -> Output:
     """
     if program == "curl":
         error = "curl: (23) Failure writing output to destination\n"
-        written = output.text.partition(END_OF_PAGE)[2]
-        return output._replace(text=written, error=output.error + error, code=23)
+        write_out = output.text.partition(END_OF_PAGE)[2]
+        return output._replace(text=write_out, error=output.error + error, code=23)
     preface = "".join(
         line for line in output.preface.splitlines(keepends=True) if not line.startswith("saving")
     )
@@ -353,13 +360,13 @@ def written_out(call: Call, response: HttpResponse | None, *, takes_ms: int = 0)
     >>> written_out(read_call(["curl", "-w", "%{http_code}", "web"]), None)
     '000'
     """
-    form = "".join(call.options.get("write-out", ())) if call.program == "curl" else ""
+    template = "".join(call.options.get("write-out", ())) if call.program == "curl" else ""
     response = response or HttpResponse("", 0, "")
     status_code = f"{response.status:03}"
     size = len(response.body.encode(errors="surrogateescape"))
     url = f"{call.scheme}://{call.request.host}{call.request.target}"
     total_s = (takes_ms + 2) / 1000
-    known = {
+    variables = {
         "http_code": status_code,
         "response_code": status_code,
         "content_type": response.kind,
@@ -367,19 +374,19 @@ def written_out(call: Call, response: HttpResponse | None, *, takes_ms: int = 0)
         "url_effective": url,
         "time_total": f"{total_s:.3f}",
     }
-    text = re.sub(r"%\{(\w+)\}", lambda found: known.get(found[1], ""), form)
+    text = re.sub(r"%\{(\w+)\}", lambda match: variables.get(match[1], ""), template)
     return text.replace("\\n", "\n").replace("\\t", "\t")
 
 
-def _conversation(call: Call, response: HttpResponse) -> str:
+def _format_verbose_log(call: Call, response: HttpResponse) -> str:
     """Return the lines of `curl -v`."""
     request = call.request
-    asked = [f"{request.method} {request.target} HTTP/1.1"]
+    request_lines = [f"{request.method} {request.target} HTTP/1.1"]
     headers = {"host": request.host, **request.headers}
-    asked += [f"{name.title()}: {value}" for name, value in headers.items()]
+    request_lines += [f"{name.title()}: {value}" for name, value in headers.items()]
     response_lines = response.head.replace("\r", "").split("\n")[:-1]
     lines = [f"* Connected to {call.host} port {call.port}"]
-    lines += [f"> {line}" for line in (*asked, "")]
+    lines += [f"> {line}" for line in (*request_lines, "")]
     lines += [f"< {line}" for line in response_lines]
     lines.append(f"* Connection #0 to host {call.host} left intact")
     return "".join(f"{line}\n" for line in lines)

@@ -102,14 +102,16 @@ class StatefulSetController:
         self.control = PodControl(server, events)
         self.several_unavailable = several_unavailable
         self.sets = Informer(
-            server, StatefulSet, indexes={"namespace": lambda found: [found.namespace]}
+            server,
+            StatefulSet,
+            indexes={"namespace": lambda stateful_set: [stateful_set.namespace]},
         )
         self.revisions = Informer(
             server, ControllerRevision, indexes={"owner": owner_index, "unmanaged": orphan_index}
         )
         self.claims = Informer(server, PersistentVolumeClaim)
         self.pods = Informer(
-            server, Pod, indexes={"owner": owner_index, "orphans": _parent_of_stray}
+            server, Pod, indexes={"owner": owner_index, "orphans": _parent_of_orphan}
         )
         self.loop = Loop(self.sync, self.sets, self.revisions, self.claims, self.pods)
         self.sets.handlers.append(lambda change: self.loop.queue.add(change.object.key))
@@ -129,7 +131,7 @@ class StatefulSetController:
             ):
                 self.loop.queue.add(f"{pod.namespace}/{pod.controller.name}")
         if change.new is not None:
-            for key in _parent_of_stray(change.new):
+            for key in _parent_of_orphan(change.new):
                 self.loop.queue.add(key)
 
     # -- reading -----------------------------------------------------------------------------------
@@ -146,10 +148,12 @@ class StatefulSetController:
         claims = claim(stateful_set, selectors.of(stateful_set.spec.selector), candidates)
         yield from write_claims(self.server, stateful_set, claims)
         pods = (*claims.kept, *claims.adopted)
-        known = yield from self._revisions_of(stateful_set)
-        update, collisions = update_revision(self.server, stateful_set, known, now_ms=now_ms)
+        revisions = yield from self._claim_revisions(stateful_set)
+        update, collisions = update_revision(self.server, stateful_set, revisions, now_ms=now_ms)
         current_name = stateful_set.status.current_revision
-        current = next((revision for revision in known if revision.name == current_name), update)
+        current = next(
+            (revision for revision in revisions if revision.name == current_name), update
+        )
         members = members_of(
             stateful_set,
             (current, update),
@@ -158,20 +162,25 @@ class StatefulSetController:
             now_ms=now_ms,
             several_unavailable=self.several_unavailable,
         )
-        done: list[Step] = []
+        attempted: list[Step] = []
         try:
             if not stateful_set.metadata.deletion_timestamp:
-                yield from self._work(members, done, now_ms)
+                yield from self._apply_steps(members, attempted, now_ms)
         finally:
-            self._report(members, pods, sum(step.act == "replace" for step in done), collisions)
+            self._write_status(
+                members, pods, sum(step.act == "replace" for step in attempted), collisions
+            )
             live = {current.name, update.name, *(pod.labels.get(POD_REVISION, "") for pod in pods)}
-            for past in surplus(known, live, stateful_set.spec.revision_history_limit):
+            for old_revision in surplus(revisions, live, stateful_set.spec.revision_history_limit):
                 self.server.delete(
-                    ControllerRevision, past.name, namespace=past.namespace, now_ms=now_ms
+                    ControllerRevision,
+                    old_revision.name,
+                    namespace=old_revision.namespace,
+                    now_ms=now_ms,
                 )
-        self._look_later(stateful_set, pods, now_ms)
+        self._queue_when_available(stateful_set, pods, now_ms)
 
-    def _revisions_of(
+    def _claim_revisions(
         self, stateful_set: StatefulSet
     ) -> Generator[str, None, list[ControllerRevision]]:
         """Return the revisions of a StatefulSet and of earlier ones with the same name, the newest
@@ -191,44 +200,48 @@ class StatefulSetController:
         """Return the claims of the existing Pods, and any existing claims of missing Pods."""
         if not stateful_set.spec.volume_claim_templates:
             return {}
-        numbers = {*map(ordinal_of, pods), *next_ordinals(stateful_set, len(pods))}
+        ordinals = {*map(ordinal_of, pods), *next_ordinals(stateful_set, len(pods))}
         names = (
-            claim_name(template.name, stateful_set, number)
+            claim_name(template.name, stateful_set, ordinal)
             for template in stateful_set.spec.volume_claim_templates
-            for number in numbers
+            for ordinal in ordinals
         )
-        there = (self.claims.cache.get(f"{stateful_set.namespace}/{name}") for name in names)
-        return {claim.name: claim for claim in there if claim is not None}
+        cached = (self.claims.cache.get(f"{stateful_set.namespace}/{name}") for name in names)
+        return {claim.name: claim for claim in cached if claim is not None}
 
-    def _look_later(self, stateful_set: StatefulSet, pods: Sequence[Pod], now_ms: int) -> None:
+    def _queue_when_available(
+        self, stateful_set: StatefulSet, pods: Sequence[Pod], now_ms: int
+    ) -> None:
         """Schedule another sync for when a ready Pod becomes available, since there is no event for
         that.
         """
         min_ready_s = stateful_set.spec.min_ready_seconds
-        waits = [available_in_ms(pod, min_ready_s, now_ms) for pod in pods] if min_ready_s else []
-        if any(waits):
+        waits_ms = (
+            [available_in_ms(pod, min_ready_s, now_ms) for pod in pods] if min_ready_s else []
+        )
+        if any(waits_ms):
             self.loop.queue.add_after(
-                stateful_set.key, min(wait for wait in waits if wait), now_ms=now_ms
+                stateful_set.key, min(wait_ms for wait_ms in waits_ms if wait_ms), now_ms=now_ms
             )
 
     # -- reconciliation ----------------------------------------------------------------------------
 
-    def _work(self, members: Members, done: list[Step], now_ms: int) -> Iterator[str]:
+    def _apply_steps(self, members: Members, attempted: list[Step], now_ms: int) -> Iterator[str]:
         """Carry out the steps. With `Parallel`, Pods with the same kind of step do not wait for
         each other.
         """
         refusal: ApiError | None = None
-        pods = 0
+        pod_writes = 0
         for step in steps(members):
-            if refusal is not None and step.act != done[-1].act:
+            if refusal is not None and step.act != attempted[-1].act:
                 break
             if step.act in {"create", "delete"}:
-                pods += 1
-            if pods > self.control.within_burst(pods):
+                pod_writes += 1
+            if pod_writes > self.control.within_burst(pod_writes):
                 break
-            done.append(step)
+            attempted.append(step)
             try:
-                yield from self._do(members, step, now_ms)
+                yield from self._apply_step(members, step, now_ms)
             except ApiError as error:
                 refusal = refusal or error
                 if members.is_ordered:
@@ -236,17 +249,21 @@ class StatefulSetController:
         if refusal is not None:
             raise refusal
 
-    def _do(self, members: Members, step: Step, now_ms: int) -> Iterator[str]:
+    def _apply_step(self, members: Members, step: Step, now_ms: int) -> Iterator[str]:
         """Carry out one step, and record an event."""
         stateful_set = members.found
-        act, pod = step
-        if act == "claim":
+        action, pod = step
+        if action == "claim":
             yield from self._create_claims(stateful_set, pod, now_ms)
-        if act in {"claim", "own"}:
-            yield from self._own_claims(members, pod, now_ms)
+        if action in {"claim", "own"}:
+            yield from self._update_claim_owners(members, pod, now_ms)
             return
-        verb = {"create": "create", "repair": "update"}.get(act, "delete")
-        write = {"create": self._create, "update": self._update, "delete": self._delete}[verb]
+        verb = {"create": "create", "repair": "update"}.get(action, "delete")
+        write = {
+            "create": self._create_pod,
+            "update": self._repair_pod,
+            "delete": self._delete_pod,
+        }[verb]
         try:
             yield from write(members, pod, now_ms)
         except AlreadyExistsError:  # the cache is behind: the next sync will see the Pod
@@ -268,18 +285,20 @@ class StatefulSetController:
         )
         yield f"{verb} {pod.name}"
 
-    def _create(self, members: Members, pod: Pod, now_ms: int) -> Iterator[str]:
+    def _create_pod(self, members: Members, pod: Pod, now_ms: int) -> Iterator[str]:
         yield from self._create_claims(members.found, pod, now_ms)
-        yield from self._own_claims(members, self.server.create(pod, now_ms=now_ms), now_ms)
+        yield from self._update_claim_owners(
+            members, self.server.create(pod, now_ms=now_ms), now_ms
+        )
 
-    def _update(self, members: Members, pod: Pod, now_ms: int) -> Iterator[str]:
+    def _repair_pod(self, members: Members, pod: Pod, now_ms: int) -> Iterator[str]:
         stateful_set = members.found
         if not has_identity(stateful_set, pod):
             yield from self._create_claims(stateful_set, pod, now_ms)
             self.server.update(with_identity(stateful_set, pod))
-        yield from self._own_claims(members, pod, now_ms)
+        yield from self._update_claim_owners(members, pod, now_ms)
 
-    def _delete(self, _: Members, pod: Pod, now_ms: int) -> Iterator[str]:
+    def _delete_pod(self, _: Members, pod: Pod, now_ms: int) -> Iterator[str]:
         self.server.delete(Pod, pod.name, namespace=pod.namespace, now_ms=now_ms)
         yield from ()  # a generator like the other two writes, but it has no actions on claims
 
@@ -290,53 +309,55 @@ class StatefulSetController:
         reused, so the Pod waits until that claim is gone.
         """
         problems: list[str] = []
-        for wanted in claims_of(stateful_set, ordinal_of(pod)):
-            there = self.claims.cache.get(wanted.key)
-            if there is not None:
-                if there.metadata.deletion_timestamp:
-                    problems.append(f"pvc {wanted.name} is being deleted")
+        for desired in claims_of(stateful_set, ordinal_of(pod)):
+            existing = self.claims.cache.get(desired.key)
+            if existing is not None:
+                if existing.metadata.deletion_timestamp:
+                    problems.append(f"pvc {desired.name} is being deleted")
                 continue
             try:
-                self.server.create(wanted, now_ms=now_ms)
+                self.server.create(desired, now_ms=now_ms)
             except ApiError as error:
-                problems.append(f"failed to create PVC {wanted.name}: {error}")
+                problems.append(f"failed to create PVC {desired.name}: {error}")
                 if not isinstance(error, AlreadyExistsError):
-                    about = (
-                        f"Claim {wanted.name} for Pod {pod.name} in StatefulSet {stateful_set.name}"
+                    message = (
+                        f"Claim {desired.name} for Pod {pod.name} in StatefulSet {stateful_set.name}"
                         f" failed error: {error}"
                     )
-                    self._record_event(stateful_set, "create", about, now_ms, fails=True)
+                    self._record_event(stateful_set, "create", message, now_ms, fails=True)
                 continue
             self._record_event(
                 stateful_set,
                 "create",
-                f"Claim {wanted.name} Pod {pod.name} in StatefulSet {stateful_set.name} success",
+                f"Claim {desired.name} Pod {pod.name} in StatefulSet {stateful_set.name} success",
                 now_ms,
             )
-            yield f"create pvc {wanted.name}"
+            yield f"create pvc {desired.name}"
         if problems:
             raise ConflictError(problems[0] if len(problems) == 1 else f"[{', '.join(problems)}]")
 
-    def _own_claims(self, members: Members, pod: Pod, now_ms: int) -> Iterator[str]:
+    def _update_claim_owners(self, members: Members, pod: Pod, now_ms: int) -> Iterator[str]:
         """Set the owner references of a Pod's claims, which determine when the claims are
         deleted.
         """
         stateful_set = members.found
         for template in stateful_set.spec.volume_claim_templates:
-            there = members.claims.get(claim_name(template.name, stateful_set, ordinal_of(pod)))
-            if there is None:
+            volume_claim = members.claims.get(
+                claim_name(template.name, stateful_set, ordinal_of(pod))
+            )
+            if volume_claim is None:
                 continue
-            if has_other_controller(there, stateful_set, pod):
+            if has_other_controller(volume_claim, stateful_set, pod):
                 self.control.record_event(
                     stateful_set,
                     "ConflictingController",
-                    CONFLICTING.format(there.name),
+                    CONFLICTING.format(volume_claim.name),
                     now_ms,
                     warns=True,
                 )
-            if not has_right_owner(there, stateful_set, pod):
-                self.server.update(with_right_owner(there, stateful_set, pod))
-                yield f"update pvc {there.name}"
+            if not has_right_owner(volume_claim, stateful_set, pod):
+                self.server.update(with_right_owner(volume_claim, stateful_set, pod))
+                yield f"update pvc {volume_claim.name}"
 
     def _record_event(
         self,
@@ -354,7 +375,7 @@ class StatefulSetController:
 
     # -- the status --------------------------------------------------------------------------------
 
-    def _report(
+    def _write_status(
         self, members: Members, pods: Sequence[Pod], replaced: int, collisions: int
     ) -> None:
         """Write the status if it has changed."""
@@ -387,29 +408,31 @@ def status_of(
     current = members.current.name
     update = members.update.name
     ready = [pod for pod in pods if pod.status.phase == "Running" and is_ready(pod)]
-    staying = [pod.labels.get(POD_REVISION) for pod in pods if not pod.metadata.deletion_timestamp]
+    pod_revisions = [
+        pod.labels.get(POD_REVISION) for pod in pods if not pod.metadata.deletion_timestamp
+    ]
     available_count = sum(map(members.is_available, ready))
-    current_count = max(0, staying.count(current) - replaced)
+    current_count = max(0, pod_revisions.count(current) - replaced)
     status = StatefulSetStatus(
         observed_generation=stateful_set.metadata.generation,
         replicas=len(pods),
         ready_replicas=len(ready),
         available_replicas=available_count,
         current_replicas=current_count,
-        updated_replicas=staying.count(update),
+        updated_replicas=pod_revisions.count(update),
         current_revision=current,
         update_revision=update,
         collision_count=collisions,
     )
-    is_over = (
+    is_complete = (
         status.updated_replicas == status.ready_replicas == status.replicas == size_of(stateful_set)
     )
-    if is_over and stateful_set.spec.update_strategy.type != "OnDelete":
+    if is_complete and stateful_set.spec.update_strategy.type != "OnDelete":
         status = status.evolve(current_replicas=status.updated_replicas, current_revision=update)
     return status
 
 
-def _parent_of_stray(pod: Pod) -> Iterator[str]:
+def _parent_of_orphan(pod: Pod) -> Iterator[str]:
     """Yield the key of the StatefulSet that a Pod without a controller belongs to, judging by its
     name.
     """

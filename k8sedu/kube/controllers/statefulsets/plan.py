@@ -111,13 +111,17 @@ def members_of(
         now_ms: the time.
         several_unavailable: whether `maxUnavailable` is used.
     """
-    there = {ordinal_of(pod): pod for pod in pods}
-    wanted = ordinals_of(stateful_set)
+    pods_by_ordinal = {ordinal_of(pod): pod for pod in pods}
+    desired_ordinals = ordinals_of(stateful_set)
     drafts = (
-        there.get(ordinal) or draft(stateful_set, revisions, ordinal)
-        for ordinal in next_ordinals(stateful_set, len(there))
+        pods_by_ordinal.get(ordinal) or draft(stateful_set, revisions, ordinal)
+        for ordinal in next_ordinals(stateful_set, len(pods_by_ordinal))
     )
-    condemned = (there[ordinal] for ordinal in sorted(there, reverse=True) if ordinal not in wanted)
+    condemned = (
+        pods_by_ordinal[ordinal]
+        for ordinal in sorted(pods_by_ordinal, reverse=True)
+        if ordinal not in desired_ordinals
+    )
     return Members(
         stateful_set,
         *revisions,
@@ -159,18 +163,18 @@ def steps(members: Members) -> Iterator[Step]:
     [('create', 'db-0')]
     """
     for pod in members.replicas:
-        may_go_on = yield from _kept(members, pod)
-        if members.is_ordered and not may_go_on:
+        may_continue = yield from _plan_replica(members, pod)
+        if members.is_ordered and not may_continue:
             return
     yield from (
         Step("own", pod) for pod in members.condemned if not _has_right_claims(members, pod)
     )
-    first = _first_lost(members)
+    first_unavailable = _find_first_unavailable(members)
     for pod in members.condemned:
         is_terminating = bool(pod.metadata.deletion_timestamp)
         if members.is_ordered:
             # Delete one Pod at a time. An unavailable one may go only if all before it are healthy.
-            if not is_terminating and (members.is_available(pod) or pod is first):
+            if not is_terminating and (members.is_available(pod) or pod is first_unavailable):
                 yield Step("delete", pod)
             return
         if not is_terminating:
@@ -179,12 +183,12 @@ def steps(members: Members) -> Iterator[Step]:
         yield from (Step("replace", pod) for pod in replaced(members))
 
 
-def _kept(members: Members, pod: Pod) -> Generator[Step, None, bool]:
+def _plan_replica(members: Members, pod: Pod) -> Generator[Step, None, bool]:
     """Yield the steps for one desired Pod. Return whether to continue with the next ordinal."""
-    is_leaving = bool(pod.metadata.deletion_timestamp)
+    is_terminating = bool(pod.metadata.deletion_timestamp)
     phase = pod.status.phase
     if phase in FINISHED:
-        if not is_leaving:
+        if not is_terminating:
             yield Step("delete", pod)
         return False
     if not phase:  # a draft: the Pod does not exist yet
@@ -200,7 +204,7 @@ def _kept(members: Members, pod: Pod) -> Generator[Step, None, bool]:
     return True
 
 
-def _first_lost(members: Members) -> Pod | None:
+def _find_first_unavailable(members: Members) -> Pod | None:
     """Return the Pod that the controller waits for: the unavailable one with the lowest ordinal."""
     return next(
         (pod for pod in (*members.replicas, *reversed(members.condemned)) if members.is_lost(pod)),
@@ -218,7 +222,7 @@ def replaced(members: Members) -> Sequence[Pod]:
     partition = partition_of(members.found)
     targets = list(reversed(members.replicas[partition:]))
     if members.several_unavailable:
-        return _several_replaced(members, targets)
+        return _choose_several_to_replace(members, targets)
     for pod in targets:
         if members.is_old(pod):
             return [pod]
@@ -227,22 +231,22 @@ def replaced(members: Members) -> Sequence[Pod]:
     return []
 
 
-def _several_replaced(members: Members, targets: Sequence[Pod]) -> Sequence[Pod]:
+def _choose_several_to_replace(members: Members, targets: Sequence[Pod]) -> Sequence[Pod]:
     """Return the Pods that the update deletes now, up to `maxUnavailable`."""
     rolling = members.found.spec.update_strategy.rolling_update
-    most = (
+    max_unavailable = (
         max(1, rounded_down(rolling.max_unavailable, size_of(members.found)))
         if rolling and rolling.max_unavailable
         else 1
     )
-    room = most - sum(map(members.is_lost, members.replicas))
-    return [pod for pod in targets if members.is_old(pod)][: max(0, room)]
+    budget = max_unavailable - sum(map(members.is_lost, members.replicas))
+    return [pod for pod in targets if members.is_old(pod)][: max(0, budget)]
 
 
 # -- claims ----------------------------------------------------------------------------------------
 
 
-def _claims(members: Members, pod: Pod) -> Iterator[PersistentVolumeClaim]:
+def _list_existing_claims(members: Members, pod: Pod) -> Iterator[PersistentVolumeClaim]:
     for template in members.found.spec.volume_claim_templates:
         claim = members.claims.get(claim_name(template.name, members.found, ordinal_of(pod)))
         if claim is not None:
@@ -254,8 +258,12 @@ def _waits_for_claims(members: Members, pod: Pod) -> bool:
     reuse.
     """
     _, deletes_when_scaled = policy_of(members.found)
-    return deletes_when_scaled and any(is_stale(claim, pod) for claim in _claims(members, pod))
+    return deletes_when_scaled and any(
+        is_stale(claim, pod) for claim in _list_existing_claims(members, pod)
+    )
 
 
 def _has_right_claims(members: Members, pod: Pod) -> bool:
-    return all(has_right_owner(claim, members.found, pod) for claim in _claims(members, pod))
+    return all(
+        has_right_owner(claim, members.found, pod) for claim in _list_existing_claims(members, pod)
+    )

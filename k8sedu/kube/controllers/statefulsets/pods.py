@@ -66,8 +66,8 @@ def next_ordinals(stateful_set: StatefulSet, there: int) -> range:
     >>> next_ordinals(StatefulSet.of({"spec": {"replicas": 1_000_000}}), there=3)
     range(0, 203)
     """
-    wanted = ordinals_of(stateful_set)
-    return wanted[: there + MOST_NEW]
+    desired = ordinals_of(stateful_set)
+    return desired[: there + MOST_NEW]
 
 
 def claim_name(template: str, stateful_set: StatefulSet, ordinal: int) -> str:

@@ -88,12 +88,12 @@ class AttachDetachController:
         self.attachments = Informer(
             server,
             VolumeAttachment,
-            indexes={"volume": lambda found: [found.spec.source.persistent_volume_name]},
+            indexes={"volume": lambda attachment: [attachment.spec.source.persistent_volume_name]},
         )
         self.loop = Loop(
             self.sync, self.nodes, self.claims, self.volumes, self.pods, self.attachments
         )
-        self.claims.handlers.append(lambda change: self._look_at(change.object))
+        self.claims.handlers.append(lambda change: self._queue_volume_of(change.object))
         self.volumes.handlers.append(self._on_volume)
         self.pods.handlers.append(self._on_pod)
         self.nodes.handlers.append(self._on_node)
@@ -113,24 +113,24 @@ class AttachDetachController:
 
     # -- event handlers ----------------------------------------------------------------------------
 
-    def _look_at(self, claim: PersistentVolumeClaim | None) -> None:
+    def _queue_volume_of(self, claim: PersistentVolumeClaim | None) -> None:
         if claim is not None and claim.spec.volume_name:
             self.loop.queue.add(claim.spec.volume_name)
 
     def _on_volume(self, change: Change[PersistentVolume]) -> None:
         """Queue a volume that has become known only after its claim and its Pod."""
-        if change.new is not None and any(self._users(change.new)):
+        if change.new is not None and any(self._list_consumers(change.new)):
             self.loop.queue.add(change.new.name)
 
     def _on_pod(self, change: Change[Pod]) -> None:
         for key in claims_of(change.object):
-            self._look_at(self.claims.cache.get(key))
+            self._queue_volume_of(self.claims.cache.get(key))
 
     def _on_node(self, change: Change[Node]) -> None:
         """Queue the node's volumes if it has unmounted one, has become unready, or is marked as out
         of service.
         """
-        if _state(change.old) != _state(change.new):
+        if _summarize_node(change.old) != _summarize_node(change.new):
             for attachment in self.attachments.cache:
                 if attachment.spec.node_name == change.object.name:
                     self.loop.queue.add(attachment.spec.source.persistent_volume_name)
@@ -143,7 +143,7 @@ class AttachDetachController:
         if attachment.status.attached and not was_attached:
             message = f'AttachVolume.Attach succeeded for volume "{name}" '
             self._record_event(
-                self._users(self.volumes.cache.get(name)),
+                self._list_consumers(self.volumes.cache.get(name)),
                 "SuccessfulAttachVolume",
                 message,
                 self.loop.now_ms,
@@ -156,17 +156,17 @@ class AttachDetachController:
         volume = self.volumes.cache.get(key)
         if volume is None or not is_attached(volume):
             return
-        users = list(self._users(volume))
-        wanted = dict.fromkeys(pod.spec.node_name for pod in users)
-        there = {
+        consumers = list(self._list_consumers(volume))
+        desired_nodes = dict.fromkeys(pod.spec.node_name for pod in consumers)
+        attached = {
             attachment.spec.node_name: attachment
             for attachment in self.attachments.cache.by("volume", key)
         }
         self._refused = {
-            (name, node) for name, node in self._refused if name != key or node in wanted
+            (name, node) for name, node in self._refused if name != key or node in desired_nodes
         }
-        for node, attachment in there.items():
-            if node in wanted:
+        for node, attachment in attached.items():
+            if node in desired_nodes:
                 self._unneeded_ms.pop(attachment.name, None)
             elif not attachment.metadata.deletion_timestamp and self._may_detach(
                 volume, attachment, now_ms
@@ -174,16 +174,16 @@ class AttachDetachController:
                 self._unneeded_ms.pop(attachment.name, None)
                 self.server.delete(VolumeAttachment, attachment.name, namespace="", now_ms=now_ms)
                 yield f"detach {key} {node}"
-        for node in wanted:
-            if node in there:
+        for node in desired_nodes:
+            if node in attached:
                 continue
-            if there and not is_shared(volume):
-                self._refuse(volume, node, users, now_ms)
+            if attached and not is_shared(volume):
+                self._warn_of_multi_attach(volume, node, consumers, now_ms)
                 continue
-            there[node] = self.server.create(_attachment(volume, node), now_ms=now_ms)
+            attached[node] = self.server.create(_build_attachment(volume, node), now_ms=now_ms)
             yield f"attach {key} {node}"
 
-    def _users(self, volume: PersistentVolume | None) -> Iterator[Pod]:
+    def _list_consumers(self, volume: PersistentVolume | None) -> Iterator[Pod]:
         """Yield the Pods that need a volume: those that are scheduled and still have running
         containers.
         """
@@ -219,8 +219,8 @@ class AttachDetachController:
             return False
         return True
 
-    def _refuse(
-        self, volume: PersistentVolume, node: str, users: Sequence[Pod], now_ms: int
+    def _warn_of_multi_attach(
+        self, volume: PersistentVolume, node: str, consumers: Sequence[Pod], now_ms: int
     ) -> None:
         """Warn the node's Pods once that their disk is attached elsewhere, and name the Pods that
         use it there.
@@ -228,11 +228,13 @@ class AttachDetachController:
         if (volume.name, node) in self._refused:
             return
         self._refused.add((volume.name, node))
-        others = [pod.name for pod in users if pod.spec.node_name != node]
-        why = f"used by pod(s) {', '.join(others)}" if others else ELSEWHERE
-        here = (pod for pod in users if pod.spec.node_name == node)
-        message = MULTI_ATTACH.format(volume.name, why)
-        self._record_event(here, "FailedAttachVolume", message, now_ms, event_type="Warning")
+        other_pods = [pod.name for pod in consumers if pod.spec.node_name != node]
+        cause = f"used by pod(s) {', '.join(other_pods)}" if other_pods else ELSEWHERE
+        blocked_pods = (pod for pod in consumers if pod.spec.node_name == node)
+        message = MULTI_ATTACH.format(volume.name, cause)
+        self._record_event(
+            blocked_pods, "FailedAttachVolume", message, now_ms, event_type="Warning"
+        )
 
     def _record_event(
         self,
@@ -261,7 +263,7 @@ def _has_ended(pod: Pod) -> bool:
     )
 
 
-def _state(node: Node | None) -> tuple[object, ...]:
+def _summarize_node(node: Node | None) -> tuple[object, ...]:
     """Return the parts of a node that matter for its disks."""
     return (
         (node.status.volumes_in_use, node.spec.taints, is_true(node.status.conditions, "Ready"))
@@ -270,7 +272,7 @@ def _state(node: Node | None) -> tuple[object, ...]:
     )
 
 
-def _attachment(volume: PersistentVolume, node: str) -> dict[str, Any]:
+def _build_attachment(volume: PersistentVolume, node: str) -> dict[str, Any]:
     driver = (volume.spec.csi or {}).get("driver", "")
     spec = {"attacher": driver, "nodeName": node, "source": {"persistentVolumeName": volume.name}}
     metadata = {

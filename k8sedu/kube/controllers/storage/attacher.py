@@ -57,7 +57,9 @@ class Attacher:
         attachment = self.attachments.cache.get(key)
         if attachment is None:
             return
-        where = f"{attachment.spec.source.persistent_volume_name} {attachment.spec.node_name}"
+        volume_and_node = (
+            f"{attachment.spec.source.persistent_volume_name} {attachment.spec.node_name}"
+        )
         if attachment.metadata.deletion_timestamp:
             self.server.patch(
                 VolumeAttachment,
@@ -66,9 +68,9 @@ class Attacher:
                 namespace="",
                 type="merge",
             )
-            yield f"detached {where}"
+            yield f"detached {volume_and_node}"
         elif not attachment.status.attached:
             self.server.update_status(
                 attachment.evolve(status=attachment.status.evolve(attached=True))
             )
-            yield f"attached {where}"
+            yield f"attached {volume_and_node}"

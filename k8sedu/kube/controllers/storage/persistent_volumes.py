@@ -109,7 +109,7 @@ class PersistentVolumeController:
         self.attachments = Informer(
             server,
             VolumeAttachment,
-            indexes={"volume": lambda found: [found.spec.source.persistent_volume_name]},
+            indexes={"volume": lambda attachment: [attachment.spec.source.persistent_volume_name]},
         )
         self.nodes = Informer(server, Node)
         self.loop = Loop(
@@ -128,7 +128,7 @@ class PersistentVolumeController:
             )
         )
         for informer in (self.classes, self.volumes):
-            informer.handlers.append(self._on_supply)
+            informer.handlers.append(self._on_volume_or_class)
 
     def run(self, *, now_ms: int) -> list[str]:
         """Process the queue until it is empty. Return which claims were bound, and which volumes
@@ -141,7 +141,7 @@ class PersistentVolumeController:
         if change.new is None and change.object.spec.volume_name:
             self.loop.queue.add(VOLUME + change.object.spec.volume_name)
 
-    def _on_supply(self, change: Change[StorageClass] | Change[PersistentVolume]) -> None:
+    def _on_volume_or_class(self, change: Change[StorageClass] | Change[PersistentVolume]) -> None:
         """Queue all pending claims after a new volume, and after a change to a free volume or
         to a storage class. The real controller retries them every 15 seconds.
         """
@@ -179,7 +179,7 @@ class PersistentVolumeController:
         """
         name = claim.spec.volume_name
         phase = claim.status.phase
-        volume = self.volumes.cache.get(name) or self._read(PersistentVolume, name, "")
+        volume = self.volumes.cache.get(name) or self._fetch_object(PersistentVolume, name, "")
         if volume is None and phase == "Bound":
             lost_status = claim.status.without("capacity", "access_modes").evolve(phase="Lost")
             self.server.update_status(claim.evolve(status=lost_status))
@@ -187,7 +187,7 @@ class PersistentVolumeController:
         elif volume is not None and phase == "Pending" and _is_reserved(volume, claim):
             self.server.update_status(with_capacity(bound_to(claim, name), volume))
 
-    def _read(self, cls: type[ObjectT], name: str, namespace: str) -> ObjectT | None:
+    def _fetch_object(self, cls: type[ObjectT], name: str, namespace: str) -> ObjectT | None:
         """Ask the API server for an object that the cache lacks, because the cache may be old."""
         try:
             return self.server.get(cls, name, namespace=namespace)
@@ -196,36 +196,38 @@ class PersistentVolumeController:
 
     def _sync_unbound(self, claim: PersistentVolumeClaim, now_ms: int) -> Iterator[str]:
         """Bind a PersistentVolumeClaim to an existing volume, or have a new volume provisioned."""
-        known = Objects([*self.classes.cache, *self.volumes.cache, *self.drivers.cache])
-        volume = VolumeController(known, list(self.nodes.cache)).settle(claim)
-        if volume.volume is not None:
-            yield from self._bind(claim, volume, volume.volume, now_ms)
-        elif volume.event is not None:
-            self._record_event(claim, volume.event, now_ms)
-            if volume.asks is not None:
-                self._ask(volume.claim, volume.asks.provisioner)
+        objects = Objects([*self.classes.cache, *self.volumes.cache, *self.drivers.cache])
+        outcome = VolumeController(objects, list(self.nodes.cache)).settle(claim)
+        if outcome.volume is not None:
+            yield from self._write_binding(claim, outcome, outcome.volume, now_ms)
+        elif outcome.event is not None:
+            self._record_event(claim, outcome.event, now_ms)
+            if outcome.asks is not None:
+                self._request_provisioning(outcome.claim, outcome.asks.provisioner)
 
-    def _ask(self, claim: PersistentVolumeClaim, provisioner: str) -> None:
+    def _request_provisioning(self, claim: PersistentVolumeClaim, provisioner: str) -> None:
         """Name the provisioner in the annotations of a claim that has to wait for it."""
-        notes = {**claim.metadata.annotations, **dict.fromkeys(ASKED, provisioner)}
-        if notes != claim.metadata.annotations:
-            self.server.update(claim.evolve(metadata=claim.metadata.evolve(annotations=notes)))
+        new_annotations = {**claim.metadata.annotations, **dict.fromkeys(ASKED, provisioner)}
+        if new_annotations != claim.metadata.annotations:
+            self.server.update(
+                claim.evolve(metadata=claim.metadata.evolve(annotations=new_annotations))
+            )
 
-    def _bind(
-        self, claim: PersistentVolumeClaim, synced: Synced, volume: PersistentVolume, now_ms: int
+    def _write_binding(
+        self, claim: PersistentVolumeClaim, outcome: Synced, volume: PersistentVolume, now_ms: int
     ) -> Iterator[str]:
         if self.volumes.cache.get(volume.name) is None:
-            stored = self.server.create(
+            stored_volume = self.server.create(
                 volume.evolve(metadata=volume.metadata.without("resource_version", "uid")),
                 now_ms=now_ms,
             )
         else:
-            stored = self.server.update(volume)
-        self.server.update_status(stored.evolve(status=volume.status))
-        written = self.server.update(synced.claim)
-        self.server.update_status(written.evolve(status=synced.claim.status))
-        if synced.asks is not None:
-            self._record_provisioning(claim, volume, synced.asks.provisioner, now_ms)
+            stored_volume = self.server.update(volume)
+        self.server.update_status(stored_volume.evolve(status=volume.status))
+        stored_claim = self.server.update(outcome.claim)
+        self.server.update_status(stored_claim.evolve(status=outcome.claim.status))
+        if outcome.asks is not None:
+            self._record_provisioning(claim, volume, outcome.asks.provisioner, now_ms)
         yield f"bind {claim.key} {volume.name}"
 
     # -- volumes -----------------------------------------------------------------------------------
@@ -242,7 +244,7 @@ class PersistentVolumeController:
             and volume.spec.persistent_volume_reclaim_policy == "Delete"
             and not volume.metadata.deletion_timestamp
         ):
-            yield from self._delete(volume, now_ms)
+            yield from self._delete_volume(volume, now_ms)
 
     def _phase_of(self, volume: PersistentVolume) -> str:
         """Return the phase of a volume: available, bound or released, or "" while it is being
@@ -253,14 +255,14 @@ class PersistentVolumeController:
             return "Available"
         claim = self.claims.cache.get(f"{reference.namespace}/{reference.name}")
         if not _is_reserved(volume, claim) and volume.status.phase not in {"Released", "Failed"}:
-            claim = self._read(PersistentVolumeClaim, reference.name, reference.namespace)
+            claim = self._fetch_object(PersistentVolumeClaim, reference.name, reference.namespace)
         if claim is None or not _is_reserved(volume, claim):
             return volume.status.phase if volume.status.phase == "Failed" else "Released"
         return "Bound" if claim.spec.volume_name == volume.name else ""
 
-    def _delete(self, volume: PersistentVolume, now_ms: int) -> Iterator[str]:
+    def _delete_volume(self, volume: PersistentVolume, now_ms: int) -> Iterator[str]:
         """Delete a volume and its disk, as its provisioner would, once no node uses it."""
-        if message := _why_not_deleted(volume):
+        if message := _find_deletion_error(volume):
             self.server.update_status(
                 volume.evolve(status=volume.status.evolve(phase="Failed", message=message))
             )
@@ -276,8 +278,8 @@ class PersistentVolumeController:
         controller, which waits for the volume.
         """
         if self.events is not None:
-            maker = self.makers.setdefault(provisioner, EventRecorder(self.server, provisioner))
-            maker.write(
+            recorder = self.makers.setdefault(provisioner, EventRecorder(self.server, provisioner))
+            recorder.write(
                 claim,
                 "Provisioning",
                 f'External provisioner is provisioning volume for claim "{claim.key}"',
@@ -286,7 +288,7 @@ class PersistentVolumeController:
             self.events.write(
                 claim, "ExternalProvisioning", EXTERNAL.format(provisioner), now_ms=now_ms
             )
-            maker.write(
+            recorder.write(
                 claim,
                 "ProvisioningSucceeded",
                 f"Successfully provisioned volume {volume.name}",
@@ -294,13 +296,13 @@ class PersistentVolumeController:
             )
 
     def _record_event(
-        self, about: PersistentVolumeClaim | PersistentVolume, event: ClaimEvent, now_ms: int
+        self, subject: PersistentVolumeClaim | PersistentVolume, event: ClaimEvent, now_ms: int
     ) -> None:
         if self.events is not None:
-            self.events.write(about, event.reason, event.message, type=event.type, now_ms=now_ms)
+            self.events.write(subject, event.reason, event.message, type=event.type, now_ms=now_ms)
 
 
-def _why_not_deleted(volume: PersistentVolume) -> str:
+def _find_deletion_error(volume: PersistentVolume) -> str:
     """Return why no program can delete the storage of a volume, or ""."""
     if PROVISIONED_BY in volume.metadata.annotations:
         return ""

@@ -134,9 +134,9 @@ def reach_of(provisioner: str, known: Lookup) -> str | None:
     >>> reach_of("rook-ceph.rbd.csi.ceph.com", Objects()), reach_of("example.com/disks", Objects())
     ('', None)
     """
-    named = _look_up_reach(provisioner)
-    if named is not None:
-        return named
+    listed_reach = _look_up_reach(provisioner)
+    if listed_reach is not None:
+        return listed_reach
     drivers = (
         driver
         for node in known.all(CSINode)
@@ -146,12 +146,12 @@ def reach_of(provisioner: str, known: Lookup) -> str | None:
     topology = next((driver.topology_keys for driver in drivers), None)
     if topology is not None:
         return topology[0] if topology else ANYWHERE
-    made = (
+    provisioned = (
         volume
         for volume in known.all(PersistentVolume)
         if volume.metadata.annotations.get(PROVISIONED_BY) == provisioner
     )
-    return next((HOST if volume.spec.node_affinity else ANYWHERE for volume in made), None)
+    return next((HOST if volume.spec.node_affinity else ANYWHERE for volume in provisioned), None)
 
 
 def made_for(
@@ -160,13 +160,15 @@ def made_for(
     """Return the volume that a provisioner creates for a claim, already reserved for that claim. If
     the provisioner cannot create a volume, return the event that explains why.
     """
-    chosen = claim.metadata.annotations.get(SELECTED_NODE)
-    if chosen:
-        place = next((node.labels.get(reach, "") for node in nodes if node.name == chosen), "")
+    selected_node = claim.metadata.annotations.get(SELECTED_NODE)
+    if selected_node:
+        location = next(
+            (node.labels.get(reach, "") for node in nodes if node.name == selected_node), ""
+        )
     elif reach == HOST:
         return NO_NODE.format(storage.name)
     else:
-        place = spread(claim.name, _places(storage, reach, nodes))
+        location = spread(claim.name, _list_locations(storage, reach, nodes))
     capacity = claim.spec.resources.document().get("requests", {})
     spec: dict[str, Any] = {
         "capacity": capacity,
@@ -175,9 +177,9 @@ def made_for(
         "volumeMode": claim.spec.volume_mode,
         "persistentVolumeReclaimPolicy": storage.reclaim_policy,
     }
-    if reach and place:
-        needed = {"matchExpressions": [{"key": reach, "operator": "In", "values": [place]}]}
-        spec["nodeAffinity"] = {"required": {"nodeSelectorTerms": [needed]}}
+    if reach and location:
+        term = {"matchExpressions": [{"key": reach, "operator": "In", "values": [location]}]}
+        spec["nodeAffinity"] = {"required": {"nodeSelectorTerms": [term]}}
     claim_id = claim.metadata.uid or f"{claim.namespace}-{claim.name}"
     name = f"pvc-{claim_id}"
     if storage.provisioner in FOLDERS:
@@ -191,22 +193,24 @@ def made_for(
     )
 
 
-def _places(storage: StorageClass, reach: str, nodes: Iterable[Node]) -> list[str]:
+def _list_locations(storage: StorageClass, reach: str, nodes: Iterable[Node]) -> list[str]:
     """Return where a volume may be created: in the allowed topologies of the class, or wherever
     there are nodes.
     """
-    allowed: Iterable[Mapping[str, Any]] = (
+    expressions: Iterable[Mapping[str, Any]] = (
         expression
         for term in storage.allowed_topologies
         for expression in term.get("matchLabelExpressions", ())
     )
-    named = {
+    allowed_locations = {
         value
-        for expression in allowed
+        for expression in expressions
         if expression["key"] == reach
         for value in expression["values"]
     }
-    return sorted(named or {node.labels[reach] for node in nodes if reach in node.labels})
+    return sorted(
+        allowed_locations or {node.labels[reach] for node in nodes if reach in node.labels}
+    )
 
 
 def spread(claim_name: str, places: Sequence[str]) -> str:
@@ -221,14 +225,14 @@ def spread(claim_name: str, places: Sequence[str]) -> str:
     """
     if not places:
         return ""
-    hashed, _, number = claim_name.rpartition("-")
-    if number.isdecimal():
+    hash_input, _, ordinal = claim_name.rpartition("-")
+    if ordinal.isdecimal():
         # For `data-db-1`, hash only `db`, so that `log-db-1` gets the same place.
-        hashed = hashed.rpartition("-")[2]
+        hash_input = hash_input.rpartition("-")[2]
     else:
-        hashed = claim_name
-        number = "0"
-    return places[(_fnv_32(hashed) + int(number)) % 2**32 % len(places)]
+        hash_input = claim_name
+        ordinal = "0"
+    return places[(_fnv_32(hash_input) + int(ordinal)) % 2**32 % len(places)]
 
 
 def _fnv_32(text: str) -> int:

@@ -74,7 +74,7 @@ class ClaimProtectionController:
         ):
             return
         if not any(pod.spec.node_name for pod in self.pods.cache.by("claim", key)):
-            yield from _release(self.server, claim, CLAIM_PROTECTION)
+            yield from _remove_finalizer(self.server, claim, CLAIM_PROTECTION)
 
 
 class VolumeProtectionController:
@@ -100,16 +100,16 @@ class VolumeProtectionController:
         ):
             return
         if volume.status.phase != "Bound":
-            yield from _release(self.server, volume, VOLUME_PROTECTION)
+            yield from _remove_finalizer(self.server, volume, VOLUME_PROTECTION)
 
 
-def _release(
-    server: ApiServer, found: PersistentVolume | PersistentVolumeClaim, finalizer: str
+def _remove_finalizer(
+    server: ApiServer, api_object: PersistentVolume | PersistentVolumeClaim, finalizer: str
 ) -> Iterator[str]:
     """Remove a finalizer."""
     patch = {"metadata": {"$deleteFromPrimitiveList/finalizers": [finalizer]}}
     try:
-        server.patch(type(found), found.name, patch, namespace=found.namespace)
+        server.patch(type(api_object), api_object.name, patch, namespace=api_object.namespace)
     except NotFoundError:
         return
-    yield f"release {found.key}"
+    yield f"release {api_object.key}"

@@ -94,11 +94,11 @@ class VolumeExpansionController:
             or claim.status.phase != "Bound"
         ):
             return
-        wanted = size_of(claim.spec.resources.requests)
+        requested = size_of(claim.spec.resources.requests)
         volume = self.volumes.cache.get(claim.spec.volume_name)
-        if volume is None or wanted <= size_of(claim.status.capacity):
+        if volume is None or requested <= size_of(claim.status.capacity):
             return
-        if size_of(volume.spec.capacity) < wanted:
+        if size_of(volume.spec.capacity) < requested:
             self._record_event(
                 claim,
                 MANAGER,
@@ -150,7 +150,7 @@ class VolumeExpansionController:
             )
 
     def _record_event(
-        self, claim: PersistentVolumeClaim, teller: str, reason: str, message: str, now_ms: int
+        self, claim: PersistentVolumeClaim, component: str, reason: str, message: str, now_ms: int
     ) -> None:
         if self.tellers:
-            self.tellers[teller].write(claim, reason, message, now_ms=now_ms)
+            self.tellers[component].write(claim, reason, message, now_ms=now_ms)

@@ -84,16 +84,18 @@ def sync_claim(
     if is_bound(claim):
         return Synced(claim)
     if claim.spec.volume_name:
-        return _as_asked(known, claim)
-    storage = known.get(StorageClass, "", class_name(claim))
-    waits = storage is not None and storage.volume_binding_mode == "WaitForFirstConsumer"
-    volume = best_volume(volumes, claim, only_reserved=waits)
+        return _bind_to_named_volume(known, claim)
+    storage_class = known.get(StorageClass, "", class_name(claim))
+    waits_for_consumer = (
+        storage_class is not None and storage_class.volume_binding_mode == "WaitForFirstConsumer"
+    )
+    volume = best_volume(volumes, claim, only_reserved=waits_for_consumer)
     if volume is not None:
-        return _bound(claim, volume)
-    classed = with_default_class(known, claim)
-    if classed is not claim:  # the default class was created after the claim
-        return sync_claim(known, classed, volumes)
-    if waits and SELECTED_NODE not in claim.metadata.annotations:
+        return _bind_claim(claim, volume)
+    defaulted_claim = with_default_class(known, claim)
+    if defaulted_claim is not claim:  # the default class was created after the claim
+        return sync_claim(known, defaulted_claim, volumes)
+    if waits_for_consumer and SELECTED_NODE not in claim.metadata.annotations:
         return Synced(
             claim,
             event=ClaimEvent(
@@ -102,7 +104,7 @@ def sync_claim(
                 "waiting for first consumer to be created before binding",
             ),
         )
-    return _provision(claim, storage)
+    return _request_provisioning(claim, storage_class)
 
 
 def best_volume(
@@ -116,7 +118,7 @@ def best_volume(
     """
     ordered = by_size(volumes)
     for volume in ordered:
-        if is_reserved_for(claim, volume) and not _mismatch(
+        if is_reserved_for(claim, volume) and not _describe_mismatch(
             claim, volume, checks_class_and_access=False
         ):
             return volume
@@ -124,9 +126,9 @@ def best_volume(
     return min(fitting, key=lambda volume: len(volume.spec.access_modes), default=None)
 
 
-def _as_asked(known: Lookup, claim: PersistentVolumeClaim) -> Synced:
+def _bind_to_named_volume(objects: Lookup, claim: PersistentVolumeClaim) -> Synced:
     """Bind a PersistentVolumeClaim to the volume named in its spec, if possible."""
-    volume = known.get(PersistentVolume, "", claim.spec.volume_name)
+    volume = objects.get(PersistentVolume, "", claim.spec.volume_name)
     if volume is None:
         return Synced(claim)
     if volume.spec.claim_ref is not None and not is_reserved_for(claim, volume):
@@ -138,20 +140,22 @@ def _as_asked(known: Lookup, claim: PersistentVolumeClaim) -> Synced:
                 f'volume "{volume.name}" already bound to a different claim.',
             ),
         )
-    why = _mismatch(claim, volume, checks_class_and_access=volume.spec.claim_ref is None)
-    if why:
+    mismatch = _describe_mismatch(
+        claim, volume, checks_class_and_access=volume.spec.claim_ref is None
+    )
+    if mismatch:
         return Synced(
             claim,
             event=ClaimEvent(
                 "Warning",
                 "VolumeMismatch",
-                f'Cannot bind to requested volume "{volume.name}": {why}',
+                f'Cannot bind to requested volume "{volume.name}": {mismatch}',
             ),
         )
-    return _bound(claim, volume)
+    return _bind_claim(claim, volume)
 
 
-def _mismatch(
+def _describe_mismatch(
     claim: PersistentVolumeClaim, volume: PersistentVolume, *, checks_class_and_access: bool
 ) -> str:
     """Return why a claim and a volume cannot be bound although one of them names the other. Return
@@ -170,17 +174,17 @@ def _mismatch(
     return ""
 
 
-def _bound(claim: PersistentVolumeClaim, volume: PersistentVolume) -> Synced:
+def _bind_claim(claim: PersistentVolumeClaim, volume: PersistentVolume) -> Synced:
     reserved = promised(volume, claim)
     if volume.spec.claim_ref is None:
-        reserved = _marked(reserved)
+        reserved = _mark_bound_by_controller(reserved)
     bound_claim = with_capacity(bound_to(claim, volume.name), volume)
     if not claim.spec.volume_name:
-        bound_claim = _marked(bound_claim)
+        bound_claim = _mark_bound_by_controller(bound_claim)
     return Synced(bound_claim, reserved.evolve(status=reserved.status.evolve(phase="Bound")))
 
 
-def _marked(api_object: ObjectT) -> ObjectT:
+def _mark_bound_by_controller(api_object: ObjectT) -> ObjectT:
     """Return the object with the annotation which says that the controller, not a user, bound
     it.
     """
@@ -191,20 +195,26 @@ def _marked(api_object: ObjectT) -> ObjectT:
     )
 
 
-def _provision(claim: PersistentVolumeClaim, storage: StorageClass | None) -> Synced:
+def _request_provisioning(
+    claim: PersistentVolumeClaim, storage_class: StorageClass | None
+) -> Synced:
     name = class_name(claim)
     if not name:
-        why = "no persistent volumes available for this claim and no storage class is set"
-        return Synced(claim, event=ClaimEvent("Normal", "FailedBinding", why, StorageClass))
-    if storage is None:
-        why = f'storageclass.storage.k8s.io "{name}" not found'
-        return Synced(claim, event=ClaimEvent("Warning", "ProvisioningFailed", why, StorageClass))
-    if why := _plugin_problem(storage.provisioner):
-        return Synced(claim, event=ClaimEvent("Warning", "ProvisioningFailed", why))
+        message = "no persistent volumes available for this claim and no storage class is set"
+        return Synced(claim, event=ClaimEvent("Normal", "FailedBinding", message, StorageClass))
+    if storage_class is None:
+        message = f'storageclass.storage.k8s.io "{name}" not found'
+        return Synced(
+            claim, event=ClaimEvent("Warning", "ProvisioningFailed", message, StorageClass)
+        )
+    if message := _plugin_problem(storage_class.provisioner):
+        return Synced(claim, event=ClaimEvent("Warning", "ProvisioningFailed", message))
     return Synced(
         claim,
-        event=ClaimEvent("Normal", "ExternalProvisioning", EXTERNAL.format(storage.provisioner)),
-        asks=storage,
+        event=ClaimEvent(
+            "Normal", "ExternalProvisioning", EXTERNAL.format(storage_class.provisioner)
+        ),
+        asks=storage_class,
     )
 
 
@@ -262,11 +272,11 @@ class VolumeController:
             provisions: whether provisioners may create a volume. Pass False for a running cluster,
                 where a provisioner would already have served a pending claim.
         """
-        named = class_name(with_default_class(self.known, claim))
+        storage_class = class_name(with_default_class(self.known, claim))
         reserved = self._reserved.get(f"{claim.namespace or 'default'}/{claim.name}")
         candidates = list(self._free.get("", {}).values())
-        if named:
-            candidates.extend(self._free.get(named, {}).values())
+        if storage_class:
+            candidates.extend(self._free.get(storage_class, {}).values())
         if reserved:
             candidates.append(reserved)
         result = sync_claim(self.known, claim, candidates)
@@ -286,7 +296,7 @@ class VolumeController:
         if isinstance(volume_or_error, str):
             event = ClaimEvent("Warning", "ProvisioningFailed", volume_or_error)
             return Synced(synced.claim, event=event)
-        return _bound(synced.claim, volume_or_error)._replace(asks=storage)
+        return _bind_claim(synced.claim, volume_or_error)._replace(asks=storage)
 
     def take(self, volume: PersistentVolume) -> None:
         """Mark a volume as bound, so that no other claim gets it."""

@@ -24,29 +24,33 @@ PORT = "6379"
 
 def answer(inside: Inside, options: dict[str, str], request: HttpRequest) -> HttpResponse:
     """Return the response to a request. `options` are the options of the server's command."""
-    asked = request.query
+    parameters = request.query
     port = options.get("backend-port") or PORT
-    key = asked.get("key", "")
-    value = asked.get("value", "")
-    command = asked.get("cmd", "").lower() if request.path == "/guestbook" else request.path[1:]
+    key = parameters.get("key", "")
+    value = parameters.get("value", "")
+    command = (
+        parameters.get("cmd", "").lower() if request.path == "/guestbook" else request.path[1:]
+    )
     if command not in BACKENDS:
         return HttpResponse(f"unsupported cmd: '{command}'\n", 400)
     if command == "set" and not key:
         return HttpResponse("cannot set with empty key.\n", 400)
     if request.path == "/guestbook":
-        return _forward(inside, f"{BACKENDS[command]}:{port}", command, asked)
+        return _forward_request(inside, f"{BACKENDS[command]}:{port}", command, parameters)
     if command == "get" and options.get("replicaof"):
-        return _forward(inside, f"{options['replicaof']}:{port}", command, asked)
+        return _forward_request(inside, f"{options['replicaof']}:{port}", command, parameters)
     store: dict[str, str] = json.loads(inside.read(STORE) or "{}")
     if command == "get":
-        return _json({"data": store.get(key, "") if key else store})
+        return _json_response({"data": store.get(key, "") if key else store})
     inside.files.write(inside.site, STORE, json.dumps(store | {key: value}))
-    return _json({"message": "Updated"})
+    return _json_response({"message": "Updated"})
 
 
-def _forward(inside: Inside, host: str, command: str, asked: dict[str, str]) -> HttpResponse:
+def _forward_request(
+    inside: Inside, host: str, command: str, parameters: dict[str, str]
+) -> HttpResponse:
     """Send a request to another server of the application."""
-    query = urlencode({name: text for name, text in asked.items() if name != "cmd"})
+    query = urlencode({name: text for name, text in parameters.items() if name != "cmd"})
     if inside.fetch is None:
         return HttpResponse("encountered error: no network\n", 417)
     output = inside.fetch(["curl", "-sSf", f"http://{host}/{command}?{query}"], "")
@@ -55,5 +59,5 @@ def _forward(inside: Inside, host: str, command: str, asked: dict[str, str]) -> 
     return HttpResponse(output.text)
 
 
-def _json(document: object) -> HttpResponse:
+def _json_response(document: object) -> HttpResponse:
     return HttpResponse(json.dumps(document, separators=(",", ":")))

@@ -21,61 +21,63 @@ MOST_TRIES = 100
 PATIENCE_S = 5
 
 
-def _dial(inside: Inside, request: HttpRequest) -> HttpResponse:
+def _handle_dial(inside: Inside, request: HttpRequest) -> HttpResponse:
     """Send requests to another Pod, and return the responses and errors as JSON."""
-    asked = request.query
-    host = asked.get("host", "")
-    port = asked.get("port", "")
-    what = asked.get("request", "")
-    tries = asked.get("tries") or "1"
-    if not tries.isdecimal() or not what:
-        problem = "tries parameter is invalid." if what else "request parameter not specified."
+    parameters = request.query
+    host = parameters.get("host", "")
+    port = parameters.get("port", "")
+    command = parameters.get("request", "")
+    tries = parameters.get("tries") or "1"
+    if not tries.isdecimal() or not command:
+        problem = "tries parameter is invalid." if command else "request parameter not specified."
         return HttpResponse(f"{problem} <nil>\n", 400)
     responses = list[str]()
     errors = list[str]()
     for _ in range(min(int(tries), MOST_TRIES)):
         if inside.fetch is None:
             break
-        if asked.get("protocol", "http") == "udp":
-            output = inside.fetch(["nc", "-u", "-w", str(PATIENCE_S), host, port], what)
+        if parameters.get("protocol", "http") == "udp":
+            output = inside.fetch(["nc", "-u", "-w", str(PATIENCE_S), host, port], command)
         else:
-            url = f"http://{host}:{port}/{what}"
+            url = f"http://{host}:{port}/{command}"
             output = inside.fetch(["curl", "-s", "-m", str(PATIENCE_S), url], "")
         if output.code or (not output.text and output.error):
             errors.append(output.error)
         else:
             responses.append(output.text)
-    found = {"responses": responses} if responses else {}
+    body = {"responses": responses} if responses else {}
     if errors:
-        found["errors"] = errors
-    return HttpResponse(json.dumps(found, separators=(",", ":"), sort_keys=True))
+        body["errors"] = errors
+    return HttpResponse(json.dumps(body, separators=(",", ":"), sort_keys=True))
 
 
-def _echo(_: Inside, request: HttpRequest) -> HttpResponse:
+def _handle_echo(_: Inside, request: HttpRequest) -> HttpResponse:
     code = request.query.get("code", "")
     return HttpResponse(request.query.get("msg", ""), int(code) if code.isdecimal() else 200)
 
 
-def _exit(_: Inside, request: HttpRequest) -> HttpResponse:
+def _handle_exit(_: Inside, request: HttpRequest) -> HttpResponse:
     code = request.query.get("code", "")
     return HttpResponse(exit_code=int(code) if code.isdecimal() else 0)
 
 
-def _redirect(_: Inside, request: HttpRequest) -> HttpResponse:
+def _handle_redirect(_: Inside, request: HttpRequest) -> HttpResponse:
     code = request.query.get("code", "")
-    to = request.query.get("location", "")
-    return HttpResponse("", int(code) if code.isdecimal() else 302, headers=(("Location", to),))
+    location = request.query.get("location", "")
+    return HttpResponse(
+        "", int(code) if code.isdecimal() else 302, headers=(("Location", location),)
+    )
 
 
-def _shell(inside: Inside, request: HttpRequest) -> HttpResponse:
+def _handle_shell(inside: Inside, request: HttpRequest) -> HttpResponse:
     """Run a command in the server's container."""
     command = request.query.get("shellCommand") or request.query.get("cmd", "")
     output = run(inside, ["/bin/sh", "-c", command])
     text = "".join(f"{part}\n" for part in (output.text, output.error) if part)
-    found = {"output": text} if text else {}
+    body = {"output": text} if text else {}
     if output.code:
-        found["error"] = f"exit status {output.code}"
-    return HttpResponse(json.dumps(found, separators=(",", ":"), sort_keys=True))
+        body["error"] = f"exit status {output.code}"
+    return HttpResponse(json.dumps(body, separators=(",", ":"), sort_keys=True))
 
 
 def hostname(inside: Inside) -> str:
@@ -85,14 +87,14 @@ def hostname(inside: Inside) -> str:
 
 PATHS: Mapping[str, Callable[[Inside, HttpRequest], HttpResponse]] = {
     "/clientip": lambda _, request: HttpResponse(request.client),
-    "/dial": _dial,
-    "/echo": _echo,
-    "/exit": _exit,
+    "/dial": _handle_dial,
+    "/echo": _handle_echo,
+    "/exit": _handle_exit,
     "/healthz": lambda *_: HttpResponse(),
     "/hostName": lambda inside, _: HttpResponse(hostname(inside)),
     "/hostname": lambda inside, _: HttpResponse(hostname(inside)),
-    "/redirect": _redirect,
-    "/shell": _shell,
+    "/redirect": _handle_redirect,
+    "/shell": _handle_shell,
     "/shutdown": lambda *_: HttpResponse(exit_code=0),
 }
 
@@ -121,6 +123,6 @@ def answer(inside: Inside, request: HttpRequest) -> HttpResponse:
 
 def datagram(inside: Inside, text: str, client: str) -> str | None:
     """Return the response to a UDP packet, or None if there is none."""
-    command, _, rest = text.strip().partition(" ")
-    known = {"hostname": hostname(inside), "echo": rest, "clientip": client}
-    return known.get(command.lower())
+    command, _, argument = text.strip().partition(" ")
+    replies = {"hostname": hostname(inside), "echo": argument, "clientip": client}
+    return replies.get(command.lower())

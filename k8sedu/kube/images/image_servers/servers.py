@@ -36,15 +36,15 @@ Ports: TypeAlias = Callable[[Inside, Words], tuple[int, ...]]
 Respond: TypeAlias = Callable[[Inside, Words, HttpRequest, int], HttpResponse]
 
 
-def _binds_loopback(_: Inside, words: Words, port: int) -> bool:
+def _binds_loopback(_: Inside, argv: Words, port: int) -> bool:
     """Return whether a server's options name only loopback addresses, as `--bind 127.0.0.1` and
     `-listen=127.0.0.1:80` do.
     """
-    parts = [part for word in words for part in word.split("=")]
+    parts = [part for word in argv for part in word.split("=")]
     hosts = [part.rpartition(":")[0] for part in parts if part.endswith(f":{port}")]
-    for place, part in enumerate(parts):
+    for index, part in enumerate(parts):
         if part in {"--bind", "--bind-address", "--bind_ip"}:
-            hosts += takewhile(lambda word: not word.startswith("-"), parts[place + 1 :])
+            hosts += takewhile(lambda word: not word.startswith("-"), parts[index + 1 :])
     return bool(hosts) and all(map(is_loopback, hosts))
 
 
@@ -58,29 +58,29 @@ class Server(NamedTuple):
     """Returns whether the server listens on a port only at a loopback address."""
 
 
-def _option(words: Words, name: str, default: int) -> int:
+def _read_port_option(argv: Words, name: str, default: int) -> int:
     """Return the number after an option, as in `--port 80` or `--port=:80`."""
-    joined = {word.partition("=")[0]: word.partition("=")[2] for word in words if "=" in word}
-    values = joined | dict(pairwise(words))
+    inline_values = {word.partition("=")[0]: word.partition("=")[2] for word in argv if "=" in word}
+    values = inline_values | dict(pairwise(argv))
     text = next((values[form] for form in (f"--{name}", f"-{name}") if form in values), "")
     port = text.rpartition(":")[2]
     return int(port) if port.isdecimal() and len(port) < 6 else default
 
 
-def _on(port: int, *options: str) -> Ports:
+def _listen_on(port: int, *options: str) -> Ports:
     """Return a function that finds the port in the server's options or in the variable PORT."""
 
-    def ports(inside: Inside, words: Words) -> tuple[int, ...]:
+    def ports(inside: Inside, argv: Words) -> tuple[int, ...]:
         variable = inside.environment.get("PORT", "")
-        usual = int(variable) if variable.isdecimal() and port == HELLO else port
+        effective_port = int(variable) if variable.isdecimal() and port == HELLO else port
         for name in options:
-            usual = _option(words, name, usual)
-        return (usual,)
+            effective_port = _read_port_option(argv, name, effective_port)
+        return (effective_port,)
 
     return ports
 
 
-def _declared(inside: Inside, _: Words) -> tuple[int, ...]:
+def _declared_ports(inside: Inside, _: Words) -> tuple[int, ...]:
     """Return the container ports in the manifest."""
     ports = tuple(port.container_port for port in inside.site.container.ports)
     return ports or (HELLO,)
@@ -99,40 +99,40 @@ HELLO = 8080
 # -- agnhost ---------------------------------------------------------------------------------------
 
 
-def _agnhost_ports(inside: Inside, words: Words) -> tuple[int, ...]:
-    role = words[1] if len(words) > 1 else ""
-    if role == "porter":
+def _agnhost_ports(inside: Inside, argv: Words) -> tuple[int, ...]:
+    subcommand = argv[1] if len(argv) > 1 else ""
+    if subcommand == "porter":
         names = (name.rpartition("_")[2] for name in inside.environment if "SERVE_" in name)
         return tuple(int(name) for name in names if name.isdecimal())
-    if role not in PORTS and role != "liveness":
+    if subcommand not in PORTS and subcommand != "liveness":
         return ()
-    name = "port" if role in {"serve-hostname", "test-webserver"} else "http-port"
-    return (_option(words, name, PORTS.get(role, HELLO)),)
+    name = "port" if subcommand in {"serve-hostname", "test-webserver"} else "http-port"
+    return (_read_port_option(argv, name, PORTS.get(subcommand, HELLO)),)
 
 
-def _agnhost(inside: Inside, words: Words, request: HttpRequest, port: int) -> HttpResponse:
-    role = words[1] if len(words) > 1 else ""
-    if role == "serve-hostname":
+def _serve_agnhost(inside: Inside, argv: Words, request: HttpRequest, port: int) -> HttpResponse:
+    subcommand = argv[1] if len(argv) > 1 else ""
+    if subcommand == "serve-hostname":
         return HttpResponse(netexec.hostname(inside))
-    if role == "porter":
+    if subcommand == "porter":
         variables = inside.environment
         text = variables.get(f"SERVE_PORT_{port}", variables.get(f"SERVE_TLS_PORT_{port}", ""))
-        if "--json-response" in words:
+        if "--json-response" in argv:
             answer = {"Method": request.method, "Body": text}
             return HttpResponse(json.dumps(answer, separators=(",", ":")), kind=JSON)
         return HttpResponse(text, kind=HTML if text.startswith("<") else TEXT)
-    if role == "guestbook":
-        options = {word[2:].partition("=")[0]: word.partition("=")[2] for word in words[2:]}
-        options |= {name[2:]: value for name, value in pairwise(words) if "=" not in name}
+    if subcommand == "guestbook":
+        options = {word[2:].partition("=")[0]: word.partition("=")[2] for word in argv[2:]}
+        options |= {name[2:]: value for name, value in pairwise(argv) if "=" not in name}
         return guestbook.answer(inside, options, request)
-    if role == "nettest":
-        return _nettest(inside, request)
-    if role == "test-webserver":
-        return _files(inside, "", request)
+    if subcommand == "nettest":
+        return _serve_nettest(inside, request)
+    if subcommand == "test-webserver":
+        return _serve_files(inside, "", request)
     return netexec.answer(inside, request)
 
 
-def _nettest(inside: Inside, request: HttpRequest) -> HttpResponse:
+def _serve_nettest(inside: Inside, request: HttpRequest) -> HttpResponse:
     """Count the messages from each sender (`/write`), and return the numbers (`/read`)."""
     received: dict[str, int] = json.loads(inside.read(RECEIVED) or "{}")
     if request.path == "/write":
@@ -148,7 +148,7 @@ def _nettest(inside: Inside, request: HttpRequest) -> HttpResponse:
 # -- files, and servers that say hello -------------------------------------------------------------
 
 
-def _files(inside: Inside, root: str, request: HttpRequest) -> HttpResponse:
+def _serve_files(inside: Inside, root: str, request: HttpRequest) -> HttpResponse:
     """Return a file, or a list of the files in a folder."""
     path = f"{root.rstrip('/')}{request.path}"
     if not inside.has_folder(path):
@@ -159,9 +159,9 @@ def _files(inside: Inside, root: str, request: HttpRequest) -> HttpResponse:
     return HttpResponse(page if page is not None else f"<pre>\n{links}</pre>\n", 200, HTML)
 
 
-def _httpd(inside: Inside, words: Words, request: HttpRequest, _: int) -> HttpResponse:
+def _serve_httpd(inside: Inside, argv: Words, request: HttpRequest, _: int) -> HttpResponse:
     """Answer as the `httpd` of BusyBox does, which lists no folders."""
-    root = dict(pairwise(words)).get("-h", inside.site.container.working_dir or "/")
+    root = dict(pairwise(argv)).get("-h", inside.site.container.working_dir or "/")
     path = root.rstrip("/") + request.path
     text = inside.read(f"{path.rstrip('/')}/index.html" if inside.has_folder(path) else path)
     if text is None:
@@ -169,32 +169,32 @@ def _httpd(inside: Inside, words: Words, request: HttpRequest, _: int) -> HttpRe
     return HttpResponse(text, kind=HTML)
 
 
-def _hello(inside: Inside, _: Words, __: HttpRequest, ___: int) -> HttpResponse:
+def _serve_hello_app(inside: Inside, _: Words, __: HttpRequest, ___: int) -> HttpResponse:
     version = inside.site.container.image.rpartition(":")[2].partition(".")[0]
     return HttpResponse(
         f"Hello, world!\nVersion: {version}.0.0\nHostname: {netexec.hostname(inside)}\n"
     )
 
 
-def _bootcamp(inside: Inside, _: Words, __: HttpRequest, ___: int) -> HttpResponse:
+def _serve_bootcamp(inside: Inside, _: Words, __: HttpRequest, ___: int) -> HttpResponse:
     version = inside.site.container.image.rpartition(":v")[2]
     return HttpResponse(
         f"Hello Kubernetes bootcamp! | Running on: {netexec.hostname(inside)} | v={version}\n"
     )
 
 
-def _simple(inside: Inside, _: Words, __: HttpRequest, ___: int) -> HttpResponse:
+def _serve_simpleapp(inside: Inside, _: Words, __: HttpRequest, ___: int) -> HttpResponse:
     return HttpResponse(f"Hello world from {netexec.hostname(inside)} and version 2.0")
 
 
-def _whoami(inside: Inside, _: Words, request: HttpRequest, __: int) -> HttpResponse:
+def _serve_whoami(inside: Inside, _: Words, request: HttpRequest, __: int) -> HttpResponse:
     headers = "".join(f"{name.title()}: {value}\n" for name, value in request.headers.items())
     identity = f"Hostname: {netexec.hostname(inside)}\nIP: 127.0.0.1\nIP: {inside.address}\n"
     request_head = f"{request.method} {request.target} HTTP/1.1\nHost: {request.host}\n{headers}"
     return HttpResponse(f"{identity}RemoteAddr: {request.client}\n{request_head}\n")
 
 
-def _echoserver(inside: Inside, _: Words, request: HttpRequest, port: int) -> HttpResponse:
+def _serve_echoserver(inside: Inside, _: Words, request: HttpRequest, port: int) -> HttpResponse:
     """Return the request as text, with the address from which it came."""
     headers = "".join(f"\t{name}={value}\n" for name, value in sorted(request.headers.items()))
     client_address = request.client.partition(":")[0]
@@ -213,35 +213,39 @@ def _echoserver(inside: Inside, _: Words, request: HttpRequest, port: int) -> Ht
     return HttpResponse(pod_section + request_section)
 
 
-def _http_echo(_: Inside, words: Words, __: HttpRequest, ___: int) -> HttpResponse:
-    text = next((match[1] for word in words if (match := re.match("--?text=(.*)", word))), "")
-    return HttpResponse(f"{text or dict(pairwise(words)).get('-text', '')}\n")
+def _serve_http_echo(_: Inside, argv: Words, __: HttpRequest, ___: int) -> HttpResponse:
+    text = next((match[1] for word in argv if (match := re.match("--?text=(.*)", word))), "")
+    return HttpResponse(f"{text or dict(pairwise(argv)).get('-text', '')}\n")
 
 
 SERVERS: Mapping[str, Server] = {
-    **{name: Server(_on(port, "p", "port")) for name, port in SERVER_PROGRAMS.items()},
-    "agnhost": Server(_agnhost_ports, _agnhost),
-    "echoserver": Server(_on(HELLO), _echoserver),
-    "gb-frontend": Server(_on(80), lambda *_: HttpResponse(GUESTBOOK, kind=HTML)),
-    "hello-app": Server(_on(HELLO), _hello),
-    "hello-go-gke": Server(_on(80), lambda *_: HttpResponse('{"message":"Hello"}\n', kind=JSON)),
-    "hpa-example": Server(_on(80), lambda *_: HttpResponse("OK!", kind=HTML)),
-    "http-echo": Server(_on(5678, "listen"), _http_echo),
-    "httpd": Server(_on(80, "p"), _httpd),
+    **{name: Server(_listen_on(port, "p", "port")) for name, port in SERVER_PROGRAMS.items()},
+    "agnhost": Server(_agnhost_ports, _serve_agnhost),
+    "echoserver": Server(_listen_on(HELLO), _serve_echoserver),
+    "gb-frontend": Server(_listen_on(80), lambda *_: HttpResponse(GUESTBOOK, kind=HTML)),
+    "hello-app": Server(_listen_on(HELLO), _serve_hello_app),
+    "hello-go-gke": Server(
+        _listen_on(80), lambda *_: HttpResponse('{"message":"Hello"}\n', kind=JSON)
+    ),
+    "hpa-example": Server(_listen_on(80), lambda *_: HttpResponse("OK!", kind=HTML)),
+    "http-echo": Server(_listen_on(5678, "listen"), _serve_http_echo),
+    "httpd": Server(_listen_on(80, "p"), _serve_httpd),
     "httpd-foreground": Server(
-        _on(SERVER_PROGRAMS["httpd-foreground"]),
-        lambda inside, _, request, __: _files(inside, "/usr/local/apache2/htdocs", request),
+        _listen_on(SERVER_PROGRAMS["httpd-foreground"]),
+        lambda inside, _, request, __: _serve_files(inside, "/usr/local/apache2/htdocs", request),
     ),
     "kube-proxy": Server(lambda *_: (10249, 10256)),
-    "kubernetes-bootcamp": Server(_on(HELLO), _bootcamp),
+    "kubernetes-bootcamp": Server(_listen_on(HELLO), _serve_bootcamp),
     "nginx": Server(
         lambda inside, _: nginx.ports(inside),
         lambda inside, _, request, port: nginx.answer(inside, request, port),
         lambda inside, _, port: nginx.is_private(inside, port),
     ),
-    "serve_hostname": Server(_on(9376), lambda inside, *_: HttpResponse(netexec.hostname(inside))),
-    "simpleapp": Server(_declared, _simple),
-    "whoami": Server(_on(80, "port"), _whoami),
+    "serve_hostname": Server(
+        _listen_on(9376), lambda inside, *_: HttpResponse(netexec.hostname(inside))
+    ),
+    "simpleapp": Server(_declared_ports, _serve_simpleapp),
+    "whoami": Server(_listen_on(80, "port"), _serve_whoami),
 }
 """Program → its server."""
 IMAGES = {"mariadb": "mysqld", "mongo": "mongod", "mysql": "mysqld"}
@@ -264,17 +268,17 @@ def server_of(inside: Inside) -> tuple[Server, Words] | None:
 
 def server_in(container: Container) -> tuple[Server, Words] | None:
     """Return the server that a manifest starts, with its command, or None if it is not known."""
-    words = command_line(container)
+    argv = command_line(container)
     image = software(container.image)
-    program = words[0].rpartition("/")[2] if words else IMAGES.get(image, image)
+    program = argv[0].rpartition("/")[2] if argv else IMAGES.get(image, image)
     if program in SHELLS and image in SERVERS and not container.command:
         program = image
     elif program in SHELLS and image in ENTRYPOINTS:  # a script that starts the image's own program
-        usual = ENTRYPOINTS[image].arguments or ENTRYPOINTS[image].program
-        is_started = any(usual[0].lstrip("/") in word for word in words[1:])
-        words = usual if is_started else words
-        program = words[0].rpartition("/")[2]
+        default_argv = ENTRYPOINTS[image].arguments or ENTRYPOINTS[image].program
+        is_started = any(default_argv[0].lstrip("/") in word for word in argv[1:])
+        argv = default_argv if is_started else argv
+        program = argv[0].rpartition("/")[2]
     if program == "nginx" and is_rebuilt(container.image):
         return None
     server = SERVERS.get(program)
-    return None if server is None else (server, words)
+    return None if server is None else (server, argv)

@@ -68,31 +68,33 @@ def doubts(pod: Pod, container: Container) -> Iterator[str]:
     >>> list(doubts(Pod(), Container(image="httpd")))
     []
     """
-    yield from _about_image(pod, container)
-    yield from _about_node(pod, container)
-    yield from _about_mounts(pod, container)
-    yield from _about_input(container)
-    yield from _about_usage(pod, container)
-    yield from _about_hosts(container)
-    yield from _about_script_ports(container)
-    yield from _about_nginx_command(pod, container)
-    is_usual = not container.command or command_line(container) == ENTRYPOINTS["nginx"].arguments
-    is_server = software(container.image) in SERVERS - {"pause"} and is_usual
+    yield from _check_image(pod, container)
+    yield from _check_host_paths(pod, container)
+    yield from _check_mounts(pod, container)
+    yield from _check_input(container)
+    yield from _check_usage(pod, container)
+    yield from _check_probe_hosts(container)
+    yield from _check_script_ports(container)
+    yield from _check_nginx_command(pod, container)
+    has_default_command = (
+        not container.command or command_line(container) == ENTRYPOINTS["nginx"].arguments
+    )
+    is_server = software(container.image) in SERVERS - {"pause"} and has_default_command
     is_server = is_server and not is_rebuilt(container.image)
-    yield from _about_memory(container, is_server=is_server)
+    yield from _check_memory(container, is_server=is_server)
     if is_server:
-        yield from _about_restrictions(pod, container)
-        yield from _about_configuration(container)
-        yield from _about_probes(container)
+        yield from _check_restrictions(pod, container)
+        yield from _check_configuration(container)
+        yield from _check_probe_protocols(container)
         if pod.spec.host_network and not container.ports:
             yield "assumes that the port of this server is free on the node"
 
 
-def _about_image(pod: Pod, container: Container) -> Iterator[str]:
+def _check_image(pod: Pod, container: Container) -> Iterator[str]:
     image = container.image
     name = short_name(container.image)
-    asked = security_of(pod, container)
-    if asked.get("runAsNonRoot") and asked.get("runAsUser") is None:
+    security = security_of(pod, container)
+    if security.get("runAsNonRoot") and security.get("runAsUser") is None:
         yield f'does not know the user of "{image}", and assumes that it passes runAsNonRoot'
     if "/" not in image and name not in NEWEST and name.startswith(tuple(NEWEST)):
         yield f'assumes that you have built "{image}"; a real node would look for it on Docker Hub'
@@ -105,88 +107,90 @@ def _about_image(pod: Pod, container: Container) -> Iterator[str]:
         yield f'assumes that "{image}" exists and behaves like the official image "{name}"'
 
 
-def _about_nginx_command(pod: Pod, container: Container) -> Iterator[str]:
+def _check_nginx_command(pod: Pod, container: Container) -> Iterator[str]:
     """Yield a guess for each possible cause of failure if a manifest starts nginx in its own way.
     Only the image's usual command is checked for these.
     """
-    words = command_line(container)
-    if software(container.image) != "nginx" or words == ENTRYPOINTS["nginx"].arguments:
+    argv = command_line(container)
+    if software(container.image) != "nginx" or argv == ENTRYPOINTS["nginx"].arguments:
         return
-    script = " ".join(words)
+    script = " ".join(argv)
     start = STARTS_NGINX.search(script)
     if start is None or goes_to_background(container):
         return
     if not FOREGROUND.match(script, start.end()):
         yield 'runs nginx as if its only option were -g "daemon off;"; the real one may exit'
-    places = (script, *(mount.mount_path for mount in container.volume_mounts))
-    if any("/etc/nginx" in place for place in places):
+    texts = (script, *(mount.mount_path for mount in container.volume_mounts))
+    if any("/etc/nginx" in text for text in texts):
         yield "does not check the configuration of nginx with this command; a mistake would stop it"
-    asked = security_of(pod, container)
-    is_dropped = (asked.get("capabilities") or {}).get("drop")
-    if is_dropped or asked.get("runAsUser") or asked.get("readOnlyRootFilesystem"):
+    security = security_of(pod, container)
+    drops_capabilities = (security.get("capabilities") or {}).get("drop")
+    if drops_capabilities or security.get("runAsUser") or security.get("readOnlyRootFilesystem"):
         yield "assumes that the securityContext lets this command start nginx"
 
 
-def _about_mounts(pod: Pod, container: Container) -> Iterator[str]:
+def _check_mounts(pod: Pod, container: Container) -> Iterator[str]:
     """Yield a guess for each volume that hides what a container needs to start."""
     if not knows_image(container.image):
         return
-    on_node = {volume.name for volume in pod.spec.volumes if volume.host_path}
+    host_volumes = {volume.name for volume in pod.spec.volumes if volume.host_path}
     for mount in container.volume_mounts:
         path = mount.mount_path.rstrip("/")
-        is_folder = not (mount.sub_path or mount.sub_path_expr or mount.name in on_node)
+        is_folder = not (mount.sub_path or mount.sub_path_expr or mount.name in host_volumes)
         if is_folder and path in image_files(container):
             yield f'mounts a folder over the file "{path}"; a real container needs subPath to start'
         elif is_folder and path in PROGRAM_FOLDERS:
             yield f'keeps the programs of the image, although a volume hides "{path}"'
 
 
-def _about_input(container: Container) -> Iterator[str]:
+def _check_input(container: Container) -> Iterator[str]:
     script = " ".join((*container.command, *container.args))
     if container.document().get("stdin") and re.search(r"\bread\b|\bcat$", script):
         yield "passes no input to the command of a container, unless it is an interactive shell"
 
 
-def _about_usage(pod: Pod, container: Container) -> Iterator[str]:
+def _check_usage(pod: Pod, container: Container) -> Iterator[str]:
     """Yield a guess if a command seems to be written to exceed a limit."""
     script = " ".join((*container.command, *container.args))
     is_filling = FILLING.search(script) is not None
     limits = container.resources.limits
     if is_filling and "memory" in limits:
         yield "does not measure the memory of this command; above its limit, it would be OOMKilled"
-    given = [(volume.empty_dir or {}).get("sizeLimit") for volume in pod.spec.volumes]
+    size_limits = [(volume.empty_dir or {}).get("sizeLimit") for volume in pod.spec.volumes]
     sizes = [
-        Quantity(str(size)).value for size in (*given, limits.get("ephemeral-storage")) if size
+        Quantity(str(size)).value
+        for size in (*size_limits, limits.get("ephemeral-storage"))
+        if size
     ]
     if sizes and (is_filling or (">" in script and min(sizes) <= TEXT_BYTES)):
         yield "does not measure the files of this command; above a limit, the Pod would be evicted"
 
 
-def _about_script_ports(container: Container) -> Iterator[str]:
+def _check_script_ports(container: Container) -> Iterator[str]:
     """Yield a guess if a probe connects to a port that a BusyBox server is not given."""
     script = " ".join((*container.command, *container.args))
-    given = re.findall(r"\b(?:httpd|nc) [^;&|]*?-[a-z]*p ?(\d+)\b", script)
+    script_ports = re.findall(r"\b(?:httpd|nc) [^;&|]*?-[a-z]*p ?(\d+)\b", script)
     for probe in (container.startup_probe, container.readiness_probe, container.liveness_probe):
         port = probe.tcp_socket.port if probe and probe.tcp_socket else None
-        if given and isinstance(port, int) and str(port) not in given:
-            yield f"may let a probe reach port {port}, although the command names port {given[0]}"
+        if script_ports and isinstance(port, int) and str(port) not in script_ports:
+            yield f"may let a probe reach port {port}, although the command names port {script_ports[0]}"
 
 
-def _about_hosts(container: Container) -> Iterator[str]:
+def _check_probe_hosts(container: Container) -> Iterator[str]:
     for probe in (container.startup_probe, container.readiness_probe, container.liveness_probe):
         handler = None if probe is None else probe.http_get or probe.tcp_socket
         if handler is not None and handler.host and handler.host not in LOOPBACK:
             yield f'probes the Pod itself; a real kubelet connects from the node to "{handler.host}"'
 
 
-def _about_memory(container: Container, *, is_server: bool) -> Iterator[str]:
+def _check_memory(container: Container, *, is_server: bool) -> Iterator[str]:
     limit = container.resources.limits.get("memory")
-    enough = LARGE_BYTES if short_name(container.image) in LARGE else SMALL_BYTES
-    if limit is not None and 0 < limit.value < (enough if is_server else RUNTIME_BYTES):
+    server_bytes = LARGE_BYTES if short_name(container.image) in LARGE else SMALL_BYTES
+    if limit is not None and 0 < limit.value < (server_bytes if is_server else RUNTIME_BYTES):
         yield f'assumes that "{container.image}" fits into {limit}; it may really be OOMKilled'
 
 
-def _about_probes(container: Container) -> Iterator[str]:
+def _check_probe_protocols(container: Container) -> Iterator[str]:
     """Yield a guess if a probe speaks another protocol than the server does by default."""
     if has_default_protocol(container):
         return  # such a probe fails
@@ -200,7 +204,7 @@ def _about_probes(container: Container) -> Iterator[str]:
         yield f"lets {name} answer {protocol} probes, which the real image does not by default"
 
 
-def _about_node(pod: Pod, container: Container) -> Iterator[str]:
+def _check_host_paths(pod: Pod, container: Container) -> Iterator[str]:
     mounted = {mount.name for mount in container.volume_mounts}
     paths = [
         f'"{volume.host_path["path"]}"'
@@ -211,26 +215,26 @@ def _about_node(pod: Pod, container: Container) -> Iterator[str]:
         yield f"does not know the files of a node, and assumes that it has {', '.join(paths)}"
 
 
-def _about_restrictions(pod: Pod, container: Container) -> Iterator[str]:
+def _check_restrictions(pod: Pod, container: Container) -> Iterator[str]:
     if short_name(container.image) == "nginx" and is_official(container.image):
         return  # the effects on nginx are known
-    asked = security_of(pod, container)
+    security = security_of(pod, container)
     if short_name(container.image) == "nginx-unprivileged":
         if any(mount.mount_path.rstrip("/") == "/tmp" for mount in container.volume_mounts):
             return  # it writes only there
-        asked = {"readOnlyRootFilesystem": asked.get("readOnlyRootFilesystem")}
-    is_root = not asked.get("runAsUser")
-    is_dropped = bool((asked.get("capabilities") or {}).get("drop"))
+        security = {"readOnlyRootFilesystem": security.get("readOnlyRootFilesystem")}
+    is_root = not security.get("runAsUser")
+    drops_capabilities = bool((security.get("capabilities") or {}).get("drop"))
     restrictions = {
         "without root": not is_root,
-        "without the dropped capabilities": is_root and is_dropped,
-        "with a read-only root file system": asked.get("readOnlyRootFilesystem"),
+        "without the dropped capabilities": is_root and drops_capabilities,
+        "with a read-only root file system": security.get("readOnlyRootFilesystem"),
     }
-    if how := " and ".join(words for words, applies in restrictions.items() if applies):
-        yield f'does not know whether "{container.image}" works {how}, and assumes that it does'
+    if description := " and ".join(phrase for phrase, applies in restrictions.items() if applies):
+        yield f'does not know whether "{container.image}" works {description}, and assumes that it does'
 
 
-def _about_configuration(container: Container) -> Iterator[str]:
+def _check_configuration(container: Container) -> Iterator[str]:
     name = software(container.image)
     folders = [mount.mount_path.rstrip("/") for mount in container.volume_mounts]
     if name == "nginx" and any(folder.startswith("/etc/nginx") for folder in folders):
@@ -239,7 +243,7 @@ def _about_configuration(container: Container) -> Iterator[str]:
             " and assumes that the other directives are valid"
         )
     if lacks_password(container):
-        how = f"assumes that envFrom sets {PASSWORDS[name][0]}"
-        yield f"{how}; without it, the real image exits with an error on a new volume"
+        assumption = f"assumes that envFrom sets {PASSWORDS[name][0]}"
+        yield f"{assumption}; without it, the real image exits with an error on a new volume"
     if name == "nginx" and "/var/log" in folders and NGINX_LOGS not in folders:
         yield f"starts nginx although a volume hides {NGINX_LOGS}; the real one needs that folder"

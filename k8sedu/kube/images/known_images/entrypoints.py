@@ -76,7 +76,7 @@ def process_title(container: Container) -> str:
     'sleep 9'
     """
     image = software(container.image)
-    words = command_line(container) or container.args
-    if image in TITLES and not container.command and words[:1] in {(), (image,)}:
+    argv = command_line(container) or container.args
+    if image in TITLES and not container.command and argv[:1] in {(), (image,)}:
         return TITLES[image]
-    return " ".join(words) or DEFAULT_SHELLS.get(short_name(container.image), "")
+    return " ".join(argv) or DEFAULT_SHELLS.get(short_name(container.image), "")

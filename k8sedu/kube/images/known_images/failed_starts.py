@@ -100,10 +100,10 @@ def find_mistake(pod: Pod, container: Container) -> Mistake | None:
 
 def _check_start(pod: Pod, container: Container) -> Iterator[Mistake]:
     """Yield the checks of a server in their order. One that passes has no log."""
-    words = command_line(container)
-    user = "securityContext.runAsUser"
-    read_only = Mistake("securityContext.readOnlyRootFilesystem", _read_only(container))
-    if words == ("nginx", "-g", "daemon off"):
+    argv = command_line(container)
+    user_field = "securityContext.runAsUser"
+    read_only = Mistake("securityContext.readOnlyRootFilesystem", _read_only_cache_log(container))
+    if argv == ("nginx", "-g", "daemon off"):
         failure = 'unexpected end of parameter, expecting ";" in command line'
         yield Mistake(find_program_field(container), (f"{NGINX} {failure}",))
     if needs_root(pod, container):
@@ -112,7 +112,7 @@ def _check_start(pod: Pod, container: Container) -> Iterator[Mistake]:
         if read_only.log:
             yield Mistake(read_only.field, (user_warning, *read_only.log))
         else:
-            yield Mistake(user, NO_ROOT)
+            yield Mistake(user_field, NO_ROOT)
     if _is_root_nginx(pod, container) and not has_capability(container, "CHOWN"):
         failure = f'chown("{CACHE}/client_temp", 101) {FORBIDDEN}'
         yield read_only
@@ -127,18 +127,20 @@ def _check_start(pod: Pod, container: Container) -> Iterator[Mistake]:
         lines = NO_POSTGRES_PASSWORD if name == "postgres" else NO_PASSWORD
         log = tuple(line.format(", ".join(PASSWORDS[name])) for line in lines)
         yield Mistake(_find_variable_field(container, PASSWORDS[name][0]), log)
-    if name == "nginx" and words == ENTRYPOINTS[name].arguments:
+    if name == "nginx" and argv == ENTRYPOINTS[name].arguments:
         yield read_only
         is_read_only = (container.security_context or {}).get("readOnlyRootFilesystem")
-        yield Mistake(read_only.field if is_read_only else user, _without_pid_file(pod, container))
-    yield Mistake("image", _taken(pod, container))
+        yield Mistake(
+            read_only.field if is_read_only else user_field, _pid_file_error_log(pod, container)
+        )
+    yield Mistake("image", _port_conflict_log(pod, container))
 
 
-def _find_variable_field(container: Container, wanted: str) -> str:
+def _find_variable_field(container: Container, required_name: str) -> str:
     names = [variable.name for variable in container.env]
-    if wanted in names:
-        return f"env[{names.index(wanted)}].value"
-    similar = get_close_matches(wanted, names, n=1, cutoff=0.85)
+    if required_name in names:
+        return f"env[{names.index(required_name)}].value"
+    similar = get_close_matches(required_name, names, n=1, cutoff=0.85)
     return f"env[{names.index(similar[0])}].name" if similar else "env"
 
 
@@ -153,11 +155,13 @@ def find_program_field(container: Container) -> str:
     return "image"
 
 
-def _taken(pod: Pod, container: Container) -> tuple[str, ...]:
+def _port_conflict_log(pod: Pod, container: Container) -> tuple[str, ...]:
     """Return the log of a server whose port an earlier container of its Pod has taken."""
-    port = _usual_port(container)
-    rivals = [each.name for each in pod.spec.containers if port and _usual_port(each) == port]
-    if container.name not in rivals[1:]:  # the first container gets the port
+    port = _default_port(container)
+    listeners = [
+        sibling.name for sibling in pod.spec.containers if port and _default_port(sibling) == port
+    ]
+    if container.name not in listeners[1:]:  # the first container gets the port
         return ()
     _, log = IN_USE[short_name(container.image)]
     return log
@@ -170,9 +174,9 @@ def goes_to_background(container: Container) -> bool:
     >>> [goes_to_background(Container(image="nginx", command=words)) for words in commands]
     [True, False]
     """
-    words = [word.rpartition("/")[2] for word in command_line(container)]
+    argv = [word.rpartition("/")[2] for word in command_line(container)]
     is_nginx = short_name(container.image) == "nginx" and is_official(container.image)
-    return is_nginx and words == ["nginx"] and not _is_configured(container)
+    return is_nginx and argv == ["nginx"] and not _is_configured(container)
 
 
 def failed_workers(pod: Pod, container: Container) -> tuple[str, ...]:
@@ -192,21 +196,21 @@ def failed_workers(pod: Pod, container: Container) -> tuple[str, ...]:
 def _is_root_nginx(pod: Pod, container: Container) -> bool:
     """Return whether a container starts the server of the official nginx image as root."""
     is_nginx = short_name(container.image) == "nginx" and is_official(container.image)
-    words = command_line(container)
-    is_server = is_nginx and words[0].endswith("nginx") and "-v" not in words
+    argv = command_line(container)
+    is_server = is_nginx and argv[0].endswith("nginx") and "-v" not in argv
     return is_server and user_of(pod, container) == 0
 
 
-def _read_only(container: Container) -> tuple[str, ...]:
+def _read_only_cache_log(container: Container) -> tuple[str, ...]:
     """Return the log of an nginx that cannot write to its cache; no lines if it can."""
     is_read_only = (container.security_context or {}).get("readOnlyRootFilesystem")
-    has_cache = any(CACHE.startswith(each.mount_path) for each in container.volume_mounts)
+    has_cache = any(CACHE.startswith(mount.mount_path) for mount in container.volume_mounts)
     if has_cache or not is_read_only:
         return ()
     return (f'{NGINX} mkdir() "{CACHE}/client_temp" failed (30: Read-only file system)',)
 
 
-def _without_pid_file(pod: Pod, container: Container) -> tuple[str, ...]:
+def _pid_file_error_log(pod: Pod, container: Container) -> tuple[str, ...]:
     """Return the log of an nginx that cannot write its PID file; no lines if it can, or if its own
     `nginx.conf` may name another file.
     """
@@ -232,7 +236,7 @@ def lacks_password(container: Container) -> bool:
     names = PASSWORDS.get(short_name(container.image))
     if names is None or container.command or not is_official(container.image):
         return False
-    given = {
+    defined_names = {
         variable.name.removesuffix("_FILE")
         for variable in container.env
         if variable.value or variable.value_from is not None
@@ -241,10 +245,10 @@ def lacks_password(container: Container) -> bool:
         program = container.args[0]
         if not program.startswith("-") and program not in DATABASE_PROGRAMS:
             return False  # the container runs a client, not the server
-    return given.isdisjoint(names)
+    return defined_names.isdisjoint(names)
 
 
-def _usual_port(container: Container) -> int:
+def _default_port(container: Container) -> int:
     """Return the port of a server that runs with the configuration of its image, or else 0."""
     name = short_name(container.image)
     is_changed = container.command or container.args or _is_configured(container)

@@ -151,8 +151,8 @@ def log_files(container: Container) -> tuple[str, ...]:
     """
     folders = {mount.mount_path.rstrip("/") for mount in container.volume_mounts}
     is_nginx = software(container.image) == "nginx" and not is_rebuilt(container.image)
-    words = command_line(container)
-    if not is_nginx or NGINX_LOGS not in folders or not any("nginx" in word for word in words):
+    argv = command_line(container)
+    if not is_nginx or NGINX_LOGS not in folders or not any("nginx" in word for word in argv):
         return ()
     return f"{NGINX_LOGS}/access.log", f"{NGINX_LOGS}/error.log"
 
@@ -177,9 +177,9 @@ def _files_of(image: str) -> Mapping[str, str]:
     release = (
         f'NAME="{name}"\nID={system}\nVERSION_ID="{version}"\nPRETTY_NAME="{name} {version}"\n'
     )
-    own = SERVERS.get(image, {})
+    server_files = SERVERS.get(image, {})
     users = f"{USERS}nginx:x:101:101:nginx:/nonexistent:/bin/false\n" if image == "nginx" else USERS
     groups = f"{GROUPS}nginx:x:101:\n" if image == "nginx" else GROUPS
     if system in {"debian", "ubuntu"}:
         groups = groups.replace("nobody", "nogroup")
-    return {"/etc/passwd": users, "/etc/group": groups, "/etc/os-release": release, **own}
+    return {"/etc/passwd": users, "/etc/group": groups, "/etc/os-release": release, **server_files}

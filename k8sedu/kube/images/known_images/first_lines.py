@@ -28,7 +28,7 @@ FIRST_WITH_SCRIPTS = (1, 19)
 """The first version of nginx whose image prints something when it starts."""
 
 
-def _nginx(image: str) -> tuple[str, ...]:
+def _nginx_startup_log(image: str) -> tuple[str, ...]:
     """Return the first lines in the log of nginx. Older images print nothing."""
     version = nginx_version(image)
     if tuple(int(part) for part in version.split(".")[:2]) < FIRST_WITH_SCRIPTS:
@@ -77,7 +77,7 @@ def needs_root(pod: Pod, container: Container) -> bool:
     return user_of(pod, container) != 0 and not has_cache
 
 
-def _redis(_: str) -> tuple[str, ...]:
+def _redis_startup_log(_: str) -> tuple[str, ...]:
     return (
         "1:C %d %b %Y %T.004 * oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo",
         "1:C %d %b %Y %T.004 * Configuration loaded",
@@ -87,15 +87,15 @@ def _redis(_: str) -> tuple[str, ...]:
     )
 
 
-def _coredns(image: str) -> tuple[str, ...]:
+def _coredns_startup_log(image: str) -> tuple[str, ...]:
     version = image.rpartition(":v")[2]
     return (".:53", f"CoreDNS-{version}")
 
 
 SERVERS: Mapping[str, Callable[[str], tuple[str, ...]]] = {
-    "coredns": _coredns,
-    "nginx": _nginx,
-    "redis-server": _redis,
+    "coredns": _coredns_startup_log,
+    "nginx": _nginx_startup_log,
+    "redis-server": _redis_startup_log,
 }
 """Program → function that returns the first lines of its log for an image."""
 
@@ -107,14 +107,14 @@ def first_lines(container: Container) -> tuple[str, ...] | None:
     >>> [len(first_lines(Container(image=image)) or ()) for image in images]
     [16, 0, 5, 0]
     """
-    words = command_line(container)
-    program = words[0].rpartition("/")[2] if words else software(container.image)
-    lines = SERVERS.get(program)
-    if lines is None or (program == "nginx" and is_rebuilt(container.image)):
+    argv = command_line(container)
+    program = argv[0].rpartition("/")[2] if argv else software(container.image)
+    build_log = SERVERS.get(program)
+    if build_log is None or (program == "nginx" and is_rebuilt(container.image)):
         return None
-    shown = lines(container.image)
+    log = build_log(container.image)
     if container.command:  # which replaces the script that starts the server
-        shown = tuple(line for line in shown if ".sh: " not in line)
+        log = tuple(line for line in log if ".sh: " not in line)
     if log_files(container):  # a volume hides the link from error.log to stderr
-        shown = tuple(line for line in shown if "[notice]" not in line)
-    return shown
+        log = tuple(line for line in log if "[notice]" not in line)
+    return log

@@ -101,10 +101,10 @@ class HttpResponse(NamedTuple):
         >>> HttpResponse("hello").head.splitlines()[0]
         'HTTP/1.1 200 OK'
         """
-        about = (
+        all_headers = (
             *self.headers,
             ("Content-Type", self.kind),
             ("Content-Length", str(len(self.body.encode(errors="surrogateescape")))),
         )
         lines = [f"HTTP/1.1 {self.status} {self.reason or STATUS.get(self.status, '')}".rstrip()]
-        return "\r\n".join([*lines, *(f"{name}: {value}" for name, value in about), "", ""])
+        return "\r\n".join([*lines, *(f"{name}: {value}" for name, value in all_headers), "", ""])

@@ -50,11 +50,11 @@ def nginx_version(image: str) -> str:
     >>> [nginx_version(image) for image in ("nginx", "nginx:1.27", "nginx:1.25.3-alpine")]
     ['1.29.4', '1.27.0', '1.25.3']
     """
-    found = re.match(r"\d+\.\d+(\.\d+)?", image.rpartition(":")[2])
-    if found is None:
+    match = re.match(r"\d+\.\d+(\.\d+)?", image.rpartition(":")[2])
+    if match is None:
         return NGINX
-    has_patch_number = bool(found[1])
-    return found[0] if has_patch_number else f"{found[0]}.0"
+    has_patch_number = bool(match[1])
+    return match[0] if has_patch_number else f"{match[0]}.0"
 
 
 def system_of(image: str) -> str:
@@ -88,8 +88,12 @@ def security_of(pod: Pod, container: Container) -> dict[str, Any]:
     of its image.
     """
     user = USERS.get(short_name(container.image))
-    own = {} if user is None else {"runAsUser": user, "runAsGroup": user}
-    return {**own, **(pod.spec.security_context or {}), **(container.security_context or {})}
+    image_defaults = {} if user is None else {"runAsUser": user, "runAsGroup": user}
+    return {
+        **image_defaults,
+        **(pod.spec.security_context or {}),
+        **(container.security_context or {}),
+    }
 
 
 def user_of(pod: Pod, container: Container) -> int:
@@ -141,9 +145,9 @@ def prompt(image: str, shell: str, *, host: str, folder: str, is_root: bool = Tr
     'root@web:~# '
     """
     sign = "#" if is_root else "$"
-    shown = "~" if folder == "/root" and is_root else folder
+    short_folder = "~" if folder == "/root" and is_root else folder
     if system_of(image) != "debian":
-        return f"{shown} {sign} "
+        return f"{short_folder} {sign} "
     if not shell.endswith("bash"):
         return f"{sign} "
-    return f"{'root' if is_root else 'I have no name!'}@{host}:{shown}{sign} "
+    return f"{'root' if is_root else 'I have no name!'}@{host}:{short_folder}{sign} "

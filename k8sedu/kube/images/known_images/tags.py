@@ -78,19 +78,23 @@ def image_problem(image: str) -> str:
     .io/library/redis:lastest: not found
     """
     name, _, tag = image.partition("@")[0].removeprefix("docker.io/").partition(":")
-    short = name.removeprefix("library/")
+    short_name = name.removeprefix("library/")
     tag = tag or "latest"
-    last = short.rpartition("/")[2]
+    base_name = short_name.rpartition("/")[2]
     repository = name if "/" in name else f"library/{name}"
-    whole = f"docker.io/{repository}:{tag}"
-    failed = f'failed to pull and unpack image "{whole}": failed to resolve reference "{whole}"'
-    lacks_official_tag = short in NEWEST and not _has_tag(short, tag)
-    lacks_tutorial_tag = last in OTHERS and OTHERS[last].fullmatch(tag) is None
+    reference = f"docker.io/{repository}:{tag}"
+    failure = (
+        f'failed to pull and unpack image "{reference}": failed to resolve reference "{reference}"'
+    )
+    lacks_official_tag = short_name in NEWEST and not _has_tag(short_name, tag)
+    lacks_tutorial_tag = base_name in OTHERS and OTHERS[base_name].fullmatch(tag) is None
     if lacks_official_tag or lacks_tutorial_tag:
-        return f"rpc error: code = NotFound desc = {failed}: {whole}: not found"
-    if "/" not in short and (_is_misspelt(short, NEWEST) or NO_IMAGE.search(short)):
+        return f"rpc error: code = NotFound desc = {failure}: {reference}: not found"
+    if "/" not in short_name and (
+        _is_misspelled(short_name, NEWEST) or NO_IMAGE.search(short_name)
+    ):
         return (
-            f"{failed}: pull access denied, repository does not exist or may require authorization:"
+            f"{failure}: pull access denied, repository does not exist or may require authorization:"
             " server message: insufficient_scope: authorization failed"
         )
     return ""
@@ -109,28 +113,28 @@ def _has_tag(name: str, tag: str) -> bool:
     return numbers[: len(newest)] <= newest and not is_late_patch
 
 
-def _is_misspelt(name: str, known: Mapping[str, str]) -> bool:
+def _is_misspelled(name: str, official_images: Mapping[str, str]) -> bool:
     """Return whether a name is almost the name of a known image, but does not contain that name.
     A doubled last letter is a typo, too.
     """
-    if name[:-1] in known and name[-1] == name[-2]:
+    if name[:-1] in official_images and name[-1] == name[-2]:
         return True
     if len(name) < SHORTEST - 1 or name in REAL_WORDS:
         return False
-    return any(_is_typo_of(name, official) for official in known)
+    return any(_is_typo_of(name, official) for official in official_images)
 
 
 def _is_typo_of(name: str, official: str) -> bool:
     if len(official) < SHORTEST or name[0] != official[0] or official in name:
         return False
     max_distance = 2 if len(official) >= LONG else 1
-    return _mistakes(name, official) <= max_distance
+    return _edit_distance(name, official) <= max_distance
 
 
-def _mistakes(typed: str, meant: str) -> int:
+def _edit_distance(typed: str, meant: str) -> int:
     """Return the number of letters that were changed, added, left out or swapped.
 
-    >>> _mistakes("ngnix", "nginx"), _mistakes("busyboks", "busybox")
+    >>> _edit_distance("ngnix", "nginx"), _edit_distance("busyboks", "busybox")
     (1, 2)
     """
     # rows[i][j] is the distance between typed[:i] and meant[:j].
@@ -155,14 +159,14 @@ def name_problem(image: str) -> str:
     >>> name_problem("Nginx"), name_problem("registry:5000/nginx:A")
     ('invalid reference format: repository name (library/Nginx) must be lowercase', '')
     """
-    name = _without_tag(image)
+    name = _strip_tag(image)
     if name != name.lower():
-        shown = name if "/" in name else f"library/{name}"
-        return f"invalid reference format: repository name ({shown}) must be lowercase"
+        repository = name if "/" in name else f"library/{name}"
+        return f"invalid reference format: repository name ({repository}) must be lowercase"
     is_malformed = MALFORMED.search(image.partition("@")[0])
     return "invalid reference format" if is_malformed or " " in image else ""
 
 
-def _without_tag(image: str) -> str:
-    folder, slash, last = image.partition("@")[0].rpartition("/")
-    return f"{folder}{slash}{last.partition(':')[0]}"
+def _strip_tag(image: str) -> str:
+    folder, slash, name_and_tag = image.partition("@")[0].rpartition("/")
+    return f"{folder}{slash}{name_and_tag.partition(':')[0]}"

@@ -41,9 +41,11 @@ def account_of(pod: Pod, container: Container) -> Account:
     >>> account_of(Pod(), Container(image="nginx", security_context={"runAsUser": 101}))
     Account(user=101, group=101, groups=(101,), home='/nonexistent')
     """
-    asked = security_of(pod, container)
-    user = int(asked.get("runAsUser") or 0)
-    usual, home = _look_up_user(image_files(container)["/etc/passwd"], user)
-    group = int(usual if asked.get("runAsGroup") is None else asked["runAsGroup"])
-    groups = {group, asked.get("fsGroup"), *(asked.get("supplementalGroups") or ())}
-    return Account(user, group, tuple(sorted(each for each in groups if each is not None)), home)
+    security = security_of(pod, container)
+    user = int(security.get("runAsUser") or 0)
+    default_group, home = _look_up_user(image_files(container)["/etc/passwd"], user)
+    group = int(default_group if security.get("runAsGroup") is None else security["runAsGroup"])
+    groups = {group, security.get("fsGroup"), *(security.get("supplementalGroups") or ())}
+    return Account(
+        user, group, tuple(sorted(group_id for group_id in groups if group_id is not None)), home
+    )
