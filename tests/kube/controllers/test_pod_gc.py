@@ -139,4 +139,4 @@ def test_a_round_does_not_touch_pods_that_are_well(
 
     monkeypatch.setattr(collector.pods, "cache", SimpleNamespace(by=ask))
     collector.run(now_ms=20_000)
-    assert asked == ["leaving", "finished"]
+    assert asked == ["terminating", "finished"]

@@ -312,8 +312,9 @@ def pod_of(found: Replicated | StatefulSet | DaemonSet | Job) -> dict[str, Any]:
     template = found.spec.template
     assert template is not None, "the API server stores none without a template"
     owner = controller_reference(found)
+    name_prefix = f"{found.name}-"
     meta: dict[str, Any] = {
-        "generateName": f"{found.name}-",
+        "generateName": name_prefix,
         "namespace": found.namespace,
         "ownerReferences": [owner],
         "labels": dict(template.metadata.labels),

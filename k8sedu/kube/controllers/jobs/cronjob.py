@@ -108,12 +108,14 @@ def job_of(found: CronJob, at_ms: int, *, clock_ms: int = 0) -> dict[str, Any]:
     'hello-29453761'
     """
     template = found.spec.job_template
+    due_minute = (UNIX_MS + at_ms + clock_ms) // MINUTE_MS
+    job_annotations = {**template.metadata.annotations, SCHEDULED: to_text(at_ms)}
     meta: dict[str, Any] = {
-        "name": f"{found.name}-{(UNIX_MS + at_ms + clock_ms) // MINUTE_MS}",
+        "name": f"{found.name}-{due_minute}",
         "namespace": found.namespace,
         "labels": dict(template.metadata.labels),
         "ownerReferences": [controller_reference(found)],
-        "annotations": {**template.metadata.annotations, SCHEDULED: to_text(at_ms)},
+        "annotations": job_annotations,
     }
     return {
         "apiVersion": Job.API_VERSION,

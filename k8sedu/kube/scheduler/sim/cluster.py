@@ -256,7 +256,7 @@ class StandaloneDisruptionController(DisruptionController):
         super().__init__(server, events=events)
         self._task_pods = task_pods
 
-    def _expected(self, budget: PodDisruptionBudget, pods: Any, now_ms: int) -> int:  # noqa: ARG002 (as in the base class)
+    def _count_expected_pods(self, budget: PodDisruptionBudget, pods: Any, now_ms: int) -> int:  # noqa: ARG002 (as in the base class)
         if self._task_pods is None:
             return len(pods)
         selector = selectors.of(budget.spec.selector)
