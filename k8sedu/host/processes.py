@@ -20,6 +20,7 @@ from __future__ import annotations
 
 import contextlib
 import gc
+import marshal
 import math
 import multiprocessing
 import os
@@ -37,6 +38,7 @@ from contextlib import contextmanager
 from io import BytesIO
 from multiprocessing.connection import Connection, wait
 from multiprocessing.process import BaseProcess
+from types import CodeType
 from typing import Any, NamedTuple, TypeVar
 
 from k8sedu.errors import K8sEduError
@@ -125,8 +127,16 @@ def pack(value: object) -> bytes:
     """Pickle a value for another process, including functions that it cannot import."""
     import cloudpickle  # a live page has no processes, and lacks this package
 
-    packed: bytes = cloudpickle.dumps(value)
-    return packed
+    class Packer(cloudpickle.Pickler):  # type: ignore[misc]  # cloudpickle has no types
+        def reducer_override(self, part: object) -> Any:
+            # cloudpickle drops the file name of code, without which an error cannot quote its line.
+            if isinstance(part, CodeType):
+                return marshal.loads, (marshal.dumps(part),)
+            return super().reducer_override(part)
+
+    packed = BytesIO()
+    Packer(packed).dump(value)
+    return packed.getvalue()
 
 
 def visit_parts(value: object, visit: Callable[[object], None]) -> None:

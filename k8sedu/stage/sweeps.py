@@ -96,8 +96,10 @@ def _measure(function: Callable[..., Any], /, **settings: Any) -> Rows:
     if isinstance(result, pd.DataFrame):
         # This also copies, so that a slice does not keep a whole table alive.
         has_labels = any(result.index.names) or result.index.inferred_type == "string"
-        is_repeated = all(name in result for name in result.index.names)
-        return result.reset_index(drop=is_repeated or not has_labels).copy()
+        repeated = [name for name in result.index.names if name in result]
+        if not has_labels or len(repeated) == result.index.nlevels:
+            return result.reset_index(drop=True).copy()
+        return result.droplevel(repeated).reset_index().copy()
     is_several = isinstance(result, list) or (isinstance(result, np.ndarray) and result.ndim > 0)
     return [_read_row(row) for row in (result if is_several else [result])]
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import random
+import threading
 import warnings
 from concurrent.futures import Executor, Future
 from contextlib import nullcontext
@@ -93,3 +95,41 @@ def test_workers_start_when_they_pay_off(monkeypatch, can_fork, workers, calls_l
     values = list(range(7 + calls_left))
     assert call_with(lambda n: calls.append(n) or n, values, workers=workers) == values
     assert len(pool.futures) == batch_count
+
+
+def test_an_error_from_a_worker_keeps_the_users_lines():
+    """A traceback does not survive the way back."""
+
+    def invert(n):
+        return 1 / n
+
+    with pytest.raises(SweepError) as caught:
+        call_with(lambda n: 2 * invert(n), [0], InlineExecutor())
+    notes = "\n".join(caught.value.__notes__)
+    assert "2 * invert(n)" in notes
+    assert "return 1 / n" in notes
+    assert "failed" not in notes
+
+
+def test_a_result_that_cannot_be_pickled_names_its_call():
+    """The results before it were fine."""
+    with pytest.raises(SweepError, match=r"with n=1, .* cannot be sent"):
+        call_with(lambda n: n and threading.Lock(), [0, 1], InlineExecutor())
+
+
+def test_a_warning_that_is_an_error_comes_after_all_calls():
+    """The user's filters apply to the summary, and not to each call."""
+    with warnings.catch_warnings(action="error"), pytest.raises(UserWarning, match="2 of 2 runs"):
+        call_with(lambda n: warnings.warn("Too slow.", stacklevel=1), [0, 1])
+
+
+def test_calls_that_seed_the_global_generator_are_sent(monkeypatch):
+    """Only the last call of the trial is repeated to find that out."""
+    seeds = []
+    monkeypatch.setattr(batches, "time", SimpleNamespace(monotonic=lambda: 5 * len(seeds)))
+    monkeypatch.setattr(
+        batches, batches.chosen.__name__, lambda *_, **__: nullcontext(InlineExecutor())
+    )
+    random.seed(0)
+    call_with(lambda n: seeds.append(n) or random.seed(n), [1, 2, 3], workers=2)
+    assert seeds == [1, 1]

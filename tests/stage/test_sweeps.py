@@ -284,3 +284,24 @@ def test_wrong_arguments_are_refused_before_any_call() -> None:
         sweep(pytest.fail, executor=4)
     with pytest.raises(ValueError, match="workers"):
         sweep(pytest.fail, workers=0)
+
+
+def test_labels_of_a_result_become_columns_and_rows_are_renumbered() -> None:
+    """One named level is enough. A set of numbers is sorted, although it iterates as 8, 1."""
+    index = pd.MultiIndex.from_tuples([("n1", 4)], names=["node", None])
+    table = sweep(lambda n: pd.Series([2 * n], index=index), n={8, 1}, workers=1)
+    assert list(table) == ["n", "node", "level_1", "result"]
+    assert list(table.itertuples()) == [(0, 1, "n1", 4, 2), (1, 8, "n1", 4, 16)]
+
+
+def test_a_label_that_is_also_a_column_comes_once() -> None:
+    """The other levels of the index still become columns."""
+    result = pd.DataFrame({"node": ["n1"], "term": [2]}).set_index("term")
+    table = sweep(lambda: result.set_index("node", drop=False, append=True))
+    assert table.to_dict("list") == {"term": [2], "node": ["n1"]}
+
+
+def test_a_run_is_refused_among_other_results() -> None:
+    """Thousands of runs would fill the memory."""
+    with pytest.raises(SweepError, match="returns a run"):
+        sweep(lambda: {"size": 1, "run": raft.simulate(size=1, duration="1ms")})
