@@ -106,3 +106,37 @@ def test_a_moment_must_be_on_the_axis():
     """The error names its ends."""
     with pytest.raises(K8sEduError, match=r"outside the time axis, from 0 .* to 400 ms"):
         draw_note("1s")
+
+
+def test_a_note_names_a_target_that_it_cannot_point_at():
+    """This server has no row on the time axis, so the note stands by itself."""
+    note = draw_note("n1 @ 50ms")
+    assert list(note) == ["box", "text/0"]
+    assert note["text/0"].text.en == "n1 at 50 ms: here"
+
+
+def test_a_curve_includes_both_of_its_ends():
+    """A dot there is on the curve, and not in the row of its legend."""
+    assert [draw_note(f"load @ {time}")["dot"].shape.y for time in ("0ms", "400ms")] == [290, 250]
+
+
+@pytest.mark.parametrize(("target", "y"), [("n1 -> n2", 125), ("n1, n2", 150)])
+def test_a_text_keeps_off_the_lines_of_other_notes(target, y):
+    """They cross its usual place, above its label."""
+    scene = Scene(
+        shapes=(
+            *draw_server("n1", 100, 100),
+            *draw_server("n2", 400, 100),
+            Label("value", 250, y, "tea"),
+        ),
+        card_width=0,
+    )
+    (frame,) = walk_through(
+        make_film(Frame(0, "", "", scene)), [Say("So.", note={"tea": "hot", target: ""})]
+    ).frames
+    (text,) = (
+        mark
+        for mark in list_footprints(frame.scene.shapes, 0)
+        if mark.text and mark.text.en == "hot"
+    )
+    assert text.box.level == pytest.approx(y)

@@ -69,3 +69,15 @@ def test_a_period_includes_the_steps_at_its_ends(run):
     """Earlier ones are skipped."""
     playhead = Playhead(make_film(30), run, start_us=30_000, end_us=30_000)
     assert playhead.move_to("crash").cue == (30_000, "crash n1", "n1")
+
+
+def test_an_error_says_further_only_after_a_step_of_that_kind(run):
+    """Without a run, it lists the kinds of the frames."""
+    playhead = Playhead(make_film(0), run)
+    playhead.move_to(run.steps[run.where("crash")[0].index - 1])
+    for beginning in ("no step", "no further step"):
+        with pytest.raises(K8sEduError, match=f"^{beginning} 'crash n3'"):
+            playhead.move_to("crash n3")
+        playhead.move_to("crash")
+    with pytest.raises(K8sEduError, match=r"one of filter a, filter b$"):
+        Playhead(FILM, None).move_to("filter c")

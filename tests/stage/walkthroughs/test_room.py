@@ -118,3 +118,29 @@ def test_an_arrow_between_rows_of_a_table_goes_around_the_side():
     assert (route.is_detour, route.price) == (True, 60)
     assert all(map(room.is_free, route.points))
     assert [route.points[0][1], route.points[-1][1]] == [110, 210]
+
+
+def test_a_slope_and_a_card_take_only_their_lines():
+    """A note may stand in the area that they span."""
+    room = make_room(Line("slope", 0, 0, 90, 90), Rect("card", 200, 50, 99, 99, stroke="ink"))
+    assert not any(map(room.is_free, [(46, 46), (250, 50), (200, 100)]))
+    assert all(map(room.is_free, [(80, 10), (250, 51), (201, 100)]))
+
+
+def test_an_arrow_between_neighbors_bends_until_it_can_be_seen():
+    """A straight one would have room only for its head."""
+    route = find_route(
+        make_room(), Anchor(TARGET), Anchor(TARGET._replace(x=337)), has_opposite=False
+    )
+    assert len(route.points) >= 7
+    assert route.price > 0
+
+
+def test_a_tall_box_is_no_row_of_a_table():
+    """An arrow from it takes no detour."""
+    room = make_room()
+    room.reserve(Box(270, 100, 60, 120))
+    route = find_route(
+        room, Anchor(Box(270, 100, 60, 33)), Anchor(Box(270, 200, 60, 20)), has_opposite=False
+    )
+    assert not route.is_detour

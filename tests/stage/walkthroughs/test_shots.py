@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from support.picture_laws import said
 from support.tiny_film import draw_server, make_film, make_frame
 
 from k8sedu import K8sEduError, Say
-from k8sedu.stage import Label, walk_through
+from k8sedu.stage import Label, StateRow, walk_through
 from k8sedu.stage.scenes.parts import Parts
 
 SHAPES = (
@@ -108,3 +110,64 @@ def test_a_wrong_direction_says_what_to_do(options, message):
     """It is refused before anything is drawn."""
     with pytest.raises(K8sEduError, match=message):
         walk(Say("So.", **options))
+
+
+def test_focus_and_notes_are_added_to_the_description():
+    """A focus can have both parts and labels. Kept notes are described on the way, too."""
+    film = make_film(make_frame(0, shapes=SHAPES), parts=PARTS, end_us=10_000)
+    film = film.with_scenes(
+        lambda _, scene: replace(scene, description=(StateRow("All is well", ()),))
+    )
+    sentences = [Say("A", focus="values, n1", note={"n1, n2": "two"}, keep=True), Say("B", at=10)]
+    first, way, _ = (
+        [row.text.en for row in frame.scene.description]
+        for frame in walk_through(film, sentences).frames
+    )
+    assert first == ["All is well", "Highlighted: n1", "Note on n1, n2: two"]
+    assert way == ["All is well", "Note on n1, n2: two"]
+
+
+def test_only_a_picture_with_parts_is_zoomed():
+    """The view is centered on what is shown."""
+    (frame,) = walk(Say("So.", show="servers"))
+    assert frame.scene.viewport.w < frame.scene.width
+    assert frame.scene.viewport.middle == pytest.approx(200, abs=1)
+    assert (
+        walk_through(make_film(make_frame(0, shapes=SHAPES)), ["So."]).frames[0].scene.viewport
+        is None
+    )
+
+
+def test_a_part_without_shapes_is_reported():
+    """Its author has probably missed the moment."""
+    film = make_film(make_frame(0, shapes=SHAPES[:2]), parts=PARTS)
+    with pytest.warns(UserWarning, match="'B' shows values, but the picture has none"):
+        list(walk_through(film, ["A", Say("B", show="values")]).frames)
+
+
+def test_a_label_need_not_be_in_every_form():
+    """A phone has no room for this one."""
+    film = make_film(make_frame(0, shapes=SHAPES), phone=[make_frame(0, shapes=SHAPES[:2])])
+    assert list_labels(walk_through(film, ["A", Say("B", show="tea")]).frames) == [
+        "n1 n2",
+        "n1 n2 tea",
+    ]
+
+
+def test_a_misspelled_part_is_not_taken_for_a_word_of_a_label():
+    """The sentence would silently show nothing new."""
+    film = make_film(make_frame(0, shapes=[Label("value", 99, 99, "one server")]), parts=PARTS)
+    with pytest.raises(K8sEduError, match="no part 'server'"):
+        walk_through(film, [Say("So.", show="server")])
+
+
+def test_an_arrow_to_a_part_means_all_of_it():
+    """It has a direction although the first of its labels is between the servers."""
+    shapes = (
+        Label("value/first", 200, 100, "milk"),
+        *SHAPES[:4],
+        Label("value/last", 200, 350, "tea"),
+    )
+    film = make_film(make_frame(0, shapes=shapes), parts=PARTS)
+    (frame,) = walk_through(film, [Say("So.", note={"servers -> values": ""})]).frames
+    assert frame.scene.description[-1].text.en == "Arrow from servers to values"
