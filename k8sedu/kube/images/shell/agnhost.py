@@ -29,10 +29,10 @@ PORTS = {
 """Web server → its usual port."""
 SERVERS = {*PORTS, "pause", "porter"}
 NEW_FILE = "mount-tester new file\n"
-LOOK_S, LOOPS_S = 2, 180
-"""The interval in seconds at which `--file_content_in_loop` reads the file, and the total time for
-which it does so.
-"""
+LOOK_S = 2
+"""The interval at which `--file_content_in_loop` reads the file."""
+LOOPS_S = 180
+"""For how long `--file_content_in_loop` reads the file, unless `--retry_time` is given."""
 LINES = 10
 LASTS_S = 1
 
@@ -47,7 +47,8 @@ def options_of(words: list[str]) -> dict[str, str]:
     name = ""
     for word in words:
         if word.startswith("--"):
-            name, _, options[name] = word[2:].partition("=")
+            name, _, value = word[2:].partition("=")
+            options[name] = value
         elif name and not options[name]:
             options[name] = word
     return {name: value for name, value in options.items() if name}
@@ -59,17 +60,22 @@ def options_of(words: list[str]) -> dict[str, str]:
 def _mount_type(inside: Inside, path: str) -> str:
     spot = spot_of(inside.site, inside.path(path).rstrip("/"))
     in_memory = spot.place.in_memory or spot.place.scope == "object"
+    # 61267 is 0xEF53, the magic number of ext4.
     return f'mount type of "{path}": {"tmpfs" if in_memory else "61267"}'
 
 
-def _mode(inside: Inside, path: str, *, is_whole: bool) -> str | None:
+def _mode(inside: Inside, path: str, *, includes_type: bool) -> str | None:
     is_folder = inside.read(path) is None
     if is_folder and not inside.has_folder(path):
         return None
     mode = mode_of(inside.files, inside.site, inside.path(path), is_folder=is_folder)
-    if not is_whole:
+    if not includes_type:
         return f'perms of file "{path}": {text_of(mode & 0o777)}'
-    kind = "d" * is_folder + "g" * bool(mode & 0o2000) + "t" * bool(mode & 0o1000)
+    kind = "d" if is_folder else ""
+    if mode & 0o2000:  # setgid
+        kind += "g"
+    if mode & 0o1000:  # sticky
+        kind += "t"
     return f'mode of file "{path}": {text_of(mode & 0o777, kind or "-")}'
 
 
@@ -100,8 +106,8 @@ CHECKS: Mapping[str, Callable[[Inside, str], str | None]] = {
     "new_file_0666": lambda inside, path: _new_file(inside, path, 0o666),
     "new_file_0660": lambda inside, path: _new_file(inside, path, 0o660),
     "new_file_0777": lambda inside, path: _new_file(inside, path, 0o777),
-    "file_mode": lambda inside, path: _mode(inside, path, is_whole=True),
-    "file_perm": lambda inside, path: _mode(inside, path, is_whole=False),
+    "file_mode": lambda inside, path: _mode(inside, path, includes_type=True),
+    "file_perm": lambda inside, path: _mode(inside, path, includes_type=False),
     "file_owner": _owner,
     "file_content": _content,
 }
@@ -115,12 +121,13 @@ def _mounttest(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     for name, check in CHECKS.items():
         if options.get(name):
             line = check(inside, options[name])
-            failures += line is None
-            problem = f'error from Stat("{options[name]}"): no such file or directory'
-            text += f"{problem if line is None else line}\n"
+            if line is None:
+                failures += 1
+                line = f'error from Stat("{options[name]}"): no such file or directory'
+            text += f"{line}\n"
     if path := options.get("file_content_in_loop"):
         _read_in_loop(script, path, options)
-    return Output(text, code=int(bool(failures)))
+    return Output(text, code=1 if failures else 0)
 
 
 def _read_in_loop(script: Interpreter, path: str, options: Options) -> None:
@@ -128,9 +135,10 @@ def _read_in_loop(script: Interpreter, path: str, options: Options) -> None:
     time = options.get("retry_time", "")
     rounds = (int(time) if time.isdecimal() else LOOPS_S) // LOOK_S
     ends = options.get("break_on_expected_content", "true") != "false"
+    on_success = " && exit 0" if ends else ""
     script.stack.insert(
-        f"for round in $(seq {rounds}); do agnhost read {path}{' && exit 0' * ends};"
-        f" sleep {LOOK_S}; done; exit {int(ends)}"
+        f"for round in $(seq {rounds}); do agnhost read {path}{on_success};"
+        f" sleep {LOOK_S}; done; exit {1 if ends else 0}"
     )
 
 
@@ -161,6 +169,7 @@ def _generate_logs(script: Interpreter, _: Inside, words: list[str]) -> Output:
 
 
 def _log(_: Interpreter, __: Inside, words: list[str]) -> Output:
+    """Print one line of `logs-generator`. The arithmetic only makes the lines look random."""
     number = int(words[0]) if words and words[0].isdecimal() else 0
     method = ("GET", "PUT", "POST")[number % 3]
     pod = f"{number * 7919 % 46656:04x}"

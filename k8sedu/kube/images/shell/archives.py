@@ -42,7 +42,8 @@ def tar(inside: Inside, words: list[str]) -> Output:
     except (TarError, ValueError):
         return Output(error="tar: invalid tar magic\n", code=1)
     if "t" in letters:
-        return Output("".join(f"{member.name}{'/' * member.isdir()}\n" for member, _ in contents))
+        names = [f"{member.name}/" if member.isdir() else member.name for member, _ in contents]
+        return Output("".join(f"{name}\n" for name in names))
     return _extract(inside, contents)
 
 
@@ -92,9 +93,11 @@ def _create(inside: Inside, archive: str, paths: list[str]) -> Output:
                 member.type = DIRTYPE
             data = (content or "").encode(errors="surrogateescape")
             member.size = len(data)
-            blocks += [member.tobuf(encoding="utf-8"), data, bytes(-len(data) % BLOCKSIZE)]
-    text = b"".join([*blocks, bytes(2 * BLOCKSIZE)]).decode(errors="surrogateescape")
-    code = int(bool(errors))
+            padding = bytes(-len(data) % BLOCKSIZE)
+            blocks += [member.tobuf(encoding="utf-8"), data, padding]
+    end_marker = bytes(2 * BLOCKSIZE)
+    text = b"".join([*blocks, end_marker]).decode(errors="surrogateescape")
+    code = 1 if errors else 0
     if archive == "-":
         return Output(text, "".join(errors), code)
     check_write(inside, archive)

@@ -78,7 +78,10 @@ def run_builtin(script: Interpreter, inside: Inside, words: list[str]) -> Output
     if name == "kill" and words[-1] in {"%1", frame.variables.get("!")}:
         return Output(notices=("this simulation does not stop commands in the background (&)",))
     builtin = OWN_VERSIONS.get(words[0]) or BUILTINS.get(name)
-    return builtin(script, inside, words if name in SHELLS else words[1:]) if builtin else None
+    if builtin is None:
+        return None
+    # A shell gets its own name, too, because the name selects its dialect.
+    return builtin(script, inside, words if name in SHELLS else words[1:])
 
 
 def _shell(script: Interpreter, inside: Inside, words: list[str]) -> Output:
@@ -97,7 +100,9 @@ def _shell(script: Interpreter, inside: Inside, words: list[str]) -> Output:
         text = left[0] if is_inline else inside.read(left[0])
     if text is None:
         return dialect.failure("script", left[0], inside.why(left[0]))
-    name, *arguments = left[is_inline:] or words[:1]
+    # `$0` is the word after an inline script, the name of a script file, or else the shell's name.
+    positional = left[1:] if is_inline else left
+    name, *arguments = positional or words[:1]
     pid = inside.pid if len(script.stack.frames) == 1 else inside.unused_pid
     variables = {**inside.environment, "0": name, "$": str(pid), "?": "0", "PWD": inside.folder}
     frame = Frame(read_script(text, dialect.name), variables, _exported(inside, dialect.name))
@@ -132,7 +137,8 @@ def _shell_options(words: list[str]) -> tuple[dict[str, bool], list[str]]:
     given = {}
     left = list(words)
     while left and left[0][:1] in {"-", "+"} and (word := left.pop(0)) != "--":
-        for letter in [word[1:]] if word.startswith("--") else word[1:]:
+        letters = [word[1:]] if word.startswith("--") else list(word[1:])
+        for letter in letters:
             name = left.pop(0) if letter == "o" and left else OPTIONS.get(letter, letter)
             given[name] = word[0] == "-"
     return given, left
@@ -149,9 +155,9 @@ def _switch(frame: Frame, given: dict[str, bool], program: str) -> Output:
 
 
 def _ignores(words: list[str], program: str) -> Output:
-    return Output(
-        notices=(f'this simulation ignores {", ".join(words)} in "{program}"',) * bool(words)
-    )
+    if not words:
+        return Output()
+    return Output(notices=(f'this simulation ignores {", ".join(words)} in "{program}"',))
 
 
 def _special_failure(script: Interpreter, kind: str, *words: str) -> Output:
@@ -183,7 +189,7 @@ def _cd(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     if not inside.may(path, RUN):
         return script.frame.dialect.failure("cd", path, "Permission denied")
     variables |= {"OLDPWD": inside.folder, "PWD": inside.path(path).rstrip("/") or "/"}
-    return Output(f"{path}\n" * (words == ["-"]))
+    return Output(f"{path}\n" if words == ["-"] else "")
 
 
 def _export(script: Interpreter, _: Inside, words: list[str]) -> Output:
@@ -213,7 +219,8 @@ def _local(script: Interpreter, _: Inside, words: list[str]) -> Output:
     for name, sign, value in (word.partition("=") for word in words):
         if name.isidentifier():
             function.hide([name])
-            function.variables |= {name: value} if sign else {}
+            if sign:
+                function.variables[name] = value
     return Output()
 
 
@@ -230,6 +237,7 @@ def _read(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Split a line of the input into variables; the last one gets the rest of the line. Fail at the
     end of the input.
     """
+    # The word after -d, -n, -p, -t or -u is the value of that option, not a variable.
     names = [
         word
         for before, word in zip(["", *words], words, strict=False)
@@ -331,11 +339,10 @@ def _wait(script: Interpreter, _: Inside, words: list[str]) -> Output:
 
 
 def _let(script: Interpreter, inside: Inside, words: list[str]) -> Output:
-    return (
-        Output(code=int(not [calculate(word, script.scope(inside)) for word in words][-1]))
-        if words
-        else Output(code=1)
-    )
+    if not words:
+        return Output(code=1)
+    results = [calculate(word, script.scope(inside)) for word in words]
+    return Output(code=0 if results[-1] else 1)
 
 
 def _condition(script: Interpreter, inside: Inside, words: list[str]) -> Output:
@@ -353,8 +360,9 @@ def _echo(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Print words. dash always replaces escape sequences, and prints `-e` like any other word."""
     if script.frame.dialect.name != "dash":
         return TOOLS["echo"](inside, words)
-    is_open = words[:1] == ["-n"]
-    return Output(unescaped(" ".join(words[is_open:])) + "\n" * (not is_open))
+    if words[:1] == ["-n"]:
+        return Output(unescaped(" ".join(words[1:])))
+    return Output(unescaped(" ".join(words)) + "\n")
 
 
 def _printf(script: Interpreter, inside: Inside, words: list[str]) -> Output:
@@ -387,7 +395,8 @@ def _timeout(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     left = list(words)
     while left and left[0].startswith("-"):  # no option changes how long the command may run
         has_value = left.pop(0) in {"-k", "-s", "--kill-after", "--signal"}
-        left = left[has_value:]
+        if has_value:
+            left = left[1:]
     try:
         most_ms = sleeps_ms(left[0]) if left else None
     except TimeError:
@@ -398,10 +407,9 @@ def _timeout(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     result = script.run(left[1:], inside)
     if len(script.stack.frames) > depth:
         script.frame.ends_ms = inside.now_ms + most_ms
-    is_late = result.takes_ms is None or result.takes_ms > most_ms
-    return (
-        result._replace(takes_ms=most_ms, code=timed_out(inside), follows="") if is_late else result
-    )
+    if result.takes_ms is None or result.takes_ms > most_ms:
+        return result._replace(takes_ms=most_ms, code=timed_out(inside), follows="")
+    return result
 
 
 def _env(script: Interpreter, inside: Inside, words: list[str]) -> Output:

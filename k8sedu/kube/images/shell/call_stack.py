@@ -45,6 +45,7 @@ class Frame:
     shell, too.
     """
     place: int = 0
+    """The index in `code` of the next instruction."""
     lists: dict[int, list[str]] = field(default_factory=dict)
     """The place of a `for` loop → its remaining words."""
     chosen: str = ""
@@ -78,17 +79,23 @@ class Frame:
         """Return a frame that shares the variables and functions of this one, or has copies of them
         if it `is_apart`.
         """
-        return Frame(
+        frame = Frame(
             code,
-            dict(self.variables) if is_apart else self.variables,
-            set(self.exported) if is_apart else self.exported,
+            self.variables,
+            self.exported,
             self.stops_at_failure,
             is_part=not is_apart,
-            functions=dict(self.functions) if is_apart else self.functions,
+            functions=self.functions,
             input=self.input,
             dialect=self.dialect,
-            options=set(self.options) if is_apart else self.options,
+            options=self.options,
         )
+        if is_apart:
+            frame.variables = dict(self.variables)
+            frame.exported = set(self.exported)
+            frame.functions = dict(self.functions)
+            frame.options = set(self.options)
+        return frame
 
     def hide(self, names: Iterable[str]) -> None:
         """Remember the values of variables, which they get back at the end of this function."""
@@ -159,7 +166,8 @@ class CallStack:
             frame.set_arguments(frame.outer_arguments)
             for name, value in frame.hidden.items():
                 frame.variables.pop(name, None)
-                frame.variables |= {} if value is None else {name: value}
+                if value is not None:
+                    frame.variables[name] = value
         return frame
 
     @property

@@ -50,9 +50,8 @@ def dig(inside: Inside, words: list[str]) -> Output:
     header += f";; flags: qr aa rd; QUERY: 1, ANSWER: {len(records)}\n\n"
     server = f"\n;; SERVER: {nameserver(inside)}#53({nameserver(inside)}) (UDP)\n"
     question = f";; QUESTION SECTION:\n;{name.rstrip('.')}.\t\tIN\t{kind}\n"
-    return output._replace(
-        text=header + question + (answers and f"\n;; ANSWER SECTION:\n{answers}") + server
-    )
+    answer_section = f"\n;; ANSWER SECTION:\n{answers}" if answers else ""
+    return output._replace(text=header + question + answer_section + server)
 
 
 def _question(words: list[str]) -> tuple[str, str]:

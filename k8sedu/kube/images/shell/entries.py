@@ -99,7 +99,8 @@ def real_path(inside: Inside, word: str) -> str:
 def all_names(inside: Inside, word: str) -> list[str]:
     """Return the names in a folder, including the kubelet's own."""
     version = _version(inside, inside.path(word).rstrip("/"))
-    return [version, CURRENT] * bool(version) + inside.names(word)
+    kubelet_names = [version, CURRENT] if version else []
+    return kubelet_names + inside.names(word)
 
 
 def tree(
@@ -110,5 +111,6 @@ def tree(
     if entry is None:
         return
     yield word, entry
-    for name in all_names(inside, word) if depth and entry.kind == "d" else ():
-        yield from tree(inside, f"{word.rstrip('/')}/{name}", depth - 1, follows=follows)
+    if depth and entry.kind == "d":
+        for name in all_names(inside, word):
+            yield from tree(inside, f"{word.rstrip('/')}/{name}", depth - 1, follows=follows)

@@ -26,6 +26,7 @@ NAME = re.compile(r"\$([A-Za-z_]\w*|[?#$@*!0-9])")
 BRACES = re.compile(
     r"\$\{(#?)([A-Za-z_]\w*|[?@*#]|\d+)(?:\[(.+?)\])?(?:(:?[-=?+]|##?|%%?)(.*))?\}", re.DOTALL
 )
+"""`${#name[index]:-word}`. Its groups are `#`, the name, the index, the operator and the word."""
 ITEMS = re.compile(r'"\$\{\w+\[@\]\}"')
 """All items of an array. An array is stored as one string, so its items cannot contain spaces."""
 SEQUENCE = re.compile(r"\{(-?\d+)\.\.(-?\d+)\}")
@@ -37,6 +38,7 @@ STEP = re.compile(
     r"\s*(?:(\+\+|--)\s*([A-Za-z_]\w*)|([A-Za-z_]\w*)\s*(\+\+|--|[-+*/%]?=(?!=))\s*(.*))\s*",
     re.DOTALL,
 )
+"""Arithmetic that changes a variable: `++i` in two groups, or `i++` and `i += 2` in three more."""
 SPECIAL = frozenset("$`'\"\\{*?[~")
 """A word without these characters does not change."""
 WILD = re.compile(r"[*?[]")
@@ -160,11 +162,11 @@ def _trimmed(value: str, sign: str, pattern: str) -> str:
     """
     places = range(len(value) + 1)
     for place in places if sign in {"#", "%%"} else reversed(places):
-        cut = value[:place]
-        kept = value[place:]
-        cut, kept = (cut, kept) if sign[0] == "#" else (kept, cut)
-        if fnmatchcase(cut, pattern):
-            return kept
+        prefix = value[:place]
+        suffix = value[place:]
+        removed, remainder = (prefix, suffix) if sign[0] == "#" else (suffix, prefix)
+        if fnmatchcase(removed, pattern):
+            return remainder
     return value
 
 
@@ -197,6 +199,7 @@ def _names(folder: str, pattern: str, scope: Scope) -> list[str]:
 
 
 def _pieces(word: str, scope: Scope) -> Iterator[Piece]:
+    """Expand each part of a word, and yield it as `(text, is_splittable, is_quoted)`."""
     place = 0
     if word[:2] in {"~", "~/"}:
         yield scope.variables.get("HOME", "~"), False, True
@@ -243,7 +246,8 @@ def _value(text: str, place: int, scope: Scope) -> tuple[str, int]:
         return str(calculate(text[place + 3 : end - 2], scope)), end
     if text.startswith("$(", place) or text[place] == "`":
         end = skip(text, place)
-        script = text[place + 1 + (text[place] == "$") : end - 1]
+        opener = "$(" if text[place] == "$" else "`"
+        script = text[place + len(opener) : end - 1]
         # `$(< file)` is short for `$(cat < file)`
         script = f"cat {script}" if script.lstrip().startswith("<") else script
         return scope.run(script).rstrip("\n"), end
@@ -251,28 +255,28 @@ def _value(text: str, place: int, scope: Scope) -> tuple[str, int]:
         end = skip(text, place)
         return _braces(text[place:end], scope), end
     match = NAME.match(text, place)
-    return (
-        (scope.value(match[1]) or "", match.end())
-        if match is not None
-        else (text[place], place + 1)
-    )
+    if match is None:
+        return text[place], place + 1
+    return scope.value(match[1]) or "", match.end()
 
 
 def _braces(text: str, scope: Scope) -> str:
+    """Return the value of `${…}`."""
     match = BRACES.fullmatch(text)
-    is_malformed = scope.dialect == "dash" or re.match(r"\$\{\w*[. ]", text)
-    if (match[3] and scope.dialect in SMALL_SHELLS) if match else is_malformed:
-        raise FailureError("substitution", text)
     if match is None:
-        raise UnknownFormError(text)
+        is_malformed = scope.dialect == "dash" or re.match(r"\$\{\w*[. ]", text)
+        raise FailureError("substitution", text) if is_malformed else UnknownFormError(text)
     is_length, name, place, sign, other = match.groups()
+    if place and scope.dialect in SMALL_SHELLS:  # these shells have no arrays
+        raise FailureError("substitution", text)
     value = scope.value(name, is_needed=sign is None)
     if place is not None:
         listed = (value or "").split()
-        if is_length and place in "@*":
+        if place not in "@*":
+            number = calculate(place, scope)
+            value = listed[number] if number < len(listed) else ""
+        elif is_length:
             return str(len(listed))
-        number = calculate(place, scope) if place not in "@*" else 0
-        value = value if place in "@*" else listed[number] if number < len(listed) else ""
     is_missing = value is None or (value == "" and (sign or "").startswith(":"))
     if sign is not None and sign[0] in "#%":
         value = _trimmed(value or "", sign, pattern_of(other, scope))
@@ -307,6 +311,7 @@ SIGNS: dict[type[Any], Callable[[int, int], Any]] = {
     ast.GtE: operator.ge,
     ast.Eq: operator.eq,
     ast.NotEq: operator.ne,
+    # A shell rounds toward zero, unlike Python.
     ast.Div: lambda a, b: abs(a) // abs(b) * (1 if a * b >= 0 else -1),
     ast.Mod: lambda a, b: abs(a) % abs(b) * (1 if a >= 0 else -1),
 }
@@ -329,12 +334,11 @@ def calculate(text: str, scope: Scope) -> int:
         before, name, after, sign, other = step.groups()
         if scope.dialect == "dash" and (before or sign in {"++", "--"}):
             scope.tell('this simulation accepts ++ and --, which the real "sh" of this image lacks')
-        return _change(scope, name or after, before or sign, other or "", is_new=bool(before))
-    plain = re.sub(
-        r"!(?!=)",
-        " not ",
-        "".join(_inner(text, scope)).replace("&&", " and ").replace("||", " or ").strip() or "0",
-    )
+        return _change(scope, name or after, before or sign, other or "", is_prefix=bool(before))
+    # Translate the logical operators, so that Python's parser can read the expression.
+    expanded = "".join(_inner(text, scope))
+    plain = expanded.replace("&&", " and ").replace("||", " or ").strip() or "0"
+    plain = re.sub(r"!(?!=)", " not ", plain)
     try:
         number = _number(ast.parse(plain, mode="eval").body, scope)
         return (number + 2**63) % 2**64 - 2**63  # integers have 64 bits, as in a real shell
@@ -346,12 +350,12 @@ def calculate(text: str, scope: Scope) -> int:
         raise FailureError("zero", text) from None
 
 
-def _change(scope: Scope, name: str, sign: str, other: str, *, is_new: bool) -> int:
+def _change(scope: Scope, name: str, sign: str, other: str, *, is_prefix: bool) -> int:
     old = calculate(scope.variables.get(name, "0"), scope)
     if sign in {"++", "--"}:
         changed = old + (1 if sign == "++" else -1)
         scope.variables[name] = str(changed)
-        return changed if is_new else old
+        return changed if is_prefix else old
     changed = calculate(f"{old} {sign[0]} ({other})" if sign != "=" else other, scope)
     scope.variables[name] = str(changed)
     return changed

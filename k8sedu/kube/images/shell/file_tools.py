@@ -1,4 +1,4 @@
-"""The commands that create, copy, remove and hand over files.
+"""The commands that create, copy and remove files, and that change their modes and owners.
 
     mkdir -p /data/logs        cp /config/* /data        chown -R 1000 /data
 
@@ -55,7 +55,8 @@ FORBIDDEN = "Operation not permitted"
 
 def refusal(name: str, inside: Inside, words: Iterable[str], error: ReadOnlyError) -> str:
     """Return the message of a program that cannot change a file."""
-    form = REFUSALS.get(name, ("{}", "{}"))[inside.is_gnu]
+    busybox_form, gnu_form = REFUSALS.get(name, ("{}", "{}"))
+    form = gnu_form if inside.is_gnu else busybox_form
     return f"{name}: {form.format(inside.as_typed(error.path, words))}: {error.why}"
 
 
@@ -108,7 +109,8 @@ def _touch(inside: Inside, words: list[str]) -> Output:
         if inside.content(path) is not None or not inside.has_folder(path):
             _write(inside, path, inside.content(path) or "")
 
-    return _each("touch", inside, options(words)[1], touch)
+    _, paths = options(words)
+    return _each("touch", inside, paths, touch)
 
 
 def _tee(inside: Inside, words: list[str]) -> Output:
@@ -118,7 +120,8 @@ def _tee(inside: Inside, words: list[str]) -> Output:
         before = (inside.content(path) or "") if "a" in letters else ""
         _write(inside, path, before + inside.given)
 
-    return (_each("tee", inside, paths, save) if paths else Output())._replace(text=inside.given)
+    output = _each("tee", inside, paths, save) if paths else Output()
+    return output._replace(text=inside.given)
 
 
 def _mkdir(inside: Inside, words: list[str]) -> Output:
@@ -129,14 +132,17 @@ def _mkdir(inside: Inside, words: list[str]) -> Output:
     def make(path: str) -> None:
         if inside.content(path) is not None or ("p" not in letters and inside.has_folder(path)):
             raise ReadOnlyError(path=path, why="File exists")
-        parents = accumulate(f"{name}/" for name in path.rstrip("/").split("/")[:-1])
-        for parent in parents if "p" in letters else ():
-            _make_folder(inside, (inside.is_gnu and parent.rstrip("/")) or parent)
+        if "p" in letters:
+            parents = accumulate(f"{name}/" for name in path.rstrip("/").split("/")[:-1])
+            for parent in parents:
+                # GNU's error messages name a parent without the trailing slash.
+                trimmed = parent.rstrip("/")
+                _make_folder(inside, trimmed if inside.is_gnu and trimmed else parent)
         _make_folder(inside, path)
         if mode is not None:
             _set(inside, path, mode)
 
-    return _each("mkdir", inside, paths[mode is not None :], make)
+    return _each("mkdir", inside, paths if mode is None else paths[1:], make)
 
 
 def _rm(inside: Inside, words: list[str]) -> Output:
@@ -161,7 +167,8 @@ def _rm(inside: Inside, words: list[str]) -> Output:
 def _remove(inside: Inside, word: str) -> None:
     for path in reversed(list(inside.walk(inside.path(word).rstrip("/")))):
         _check_removal(inside, path)
-        inside.files.remove(inside.site, path + "/" * (inside.content(path) is None))
+        is_folder = inside.content(path) is None
+        inside.files.remove(inside.site, f"{path}/" if is_folder else path)
 
 
 def _check_removal(inside: Inside, word: str) -> None:
@@ -196,11 +203,13 @@ def _transfer(name: str, inside: Inside, words: list[str]) -> Output:
     if len(paths) < 2:
         return Output(error=f"{name}: missing file operand\n", code=1)
     *sources, into = paths
-    letters += "a" * (name == "mv")
+    if name == "mv":
+        letters += "a"  # `mv` is `cp -a`, followed by the removal of the source
     is_folder = len(sources) > 1 or (inside.content(into) is None and inside.has_folder(into))
 
     def transfer(source: str) -> str | None:
-        to = f"{into.rstrip('/')}/{source.rstrip('/').rpartition('/')[2]}" if is_folder else into
+        base_name = source.rstrip("/").rpartition("/")[2]
+        to = f"{into.rstrip('/')}/{base_name}" if is_folder else into
         if complaint := _obstacle(name, inside, (source, to), letters):
             return complaint
         if name == "mv":
@@ -223,7 +232,8 @@ def _obstacle(name: str, inside: Inside, route: tuple[str, str], letters: str) -
         verb = "cannot stat" if inside.is_gnu else verb
         return f"{verb} '{source}': {MISSING}"
     if entry.kind == "d" and not set("rRa") & set(letters):
-        return f"{'-r not specified; ' * inside.is_gnu}omitting directory '{source}'"
+        hint = "-r not specified; " if inside.is_gnu else ""
+        return f"{hint}omitting directory '{source}'"
     if start == end:
         return f"'{source}' and '{to}' are the same file"
     if end.startswith(start):
@@ -311,7 +321,8 @@ def _chmod(inside: Inside, words: list[str]) -> Output:
             _forbid(inside, path)
         _set(inside, path, changed_mode(entry.mode, asked) or 0)
 
-    return _change_entries("chmod", inside, ["-R"] * ("-R" in words) + paths, change)
+    flags = ["-R"] if "-R" in words else []
+    return _change_entries("chmod", inside, flags + paths, change)
 
 
 def _chown(inside: Inside, words: list[str]) -> Output:
@@ -328,13 +339,17 @@ def _chown(inside: Inside, words: list[str]) -> Output:
     account = account_of(inside.site.pod, inside.site.container)
 
     def change(path: str, entry: Entry) -> None:
-        new = (entry.user if user is None else user, entry.group if group is None else group)
-        is_own = new[0] == entry.user == account.user and new[1] in {entry.group, *account.groups}
-        if not is_own and not is_allowed(inside.site, "CHOWN"):
+        new_user = entry.user if user is None else user
+        new_group = entry.group if group is None else group
+        # Without the capability, an owner may only move a file to one of the owner's groups.
+        stays_owner = new_user == entry.user == account.user
+        is_permitted = stays_owner and new_group in {entry.group, *account.groups}
+        if not is_permitted and not is_allowed(inside.site, "CHOWN"):
             _forbid(inside, path)
-        _set(inside, path, entry.mode, new)
+        _set(inside, path, entry.mode, (new_user, new_group))
 
-    return _change_entries("chown", inside, ["-R"] * ("R" in letters) + paths, change)
+    flags = ["-R"] if "R" in letters else []
+    return _change_entries("chown", inside, flags + paths, change)
 
 
 FILE_TOOLS: Mapping[str, Callable[[Inside, list[str]], Output]] = {

@@ -101,13 +101,20 @@ def _ignored(name: str, words: Iterator[str]) -> Iterator[str]:
             continue
         if is_query_option or word.startswith("--") or name in WHOLE_WORDS:
             option = word.partition("=")[0]
-            yield from [option] * (option not in supported)
-            continue
-        for place, letter in enumerate(word[1:], 2):
-            if f"{letter}:" in letters:
-                if place == len(word):
-                    next(words, "")  # the value is the next word
-                break
-            if not letter.isalpha():
-                break
-            yield from [f"-{letter}"] * (letter not in letters)
+            if option not in supported:
+                yield option
+        else:
+            yield from _find_ignored_letters(word, letters, words)
+
+
+def _find_ignored_letters(group: str, supported: str, later_words: Iterator[str]) -> Iterator[str]:
+    """Yield the unsupported options in a group such as `-iA`, and consume the group's value."""
+    for end, letter in enumerate(group[1:], 2):
+        if f"{letter}:" in supported:
+            if end == len(group):
+                next(later_words, "")  # the value is the next word
+            break
+        if not letter.isalpha():
+            break
+        if letter not in supported:
+            yield f"-{letter}"

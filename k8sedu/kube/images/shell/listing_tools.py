@@ -39,7 +39,8 @@ FIELD = re.compile(r"%(.)")
 
 def printed(lines: list[str], errors: list[str], code: int = 1) -> Output:
     """Return the result of a command that exits with `code` if it has errors."""
-    text, error = ("".join(f"{line}\n" for line in part) for part in (lines, errors))
+    text = "".join(f"{line}\n" for line in lines)
+    error = "".join(f"{line}\n" for line in errors)
     return Output(text, error, code if errors else 0)
 
 
@@ -66,7 +67,8 @@ def _missing(inside: Inside, form: str, gnu_form: str, paths: list[str]) -> list
 
 def _ls(inside: Inside, words: list[str]) -> Output:
     letters, paths = options(words)
-    letters += "l" * ("n" in letters)
+    if "n" in letters:
+        letters += "l"  # -n implies -l
     errors = _missing(inside, "ls: {}", "ls: cannot access '{}'", paths)
     follows = "L" in letters or "l" not in letters
     entries = {path: entry_of(inside, path, follows=follows) for path in sorted(paths or ["."])}
@@ -78,8 +80,10 @@ def _ls(inside: Inside, words: list[str]) -> Output:
             verb = "cannot open directory" if inside.is_gnu else "can't open"
             errors.append(f"ls: {verb} '{folder}': Permission denied")
             continue
-        lines += [""] * (bool(lines) and has_times(inside))
-        lines += [f"{folder}:"] * (len(paths) > 1 or "R" in letters)
+        if lines and has_times(inside):
+            lines.append("")
+        if len(paths) > 1 or "R" in letters:
+            lines.append(f"{folder}:")
         lines += _listing(inside, folder, letters)
     return printed(lines, errors, 2 if inside.is_gnu else 1)
 
@@ -87,21 +91,26 @@ def _ls(inside: Inside, words: list[str]) -> Output:
 def _with_subfolders(inside: Inside, folders: list[str], letters: str) -> Iterator[str]:
     for folder in folders:
         yield folder
+        if "R" not in letters:
+            continue
         top = f"{folder.rstrip('/')}/"
-        for path, entry in tree(inside, top, follows="L" in letters) if "R" in letters else ():
-            is_shown = "a" in letters.lower() or "/." not in path[len(top) - 1 :]
+        for path, entry in tree(inside, top, follows="L" in letters):
+            is_hidden = "/." in path[len(top) - 1 :]
+            is_shown = "a" in letters.lower() or not is_hidden
             if entry.kind == "d" and path != top and is_shown:
                 yield path
 
 
 def _listing(inside: Inside, folder: str, letters: str) -> list[str]:
-    names = [".", ".."] * ("a" in letters and has_times(inside)) + all_names(inside, folder)
+    dot_names = [".", ".."] if "a" in letters and has_times(inside) else []
+    names = dot_names + all_names(inside, folder)
     paths = {name: f"{folder}/{name}" for name in names if "a" in letters.lower() or name[0] != "."}
     rows = _rows(inside, paths, letters)
     if "l" not in letters or not has_times(inside):
         return rows
     kib = sum(_kib(entry_of(inside, path, follows="L" in letters)) for path in paths.values())
-    return [f"total {kib}{'K' * ('h' in letters and kib > 0)}", *rows]
+    unit = "K" if "h" in letters and kib > 0 else ""
+    return [f"total {kib}{unit}", *rows]
 
 
 def _rows(inside: Inside, paths: Mapping[str, str], letters: str) -> list[str]:
@@ -124,7 +133,8 @@ def in_columns(names: list[str]) -> list[str]:
     (['bin  dev  etc'], 2)
     """
     width = max(map(len, names), default=0) + 2
-    count = -(-len(names) // max(TERMINAL_WIDTH // width, 1))
+    column_count = max(TERMINAL_WIDTH // width, 1)
+    count = -(-len(names) // column_count)  # rounds up
     rows = (names[place::count] for place in range(count))
     return ["".join(name.ljust(width) for name in row).rstrip() for row in rows]
 
@@ -134,7 +144,8 @@ def _long(inside: Inside, path: str, name: str, letters: str) -> str:
     entry = entry_of(inside, path, follows="L" in letters)
     if entry is None:
         return ""
-    form = f"{text_of(entry.mode, entry.kind)}    {2 if entry.kind == 'd' else 1}"
+    link_count = 2 if entry.kind == "d" else 1
+    form = f"{text_of(entry.mode, entry.kind)}    {link_count}"
     if not has_times(inside):
         return f"{form} {_plain_owners(inside, path)} {entry.size_bytes:9} {name}"
     user, group = (
@@ -154,7 +165,8 @@ def _plain_owners(inside: Inside, path: str) -> str:
     pod, container, _ = inside.site
     scope = spot_of(inside.site, inside.path(path)).place.scope
     asked = security_of(pod, container) if scope in {"container", "pod"} else {}
-    group = (scope == "pod" and asked.get("fsGroup")) or asked.get("runAsGroup")
+    fs_group = asked.get("fsGroup") if scope == "pod" else None
+    group = fs_group or asked.get("runAsGroup")
     return f"{asked.get('runAsUser') or 'root':<8} {group or 'root':<8}"
 
 
@@ -180,7 +192,8 @@ def _format(words: list[str]) -> tuple[str, list[str]]:
     for word in left:
         if found := re.fullmatch(r"-(L?)c(.*)", word, re.DOTALL):
             form = found[2] or next(left, "")
-            others += ["-L"] * bool(found[1])
+            if found[1]:
+                others.append("-L")
         else:
             others.append(word)
     return form, others
@@ -222,12 +235,16 @@ def _conditions(path: str, entry: Entry, words: list[str]) -> Iterator[bool]:
     facts = {"-name": path.rstrip("/").rpartition("/")[2], "-type": entry.kind.replace("-", "f")}
     for before, (option, value) in zip(["", *words], pairwise(words), strict=False):
         if option in facts:
-            yield fnmatchcase(facts[option], value) is not (before in {"!", "-not"})
+            is_negated = before in {"!", "-not"}
+            yield fnmatchcase(facts[option], value) != is_negated
 
 
 def _kib(entry: Entry | None) -> int:
     """Return the disk space of an entry."""
-    return -(-entry.size_bytes // BLOCK_BYTES) * 4 if entry and entry.kind != "l" else 0
+    if entry is None or entry.kind == "l":
+        return 0
+    blocks = -(-entry.size_bytes // BLOCK_BYTES)  # rounds up
+    return blocks * BLOCK_BYTES // 1024
 
 
 def _du(inside: Inside, words: list[str]) -> Output:

@@ -89,12 +89,15 @@ def read_configuration(text: str) -> tuple[Directive, ...]:
     >>> read_configuration("server { listen 8080; } # mine")
     ((('server',), ((('listen', '8080'), ()),)),)
     """
-    tokens = (
-        (found[3] or "", _unescape(found[1] or found[2] or found[4] or ""))
-        for found in TOKEN.finditer(text)
-        if not found[0].startswith("#")
-    )
-    return tuple(_block(tokens))
+    return tuple(_block(_tokenize(text)))
+
+
+def _tokenize(text: str) -> Iterator[tuple[str, str]]:
+    """Yield each token as `(sign, word)`, of which one is empty. Signs are `{`, `}` and `;`."""
+    for match in TOKEN.finditer(text):
+        if not match[0].startswith("#"):
+            double_quoted, single_quoted, sign, bare = match.groups()
+            yield sign or "", _unescape(double_quoted or single_quoted or bare or "")
 
 
 def _unescape(word: str) -> str:
@@ -117,7 +120,7 @@ def sites(inside: Inside) -> tuple[Site, ...]:
     """Return the sites in the configuration of a container."""
     main = tuple(_expanded(inside, read_configuration(inside.read(MAIN) or ""), (MAIN,)))
     whole = next((block for words, block in main if words == ("http",)), ())
-    shared = tuple(directive for directive in whole if directive[0] != ("server",))
+    shared = tuple((words, block) for words, block in whole if words != ("server",))
     return tuple(
         Site(tuple(_ports(block)) or (PORT,), (*shared, *block))
         for words, block in whole
@@ -131,7 +134,7 @@ def _expanded(
     """Replace each `include` with its directives. `files` are the files that are being read."""
     for words, inner in block:
         if words[:1] != ("include",):
-            yield words, inner and tuple(_expanded(inside, inner, files))
+            yield words, tuple(_expanded(inside, inner, files)) if inner else ()
             continue
         for path in included(inside, words[-1]):
             is_skipped = path == MIME_TYPES or path in files or len(files) > MOST_LEVELS
@@ -154,13 +157,26 @@ def ports(inside: Inside) -> tuple[int, ...]:
     return tuple(port for site in sites(inside) for port in site.ports)
 
 
+def _listens_on(words: tuple[str, ...], port: int) -> bool:
+    """Return whether these words are a `listen` directive for the port."""
+    directive: Directive = (words, ())
+    return port in _ports((directive,))
+
+
+def _parse_listen_host(words: tuple[str, ...]) -> str:
+    if "ipv6only=off" in words:
+        return "*"
+    address = words[1]
+    return address.rpartition(":")[0] or address
+
+
 def is_private(inside: Inside, port: int) -> bool:
     """Return whether nginx listens on a port only at a loopback address, or only with IPv6."""
     hosts = [
-        "*" if "ipv6only=off" in words else words[1].rpartition(":")[0] or words[1]
+        _parse_listen_host(words)
         for site in sites(inside)
         for words, _ in site.directives
-        if port in _ports(((words, ()),))
+        if _listens_on(words, port)
     ]
     is_default = port == PORT and any(not any(_ports(site.directives)) for site in sites(inside))
     return (
@@ -189,7 +205,7 @@ def simplifications(inside: Inside, port: int) -> Iterator[str]:
 def has_tls(inside: Inside, port: int) -> bool:
     """Return whether nginx expects TLS on a port."""
     return any(
-        "ssl" in words and port in _ports(((words, ()),))
+        "ssl" in words and _listens_on(words, port)
         for site in sites(inside)
         for words, _ in site.directives
     )
@@ -242,6 +258,7 @@ def _worker_may_read(inside: Inside, path: str) -> bool:
     if keeps_root or user_of(site.pod, site.container) or not is_known(inside.files, site, path):
         return inside.may(path, READ)
     user, group = owner_of(site, path, inside.files)
+    # A mode has three bits each for the owner, the group and all others.
     shift = 3 if group == WORKER else 0
     if user == WORKER:
         shift = 6
@@ -250,20 +267,32 @@ def _worker_may_read(inside: Inside, path: str) -> bool:
 
 def _location(outer: tuple[Directive, ...], path: str) -> tuple[tuple[Directive, ...], str]:
     """Return the directives of the location that matches best, and its path."""
-    matching = [
-        (words, block)
-        for words, block in outer
-        if words[:1] == ("location",)
-        and (path == words[-1] if "=" in words else path.startswith(words[-1]))
-    ]
+    matching = [(words, block) for words, block in outer if _is_location_for(words, path)]
     if not matching:
         return (), ""
-    words, block = max(matching, key=lambda each: ("=" in each[0], len(each[0][-1])))
+    words, block = max(matching, key=_rank_location)
     nested, place = _location(block, path)
     if not place:
         return block, words[-1]
-    inherited = (each for each in block if each[0][:1] not in {("return",), ("proxy_pass",)})
+    inherited = (each for each in block if _directive_name(each) not in {"return", "proxy_pass"})
     return (*inherited, *nested), place
+
+
+def _is_location_for(words: tuple[str, ...], path: str) -> bool:
+    if words[:1] != ("location",):
+        return False
+    return path == words[-1] if "=" in words else path.startswith(words[-1])
+
+
+def _rank_location(location: Directive) -> tuple[bool, int]:
+    """Rank an exact match highest, and otherwise the longest prefix."""
+    words, _ = location
+    return "=" in words, len(words[-1])
+
+
+def _directive_name(directive: Directive) -> str:
+    words, _ = directive
+    return words[0] if words else ""
 
 
 class _Exchange:
@@ -274,24 +303,28 @@ class _Exchange:
         self.request = request
         self.site = site
         self.port = port
-        self.path = normpath(request.path).rstrip("/") + "/" * request.path.endswith("/") or "/"
-        block, self.place = _location(site.directives, self.path)
+        trailing_slash = "/" if request.path.endswith("/") else ""
+        self.path = (normpath(request.path).rstrip("/") + trailing_slash) or "/"
+        block, self.location_path = _location(site.directives, self.path)
         # A `return` in the server block runs before any location is chosen.
-        early = [each for each in site.directives if each[0][:1] == ("return",)]
+        early = [each for each in site.directives if _directive_name(each) == "return"]
         directives = (*site.directives, *block, *early[:1])
-        self.known = {words[0]: words[1:] for words, _ in directives if len(words) > 1}
+        self.settings = {words[0]: words[1:] for words, _ in directives if len(words) > 1}
         self.client = request.client.rpartition(":")[0]
-        self.line = f"{request.method} {request.target} HTTP/1.1"
+        self.request_line = f"{request.method} {request.target} HTTP/1.1"
+
+    def _first_argument(self, directive: str, default: str) -> str:
+        return self.settings.get(directive, (default,))[0]
 
     def respond(self) -> HttpResponse:
         """Return the response. Its log holds only the cause of an error."""
-        if "return" in self.known:
-            return self._return(*self.known["return"][:2])
-        if "proxy_pass" in self.known:
-            return self._proxy(self.known["proxy_pass"][0])
+        if "return" in self.settings:
+            return self._return(*self.settings["return"][:2])
+        if "proxy_pass" in self.settings:
+            return self._proxy(self.settings["proxy_pass"][0])
         if self.request.method not in {"GET", "HEAD", "POST"}:
             return self._page(405)
-        path = absolute(self.known.get("root", ("html",))[0]).rstrip("/") + self.path
+        path = absolute(self._first_argument("root", "html")).rstrip("/") + self.path
         return self._index(path) if path.endswith("/") else self._file(path)
 
     def _return(self, code: str, text: str | None = None) -> HttpResponse:
@@ -316,7 +349,7 @@ class _Exchange:
         host, slash, path = rest.partition("/")
         group = dict(self.site.directives).get(("upstream", host), ())
         host = next((words[1] for words, _ in group if words[1:] and words[0] == "server"), host)
-        target = self.request.target[len(self.place) :] if slash else self.request.target
+        target = self.request.target[len(self.location_path) :] if slash else self.request.target
         return f"{scheme}://{host}{slash}{path}{target}"
 
     def _proxy(self, url: str) -> HttpResponse:
@@ -340,7 +373,7 @@ class _Exchange:
         return HttpResponse(body, int(head.split()[1]), headers.get("Content-Type", HTML), moved)
 
     def _index(self, folder: str) -> HttpResponse:
-        paths = [folder + name for name in self.known.get("index", ("index.html",))]
+        paths = [folder + name for name in self.settings.get("index", ("index.html",))]
         for path in paths:
             if self.inside.content(path) is not None:
                 return self._file(path)
@@ -361,9 +394,8 @@ class _Exchange:
         return HttpResponse(text, 200, self._kind(path))
 
     def _kind(self, path: str) -> str:
-        return KINDS.get(
-            path.rpartition(".")[2], self.known.get("default_type", ("text/plain",))[0]
-        )
+        extension = path.rpartition(".")[2]
+        return KINDS.get(extension, self._first_argument("default_type", "text/plain"))
 
     def _page(self, status: int, *causes: str) -> HttpResponse:
         """Return the built-in page for a status."""
@@ -377,11 +409,14 @@ class _Exchange:
 
     def log_errors(self, causes: tuple[str, ...]) -> Iterator[str]:
         """Yield the lines of the error log, or write them to its file if a volume holds it."""
-        for cause in causes if self.client else ():
+        if not self.client:
+            return
+        for cause in causes:
+            time = as_date_form("%Y/%m/%d %T", self.inside.now_ms)
+            server_name = self._first_argument("server_name", "")
             line = (
-                f"{as_date_form('%Y/%m/%d %T', self.inside.now_ms)} [error] 29#29: *1 {cause},"
-                f" client: {self.client}, server: {self.known.get('server_name', ('',))[0]},"
-                f' request: "{self.line}", host: "{self.request.host}"'
+                f"{time} [error] 29#29: *1 {cause}, client: {self.client}, server: {server_name},"
+                f' request: "{self.request_line}", host: "{self.request.host}"'
             )
             if files := log_files(self.inside.site.container):
                 with suppress(ReadOnlyError):
@@ -391,14 +426,15 @@ class _Exchange:
 
     def access_log(self, response: HttpResponse) -> Iterator[str]:
         """Yield the line of the access log, unless that log is turned off."""
-        if self.known.get("access_log") == ("off",):
+        if self.settings.get("access_log") == ("off",):
             return
         time = as_date_form("%d/%b/%Y:%H:%M:%S %z", self.inside.now_ms)
         body = "" if self.request.method == "HEAD" else response.body
         size = len(body.encode(errors="surrogateescape"))
         names = ("referer", "user-agent", "x-forwarded-for")
         headers = " ".join(f'"{self.request.headers.get(name, "-")}"' for name in names)
-        yield f'{self.client} - - [{time}] "{self.line}" {response.status or CLOSE} {size} {headers}'
+        status = response.status or CLOSE
+        yield f'{self.client} - - [{time}] "{self.request_line}" {status} {size} {headers}'
 
 
 def rejected_configuration(inside: Inside) -> tuple[str, ...]:
@@ -427,9 +463,11 @@ def command(inside: Inside, words: list[str]) -> Output | None:
     is_modeled = inside.read(MAIN) is not None and "-c" not in words
     verdict = f"nginx: configuration file {MAIN} test"
     if check.problem and is_modeled:
-        error = f"nginx: [emerg] {check.problem}\n" + f"{verdict} failed\n" * is_test
+        error = f"nginx: [emerg] {check.problem}\n"
+        if is_test:
+            error += f"{verdict} failed\n"
         return Output(error=error, code=1)
     unchecked = ", ".join(dict.fromkeys(check.unchecked)) if is_modeled else "anything"
     notice = f"this simulation does not check {unchecked} in the configuration of nginx"
     error = f"nginx: the configuration file {MAIN} syntax is ok\n{verdict} is successful\n"
-    return Output(error=error * is_test, notices=(notice,) * bool(unchecked))
+    return Output(error=error if is_test else "", notices=(notice,) if unchecked else ())

@@ -19,6 +19,7 @@ from k8sedu.kube.kubelet.volumes import spot_of
 TOKEN = re.compile(
     r"""#[^\n]*|"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([{};])|((?:\$\{|\\.|[^\s{;])+)"""
 )
+"""A comment, or one of four groups: a word in double or single quotes, a sign, or a bare word."""
 MAIN = "/etc/nginx/nginx.conf"
 MIME_TYPES = "/etc/nginx/mime.types"
 MOST_LEVELS = 8
@@ -80,11 +81,12 @@ def _statements(text: str) -> Iterator[tuple[list[str], str, int]]:
     """Yield the words before each sign, the sign, and its line. The last sign is empty."""
     words: list[str] = []
     for found in TOKEN.finditer(text):
-        if found[3]:
-            yield words, found[3], text.count("\n", 0, found.start()) + 1
+        double_quoted, single_quoted, sign, bare = found.groups()
+        if sign:
+            yield words, sign, text.count("\n", 0, found.start()) + 1
             words = []
         elif not found[0].startswith("#"):
-            words.append(found[1] or found[2] or found[4] or "")
+            words.append(double_quoted or single_quoted or bare or "")
     yield words, "", text.count("\n") + 1
 
 
@@ -93,7 +95,7 @@ def _syntax_problem(words: list[str], sign: str, *, is_in_block: bool) -> str:
         return 'unexpected end of file, expecting ";" or "}"'
     if not sign:
         return 'unexpected end of file, expecting "}"' if is_in_block else ""
-    is_expected = is_in_block and not words if sign == "}" else bool(words)
+    is_expected = (is_in_block and not words) if sign == "}" else bool(words)
     return "" if is_expected else f'unexpected "{sign}"'
 
 
@@ -108,6 +110,7 @@ def _directive_problem(words: list[str], sign: str, context: str) -> str:
     most = 0 if name == "server" and is_block else RULES[name].most
     if not min(most, 1) <= len(values) <= most:
         return f'invalid number of arguments in "{name}" directive'
+    # Without its semicolon, `listen` takes the next directive for a parameter.
     if name == "listen" and (swallowed := [word for word in values[1:] if word in RULES]):
         return f'invalid parameter "{swallowed[0]}"'
     if name == "proxy_pass" and not re.match(r"(?i)https?://|.*\$", values[0]):
@@ -131,6 +134,7 @@ class Check:
         self.unchecked: list[str] = []
         """The directives and files about which nothing is known."""
         self._seen: list[tuple[list[str], str]] = []
+        """The words of each checked directive, and its position for an error message."""
         self.problem = next(filter(None, self._problems()), "")
         """The first mistake, or an empty string."""
 
@@ -154,8 +158,10 @@ class Check:
         return " A " in self.inside.fetch(["dig", host, "A"], "").text
 
     def _file(self, path: str, context: str, includes: tuple[str, ...]) -> Iterator[str]:
+        """Check one file. `includes` has the positions of the `include`s that led to it."""
         text = self.inside.content(path)
-        if text is not None and len(set(includes)) == len(includes) < MOST_LEVELS:
+        has_cycle = len(set(includes)) != len(includes)
+        if text is not None and not has_cycle and len(includes) < MOST_LEVELS:
             yield from self._text(text, path, context, includes)
         elif text is None and spot_of(self.inside.site, path).volume is not None:
             yield f'open() "{path}" failed (2: No such file or directory){"".join(includes[-1:])}'
@@ -163,6 +169,7 @@ class Check:
             self.unchecked.append(path)
 
     def _text(self, text: str, path: str, context: str, includes: tuple[str, ...]) -> Iterator[str]:
+        # For each open block: its name, and its directives so far.
         blocks: list[tuple[str, list[list[str]]]] = [(context, [])]
         for words, sign, line in _statements(text):
             where = f" in {path}:{line}"
@@ -175,7 +182,7 @@ class Check:
                 self._seen.append((words, where))
             elif context and path != MIME_TYPES:
                 self.unchecked += words[:1]
-            yield problem and problem + where
+            yield problem + where if problem else ""
             if sign == "{":  # the block of an unknown directive has rules of its own
                 blocks.append((words[0] if is_known else "", []))
             elif sign == "}":

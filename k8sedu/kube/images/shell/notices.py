@@ -87,20 +87,22 @@ def tell_differences(
     paths = [] if command[0] in {"echo", "printf"} else paths
     redirected = [path for sign, path in redirections if path and not sign.startswith("<<")]
     written = [path for sign, path in redirections if path and ">" in sign]
-    notices = (
-        *output.notices,
+    command_notices = (
         *_about_program(command, output, inside.site.container),
         *_about_processes(command, output, inside),
         *_about_lookup(command, output, inside),
         *_about_options(command),
+    )
+    all_paths = [*paths, *redirected]
+    file_notices = (
         *_about_missing_files(command[0], paths, output, inside),
         *_about_copies(command, inside),
-        *_about_node_folders([*paths, *redirected], inside),
-        *_about_claims([*paths, *redirected], inside),
+        *_about_node_folders(all_paths, inside),
+        *_about_claims(all_paths, inside),
         *_about_modes(command, inside),
         *_about_writing(command, paths, written, inside),
     )
-    for notice in notices:
+    for notice in (*output.notices, *command_notices, *file_notices):
         inside.tell(notice)
 
 
@@ -112,7 +114,9 @@ def script_guesses(container: Container) -> Iterator[str]:
         for name in dict.fromkeys(CLIENT_CALL.findall(script)):
             if is_absent(container, name):
                 yield f'runs "{name}", although the real image "{image}" comes without it'
-    for name in LOOKUP.findall(script) if _has_new_nslookup(image) else ():
+    if not _has_new_nslookup(image):
+        return
+    for name in LOOKUP.findall(script):
         if not name.endswith((".", ".cluster.local")):
             yield (
                 f'looks up "{name}" as busybox:1.28 does; nslookup in the real "{image}" can fail'
@@ -238,7 +242,10 @@ def _is_partly_known(folder: str) -> bool:
 def _about_copies(words: list[str], inside: Inside) -> Iterator[str]:
     """Yield a notice if `cp` copies a folder that has more files in the real image."""
     image = inside.site.container.image
-    for word in options(words[1:])[1][:-1] if words[0].rpartition("/")[2] == "cp" else ():
+    if words[0].rpartition("/")[2] != "cp":
+        return
+    _, operands = options(words[1:])
+    for word in operands[:-1]:  # the last one is the destination
         path = f"{inside.path(word).rstrip('/')}/"
         is_partial = path.startswith(PARTLY_KNOWN) and not path.startswith(WEB_ROOTS)
         if is_partial and inside.has_folder(word) and spot_of(inside.site, path).volume is None:
@@ -273,7 +280,9 @@ def _about_node_folders(paths: list[str], inside: Inside) -> Iterator[str]:
     files = inside.files
     for place in dict.fromkeys(spot_of(inside.site, inside.path(path)).place for path in paths):
         own = files.node_folder(place)
-        for other in files.places() if own else ():
+        if not own:
+            continue
+        for other in files.places():
             is_elsewhere = other.scope == "node" and other.owner != inside.site.pod.spec.node_name
             folder = "" if other == place or is_elsewhere else files.node_folder(other)
             outer, inner = sorted(f"{each.rstrip('/')}/" for each in (own, folder))
@@ -285,10 +294,11 @@ def _about_node_folders(paths: list[str], inside: Inside) -> Iterator[str]:
 
 
 def _about_modes(words: list[str], inside: Inside) -> Iterator[str]:
-    for sign, word in pairwise(words) if words[0] in {"[", "[[", "test"} else ():
-        is_guess = sign in {"-L", "-h", "-x"} and inside.may_have(word)
-        if is_guess or sign in MODE_TESTS:
-            yield f'{UNCHECKED} or links in "{words[0]}", only whether the file exists'
+    if words[0] in {"[", "[[", "test"}:
+        for sign, word in pairwise(words):
+            is_guess = sign in {"-L", "-h", "-x"} and inside.may_have(word)
+            if is_guess or sign in MODE_TESTS:
+                yield f'{UNCHECKED} or links in "{words[0]}", only whether the file exists'
     path = inside.path(words[0])
     is_script = "/" in words[0] and inside.read(path) is not None
     is_unchecked = is_script and may_run(inside.files, inside.site, path)

@@ -56,7 +56,7 @@ def send(said: Output, files: Iterable[tuple[str, str]], inside: Inside) -> Outp
     """
     to = {"1": OUT, "2": ERROR}
     for sign, path in files:
-        which = "12" if sign[0] == "&" else sign[0] if sign[0] in "12" else "1"
+        which = _parse_descriptors(sign)
         if ">&" in sign:
             to[which] = to[sign[-1]]
         elif sign[0] != "<":
@@ -73,6 +73,13 @@ def send(said: Output, files: Iterable[tuple[str, str]], inside: Inside) -> Outp
     return said._replace(
         text=kept[OUT], error=kept[ERROR], preface=said.preface if is_shown else ""
     )
+
+
+def _parse_descriptors(sign: str) -> str:
+    """Return the descriptors that an operator redirects: "1", "2", or "12" for both."""
+    if sign[0] == "&":
+        return "12"
+    return "2" if sign[0] == "2" else "1"
 
 
 def opened(files: Iterable[tuple[str, str]], inside: Inside) -> tuple[tuple[str, str], ...]:
@@ -106,12 +113,14 @@ def page_file(words: list[str]) -> str:
     if "--spider" in words:
         return ""
     sign = {"wget": "O", "curl": "o"}.get(words[0], "")
-    for word, after in zip(words[1:], [*words[2:], ""], strict=False) if sign else ():
+    if not sign:
+        return ""
+    for word, after in zip(words[1:], [*words[2:], ""], strict=False):
         if match := re.fullmatch(rf"-\w*{sign}(.*)|--output(?:-document)?(?:=(.*))?", word):
             return (match[1] or match[2] or after).removeprefix("-")
-    if words[0] == "wget" or re.search(r" -\w*O", " ".join(words)):
-        call = read_call(words) if sign else None
-        return (call.request.path.rpartition("/")[2] or "index.html") if call else ""
+    uses_remote_name = words[0] == "wget" or re.search(r" -\w*O", " ".join(words))
+    if uses_remote_name and (call := read_call(words)):
+        return call.request.path.rpartition("/")[2] or "index.html"
     return ""
 
 

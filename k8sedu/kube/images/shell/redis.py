@@ -64,7 +64,7 @@ class Problem(Simple):
 
 
 class WrongTypeError(K8sEduError, TypeError):
-    """A command for lists has met a string."""
+    """Raised when a command for lists is applied to a string."""
 
 
 def _data(inside: Inside) -> Data:
@@ -133,7 +133,7 @@ def _delete(data: Data, words: list[str]) -> Reply:
 
 def _add(data: Data, words: list[str]) -> Reply:
     value = str(data.get(words[0], "0"))
-    by = (words[1:] or ["1"])[0]
+    by = words[1] if len(words) > 1 else "1"
     if not value.lstrip("-").isdecimal() or not by.lstrip("-").isdecimal():
         return Problem("ERR value is not an integer or out of range")
     data[words[0]] = str(int(value) + int(by))
@@ -151,7 +151,9 @@ def _pop(data: Data, words: list[str], *, at_end: bool) -> Reply:
     items = _list(data, words[0])
     if len(items) == 1:  # Redis keeps no empty lists
         del data[words[0]]
-    return items.pop(-1 if at_end else 0) if items else None
+    if not items:
+        return None
+    return items.pop(-1 if at_end else 0)
 
 
 def _range(data: Data, words: list[str]) -> Reply:
@@ -205,7 +207,7 @@ def answer(inside: Inside, server: tuple[str, ...], words: list[str]) -> Reply:
     """Run a command in a redis server, whose own command is `server`."""
     name = words[0].lower()
     rest = words[1:]
-    if name == "config" and [word.lower() for word in rest[:1]] == ["get"] and len(rest) > 1:
+    if name == "config" and len(rest) > 1 and rest[0].lower() == "get":
         settings = _configuration(inside, server)
         chosen = settings if rest[1] == "*" else {rest[1]: settings.get(rest[1])}
         return [
@@ -282,7 +284,9 @@ def _reply(lines: list[str]) -> Reply:
         return [str(_reply(lines)) for _ in range(int(rest))]
     if sign == "$":
         return None if rest == "-1" or not lines else lines.pop(0)
-    return int(rest) if sign == ":" else Problem(rest) if sign == "-" else Simple(rest)
+    if sign == ":":
+        return int(rest)
+    return Problem(rest) if sign == "-" else Simple(rest)
 
 
 def serve(inside: Inside, server: tuple[str, ...], text: str) -> str:
@@ -345,8 +349,10 @@ def _limits(words: list[str], reply: str) -> Iterator[str]:
     name = words[0].lower() if words else ""
     if UNKNOWN in reply:
         yield FEW_COMMANDS
-    elif name in WITH_OPTIONS and (more := words[1 + COMMANDS[name][0] :]):
-        yield f'this simulation ignores "{" ".join(more)}" in the Redis command {name}'
+    elif name in WITH_OPTIONS:
+        required_count, _ = COMMANDS[name]
+        if extra := words[1 + required_count :]:
+            yield f'this simulation ignores "{" ".join(extra)}" in the Redis command {name}'
     elif name == "config" and (reply == encoded([]) or words[-1] == "*" or words[3:]):
         yield "this simulation knows only a few settings of Redis, and reads one name at a time"
 

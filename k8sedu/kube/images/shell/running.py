@@ -110,8 +110,10 @@ class Script:
         is_main: bool = True,
     ) -> None:
         self.words = words
-        self.stack, self.signals = CallStack(), Signals()
-        self.clock, self.output = ScriptClock(now_ms), ScriptOutput()
+        self.stack = CallStack()
+        self.signals = Signals()
+        self.clock = ScriptClock(now_ms)
+        self.output = ScriptOutput()
         self.unknown = UnknownPrograms(works_ms=works_ms, is_main=is_main)
         self.input = Input()
         """The standard input of the current command."""
@@ -193,7 +195,8 @@ class Script:
             raise UnknownFormError("so many nested commands in the background (&)")
         unknown = self.unknown
         job = Script([], now_ms=self.now_ms, works_ms=unknown.works_ms, is_main=unknown.is_main)
-        job._may_fork = frame.is_part = False
+        job._may_fork = False
+        frame.is_part = False
         job.stack.enter(frame)
         self.jobs.append(job)
 
@@ -296,7 +299,7 @@ class Script:
         """
         self._print(output, inside)
         if wanted.is_behind:
-            if self.stack.frames[-2:-1] == [frame]:
+            if self.stack.frames[-2:-1] == [frame]:  # the command has entered a nested frame
                 self._fork(self.stack.frames.pop())
             self.clock.spend_in_background(output.takes_ms)
             frame.variables["!"] = str(inside.unused_pid)
@@ -308,8 +311,10 @@ class Script:
             code = int(not output.code) if wanted.is_negated else output.code
             self._judge(code, is_tested=wanted.is_tested)
         elif len(frames) > 1 and frames[-2] is frame:  # the exit code comes from a nested frame
-            self.frame.is_negated, self.frame.is_tested = wanted.is_negated, wanted.is_tested
-            self.frame.stops_at_failure &= not (wanted.is_tested and self.frame.is_part)
+            self.frame.is_negated = wanted.is_negated
+            self.frame.is_tested = wanted.is_tested
+            if wanted.is_tested and self.frame.is_part:
+                self.frame.stops_at_failure = False
         return self.clock.spend(output.takes_ms)
 
     def _print(self, output: Output, inside: Inside) -> None:
@@ -389,7 +394,8 @@ class Script:
         try:
             if code := command.code or frame.functions.get(words[0] if words else ""):
                 inner = frame.inner(code, is_apart=command.is_apart or position != "alone")
-                inner.input, inner.files = self.input, opened(files, there)
+                inner.files = opened(files, there)
+                inner.input = self.input
                 if words:
                     inner.call(words[1:], given)
                 return self._enter(inner, there, position)
@@ -397,7 +403,8 @@ class Script:
                 return send(Output(code=self._inner_code), files, there)
             if position in {"early", "last"} and needs_subshell(words[0], there):
                 inner = frame.inner((Do((literal(words),)),), is_apart=True)
-                inner.input, inner.files = self.input, opened(files, there)
+                inner.files = opened(files, there)
+                inner.input = self.input
                 inner.variables |= given
                 inner.exported |= set(given)
                 return self._enter(inner, there, position)
@@ -428,11 +435,13 @@ class Script:
     def _open_input(self, files: list[tuple[str, str]], inside: Inside) -> str:
         """Redirect the input of the current command. Return the name of a missing file, if any."""
         for sign, word in files:
-            if sign[0] == "<":
-                text = inside.read(word) if sign == "<" else word + "\n" * (sign != HERE)
+            if sign == "<":
+                text = inside.read(word)
                 if text is None:
                     return word or '""'
                 self.input = Input(text)
+            elif sign[0] == "<":  # a here-document, or a here-string (`<<<`)
+                self.input = Input(word if sign == HERE else word + "\n")
         return ""
 
     def _enter(self, frame: Frame, inside: Inside, position: Position) -> Output:
@@ -466,7 +475,8 @@ class Script:
         if (output := run_builtin(self, inside, words or [name])) is not None:
             return output
         if "-s" in words and words[-1] in {"quit", "stop"}:  # nginx -s quit
-            name, words = "killall", ["killall", name]
+            words = ["killall", name]
+            name = "killall"
         if (output := self._run_own_program(name, words, inside)) is not None:
             return output
         if name in TOOLS:
@@ -520,11 +530,9 @@ class Script:
         """Handle a program or a syntax that this simulation does not support."""
         name = program.rpartition("/")[2]
         output = self.unknown.run(what, name, in_shell=len(self.stack.frames) > 1)
-        return (
-            self._missing(program)
-            if output.code == NOT_FOUND and self.frame.dialect.name
-            else output
-        )
+        if output.code == NOT_FOUND and self.frame.dialect.name:
+            return self._missing(program)
+        return output
 
     def scope(self, inside: Inside) -> Scope:
         """Return the variables and files that words can refer to at this point."""

@@ -37,8 +37,10 @@ taken literally, and otherwise by `"`.
 DOCUMENT = re.compile(r"<<(-?)[ \t]*([^\s;&|<>()]+)")
 COMPOUND = frozenset(("while", "until", "for", "if", "case", "{", "("))
 """The words that begin a command with other commands in it."""
-BREAKS, BLANKS = " \t\n;&|<>()", " \t\n"
-"""The characters that end a word, in general and within `[[ … ]]`."""
+BREAKS = " \t\n;&|<>()"
+"""The characters that end a word."""
+BLANKS = " \t\n"
+"""The characters that end a word within `[[ … ]]`."""
 ENDS = {"", "do", "done", "then", "elif", "else", "fi", "}", ")", ";;", "esac"}
 When: TypeAlias = Literal["always", "success", "failure"]
 
@@ -160,8 +162,8 @@ def read_script(text: str, dialect: str = "") -> tuple[Instruction, ...]:
 class _Reader:
     """Parses words and generates instructions."""
 
-    def __init__(self, found: Iterator[str], dialect: str) -> None:
-        self.found = found
+    def __init__(self, remaining: Iterator[str], dialect: str) -> None:
+        self.remaining = remaining
         self.dialect = dialect
         self.token = ""
         self.complete = 0
@@ -175,14 +177,21 @@ class _Reader:
         if wanted and self.token != wanted:
             raise self._unexpected(wanted)
         token = self.token
-        self.token = next(self.found, "")
+        self.token = next(self.remaining, "")
         return token
+
+    def _accept_token(self, token: str) -> bool:
+        """Consume the next word if it is `token`, and return whether it was."""
+        if self.token != token:
+            return False
+        self.take()
+        return True
 
     def _unexpected(self, wanted: str = "") -> ScriptError:
         what = {"": "end of file", "\n": "newline"}.get(self.token, f'"{self.token}"')
         if self.dialect in SMALL_SHELLS and _is_file_sign(self.token):
             what = "redirection"
-        expecting = f' (expecting "{wanted}")' * bool(wanted)
+        expecting = f' (expecting "{wanted}")' if wanted else ""
         problem = ScriptError if self.token else IncompleteError
         return problem(f"syntax error: unexpected {what}{expecting}")
 
@@ -231,7 +240,8 @@ class _Reader:
             first = self.code[begin]
             if len(self.code) > begin + 1 or not isinstance(first, Do) or len(first.commands) > 1:
                 command = self._cut(begin)
-                self.code.append(first := Do((command,)))
+                first = Do((command,))
+                self.code.append(first)
             self.code[-1] = first._replace(is_behind=True)
         elif self.token == ";":
             self.take()
@@ -255,7 +265,7 @@ class _Reader:
             self.take()
             self._function(self.take())
             return
-        is_negated = self.token == "!" and bool(self.take())
+        is_negated = self._accept_token("!")
         if self.token in COMPOUND - {"("}:
             begin = self._compound()
             if not (is_negated or self.token == "|" or _is_file_sign(self.token)):
@@ -280,7 +290,8 @@ class _Reader:
         number = int(words[1]) if re.fullmatch(r"[1-9]", "".join(words[1:])) else 1
         begin, leaves = self.loops[-min(number, len(self.loops))]
         self.code += [TRUE, Jump(begin)]
-        leaves += [len(self.code) - 1] if words[0] == "break" else []
+        if words[0] == "break":  # the jump is redirected once the end of the loop is known
+            leaves.append(len(self.code) - 1)
 
     def _command(self) -> Command:
         if self.token in ENDS:
@@ -352,7 +363,8 @@ class _Reader:
         self.block()
         self.take("done")
         self.code.append(Jump(begin))
-        self.land(*self.loops.pop()[1])
+        _, exit_jumps = self.loops.pop()
+        self.land(*exit_jumps)
 
     def _loop(self) -> None:
         is_until = self.take() == "until"
@@ -380,7 +392,8 @@ class _Reader:
         while self.token in {";", "\n"}:
             self.take()
         self.code += [Each(tuple(words)), Take(name, -1)]
-        self._body(len(self.code) - 1, len(self.code) - 1)
+        take_index = len(self.code) - 1  # `Take` both begins a round and leaves the loop
+        self._body(take_index, take_index)
 
     def _count(self, start: str, condition: str, step: str) -> None:
         """Parse the body of `for ((start; condition; step))`."""
@@ -388,6 +401,7 @@ class _Reader:
             Do((Command((f"(({text}))",)),), is_tested=True)
             for text in (start, step, condition.strip() or "1")
         )
+        # Each round begins with the step, which the first round jumps over.
         begin = len(self.code) + 2
         self.code += [first, Jump(begin + 1), after, test]
         while self.token in {";", "\n"}:
@@ -476,27 +490,31 @@ def tokens(text: str, dialect: str = "") -> Iterator[str]:
     ['echo', '"a; $(date)"', '>>', '/log', '2>&1']
     """
     place = 0
-    asks = False
+    asks = False  # within `[[ … ]]`, operators are words
     while place < len(text):
-        if text[place] in (" \t\r\n" if asks else " \t\r") or text.startswith("\\\n", place):
-            place += 1 + (text[place] == "\\")
+        if text[place] in (" \t\r\n" if asks else " \t\r"):
+            place += 1
+        elif text.startswith("\\\n", place):
+            place += 2
         elif text[place] == "#":
             place = (text + "\n").index("\n", place)
         elif not asks and (here := DOCUMENT.match(text, place)):
             document, text = _here_document(text, here, may_be_open=bool(dialect))
             yield from (HERE, document)
             place = here.end()
+        elif asks:
+            end = _word_end(text, place, BLANKS)
+            if text.startswith("]]", place):
+                end = place + 2
+            token = text[place:end]
+            yield f"'{token}'" if SIGN.fullmatch(token) else token
+            asks = token != "]]"
+            place = max(end, place + 1)
         else:
-            end = _word_end(text, place, BLANKS) if asks else _token_end(text, place, dialect)
-            end = place + 2 if asks and text.startswith("]]", place) else end
-            yield (
-                f"'{text[place:end]}'"
-                if asks and SIGN.fullmatch(text, place, end)
-                else text[place:end]
-            )
-            asks = (text[place:end] == "[[" and dialect != "dash") or (
-                asks and text[place:end] != "]]"
-            )  # within `[[ … ]]`, operators are words
+            end = _token_end(text, place, dialect)
+            token = text[place:end]
+            yield token
+            asks = token == "[[" and dialect != "dash"
             place = max(end, place + 1)
 
 
@@ -515,13 +533,17 @@ def _token_end(text: str, place: int, dialect: str) -> int:
 def _here_document(text: str, here: re.Match[str], *, may_be_open: bool) -> tuple[str, str]:
     """Return the document that begins on the next line, and the script without it."""
     begin = _word_end(text, here.end(), "\n") + 1
-    end_word = re.sub(r"['\"\\]", "", here[2])
+    strips_tabs, delimiter = here.groups()
+    end_word = re.sub(r"['\"\\]", "", delimiter)
     lines = text[begin:].split("\n")
-    kept = [line.lstrip("\t") for line in lines] if here[1] else lines
-    if end_word not in kept and not may_be_open:
+    kept = [line.lstrip("\t") for line in lines] if strips_tabs else lines
+    if end_word in kept:
+        count = kept.index(end_word)
+    elif may_be_open:
+        count = len(kept) if kept[-1] else len(kept) - 1
+    else:
         raise IncompleteError(f'syntax error: unexpected end (expecting "{end_word}")')
-    count = kept.index(end_word) if end_word in kept else len(kept) - (not kept[-1])
-    quote = '"' if end_word == here[2] else "'"
+    quote = '"' if end_word == delimiter else "'"
     document = quote + "".join(f"{line}\n" for line in kept[:count])
     return document, text[:begin] + "\n".join(lines[count + 1 :])
 
@@ -547,7 +569,10 @@ def skip(text: str, place: int) -> int:
     if text[place] == "\\":
         return min(place + 2, len(text))
     if text[place] == "'":
-        return _closing(text.find("'", place + 1), "quoted string") + 1
+        closing_quote = text.find("'", place + 1)
+        if closing_quote < 0:
+            raise IncompleteError("syntax error: unterminated quoted string")
+        return closing_quote + 1
     if text[place : place + 2] in {"$(", "${"}:
         return _inner_end(text, place + 2, ")" if text[place + 1] == "(" else "}")
     if text[place] in '"`(':
@@ -559,16 +584,7 @@ def _inner_end(text: str, place: int, end: str) -> int:
     while place < len(text) and text[place] != end:
         plain = end == '"' and text[place] in "'("
         place = place + 1 if plain else skip(text, place)
-    return (
-        _closing(
-            place if place < len(text) else -1,
-            "quoted string" if end in '"`' else f"text before {end}",
-        )
-        + 1
-    )
-
-
-def _closing(place: int, what: str) -> int:
-    if place < 0:
-        raise IncompleteError(f"syntax error: unterminated {what}")
-    return place
+    if place >= len(text):
+        construct = "quoted string" if end in '"`' else f"text before {end}"
+        raise IncompleteError(f"syntax error: unterminated {construct}")
+    return place + 1

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-BUSY_MS, MOST_DOUBLED = 1_000, 20
+MOST_DOUBLED = 20
+BUSY_MS = 1_000
 """If a script runs too long without a pause, the simulation pauses it for a second. Each further
 pause is twice as long as the last one, with at most `MOST_DOUBLED` doublings. So an endless loop
 cannot block the simulation.

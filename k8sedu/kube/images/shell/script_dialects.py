@@ -87,7 +87,7 @@ class Dialect(NamedTuple):
 
     def error(self, message: str, code: int = 2) -> Output:
         """Return an error of the shell itself."""
-        forms = {"dash": f"{self.line}: ", "bash": f"line {self.line}: " * bool(self.line)}
+        forms = {"dash": f"{self.line}: ", "bash": f"line {self.line}: " if self.line else ""}
         line = "" if self.line is None else forms.get(self.name, "")
         return Output(error=f"{self.program}: {line}{message}\n", code=code)
 

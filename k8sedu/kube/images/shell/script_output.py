@@ -5,10 +5,10 @@ from __future__ import annotations
 from k8sedu.kube.images.inside import Inside, Output, Written
 from k8sedu.kube.images.shell.script import ScriptError
 
-MOST_PIECES, MOST_CHARACTERS = 100_000, 10 * 1024 * 1024
-"""The size at which a container's log is rotated: the number of writes, and of characters (the
-kubelet's `containerLogMaxSize`).
-"""
+MOST_PIECES = 100_000
+"""The number of writes at which a container's log is rotated."""
+MOST_CHARACTERS = 10 * 1024 * 1024
+"""The size at which a container's log is rotated (the kubelet's `containerLogMaxSize`)."""
 MOST_GROWTH = 2_000_000
 """The number of characters that a filter may add to its input."""
 
@@ -93,12 +93,14 @@ class ScriptOutput:
 
     def follow(self, file: str, inside: Inside) -> None:
         """Print everything that is added to the file from now on."""
-        self.follows, self._printed = file, len(inside.read(file) or "")
+        self._printed = len(inside.read(file) or "")
+        self.follows = file
 
     def catch_up(self, inside: Inside) -> None:
         """Print everything that was added to the file. If the file has become shorter, print it
         from the start.
         """
         text = inside.read(self.follows) or ""
-        self.write(text[self._printed if len(text) >= self._printed else 0 :])
+        start = self._printed if len(text) >= self._printed else 0
+        self.write(text[start:])
         self._printed = len(text)

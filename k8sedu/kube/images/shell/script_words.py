@@ -86,15 +86,17 @@ def assignments(
     matches = []
     for word in words:
         match = ASSIGNMENT.fullmatch(word)
-        if match is None or (match[2] and scope.dialect in SMALL_SHELLS):
+        if match is None or (match[2] == "+" and scope.dialect in SMALL_SHELLS):
             break
         matches.append(match)
     given: dict[str, str] = {}
     rest = list(words[len(matches) :])
+    target = given if rest else frame.variables
     for found in matches:
-        (given if rest else frame.variables)[found[1]] = _assigned(found, scope)
+        name = found[1]
+        target[name] = _assigned(found, scope)
         if not rest and "allexport" in frame.options:
-            frame.exported.add(found[1])
+            frame.exported.add(name)
     return given, rest
 
 

@@ -50,7 +50,9 @@ def skippable_loops(code: Sequence[Instruction]) -> tuple[range, ...]:
 
 
 def _is_skippable(body: Sequence[Instruction], begin: int, end: int) -> bool:
-    first, leave = body[:2] if len(body) > 2 else (None, None)
+    if len(body) <= 2:
+        return False
+    first, leave = body[:2]
     if not (
         isinstance(first, Do)
         and isinstance(leave, Jump)
