@@ -57,14 +57,14 @@ def options_of(words: list[str]) -> dict[str, str]:
 # -- mounttest -------------------------------------------------------------------------------------
 
 
-def _mount_type(inside: Inside, path: str) -> str:
-    spot = spot_of(inside.site, inside.path(path).rstrip("/"))
-    in_memory = spot.place.in_memory or spot.place.scope == "object"
+def _describe_mount_type(inside: Inside, path: str) -> str:
+    location = spot_of(inside.site, inside.path(path).rstrip("/"))
+    in_memory = location.place.in_memory or location.place.scope == "object"
     # 61267 is 0xEF53, the magic number of ext4.
     return f'mount type of "{path}": {"tmpfs" if in_memory else "61267"}'
 
 
-def _mode(inside: Inside, path: str, *, includes_type: bool) -> str | None:
+def _describe_mode(inside: Inside, path: str, *, includes_type: bool) -> str | None:
     is_folder = inside.read(path) is None
     if is_folder and not inside.has_folder(path):
         return None
@@ -79,42 +79,42 @@ def _mode(inside: Inside, path: str, *, includes_type: bool) -> str | None:
     return f'mode of file "{path}": {text_of(mode & 0o777, kind or "-")}'
 
 
-def _owner(inside: Inside, path: str) -> str | None:
+def _describe_owner(inside: Inside, path: str) -> str | None:
     user, group = owner_of(inside.site, inside.path(path))
     return f'owner UID of "{path}": {user}\nowner GID of "{path}": {group}'
 
 
-def _content(inside: Inside, path: str) -> str | None:
+def _describe_content(inside: Inside, path: str) -> str | None:
     text = inside.read(path)
     return None if text is None else f'content of file "{path}": {text}'
 
 
-def _new_file(inside: Inside, path: str, mode: int) -> str | None:
-    whole = inside.path(path)
+def _create_test_file(inside: Inside, path: str, mode: int) -> str | None:
+    absolute_path = inside.path(path)
     try:
-        inside.files.write(inside.site, whole, NEW_FILE)
+        inside.files.write(inside.site, absolute_path, NEW_FILE)
     except ReadOnlyError:
         return None
-    spot = spot_of(inside.site, whole)
-    inside.files.modes[spot.place, spot.path] = mode
-    return _content(inside, path)
+    location = spot_of(inside.site, absolute_path)
+    inside.files.modes[location.place, location.path] = mode
+    return _describe_content(inside, path)
 
 
 CHECKS: Mapping[str, Callable[[Inside, str], str | None]] = {
-    "fs_type": _mount_type,
-    "new_file_0644": lambda inside, path: _new_file(inside, path, 0o644),
-    "new_file_0666": lambda inside, path: _new_file(inside, path, 0o666),
-    "new_file_0660": lambda inside, path: _new_file(inside, path, 0o660),
-    "new_file_0777": lambda inside, path: _new_file(inside, path, 0o777),
-    "file_mode": lambda inside, path: _mode(inside, path, includes_type=True),
-    "file_perm": lambda inside, path: _mode(inside, path, includes_type=False),
-    "file_owner": _owner,
-    "file_content": _content,
+    "fs_type": _describe_mount_type,
+    "new_file_0644": lambda inside, path: _create_test_file(inside, path, 0o644),
+    "new_file_0666": lambda inside, path: _create_test_file(inside, path, 0o666),
+    "new_file_0660": lambda inside, path: _create_test_file(inside, path, 0o660),
+    "new_file_0777": lambda inside, path: _create_test_file(inside, path, 0o777),
+    "file_mode": lambda inside, path: _describe_mode(inside, path, includes_type=True),
+    "file_perm": lambda inside, path: _describe_mode(inside, path, includes_type=False),
+    "file_owner": _describe_owner,
+    "file_content": _describe_content,
 }
 """Option → the function that returns its output, in the order in which mounttest runs them."""
 
 
-def _mounttest(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+def _run_mounttest(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     options = options_of(words)
     text = ""
     failures = 0
@@ -132,19 +132,19 @@ def _mounttest(script: Interpreter, inside: Inside, words: list[str]) -> Output:
 
 def _read_in_loop(script: Interpreter, path: str, options: Options) -> None:
     """Read a file repeatedly, for as long as the options specify."""
-    time = options.get("retry_time", "")
-    rounds = (int(time) if time.isdecimal() else LOOPS_S) // LOOK_S
-    ends = options.get("break_on_expected_content", "true") != "false"
-    on_success = " && exit 0" if ends else ""
+    retry_time = options.get("retry_time", "")
+    rounds = (int(retry_time) if retry_time.isdecimal() else LOOPS_S) // LOOK_S
+    stops_on_match = options.get("break_on_expected_content", "true") != "false"
+    on_success = " && exit 0" if stops_on_match else ""
     script.stack.insert(
         f"for round in $(seq {rounds}); do agnhost read {path}{on_success};"
-        f" sleep {LOOK_S}; done; exit {1 if ends else 0}"
+        f" sleep {LOOK_S}; done; exit {1 if stops_on_match else 0}"
     )
 
 
-def _read(_: Interpreter, inside: Inside, words: list[str]) -> Output:
+def _read_test_file(_: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Read a file once. The command succeeds only if mounttest has written the file."""
-    line = _content(inside, words[0]) if words else ""
+    line = _describe_content(inside, words[0]) if words else ""
     if line is None:
         problem = f"open {words[0]}: no such file or directory"
         return Output(f"Error reading file {words[0]}: {problem}, retrying\n", code=1)
@@ -168,7 +168,7 @@ def _generate_logs(script: Interpreter, _: Inside, words: list[str]) -> Output:
     return Output()
 
 
-def _log(_: Interpreter, __: Inside, words: list[str]) -> Output:
+def _print_log_line(_: Interpreter, __: Inside, words: list[str]) -> Output:
     """Print one line of `logs-generator`. The arithmetic only makes the lines look random."""
     number = int(words[0]) if words and words[0].isdecimal() else 0
     method = ("GET", "PUT", "POST")[number % 3]
@@ -179,24 +179,24 @@ def _log(_: Interpreter, __: Inside, words: list[str]) -> Output:
     )
 
 
-def _new_privileges(_: Interpreter, inside: Inside, __: list[str]) -> Output:
+def _run_nonewprivs(_: Interpreter, inside: Inside, __: list[str]) -> Output:
     """Print the ID of the user that a program with the setuid bit runs as."""
-    pod = inside.site.pod.spec.security_context
-    own = inside.site.container.security_context
-    asked = {**(pod or {}), **(own or {})}
-    user = asked.get("runAsUser") or 0
+    pod_context = inside.site.pod.spec.security_context
+    container_context = inside.site.container.security_context
+    context = {**(pod_context or {}), **(container_context or {})}
+    user = context.get("runAsUser") or 0
     return Output(
-        f"Effective uid: {user if asked.get('allowPrivilegeEscalation') is False else 0}\n"
+        f"Effective uid: {user if context.get('allowPrivilegeEscalation') is False else 0}\n"
     )
 
 
 COMMANDS: Mapping[str, Callable[[Interpreter, Inside, list[str]], Output]] = {
     "etc-hosts": lambda _, inside, __: Output(inside.read("/etc/hosts") or ""),
-    "log": _log,
+    "log": _print_log_line,
     "logs-generator": _generate_logs,
-    "mounttest": _mounttest,
-    "nonewprivs": _new_privileges,
-    "read": _read,
+    "mounttest": _run_mounttest,
+    "nonewprivs": _run_nonewprivs,
+    "read": _read_test_file,
 }
 
 

@@ -25,7 +25,7 @@ LINKS = (
 
 def tar(inside: Inside, words: list[str]) -> Output:
     """Create, list or extract an archive."""
-    letters, archive, folder, paths = _arguments(words)
+    letters, archive, folder, paths = _parse_arguments(words)
     if inside.files.is_detailed and not (inside.has_folder(folder) or inside.may_have(folder)):
         error = f"tar: can't change directory to '{folder}': {MISSING}\n"
         return Output(error=error, code=2 if inside.is_gnu else 1)
@@ -33,48 +33,48 @@ def tar(inside: Inside, words: list[str]) -> Output:
         archive = inside.path(archive)  # -C applies only to the members
     inside = inside._replace(folder=inside.path(folder)) if folder else inside
     if "c" in letters:
-        return _create(inside, archive, paths)
+        return _create_archive(inside, archive, paths)
     text = inside.given if archive == "-" else inside.read(archive)
     if text is None:
         return Output(error=f"tar: can't open '{archive}': No such file or directory\n", code=1)
     try:
-        contents = list(_members(text.encode(errors="surrogateescape")))
+        contents = list(_read_members(text.encode(errors="surrogateescape")))
     except (TarError, ValueError):
         return Output(error="tar: invalid tar magic\n", code=1)
     if "t" in letters:
         names = [f"{member.name}/" if member.isdir() else member.name for member, _ in contents]
         return Output("".join(f"{name}\n" for name in names))
-    return _extract(inside, contents)
+    return _extract_members(inside, contents)
 
 
-def _arguments(words: list[str]) -> tuple[str, str, str, list[str]]:
+def _parse_arguments(words: list[str]) -> tuple[str, str, str, list[str]]:
     """Return the letters of the options, the archive, the folder, and the other words.
 
-    >>> _arguments(["xmf", "-", "-C", "/tmp"]), _arguments(["-czf", "/a.tar", "data"])
+    >>> _parse_arguments(["xmf", "-", "-C", "/tmp"]), _parse_arguments(["-czf", "/a.tar", "data"])
     (('xmf', '-', '/tmp', []), ('czf', '/a.tar', '', ['data']))
     """
     letters = ""
     archive = "-"
     folder = ""
     paths = list[str]()
-    left = list(words)
+    remaining = list(words)
     is_first = True
-    while left:
-        word = left.pop(0)
+    while remaining:
+        word = remaining.pop(0)
         if word in {"-C", "--directory"}:
-            folder = left.pop(0) if left else ""
+            folder = remaining.pop(0) if remaining else ""
         elif word.startswith("--"):
             continue
         elif (word.startswith("-") and word != "-") or is_first:
             letters += word.removeprefix("-")
-            archive = left.pop(0) if word.endswith("f") and left else archive
+            archive = remaining.pop(0) if word.endswith("f") and remaining else archive
         else:
             paths.append(word)
         is_first = False
     return letters, archive, folder, paths
 
 
-def _create(inside: Inside, archive: str, paths: list[str]) -> Output:
+def _create_archive(inside: Inside, archive: str, paths: list[str]) -> Output:
     blocks = list[bytes]()
     errors = list[str]()
     for path in paths:
@@ -105,7 +105,7 @@ def _create(inside: Inside, archive: str, paths: list[str]) -> Output:
     return Output(error="".join(errors), code=code)
 
 
-def _members(data: bytes) -> Iterator[tuple[TarInfo, bytes | None]]:
+def _read_members(data: bytes) -> Iterator[tuple[TarInfo, bytes | None]]:
     """Yield the members of an archive, each with its content if it is an ordinary file.
 
     Raises:
@@ -115,15 +115,15 @@ def _members(data: bytes) -> Iterator[tuple[TarInfo, bytes | None]]:
         return
     with TarFile(fileobj=BytesIO(data), encoding="utf-8") as archive:
         for member in archive:
-            is_plain = member.isfile() and not member.issparse()
-            file = archive.extractfile(member) if is_plain else None
+            is_regular = member.isfile() and not member.issparse()
+            file = archive.extractfile(member) if is_regular else None
             yield member, file.read() if file else None
         # tarfile takes a damaged header for the end of the archive.
         if data[archive.offset : archive.offset + BLOCKSIZE].strip(b"\0"):
             raise ReadError("damaged header")
 
 
-def _extract(inside: Inside, contents: list[tuple[TarInfo, bytes | None]]) -> Output:
+def _extract_members(inside: Inside, contents: list[tuple[TarInfo, bytes | None]]) -> Output:
     skipped = list[str]()
     for member, data in contents:
         path = inside.path(member.name)
@@ -138,8 +138,8 @@ def _extract(inside: Inside, contents: list[tuple[TarInfo, bytes | None]]) -> Ou
                 check_write(inside, path)
             if data is not None:
                 inside.files.write(inside.site, path, data.decode(errors="surrogateescape"))
-                spot = spot_of(inside.site, path)
-                inside.files.modes[spot.place, spot.path] = member.mode & 0o777
+                location = spot_of(inside.site, path)
+                inside.files.modes[location.place, location.path] = member.mode & 0o777
             elif not inside.has_folder(path):
                 inside.files.write(inside.site, f"{path.rstrip('/')}/", "")
         except ReadOnlyError as error:

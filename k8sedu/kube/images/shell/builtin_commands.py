@@ -84,164 +84,166 @@ def run_builtin(script: Interpreter, inside: Inside, words: list[str]) -> Output
     return builtin(script, inside, words if name in SHELLS else words[1:])
 
 
-def _shell(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+def _run_nested_shell(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Run a nested shell with a script from its arguments (`-c`), from a file, or from its
     input.
     """
     dialect = dialect_of(words[0], inside)
-    given, left = _shell_options(words[1:])
-    is_inline = given.pop("c", False)
-    if " " in given:  # the option and the script are one argument
+    options, operands = _parse_shell_options(words[1:])
+    is_inline = options.pop("c", False)
+    if " " in options:  # the option and the script are one argument
         return dialect.error("illegal option - ")
-    if is_inline and not left:
+    if is_inline and not operands:
         return dialect.error("-c requires an argument")
     text: str | None = inside.given
-    if left:
-        text = left[0] if is_inline else inside.read(left[0])
+    if operands:
+        text = operands[0] if is_inline else inside.read(operands[0])
     if text is None:
-        return dialect.failure("script", left[0], inside.why(left[0]))
+        return dialect.failure("script", operands[0], inside.why(operands[0]))
     # `$0` is the word after an inline script, the name of a script file, or else the shell's name.
-    positional = left[1:] if is_inline else left
+    positional = operands[1:] if is_inline else operands
     name, *arguments = positional or words[:1]
     pid = inside.pid if len(script.stack.frames) == 1 else inside.unused_pid
     variables = {**inside.environment, "0": name, "$": str(pid), "?": "0", "PWD": inside.folder}
-    frame = Frame(read_script(text, dialect.name), variables, _exported(inside, dialect.name))
+    frame = Frame(
+        read_script(text, dialect.name), variables, _list_exported_names(inside, dialect.name)
+    )
     if dialect.name:
         frame.dialect = dialect._replace(program=name, line=None if "\n" in text.strip() else 1)
-    frame.input = script.input if left else Input()
+    frame.input = script.input if operands else Input()
     frame.set_arguments(arguments)
     script.stack.enter(frame)
-    return _switch(frame, given, words[0])
+    return _apply_options(frame, options, words[0])
 
 
-def _exported(inside: Inside, shell: str) -> set[str]:
+def _list_exported_names(inside: Inside, shell: str) -> set[str]:
     """Return the variables that a shell passes on. dash drops names such as `db.url`."""
     return {name for name in inside.environment if shell != "dash" or name.isidentifier()}
 
 
 def run_file(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Run a file with the interpreter that its first line names."""
-    first = (inside.read(words[0]) or "").partition("\n")[0]
-    named = first[2:].split() if first.startswith("#!") and inside.is_served else []
-    output = script.run([*(named or [script.frame.dialect.name or "sh"]), *words], inside)
+    first_line = (inside.read(words[0]) or "").partition("\n")[0]
+    interpreter = first_line[2:].split() if first_line.startswith("#!") and inside.is_served else []
+    output = script.run([*(interpreter or [script.frame.dialect.name or "sh"]), *words], inside)
     # If the interpreter is missing, the error names the script.
     return script.frame.dialect.failure("path", words[0]) if output.code == 127 else output
 
 
-def _shell_options(words: list[str]) -> tuple[dict[str, bool], list[str]]:
+def _parse_shell_options(words: list[str]) -> tuple[dict[str, bool], list[str]]:
     """Return the options of `sh` or `set` with their new states, and the words after them.
 
-    >>> _shell_options(["-eo", "pipefail", "+x", "a"])
+    >>> _parse_shell_options(["-eo", "pipefail", "+x", "a"])
     ({'errexit': True, 'pipefail': True, 'x': False}, ['a'])
     """
-    given = {}
-    left = list(words)
-    while left and left[0][:1] in {"-", "+"} and (word := left.pop(0)) != "--":
+    options = {}
+    remaining = list(words)
+    while remaining and remaining[0][:1] in {"-", "+"} and (word := remaining.pop(0)) != "--":
         letters = [word[1:]] if word.startswith("--") else list(word[1:])
         for letter in letters:
-            name = left.pop(0) if letter == "o" and left else OPTIONS.get(letter, letter)
-            given[name] = word[0] == "-"
-    return given, left
+            name = remaining.pop(0) if letter == "o" and remaining else OPTIONS.get(letter, letter)
+            options[name] = word[0] == "-"
+    return options, remaining
 
 
-def _switch(frame: Frame, given: dict[str, bool], program: str) -> Output:
+def _apply_options(frame: Frame, options: dict[str, bool], program: str) -> Output:
     """Turn the options of a shell on or off, with a notice about those that have no effect."""
-    frame.stops_at_failure = given.get("errexit", frame.stops_at_failure)
-    turned_on = [name for name, is_on in given.items() if is_on]
-    frame.options -= set(given)
+    frame.stops_at_failure = options.get("errexit", frame.stops_at_failure)
+    turned_on = [name for name, is_on in options.items() if is_on]
+    frame.options -= set(options)
     frame.options |= set(turned_on)
-    known = {*OPTIONS.values(), "pipefail", "i", "l", "-login"}
-    return _ignores([f"-{name}" for name in turned_on if name not in known], program)
+    supported = {*OPTIONS.values(), "pipefail", "i", "l", "-login"}
+    return _report_ignored([f"-{name}" for name in turned_on if name not in supported], program)
 
 
-def _ignores(words: list[str], program: str) -> Output:
+def _report_ignored(words: list[str], program: str) -> Output:
     if not words:
         return Output()
     return Output(notices=(f'this simulation ignores {", ".join(words)} in "{program}"',))
 
 
-def _special_failure(script: Interpreter, kind: str, *words: str) -> Output:
+def _fail_special_builtin(script: Interpreter, kind: str, *words: str) -> Output:
     """Fail in a special built-in command, which ends ash and dash."""
     if script.frame.dialect.name in SMALL_SHELLS:
         raise FailureError(kind, *words)
     return script.frame.dialect.failure(kind, *words)
 
 
-def _eval(script: Interpreter, _: Inside, words: list[str]) -> Output:
+def _run_eval(script: Interpreter, _: Inside, words: list[str]) -> Output:
     script.stack.insert(" ".join(words))
     return Output()
 
 
-def _source(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+def _run_source(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     text = inside.read(words[0]) if words else None
     if text is None:
-        return _special_failure(script, "source", "".join(words[:1]), NO_FILE)
-    return _eval(script, inside, [text])
+        return _fail_special_builtin(script, "source", "".join(words[:1]), NO_FILE)
+    return _run_eval(script, inside, [text])
 
 
-def _cd(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+def _run_cd(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     variables = script.frame.variables
     path = words[0] if words else inside.environment.get("HOME", "/")
     path = variables.get("OLDPWD", inside.folder) if path == "-" else path
     if not inside.has_folder(path):
-        why = NO_FILE if inside.read(path) is None else "Not a directory"
-        return script.frame.dialect.failure("cd", path, why)
+        reason = NO_FILE if inside.read(path) is None else "Not a directory"
+        return script.frame.dialect.failure("cd", path, reason)
     if not inside.may(path, RUN):
         return script.frame.dialect.failure("cd", path, "Permission denied")
     variables |= {"OLDPWD": inside.folder, "PWD": inside.path(path).rstrip("/") or "/"}
     return Output(f"{path}\n" if words == ["-"] else "")
 
 
-def _export(script: Interpreter, _: Inside, words: list[str]) -> Output:
+def _run_export(script: Interpreter, _: Inside, words: list[str]) -> Output:
     if not words or words[0].startswith("-"):
         return Output(notices=('this simulation supports "export" only with names; try "env"',))
     for word in words:
-        name, sign, value = word.partition("=")
+        name, equals, value = word.partition("=")
         if not name.isidentifier():
-            return _special_failure(script, "name", name)
+            return _fail_special_builtin(script, "name", name)
         script.frame.exported.add(name)
-        if sign:
+        if equals:
             script.frame.variables[name] = value
     return Output()
 
 
-def _declare(script: Interpreter, _: Inside, words: list[str]) -> Output:
-    for name, sign, value in (word.partition("=") for word in words):
-        if sign and name.isidentifier():
+def _run_declare(script: Interpreter, _: Inside, words: list[str]) -> Output:
+    for name, equals, value in (word.partition("=") for word in words):
+        if equals and name.isidentifier():
             script.frame.variables[name] = value
     return Output(notices=('this simulation treats "readonly" and "declare" as plain assignments',))
 
 
-def _local(script: Interpreter, _: Inside, words: list[str]) -> Output:
+def _run_local(script: Interpreter, _: Inside, words: list[str]) -> Output:
     function = script.stack.function
     if function is None:
         return Output(error="sh: local: not in a function\n", code=2)
-    for name, sign, value in (word.partition("=") for word in words):
+    for name, equals, value in (word.partition("=") for word in words):
         if name.isidentifier():
             function.hide([name])
-            if sign:
+            if equals:
                 function.variables[name] = value
     return Output()
 
 
-def _shift(script: Interpreter, _: Inside, words: list[str]) -> Output:
+def _run_shift(script: Interpreter, _: Inside, words: list[str]) -> Output:
     arguments = arguments_of(script.frame.variables)
-    count = _number(words, "1")
+    count = _parse_count(words, "1")
     if count is None or count > len(arguments):
         return Output(code=1)
     script.frame.set_arguments(arguments[count:])
     return Output()
 
 
-def _read(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+def _run_read(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Split a line of the input into variables; the last one gets the rest of the line. Fail at the
     end of the input.
     """
     # The word after -d, -n, -p, -t or -u is the value of that option, not a variable.
     names = [
         word
-        for before, word in zip(["", *words], words, strict=False)
-        if word.isidentifier() and not re.fullmatch(r"-\w*[dnptu]", before)
+        for previous, word in zip(["", *words], words, strict=False)
+        if word.isidentifier() and not re.fullmatch(r"-\w*[dnptu]", previous)
     ]
     line = script.input.line()
     variables = script.frame.variables
@@ -249,72 +251,72 @@ def _read(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     if not any(re.match(r"-\w*r", word) for word in words):
         text = re.sub(r"\\(.?)", r"\1", text)
     separators = inside.environment.get("IFS", variables.get("IFS", " \t\n"))
-    fields = _fields(text, separators, len(names)) if names else [text]
+    fields = _split_fields(text, separators, len(names)) if names else [text]
     variables |= dict(zip_longest(names or ["REPLY"], fields, fillvalue=""))
     ignored = [word for word in words if re.fullmatch(r"-\w*[adnNu].*", word)]
-    return _ignores(ignored, "read")._replace(code=int(not line.endswith("\n")))
+    return _report_ignored(ignored, "read")._replace(code=int(not line.endswith("\n")))
 
 
-def _fields(text: str, separators: str, count: int) -> list[str]:
+def _split_fields(text: str, separators: str, count: int) -> list[str]:
     """Split a line into at most `count` fields.
 
-    >>> _fields(" a  b c ", " ", 2), _fields("a,,b", ",", 3), _fields(" a", "", 2)
+    >>> _split_fields(" a  b c ", " ", 2), _split_fields("a,,b", ",", 3), _split_fields(" a", "", 2)
     (['a', 'b c'], ['a', '', 'b'], [' a'])
     """
     blanks = "".join(filter(str.isspace, separators))
     text = text.strip(blanks)
     if count == 1 or not separators:
         return [text]
-    around = f"[{blanks}]*" if blanks else ""
-    return re.split(f"{around}[{re.escape(separators)}]{around}", text, maxsplit=count - 1)
+    padding = f"[{blanks}]*" if blanks else ""
+    return re.split(f"{padding}[{re.escape(separators)}]{padding}", text, maxsplit=count - 1)
 
 
-def _unset(script: Interpreter, _: Inside, words: list[str]) -> Output:
-    known = script.frame.functions if "-f" in words else script.frame.variables
+def _run_unset(script: Interpreter, _: Inside, words: list[str]) -> Output:
+    definitions = script.frame.functions if "-f" in words else script.frame.variables
     for word in filter(str.isidentifier, words):
-        known.pop(word, None)
+        definitions.pop(word, None)
     return Output()
 
 
-def _set(script: Interpreter, _: Inside, words: list[str]) -> Output:
+def _run_set(script: Interpreter, _: Inside, words: list[str]) -> Output:
     if not words:
         return Output(notices=('this simulation lists no variables in "set"; try "env"',))
-    given, left = _shell_options(words)
-    if left or "--" in words:
-        script.frame.set_arguments(left)
-    return _switch(script.frame, given, "set")
+    options, arguments = _parse_shell_options(words)
+    if arguments or "--" in words:
+        script.frame.set_arguments(arguments)
+    return _apply_options(script.frame, options, "set")
 
 
-def _exit(script: Interpreter, _: Inside, words: list[str]) -> Output:
-    script.exit(_exit_code(script, words))
+def _run_exit(script: Interpreter, _: Inside, words: list[str]) -> Output:
+    script.exit(_parse_exit_code(script, words))
     return Output()
 
 
-def _return(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+def _run_return(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     function = script.stack.function
-    code = _exit_code(script, words)
+    code = _parse_exit_code(script, words)
     if function is None:
-        return _exit(script, inside, words)
+        return _run_exit(script, inside, words)
     while script.frame is not function:
         script.stack.pop()
     script.leave(code)
     return Output()
 
 
-def _exit_code(script: Interpreter, words: list[str]) -> int:
+def _parse_exit_code(script: Interpreter, words: list[str]) -> int:
     text = words[0] if words else script.frame.variables.get("?", "0")
     if not re.fullmatch(r"-?\d{1,9}" if script.frame.dialect.name == "bash" else r"\d{1,9}", text):
         raise FailureError("exit", text)
     return int(text) % 256
 
 
-def _number(words: list[str], default: str) -> int | None:
+def _parse_count(words: list[str], default: str) -> int | None:
     """Return the first argument as a number, or None if it is not a number."""
     text = words[0] if words else default
     return int(text) if text.isdecimal() and len(text) < 10 else None
 
 
-def _exec(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+def _run_exec(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Replace the shell with the command, so that the rest of the script does not run."""
     if not words:
         return Output()
@@ -327,7 +329,7 @@ def _exec(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     return script.run(words, inside)
 
 
-def _wait(script: Interpreter, _: Inside, words: list[str]) -> Output:
+def _run_wait(script: Interpreter, _: Inside, words: list[str]) -> Output:
     clock = script.clock
     script.signals.is_waiting = True
     if words and script.jobs:
@@ -338,25 +340,25 @@ def _wait(script: Interpreter, _: Inside, words: list[str]) -> Output:
     return Output(takes_ms=max(0, clock.background_ms - clock.now_ms))
 
 
-def _let(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+def _run_let(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     if not words:
         return Output(code=1)
     results = [calculate(word, script.scope(inside)) for word in words]
     return Output(code=0 if results[-1] else 1)
 
 
-def _condition(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+def _run_double_brackets(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Evaluate `[[ … ]]`, and store the matches of a pattern in `BASH_REMATCH`."""
     if "=~" in words[1:-1]:
-        place = words.index("=~", 1)
-        match = pattern(words[place + 1]).search(words[place - 1])
+        index = words.index("=~", 1)
+        match = pattern(words[index + 1]).search(words[index - 1])
         script.frame.variables["BASH_REMATCH"] = (
             " ".join([match[0], *match.groups("")]) if match is not None else ""
         )
     return condition("[[", script.frame.dialect, inside, words)
 
 
-def _echo(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+def _run_echo(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Print words. dash always replaces escape sequences, and prints `-e` like any other word."""
     if script.frame.dialect.name != "dash":
         return TOOLS["echo"](inside, words)
@@ -365,14 +367,14 @@ def _echo(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     return Output(unescaped(" ".join(words)) + "\n")
 
 
-def _printf(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+def _run_printf(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Print words in a format. dash has no hexadecimal escape sequences."""
     if words and script.frame.dialect.name == "dash":
         words = [re.sub(r"(?<!\\)\\x", r"\\\\x", words[0]), *words[1:]]
     return TOOLS["printf"](inside, words)
 
 
-def _trap(script: Interpreter, _: Inside, words: list[str]) -> Output:
+def _run_trap(script: Interpreter, _: Inside, words: list[str]) -> Output:
     for word in words[1:]:
         if script.frame.dialect.name == "dash" and word.startswith(("SIG", "ERR")):
             return Output(error=f"trap: {word}: bad trap\n", code=1)
@@ -383,7 +385,9 @@ def _trap(script: Interpreter, _: Inside, words: list[str]) -> Output:
             script.signals.traps.pop(name, None)
         else:
             script.signals.traps[name] = words[0]
-    return _ignores([word for word in words[1:] if word in {"DEBUG", "ERR", "RETURN"}], "trap")
+    return _report_ignored(
+        [word for word in words[1:] if word in {"DEBUG", "ERR", "RETURN"}], "trap"
+    )
 
 
 def timed_out(inside: Inside) -> int:
@@ -391,101 +395,105 @@ def timed_out(inside: Inside) -> int:
     return GNU_TIMED_OUT if inside.is_gnu else TIMED_OUT
 
 
-def _timeout(script: Interpreter, inside: Inside, words: list[str]) -> Output:
-    left = list(words)
-    while left and left[0].startswith("-"):  # no option changes how long the command may run
-        has_value = left.pop(0) in {"-k", "-s", "--kill-after", "--signal"}
+def _run_timeout(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+    remaining = list(words)
+    while remaining and remaining[0].startswith(
+        "-"
+    ):  # no option changes how long the command may run
+        has_value = remaining.pop(0) in {"-k", "-s", "--kill-after", "--signal"}
         if has_value:
-            left = left[1:]
+            remaining = remaining[1:]
     try:
-        most_ms = sleeps_ms(left[0]) if left else None
+        limit_ms = sleeps_ms(remaining[0]) if remaining else None
     except TimeError:
-        most_ms = None
-    if most_ms is None or len(left) < 2:
+        limit_ms = None
+    if limit_ms is None or len(remaining) < 2:
         return Output(error="timeout: expected a time and a command\n", code=1)
     depth = len(script.stack.frames)
-    result = script.run(left[1:], inside)
+    result = script.run(remaining[1:], inside)
     if len(script.stack.frames) > depth:
-        script.frame.ends_ms = inside.now_ms + most_ms
-    if result.takes_ms is None or result.takes_ms > most_ms:
-        return result._replace(takes_ms=most_ms, code=timed_out(inside), follows="")
+        script.frame.ends_ms = inside.now_ms + limit_ms
+    if result.takes_ms is None or result.takes_ms > limit_ms:
+        return result._replace(takes_ms=limit_ms, code=timed_out(inside), follows="")
     return result
 
 
-def _env(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+def _run_env(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Run a command with additional environment variables. Without a command, list all
     variables.
     """
-    given = dict(inside.environment)
-    left = list(words)
-    while left[:1] in (["-i"], ["-u"]):
-        if left.pop(0) == "-i":
-            given.clear()
-        elif left:
-            given.pop(left.pop(0), None)
-    while left and "=" in left[0]:
-        name, _, value = left.pop(0).partition("=")
-        given[name] = value
-    there = inside._replace(environment=given)
-    return script.run(left, there) if left else list_variables(there)
+    environment = dict(inside.environment)
+    remaining = list(words)
+    while remaining[:1] in (["-i"], ["-u"]):
+        if remaining.pop(0) == "-i":
+            environment.clear()
+        elif remaining:
+            environment.pop(remaining.pop(0), None)
+    while remaining and "=" in remaining[0]:
+        name, _, value = remaining.pop(0).partition("=")
+        environment[name] = value
+    modified = inside._replace(environment=environment)
+    return script.run(remaining, modified) if remaining else list_variables(modified)
 
 
-def _plainly(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+def _run_wrapped_command(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Run the command that follows `time`, `nohup` or `command`, and ignore that word."""
     return script.run(words, inside) if words else Output()
 
 
-def _command(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+def _run_command_builtin(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Run a command, or with `-v` print where it is."""
     if words[:1] != ["-v"]:
-        return _plainly(script, inside, words)
-    found = script.run(["which", *words[1:]], inside)
-    return found._replace(code=127) if found.code and script.frame.dialect.name != "bash" else found
+        return _run_wrapped_command(script, inside, words)
+    output = script.run(["which", *words[1:]], inside)
+    return (
+        output._replace(code=127) if output.code and script.frame.dialect.name != "bash" else output
+    )
 
 
-def _unsupported(*_: object) -> Output:
+def _report_unsupported(*_: object) -> Output:
     return Output(notices=("this simulation ignores disown, hash, jobs, popd, pushd and shopt",))
 
 
-def _time(script: Interpreter, inside: Inside, words: list[str]) -> Output:
-    output = _plainly(script, inside, words)
+def _run_time(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+    output = _run_wrapped_command(script, inside, words)
     return output._replace(notices=(*output.notices, 'this simulation prints no times in "time"'))
 
 
 BUILTINS: Mapping[str, Builtin] = {
-    **dict.fromkeys(SHELLS, _shell),
+    **dict.fromkeys(SHELLS, _run_nested_shell),
     **dict.fromkeys(("break", "continue"), lambda *_: Output()),  # outside of a loop
-    **dict.fromkeys(("disown", "hash", "jobs", "popd", "pushd", "shopt"), _unsupported),
-    ".": _source,
-    "[[": _condition,
-    "cd": _cd,
-    "command": _command,
-    "declare": _declare,
-    "env": _env,
-    "eval": _eval,
-    "exec": _exec,
-    "exit": _exit,
-    "export": _export,
-    "let": _let,
-    "local": _local,
-    "nohup": _plainly,
-    "read": _read,
-    "readonly": _declare,
-    "return": _return,
-    "set": _set,
-    "shift": _shift,
-    "source": _source,
-    "time": _time,
-    "timeout": _timeout,
-    "trap": _trap,
-    "unset": _unset,
-    "wait": _wait,
+    **dict.fromkeys(("disown", "hash", "jobs", "popd", "pushd", "shopt"), _report_unsupported),
+    ".": _run_source,
+    "[[": _run_double_brackets,
+    "cd": _run_cd,
+    "command": _run_command_builtin,
+    "declare": _run_declare,
+    "env": _run_env,
+    "eval": _run_eval,
+    "exec": _run_exec,
+    "exit": _run_exit,
+    "export": _run_export,
+    "let": _run_let,
+    "local": _run_local,
+    "nohup": _run_wrapped_command,
+    "read": _run_read,
+    "readonly": _run_declare,
+    "return": _run_return,
+    "set": _run_set,
+    "shift": _run_shift,
+    "source": _run_source,
+    "time": _run_time,
+    "timeout": _run_timeout,
+    "trap": _run_trap,
+    "unset": _run_unset,
+    "wait": _run_wait,
 }
 """Name → the function that runs it."""
 OWN_VERSIONS: Mapping[str, Builtin] = {
     "[": lambda script, inside, words: condition("[", script.frame.dialect, inside, words),
-    "echo": _echo,
-    "printf": _printf,
+    "echo": _run_echo,
+    "printf": _run_printf,
     "test": lambda script, inside, words: condition("test", script.frame.dialect, inside, words),
 }
 """The programs of which each shell has a version of its own."""

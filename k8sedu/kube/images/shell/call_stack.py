@@ -135,7 +135,9 @@ class CallStack:
     @property
     def ends_ms(self) -> int | None:
         """The earliest time at which `timeout` ends a shell."""
-        return min((each.ends_ms for each in self.frames if each.ends_ms is not None), default=None)
+        return min(
+            (frame.ends_ms for frame in self.frames if frame.ends_ms is not None), default=None
+        )
 
     @property
     def is_in_skippable_loop(self) -> bool:

@@ -26,50 +26,51 @@ def dig(inside: Inside, words: list[str]) -> Output:
     """Look up a name, and print the records that the server returns."""
     if inside.fetch is None:
         return Output(code=NO_SERVER)
-    name, kind = _question(words)
-    asked = name if "+search" in words else f"{name.rstrip('.')}."
-    output = inside.fetch(["dig", asked, kind], "")
+    name, query_type = _parse_question(words)
+    query_name = name if "+search" in words else f"{name.rstrip('.')}."
+    output = inside.fetch(["dig", query_name, query_type], "")
     if output.code:
         return output
     records = [line.split(" ", 2) for line in output.text.splitlines()]
     values = [
-        value if made in {"A", "AAAA"} else f"{value.rstrip('.')}." for _, made, value in records
+        value if record_type in {"A", "AAAA"} else f"{value.rstrip('.')}."
+        for _, record_type, value in records
     ]
     answers = "".join(
-        f"{owner.rstrip('.')}.\t30\tIN\t{made}\t{value}\n"
-        for (owner, made, _), value in zip(records, values, strict=True)
+        f"{owner.rstrip('.')}.\t30\tIN\t{record_type}\t{value}\n"
+        for (owner, record_type, _), value in zip(records, values, strict=True)
     )
-    output = output._replace(notices=_notices(words, kind))
+    output = output._replace(notices=_list_notices(words, query_type))
     if "+short" in words:
         return output._replace(text="".join(f"{value}\n" for value in values))
     if "+noall" in words:
         return output._replace(text=answers)
     # NXDOMAIN means that the name has no records of any type.
-    exists = answers or inside.fetch(["dig", asked, ""], "").text
+    exists = answers or inside.fetch(["dig", query_name, ""], "").text
     header = f";; ->>HEADER<<- opcode: QUERY, status: {'NOERROR' if exists else 'NXDOMAIN'}\n"
     header += f";; flags: qr aa rd; QUERY: 1, ANSWER: {len(records)}\n\n"
     server = f"\n;; SERVER: {nameserver(inside)}#53({nameserver(inside)}) (UDP)\n"
-    question = f";; QUESTION SECTION:\n;{name.rstrip('.')}.\t\tIN\t{kind}\n"
+    question = f";; QUESTION SECTION:\n;{name.rstrip('.')}.\t\tIN\t{query_type}\n"
     answer_section = f"\n;; ANSWER SECTION:\n{answers}" if answers else ""
     return output._replace(text=header + question + answer_section + server)
 
 
-def _question(words: list[str]) -> tuple[str, str]:
+def _parse_question(words: list[str]) -> tuple[str, str]:
     """Return the name and the record type, which may come in any order.
 
-    >>> _question(["srv", "web", "+short"]), _question(["-x", "10.96.0.1"])
+    >>> _parse_question(["srv", "web", "+short"]), _parse_question(["-x", "10.96.0.1"])
     (('web', 'SRV'), ('1.0.96.10.in-addr.arpa', 'PTR'))
     """
-    options, plain = values_of([word for word in words if word[:1] not in "+@"], "qtx")
+    options, operands = values_of([word for word in words if word[:1] not in "+@"], "qtx")
     if "x" in options:
         return ".".join([*reversed(options["x"].split(".")), "in-addr.arpa"]), "PTR"
-    kinds = [word for word in plain if word.upper() in TYPES | OTHER_TYPES]
-    names = [word for word in plain if word not in kinds and word.upper() != "IN"]
+    kinds = [word for word in operands if word.upper() in TYPES | OTHER_TYPES]
+    names = [word for word in operands if word not in kinds and word.upper() != "IN"]
     kind = options.get("t") or next(iter(kinds), "A")
     return options.get("q") or next(iter(names), "."), kind.upper()
 
 
-def _notices(words: list[str], kind: str) -> tuple[str, ...]:
+def _list_notices(words: list[str], kind: str) -> tuple[str, ...]:
     notices = [
         f'this simulation asks the usual name server of the Pod, and ignores {word} in "dig"'
         for word in words

@@ -61,18 +61,22 @@ def entry_of(inside: Inside, word: str, *, follows: bool = True) -> Entry | None
 
 def written_ms(inside: Inside, word: str) -> int:
     """Return the time when a file was last written, or else when the Pod was created."""
-    spot = spot_of(inside.site, inside.path(word).rstrip("/"))
-    since = inside.site.pod.metadata.creation_timestamp
+    location = spot_of(inside.site, inside.path(word).rstrip("/"))
+    created_at = inside.site.pod.metadata.creation_timestamp
     times = inside.files.times
-    folder_ms = times.get((spot.place, f"{spot.path}/"), to_ms(since) if since else 0)
-    return times.get((spot.place, spot.path), folder_ms)
+    folder_ms = times.get(
+        (location.place, f"{location.path}/"), to_ms(created_at) if created_at else 0
+    )
+    return times.get((location.place, location.path), folder_ms)
 
 
-def _version(inside: Inside, folder: str) -> str:
+def _find_version_folder(inside: Inside, folder: str) -> str:
     """Return the name of the folder with the real files, if this is a volume from API objects."""
-    spot = spot_of(inside.site, folder)
-    is_top = spot.place.scope == "object" and not spot.path and not VERSION.search(folder)
-    if not is_top or not has_times(inside):
+    location = spot_of(inside.site, folder)
+    is_volume_root = (
+        location.place.scope == "object" and not location.path and not VERSION.search(folder)
+    )
+    if not is_volume_root or not has_times(inside):
         return ""
     time_ms = written_ms(inside, folder) + inside.files.clock_ms
     return as_date_form("..%Y_%m_%d_%H_%M_%S.1234567890", time_ms)
@@ -81,7 +85,7 @@ def _version(inside: Inside, folder: str) -> str:
 def link_target(inside: Inside, word: str) -> str:
     """Return where an existing entry points, or an empty string if it is not a link."""
     folder, _, name = inside.path(word).rpartition("/")
-    version = _version(inside, folder)
+    version = _find_version_folder(inside, folder)
     if not version or name in {"", version} or word.rpartition("/")[2] in {".", ".."}:
         return ""
     return version if name == CURRENT else f"{CURRENT}/{name}"
@@ -92,13 +96,13 @@ def real_path(inside: Inside, word: str) -> str:
     path = ""
     for name in filter(None, inside.path(word).split("/")):
         target = link_target(inside, f"{path}/{name}")
-        path += f"/{target.replace(CURRENT, _version(inside, path), 1) or name}"
+        path += f"/{target.replace(CURRENT, _find_version_folder(inside, path), 1) or name}"
     return path or "/"
 
 
 def all_names(inside: Inside, word: str) -> list[str]:
     """Return the names in a folder, including the kubelet's own."""
-    version = _version(inside, inside.path(word).rstrip("/"))
+    version = _find_version_folder(inside, inside.path(word).rstrip("/"))
     kubelet_names = [version, CURRENT] if version else []
     return kubelet_names + inside.names(word)
 

@@ -99,24 +99,26 @@ def expand(word: str, scope: Scope) -> list[str]:
         return [str(number) for number in range(first, last + step, step)[:MOST_NUMBERS]]
     if has_braces and CHOICES.search(QUOTED.sub("", word)):
         scope.tell(f'this simulation does not expand the braces in "{word}", as bash does')
-    return [path for pieces in _fields(word, scope) for path in _matching(pieces, scope)]
+    return [path for pieces in _split_fields(word, scope) for path in _expand_glob(pieces, scope)]
 
 
-def _fields(word: str, scope: Scope) -> Iterator[list[tuple[str, bool]]]:
+def _split_fields(word: str, scope: Scope) -> Iterator[list[tuple[str, bool]]]:
     """Split a word at the spaces in unquoted values. Yield the strings that make up each new word,
     and whether they were quoted.
     """
     current: list[tuple[str, bool]] = []
     separators = scope.variables.get("IFS", " \t\n")
-    for text, divides, is_quoted in _pieces(word, scope):
-        parts = re.split(f"[{re.escape(separators)}]", text) if divides and separators else [text]
+    for text, is_splittable, is_quoted in _expand_pieces(word, scope):
+        parts = (
+            re.split(f"[{re.escape(separators)}]", text) if is_splittable and separators else [text]
+        )
         if separators.strip() and "" in parts[:-1]:
             scope.tell("this simulation drops the empty fields when it splits a value at IFS")
         for number, part in enumerate(parts):
             if number and current:
                 yield current
                 current = []
-            if part or not divides:
+            if part or not is_splittable:
                 current.append((part, is_quoted))
     if current:
         yield current
@@ -124,17 +126,21 @@ def _fields(word: str, scope: Scope) -> Iterator[list[tuple[str, bool]]]:
 
 def text_of(word: str, scope: Scope) -> str:
     """Expand a word without splitting it, as for the value of a variable or the name of a file."""
-    return "".join(text for text, _, _ in _pieces(word, scope))
+    return "".join(text for text, _, _ in _expand_pieces(word, scope))
 
 
 def document_of(word: str, scope: Scope) -> str:
     """Return the text of a here-document, which is expanded unless the word begins with `'`."""
-    return word[1:] if word[0] == "'" else "".join(_inner(word[1:], scope, escaped="$`\\\n"))
+    return (
+        word[1:]
+        if word[0] == "'"
+        else "".join(_expand_double_quoted(word[1:], scope, escaped="$`\\\n"))
+    )
 
 
 def arguments_of(variables: Mapping[str, str]) -> list[str]:
     """Return `$1`, `$2` and so on."""
-    return [variables.get(str(place + 1), "") for place in range(int(variables.get("#", "0")))]
+    return [variables.get(str(index + 1), "") for index in range(int(variables.get("#", "0")))]
 
 
 def pattern_of(word: str, scope: Scope) -> str:
@@ -144,33 +150,33 @@ def pattern_of(word: str, scope: Scope) -> str:
     'a[?]*'
     """
     parts = []
-    place = 0
-    while place < len(word):
-        name = NAME.match(word, place)
-        end = name.end() if name else skip(word, place)
-        text = text_of(word[place:end], scope)
-        parts.append(re.sub(r"[*?[]", r"[\g<0>]", text) if word[place] in "'\"\\" else text)
-        place = end
+    position = 0
+    while position < len(word):
+        name = NAME.match(word, position)
+        end = name.end() if name else skip(word, position)
+        text = text_of(word[position:end], scope)
+        parts.append(re.sub(r"[*?[]", r"[\g<0>]", text) if word[position] in "'\"\\" else text)
+        position = end
     return "".join(parts)
 
 
-def _trimmed(value: str, sign: str, pattern: str) -> str:
+def _trim_pattern(value: str, sign: str, pattern: str) -> str:
     """Remove the shortest (`#`) or longest (`##`) prefix that matches, or such a suffix (`%`).
 
-    >>> _trimmed("web-db-2", "##", "*-"), _trimmed("web-db-2", "%", "-*")
+    >>> _trim_pattern("web-db-2", "##", "*-"), _trim_pattern("web-db-2", "%", "-*")
     ('2', 'web-db')
     """
-    places = range(len(value) + 1)
-    for place in places if sign in {"#", "%%"} else reversed(places):
-        prefix = value[:place]
-        suffix = value[place:]
+    positions = range(len(value) + 1)
+    for position in positions if sign in {"#", "%%"} else reversed(positions):
+        prefix = value[:position]
+        suffix = value[position:]
         removed, remainder = (prefix, suffix) if sign[0] == "#" else (suffix, prefix)
         if fnmatchcase(removed, pattern):
             return remainder
     return value
 
 
-def _matching(pieces: list[tuple[str, bool]], scope: Scope) -> list[str]:
+def _expand_glob(pieces: list[tuple[str, bool]], scope: Scope) -> list[str]:
     """Return the files that match a pattern such as `*.log` or `/etc/*/config`, or the word itself
     if there are none. Quoted characters match only themselves.
     """
@@ -179,14 +185,16 @@ def _matching(pieces: list[tuple[str, bool]], scope: Scope) -> list[str]:
         return [word]
     pattern = "".join(WILD.sub(r"[\g<0>]", text) if quoted else text for text, quoted in pieces)
     parts = pattern.split("/")
-    first = next(place for place, part in enumerate(parts) if WILD.search(part))
-    paths = ["".join(f"{part}/" for part in parts[:first])]
-    for part in parts[first:]:
-        paths = [f"{path}{name}/" for path in paths for name in _names(path, part, scope)]
+    first_wildcard = next(index for index, part in enumerate(parts) if WILD.search(part))
+    paths = ["".join(f"{part}/" for part in parts[:first_wildcard])]
+    for part in parts[first_wildcard:]:
+        paths = [
+            f"{path}{name}/" for path in paths for name in _list_matching_names(path, part, scope)
+        ]
     return [path[:-1] for path in paths] or [word]
 
 
-def _names(folder: str, pattern: str, scope: Scope) -> list[str]:
+def _list_matching_names(folder: str, pattern: str, scope: Scope) -> list[str]:
     """Return the names in a folder that match. Only a dot matches the dot of a hidden name."""
     names = scope.names(folder.rstrip("/") or folder or ".")
     if pattern in {"", ".", ".."}:
@@ -198,92 +206,92 @@ def _names(folder: str, pattern: str, scope: Scope) -> list[str]:
     ]
 
 
-def _pieces(word: str, scope: Scope) -> Iterator[Piece]:
+def _expand_pieces(word: str, scope: Scope) -> Iterator[Piece]:
     """Expand each part of a word, and yield it as `(text, is_splittable, is_quoted)`."""
-    place = 0
+    position = 0
     if word[:2] in {"~", "~/"}:
         yield scope.variables.get("HOME", "~"), False, True
-        place = 1
-    while place < len(word):
-        end = skip(word, place)
-        if word[place] == "'":
-            yield word[place + 1 : end - 1], False, True
-        elif word[place] == '"':
-            yield "".join(_inner(word[place + 1 : end - 1], scope)), False, True
-        elif word[place] == "\\":
-            yield word[place + 1 : end], False, True
-        elif word[place] in "$`":
-            if word.startswith("$'", place) and scope.dialect != "dash":
+        position = 1
+    while position < len(word):
+        end = skip(word, position)
+        if word[position] == "'":
+            yield word[position + 1 : end - 1], False, True
+        elif word[position] == '"':
+            yield "".join(_expand_double_quoted(word[position + 1 : end - 1], scope)), False, True
+        elif word[position] == "\\":
+            yield word[position + 1 : end], False, True
+        elif word[position] in "$`":
+            if word.startswith("$'", position) and scope.dialect != "dash":
                 scope.tell("this simulation does not support $'…', and keeps its text as it is")
-            value, end = _value(word, place, scope)
+            value, end = _expand_substitution(word, position, scope)
             yield value, True, False
         else:
-            yield word[place:end], False, False
-        place = end
+            yield word[position:end], False, False
+        position = end
 
 
-def _inner(text: str, scope: Scope, escaped: str = '$`"\\\n') -> Iterator[str]:
+def _expand_double_quoted(text: str, scope: Scope, escaped: str = '$`"\\\n') -> Iterator[str]:
     """Expand the text between double quotation marks. A backslash protects the characters in
     `escaped`.
     """
-    place = 0
-    while place < len(text):
-        if text[place] in "$`":
-            value, place = _value(text, place, scope)
+    position = 0
+    while position < len(text):
+        if text[position] in "$`":
+            value, position = _expand_substitution(text, position, scope)
             yield value
-        elif text[place] == "\\" and text[place + 1 : place + 2] in set(escaped):
-            yield text[place + 1].replace("\n", "")
-            place += 2
+        elif text[position] == "\\" and text[position + 1 : position + 2] in set(escaped):
+            yield text[position + 1].replace("\n", "")
+            position += 2
         else:
-            yield text[place]
-            place += 1
+            yield text[position]
+            position += 1
 
 
-def _value(text: str, place: int, scope: Scope) -> tuple[str, int]:
+def _expand_substitution(text: str, position: int, scope: Scope) -> tuple[str, int]:
     """Return the value of the `$…` that begins here, and the position where it ends."""
-    if text.startswith("$((", place):
-        end = skip(text, place)
-        return str(calculate(text[place + 3 : end - 2], scope)), end
-    if text.startswith("$(", place) or text[place] == "`":
-        end = skip(text, place)
-        opener = "$(" if text[place] == "$" else "`"
-        script = text[place + len(opener) : end - 1]
+    if text.startswith("$((", position):
+        end = skip(text, position)
+        return str(calculate(text[position + 3 : end - 2], scope)), end
+    if text.startswith("$(", position) or text[position] == "`":
+        end = skip(text, position)
+        opener = "$(" if text[position] == "$" else "`"
+        script = text[position + len(opener) : end - 1]
         # `$(< file)` is short for `$(cat < file)`
         script = f"cat {script}" if script.lstrip().startswith("<") else script
         return scope.run(script).rstrip("\n"), end
-    if text.startswith("${", place):
-        end = skip(text, place)
-        return _braces(text[place:end], scope), end
-    match = NAME.match(text, place)
+    if text.startswith("${", position):
+        end = skip(text, position)
+        return _expand_parameter(text[position:end], scope), end
+    match = NAME.match(text, position)
     if match is None:
-        return text[place], place + 1
+        return text[position], position + 1
     return scope.value(match[1]) or "", match.end()
 
 
-def _braces(text: str, scope: Scope) -> str:
+def _expand_parameter(text: str, scope: Scope) -> str:
     """Return the value of `${…}`."""
     match = BRACES.fullmatch(text)
     if match is None:
         is_malformed = scope.dialect == "dash" or re.match(r"\$\{\w*[. ]", text)
         raise FailureError("substitution", text) if is_malformed else UnknownFormError(text)
-    is_length, name, place, sign, other = match.groups()
-    if place and scope.dialect in SMALL_SHELLS:  # these shells have no arrays
+    is_length, name, subscript, sign, operand = match.groups()
+    if subscript and scope.dialect in SMALL_SHELLS:  # these shells have no arrays
         raise FailureError("substitution", text)
     value = scope.value(name, is_needed=sign is None)
-    if place is not None:
-        listed = (value or "").split()
-        if place not in "@*":
-            number = calculate(place, scope)
-            value = listed[number] if number < len(listed) else ""
+    if subscript is not None:
+        items = (value or "").split()
+        if subscript not in "@*":
+            index = calculate(subscript, scope)
+            value = items[index] if index < len(items) else ""
         elif is_length:
-            return str(len(listed))
+            return str(len(items))
     is_missing = value is None or (value == "" and (sign or "").startswith(":"))
     if sign is not None and sign[0] in "#%":
-        value = _trimmed(value or "", sign, pattern_of(other, scope))
+        value = _trim_pattern(value or "", sign, pattern_of(operand, scope))
     elif sign is not None and sign[-1] == "+":
-        value = "" if is_missing else text_of(other, scope)
+        value = "" if is_missing else text_of(operand, scope)
     elif sign is not None and is_missing:
-        value = _default(other, scope)
+        value = _expand_default(operand, scope)
         if sign[-1] == "?":
             raise FailureError("required", name, value or "parameter not set")
         if sign[-1] == "=":
@@ -291,7 +299,7 @@ def _braces(text: str, scope: Scope) -> str:
     return str(len(value or "")) if is_length else value or ""
 
 
-def _default(word: str, scope: Scope) -> str:
+def _expand_default(word: str, scope: Scope) -> str:
     """Expand the word after `:-`. What its quotation marks mean depends on those around `${…}`."""
     value = text_of(word, scope)
     if "'" in word or ('"' in word and " " in value):
@@ -329,18 +337,24 @@ def calculate(text: str, scope: Scope) -> int:
     ... )
     (4, 7, 10, '10')
     """
-    step = STEP.fullmatch(text)
-    if step is not None:
-        before, name, after, sign, other = step.groups()
-        if scope.dialect == "dash" and (before or sign in {"++", "--"}):
+    assignment = STEP.fullmatch(text)
+    if assignment is not None:
+        prefix_sign, prefixed_name, variable, sign, operand = assignment.groups()
+        if scope.dialect == "dash" and (prefix_sign or sign in {"++", "--"}):
             scope.tell('this simulation accepts ++ and --, which the real "sh" of this image lacks')
-        return _change(scope, name or after, before or sign, other or "", is_prefix=bool(before))
+        return _assign_variable(
+            scope,
+            prefixed_name or variable,
+            prefix_sign or sign,
+            operand or "",
+            is_prefix=bool(prefix_sign),
+        )
     # Translate the logical operators, so that Python's parser can read the expression.
-    expanded = "".join(_inner(text, scope))
-    plain = expanded.replace("&&", " and ").replace("||", " or ").strip() or "0"
-    plain = re.sub(r"!(?!=)", " not ", plain)
+    expanded = "".join(_expand_double_quoted(text, scope))
+    source = expanded.replace("&&", " and ").replace("||", " or ").strip() or "0"
+    source = re.sub(r"!(?!=)", " not ", source)
     try:
-        number = _number(ast.parse(plain, mode="eval").body, scope)
+        number = _evaluate_node(ast.parse(source, mode="eval").body, scope)
         return (number + 2**63) % 2**64 - 2**63  # integers have 64 bits, as in a real shell
     except FailureError:
         raise
@@ -350,33 +364,39 @@ def calculate(text: str, scope: Scope) -> int:
         raise FailureError("zero", text) from None
 
 
-def _change(scope: Scope, name: str, sign: str, other: str, *, is_prefix: bool) -> int:
+def _assign_variable(scope: Scope, name: str, sign: str, operand: str, *, is_prefix: bool) -> int:
     old = calculate(scope.variables.get(name, "0"), scope)
     if sign in {"++", "--"}:
         changed = old + (1 if sign == "++" else -1)
         scope.variables[name] = str(changed)
         return changed if is_prefix else old
-    changed = calculate(f"{old} {sign[0]} ({other})" if sign != "=" else other, scope)
+    changed = calculate(f"{old} {sign[0]} ({operand})" if sign != "=" else operand, scope)
     scope.variables[name] = str(changed)
     return changed
 
 
-def _number(node: ast.expr, scope: Scope) -> int:
+def _evaluate_node(node: ast.expr, scope: Scope) -> int:
     if isinstance(node, ast.Constant) and isinstance(node.value, int):
         return node.value
     if isinstance(node, ast.Name):
         return calculate(scope.value(node.id, is_needed=False) or "0", scope)
     if isinstance(node, ast.BinOp) and type(node.op) in SIGNS:
-        return int(SIGNS[type(node.op)](_number(node.left, scope), _number(node.right, scope)))
+        return int(
+            SIGNS[type(node.op)](
+                _evaluate_node(node.left, scope), _evaluate_node(node.right, scope)
+            )
+        )
     if isinstance(node, ast.Compare) and len(node.ops) == 1 and type(node.ops[0]) in SIGNS:
         return int(
-            SIGNS[type(node.ops[0])](_number(node.left, scope), _number(node.comparators[0], scope))
+            SIGNS[type(node.ops[0])](
+                _evaluate_node(node.left, scope), _evaluate_node(node.comparators[0], scope)
+            )
         )
     if isinstance(node, ast.UnaryOp):
-        value = _number(node.operand, scope)
+        value = _evaluate_node(node.operand, scope)
         results = {ast.Not: int(not value), ast.USub: -value, ast.Invert: ~value}
         return results.get(type(node.op), value)
     if isinstance(node, ast.BoolOp):
-        values = [bool(_number(node_value, scope)) for node_value in node.values]
+        values = [bool(_evaluate_node(operand, scope)) for operand in node.values]
         return int(all(values) if isinstance(node.op, ast.And) else any(values))
     raise ValueError(node)

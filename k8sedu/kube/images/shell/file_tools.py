@@ -60,7 +60,7 @@ def refusal(name: str, inside: Inside, words: Iterable[str], error: ReadOnlyErro
     return f"{name}: {form.format(inside.as_typed(error.path, words))}: {error.why}"
 
 
-def _each(
+def _change_each_path(
     name: str, inside: Inside, paths: list[str], change: Callable[[str], str | None]
 ) -> Output:
     """Change each file. `change` raises an error, or returns a complaint in its own words."""
@@ -74,7 +74,7 @@ def _each(
     return printed([], errors)
 
 
-def _write(inside: Inside, word: str, text: str) -> None:
+def _write_file(inside: Inside, word: str, text: str) -> None:
     if inside.content(word) is None and (word.endswith("/") or inside.has_folder(word)):
         raise FolderError(path=word)
     check_write(inside, word)
@@ -89,14 +89,16 @@ def _make_folder(inside: Inside, word: str) -> None:
         inside.files.write(inside.site, f"{inside.path(word).rstrip('/')}/", "")
 
 
-def _set(inside: Inside, word: str, mode: int, owner: tuple[int, int] | None = None) -> None:
-    spot = spot_of(inside.site, inside.path(word).rstrip("/"))
-    inside.files.modes[spot.place, spot.path] = mode
+def _set_attributes(
+    inside: Inside, word: str, mode: int, owner: tuple[int, int] | None = None
+) -> None:
+    location = spot_of(inside.site, inside.path(word).rstrip("/"))
+    inside.files.modes[location.place, location.path] = mode
     if owner is not None:
-        inside.files.owners[spot.place, spot.path] = owner
+        inside.files.owners[location.place, location.path] = owner
 
 
-def _owns(inside: Inside, entry: Entry) -> bool:
+def _acts_as_owner(inside: Inside, entry: Entry) -> bool:
     pod, container, _ = inside.site
     return entry.user == account_of(pod, container).user or is_allowed(inside.site, "FOWNER")
 
@@ -104,27 +106,27 @@ def _owns(inside: Inside, entry: Entry) -> bool:
 # -- creating and removing -------------------------------------------------------------------------
 
 
-def _touch(inside: Inside, words: list[str]) -> Output:
+def _run_touch(inside: Inside, words: list[str]) -> Output:
     def touch(path: str) -> None:
         if inside.content(path) is not None or not inside.has_folder(path):
-            _write(inside, path, inside.content(path) or "")
+            _write_file(inside, path, inside.content(path) or "")
 
     _, paths = options(words)
-    return _each("touch", inside, paths, touch)
+    return _change_each_path("touch", inside, paths, touch)
 
 
-def _tee(inside: Inside, words: list[str]) -> Output:
+def _run_tee(inside: Inside, words: list[str]) -> Output:
     letters, paths = options(words)
 
     def save(path: str) -> None:
-        before = (inside.content(path) or "") if "a" in letters else ""
-        _write(inside, path, before + inside.given)
+        existing = (inside.content(path) or "") if "a" in letters else ""
+        _write_file(inside, path, existing + inside.given)
 
-    output = _each("tee", inside, paths, save) if paths else Output()
+    output = _change_each_path("tee", inside, paths, save) if paths else Output()
     return output._replace(text=inside.given)
 
 
-def _mkdir(inside: Inside, words: list[str]) -> Output:
+def _run_mkdir(inside: Inside, words: list[str]) -> Output:
     letters, paths = options(words)
     has_mode = len(paths) > 1 and any(word[:1] == "-" and word[-1] == "m" for word in words)
     mode = changed_mode(OPEN, paths[0]) if has_mode else None
@@ -140,12 +142,12 @@ def _mkdir(inside: Inside, words: list[str]) -> Output:
                 _make_folder(inside, trimmed if inside.is_gnu and trimmed else parent)
         _make_folder(inside, path)
         if mode is not None:
-            _set(inside, path, mode)
+            _set_attributes(inside, path, mode)
 
-    return _each("mkdir", inside, paths if mode is None else paths[1:], make)
+    return _change_each_path("mkdir", inside, paths if mode is None else paths[1:], make)
 
 
-def _rm(inside: Inside, words: list[str]) -> Output:
+def _run_rm(inside: Inside, words: list[str]) -> Output:
     letters, paths = options(words)
 
     def remove(path: str) -> str | None:
@@ -154,17 +156,19 @@ def _rm(inside: Inside, words: list[str]) -> Output:
             if "f" not in letters:
                 raise ReadOnlyError(path=path, why=MISSING)
         elif entry.kind != "d" or "r" in letters.lower():
-            _remove(inside, path)
+            _remove_tree(inside, path)
         elif inside.is_gnu:
             raise FolderError(path=path)
         else:
             return f"'{path}' is a directory"
         return None
 
-    return _each("rm", inside, paths, remove) if paths or "f" not in letters else Output()
+    return (
+        _change_each_path("rm", inside, paths, remove) if paths or "f" not in letters else Output()
+    )
 
 
-def _remove(inside: Inside, word: str) -> None:
+def _remove_tree(inside: Inside, word: str) -> None:
     for path in reversed(list(inside.walk(inside.path(word).rstrip("/")))):
         _check_removal(inside, path)
         is_folder = inside.content(path) is None
@@ -174,20 +178,20 @@ def _remove(inside: Inside, word: str) -> None:
 def _check_removal(inside: Inside, word: str) -> None:
     """Raise an error unless the user may remove an entry. This depends on its folder's mode."""
     path = inside.path(word).rstrip("/")
-    mounted = (mount.mount_path.rstrip("/") for mount in inside.site.container.volume_mounts)
-    if inside.files.is_detailed and path in mounted:
+    mount_points = (mount.mount_path.rstrip("/") for mount in inside.site.container.volume_mounts)
+    if inside.files.is_detailed and path in mount_points:
         raise ReadOnlyError(path=path, why="Device or resource busy")
     check_mount(inside.site, path)
     if not inside.may(f"{path}/..", WRITE):
         raise DeniedError(path=path)
     entry = entry_of(inside, path)
     folder = entry_of(inside, f"{path}/..")
-    is_guarded = folder and folder.mode & STICKY and not _owns(inside, folder)
-    if is_guarded and entry and not _owns(inside, entry):
-        _forbid(inside, path)
+    is_guarded = folder and folder.mode & STICKY and not _acts_as_owner(inside, folder)
+    if is_guarded and entry and not _acts_as_owner(inside, entry):
+        _refuse_change(inside, path)
 
 
-def _forbid(inside: Inside, word: str) -> None:
+def _refuse_change(inside: Inside, word: str) -> None:
     """Refuse a change, unless the owner of the file or the container's user is only a guess."""
     if is_known(inside.files, inside.site, inside.path(word)):
         raise ReadOnlyError(path=word, why=FORBIDDEN)
@@ -197,36 +201,38 @@ def _forbid(inside: Inside, word: str) -> None:
 # -- copying ---------------------------------------------------------------------------------------
 
 
-def _transfer(name: str, inside: Inside, words: list[str]) -> Output:
+def _copy_or_move(name: str, inside: Inside, words: list[str]) -> Output:
     """Run `cp` or `mv`."""
     letters, paths = options(words)
     if len(paths) < 2:
         return Output(error=f"{name}: missing file operand\n", code=1)
-    *sources, into = paths
+    *sources, destination = paths
     if name == "mv":
         letters += "a"  # `mv` is `cp -a`, followed by the removal of the source
-    is_folder = len(sources) > 1 or (inside.content(into) is None and inside.has_folder(into))
+    is_folder = len(sources) > 1 or (
+        inside.content(destination) is None and inside.has_folder(destination)
+    )
 
     def transfer(source: str) -> str | None:
         base_name = source.rstrip("/").rpartition("/")[2]
-        to = f"{into.rstrip('/')}/{base_name}" if is_folder else into
-        if complaint := _obstacle(name, inside, (source, to), letters):
+        target = f"{destination.rstrip('/')}/{base_name}" if is_folder else destination
+        if complaint := _find_copy_error(name, inside, (source, target), letters):
             return complaint
         if name == "mv":
             _check_removal(inside, source)
-        _copy(inside, (source, to), letters)
+        _copy_tree(inside, (source, target), letters)
         if name == "mv":
-            _remove(inside, source)
+            _remove_tree(inside, source)
         return None
 
-    return _each(name, inside, sources, transfer)
+    return _change_each_path(name, inside, sources, transfer)
 
 
-def _obstacle(name: str, inside: Inside, route: tuple[str, str], letters: str) -> str:
+def _find_copy_error(name: str, inside: Inside, route: tuple[str, str], letters: str) -> str:
     """Return why a file cannot be copied or moved at all, or an empty string."""
-    source, to = route
+    source, target = route
     entry = entry_of(inside, source)
-    start, end = (f"{inside.path(word).rstrip('/')}/" for word in route)
+    source_prefix, target_prefix = (f"{inside.path(word).rstrip('/')}/" for word in route)
     if entry is None:
         verb = "can't stat" if name == "cp" else "can't rename"
         verb = "cannot stat" if inside.is_gnu else verb
@@ -234,19 +240,21 @@ def _obstacle(name: str, inside: Inside, route: tuple[str, str], letters: str) -
     if entry.kind == "d" and not set("rRa") & set(letters):
         hint = "-r not specified; " if inside.is_gnu else ""
         return f"{hint}omitting directory '{source}'"
-    if start == end:
-        return f"'{source}' and '{to}' are the same file"
-    if end.startswith(start):
+    if source_prefix == target_prefix:
+        return f"'{source}' and '{target}' are the same file"
+    if target_prefix.startswith(source_prefix):
         return f"cannot put '{source}' into itself"
     for path in inside.walk(source) if name == "cp" else ():
         if inside.read(path) != inside.content(path):
-            what = f"cannot open '{path}' for reading" if inside.is_gnu else f"can't open '{path}'"
-            return f"{what}: Permission denied"
+            problem = (
+                f"cannot open '{path}' for reading" if inside.is_gnu else f"can't open '{path}'"
+            )
+            return f"{problem}: Permission denied"
     return ""
 
 
-def _copy(inside: Inside, route: tuple[str, str], letters: str) -> None:
-    source, to = route
+def _copy_tree(inside: Inside, route: tuple[str, str], letters: str) -> None:
+    source, destination = route
     keeps_links = bool(set("rRa") & set(letters)) and "L" not in letters
     if keeps_links and inside.tell is not None and link_target(inside, source):
         inside.tell(
@@ -254,9 +262,9 @@ def _copy(inside: Inside, route: tuple[str, str], letters: str) -> None:
             " copies only the links to them, which then lead nowhere"
         )
     copies = []
-    top = inside.path(source).rstrip("/")
-    for path in list(inside.walk(top)):
-        target = to + path[len(top) :]
+    root = inside.path(source).rstrip("/")
+    for path in list(inside.walk(root)):
+        target = destination + path[len(root) :]
         if entry := entry_of(inside, path):
             copies.append((target, entry, entry_of(inside, target) is None))
         if (text := inside.content(path)) is None:
@@ -265,22 +273,22 @@ def _copy(inside: Inside, route: tuple[str, str], letters: str) -> None:
             # BusyBox, like `mv` and `cp -f`, replaces a file that it may not write.
             replaces = not inside.is_gnu or bool(set("af") & set(letters))
             if replaces and inside.content(target) is not None and not inside.may(target, WRITE):
-                _remove(inside, target)
-            _write(inside, target, text)
+                _remove_tree(inside, target)
+            _write_file(inside, target, text)
     # Modes come last, because the mode of a folder may forbid writing to it.
     for target, entry, is_new in copies:
         if set("ap") & set(letters):
-            _preserve(inside, target, entry, is_new=is_new)
+            _preserve_attributes(inside, target, entry, is_new=is_new)
         elif is_new:
-            _set(inside, target, entry.mode & OPEN & ~UMASK)
+            _set_attributes(inside, target, entry.mode & OPEN & ~UMASK)
 
 
-def _preserve(inside: Inside, target: str, original: Entry, *, is_new: bool) -> None:
+def _preserve_attributes(inside: Inside, target: str, original: Entry, *, is_new: bool) -> None:
     """Give a copy the mode and the owner of its original, as far as the user may."""
     entry = entry_of(inside, target)
-    if is_new or inside.tell is None or entry is None or _owns(inside, entry):
+    if is_new or inside.tell is None or entry is None or _acts_as_owner(inside, entry):
         owner = (original.user, original.group) if is_allowed(inside.site, "CHOWN") else None
-        _set(inside, target, original.mode, owner)
+        _set_attributes(inside, target, original.mode, owner)
     else:
         inside.tell(
             f'this simulation keeps the mode of "{inside.path(target)}", which belongs to another'
@@ -295,7 +303,7 @@ def _change_entries(
     name: str, inside: Inside, words: list[str], change: Callable[[str, Entry], None]
 ) -> Output:
     """Change the entries that `words` name, and with `-R` everything in them."""
-    letters, tops = options(words)
+    letters, roots = options(words)
 
     def visit(path: str) -> str | None:
         entry = entry_of(inside, path)
@@ -307,34 +315,36 @@ def _change_entries(
         change(path, entry)
         return None
 
-    paths = [path for top in tops for path in inside.walk(top)] if "R" in letters else tops
-    return _each(name, inside, paths, visit)
+    paths = [path for root in roots for path in inside.walk(root)] if "R" in letters else roots
+    return _change_each_path(name, inside, paths, visit)
 
 
-def _chmod(inside: Inside, words: list[str]) -> Output:
-    asked, *paths = [word for word in words if word not in {"-R", "-v", "-f"}] or [""]
-    if paths and changed_mode(0, asked) is None:
-        return Output(error=f"chmod: invalid mode '{asked}'\n", code=1)
+def _run_chmod(inside: Inside, words: list[str]) -> Output:
+    mode_spec, *paths = [word for word in words if word not in {"-R", "-v", "-f"}] or [""]
+    if paths and changed_mode(0, mode_spec) is None:
+        return Output(error=f"chmod: invalid mode '{mode_spec}'\n", code=1)
 
     def change(path: str, entry: Entry) -> None:
-        if not _owns(inside, entry):
-            _forbid(inside, path)
-        _set(inside, path, changed_mode(entry.mode, asked) or 0)
+        if not _acts_as_owner(inside, entry):
+            _refuse_change(inside, path)
+        _set_attributes(inside, path, changed_mode(entry.mode, mode_spec) or 0)
 
     flags = ["-R"] if "-R" in words else []
     return _change_entries("chmod", inside, flags + paths, change)
 
 
-def _chown(inside: Inside, words: list[str]) -> Output:
+def _run_chown(inside: Inside, words: list[str]) -> Output:
     if not inside.files.is_detailed:
         return Output()
-    letters, plain = options(words)
-    asked, *paths = plain or [""]
-    user_name, _, group_name = asked.partition(":")
+    letters, operands = options(words)
+    owner_spec, *paths = operands or [""]
+    user_name, _, group_name = owner_spec.partition(":")
     user = number_of(inside, USERS, user_name)
     group = number_of(inside, GROUPS, group_name)
     if (user_name and user is None) or (group_name and group is None):
-        notice = f'this simulation does not know "{asked}", and skips "chown"; a real one may fail'
+        notice = (
+            f'this simulation does not know "{owner_spec}", and skips "chown"; a real one may fail'
+        )
         return Output(notices=(notice,))
     account = account_of(inside.site.pod, inside.site.container)
 
@@ -345,21 +355,21 @@ def _chown(inside: Inside, words: list[str]) -> Output:
         stays_owner = new_user == entry.user == account.user
         is_permitted = stays_owner and new_group in {entry.group, *account.groups}
         if not is_permitted and not is_allowed(inside.site, "CHOWN"):
-            _forbid(inside, path)
-        _set(inside, path, entry.mode, (new_user, new_group))
+            _refuse_change(inside, path)
+        _set_attributes(inside, path, entry.mode, (new_user, new_group))
 
     flags = ["-R"] if "R" in letters else []
     return _change_entries("chown", inside, flags + paths, change)
 
 
 FILE_TOOLS: Mapping[str, Callable[[Inside, list[str]], Output]] = {
-    "chmod": _chmod,
-    "chown": _chown,
-    "cp": partial(_transfer, "cp"),
-    "mkdir": _mkdir,
-    "mv": partial(_transfer, "mv"),
-    "rm": _rm,
-    "tee": _tee,
-    "touch": _touch,
+    "chmod": _run_chmod,
+    "chown": _run_chown,
+    "cp": partial(_copy_or_move, "cp"),
+    "mkdir": _run_mkdir,
+    "mv": partial(_copy_or_move, "mv"),
+    "rm": _run_rm,
+    "tee": _run_tee,
+    "touch": _run_touch,
 }
 """Name → the function that runs it."""

@@ -87,10 +87,10 @@ def ignored_options(words: list[str]) -> list[str]:
     name = words[0].rpartition("/")[2]
     if name not in CHECKED:
         return []
-    return list(dict.fromkeys(_ignored(name, iter(words[1:]))))
+    return list(dict.fromkeys(_find_ignored_options(name, iter(words[1:]))))
 
 
-def _ignored(name: str, words: Iterator[str]) -> Iterator[str]:
+def _find_ignored_options(name: str, words: Iterator[str]) -> Iterator[str]:
     supported = SUPPORTED.get(name, "").split()
     letters = "".join(part for part in supported if part[0] not in "-+")
     for word in words:

@@ -28,10 +28,12 @@ def is_interactive(words: list[str]) -> bool:
     program = program_of(words)
     if program in SHELLS:
         return all(word in {"-l", "-i", "--login"} for word in words[1:])
-    left = words[1:]
-    while program in CLIENTS and left and left[0].startswith("-") and left[0] != "-e":
-        left = left[2:] if left[0] in VALUES else left[1:]
-    return program in CLIENTS and not left
+    remaining = words[1:]
+    while (
+        program in CLIENTS and remaining and remaining[0].startswith("-") and remaining[0] != "-e"
+    ):
+        remaining = remaining[2:] if remaining[0] in VALUES else remaining[1:]
+    return program in CLIENTS and not remaining
 
 
 def prompt_of_client(words: list[str]) -> str:

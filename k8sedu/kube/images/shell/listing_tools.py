@@ -56,26 +56,28 @@ def short_size(size_bytes: int) -> str:
     return str(size_bytes)
 
 
-def _missing(inside: Inside, form: str, gnu_form: str, paths: list[str]) -> list[str]:
+def _report_missing_paths(
+    inside: Inside, busybox_template: str, gnu_template: str, paths: list[str]
+) -> list[str]:
     """Return an error for each path that does not exist."""
-    chosen = gnu_form if inside.is_gnu else form
-    return [f"{chosen.format(path)}: {MISSING}" for path in paths if not entry_of(inside, path)]
+    template = gnu_template if inside.is_gnu else busybox_template
+    return [f"{template.format(path)}: {MISSING}" for path in paths if not entry_of(inside, path)]
 
 
 # -- ls --------------------------------------------------------------------------------------------
 
 
-def _ls(inside: Inside, words: list[str]) -> Output:
+def _run_ls(inside: Inside, words: list[str]) -> Output:
     letters, paths = options(words)
     if "n" in letters:
         letters += "l"  # -n implies -l
-    errors = _missing(inside, "ls: {}", "ls: cannot access '{}'", paths)
+    errors = _report_missing_paths(inside, "ls: {}", "ls: cannot access '{}'", paths)
     follows = "L" in letters or "l" not in letters
     entries = {path: entry_of(inside, path, follows=follows) for path in sorted(paths or ["."])}
     kinds = {path: entry.kind for path, entry in entries.items() if entry}
     folders = [path for path, kind in kinds.items() if kind == "d" and "d" not in letters]
-    lines = _rows(inside, {path: path for path in kinds if path not in folders}, letters)
-    for folder in _with_subfolders(inside, folders, letters):
+    lines = _format_rows(inside, {path: path for path in kinds if path not in folders}, letters)
+    for folder in _walk_listed_folders(inside, folders, letters):
         if not inside.may(folder, READ):
             verb = "cannot open directory" if inside.is_gnu else "can't open"
             errors.append(f"ls: {verb} '{folder}': Permission denied")
@@ -84,36 +86,38 @@ def _ls(inside: Inside, words: list[str]) -> Output:
             lines.append("")
         if len(paths) > 1 or "R" in letters:
             lines.append(f"{folder}:")
-        lines += _listing(inside, folder, letters)
+        lines += _list_folder(inside, folder, letters)
     return printed(lines, errors, 2 if inside.is_gnu else 1)
 
 
-def _with_subfolders(inside: Inside, folders: list[str], letters: str) -> Iterator[str]:
+def _walk_listed_folders(inside: Inside, folders: list[str], letters: str) -> Iterator[str]:
     for folder in folders:
         yield folder
         if "R" not in letters:
             continue
-        top = f"{folder.rstrip('/')}/"
-        for path, entry in tree(inside, top, follows="L" in letters):
-            is_hidden = "/." in path[len(top) - 1 :]
+        root = f"{folder.rstrip('/')}/"
+        for path, entry in tree(inside, root, follows="L" in letters):
+            is_hidden = "/." in path[len(root) - 1 :]
             is_shown = "a" in letters.lower() or not is_hidden
-            if entry.kind == "d" and path != top and is_shown:
+            if entry.kind == "d" and path != root and is_shown:
                 yield path
 
 
-def _listing(inside: Inside, folder: str, letters: str) -> list[str]:
+def _list_folder(inside: Inside, folder: str, letters: str) -> list[str]:
     dot_names = [".", ".."] if "a" in letters and has_times(inside) else []
     names = dot_names + all_names(inside, folder)
     paths = {name: f"{folder}/{name}" for name in names if "a" in letters.lower() or name[0] != "."}
-    rows = _rows(inside, paths, letters)
+    rows = _format_rows(inside, paths, letters)
     if "l" not in letters or not has_times(inside):
         return rows
-    kib = sum(_kib(entry_of(inside, path, follows="L" in letters)) for path in paths.values())
+    kib = sum(
+        _disk_usage_kib(entry_of(inside, path, follows="L" in letters)) for path in paths.values()
+    )
     unit = "K" if "h" in letters and kib > 0 else ""
     return [f"total {kib}{unit}", *rows]
 
 
-def _rows(inside: Inside, paths: Mapping[str, str], letters: str) -> list[str]:
+def _format_rows(inside: Inside, paths: Mapping[str, str], letters: str) -> list[str]:
     """Return the lines for some entries. `paths` maps the name of each to its path."""
     names = list(paths)
     if "t" in letters:
@@ -121,9 +125,11 @@ def _rows(inside: Inside, paths: Mapping[str, str], letters: str) -> list[str]:
     if "r" in letters:
         names.reverse()
     if "l" in letters:
-        return [line for name in names if (line := _long(inside, paths[name], name, letters))]
-    is_wide = inside.is_terminal and "TERM" in inside.environment and "1" not in letters
-    return in_columns(names) if is_wide else names
+        return [
+            line for name in names if (line := _format_long_row(inside, paths[name], name, letters))
+        ]
+    uses_columns = inside.is_terminal and "TERM" in inside.environment and "1" not in letters
+    return in_columns(names) if uses_columns else names
 
 
 def in_columns(names: list[str]) -> list[str]:
@@ -134,72 +140,76 @@ def in_columns(names: list[str]) -> list[str]:
     """
     width = max(map(len, names), default=0) + 2
     column_count = max(TERMINAL_WIDTH // width, 1)
-    count = -(-len(names) // column_count)  # rounds up
-    rows = (names[place::count] for place in range(count))
+    row_count = -(-len(names) // column_count)  # rounds up
+    rows = (names[index::row_count] for index in range(row_count))
     return ["".join(name.ljust(width) for name in row).rstrip() for row in rows]
 
 
-def _long(inside: Inside, path: str, name: str, letters: str) -> str:
+def _format_long_row(inside: Inside, path: str, name: str, letters: str) -> str:
     """Return the line of `ls -l`."""
     entry = entry_of(inside, path, follows="L" in letters)
     if entry is None:
         return ""
     link_count = 2 if entry.kind == "d" else 1
-    form = f"{text_of(entry.mode, entry.kind)}    {link_count}"
+    mode_and_links = f"{text_of(entry.mode, entry.kind)}    {link_count}"
     if not has_times(inside):
-        return f"{form} {_plain_owners(inside, path)} {entry.size_bytes:9} {name}"
+        return (
+            f"{mode_and_links} {_format_unserved_owners(inside, path)} {entry.size_bytes:9} {name}"
+        )
     user, group = (
         number if "n" in letters else name_of(inside, table, number) or number
         for table, number in ((USERS, entry.user), (GROUPS, entry.group))
     )
     size = short_size(entry.size_bytes) if "h" in letters else entry.size_bytes
-    when = as_date_form("%b %e %H:%M", written_ms(inside, path))
+    modified = as_date_form("%b %e %H:%M", written_ms(inside, path))
     arrow = f" -> {link_target(inside, path)}" if entry.kind == "l" else ""
-    return f"{form} {user:<8} {group:<8} {size:>9} {when} {name}{arrow}"
+    return f"{mode_and_links} {user:<8} {group:<8} {size:>9} {modified} {name}{arrow}"
 
 
-def _plain_owners(inside: Inside, path: str) -> str:
+def _format_unserved_owners(inside: Inside, path: str) -> str:
     """Return the user and group of a file in a cluster that is not served. The format must not
     change, because recorded runs contain it.
     """
     pod, container, _ = inside.site
     scope = spot_of(inside.site, inside.path(path)).place.scope
-    asked = security_of(pod, container) if scope in {"container", "pod"} else {}
-    fs_group = asked.get("fsGroup") if scope == "pod" else None
-    group = fs_group or asked.get("runAsGroup")
-    return f"{asked.get('runAsUser') or 'root':<8} {group or 'root':<8}"
+    security_context = security_of(pod, container) if scope in {"container", "pod"} else {}
+    fs_group = security_context.get("fsGroup") if scope == "pod" else None
+    group = fs_group or security_context.get("runAsGroup")
+    return f"{security_context.get('runAsUser') or 'root':<8} {group or 'root':<8}"
 
 
 # -- stat, find, du, readlink ----------------------------------------------------------------------
 
 
-def _stat(inside: Inside, words: list[str]) -> Output:
-    form, others = _format(words)
-    letters, paths = options(others)
+def _run_stat(inside: Inside, words: list[str]) -> Output:
+    template, other_words = _split_stat_format(words)
+    letters, paths = options(other_words)
     entries = ((path, entry_of(inside, path, follows="L" in letters)) for path in paths)
-    lines = [_described(inside, path, entry, form) for path, entry in entries if entry]
-    errors = _missing(inside, "stat: can't stat '{}'", "stat: cannot statx '{}'", paths)
-    unknown = [letter for letter in FIELD.findall(form) if letter not in "aAnsFugUG%"]
+    lines = [_format_stat(inside, path, entry, template) for path, entry in entries if entry]
+    errors = _report_missing_paths(
+        inside, "stat: can't stat '{}'", "stat: cannot statx '{}'", paths
+    )
+    unknown = [letter for letter in FIELD.findall(template) if letter not in "aAnsFugUG%"]
     notices = tuple(f'this simulation ignores %{letter} in "stat"' for letter in unknown)
     return printed(lines, errors)._replace(notices=notices)
 
 
-def _format(words: list[str]) -> tuple[str, list[str]]:
+def _split_stat_format(words: list[str]) -> tuple[str, list[str]]:
     """Return the format of `stat`, and the other words."""
-    form = ""
-    others = list[str]()
-    left = iter(words)
-    for word in left:
-        if found := re.fullmatch(r"-(L?)c(.*)", word, re.DOTALL):
-            form = found[2] or next(left, "")
-            if found[1]:
-                others.append("-L")
+    template = ""
+    other_words = list[str]()
+    remaining = iter(words)
+    for word in remaining:
+        if match := re.fullmatch(r"-(L?)c(.*)", word, re.DOTALL):
+            template = match[2] or next(remaining, "")
+            if match[1]:
+                other_words.append("-L")
         else:
-            others.append(word)
-    return form, others
+            other_words.append(word)
+    return template, other_words
 
 
-def _described(inside: Inside, path: str, entry: Entry, form: str) -> str:
+def _format_stat(inside: Inside, path: str, entry: Entry, template: str) -> str:
     fields = {
         "a": f"{entry.mode:o}",
         "A": text_of(entry.mode, entry.kind),
@@ -212,34 +222,39 @@ def _described(inside: Inside, path: str, entry: Entry, form: str) -> str:
         "G": name_of(inside, GROUPS, entry.group) or "UNKNOWN",
         "%": "%",
     }
-    usual = f"  File: %n\n  Size: %s\t%F\nAccess: ({entry.mode:04o}/%A)  Uid: (%u)   Gid: (%g)"
-    return FIELD.sub(lambda found: fields.get(found[1], found[0]), form or usual)
+    default_template = (
+        f"  File: %n\n  Size: %s\t%F\nAccess: ({entry.mode:04o}/%A)  Uid: (%u)   Gid: (%g)"
+    )
+    return FIELD.sub(lambda match: fields.get(match[1], match[0]), template or default_template)
 
 
-def _find(inside: Inside, words: list[str]) -> Output:
+def _run_find(inside: Inside, words: list[str]) -> Output:
     """List files. Only `-L`, `-maxdepth`, `-name`, `-type` and `!` are supported."""
-    plain = [word for word in words if word != "-L"]
-    places = list(takewhile(lambda word: not word.startswith(("-", "!", "(")), plain)) or ["."]
+    arguments = [word for word in words if word != "-L"]
+    roots = list(takewhile(lambda word: not word.startswith(("-", "!", "(")), arguments)) or ["."]
     depth = dict(pairwise(words)).get("-maxdepth", "")
-    most = min(int(depth[:9]), DEPTH) if depth.isdecimal() else DEPTH
+    max_depth = min(int(depth[:9]), DEPTH) if depth.isdecimal() else DEPTH
     lines = [
         path
-        for place in places
-        for path, entry in tree(inside, place, most, follows="-L" in words)
-        if all(_conditions(path, entry, words))
+        for root in roots
+        for path, entry in tree(inside, root, max_depth, follows="-L" in words)
+        if all(_evaluate_find_tests(path, entry, words))
     ]
-    return printed(lines, _missing(inside, "find: {}", "find: '{}'", places))
+    return printed(lines, _report_missing_paths(inside, "find: {}", "find: '{}'", roots))
 
 
-def _conditions(path: str, entry: Entry, words: list[str]) -> Iterator[bool]:
-    facts = {"-name": path.rstrip("/").rpartition("/")[2], "-type": entry.kind.replace("-", "f")}
-    for before, (option, value) in zip(["", *words], pairwise(words), strict=False):
-        if option in facts:
-            is_negated = before in {"!", "-not"}
-            yield fnmatchcase(facts[option], value) != is_negated
+def _evaluate_find_tests(path: str, entry: Entry, words: list[str]) -> Iterator[bool]:
+    attributes = {
+        "-name": path.rstrip("/").rpartition("/")[2],
+        "-type": entry.kind.replace("-", "f"),
+    }
+    for previous, (option, value) in zip(["", *words], pairwise(words), strict=False):
+        if option in attributes:
+            is_negated = previous in {"!", "-not"}
+            yield fnmatchcase(attributes[option], value) != is_negated
 
 
-def _kib(entry: Entry | None) -> int:
+def _disk_usage_kib(entry: Entry | None) -> int:
     """Return the disk space of an entry."""
     if entry is None or entry.kind == "l":
         return 0
@@ -247,18 +262,18 @@ def _kib(entry: Entry | None) -> int:
     return blocks * BLOCK_BYTES // 1024
 
 
-def _du(inside: Inside, words: list[str]) -> Output:
+def _run_du(inside: Inside, words: list[str]) -> Output:
     letters, paths = options(words)
     lines = []
-    for top in paths or ["."]:
-        for path, entry in reversed(list(tree(inside, top, 0 if "s" in letters else DEPTH))):
-            if path == top or entry.kind == "d":
-                kib = sum(_kib(inner) for _, inner in tree(inside, path))
+    for root in paths or ["."]:
+        for path, entry in reversed(list(tree(inside, root, 0 if "s" in letters else DEPTH))):
+            if path == root or entry.kind == "d":
+                kib = sum(_disk_usage_kib(child) for _, child in tree(inside, path))
                 lines.append(f"{short_size(1024 * kib) if 'h' in letters else kib}\t{path}")
-    return printed(lines, _missing(inside, "du: {}", "du: cannot access '{}'", paths))
+    return printed(lines, _report_missing_paths(inside, "du: {}", "du: cannot access '{}'", paths))
 
 
-def _readlink(inside: Inside, words: list[str]) -> Output:
+def _run_readlink(inside: Inside, words: list[str]) -> Output:
     letters, paths = options(words)
     if "f" in letters:
         return printed([real_path(inside, path) for path in paths], [])
@@ -267,11 +282,11 @@ def _readlink(inside: Inside, words: list[str]) -> Output:
 
 
 LISTING_TOOLS: Mapping[str, Callable[[Inside, list[str]], Output]] = {
-    "du": _du,
-    "find": _find,
-    "ls": _ls,
-    "readlink": _readlink,
-    "realpath": lambda inside, words: _readlink(inside, ["-f", *words]),
-    "stat": _stat,
+    "du": _run_du,
+    "find": _run_find,
+    "ls": _run_ls,
+    "readlink": _run_readlink,
+    "realpath": lambda inside, words: _run_readlink(inside, ["-f", *words]),
+    "stat": _run_stat,
 }
 """Name → the function that runs it."""

@@ -89,7 +89,7 @@ def read_configuration(text: str) -> tuple[Directive, ...]:
     >>> read_configuration("server { listen 8080; } # mine")
     ((('server',), ((('listen', '8080'), ()),)),)
     """
-    return tuple(_block(_tokenize(text)))
+    return tuple(_parse_block(_tokenize(text)))
 
 
 def _tokenize(text: str) -> Iterator[tuple[str, str]]:
@@ -97,20 +97,20 @@ def _tokenize(text: str) -> Iterator[tuple[str, str]]:
     for match in TOKEN.finditer(text):
         if not match[0].startswith("#"):
             double_quoted, single_quoted, sign, bare = match.groups()
-            yield sign or "", _unescape(double_quoted or single_quoted or bare or "")
+            yield sign or "", _unescape_word(double_quoted or single_quoted or bare or "")
 
 
-def _unescape(word: str) -> str:
-    return re.sub(r"\\(.)", lambda found: ESCAPES.get(found[1], found[0]), word)
+def _unescape_word(word: str) -> str:
+    return re.sub(r"\\(.)", lambda match: ESCAPES.get(match[1], match[0]), word)
 
 
-def _block(tokens: Iterator[tuple[str, str]]) -> Iterator[Directive]:
+def _parse_block(tokens: Iterator[tuple[str, str]]) -> Iterator[Directive]:
     words: tuple[str, ...] = ()
     for sign, word in tokens:
         if sign == "}":
             return
         if sign:
-            yield words, tuple(_block(tokens)) if sign == "{" else ()
+            yield words, tuple(_parse_block(tokens)) if sign == "{" else ()
             words = ()
         else:
             words = (*words, word)
@@ -118,23 +118,23 @@ def _block(tokens: Iterator[tuple[str, str]]) -> Iterator[Directive]:
 
 def sites(inside: Inside) -> tuple[Site, ...]:
     """Return the sites in the configuration of a container."""
-    main = tuple(_expanded(inside, read_configuration(inside.read(MAIN) or ""), (MAIN,)))
-    whole = next((block for words, block in main if words == ("http",)), ())
-    shared = tuple((words, block) for words, block in whole if words != ("server",))
+    main = tuple(_expand_includes(inside, read_configuration(inside.read(MAIN) or ""), (MAIN,)))
+    http_block = next((block for words, block in main if words == ("http",)), ())
+    shared = tuple((words, block) for words, block in http_block if words != ("server",))
     return tuple(
-        Site(tuple(_ports(block)) or (PORT,), (*shared, *block))
-        for words, block in whole
+        Site(tuple(_find_listen_ports(block)) or (PORT,), (*shared, *block))
+        for words, block in http_block
         if words == ("server",)
     )
 
 
-def _expanded(
+def _expand_includes(
     inside: Inside, block: tuple[Directive, ...], files: tuple[str, ...]
 ) -> Iterator[Directive]:
     """Replace each `include` with its directives. `files` are the files that are being read."""
     for words, inner in block:
         if words[:1] != ("include",):
-            yield words, tuple(_expanded(inside, inner, files)) if inner else ()
+            yield words, tuple(_expand_includes(inside, inner, files)) if inner else ()
             continue
         for path in included(inside, words[-1]):
             is_skipped = path == MIME_TYPES or path in files or len(files) > MOST_LEVELS
@@ -142,10 +142,10 @@ def _expanded(
             if text is None:
                 yield ("include", path), ()
             else:
-                yield from _expanded(inside, read_configuration(text), (*files, path))
+                yield from _expand_includes(inside, read_configuration(text), (*files, path))
 
 
-def _ports(block: tuple[Directive, ...]) -> Iterator[int]:
+def _find_listen_ports(block: tuple[Directive, ...]) -> Iterator[int]:
     for words, _ in block:
         if words[:1] == ("listen",) and len(words) > 1:
             port = words[1].rpartition(":")[2]
@@ -160,7 +160,7 @@ def ports(inside: Inside) -> tuple[int, ...]:
 def _listens_on(words: tuple[str, ...], port: int) -> bool:
     """Return whether these words are a `listen` directive for the port."""
     directive: Directive = (words, ())
-    return port in _ports((directive,))
+    return port in _find_listen_ports((directive,))
 
 
 def _parse_listen_host(words: tuple[str, ...]) -> str:
@@ -178,7 +178,9 @@ def is_private(inside: Inside, port: int) -> bool:
         for words, _ in site.directives
         if _listens_on(words, port)
     ]
-    is_default = port == PORT and any(not any(_ports(site.directives)) for site in sites(inside))
+    is_default = port == PORT and any(
+        not any(_find_listen_ports(site.directives)) for site in sites(inside)
+    )
     return (
         bool(hosts)
         and not is_default
@@ -194,7 +196,7 @@ def simplifications(inside: Inside, port: int) -> Iterator[str]:
     if len(listening) > 1:
         yield f"ignores server_name, and lets the first server block of nginx answer on port {port}"
     for site in listening[:1]:
-        if ignored := ", ".join(dict.fromkeys(_ignored(site.directives))):
+        if ignored := ", ".join(dict.fromkeys(_find_ignored_directives(site.directives))):
             yield f"ignores {ignored} in the configuration of nginx"
         if is_private(inside, port) and (("listen", f"[::]:{port}"), ()) in site.directives:
             yield "treats 127.0.0.1 and ::1 alike, although nginx listens with IPv6"
@@ -211,7 +213,7 @@ def has_tls(inside: Inside, port: int) -> bool:
     )
 
 
-def _ignored(block: tuple[Directive, ...]) -> Iterator[str]:
+def _find_ignored_directives(block: tuple[Directive, ...]) -> Iterator[str]:
     for words, inner in block:
         name = words[0] if words else "location"
         if name == "location" and {"~", "~*"}.intersection(words):
@@ -223,7 +225,7 @@ def _ignored(block: tuple[Directive, ...]) -> Iterator[str]:
             yield "variables"
         elif name == "upstream" and len(inner) > 1:
             yield "all but the first server of an upstream"
-        yield from _ignored(inner)
+        yield from _find_ignored_directives(inner)
 
 
 def answer(inside: Inside, request: HttpRequest, port: int) -> HttpResponse:
@@ -231,19 +233,19 @@ def answer(inside: Inside, request: HttpRequest, port: int) -> HttpResponse:
     site = next((site for site in sites(inside) if port in site.ports), Site())
     exchange = _Exchange(inside, request, site, port)
     response = exchange.respond()
-    head = (
-        ("Server", f"nginx/{_version(inside)}"),
+    common_headers = (
+        ("Server", f"nginx/{_server_version(inside)}"),
         ("Date", as_date_form("%a, %d %b %Y %H:%M:%S GMT", inside.now_ms)),
         ("Connection", "keep-alive"),
     )
     return response._replace(
         log=(*exchange.log_errors(response.log), *exchange.access_log(response)),
-        headers=(*head, *response.headers),
+        headers=(*common_headers, *response.headers),
         reason=REASONS.get(response.status, ""),
     )
 
 
-def _version(inside: Inside) -> str:
+def _server_version(inside: Inside) -> str:
     return nginx_version(inside.site.container.image)
 
 
@@ -265,17 +267,21 @@ def _worker_may_read(inside: Inside, path: str) -> bool:
     return bool(mode_of(inside.files, site, path, is_folder=False) >> shift & READ)
 
 
-def _location(outer: tuple[Directive, ...], path: str) -> tuple[tuple[Directive, ...], str]:
+def _match_location(outer: tuple[Directive, ...], path: str) -> tuple[tuple[Directive, ...], str]:
     """Return the directives of the location that matches best, and its path."""
     matching = [(words, block) for words, block in outer if _is_location_for(words, path)]
     if not matching:
         return (), ""
     words, block = max(matching, key=_rank_location)
-    nested, place = _location(block, path)
-    if not place:
+    nested, nested_path = _match_location(block, path)
+    if not nested_path:
         return block, words[-1]
-    inherited = (each for each in block if _directive_name(each) not in {"return", "proxy_pass"})
-    return (*inherited, *nested), place
+    inherited = (
+        directive
+        for directive in block
+        if _directive_name(directive) not in {"return", "proxy_pass"}
+    )
+    return (*inherited, *nested), nested_path
 
 
 def _is_location_for(words: tuple[str, ...], path: str) -> bool:
@@ -305,10 +311,12 @@ class _Exchange:
         self.port = port
         trailing_slash = "/" if request.path.endswith("/") else ""
         self.path = (normpath(request.path).rstrip("/") + trailing_slash) or "/"
-        block, self.location_path = _location(site.directives, self.path)
+        block, self.location_path = _match_location(site.directives, self.path)
         # A `return` in the server block runs before any location is chosen.
-        early = [each for each in site.directives if _directive_name(each) == "return"]
-        directives = (*site.directives, *block, *early[:1])
+        server_returns = [
+            directive for directive in site.directives if _directive_name(directive) == "return"
+        ]
+        directives = (*site.directives, *block, *server_returns[:1])
         self.settings = {words[0]: words[1:] for words, _ in directives if len(words) > 1}
         self.client = request.client.rpartition(":")[0]
         self.request_line = f"{request.method} {request.target} HTTP/1.1"
@@ -319,91 +327,97 @@ class _Exchange:
     def respond(self) -> HttpResponse:
         """Return the response. Its log holds only the cause of an error."""
         if "return" in self.settings:
-            return self._return(*self.settings["return"][:2])
+            return self._apply_return(*self.settings["return"][:2])
         if "proxy_pass" in self.settings:
-            return self._proxy(self.settings["proxy_pass"][0])
+            return self._proxy_request(self.settings["proxy_pass"][0])
         if self.request.method not in {"GET", "HEAD", "POST"}:
-            return self._page(405)
+            return self._build_status_page(405)
         path = absolute(self._first_argument("root", "html")).rstrip("/") + self.path
-        return self._index(path) if path.endswith("/") else self._file(path)
+        return self._serve_index(path) if path.endswith("/") else self._serve_file(path)
 
-    def _return(self, code: str, text: str | None = None) -> HttpResponse:
+    def _apply_return(self, code: str, text: str | None = None) -> HttpResponse:
         if not re.fullmatch(r"\d{1,3}", code):
-            return self._redirect(302, code)
+            return self._build_redirect(302, code)
         if text is None:
-            return self._page(NO_REPLY if int(code) == CLOSE else int(code))
+            return self._build_status_page(NO_REPLY if int(code) == CLOSE else int(code))
         if int(code) in REDIRECTS:
-            return self._redirect(int(code), text)
-        return HttpResponse(text, int(code), self._kind(self.path))
+            return self._build_redirect(int(code), text)
+        return HttpResponse(text, int(code), self._guess_content_type(self.path))
 
-    def _redirect(self, status: int, target: str) -> HttpResponse:
+    def _build_redirect(self, status: int, target: str) -> HttpResponse:
         if target.startswith("/"):  # nginx names its own port, not that of the Service
             port = "" if self.port == PORT else f":{self.port}"
             host = self.request.host.partition(":")[0] or self.inside.address
             target = f"http://{host}{port}{target}"
-        return self._page(status)._replace(headers=(("Location", target),))
+        return self._build_status_page(status)._replace(headers=(("Location", target),))
 
-    def _upstream(self, url: str) -> str:
+    def _build_upstream_url(self, url: str) -> str:
         """Return the URL to which `proxy_pass` sends the request."""
-        scheme, _, rest = url.partition("://")
-        host, slash, path = rest.partition("/")
-        group = dict(self.site.directives).get(("upstream", host), ())
-        host = next((words[1] for words, _ in group if words[1:] and words[0] == "server"), host)
+        scheme, _, host_and_path = url.partition("://")
+        host, slash, path = host_and_path.partition("/")
+        upstream = dict(self.site.directives).get(("upstream", host), ())
+        host = next((words[1] for words, _ in upstream if words[1:] and words[0] == "server"), host)
         target = self.request.target[len(self.location_path) :] if slash else self.request.target
         return f"{scheme}://{host}{slash}{path}{target}"
 
-    def _proxy(self, url: str) -> HttpResponse:
+    def _proxy_request(self, url: str) -> HttpResponse:
         if self.inside.fetch is None:  # probes are evaluated without a network
             if self.inside.tell is not None:
                 self.inside.tell(f'this simulation assumes that "{url}" answers a forwarded probe')
             return HttpResponse()
         request = self.request
-        words = ["curl", "-sik", "-X", request.method, self._upstream(url)]
+        words = ["curl", "-sik", "-X", request.method, self._build_upstream_url(url)]
         words += [f"-H{name}: {value}" for name, value in request.headers.items() if name != "host"]
         output = self.inside.fetch([*words, "--data-raw", request.body], "")
         if output.code and output.takes_ms:
             cause = "upstream timed out (110: Connection timed out)"
-            return self._page(504, f"{cause} while connecting to upstream")
+            return self._build_status_page(504, f"{cause} while connecting to upstream")
         if output.code:
             cause = "connect() failed (111: Connection refused)"
-            return self._page(502, f"{cause} while connecting to upstream")
+            return self._build_status_page(502, f"{cause} while connecting to upstream")
         head, _, body = output.text.partition("\n\n")
         headers = dict(re.findall(r"\n([\w-]+): (.*)", head))
-        moved = (("Location", headers["Location"]),) if "Location" in headers else ()
-        return HttpResponse(body, int(head.split()[1]), headers.get("Content-Type", HTML), moved)
+        location_header = (("Location", headers["Location"]),) if "Location" in headers else ()
+        return HttpResponse(
+            body, int(head.split()[1]), headers.get("Content-Type", HTML), location_header
+        )
 
-    def _index(self, folder: str) -> HttpResponse:
+    def _serve_index(self, folder: str) -> HttpResponse:
         paths = [folder + name for name in self.settings.get("index", ("index.html",))]
         for path in paths:
             if self.inside.content(path) is not None:
-                return self._file(path)
+                return self._serve_file(path)
         if self.inside.has_folder(folder) and self.inside.content(folder.rstrip("/")) is None:
-            return self._page(403, f'directory index of "{folder}" is forbidden')
-        return self._page(404, f'"{paths[0]}" is not found (2: No such file or directory)')
+            return self._build_status_page(403, f'directory index of "{folder}" is forbidden')
+        return self._build_status_page(
+            404, f'"{paths[0]}" is not found (2: No such file or directory)'
+        )
 
-    def _file(self, path: str) -> HttpResponse:
+    def _serve_file(self, path: str) -> HttpResponse:
         text = self.inside.content(path)
         if text is None and self.inside.has_folder(path):
-            return self._redirect(301, f"{self.path}/")
+            return self._build_redirect(301, f"{self.path}/")
         if text is None:
-            return self._page(404, f'open() "{path}" failed (2: No such file or directory)')
+            return self._build_status_page(
+                404, f'open() "{path}" failed (2: No such file or directory)'
+            )
         if not _worker_may_read(self.inside, path):
-            return self._page(403, f'open() "{path}" failed (13: Permission denied)')
+            return self._build_status_page(403, f'open() "{path}" failed (13: Permission denied)')
         if self.request.method == "POST":
-            return self._page(405)
-        return HttpResponse(text, 200, self._kind(path))
+            return self._build_status_page(405)
+        return HttpResponse(text, 200, self._guess_content_type(path))
 
-    def _kind(self, path: str) -> str:
+    def _guess_content_type(self, path: str) -> str:
         extension = path.rpartition(".")[2]
         return KINDS.get(extension, self._first_argument("default_type", "text/plain"))
 
-    def _page(self, status: int, *causes: str) -> HttpResponse:
+    def _build_status_page(self, status: int, *causes: str) -> HttpResponse:
         """Return the built-in page for a status."""
         reasons = STATUS if status in REDIRECTS else STATUS | REASONS
-        what = f"{status} {reasons.get(status, '')}".strip()
+        title = f"{status} {reasons.get(status, '')}".strip()
         page = (
-            f"<html>\n<head><title>{what}</title></head>\n<body>\n<center><h1>{what}</h1></center>\n"
-            f"<hr><center>nginx/{_version(self.inside)}</center>\n</body>\n</html>\n"
+            f"<html>\n<head><title>{title}</title></head>\n<body>\n<center><h1>{title}</h1></center>\n"
+            f"<hr><center>nginx/{_server_version(self.inside)}</center>\n</body>\n</html>\n"
         )
         return HttpResponse(page if status >= min(REDIRECTS) else "", status, HTML, log=causes)
 
@@ -444,9 +458,9 @@ def rejected_configuration(inside: Inside) -> tuple[str, ...]:
     container = inside.site.container
     if not any(mount.mount_path.startswith("/etc/nginx") for mount in container.volume_mounts):
         return ()
-    is_usual = command_line(container) == ENTRYPOINTS["nginx"].arguments
+    has_default_command = command_line(container) == ENTRYPOINTS["nginx"].arguments
     is_modeled = MAIN in image_files(container) and not is_rebuilt(container.image)
-    if not is_usual or not is_modeled or inside.names(TEMPLATES):
+    if not has_default_command or not is_modeled or inside.names(TEMPLATES):
         return ()
     problem = Check(inside).problem
     return (f"%Y/%m/%d %T [emerg] 1#1: {problem}", f"nginx: [emerg] {problem}") if problem else ()
@@ -455,7 +469,7 @@ def rejected_configuration(inside: Inside) -> tuple[str, ...]:
 def command(inside: Inside, words: list[str]) -> Output | None:
     """Run `nginx -v`, `nginx -t` or `nginx -s reload`. Return None for the server itself."""
     if "-v" in words or "-V" in words:
-        return Output(error=f"nginx version: nginx/{_version(inside)}\n")
+        return Output(error=f"nginx version: nginx/{_server_version(inside)}\n")
     is_test = "-t" in words
     if not is_test and words != ["-s", "reload"]:
         return None

@@ -73,24 +73,24 @@ def included(inside: Inside, pattern: str) -> list[str]:
     folder, _, name = absolute(pattern).rpartition("/")
     if "*" not in name:
         return [absolute(pattern)]
-    visible = (each for each in sorted(inside.names(folder)) if not each.startswith("."))
-    return [f"{folder}/{each}" for each in visible if fnmatchcase(each, name)]
+    visible = (entry for entry in sorted(inside.names(folder)) if not entry.startswith("."))
+    return [f"{folder}/{entry}" for entry in visible if fnmatchcase(entry, name)]
 
 
-def _statements(text: str) -> Iterator[tuple[list[str], str, int]]:
+def _split_statements(text: str) -> Iterator[tuple[list[str], str, int]]:
     """Yield the words before each sign, the sign, and its line. The last sign is empty."""
     words: list[str] = []
-    for found in TOKEN.finditer(text):
-        double_quoted, single_quoted, sign, bare = found.groups()
+    for match in TOKEN.finditer(text):
+        double_quoted, single_quoted, sign, bare = match.groups()
         if sign:
-            yield words, sign, text.count("\n", 0, found.start()) + 1
+            yield words, sign, text.count("\n", 0, match.start()) + 1
             words = []
-        elif not found[0].startswith("#"):
+        elif not match[0].startswith("#"):
             words.append(double_quoted or single_quoted or bare or "")
     yield words, "", text.count("\n") + 1
 
 
-def _syntax_problem(words: list[str], sign: str, *, is_in_block: bool) -> str:
+def _find_syntax_problem(words: list[str], sign: str, *, is_in_block: bool) -> str:
     if not sign and words:
         return 'unexpected end of file, expecting ";" or "}"'
     if not sign:
@@ -99,7 +99,7 @@ def _syntax_problem(words: list[str], sign: str, *, is_in_block: bool) -> str:
     return "" if is_expected else f'unexpected "{sign}"'
 
 
-def _directive_problem(words: list[str], sign: str, context: str) -> str:
+def _find_directive_problem(words: list[str], sign: str, context: str) -> str:
     name, *values = words
     is_block = name in BLOCKS and context != "upstream"
     if context not in RULES[name].contexts and name != "include":
@@ -107,8 +107,8 @@ def _directive_problem(words: list[str], sign: str, context: str) -> str:
     if is_block != (sign == "{"):
         fault = 'has no opening "{"' if is_block else 'is not terminated by ";"'
         return f'directive "{name}" {fault}'
-    most = 0 if name == "server" and is_block else RULES[name].most
-    if not min(most, 1) <= len(values) <= most:
+    max_arguments = 0 if name == "server" and is_block else RULES[name].most
+    if not min(max_arguments, 1) <= len(values) <= max_arguments:
         return f'invalid number of arguments in "{name}" directive'
     # Without its semicolon, `listen` takes the next directive for a parameter.
     if name == "listen" and (swallowed := [word for word in values[1:] if word in RULES]):
@@ -118,7 +118,7 @@ def _directive_problem(words: list[str], sign: str, context: str) -> str:
     return ""
 
 
-def _repetition(words: list[str], earlier: list[list[str]]) -> str:
+def _find_duplicate(words: list[str], earlier: list[list[str]]) -> str:
     if words[0] in ONCE and any(other[0] == words[0] for other in earlier):
         return f'"{words[0]}" directive is duplicate'
     if words[0] == "location" and words in earlier and words[1][:1] not in "~@":
@@ -135,58 +135,67 @@ class Check:
         """The directives and files about which nothing is known."""
         self._seen: list[tuple[list[str], str]] = []
         """The words of each checked directive, and its position for an error message."""
-        self.problem = next(filter(None, self._problems()), "")
+        self.problem = next(filter(None, self._run_checks()), "")
         """The first mistake, or an empty string."""
 
-    def _problems(self) -> Iterator[str]:
+    def _run_checks(self) -> Iterator[str]:
         """Yield the result of each test. Each test relies on the success of the earlier ones."""
-        yield from self._file(MAIN, "main", ())
+        yield from self._check_file(MAIN, "main", ())
         upstreams = {words[1] for words, _ in self._seen if words[0] == "upstream"}
-        for words, where in self._seen:
-            found = re.match(r"(?:proxy_pass https?://|server )([\w.-]+)[^$]*$", " ".join(words))
-            is_name = found is not None and found[1] not in {*upstreams, "unix"}
-            if found and is_name and "resolve" not in words and not self._resolves(found[1]):
-                host = words[1] if words[0] == "server" else found[1]
-                yield f'host not found in upstream "{host}"{where}'
+        for words, position in self._seen:
+            match = re.match(r"(?:proxy_pass https?://|server )([\w.-]+)[^$]*$", " ".join(words))
+            is_host_name = match is not None and match[1] not in {*upstreams, "unix"}
+            if (
+                match
+                and is_host_name
+                and "resolve" not in words
+                and not self._can_resolve(match[1])
+            ):
+                host = words[1] if words[0] == "server" else match[1]
+                yield f'host not found in upstream "{host}"{position}'
         if not any(words == ["events"] for words, _ in self._seen):
             yield 'no "events" section in configuration'
 
-    def _resolves(self, host: str) -> bool:
+    def _can_resolve(self, host: str) -> bool:
         is_local = host in (self.inside.read("/etc/hosts") or "").split()
         if is_local or host.replace(".", "").isdecimal() or self.inside.fetch is None:
             return True
         return " A " in self.inside.fetch(["dig", host, "A"], "").text
 
-    def _file(self, path: str, context: str, includes: tuple[str, ...]) -> Iterator[str]:
+    def _check_file(self, path: str, context: str, includes: tuple[str, ...]) -> Iterator[str]:
         """Check one file. `includes` has the positions of the `include`s that led to it."""
         text = self.inside.content(path)
         has_cycle = len(set(includes)) != len(includes)
         if text is not None and not has_cycle and len(includes) < MOST_LEVELS:
-            yield from self._text(text, path, context, includes)
+            yield from self._check_text(text, path, context, includes)
         elif text is None and spot_of(self.inside.site, path).volume is not None:
             yield f'open() "{path}" failed (2: No such file or directory){"".join(includes[-1:])}'
         elif path != MIME_TYPES:
             self.unchecked.append(path)
 
-    def _text(self, text: str, path: str, context: str, includes: tuple[str, ...]) -> Iterator[str]:
+    def _check_text(
+        self, text: str, path: str, context: str, includes: tuple[str, ...]
+    ) -> Iterator[str]:
         # For each open block: its name, and its directives so far.
         blocks: list[tuple[str, list[list[str]]]] = [(context, [])]
-        for words, sign, line in _statements(text):
-            where = f" in {path}:{line}"
+        for words, sign, line in _split_statements(text):
+            position = f" in {path}:{line}"
             context, earlier = blocks[-1]
             is_known = bool(context and words) and words[0] in RULES
-            problem = _syntax_problem(words, sign, is_in_block=len(blocks) > 1)
+            problem = _find_syntax_problem(words, sign, is_in_block=len(blocks) > 1)
             if is_known and not problem:
-                problem = _directive_problem(words, sign, context) or _repetition(words, earlier)
+                problem = _find_directive_problem(words, sign, context) or _find_duplicate(
+                    words, earlier
+                )
                 earlier.append(words)
-                self._seen.append((words, where))
+                self._seen.append((words, position))
             elif context and path != MIME_TYPES:
                 self.unchecked += words[:1]
-            yield problem + where if problem else ""
+            yield problem + position if problem else ""
             if sign == "{":  # the block of an unknown directive has rules of its own
                 blocks.append((words[0] if is_known else "", []))
             elif sign == "}":
                 blocks.pop()
             elif is_known and words[0] == "include":
-                for other in included(self.inside, words[1]):
-                    yield from self._file(other, context, (*includes, where))
+                for included_path in included(self.inside, words[1]):
+                    yield from self._check_file(included_path, context, (*includes, position))

@@ -88,19 +88,19 @@ def tell_differences(
     redirected = [path for sign, path in redirections if path and not sign.startswith("<<")]
     written = [path for sign, path in redirections if path and ">" in sign]
     command_notices = (
-        *_about_program(command, output, inside.site.container),
-        *_about_processes(command, output, inside),
-        *_about_lookup(command, output, inside),
-        *_about_options(command),
+        *_warn_about_program(command, output, inside.site.container),
+        *_warn_about_processes(command, output, inside),
+        *_warn_about_lookup(command, output, inside),
+        *_warn_about_options(command),
     )
     all_paths = [*paths, *redirected]
     file_notices = (
-        *_about_missing_files(command[0], paths, output, inside),
-        *_about_copies(command, inside),
-        *_about_node_folders(all_paths, inside),
-        *_about_claims(all_paths, inside),
-        *_about_modes(command, inside),
-        *_about_writing(command, paths, written, inside),
+        *_warn_about_missing_files(command[0], paths, output, inside),
+        *_warn_about_copies(command, inside),
+        *_warn_about_node_folders(all_paths, inside),
+        *_warn_about_claims(all_paths, inside),
+        *_warn_about_modes(command, inside),
+        *_warn_about_writing(command, paths, written, inside),
     )
     for notice in (*output.notices, *command_notices, *file_notices):
         inside.tell(notice)
@@ -124,7 +124,7 @@ def script_guesses(container: Container) -> Iterator[str]:
             )
 
 
-def _about_program(words: list[str], output: Output, container: Container) -> Iterator[str]:
+def _warn_about_program(words: list[str], output: Output, container: Container) -> Iterator[str]:
     name = words[0].rpartition("/")[2]
     image = container.image
     if name in SIMPLIFIED:
@@ -136,7 +136,7 @@ def _about_program(words: list[str], output: Output, container: Container) -> It
         yield f'this simulation does not have "{name}", but the real image "{image}" may have it'
 
 
-def _about_processes(words: list[str], output: Output, inside: Inside) -> Iterator[str]:
+def _warn_about_processes(words: list[str], output: Output, inside: Inside) -> Iterator[str]:
     pod, container, _ = inside.site
     if words[0] == "ps" and pod.spec.document().get("hostPID"):
         yield "this simulation does not show the processes of the node, although hostPID is set"
@@ -150,8 +150,8 @@ def _about_processes(words: list[str], output: Output, inside: Inside) -> Iterat
             )
         if not set("".join(words[1:])) <= set("-Aaefuwx"):
             yield 'this simulation ignores the options of "ps"'
-        listed = (container, *(site.container for site in inside.neighbours.values()))
-        for image in dict.fromkeys(spec.image for spec in listed if not process_title(spec)):
+        containers = (container, *(site.container for site in inside.neighbours.values()))
+        for image in dict.fromkeys(spec.image for spec in containers if not process_title(spec)):
             yield f'this simulation does not know the processes of "{image}", and shows its name'
     if words[0] == "hostname" and options(words[1:])[1]:
         yield "this simulation does not change the hostname; a real container needs SYS_ADMIN"
@@ -159,7 +159,7 @@ def _about_processes(words: list[str], output: Output, inside: Inside) -> Iterat
         yield "this simulation ends process 1; a real one ignores signals that it does not handle"
 
 
-def _about_lookup(words: list[str], output: Output, inside: Inside) -> Iterator[str]:
+def _warn_about_lookup(words: list[str], output: Output, inside: Inside) -> Iterator[str]:
     """Yield a notice if `nslookup` has found a name only with the help of a search domain."""
     if words[0].rpartition("/")[2] != "nslookup" or output.code or inside.fetch is None:
         return
@@ -172,12 +172,12 @@ def _about_lookup(words: list[str], output: Output, inside: Inside) -> Iterator[
         return
     if not inside.fetch(["nslookup", f"{name}."], "").code:  # the name is complete as it is
         return
-    real = "also prints NXDOMAIN for the other search domains, and may exit with 1"
+    real_behavior = "also prints NXDOMAIN for the other search domains, and may exit with 1"
     if "." in name:
-        real = "applies no search domains to a name with a dot, and fails with NXDOMAIN"
+        real_behavior = "applies no search domains to a name with a dot, and fails with NXDOMAIN"
     yield (
         f'this simulation finds "{name}" as busybox:1.28 does; without the full name, nslookup in'
-        f' the real "{image}" {real}'
+        f' the real "{image}" {real_behavior}'
     )
 
 
@@ -188,10 +188,10 @@ def _has_new_nslookup(image: str) -> bool:
     [False, True, True]
     """
     version = re.search(r":(\d+)\.(\d+)", image.rpartition("/")[2])
-    first = NEW_NSLOOKUP.get(short_name(image))
-    if version is None or first is None:
+    first_version = NEW_NSLOOKUP.get(short_name(image))
+    if version is None or first_version is None:
         return system_of(image) in NEW_NSLOOKUP
-    return (int(version[1]), int(version[2])) >= first
+    return (int(version[1]), int(version[2])) >= first_version
 
 
 def is_absent(container: Container, program: str) -> bool:
@@ -206,7 +206,7 @@ def is_absent(container: Container, program: str) -> bool:
     return program in ABSENT[system_of(container.image)] and program not in ADDED.get(name, ())
 
 
-def _about_options(words: list[str]) -> Iterator[str]:
+def _warn_about_options(words: list[str]) -> Iterator[str]:
     name = words[0].rpartition("/")[2]
     if ignored := ", ".join(ignored_options(words)):
         yield f'this simulation ignores {ignored} in "{name}"'
@@ -214,24 +214,24 @@ def _about_options(words: list[str]) -> Iterator[str]:
         yield f'this simulation requests only the first URL of "{name}"'
 
 
-def _about_missing_files(
+def _warn_about_missing_files(
     program: str, paths: list[str], output: Output, inside: Inside
 ) -> Iterator[str]:
     """Yield a notice if a command lists a folder of the image or the node, or misses a file there.
     Unknown images have their own notices.
     """
-    is_missed = "no such file" in output.error.lower()
+    reports_missing_file = "no such file" in output.error.lower()
     for word in paths:
         is_listed = program in {"find", "ls"} and inside.content(word) is None
         is_skipped = program == "chown" and entry_of(inside, word) is None
-        if not (is_listed or is_skipped or (is_missed and word in output.error)):
+        if not (is_listed or is_skipped or (reports_missing_file and word in output.error)):
             continue
         path = inside.path(word)
-        spot = spot_of(inside.site, path)
+        location = spot_of(inside.site, path)
         image = inside.site.container.image
-        if spot.place.scope == "node":
+        if location.place.scope == "node":
             yield f'this simulation models few files; a real node may have more at "{path}"'
-        elif spot.volume is None and knows_image(image) and _is_partly_known(f"{path}/"):
+        elif location.volume is None and knows_image(image) and _is_partly_known(f"{path}/"):
             yield f'this simulation models few files; the real "{image}" may have more at "{path}"'
 
 
@@ -239,7 +239,7 @@ def _is_partly_known(folder: str) -> bool:
     return folder.startswith(PARTLY_KNOWN) and not folder.startswith(TOKEN_FOLDERS)
 
 
-def _about_copies(words: list[str], inside: Inside) -> Iterator[str]:
+def _warn_about_copies(words: list[str], inside: Inside) -> Iterator[str]:
     """Yield a notice if `cp` copies a folder that has more files in the real image."""
     image = inside.site.container.image
     if words[0].rpartition("/")[2] != "cp":
@@ -253,7 +253,7 @@ def _about_copies(words: list[str], inside: Inside) -> Iterator[str]:
             return
 
 
-def _about_writing(
+def _warn_about_writing(
     words: list[str], paths: list[str], written: list[str], inside: Inside
 ) -> Iterator[str]:
     """Yield notices about the files that a command edits, and those to which its output goes."""
@@ -263,7 +263,7 @@ def _about_writing(
         yield "this simulation applies the configuration of nginx at once, without a reload"
 
 
-def _about_claims(paths: list[str], inside: Inside) -> Iterator[str]:
+def _warn_about_claims(paths: list[str], inside: Inside) -> Iterator[str]:
     """Yield a notice for each volume whose files would stay on one node in a real cluster."""
     places = (spot_of(inside.site, inside.path(path)).place for path in paths)
     for claim in dict.fromkeys(place.owner for place in places if place.scope == "claim"):
@@ -275,29 +275,29 @@ def _about_claims(paths: list[str], inside: Inside) -> Iterator[str]:
             )
 
 
-def _about_node_folders(paths: list[str], inside: Inside) -> Iterator[str]:
+def _warn_about_node_folders(paths: list[str], inside: Inside) -> Iterator[str]:
     """Yield a notice for each volume whose `hostPath` overlaps with that of another volume."""
     files = inside.files
     for place in dict.fromkeys(spot_of(inside.site, inside.path(path)).place for path in paths):
-        own = files.node_folder(place)
-        if not own:
+        host_path = files.node_folder(place)
+        if not host_path:
             continue
         for other in files.places():
             is_elsewhere = other.scope == "node" and other.owner != inside.site.pod.spec.node_name
-            folder = "" if other == place or is_elsewhere else files.node_folder(other)
-            outer, inner = sorted(f"{each.rstrip('/')}/" for each in (own, folder))
-            if folder and inner.startswith(outer):
+            other_path = "" if other == place or is_elsewhere else files.node_folder(other)
+            outer, inner = sorted(f"{path.rstrip('/')}/" for path in (host_path, other_path))
+            if other_path and inner.startswith(outer):
                 yield (
-                    f'this simulation keeps the volumes with the hostPaths "{own}" and "{folder}"'
+                    f'this simulation keeps the volumes with the hostPaths "{host_path}" and "{other_path}"'
                     " apart; on a real node, they share files"
                 )
 
 
-def _about_modes(words: list[str], inside: Inside) -> Iterator[str]:
+def _warn_about_modes(words: list[str], inside: Inside) -> Iterator[str]:
     if words[0] in {"[", "[[", "test"}:
-        for sign, word in pairwise(words):
-            is_guess = sign in {"-L", "-h", "-x"} and inside.may_have(word)
-            if is_guess or sign in MODE_TESTS:
+        for operator, word in pairwise(words):
+            is_guess = operator in {"-L", "-h", "-x"} and inside.may_have(word)
+            if is_guess or operator in MODE_TESTS:
                 yield f'{UNCHECKED} or links in "{words[0]}", only whether the file exists'
     path = inside.path(words[0])
     is_script = "/" in words[0] and inside.read(path) is not None

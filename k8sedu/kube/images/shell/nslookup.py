@@ -26,7 +26,7 @@ def nslookup(words: list[str], inside: Inside) -> Output | None:
     image = inside.site.container.image
     if words[0] != "nslookup" or inside.fetch is None or not inside.is_served:
         return None
-    kind = next((found[1].upper() for word in words if (found := TYPE.fullmatch(word))), "A")
+    kind = next((match[1].upper() for word in words if (match := TYPE.fullmatch(word))), "A")
     names = [word for word in words[1:] if not TYPE.fullmatch(word)]
     if OLD_IMAGE.search(image) or len(names) != 1 or re.fullmatch(r"[\d.]+|-.*", names[0]):
         return None
@@ -34,9 +34,11 @@ def nslookup(words: list[str], inside: Inside) -> Output | None:
     if output.code:
         return Output(";; connection timed out; no servers could be reached\n", code=1)
     is_busybox = system_of(image) in {"alpine", "busybox"}
-    head = _server(inside, ":" if is_busybox else "#")
+    head = _format_server(inside, ":" if is_busybox else "#")
     if output.text:
-        records = (_record(line, "" if is_busybox else ".") for line in output.text.splitlines())
+        records = (
+            _format_record(line, "" if is_busybox else ".") for line in output.text.splitlines()
+        )
         return output._replace(text=f"{head}{''.join(records)}\n")
     if inside.fetch(["dig", names[0], ""], "").text:
         return Output(f"{head}*** Can't find {names[0]}: No answer\n\n")
@@ -46,16 +48,16 @@ def nslookup(words: list[str], inside: Inside) -> Output | None:
 
 def nameserver(inside: Inside) -> str:
     """Return the first name server of a container."""
-    found = re.search(r"nameserver (\S+)", inside.read("/etc/resolv.conf") or "")
-    return found[1] if found else CLUSTER_DNS
+    match = re.search(r"nameserver (\S+)", inside.read("/etc/resolv.conf") or "")
+    return match[1] if match else CLUSTER_DNS
 
 
-def _server(inside: Inside, sign: str) -> str:
+def _format_server(inside: Inside, port_separator: str) -> str:
     address = nameserver(inside)
-    return f"Server:\t\t{address}\nAddress:\t{address}{sign}53\n\n"
+    return f"Server:\t\t{address}\nAddress:\t{address}{port_separator}53\n\n"
 
 
-def _record(line: str, dot: str) -> str:
+def _format_record(line: str, dot: str) -> str:
     name, kind, value = line.split(" ", 2)
     if kind in FORMS:
         return f"{FORMS[kind].format(name, value.rstrip('.'))}{dot}\n"

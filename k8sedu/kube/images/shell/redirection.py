@@ -54,24 +54,28 @@ def send(said: Output, files: Iterable[tuple[str, str]], inside: Inside) -> Outp
     Raises:
         ReadOnlyError: a file is in a read-only volume.
     """
-    to = {"1": OUT, "2": ERROR}
+    targets = {"1": OUT, "2": ERROR}
     for sign, path in files:
-        which = _parse_descriptors(sign)
+        descriptors = _parse_descriptors(sign)
         if ">&" in sign:
-            to[which] = to[sign[-1]]
+            targets[descriptors] = targets[sign[-1]]
         elif sign[0] != "<":
-            to.update(dict.fromkeys(which, DEVICES.get(path, path)))
+            targets.update(dict.fromkeys(descriptors, DEVICES.get(path, path)))
             write(inside, path, "", appends=">>" in sign)
-    kept = {OUT: "", ERROR: "", NOWHERE: ""}
-    is_shown = to["2"] == ERROR
-    moved = "" if is_shown else said.preface
-    for place, text in ((to["2"], moved), (to["1"], said.text), (to["2"], said.error)):
-        if place in kept:
-            kept[place] += text
+    streams = {OUT: "", ERROR: "", NOWHERE: ""}
+    keeps_stderr = targets["2"] == ERROR
+    redirected_preface = "" if keeps_stderr else said.preface
+    for target, text in (
+        (targets["2"], redirected_preface),
+        (targets["1"], said.text),
+        (targets["2"], said.error),
+    ):
+        if target in streams:
+            streams[target] += text
         else:
-            write(inside, place, text, appends=True)
+            write(inside, target, text, appends=True)
     return said._replace(
-        text=kept[OUT], error=kept[ERROR], preface=said.preface if is_shown else ""
+        text=streams[OUT], error=streams[ERROR], preface=said.preface if keeps_stderr else ""
     )
 
 
@@ -112,12 +116,14 @@ def page_file(words: list[str]) -> str:
     """
     if "--spider" in words:
         return ""
-    sign = {"wget": "O", "curl": "o"}.get(words[0], "")
-    if not sign:
+    output_letter = {"wget": "O", "curl": "o"}.get(words[0], "")
+    if not output_letter:
         return ""
-    for word, after in zip(words[1:], [*words[2:], ""], strict=False):
-        if match := re.fullmatch(rf"-\w*{sign}(.*)|--output(?:-document)?(?:=(.*))?", word):
-            return (match[1] or match[2] or after).removeprefix("-")
+    for word, next_word in zip(words[1:], [*words[2:], ""], strict=False):
+        if match := re.fullmatch(
+            rf"-\w*{output_letter}(.*)|--output(?:-document)?(?:=(.*))?", word
+        ):
+            return (match[1] or match[2] or next_word).removeprefix("-")
     uses_remote_name = words[0] == "wget" or re.search(r" -\w*O", " ".join(words))
     if uses_remote_name and (call := read_call(words)):
         return call.request.path.rpartition("/")[2] or "index.html"
@@ -148,19 +154,19 @@ def write(inside: Inside, path: str, text: str, *, appends: bool) -> None:
             name = inside.site.container.name
             raise FolderError(f"{name} writes to the folder {path}", path=inside.path(path))
         check_write(inside, path)
-        before = (inside.read(path) or "") if appends else ""
+        existing = (inside.read(path) or "") if appends else ""
         # A file that a user sends in one piece stays whole, and so does what they add to it.
-        is_sent = max(len(before), len(text)) > MOST_BYTES
-        most = EXEC_INPUT.most * MIB if is_sent else MOST_BYTES
-        inside.files.write(inside.site, inside.path(path), (before + text)[-most:])
+        is_upload = max(len(existing), len(text)) > MOST_BYTES
+        max_bytes = EXEC_INPUT.most * MIB if is_upload else MOST_BYTES
+        inside.files.write(inside.site, inside.path(path), (existing + text)[-max_bytes:])
 
 
 def fetched(words: list[str], inside: Inside) -> Output:
     """Send a request to another program. Return the response, or write it to a file if the
     arguments request this.
     """
-    own = wrong_authority(words, inside) or nslookup(words, inside)
-    output = own or (
+    local_result = wrong_authority(words, inside) or nslookup(words, inside)
+    output = local_result or (
         inside.fetch(words, inside.given)
         if inside.fetch is not None
         else Output(error=f"{words[0]}: bad address '{words[-1]}'\n", code=1)
@@ -170,10 +176,10 @@ def fetched(words: list[str], inside: Inside) -> Output:
     if path and not output.code:
         if _keeps_old_page(words, inside):
             return not_saved(words[0], output, path, "File exists")
-        page, _, rest = output.text.partition(END_OF_PAGE)
+        page, _, trailer = output.text.partition(END_OF_PAGE)
         try:
             write(inside, path, page, appends=False)
         except ReadOnlyError as error:
             return not_saved(words[0], output, path, error.why)
-        output = output._replace(text=rest)
+        output = output._replace(text=trailer)
     return output

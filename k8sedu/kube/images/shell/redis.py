@@ -67,23 +67,23 @@ class WrongTypeError(K8sEduError, TypeError):
     """Raised when a command for lists is applied to a string."""
 
 
-def _data(inside: Inside) -> Data:
+def _load_data(inside: Inside) -> Data:
     data: Data = json.loads(inside.read(MEMORY) or "{}")
     return data
 
 
-def _configuration(inside: Inside, words: tuple[str, ...]) -> dict[str, str]:
+def _read_settings(inside: Inside, words: tuple[str, ...]) -> dict[str, str]:
     """Return the settings in the configuration file and the arguments of the server."""
     file = next((word for word in words[1:] if word.endswith(".conf")), "")
     lines = [line.split(None, 1) for line in (inside.read(file) or "").splitlines()] if file else []
     options = list(words)
     lines += [
-        [word[2:], after]
-        for word, after in zip(options, [*options[1:], ""], strict=True)
+        [word[2:], next_word]
+        for word, next_word in zip(options, [*options[1:], ""], strict=True)
         if word.startswith("--")
     ]
-    given = {line[0]: line[1].strip('" ') for line in lines if len(line) > 1 and line[0] != "#"}
-    return DEFAULTS | {name: _bytes(value) for name, value in given.items()}
+    settings = {line[0]: line[1].strip('" ') for line in lines if len(line) > 1 and line[0] != "#"}
+    return DEFAULTS | {name: _expand_size_unit(value) for name, value in settings.items()}
 
 
 def is_server(words: tuple[str, ...]) -> bool:
@@ -93,62 +93,62 @@ def is_server(words: tuple[str, ...]) -> bool:
 
 def simplifications(inside: Inside, server: tuple[str, ...]) -> list[str]:
     """Return a sentence without its subject for each important setting that has no effect."""
-    settings = _configuration(inside, server) if is_server(server) else {}
+    settings = _read_settings(inside, server) if is_server(server) else {}
     return [sentence for name, sentence in IGNORED.items() if settings.get(name)]
 
 
-def _bytes(value: str) -> str:
+def _expand_size_unit(value: str) -> str:
     number = value.lower().rstrip("bkmg")
     unit = UNITS.get(value.lower()[len(number) :], 0)
     return str(int(number) * unit) if unit and number.isdecimal() else value
 
 
-def _get(data: Data, words: list[str]) -> Reply:
+def _get_string(data: Data, words: list[str]) -> Reply:
     value = data.get(words[0])
     if value is not None and not isinstance(value, str):
         return Problem("WRONGTYPE Operation against a key holding the wrong kind of value")
     return value
 
 
-def _set(data: Data, words: list[str]) -> Reply:
+def _set_string(data: Data, words: list[str]) -> Reply:
     data[words[0]] = words[1]
     return Simple("OK")
 
 
-def _append(data: Data, words: list[str]) -> Reply:
+def _append_string(data: Data, words: list[str]) -> Reply:
     data[words[0]] = data.get(words[0], "") + words[1]
     return len(data[words[0]])
 
 
-def _list(data: Data, key: str) -> list[str]:
+def _get_list(data: Data, key: str) -> list[str]:
     items = data.get(key, [])
     if not isinstance(items, list):
         raise WrongTypeError(key)
     return items
 
 
-def _delete(data: Data, words: list[str]) -> Reply:
+def _delete_keys(data: Data, words: list[str]) -> Reply:
     return sum(data.pop(word, None) is not None for word in words)
 
 
-def _add(data: Data, words: list[str]) -> Reply:
+def _increment_counter(data: Data, words: list[str]) -> Reply:
     value = str(data.get(words[0], "0"))
-    by = words[1] if len(words) > 1 else "1"
-    if not value.lstrip("-").isdecimal() or not by.lstrip("-").isdecimal():
+    increment = words[1] if len(words) > 1 else "1"
+    if not value.lstrip("-").isdecimal() or not increment.lstrip("-").isdecimal():
         return Problem("ERR value is not an integer or out of range")
-    data[words[0]] = str(int(value) + int(by))
+    data[words[0]] = str(int(value) + int(increment))
     return int(data[words[0]])
 
 
-def _push(data: Data, words: list[str], *, at_end: bool) -> Reply:
+def _push_items(data: Data, words: list[str], *, at_end: bool) -> Reply:
     items = data.setdefault(words[0], [])
     for word in words[1:]:
         items.insert(len(items) if at_end else 0, word)
     return len(items)
 
 
-def _pop(data: Data, words: list[str], *, at_end: bool) -> Reply:
-    items = _list(data, words[0])
+def _pop_item(data: Data, words: list[str], *, at_end: bool) -> Reply:
+    items = _get_list(data, words[0])
     if len(items) == 1:  # Redis keeps no empty lists
         del data[words[0]]
     if not items:
@@ -156,38 +156,38 @@ def _pop(data: Data, words: list[str], *, at_end: bool) -> Reply:
     return items.pop(-1 if at_end else 0)
 
 
-def _range(data: Data, words: list[str]) -> Reply:
+def _slice_list(data: Data, words: list[str]) -> Reply:
     first = int(words[1])
     last = int(words[2])
-    items = _list(data, words[0])
+    items = _get_list(data, words[0])
     return items[first : len(items) if last == -1 else last + 1]
 
 
-def _flush(data: Data, _: list[str]) -> Reply:
+def _flush_all(data: Data, _: list[str]) -> Reply:
     data.clear()
     return Simple("OK")
 
 
 COMMANDS: Mapping[str, tuple[int, Callable[[Data, list[str]], Reply]]] = {
-    "append": (2, _append),
+    "append": (2, _append_string),
     "auth": (1, lambda *_: Simple("OK")),
     "dbsize": (0, lambda data, _: len(data)),
-    "del": (1, _delete),
+    "del": (1, _delete_keys),
     "exists": (1, lambda data, words: sum(word in data for word in words)),
-    "flushall": (0, _flush),
-    "get": (1, _get),
-    "incr": (1, _add),
-    "incrby": (2, _add),
+    "flushall": (0, _flush_all),
+    "get": (1, _get_string),
+    "incr": (1, _increment_counter),
+    "incrby": (2, _increment_counter),
     "keys": (1, lambda data, words: sorted(key for key in data if fnmatchcase(key, words[0]))),
-    "llen": (1, lambda data, words: len(_list(data, words[0]))),
-    "lpop": (1, lambda data, words: _pop(data, words, at_end=False)),
-    "lpush": (2, lambda data, words: _push(data, words, at_end=False)),
-    "lrange": (3, _range),
+    "llen": (1, lambda data, words: len(_get_list(data, words[0]))),
+    "lpop": (1, lambda data, words: _pop_item(data, words, at_end=False)),
+    "lpush": (2, lambda data, words: _push_items(data, words, at_end=False)),
+    "lrange": (3, _slice_list),
     "ping": (0, lambda _, words: words[0] if words else Simple("PONG")),
-    "rpop": (1, lambda data, words: _pop(data, words, at_end=True)),
-    "rpush": (2, lambda data, words: _push(data, words, at_end=True)),
+    "rpop": (1, lambda data, words: _pop_item(data, words, at_end=True)),
+    "rpush": (2, lambda data, words: _push_items(data, words, at_end=True)),
     "save": (0, lambda *_: Simple("OK")),
-    "set": (2, _set),
+    "set": (2, _set_string),
 }
 """Command → the number of words that it needs, and the function that runs it."""
 ANY_NUMBER = {"auth", "del", "exists", "lpush", "ping", "rpush"}
@@ -206,24 +206,26 @@ FEW_COMMANDS = f"this simulation knows only the Redis commands config get, {', '
 def answer(inside: Inside, server: tuple[str, ...], words: list[str]) -> Reply:
     """Run a command in a redis server, whose own command is `server`."""
     name = words[0].lower()
-    rest = words[1:]
-    if name == "config" and len(rest) > 1 and rest[0].lower() == "get":
-        settings = _configuration(inside, server)
-        chosen = settings if rest[1] == "*" else {rest[1]: settings.get(rest[1])}
+    arguments = words[1:]
+    if name == "config" and len(arguments) > 1 and arguments[0].lower() == "get":
+        settings = _read_settings(inside, server)
+        requested = settings if arguments[1] == "*" else {arguments[1]: settings.get(arguments[1])}
         return [
-            part for name, value in chosen.items() if value is not None for part in (name, value)
+            part for name, value in requested.items() if value is not None for part in (name, value)
         ]
-    least, run = COMMANDS.get(name, (0, None))
+    required_count, run = COMMANDS.get(name, (0, None))
     if run is None:
-        shown = "".join(f"'{word}' " for word in rest)
-        return Problem(f"{UNKNOWN} '{words[0]}', with args beginning with: {shown}")
-    if len(rest) < least or (len(rest) > least and name not in ANY_NUMBER | WITH_OPTIONS):
+        quoted = "".join(f"'{word}' " for word in arguments)
+        return Problem(f"{UNKNOWN} '{words[0]}', with args beginning with: {quoted}")
+    if len(arguments) < required_count or (
+        len(arguments) > required_count and name not in ANY_NUMBER | WITH_OPTIONS
+    ):
         return Problem(f"ERR wrong number of arguments for '{name}' command")
-    if name == "auth" and not _configuration(inside, server)["requirepass"]:
+    if name == "auth" and not _read_settings(inside, server)["requirepass"]:
         return Problem(NO_PASSWORD)
-    data = _data(inside)
+    data = _load_data(inside)
     try:
-        reply = run(data, rest)
+        reply = run(data, arguments)
     except ValueError:
         return Problem("ERR value is not an integer or out of range")
     except (AttributeError, TypeError):  # a list, where the command needs a string, or the reverse
@@ -273,32 +275,32 @@ def encoded(reply: Reply) -> str:
 
 def decoded(text: str) -> Reply:
     """Parse a reply."""
-    return _reply(text.split("\r\n"))
+    return _parse_reply(text.split("\r\n"))
 
 
-def _reply(lines: list[str]) -> Reply:
+def _parse_reply(lines: list[str]) -> Reply:
     line = lines.pop(0) if lines else "$-1"
-    sign = line[:1]
-    rest = line[1:]
-    if sign == "*":
-        return [str(_reply(lines)) for _ in range(int(rest))]
-    if sign == "$":
-        return None if rest == "-1" or not lines else lines.pop(0)
-    if sign == ":":
-        return int(rest)
-    return Problem(rest) if sign == "-" else Simple(rest)
+    type_prefix = line[:1]
+    payload = line[1:]
+    if type_prefix == "*":
+        return [str(_parse_reply(lines)) for _ in range(int(payload))]
+    if type_prefix == "$":
+        return None if payload == "-1" or not lines else lines.pop(0)
+    if type_prefix == ":":
+        return int(payload)
+    return Problem(payload) if type_prefix == "-" else Simple(payload)
 
 
 def serve(inside: Inside, server: tuple[str, ...], text: str) -> str:
     """Run the commands in a client's text. Return the replies."""
-    replies = (answer(inside, server, words) for words in _commands(text) if words)
+    replies = (answer(inside, server, words) for words in _parse_commands(text) if words)
     return "".join(map(encoded, replies))
 
 
-def _commands(text: str) -> Iterator[list[str]]:
+def _parse_commands(text: str) -> Iterator[list[str]]:
     r"""Yield the commands in a client's text. Programs send arrays, and people type lines.
 
-    >>> list(_commands("*2\r\n$3\r\nGET\r\n$3\r\na b\r\nPING\n"))
+    >>> list(_parse_commands("*2\r\n$3\r\nGET\r\n$3\r\na b\r\nPING\n"))
     [['GET', 'a b'], ['PING']]
     """
     lines = iter(text.splitlines())
@@ -311,11 +313,11 @@ def _commands(text: str) -> Iterator[list[str]]:
 
 def client(inside: Inside, words: list[str]) -> Output:
     """Run `redis-cli`, by default against the server in this Pod."""
-    options, left = _client_options(words)
+    options, command = _parse_client_options(words)
     host = options.get("-h", "127.0.0.1")
     port = options.get("-p", str(PORT))
     is_raw = "--no-raw" not in options
-    lines = [shlex.join(left)] if left else inside.given.splitlines()
+    lines = [shlex.join(command)] if command else inside.given.splitlines()
     texts = []
     notices = [
         f'this simulation ignores {name} in "redis-cli"' for name in options if name not in FOLLOWED
@@ -327,24 +329,24 @@ def client(inside: Inside, words: list[str]) -> Output:
             else Output(code=1)
         )
         if output.code:
-            error = f"Could not connect to Redis at {host}:{port}: {_cause(output)}\n"
+            error = f"Could not connect to Redis at {host}:{port}: {_explain_connection_failure(output)}\n"
             return output._replace(error=error, code=1, notices=(*notices, *output.notices))
         texts.append(f"{shown(decoded(output.text), is_raw=is_raw)}\n")
-        notices += (*output.notices, *_limits(split_leniently(line), output.text))
+        notices += (*output.notices, *_list_notices(split_leniently(line), output.text))
     return Output("".join(texts), notices=tuple(notices))
 
 
-def _client_options(words: list[str]) -> tuple[dict[str, str], list[str]]:
+def _parse_client_options(words: list[str]) -> tuple[dict[str, str], list[str]]:
     """Return the options of `redis-cli` with their values, and the command."""
     options = {}
-    left = list(words)
-    while left and left[0].startswith("-"):
-        name = left.pop(0)
-        options[name] = left.pop(0) if name in WITH_VALUE and left else ""
-    return options, left
+    remaining = list(words)
+    while remaining and remaining[0].startswith("-"):
+        name = remaining.pop(0)
+        options[name] = remaining.pop(0) if name in WITH_VALUE and remaining else ""
+    return options, remaining
 
 
-def _limits(words: list[str], reply: str) -> Iterator[str]:
+def _list_notices(words: list[str], reply: str) -> Iterator[str]:
     """Yield a notice if the real reply to a command may differ."""
     name = words[0].lower() if words else ""
     if UNKNOWN in reply:
@@ -357,7 +359,7 @@ def _limits(words: list[str], reply: str) -> Iterator[str]:
         yield "this simulation knows only a few settings of Redis, and reads one name at a time"
 
 
-def _cause(failure: Output) -> str:
+def _explain_connection_failure(failure: Output) -> str:
     """Return why a connection has failed, given the result of `nc`."""
     if "bad address" in failure.error:
         return "Name or service not known"

@@ -170,7 +170,7 @@ class Script:
             self.frame.at_exit = ""
             self.leave(timed_out(inside))
         if self.exit_code is None:
-            self._resume(inside)
+            self._run_until_pause(inside)
         if (ends_ms := self.stack.ends_ms) is not None:
             self.clock.next_ms = min(self.clock.next_ms or ends_ms, ends_ms)
 
@@ -189,7 +189,7 @@ class Script:
         if not self.jobs and self.signals.is_waiting and self.clock.background_ms is not None:
             self.clock.next_ms = max(inside.now_ms, self.clock.background_ms)
 
-    def _fork(self, frame: Frame) -> None:
+    def _start_job(self, frame: Frame) -> None:
         """Run a frame in the background."""
         if not self._may_fork or len(self.jobs) >= MOST_JOBS:
             raise UnknownFormError("so many nested commands in the background (&)")
@@ -200,7 +200,7 @@ class Script:
         job.stack.enter(frame)
         self.jobs.append(job)
 
-    def _resume(self, inside: Inside) -> None:
+    def _run_until_pause(self, inside: Inside) -> None:
         self.clock.begin(inside.now_ms)
         self.signals.is_waiting = False
         if self.output.follows:
@@ -208,11 +208,11 @@ class Script:
             return
         if not self.stack.frames:
             environment = inside.environment
-            given = Input(inside.given)
+            stdin = Input(inside.given)
             code = (Do((literal(self.words),)),)
-            self.stack.enter(Frame(code, dict(environment), set(environment), input=given))
+            self.stack.enter(Frame(code, dict(environment), set(environment), input=stdin))
         while self.clock.count_step():
-            if self.exit_code is not None or not self._step(inside):
+            if self.exit_code is not None or not self._run_step(inside):
                 return
         self.clock.work_on()
 
@@ -248,31 +248,33 @@ class Script:
             frame.place = 0
             frame.at_exit = ""
             return
-        left = self.stack.pop()
-        code = code or left.pipe_code
+        ended = self.stack.pop()
+        code = code or ended.pipe_code
         if self.stack.frames:
-            self._judge(int(not code) if left.is_negated else code, is_tested=left.is_tested)
+            self._record_exit_code(
+                int(not code) if ended.is_negated else code, is_tested=ended.is_tested
+            )
         else:
             if self.jobs and not self.unknown.is_main:
                 self.output.write(JOBS_END, is_error=True)
             self.exit_code = code
             self.jobs = []
 
-    def _step(self, inside: Inside) -> bool:
+    def _run_step(self, inside: Inside) -> bool:
         """Execute one instruction. Return whether the next one follows without a pause."""
         try:
-            return self._next(inside)
+            return self._execute_instruction(inside)
         except UnknownFormError as error:
             if inside.tell is not None and not self.unknown.is_main:
                 inside.tell(f"this simulation does not support {error} in shell scripts")
-            return self._report(self._unknown(str(error)), TRUE, self.frame, inside)
+            return self._finish_pipeline(self._run_unknown(str(error)), TRUE, self.frame, inside)
         except (ScriptError, RecursionError) as error:
             failure = self.frame.dialect.fatal(error)
-            self._print(failure, inside)
+            self._print_output(failure, inside)
             self.exit(failure.code)
             return True
 
-    def _next(self, inside: Inside) -> bool:
+    def _execute_instruction(self, inside: Inside) -> bool:
         frame = self.frame
         trap = self.signals.take()
         if trap is not None:
@@ -283,24 +285,24 @@ class Script:
             instruction = frame.code[frame.place]
             frame.place += 1
             if isinstance(instruction, Do):
-                output = self._pipe(instruction, inside)
-                return self._report(output, instruction, frame, inside)
-            place = frame.place
+                output = self._run_pipeline(instruction, inside)
+                return self._finish_pipeline(output, instruction, frame, inside)
+            next_index = frame.place
             steer(frame, instruction, lambda: self.scope(inside))
-            if frame.place < place:  # the next round of a loop begins
+            if frame.place < next_index:  # the next round of a loop begins
                 self.clock.count_round()
         return True
 
     # -- commands ----------------------------------------------------------------------------------
 
-    def _report(self, output: Output, wanted: Do, frame: Frame, inside: Inside) -> bool:
+    def _finish_pipeline(self, output: Output, pipeline: Do, frame: Frame, inside: Inside) -> bool:
         """Print the output of a pipe that `frame` has run, and store its exit code. Return whether
         the script continues without a pause.
         """
-        self._print(output, inside)
-        if wanted.is_behind:
+        self._print_output(output, inside)
+        if pipeline.is_behind:
             if self.stack.frames[-2:-1] == [frame]:  # the command has entered a nested frame
-                self._fork(self.stack.frames.pop())
+                self._start_job(self.stack.frames.pop())
             self.clock.spend_in_background(output.takes_ms)
             frame.variables["!"] = str(inside.unused_pid)
             output = Output()
@@ -308,16 +310,16 @@ class Script:
             self.output.follow(output.follows, inside)
         frames = self.stack.frames
         if frames and frames[-1] is frame:
-            code = int(not output.code) if wanted.is_negated else output.code
-            self._judge(code, is_tested=wanted.is_tested)
+            code = int(not output.code) if pipeline.is_negated else output.code
+            self._record_exit_code(code, is_tested=pipeline.is_tested)
         elif len(frames) > 1 and frames[-2] is frame:  # the exit code comes from a nested frame
-            self.frame.is_negated = wanted.is_negated
-            self.frame.is_tested = wanted.is_tested
-            if wanted.is_tested and self.frame.is_part:
+            self.frame.is_negated = pipeline.is_negated
+            self.frame.is_tested = pipeline.is_tested
+            if pipeline.is_tested and self.frame.is_part:
                 self.frame.stops_at_failure = False
         return self.clock.spend(output.takes_ms)
 
-    def _print(self, output: Output, inside: Inside) -> None:
+    def _print_output(self, output: Output, inside: Inside) -> None:
         """Write to the files of the enclosing loops and functions, and print the rest."""
         for frame in reversed(self.stack.frames):
             output = send(output, frame.files, inside) if frame.files else output
@@ -325,96 +327,102 @@ class Script:
         self.output.write(output.text)
         self.output.write(output.error, is_error=True)
 
-    def _pipe(self, wanted: Do, inside: Inside) -> Output:
+    def _run_pipeline(self, pipeline: Do, inside: Inside) -> Output:
         """Pass the output of each command to the next one."""
-        commands = wanted.commands
+        commands = pipeline.commands
         is_terminal = inside.is_terminal and not any(frame.files for frame in self.stack.frames)
         self.input = self.frame.input
         if len(commands) == 1:
-            position: Position = "behind" if wanted.is_behind else "alone"
-            return self._command(commands[0], inside._replace(is_terminal=is_terminal), position)
+            position: Position = "behind" if pipeline.is_behind else "alone"
+            return self._run_command(
+                commands[0], inside._replace(is_terminal=is_terminal), position
+            )
         frame = self.frame
-        follows = ""
-        failed = 0
-        for place, command in enumerate(commands[:-1]):
-            given = len(self.input.text)
-            output = self._command(command, inside._replace(is_terminal=False), "early")
-            if place:  # the first command may print a file of any size
-                check_growth(len(output.text) - given)
-            self._print(Output(error=output.preface + output.error), inside)
+        followed_file = ""
+        failure_code = 0
+        for index, command in enumerate(commands[:-1]):
+            input_length = len(self.input.text)
+            output = self._run_command(command, inside._replace(is_terminal=False), "early")
+            if index:  # the first command may print a file of any size
+                check_growth(len(output.text) - input_length)
+            self._print_output(Output(error=output.preface + output.error), inside)
             self.input = Input(output.text)
-            failed = output.code or failed
+            failure_code = output.code or failure_code
             if inside.is_served:  # recorded runs of other clusters keep their timing
                 self.clock.inner_ms += output.takes_ms or 0
-            follows = output.follows or ("" if stops_reading(command.words) else follows)
-        last = self._command(commands[-1], inside._replace(is_terminal=is_terminal), "last")
-        if failed and "pipefail" in frame.options:
-            last = last._replace(code=last.code or failed)
+            followed_file = output.follows or (
+                "" if stops_reading(command.words) else followed_file
+            )
+        last = self._run_command(commands[-1], inside._replace(is_terminal=is_terminal), "last")
+        if failure_code and "pipefail" in frame.options:
+            last = last._replace(code=last.code or failure_code)
             if self.frame is not frame:
-                self.frame.pipe_code = failed
-        if self.unknown.is_program and output.takes_ms is None and not follows:  # nginx | tee
+                self.frame.pipe_code = failure_code
+        if self.unknown.is_program and output.takes_ms is None and not followed_file:  # nginx | tee
             return last if commands[0].words[:1] == ("yes",) else last._replace(takes_ms=None)
-        if not follows or stops_reading(commands[-1].words):
+        if not followed_file or stops_reading(commands[-1].words):
             return last
         tell_differences(["tail"], [], Output(notices=(PIPED_ONCE,)), inside)
         return last._replace(code=0, takes_ms=None)
 
-    def _judge(self, code: int, *, is_tested: bool = False) -> None:
+    def _record_exit_code(self, code: int, *, is_tested: bool = False) -> None:
         """Store the exit code of a command, and end the shell if `set -e` requires it."""
         self.frame.variables["?"] = str(code)
         if code and self.frame.stops_at_failure and not is_tested:
             self.exit(code)
 
-    def _command(self, command: Command, inside: Inside, position: Position) -> Output:
+    def _run_command(self, command: Command, inside: Inside, position: Position) -> Output:
         """Expand the words of a command and run it."""
         scope = self.scope(inside)
         frame = self.frame
         self._inner_code = 0
-        given, raw = assignments(command.words, frame, scope)
-        if raw and raw[0].startswith("(("):
-            return Output(code=int(not calculate(raw[0][2:-2], scope)))
-        words = words_of(raw, scope)
+        prefix_variables, raw_words = assignments(command.words, frame, scope)
+        if raw_words and raw_words[0].startswith("(("):
+            return Output(code=int(not calculate(raw_words[0][2:-2], scope)))
+        words = words_of(raw_words, scope)
         self.clock.outermost.characters += sum(map(len, words)) + len(words)
         environment = {
             name: frame.variables[name] for name in frame.variables if name in frame.exported
-        } | given
-        there = inside._replace(
+        } | prefix_variables
+        context = inside._replace(
             environment=environment, folder=frame.variables.get("PWD", inside.folder)
         )
         files = [
             (sign, document_of(word, scope) if sign == HERE else text_of(word, scope))
             for sign, word in command.files
         ]
-        if missing := self._open_input(files, there):
-            return frame.dialect.failure("input", missing, there.why(missing))
+        if missing := self._open_input(files, context):
+            return frame.dialect.failure("input", missing, context.why(missing))
         if {(">", ""), (">>", "")}.intersection(files):
             return frame.dialect.failure("output", "", NO_FILE)
-        is_sent = any(sign.startswith((">", "1>", "&>")) for sign, _ in files)
-        there = there._replace(given=self.input.text, is_terminal=there.is_terminal and not is_sent)
+        redirects_stdout = any(sign.startswith((">", "1>", "&>")) for sign, _ in files)
+        context = context._replace(
+            given=self.input.text, is_terminal=context.is_terminal and not redirects_stdout
+        )
         try:
             if code := command.code or frame.functions.get(words[0] if words else ""):
                 inner = frame.inner(code, is_apart=command.is_apart or position != "alone")
-                inner.files = opened(files, there)
+                inner.files = opened(files, context)
                 inner.input = self.input
                 if words:
-                    inner.call(words[1:], given)
-                return self._enter(inner, there, position)
+                    inner.call(words[1:], prefix_variables)
+                return self._enter_frame(inner, context, position)
             if not words:
-                return send(Output(code=self._inner_code), files, there)
-            if position in {"early", "last"} and needs_subshell(words[0], there):
+                return send(Output(code=self._inner_code), files, context)
+            if position in {"early", "last"} and needs_subshell(words[0], context):
                 inner = frame.inner((Do((literal(words),)),), is_apart=True)
-                inner.files = opened(files, there)
+                inner.files = opened(files, context)
                 inner.input = self.input
-                inner.variables |= given
-                inner.exported |= set(given)
-                return self._enter(inner, there, position)
-            return self._redirected(words, files, there, position)
+                inner.variables |= prefix_variables
+                inner.exported |= set(prefix_variables)
+                return self._enter_frame(inner, context, position)
+            return self._run_redirected(words, files, context, position)
         except ReadOnlyError as error:
             shell = frame.dialect._replace(program=frame.variables.get("0", "sh"))
-            culprit = there.as_typed(error.path, [word for _, word in files])
-            return shell.failure("output", culprit, error.why)
+            failed_path = context.as_typed(error.path, [word for _, word in files])
+            return shell.failure("output", failed_path, error.why)
 
-    def _redirected(
+    def _run_redirected(
         self, words: list[str], files: list[tuple[str, str]], inside: Inside, position: Position
     ) -> Output:
         """Run a command with its redirections. As in a real shell, `>` empties its file first."""
@@ -444,18 +452,18 @@ class Script:
                 self.input = Input(word if sign == HERE else word + "\n")
         return ""
 
-    def _enter(self, frame: Frame, inside: Inside, position: Position) -> Output:
+    def _enter_frame(self, frame: Frame, inside: Inside, position: Position) -> Output:
         """Begin a function, a loop or a group. If a pipe needs its output, it finishes at once."""
         if position != "early":
             self.stack.enter(frame)
             return Output()
-        output = self._at_once(frame, inside, is_main=self.unknown.is_main)
+        output = self._run_to_end(frame, inside, is_main=self.unknown.is_main)
         if output.takes_ms is None:
             raise UnknownFormError("a pipe (|) after commands that run for more than a minute")
         self.clock.inner_ms += output.takes_ms
         return output._replace(takes_ms=0)
 
-    def _at_once(self, frame: Frame, inside: Inside, *, is_main: bool) -> Output:
+    def _run_to_end(self, frame: Frame, inside: Inside, *, is_main: bool) -> Output:
         """Run a frame to its end, and return all of its output."""
         unknown = self.unknown
         inner = Script([], works_ms=unknown.works_ms if is_main else None, is_main=is_main)
@@ -471,21 +479,21 @@ class Script:
         """Run one command with its arguments."""
         name = words[0].rpartition("/")[2] if words else ":"
         if words and lacks(inside.site.container, words[0]) and not is_path(words[0], inside):
-            return self._missing(words[0])
+            return self._report_missing(words[0])
         if (output := run_builtin(self, inside, words or [name])) is not None:
             return output
         if "-s" in words and words[-1] in {"quit", "stop"}:  # nginx -s quit
             words = ["killall", name]
             name = "killall"
-        if (output := self._run_own_program(name, words, inside)) is not None:
+        if (output := self._run_image_program(name, words, inside)) is not None:
             return output
         if name in TOOLS:
-            left = tuple(
+            survivors = tuple(
                 process
                 for process in inside.processes
                 if not self.killed or process.container != self.killed
             )
-            result = run_tool(name, inside._replace(processes=left), words[1:])
+            result = run_tool(name, inside._replace(processes=survivors), words[1:])
             self.killed = result.killed or self.killed
             return result
         if name in CLIENTS and not (name == "nc" and "l" in options(words)[0]):
@@ -493,7 +501,7 @@ class Script:
             return fetched([name, *words[1:]], inside)
         if is_path(words[0], inside):
             return self._run_file(words, inside)
-        return self._unknown(f'"{words[0]}"', words[0])
+        return self._run_unknown(f'"{words[0]}"', words[0])
 
     def _run_file(self, words: list[str], inside: Inside) -> Output:
         """Run a file as a script."""
@@ -503,7 +511,7 @@ class Script:
             return self.frame.dialect.failure("mode", words[0])
         return run_file(self, inside, words)
 
-    def _run_own_program(self, name: str, words: list[str], inside: Inside) -> Output | None:
+    def _run_image_program(self, name: str, words: list[str], inside: Inside) -> Output | None:
         """Run a program of a well-known image. Return None for any other."""
         if name.startswith("agnhost") and words[0].startswith(("/", "agnhost")):
             output = run_agnhost(self, inside, words)
@@ -520,47 +528,47 @@ class Script:
         is_server = name in SERVER_PROGRAMS and self.unknown.is_main
         return self.unknown.serve(words) if is_server and self.unknown.works_ms != 0 else None
 
-    def _missing(self, program: str) -> Output:
+    def _report_missing(self, program: str) -> Output:
         """Report that a program does not exist."""
         if self.frame.dialect.name:
             return self.frame.dialect.failure("path" if "/" in program else "program", program)
         return self.unknown.missing(program, in_shell=len(self.stack.frames) > 1)
 
-    def _unknown(self, what: str, program: str = "") -> Output:
+    def _run_unknown(self, description: str, program: str = "") -> Output:
         """Handle a program or a syntax that this simulation does not support."""
         name = program.rpartition("/")[2]
-        output = self.unknown.run(what, name, in_shell=len(self.stack.frames) > 1)
+        output = self.unknown.run(description, name, in_shell=len(self.stack.frames) > 1)
         if output.code == NOT_FOUND and self.frame.dialect.name:
-            return self._missing(program)
+            return self._report_missing(program)
         return output
 
     def scope(self, inside: Inside) -> Scope:
         """Return the variables and files that words can refer to at this point."""
         frame = self.frame
 
-        def at_once(text: str) -> str:
+        def substitute_command(text: str) -> str:
             inner = frame.inner(read_script(text, frame.dialect.name), is_apart=True)
             inner.stops_at_failure &= frame.dialect.name == "dash"
-            result = self._at_once(inner, inside._replace(is_terminal=False), is_main=False)
+            result = self._run_to_end(inner, inside._replace(is_terminal=False), is_main=False)
             self.clock.inner_ms += AT_ONCE_MS if result.takes_ms is None else result.takes_ms
             self._inner_code = result.code
-            self._print(Output(error=result.error), inside)
+            self._print_output(Output(error=result.error), inside)
             return result.text[:LONGEST]
 
-        def names(folder: str) -> list[str]:
+        def list_folder(folder: str) -> list[str]:
             return inside._replace(folder=frame.variables.get("PWD", inside.folder)).names(folder)
 
         special = partial(special_value, frame, self.clock, inside)
         is_strict = "nounset" in frame.options and inside.guesses is None
-        tell = inside.tell or (lambda _: None)
+        notify = inside.tell or (lambda _: None)
         return Scope(
             frame.variables,
-            run=at_once,
-            names=names,
+            run=substitute_command,
+            names=list_folder,
             dialect=frame.dialect.name,
             is_strict=is_strict,
             special=special,
-            tell=tell,
+            tell=notify,
         )
 
 

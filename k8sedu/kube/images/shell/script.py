@@ -149,17 +149,17 @@ def read_script(text: str, dialect: str = "") -> tuple[Instruction, ...]:
         ScriptError: the script has a syntax error.
         UnknownFormError: the script uses a syntax that is not supported.
     """
-    reader = _Reader(tokens(text, dialect), dialect)
+    parser = _Parser(tokens(text, dialect), dialect)
     try:
-        reader.script()
+        parser.script()
     except ScriptError as error:
         if not dialect or isinstance(error, UnknownFormError):
             raise
-        return (*reader.code[: reader.complete], Fail(str(error)))
-    return tuple(reader.code)
+        return (*parser.code[: parser.complete], Fail(str(error)))
+    return tuple(parser.code)
 
 
-class _Reader:
+class _Parser:
     """Parses words and generates instructions."""
 
     def __init__(self, remaining: Iterator[str], dialect: str) -> None:
@@ -175,7 +175,7 @@ class _Reader:
     def take(self, wanted: str = "") -> str:
         """Return the next word. If `wanted` is given, the word must be this one."""
         if wanted and self.token != wanted:
-            raise self._unexpected(wanted)
+            raise self._syntax_error(wanted)
         token = self.token
         self.token = next(self.remaining, "")
         return token
@@ -187,13 +187,13 @@ class _Reader:
         self.take()
         return True
 
-    def _unexpected(self, wanted: str = "") -> ScriptError:
-        what = {"": "end of file", "\n": "newline"}.get(self.token, f'"{self.token}"')
-        if self.dialect in SMALL_SHELLS and _is_file_sign(self.token):
-            what = "redirection"
-        expecting = f' (expecting "{wanted}")' if wanted else ""
-        problem = ScriptError if self.token else IncompleteError
-        return problem(f"syntax error: unexpected {what}{expecting}")
+    def _syntax_error(self, expected: str = "") -> ScriptError:
+        actual = {"": "end of file", "\n": "newline"}.get(self.token, f'"{self.token}"')
+        if self.dialect in SMALL_SHELLS and _is_redirection(self.token):
+            actual = "redirection"
+        expecting = f' (expecting "{expected}")' if expected else ""
+        error_type = ScriptError if self.token else IncompleteError
+        return error_type(f"syntax error: unexpected {actual}{expecting}")
 
     def script(self) -> None:
         """Parse all lines."""
@@ -203,7 +203,7 @@ class _Reader:
                 self.complete = len(self.code)
                 self.take()
             else:
-                self._chain()
+                self._parse_chain()
 
     def jump(self, when: When = "always") -> int:
         """Add a jump whose target is set later."""
@@ -212,125 +212,132 @@ class _Reader:
 
     def land(self, *jumps: int) -> None:
         """Set the target of these jumps to the current position."""
-        for place in jumps:
-            self.code[place] = self.code[place]._replace(to=len(self.code))  # type: ignore[call-arg]  # a jump, or the start of a loop
+        for index in jumps:
+            self.code[index] = self.code[index]._replace(to=len(self.code))  # type: ignore[call-arg]  # a jump, or the start of a loop
 
     def block(self, *, may_be_empty: bool = False) -> None:
         """Parse commands up to a word that ends the block."""
         begin = len(self.code)
         self._skip_lines()
         while self.token not in ENDS:
-            self._chain()
+            self._parse_chain()
             self._skip_lines()
         if len(self.code) == begin and not may_be_empty:
-            raise self._unexpected()
+            raise self._syntax_error()
 
-    def _chain(self) -> None:
+    def _parse_chain(self) -> None:
         """Parse commands that are joined by `&&` and `||`."""
         begin = len(self.code)
-        self._pipeline()
+        self._parse_pipeline()
         while self.token in {"&&", "||"}:
             self._mark_tested(begin)
             jump = self.jump("failure" if self.take() == "&&" else "success")
             self._skip_lines()
-            self._pipeline()
+            self._parse_pipeline()
             self.land(jump)
         if self.token == "&":
             self.take()
             first = self.code[begin]
             if len(self.code) > begin + 1 or not isinstance(first, Do) or len(first.commands) > 1:
-                command = self._cut(begin)
+                command = self._fold_into_command(begin)
                 first = Do((command,))
                 self.code.append(first)
             self.code[-1] = first._replace(is_behind=True)
         elif self.token == ";":
             self.take()
         elif self.token != "\n" and self.token not in ENDS:
-            raise self._unexpected()
+            raise self._syntax_error()
 
     def _mark_tested(self, begin: int) -> None:
         self.code[begin:] = [
-            each._replace(is_tested=True) if isinstance(each, Do) else each
-            for each in self.code[begin:]
+            instruction._replace(is_tested=True) if isinstance(instruction, Do) else instruction
+            for instruction in self.code[begin:]
         ]
 
     def _skip_lines(self) -> None:
         while self.token == "\n":
             self.take()
 
-    def _pipeline(self) -> None:
+    def _parse_pipeline(self) -> None:
         if self.token == "select":
             raise UnknownFormError('"select"')
         if self.token == "function" and self.dialect != "dash":
             self.take()
-            self._function(self.take())
+            self._parse_function(self.take())
             return
         is_negated = self._accept_token("!")
         if self.token in COMPOUND - {"("}:
-            begin = self._compound()
-            if not (is_negated or self.token == "|" or _is_file_sign(self.token)):
+            begin = self._parse_compound()
+            if not (is_negated or self.token == "|" or _is_redirection(self.token)):
                 return
-            commands = [self._cut(begin)._replace(files=self._files())]
+            commands = [self._fold_into_command(begin)._replace(files=self._parse_redirections())]
         else:
-            commands = [self._command()]
+            commands = [self._parse_command()]
         words = commands[0].words
         if self.token == "(" and len(words) == 1 and "=" not in words[0]:
-            self._function(words[0])
+            self._parse_function(words[0])
         elif words[:1] in {("break",), ("continue",)} and self.loops:
-            self._leave_round(words)
+            self._add_loop_jump(words)
         else:
             while self.token == "|":
                 self.take()
                 self._skip_lines()
-                commands.append(self._command())
+                commands.append(self._parse_command())
             self.code.append(Do(tuple(commands), is_negated, is_tested=is_negated))
 
-    def _leave_round(self, words: tuple[str, ...]) -> None:
+    def _add_loop_jump(self, words: tuple[str, ...]) -> None:
         """Add the jump for `break` or `continue`, which may name an outer loop by its number."""
         number = int(words[1]) if re.fullmatch(r"[1-9]", "".join(words[1:])) else 1
-        begin, leaves = self.loops[-min(number, len(self.loops))]
+        begin, exit_jumps = self.loops[-min(number, len(self.loops))]
         self.code += [TRUE, Jump(begin)]
         if words[0] == "break":  # the jump is redirected once the end of the loop is known
-            leaves.append(len(self.code) - 1)
+            exit_jumps.append(len(self.code) - 1)
 
-    def _command(self) -> Command:
+    def _parse_command(self) -> Command:
         if self.token in ENDS:
-            raise self._unexpected()
+            raise self._syntax_error()
         if self.token in COMPOUND:
             is_apart = self.token == "("
-            return self._cut(self._compound())._replace(files=self._files(), is_apart=is_apart)
+            return self._fold_into_command(self._parse_compound())._replace(
+                files=self._parse_redirections(), is_apart=is_apart
+            )
         words = list[str]()
-        files = self._files()
+        files = self._parse_redirections()
         while self.token and not SIGN.fullmatch(self.token):
             words.append(self.take())
-            files += self._files()
+            files += self._parse_redirections()
         if not words and not files:
-            raise self._unexpected()
+            raise self._syntax_error()
         return Command(tuple(words), files)
 
-    def _files(self) -> tuple[tuple[str, str], ...]:
+    def _parse_redirections(self) -> tuple[tuple[str, str], ...]:
         """Parse the redirections at this point."""
         files = []
-        while _is_file_sign(self.token):
+        while _is_redirection(self.token):
             sign = self.take()
             if sign == "<<<" and self.dialect in SMALL_SHELLS:
                 raise ScriptError("syntax error: unexpected redirection")
             if SENDS.fullmatch(sign) and (not self.token or SIGN.fullmatch(self.token)):
-                raise self._unexpected()
+                raise self._syntax_error()
             files.append((sign, self.take() if SENDS.fullmatch(sign) else ""))
         return tuple(files)
 
     # -- forms with several parts ------------------------------------------------------------------
 
-    def _compound(self) -> int:
+    def _parse_compound(self) -> int:
         """Parse a command with other commands in it. Return the place of its first instruction."""
         begin = len(self.code)
-        forms = {"for": self._for, "if": self._if, "case": self._case}
-        forms |= {"while": self._loop, "until": self._loop, "{": self._group, "(": self._group}
-        forms[self.token]()
+        parsers = {"for": self._parse_for, "if": self._parse_if, "case": self._parse_case}
+        parsers |= {
+            "while": self._parse_while,
+            "until": self._parse_while,
+            "{": self._parse_group,
+            "(": self._parse_group,
+        }
+        parsers[self.token]()
         return begin
 
-    def _cut(self, begin: int) -> Command:
+    def _fold_into_command(self, begin: int) -> Command:
         """Turn the instructions from `begin` on into one command."""
         code: list[Instruction] = []
         for instruction in self.code[begin:]:
@@ -343,7 +350,7 @@ class _Reader:
         del self.code[begin:]
         return Command((), code=tuple(code))
 
-    def _group(self) -> None:
+    def _parse_group(self) -> None:
         end = "}" if self.take() == "{" else ")"
         loops = self.loops
         self.loops = loops if end == "}" else []
@@ -351,35 +358,35 @@ class _Reader:
         self.take(end)
         self.loops = loops
 
-    def _condition(self) -> None:
+    def _parse_condition(self) -> None:
         begin = len(self.code)
         self.block()
         self._mark_tested(begin)
 
-    def _body(self, begin: int, leave: int) -> None:
+    def _parse_loop_body(self, begin: int, exit_jump: int) -> None:
         """Parse the body of a loop."""
         self.take("do")
-        self.loops.append((begin, [leave]))
+        self.loops.append((begin, [exit_jump]))
         self.block()
         self.take("done")
         self.code.append(Jump(begin))
         _, exit_jumps = self.loops.pop()
         self.land(*exit_jumps)
 
-    def _loop(self) -> None:
+    def _parse_while(self) -> None:
         is_until = self.take() == "until"
         begin = len(self.code)
-        self._condition()
-        self._body(begin, self.jump("success" if is_until else "failure"))
+        self._parse_condition()
+        self._parse_loop_body(begin, self.jump("success" if is_until else "failure"))
         if not is_until:
             self.code.append(EndLoop())
 
-    def _for(self) -> None:
+    def _parse_for(self) -> None:
         self.take()
         name = self.take()
         words = list[str]()
         if name.startswith("((") and name.count(";") == 2:
-            self._count(*name[2:-2].split(";"))
+            self._parse_arithmetic_for(*name[2:-2].split(";"))
             return
         if not name.isidentifier():
             raise ScriptError("syntax error: bad for loop variable")
@@ -393,64 +400,64 @@ class _Reader:
             self.take()
         self.code += [Each(tuple(words)), Take(name, -1)]
         take_index = len(self.code) - 1  # `Take` both begins a round and leaves the loop
-        self._body(take_index, take_index)
+        self._parse_loop_body(take_index, take_index)
 
-    def _count(self, start: str, condition: str, step: str) -> None:
+    def _parse_arithmetic_for(self, start: str, condition: str, step: str) -> None:
         """Parse the body of `for ((start; condition; step))`."""
-        first, after, test = (
+        initialize, advance, test = (
             Do((Command((f"(({text}))",)),), is_tested=True)
             for text in (start, step, condition.strip() or "1")
         )
         # Each round begins with the step, which the first round jumps over.
         begin = len(self.code) + 2
-        self.code += [first, Jump(begin + 1), after, test]
+        self.code += [initialize, Jump(begin + 1), advance, test]
         while self.token in {";", "\n"}:
             self.take()
-        self._body(begin, self.jump("failure"))
+        self._parse_loop_body(begin, self.jump("failure"))
         self.code.append(TRUE)
 
-    def _if(self) -> None:
+    def _parse_if(self) -> None:
         """Parse `if`, or `elif`, which is an `if` within the `else` of another one."""
         self.take()
-        self._condition()
+        self._parse_condition()
         self.take("then")
-        missed = self.jump("failure")
+        else_jump = self.jump("failure")
         self.block()
-        done = self.jump()
-        self.land(missed)
+        end_jump = self.jump()
+        self.land(else_jump)
         if self.token == "elif":
-            self._if()
-            self.land(done)
+            self._parse_if()
+            self.land(end_jump)
             return
         if self.token == "else":
             self.take()
             self.block()
         else:
             self.code.append(TRUE)
-        self.land(done)
+        self.land(end_jump)
         self.take("fi")
 
-    def _case(self) -> None:
+    def _parse_case(self) -> None:
         self.take()
         self.code.append(Choose(self.take()))
         self._skip_lines()
         self.take("in")
         self._skip_lines()
-        ends = []
+        end_jumps = []
         while self.token not in {"esac", ""}:
-            self.code.append(Match(self._patterns(), -1))
-            missed = len(self.code) - 1
+            self.code.append(Match(self._parse_patterns(), -1))
+            match_index = len(self.code) - 1
             self.block(may_be_empty=True)
-            ends.append(self.jump())
-            self.land(missed)
+            end_jumps.append(self.jump())
+            self.land(match_index)
             if self.token != "esac":
                 self.take(";;")
                 self._skip_lines()
         self.code.append(TRUE)
-        self.land(*ends)
+        self.land(*end_jumps)
         self.take("esac")
 
-    def _patterns(self) -> tuple[str, ...]:
+    def _parse_patterns(self) -> tuple[str, ...]:
         """Parse the patterns of one branch of `case`: `start|run)`."""
         if self.token == "(":
             self.take()
@@ -461,7 +468,7 @@ class _Reader:
         self.take(")")
         return tuple(patterns)
 
-    def _function(self, name: str) -> None:
+    def _parse_function(self, name: str) -> None:
         """Parse the definition of a function, from the end of its name."""
         if self.token == "(":
             self.take()
@@ -471,12 +478,12 @@ class _Reader:
             self.take("{")
         loops = self.loops
         self.loops = []
-        body = Do((self._command(),))
+        body = Do((self._parse_command(),))
         self.loops = loops
         self.code.append(Define(name, (body,)))
 
 
-def _is_file_sign(token: str) -> bool:
+def _is_redirection(token: str) -> bool:
     return SENDS.fullmatch(token) is not None or (">&" in token and bool(SIGN.fullmatch(token)))
 
 
@@ -489,74 +496,78 @@ def tokens(text: str, dialect: str = "") -> Iterator[str]:
     >>> list(tokens('echo "a; $(date)">>/log 2>&1  # at last'))
     ['echo', '"a; $(date)"', '>>', '/log', '2>&1']
     """
-    place = 0
-    asks = False  # within `[[ … ]]`, operators are words
-    while place < len(text):
-        if text[place] in (" \t\r\n" if asks else " \t\r"):
-            place += 1
-        elif text.startswith("\\\n", place):
-            place += 2
-        elif text[place] == "#":
-            place = (text + "\n").index("\n", place)
-        elif not asks and (here := DOCUMENT.match(text, place)):
-            document, text = _here_document(text, here, may_be_open=bool(dialect))
+    position = 0
+    in_condition = False  # within `[[ … ]]`, operators are words
+    while position < len(text):
+        if text[position] in (" \t\r\n" if in_condition else " \t\r"):
+            position += 1
+        elif text.startswith("\\\n", position):
+            position += 2
+        elif text[position] == "#":
+            position = (text + "\n").index("\n", position)
+        elif not in_condition and (match := DOCUMENT.match(text, position)):
+            document, text = _extract_here_document(text, match, may_be_open=bool(dialect))
             yield from (HERE, document)
-            place = here.end()
-        elif asks:
-            end = _word_end(text, place, BLANKS)
-            if text.startswith("]]", place):
-                end = place + 2
-            token = text[place:end]
+            position = match.end()
+        elif in_condition:
+            end = _find_word_end(text, position, BLANKS)
+            if text.startswith("]]", position):
+                end = position + 2
+            token = text[position:end]
             yield f"'{token}'" if SIGN.fullmatch(token) else token
-            asks = token != "]]"
-            place = max(end, place + 1)
+            in_condition = token != "]]"
+            position = max(end, position + 1)
         else:
-            end = _token_end(text, place, dialect)
-            token = text[place:end]
+            end = _find_token_end(text, position, dialect)
+            token = text[position:end]
             yield token
-            asks = token == "[[" and dialect != "dash"
-            place = max(end, place + 1)
+            in_condition = token == "[[" and dialect != "dash"
+            position = max(end, position + 1)
 
 
-def _token_end(text: str, place: int, dialect: str) -> int:
-    if unknown := UNKNOWN_SIGN.match(text, place):
+def _find_token_end(text: str, position: int, dialect: str) -> int:
+    if unknown := UNKNOWN_SIGN.match(text, position):
         raise UnknownFormError(f'"{unknown[0]}"')
     is_small = dialect in SMALL_SHELLS
-    if dialect == "dash" and text.startswith("&>", place):
-        return place + 1  # so the command runs in the background, and keeps its output
-    if (sign := SIGN.match(text, place)) and (is_small or not text.startswith("((", place)):
+    if dialect == "dash" and text.startswith("&>", position):
+        return position + 1  # so the command runs in the background, and keeps its output
+    if (sign := SIGN.match(text, position)) and (is_small or not text.startswith("((", position)):
         return sign.end()
-    array = ARRAY.match(text, place) if is_small else None
-    return array.end() if array else _word_end(text, place, BREAKS)
+    array = ARRAY.match(text, position) if is_small else None
+    return array.end() if array else _find_word_end(text, position, BREAKS)
 
 
-def _here_document(text: str, here: re.Match[str], *, may_be_open: bool) -> tuple[str, str]:
+def _extract_here_document(
+    text: str, match: re.Match[str], *, may_be_open: bool
+) -> tuple[str, str]:
     """Return the document that begins on the next line, and the script without it."""
-    begin = _word_end(text, here.end(), "\n") + 1
-    strips_tabs, delimiter = here.groups()
+    begin = _find_word_end(text, match.end(), "\n") + 1
+    strips_tabs, delimiter = match.groups()
     end_word = re.sub(r"['\"\\]", "", delimiter)
     lines = text[begin:].split("\n")
-    kept = [line.lstrip("\t") for line in lines] if strips_tabs else lines
-    if end_word in kept:
-        count = kept.index(end_word)
+    stripped_lines = [line.lstrip("\t") for line in lines] if strips_tabs else lines
+    if end_word in stripped_lines:
+        count = stripped_lines.index(end_word)
     elif may_be_open:
-        count = len(kept) if kept[-1] else len(kept) - 1
+        count = len(stripped_lines) if stripped_lines[-1] else len(stripped_lines) - 1
     else:
         raise IncompleteError(f'syntax error: unexpected end (expecting "{end_word}")')
     quote = '"' if end_word == delimiter else "'"
-    document = quote + "".join(f"{line}\n" for line in kept[:count])
+    document = quote + "".join(f"{line}\n" for line in stripped_lines[:count])
     return document, text[:begin] + "\n".join(lines[count + 1 :])
 
 
-def _word_end(text: str, place: int, breaks: str) -> int:
-    while place < len(text) and (text[place] not in breaks or _is_in_word(text, place)):
-        place = skip(text, place)
-    return place
+def _find_word_end(text: str, position: int, breaks: str) -> int:
+    while position < len(text) and (text[position] not in breaks or _is_in_word(text, position)):
+        position = skip(text, position)
+    return position
 
 
-def _is_in_word(text: str, place: int) -> bool:
+def _is_in_word(text: str, position: int) -> bool:
     """Return whether a parenthesis belongs to a word, as in `((i++))` or `names=(a b)`."""
-    return text.startswith("((", place) or (text[place] == "(" and text[place - 1 : place] == "=")
+    return text.startswith("((", position) or (
+        text[position] == "(" and text[position - 1 : position] == "="
+    )
 
 
 def skip(text: str, place: int) -> int:
@@ -574,17 +585,17 @@ def skip(text: str, place: int) -> int:
             raise IncompleteError("syntax error: unterminated quoted string")
         return closing_quote + 1
     if text[place : place + 2] in {"$(", "${"}:
-        return _inner_end(text, place + 2, ")" if text[place + 1] == "(" else "}")
+        return _skip_past_closer(text, place + 2, ")" if text[place + 1] == "(" else "}")
     if text[place] in '"`(':
-        return _inner_end(text, place + 1, ")" if text[place] == "(" else text[place])
+        return _skip_past_closer(text, place + 1, ")" if text[place] == "(" else text[place])
     return place + 1
 
 
-def _inner_end(text: str, place: int, end: str) -> int:
-    while place < len(text) and text[place] != end:
-        plain = end == '"' and text[place] in "'("
-        place = place + 1 if plain else skip(text, place)
-    if place >= len(text):
-        construct = "quoted string" if end in '"`' else f"text before {end}"
+def _skip_past_closer(text: str, position: int, closer: str) -> int:
+    while position < len(text) and text[position] != closer:
+        is_literal = closer == '"' and text[position] in "'("
+        position = position + 1 if is_literal else skip(text, position)
+    if position >= len(text):
+        construct = "quoted string" if closer in '"`' else f"text before {closer}"
         raise IncompleteError(f"syntax error: unterminated {construct}")
-    return place + 1
+    return position + 1

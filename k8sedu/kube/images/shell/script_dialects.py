@@ -87,15 +87,18 @@ class Dialect(NamedTuple):
 
     def error(self, message: str, code: int = 2) -> Output:
         """Return an error of the shell itself."""
-        forms = {"dash": f"{self.line}: ", "bash": f"line {self.line}: " if self.line else ""}
-        line = "" if self.line is None else forms.get(self.name, "")
+        line_prefixes = {
+            "dash": f"{self.line}: ",
+            "bash": f"line {self.line}: " if self.line else "",
+        }
+        line = "" if self.line is None else line_prefixes.get(self.name, "")
         return Output(error=f"{self.program}: {line}{message}\n", code=code)
 
     def failure(self, kind: str, *words: str) -> Output:
         """Return one of the `FAILURES`."""
         column = {"dash": 1, "bash": 2}.get(self.name, 0)
-        form, code = FAILURES[kind][column]
-        message = (form if self.name else form.replace("line 0: ", "")).format(*words)
+        template, code = FAILURES[kind][column]
+        message = (template if self.name else template.replace("line 0: ", "")).format(*words)
         if kind in NO_FILE_IN:
             message = message.replace(NO_FILE, NO_FILE_IN[kind][column])
         return self.error(message.removeprefix(": "), code)

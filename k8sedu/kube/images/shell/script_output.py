@@ -29,8 +29,10 @@ def check_growth(added: int) -> None:
 
 def follow_notices(output: Output, files: list[tuple[str, str]], *, is_behind: bool) -> Output:
     """Add a notice to the output of `tail -f` if later lines do not go where they should."""
-    is_sent = any(sign[0] in ">1&" and not path.startswith("/dev/std") for sign, path in files)
-    if output.follows == "/dev/null" or not (is_behind or is_sent):
+    is_redirected = any(
+        sign[0] in ">1&" and not path.startswith("/dev/std") for sign, path in files
+    )
+    if output.follows == "/dev/null" or not (is_behind or is_redirected):
         return output
     notice = 'this simulation follows a file with "tail" only in the foreground, without ">"'
     return output._replace(follows="", notices=(*output.notices, notice))

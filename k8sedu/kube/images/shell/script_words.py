@@ -46,19 +46,21 @@ def steer(frame: Frame, instruction: Instruction, scope: Callable[[], Scope]) ->
     """Execute an instruction that is not a command."""
     match instruction:
         case Jump() | EndLoop():
-            _jump(frame, instruction)
+            _execute_jump(frame, instruction)
         case Each(words):
-            frame.lists[frame.place] = [each for word in words for each in expand(word, scope())]
+            frame.lists[frame.place] = [item for word in words for item in expand(word, scope())]
             frame.variables["?"] = "0"
         case Take(name, _) if frame.lists[frame.place - 1]:
             frame.variables[name] = frame.lists[frame.place - 1].pop(0)
-        case Take(_, to):
-            frame.place = to
+        case Take(_, target):
+            frame.place = target
         case Choose(word):
             frame.chosen = text_of(word, scope())
-        case Match(patterns, to):
-            if not any(fnmatchcase(frame.chosen, pattern_of(each, scope())) for each in patterns):
-                frame.place = to
+        case Match(patterns, target):
+            if not any(
+                fnmatchcase(frame.chosen, pattern_of(pattern, scope())) for pattern in patterns
+            ):
+                frame.place = target
         case Define(name, code):
             frame.functions[name] = code
             frame.variables["?"] = "0"
@@ -66,7 +68,7 @@ def steer(frame: Frame, instruction: Instruction, scope: Callable[[], Scope]) ->
             raise ScriptError(message)
 
 
-def _jump(frame: Frame, jump: Jump | EndLoop) -> None:
+def _execute_jump(frame: Frame, jump: Jump | EndLoop) -> None:
     code = frame.variables.get("?", "0")
     if isinstance(jump, EndLoop):
         frame.variables["?"] = frame.round_codes.pop(frame.place - 1, "0")
@@ -89,15 +91,15 @@ def assignments(
         if match is None or (match[2] == "+" and scope.dialect in SMALL_SHELLS):
             break
         matches.append(match)
-    given: dict[str, str] = {}
-    rest = list(words[len(matches) :])
-    target = given if rest else frame.variables
-    for found in matches:
-        name = found[1]
-        target[name] = _assigned(found, scope)
-        if not rest and "allexport" in frame.options:
+    prefix_variables: dict[str, str] = {}
+    command_words = list(words[len(matches) :])
+    target = prefix_variables if command_words else frame.variables
+    for assignment in matches:
+        name = assignment[1]
+        target[name] = _evaluate_assignment(assignment, scope)
+        if not command_words and "allexport" in frame.options:
             frame.exported.add(name)
-    return given, rest
+    return prefix_variables, command_words
 
 
 def words_of(raw: list[str], scope: Scope) -> list[str]:
@@ -106,20 +108,22 @@ def words_of(raw: list[str], scope: Scope) -> list[str]:
     """
     if raw[:1] == ["[["]:
         return [
-            (pattern_of if before in {"=", "==", "!="} else text_of)(word, scope)
-            for before, word in zip(["", *raw], raw, strict=False)
+            (pattern_of if previous in {"=", "==", "!="} else text_of)(word, scope)
+            for previous, word in zip(["", *raw], raw, strict=False)
         ]
     declares = raw[:1] in (["export"], ["local"])
     words: list[str] = []
     for word in raw:
         match = ASSIGNMENT.fullmatch(word) if declares else None
-        words += [f"{match[1]}={_assigned(match, scope)}"] if match else expand(word, scope)
+        words += (
+            [f"{match[1]}={_evaluate_assignment(match, scope)}"] if match else expand(word, scope)
+        )
     if len(words) > MOST_WORDS:
         raise ScriptError(f"{words[0]}: Argument list too long")
     return words
 
 
-def _assigned(assignment: re.Match[str], scope: Scope) -> str:
+def _evaluate_assignment(assignment: re.Match[str], scope: Scope) -> str:
     """Return the value to store in a variable. A list `(a b)` becomes a string with spaces."""
     name, appends, word = assignment.groups()
     old = scope.variables.get(name, "") if appends else ""

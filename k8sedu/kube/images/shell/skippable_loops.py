@@ -39,25 +39,27 @@ def skippable_loops(code: Sequence[Instruction]) -> tuple[range, ...]:
     ... ]
     [(range(0, 5),), ()]
     """
-    ends = (
-        (place, instruction.to)
-        for place, instruction in enumerate(code)
-        if isinstance(instruction, Jump) and instruction.when == "always" and instruction.to < place
+    backward_jumps = (
+        (index, instruction.to)
+        for index, instruction in enumerate(code)
+        if isinstance(instruction, Jump) and instruction.when == "always" and instruction.to < index
     )
     return tuple(
-        range(begin, end + 1) for end, begin in ends if _is_skippable(code[begin:end], begin, end)
+        range(begin, end + 1)
+        for end, begin in backward_jumps
+        if _is_skippable(code[begin:end], begin, end)
     )
 
 
 def _is_skippable(body: Sequence[Instruction], begin: int, end: int) -> bool:
     if len(body) <= 2:
         return False
-    first, leave = body[:2]
+    condition, exit_jump = body[:2]
     if not (
-        isinstance(first, Do)
-        and isinstance(leave, Jump)
-        and leave.when == "failure"
-        and first.commands[0].words in ENDLESS
+        isinstance(condition, Do)
+        and isinstance(exit_jump, Jump)
+        and exit_jump.when == "failure"
+        and condition.commands[0].words in ENDLESS
     ):
         return False
     pauses = any(
@@ -67,29 +69,29 @@ def _is_skippable(body: Sequence[Instruction], begin: int, end: int) -> bool:
     return pauses and all(
         _is_harmless(instruction)
         if isinstance(instruction, Do)
-        else _stays(instruction, begin, end)
+        else _jumps_within(instruction, begin, end)
         for instruction in body[2:]
     )
 
 
-def _stays(each: Instruction, begin: int, end: int) -> bool:
-    return isinstance(each, Jump) and begin <= each.to <= end
+def _jumps_within(instruction: Instruction, begin: int, end: int) -> bool:
+    return isinstance(instruction, Jump) and begin <= instruction.to <= end
 
 
-def _is_harmless(wanted: Do) -> bool:
+def _is_harmless(pipeline: Do) -> bool:
     words = [
         word
-        for command in wanted.commands
+        for command in pipeline.commands
         for word in (*command.words, *(path for _, path in command.files))
     ]
-    known = all(
+    has_harmless_programs = all(
         command.words and (command.words[0] in HARMLESS or ASSIGNS.match(command.words[0]))
-        for command in wanted.commands
+        for command in pipeline.commands
     )
-    reads = any(sign == "<" for command in wanted.commands for sign, _ in command.files)
+    reads = any(sign == "<" for command in pipeline.commands for sign, _ in command.files)
     return (
-        known
+        has_harmless_programs
         and not reads
-        and not wanted.is_behind
+        and not pipeline.is_behind
         and not any(ASKS.search(word) for word in words)
     )
