@@ -81,7 +81,8 @@ def apply(call: Call) -> Iterator[OutputItem]:
 
 
 def _reported(call: Call, each: Manifest) -> Iterator[OutputItem]:
-    yield from report_change(call, *(yield from applied(call, each)))
+    api_object, outcome = yield from applied(call, each)
+    yield from report_change(call, api_object, outcome)
 
 
 def applied(

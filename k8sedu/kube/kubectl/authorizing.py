@@ -137,9 +137,8 @@ def resource_called(word: str) -> Resource:
 def _everything(call: Call) -> Iterator[OutputItem]:
     rules = access_to(call).rules(user_of(call), call.namespace)
     titles = ("Resources", "Non-Resource URLs", "Resource Names", "Verbs")
-    yield from table(
-        [titles] * (not call.has("no-headers")) + [rule.cells for rule in compact(rules)]
-    )
+    rows = [rule.cells for rule in compact(rules)]
+    yield from table(rows if call.has("no-headers") else [titles, *rows])
 
 
 def who_am_i(call: Call) -> Iterator[OutputItem]:

@@ -211,7 +211,8 @@ class Call(NamedTuple):
         if found.IS_CUSTOM and kind == "strategic":
             kind = "merge"
         if self.cause and (subresource or kind == "json"):  # these cannot carry the annotation
-            return self.patch(self._replace(cause="").patch(found, patch, kind, subresource), {})
+            patched = self._replace(cause="").patch(found, patch, kind, subresource)
+            return self.patch(patched, {})
         patch = self.with_cause(patch)
         if self.is_dry:
             return self.server.kinds.read(PATCHES[kind](found.document(), patch))

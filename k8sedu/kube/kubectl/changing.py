@@ -156,8 +156,10 @@ def _marked(
     call: Call, each: ApiObject, where: str, changes: Mapping[str, str | None]
 ) -> ApiObject:
     version = call.text("resource-version")
-    patch = {"metadata": {where: dict(changes)} | ({"resourceVersion": version} if version else {})}
-    made: ApiObject = call.patch(each, patch, "merge")
+    metadata: dict[str, Any] = {where: dict(changes)}
+    if version:
+        metadata["resourceVersion"] = version
+    made: ApiObject = call.patch(each, {"metadata": metadata}, "merge")
     return made
 
 

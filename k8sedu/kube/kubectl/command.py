@@ -117,7 +117,9 @@ class Kubectl:
         nodes: Nodes | None = None,
     ) -> None:
         self.nodes = nodes
-        self.server, self.files, self.namespace = server, dict(files or {}), namespace
+        self.server = server
+        self.files = dict(files or {})
+        self.namespace = namespace
         self._read = read
         self.on_change: Callable[[ApiRequest, ApiError | None], None] | None = None
         """Called with each request of a command that changes objects, and with its error."""
@@ -154,11 +156,9 @@ class Kubectl:
             after = _result(verb.follow(call, pending), line, until_ms)
         except K8sEduError as error:
             return Result((), sentence(error), 1)
-        return (
-            _gives_up(after)
-            if after.waits and until_ms is not None and now_ms >= until_ms
-            else after
-        )
+        if after.waits and until_ms is not None and now_ms >= until_ms:
+            return _gives_up(after)
+        return after
 
     def _call(self, line: str, now_ms: int) -> tuple[str, Call]:
         name, rest = verb_of(words_of(line))
@@ -187,11 +187,9 @@ class Kubectl:
         return name, call
 
     def _text(self, name: str) -> str:
-        return (
-            self._read(name)
-            if self._read is not None and name not in self.files
-            else self.files[name]
-        )
+        if self._read is not None and name not in self.files:
+            return self._read(name)
+        return self.files[name]
 
 
 def _write_options(command: str, call: Call) -> dict[str, str]:

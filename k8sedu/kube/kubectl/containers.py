@@ -19,6 +19,7 @@ from k8sedu.kube.api import selectors
 from k8sedu.kube.api.errors import BadRequestError, CommandError, NotFoundError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod
+from k8sedu.kube.apiserver.handling.requests import UnknownResourceError
 from k8sedu.kube.images.installed import lacks, not_found
 from k8sedu.kube.kubectl.call import Call, Nodes, Note, OutputItem
 from k8sedu.kube.kubectl.targets import one, targets
@@ -37,6 +38,10 @@ NOT_STARTED = (
 )
 DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container"
 """The annotation that names the default container."""
+
+
+class _NoPodsError(NotFoundError):
+    """Raised when a workload exists, but has no Pods."""
 
 
 def execute(call: Call) -> Iterator[OutputItem]:
@@ -65,7 +70,8 @@ def _run_in(call: Call, pod: Pod, container: str, words: list[str]) -> Iterator[
     call.server.create_subresource(Pod, pod.name, "exec", {}, namespace=pod.namespace)
     spec = next(each for each in all_containers(pod) if each.name == container)
     if call.has("tty") and not lacks(spec, words[0]):
-        at = int(words[0] == "exec")  # it must stay first; see `kubelet.server.execute`
+        # A leading `exec` must stay first; see `kubelet.server.execute`.
+        at = 1 if words[0] == "exec" else 0
         words[at:at] = ["env", "TERM=xterm"]
     output = _nodes(call).execute(pod, container, words)
     if output is None:
@@ -136,9 +142,9 @@ def _logged(call: Call, word: str) -> list[Pod]:
     """
     try:
         return _pods(call, word)
+    except (_NoPodsError, UnknownResourceError):
+        raise
     except NotFoundError as error:
-        if not error.message.endswith("not found"):  # the owner exists, but has no Pods
-            raise
         raise CommandError(
             f'error from server (NotFound): {error.message} in namespace "{call.namespace}"'
         ) from None
@@ -169,9 +175,7 @@ def log_of(
         *known.init_container_statuses,
         *known.ephemeral_container_statuses,
     )
-    status = next(
-        (container_status for container_status in statuses if container_status.name == name), None
-    )
+    status = next((entry for entry in statuses if entry.name == name), None)
     if status is None:
         nodes.logs(pod, "")  # only a kubelet can explain why; this fails if none answers
     waiting = status.state.waiting if status is not None else None
@@ -228,7 +232,7 @@ def _pods(call: Call, word: str) -> list[Pod]:
         if wanted.matches(pod.labels)
     ]
     if not pods:
-        raise NotFoundError(f"no pods found for {word}")
+        raise _NoPodsError(f"no pods found for {word}")
     return sorted(
         pods,
         key=lambda pod: (
@@ -242,11 +246,9 @@ def _pods(call: Call, word: str) -> list[Pod]:
 def _selector(owner: Any) -> selectors.Selector:
     """Return the selector for an owner's Pods."""
     chosen = getattr(getattr(owner, "spec", None), "selector", None)
-    return (
-        selectors.of_labels(chosen or {})
-        if chosen is None or isinstance(chosen, Mapping)
-        else selectors.of(chosen)
-    )
+    if chosen is None or isinstance(chosen, Mapping):
+        return selectors.of_labels(chosen or {})
+    return selectors.of(chosen)
 
 
 def _container(call: Call, pod: Pod) -> Generator[OutputItem, None, str]:
@@ -256,9 +258,8 @@ def _container(call: Call, pod: Pod) -> Generator[OutputItem, None, str]:
     wanted = call.text("container") or pod.metadata.annotations.get(DEFAULT_CONTAINER, "")
     others = len(all_containers(pod)) > 1
     if not wanted and others and not call.has("quiet"):
-        names = [container.name for container in pod.spec.containers] + [
-            f"{container.name} (ephem)" for container in debuggers(pod)
-        ]
+        names = [container.name for container in pod.spec.containers]
+        names += [f"{container.name} (ephem)" for container in debuggers(pod)]
         names += [f"{container.name} (init)" for container in pod.spec.init_containers]
         yield Note(f'Defaulted container "{names[0]}" out of: {", ".join(names)}')
     return wanted or pod.spec.containers[0].name

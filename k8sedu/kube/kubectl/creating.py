@@ -54,23 +54,35 @@ CPU_PERCENT = (
 )
 
 
+def _words_before_dashes(call: Call) -> tuple[str, ...]:
+    """Return the arguments before `--`, whose position is stored like a flag."""
+    return call.words[: call.number("--", len(call.words))]
+
+
+def _qualify_kind(api_object: ApiObject) -> str:
+    """Return an object's kind with its API group, such as `Deployment.apps`."""
+    api_group = group(type(api_object))
+    return f"{api_object.KIND}.{api_group}" if api_group else api_object.KIND
+
+
 def creating(kind: str) -> Command:
     """Return the command `create KIND NAME`."""
     generator = GENERATORS[kind]
 
     def create(call: Call) -> Iterator[OutputItem]:
         """Create one object by its name."""
-        words = call.words[: int(call.text("--", str(len(call.words))))]
+        words = _words_before_dashes(call)
         types = KINDED.get(kind, ())
-        if types and words[:1] not in [(creator,) for creator in types]:
+        if types and (not words or words[0] not in types):
             raise CommandError(f"create {kind} needs a type, expected one of {', '.join(types)}")
         if kind == "deployment":
             required(call, "image")
-        if len(words) != 1 + bool(types):
-            got = f"exactly one NAME is required, got {len(words) - bool(types)}"
+        names = words[1:] if types else words
+        if len(names) != 1:
+            subcommand = f"{kind} {words[0]}" if types else kind
             raise CommandError(
-                f"{got}\nSee 'kubectl create {' '.join([kind, *words[: bool(types)]])} -h' for help"
-                " and examples"
+                f"exactly one NAME is required, got {len(names)}\n"
+                f"See 'kubectl create {subcommand} -h' for help and examples"
             )
         try:
             document = generator.document(call, words[-1])
@@ -90,19 +102,15 @@ def creating(kind: str) -> Command:
 
 def _made(call: Call, document: Document, name: str) -> ApiObject:
     """Create an object with this name, in the namespace of the command."""
-    place = (
-        {"namespace": call.text("namespace")}
-        if call.text("namespace") and document["kind"] != "Namespace"
-        else {}
-    )
-    return create_object(
-        call, document | {"metadata": {"name": name, **document.get("metadata", {}), **place}}
-    )
+    metadata = {"name": name, **document.get("metadata", {})}
+    if call.text("namespace") and document["kind"] != "Namespace":
+        metadata["namespace"] = call.text("namespace")
+    return create_object(call, document | {"metadata": metadata})
 
 
 def run(call: Call) -> Iterator[OutputItem]:
     """Create a Pod that no controller manages; with `--expose`, also create a Service for it."""
-    words = call.words[: int(call.text("--", str(len(call.words))))]
+    words = _words_before_dashes(call)
     if "image" in call.flags and not call.text("image"):
         raise CommandError("--image is required")
     required(call, "image")
@@ -179,9 +187,8 @@ def _overridden(call: Call, document: Document) -> Document:
         raise CommandError(
             f'--overrides is not valid JSON: {error}, expected an object such as {{"spec":{{…}}}}'
         ) from None
-    changed: Document = PATCHES[
-        "strategic" if call.text("override-type") == "strategic" else "merge"
-    ](document, patch)
+    patch_type = "strategic" if call.text("override-type") == "strategic" else "merge"
+    changed: Document = PATCHES[patch_type](document, patch)
     return changed
 
 
@@ -245,9 +252,7 @@ def _selector_of(call: Call, each: Any) -> dict[str, str]:
     if call.text("selector"):
         return dict(pairs(call.texts("selector"), NO_LABEL))
     if each.KIND not in {"Pod", "Service", "ReplicationController", "ReplicaSet", "Deployment"}:
-        raise CommandError(
-            f"cannot expose a {each.KIND}{f'.{group(type(each))}' if group(type(each)) else ''}"
-        )
+        raise CommandError(f"cannot expose a {_qualify_kind(each)}")
     chosen = each.labels if each.KIND == "Pod" else each.spec.selector
     if isinstance(chosen, LabelSelector) and chosen.match_expressions:
         raise CommandError(
@@ -291,10 +296,7 @@ def autoscale(call: Call) -> Iterator[OutputItem]:
                 f"could not find scale subresource for {version}, Resource={each.RESOURCE} in"
                 " discovery information"
             )
-            raise CommandError(
-                "cannot autoscale a"
-                f" {each.KIND}{f'.{group(type(each))}' if group(type(each)) else ''}: {why}"
-            )
+            raise CommandError(f"cannot autoscale a {_qualify_kind(each)}: {why}")
         reference = {"apiVersion": each.API_VERSION, "kind": each.KIND, "name": each.name}
         spec = {"scaleTargetRef": reference, "maxReplicas": most} | (
             {"minReplicas": least} if least > 0 else {}

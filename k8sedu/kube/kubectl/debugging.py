@@ -36,14 +36,14 @@ def debug(call: Call) -> Iterator[OutputItem]:
             f'Targeting container "{target}". If you don\'t see processes from this container {why}'
         )
     if not name:
-        name = f"debugger-{_letters(f'{pod.metadata.uid}/{len(there)}')}"
+        seed = f"{pod.metadata.uid}/{len(there)}"
+        name = f"debugger-{_letters(seed)}"
         yield Note(f"Defaulting debug container name to {name}.")
-    made: dict[str, Any] = {
-        "name": name,
-        "image": call.text("image"),
-        **({"targetContainerName": target} if target else {}),
-    }
-    made |= {"command": list(call.words[1:])} if len(call.words) > 1 else {}
+    made: dict[str, Any] = {"name": name, "image": call.text("image")}
+    if target:
+        made["targetContainerName"] = target
+    if len(call.words) > 1:
+        made["command"] = list(call.words[1:])
     patch = {"spec": {"ephemeralContainers": [*there, made]}}
     call.patch(pod, patch, subresource="ephemeralcontainers")
 

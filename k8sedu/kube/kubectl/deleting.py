@@ -105,7 +105,9 @@ def _grace_s(call: Call) -> int | None:
         return 1
     if call.has("force") and asked > 0:
         raise CommandError("--force and --grace-period greater than 0 cannot be specified together")
-    return 0 if call.has("force") else None if asked < 0 else max(asked, 1)
+    if call.has("force"):
+        return 0
+    return None if asked < 0 else max(asked, 1)
 
 
 def _delete(call: Call, each: ApiObject, cascade: Propagation, grace: int | None) -> bool:
@@ -129,18 +131,17 @@ def deletion_message(call: Call, each: ApiObject, *, is_forced: bool = False) ->
     if call.text("output") == "name":
         return name_of(each)
     place = f" from {each.namespace} namespace" if each.NAMESPACED else ""
-    return f'{singular(type(each))} "{each.name}" {"force " * is_forced}deleted{place}{call.mark}'
+    verb = "force deleted" if is_forced else "deleted"
+    return f'{singular(type(each))} "{each.name}" {verb}{place}{call.mark}'
 
 
 def still_exists(call: Call, each: WaitForDeletion) -> bool:
     """Return whether exactly this object is still on the server."""
     try:
-        return bool(
-            call.server.get(each.resource, each.name, namespace=each.namespace).metadata.uid
-            == each.uid
-        )
+        stored: ApiObject = call.server.get(each.resource, each.name, namespace=each.namespace)
     except NotFoundError:
         return False
+    return stored.metadata.uid == each.uid
 
 
 def wait_until_gone(call: Call, pending: PendingCommand) -> Iterator[OutputItem]:

@@ -34,7 +34,8 @@ def _compared(call: Call, each: Manifest) -> Iterator[OutputItem]:
     old: Document = {}
     with suppress(NotFoundError):
         old = _shown(call, call.server.get(each.cls, each.name, namespace=each.namespace))
-    new = _shown(call, (yield from applied(call, each, keeps_last=True))[0])
+    result, _ = yield from applied(call, each, keeps_last=True)
+    new = _shown(call, result)
     if each.cls.BUILT_IN == "Secret":
         _mask(old, new)
     parts = (each.document["apiVersion"], each.cls.KIND, each.namespace, each.name)

@@ -53,7 +53,7 @@ def api_resources(call: Call) -> Iterator[OutputItem]:
         resources.sort(key=lambda each: each.name if order == "name" else each.kind)
     if form == "name":
         yield from (
-            f"{resource.name}{f'.{resource.group}' * bool(resource.group)}"
+            f"{resource.name}.{resource.group}" if resource.group else resource.name
             for resource in resources
         )
         return
@@ -66,19 +66,17 @@ def api_resources(call: Call) -> Iterator[OutputItem]:
         "KIND",
         *(("VERBS", "CATEGORIES") if is_wide else ()),
     )
-    yield from table(
-        [titles] * (not call.has("no-headers"))
-        + [_row(resource, is_wide=is_wide) for resource in resources]
-    )
+    rows = [_row(resource, is_wide=is_wide) for resource in resources]
+    yield from table(rows if call.has("no-headers") else [titles, *rows])
 
 
 def _is_asked_for(call: Call, each: Resource) -> bool:
-    return (
-        ("api-group" not in call.flags or each.group == call.text("api-group"))
-        and ("namespaced" not in call.flags or each.namespaced == call.has("namespaced"))
-        and set(call.texts("verbs")) <= set(each.verbs)
-        and set(call.texts("categories")) <= set(each.categories)
-    )
+    if "api-group" in call.flags and each.group != call.text("api-group"):
+        return False
+    if "namespaced" in call.flags and each.namespaced != call.has("namespaced"):
+        return False
+    has_verbs = set(call.texts("verbs")) <= set(each.verbs)
+    return has_verbs and set(call.texts("categories")) <= set(each.categories)
 
 
 def _row(each: Resource, *, is_wide: bool) -> tuple[str, ...]:

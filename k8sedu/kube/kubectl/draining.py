@@ -45,6 +45,7 @@ class Verdict(NamedTuple):
     """
 
     goes: bool = True
+    """Whether the Pod is evicted."""
     warning: str = ""
     problem: str = ""
 
@@ -67,16 +68,9 @@ def drain(call: Call) -> Iterator[OutputItem]:
         is_known = is_known and not isinstance(result, Exception)
         yield result
     if is_known:
-        yield from _drain(
-            call,
-            Draining(
-                tuple(
-                    item.name
-                    for item in find_objects(call, nodes_named(call))
-                    if isinstance(item, Node)
-                )
-            ),
-        )
+        items = find_objects(call, nodes_named(call))
+        names = tuple(item.name for item in items if isinstance(item, Node))
+        yield from _drain(call, Draining(names))
 
 
 def go_on_draining(call: Call, pending: PendingCommand) -> Iterator[OutputItem]:
@@ -123,19 +117,23 @@ def _unable(node: str, problems: Sequence[str]) -> str:
 
 def _timeout_message(call: Call, state: Draining) -> str:
     """Return the message to print if these Pods are not gone before the timeout."""
-    problems = tuple(
-        (
+    node = state.nodes[0]
+    problems = tuple(_describe_timeout(call, eviction) for eviction in state.evictions or ())
+    refused = (*state.refused, (node, problems))
+    return f"{_unable(node, problems)}\n{_pending(refused)}"
+
+
+def _describe_timeout(call: Call, eviction: PendingEviction) -> str:
+    pod, is_leaving, _ = eviction
+    if is_leaving:
+        return (
             f'error when waiting for pod "{pod.name}" in namespace "{pod.namespace}" to terminate:'
             " context deadline exceeded"
-            if is_leaving
-            else (
-                f'error when evicting pods/"{pod.name}" -n "{pod.namespace}": global timeout'
-                f" reached: {call.text('timeout')}"
-            )
         )
-        for pod, is_leaving, _ in state.evictions or ()
+    return (
+        f'error when evicting pods/"{pod.name}" -n "{pod.namespace}": global timeout'
+        f" reached: {call.text('timeout')}"
     )
-    return f"{_unable(state.nodes[0], problems)}\n{_pending((*state.refused, (state.nodes[0], problems)))}"
 
 
 def _plan(

@@ -33,13 +33,8 @@ def events(call: Call) -> Iterator[OutputItem]:
     except NoResourceError as error:
         yield Note(str(error), is_failure=True)
         return
-    listed = [
-        event
-        for event in call.server.list(
-            Event, namespace=call.namespace, field_selector=selector
-        ).items
-        if not types or event.type.lower() in types
-    ]
+    listing = call.server.list(Event, namespace=call.namespace, field_selector=selector)
+    listed = [event for event in listing.items if not types or event.type.lower() in types]
     listed.sort(key=lambda each: each.last_timestamp or each.event_time or "")
     form, template = form_of(call, WHOLE)
     if form == "name":
@@ -55,7 +50,8 @@ def events(call: Call) -> Iterator[OutputItem]:
     elif listed:
         yield from table(_rows(call, listed))
     else:
-        yield Note(f"No events found{f' in {call.namespace} namespace' * bool(call.namespace)}.")
+        in_namespace = f" in {call.namespace} namespace" if call.namespace else ""
+        yield Note(f"No events found{in_namespace}.")
 
 
 def _about(word: str) -> str:
@@ -71,14 +67,9 @@ def _about(word: str) -> str:
 def _rows(call: Call, found: Sequence[Event]) -> Iterator[Sequence[object]]:
     is_everywhere = call.has("all-namespaces")
     if not call.has("no-headers"):
-        yield [*["NAMESPACE"] * is_everywhere, "LAST SEEN", "TYPE", "REASON", "OBJECT", "MESSAGE"]
+        titles = ["LAST SEEN", "TYPE", "REASON", "OBJECT", "MESSAGE"]
+        yield ["NAMESPACE", *titles] if is_everywhere else titles
     for event in found:
         subject = f"{event.involved_object.kind}/{event.involved_object.name}"
-        yield [
-            *[event.namespace] * is_everywhere,
-            seen(event, call.now_ms),
-            event.type,
-            event.reason,
-            subject,
-            event.message.strip(),
-        ]
+        cells = [seen(event, call.now_ms), event.type, event.reason, subject, event.message.strip()]
+        yield [event.namespace, *cells] if is_everywhere else cells

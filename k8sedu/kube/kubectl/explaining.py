@@ -39,13 +39,12 @@ def explain(call: Call) -> Iterator[OutputItem]:
         yield Note(str(error), is_failure=True)
         return
     if asked := call.text("api-version"):
-        if (asked, resource.name) not in {
-            (resource.version, resource.name) for resource in served(call)
-        }:
-            raise CommandError(f'couldn\'t find resource for "{asked}, Resource={resource.name}"')
-        resource = next(
+        matching = [
             each for each in served(call) if (each.version, each.name) == (asked, resource.name)
-        )
+        ]
+        if not matching:
+            raise CommandError(f'couldn\'t find resource for "{asked}, Resource={resource.name}"')
+        resource = matching[0]
     if resource.group:
         yield f"GROUP:      {resource.group}"
     yield from (
@@ -53,6 +52,7 @@ def explain(call: Call) -> Iterator[OutputItem]:
         f"VERSION:    {resource.version.rpartition('/')[2]}",
         "",
     )
+    # The schema writes a list type as `[Container]`, and a map type as `{Quantity}`.
     holds = kinds()[resource.version, resource.kind].holds
     explanation = ""
     for place, name in enumerate(path):
@@ -92,15 +92,12 @@ def type_of(name: str, holds: str) -> str:
     from k8sedu.kube.rest.openapi import NUMBERS_OR_TEXTS
 
     if holds[:1] in {"[", "{"}:
-        return f"{'[]' if holds[0] == '[' else 'map[string]'}{type_of('', holds[1:-1])}"
+        prefix = "[]" if holds[0] == "[" else "map[string]"
+        return prefix + type_of("", holds[1:-1])
     if holds == "*":
-        return (
-            "IntOrString"
-            if name in NUMBERS_OR_TEXTS
-            else "FieldsV1"
-            if name == "fieldsV1"
-            else "Object"
-        )
+        if name in NUMBERS_OR_TEXTS:
+            return "IntOrString"
+        return "FieldsV1" if name == "fieldsV1" else "Object"
     return SIMPLE.get(holds, holds.removeprefix("V2"))
 
 
@@ -124,7 +121,9 @@ def _wrapped(text: str) -> list[str]:
 def _title(owner: str, name: str, holds: str) -> str:
     from k8sedu.kube.rest.openapi import REQUIRED
 
-    return f"{name}\t<{type_of(name, holds)}>{' -required-' * (name in REQUIRED.get(owner.strip('[]{}'), '').split())}"
+    required_fields = REQUIRED.get(owner.strip("[]{}"), "").split()
+    suffix = " -required-" if name in required_fields else ""
+    return f"{name}\t<{type_of(name, holds)}>{suffix}"
 
 
 def _listed(holds: str, listed: Mapping[str, Listed]) -> Iterator[str]:

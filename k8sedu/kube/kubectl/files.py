@@ -106,7 +106,9 @@ def _check_metadata(source: str, metadata: Document) -> None:
     """Reject a label or an annotation that is not a string: kubectl decodes the metadata itself."""
     for field in ("annotations", "labels"):
         values = metadata.get(field)
-        for name, value in values.items() if isinstance(values, dict) else ():
+        if not isinstance(values, dict):
+            continue
+        for name, value in values.items():
             if not isinstance(value, str | None):
                 message = wrong_type("Pod", "v1", f"metadata.{field}.{name}", value)
                 raise CommandError(f'unable to decode "{source}": {message.partition(": ")[2]}')

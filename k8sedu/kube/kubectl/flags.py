@@ -61,7 +61,8 @@ def span_ms(text: str) -> int:
         CommandError: it has no unit, or is not a duration.
     """
     parts = re.findall(r"(\d+(?:\.\d+)?)(ms|[smh])", text)
-    if text != "0" and (not parts or "".join(map("".join, parts)) != text):
+    parsed_text = "".join(number + unit for number, unit in parts)
+    if text != "0" and (not parts or parsed_text != text):
         raise CommandError(
             f'invalid argument "{text}" for "--timeout" flag: time: missing unit in duration'
             f' "{text}", expected one such as 30s'
@@ -124,7 +125,10 @@ def _unquoted(found: re.Match[str]) -> str:
 
 def _words(line: str) -> tuple[str, ...]:
     words: list[str] = []
-    for found in WORD.finditer(line if "'" in line or '"' in line else line.translate(SIGNS)):
+    # Curly quotes count as quotes only in a line that has no straight ones.
+    if "'" not in line and '"' not in line:
+        line = line.translate(SIGNS)
+    for found in WORD.finditer(line):
         if found["open"]:
             raise CommandError("the line ends inside a quotation, expected the closing quote")
         word = QUOTED.sub(_unquoted, found[0])

@@ -43,11 +43,13 @@ class Generator(NamedTuple):
     """The text before the server's error message."""
 
 
+def _drop_empty(fields: Document) -> Document:
+    return {name: value for name, value in fields.items() if value}
+
+
 def container(name: str, image: str, **more: Any) -> Document:
     """Return a container; empty fields are left out."""
-    return {"name": name, "image": image, "resources": {}} | {
-        field: value for field, value in more.items() if value
-    }
+    return {"name": name, "image": image, "resources": {}, **_drop_empty(more)}
 
 
 def required(call: Call, flag: str) -> str:
@@ -202,11 +204,7 @@ def _port(text: str) -> Document:
 def quota(call: Call, _: str) -> Document:
     """Return a ResourceQuota."""
     hard = dict(pairs(call.texts("hard"), NO_QUANTITY))
-    spec = {
-        name: value
-        for name, value in (("hard", hard), ("scopes", list(call.texts("scopes"))))
-        if value
-    }
+    spec = _drop_empty({"hard": hard, "scopes": list(call.texts("scopes"))})
     return {"apiVersion": "v1", "kind": "ResourceQuota", "spec": spec, "status": {}}
 
 
@@ -225,11 +223,7 @@ def _selector(text: str) -> Document:
             expressions.append(
                 {"key": key, "operator": operator} | ({"values": list(values)} if values else {})
             )
-    return {
-        name: given
-        for name, given in (("matchLabels", labels), ("matchExpressions", expressions))
-        if given
-    }
+    return _drop_empty({"matchLabels": labels, "matchExpressions": expressions})
 
 
 def disruption_budget(call: Call, _: str) -> Document:
@@ -238,11 +232,8 @@ def disruption_budget(call: Call, _: str) -> Document:
         raise CommandError("a selector must be specified")
     selector = _selector(call.text("selector"))
     given = {
-        field: call.text(flag)
-        for field, flag in (
-            ("minAvailable", "min-available"),
-            ("maxUnavailable", "max-unavailable"),
-        )
+        "minAvailable": call.text("min-available"),
+        "maxUnavailable": call.text("max-unavailable"),
     }
     amounts = {
         field: int(value) if value.isdecimal() else value for field, value in given.items() if value
@@ -272,7 +263,7 @@ def priority_class(call: Call, _: str) -> Document:
         "globalDefault": call.has("global-default"),
         "preemptionPolicy": call.text("preemption-policy", "PreemptLowerPriority"),
     }
-    return {"value": call.number("value")} | {name: value for name, value in given.items() if value}
+    return {"value": call.number("value"), **_drop_empty(given)}
 
 
 DATA = "from-literal= from-file= from-env-file= append-hash "

@@ -127,10 +127,8 @@ def _whole(call: Call, objects: Sequence[ApiObject], *, is_list: bool) -> dict[s
 def _own_columns(call: Call, objects: Sequence[ApiObject], template: str) -> Iterator[OutputItem]:
     """Return a table with custom columns: `NAME:.metadata.name,IMAGE:.spec.containers[*].image`."""
     if call.text("output").startswith("custom-columns-file"):
-        titles, paths = (
-            line.split()
-            for line in call.file(template, "open {}: no such file or directory").splitlines()[:2]
-        )
+        text = call.file(template, "open {}: no such file or directory")
+        titles, paths = (line.split() for line in text.splitlines()[:2])
         template = ",".join(map(":".join, zip(titles, paths, strict=True)))
     columns = [column.partition(":") for column in template.split(",")]
     if bad := [title for title, colon, path in columns if not colon or not path]:
@@ -142,18 +140,18 @@ def _own_columns(call: Call, objects: Sequence[ApiObject], template: str) -> Ite
     for item in objects:
         document = item.document() | {"apiVersion": call.server.version_of(item)}
         try:
-            rows.append(
-                [
-                    ",".join(map(go_text, find(path.strip("{}"), document))) or "<none>"
-                    for _, _, path in columns
-                ]
-            )
+            rows.append([_format_custom_cell(path, document) for _, _, path in columns])
         except UnfitError as error:
             problem = error
             break
-    yield from table(rows[call.has("no-headers") :])
+    yield from table(rows[1:] if call.has("no-headers") else rows)
     if problem is not None:
         yield problem
+
+
+def _format_custom_cell(path: str, document: dict[str, Any]) -> str:
+    values = find(path.strip("{}"), document)
+    return ",".join(map(go_text, values)) or "<none>"
 
 
 def _tables(call: Call, objects: Sequence[ApiObject], *, is_mixed: bool) -> Iterator[str]:
@@ -176,12 +174,11 @@ def _table(call: Call, objects: Sequence[ApiObject], *, shows_kind: bool) -> Ite
     columns = own or columns_of(objects[0].BUILT_IN, is_wide=is_wide)
     extra = call.texts("label-columns")
     has_place = call.has("all-namespaces") and objects[0].NAMESPACED
-    titles = [column.title for column in columns] + [
-        name.rpartition("/")[2].upper() for name in extra
-    ]
-    rows: list[Sequence[object]] = [
-        ["NAMESPACE"] * has_place + titles + ["LABELS"] * call.has("show-labels")
-    ]
+    titles = [column.title for column in columns]
+    titles += [name.rpartition("/")[2].upper() for name in extra]
+    if call.has("show-labels"):
+        titles.append("LABELS")
+    rows: list[Sequence[object]] = [["NAMESPACE", *titles] if has_place else titles]
     for item in objects:
         cells = [column.cell(item, call.now_ms) for column in columns]
         if shows_kind:
@@ -190,6 +187,8 @@ def _table(call: Call, objects: Sequence[ApiObject], *, shows_kind: bool) -> Ite
                 for title, cell in zip(titles, cells, strict=False)
             ]
         cells += [item.labels.get(name, "") for name in extra]
-        marks = ",".join(f"{name}={item.labels[name]}" for name in sorted(item.labels)) or "<none>"
-        rows.append([item.namespace] * has_place + cells + [marks] * call.has("show-labels"))
-    yield from table(rows[call.has("no-headers") :])
+        if call.has("show-labels"):
+            labels = ",".join(f"{name}={item.labels[name]}" for name in sorted(item.labels))
+            cells.append(labels or "<none>")
+        rows.append([item.namespace, *cells] if has_place else cells)
+    yield from table(rows[1:] if call.has("no-headers") else rows)

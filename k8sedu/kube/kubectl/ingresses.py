@@ -79,8 +79,10 @@ def _ways(rules: list[re.Match[str]]) -> Document:
         hosts.setdefault(rule["host"], []).append(
             {"backend": _backend(rule["service"], rule["port"]), **path}
         )
-        if rule["tls"] and rule["host"] not in certificates.setdefault(rule["secret"] or "", []):
-            certificates[rule["secret"] or ""].append(rule["host"])
+        if rule["tls"]:
+            tls_hosts = certificates.setdefault(rule["secret"] or "", [])
+            if rule["host"] not in tls_hosts:
+                tls_hosts.append(rule["host"])
     spec: Document = {}
     if hosts:
         spec["rules"] = [

@@ -28,9 +28,8 @@ def report_change(call: Call, found: ApiObject, what: str) -> Iterator[str]:
         yield name_of(found)
     else:
         document = without_owners(document_of(found, call.server.version_of(found)))
-        if (
-            form == "json"
-        ):  # for known kinds, kubectl writes the fields in the order of their Go type
+        if form == "json":
+            # For known kinds, kubectl writes the fields in the order of their Go type.
             document = {
                 "kind": document.pop("kind"),
                 "apiVersion": document.pop("apiVersion"),

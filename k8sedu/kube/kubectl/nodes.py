@@ -36,7 +36,9 @@ class TaintArgument(NamedTuple):
         return taint.key == self.key and self.effect in {"", taint.effect}
 
     def __str__(self) -> str:
-        return f"{self.key}{f'={self.value}' * bool(self.value)}{f':{self.effect}' * bool(self.effect)}"
+        value = f"={self.value}" if self.value else ""
+        effect = f":{self.effect}" if self.effect else ""
+        return f"{self.key}{value}{effect}"
 
 
 def taint(call: Call) -> Iterator[OutputItem]:
@@ -90,7 +92,8 @@ def read(text: str, *, is_new: bool = False) -> TaintArgument:
         raise CommandError(f"invalid taint effect: {effect}, unsupported taint effect")
     problem = label_value_problem(value) or qualified_name_problem(key)
     if problem or "=" in value or (is_new and not effect):
-        raise CommandError(f"invalid taint spec: {text}{f', {problem}' if problem else ''}")
+        detail = f", {problem}" if problem else ""
+        raise CommandError(f"invalid taint spec: {text}{detail}")
     return TaintArgument(key, value, effect)
 
 
@@ -125,33 +128,36 @@ def tainted(
         if len(kept) == len(taints):
             raise CommandError(f'taint "{gone}" not found')
         taints = kept
-    return taints, (
-        "modified" if is_overwriting or (added and removed) else "tainted" if added else "untainted"
-    )
+    if is_overwriting or (added and removed):
+        return taints, "modified"
+    return taints, "tainted" if added else "untainted"
 
 
 def cordon(call: Call) -> Iterator[OutputItem]:
     """Mark a node as unschedulable, so that it gets no new Pods."""
-    return _schedulable(call, "cordoned", off=True)
+    return _schedulable(call, "cordon", unschedulable=True)
 
 
 def uncordon(call: Call) -> Iterator[OutputItem]:
     """Mark a node as schedulable again."""
-    return _schedulable(call, "uncordoned", off=None)
+    return _schedulable(call, "uncordon", unschedulable=None)
 
 
-def _schedulable(call: Call, done: str, *, off: bool | None) -> Iterator[OutputItem]:
+def _schedulable(call: Call, verb: str, *, unschedulable: bool | None) -> Iterator[OutputItem]:
+    """Patch `spec.unschedulable` of the named nodes. None removes the field."""
+    done = f"{verb}ed"
     if not call.words and not call.text("selector"):
-        verb = done.removesuffix("ed")
         raise CommandError(
             f"USAGE: {verb} NODE [flags]\nSee 'kubectl {verb} -h' for help and examples"
         )
 
     def change(node: Node) -> Iterator[OutputItem]:
-        if bool(node.spec.unschedulable) == bool(off):
+        if bool(node.spec.unschedulable) == bool(unschedulable):
             yield from report_change(call, node, f"already {done}")
         else:
-            yield from report_change(call, call.patch(node, {"spec": {"unschedulable": off}}), done)
+            yield from report_change(
+                call, call.patch(node, {"spec": {"unschedulable": unschedulable}}), done
+            )
 
     yield from each_found(call, nodes_named(call), change)
 

@@ -35,12 +35,8 @@ def patch(call: Call) -> Iterator[OutputItem]:
         raise CommandError(
             "must specify --patch or --patch-file containing the contents of the patch"
         )
-    change = _read(
-        call.text("patch")
-        or call.file(
-            call.text("patch-file"), "unable to read patch file: open {}: no such file or directory"
-        )
-    )
+    missing_file = "unable to read patch file: open {}: no such file or directory"
+    change = _read(call.text("patch") or call.file(call.text("patch-file"), missing_file))
 
     def apply(each: ApiObject) -> Iterator[OutputItem]:
         if kind == "strategic" and each.IS_CUSTOM:

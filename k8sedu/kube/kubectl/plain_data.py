@@ -43,12 +43,10 @@ def _sources(call: Call) -> Iterator[tuple[str, str]]:
             yield name or file.rpartition("/")[2], call.file(file, NO_FILE)
     for path in call.flags.get("from-env-file", ()):
         lines = map(str.strip, call.file(path, NO_FILE).splitlines())
-        yield from (
-            (name, value)
-            for name, _, value in (
-                line.partition("=") for line in lines if line and not line.startswith("#")
-            )
-        )
+        for line in lines:
+            if line and not line.startswith("#"):
+                name, _, value = line.partition("=")
+                yield name, value
 
 
 def _data(call: Call, kind: str, twice: str) -> dict[str, str]:
@@ -74,9 +72,8 @@ def _hashed(call: Call, name: str, document: Document) -> Document:
         "name": name,
     }
     text = json.dumps(hashed, sort_keys=True, separators=(",", ":"), ensure_ascii=False)
-    return document | {
-        "metadata": {"name": f"{name}-{sha256(text.encode()).hexdigest()[:10].translate(LETTERS)}"}
-    }
+    suffix = sha256(text.encode()).hexdigest()[:10].translate(LETTERS)
+    return document | {"metadata": {"name": f"{name}-{suffix}"}}
 
 
 def config_map(call: Call, name: str) -> Document:
@@ -107,13 +104,12 @@ def secret(call: Call, name: str) -> Document:
         )
         kind = call.text("type")
     data = {key: base64.b64encode(value.encode()).decode() for key, value in certificate.items()}
-    given = {"data": data, "type": kind}
-    return _hashed(
-        call,
-        name,
-        {"apiVersion": "v1", "kind": "Secret"}
-        | {part: value for part, value in given.items() if value},
-    )
+    document: Document = {"apiVersion": "v1", "kind": "Secret"}
+    if data:
+        document["data"] = data
+    if kind:
+        document["type"] = kind
+    return _hashed(call, name, document)
 
 
 def _certificate(call: Call) -> dict[str, str]:

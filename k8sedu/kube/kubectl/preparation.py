@@ -65,20 +65,19 @@ def prepare(
     if not is_checked:
         reader.warnings = remarks  # the API server reports the others
     reader.report()
-    return (
-        Preparation(files)
-        if is_mapping
-        else _plan_start(files, found, nodes, awaits_quotas=awaits_quotas)
-    )
+    if is_mapping:
+        return Preparation(files)
+    return _plan_start(files, found, nodes, awaits_quotas=awaits_quotas)
 
 
 def _collect(manifests: object, reader: Reader) -> dict[str, str]:
     files: dict[str, str] = {}
     for source in list_sources(manifests):
         for name, text in _read_source(source, reader.warnings.append):
-            short = shorten_path(name)
-            names = (short or "manifest.yaml", name or f"manifest-{len(files) + 1}.yaml")
-            files[names[names[0] in files]] = text
+            file_name = shorten_path(name) or "manifest.yaml"
+            if file_name in files:
+                file_name = name or f"manifest-{len(files) + 1}.yaml"
+            files[file_name] = text
     if not files and list_sources(manifests):
         skipped = "".join(f"; {each}" for each in reader.warnings[:1])
         raise ObjectsError(f"the folder has no manifests in YAML or JSON{skipped}")
@@ -121,7 +120,8 @@ def _plan_start(
         ]:
             files[f"{GENERATED}{number}.json"] = _write(kept)
             # A dump may have fields of a newer release.
-            flag = " --validate=false" * any(is_exported(each.object) for each, _ in pairs)
+            is_dump = any(is_exported(each.object) for each, _ in pairs)
+            flag = " --validate=false" if is_dump else ""
             lines.append(f"at {time_s}s apply {GENERATED}{number}.json{flag}")
     return Preparation(files, tuple(lines))
 
@@ -132,9 +132,13 @@ def _list_batches(
     """Yield the second, the file and the objects of each `apply`, in the user's order."""
     time_s = 0
     follows_quota = False
-    for name in filter(files.get, files):
+    for name, text in files.items():
+        if not text:
+            continue
         batch: list[Reduction] = []
-        for document, item in (pair for pair in pairs if pair[0].source == name):
+        for document, item in pairs:
+            if document.source != name:
+                continue
             if awaits_quotas and follows_quota:
                 yield time_s, name, batch
                 batch = []
@@ -165,7 +169,7 @@ def _write(items: Sequence[Any]) -> str:
 
 
 def find_missing_namespaces(objects: Sequence[ApiObject]) -> list[str]:
-    """Return the namespaces that objects use before they are declared, or without that."""
+    """Return the namespaces that objects use, but that no earlier object has declared."""
     known = {"", *NAMESPACES}
     missing = []
     for item in objects:

@@ -55,7 +55,8 @@ def sentence(error: Exception) -> str:
         subject = f'{kind} "{name}"' if kind else "request"
         return f"The {subject} is invalid{_causes(error.details)}"
     if isinstance(error, ApiError):
-        return f"Error from server{f' ({error.reason})' * bool(error.reason)}: {error.message}"
+        reason = f" ({error.reason})" if error.reason else ""
+        return f"Error from server{reason}: {error.message}"
     return f"error: {error}"
 
 
@@ -65,8 +66,6 @@ def _causes(details: Mapping[str, Any]) -> str:
         f"{cause.get('field', '')}: {cause['message']}" for cause in details.get("causes", ())
     ]
     lines = list(dict.fromkeys(causes))
-    return (
-        ":" + "".join(f"\n* {line}" for line in lines)
-        if len(lines) > 1
-        else "".join(f": {line}" for line in lines)
-    )
+    if len(lines) > 1:
+        return ":" + "".join(f"\n* {line}" for line in lines)
+    return f": {lines[0]}" if lines else ""

@@ -71,8 +71,9 @@ def _rules(call: Call) -> list[Document]:
     groups: dict[str, list[str]] = {}
     for word in dict.fromkeys(call.texts("resource")):
         plain, slash, door = word.partition("/")
-        if plain.partition(".")[0] == "*":
-            groups.setdefault(plain.partition(".")[2], []).append(f"*{slash}{door}")
+        type_name, _, api_group = plain.partition(".")
+        if type_name == "*":
+            groups.setdefault(api_group, []).append(f"*{slash}{door}")
             continue
         resource = resource_called(plain)
         groups.setdefault(resource.group, []).append(f"{resource.name}{slash}{door}")
@@ -118,14 +119,11 @@ def subjects_of(call: Call) -> list[Document]:
 
 def _binding(call: Call, kind: str) -> Document:
     subjects = subjects_of(call)
-    given = (
-        ("Role", call.text("role"))
-        if call.text("role")
-        else ("ClusterRole", call.text("clusterrole"))
-    )
+    role_kind = "Role" if call.text("role") else "ClusterRole"
+    role_name = call.text("role") or call.text("clusterrole")
     document: Document = {
         "apiVersion": f"{RBAC}/v1",
         "kind": kind,
-        "roleRef": {"apiGroup": RBAC, "kind": given[0], "name": given[1]},
+        "roleRef": {"apiGroup": RBAC, "kind": role_kind, "name": role_name},
     }
     return document | ({"subjects": subjects} if subjects else {})

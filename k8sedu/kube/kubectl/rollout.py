@@ -55,11 +55,9 @@ def _with_all(call: Call) -> Call:
     objects of that kind.
     """
     meant = targets(call.words, served(call))
-    return (
-        call._replace(flags={**call.flags, "all": ("true",)})
-        if meant and not meant[0].name
-        else call
-    )
+    if meant and not meant[0].name:
+        return call._replace(flags={**call.flags, "all": ("true",)})
+    return call
 
 
 def status(call: Call) -> Iterator[OutputItem]:
@@ -132,27 +130,14 @@ def progress(found: Deployment) -> tuple[bool, str]:
         raise CommandError(f'deployment "{name}" exceeded its progress deadline')
     waits = f'Waiting for deployment "{name}" rollout to finish:'
     wanted = found.spec.replicas
-    if now.updated_replicas < wanted:
-        return (
-            False,
-            f"{waits} {now.updated_replicas} out of {wanted} new replicas have been updated...",
-        )
-    if now.replicas > now.updated_replicas:
-        return (
-            False,
-            (
-                f"{waits} {now.replicas - now.updated_replicas} old replicas are pending"
-                " termination..."
-            ),
-        )
-    if now.available_replicas < now.updated_replicas:
-        return (
-            False,
-            (
-                f"{waits} {now.available_replicas} of {now.updated_replicas} updated replicas are"
-                " available..."
-            ),
-        )
+    updated = now.updated_replicas
+    available = now.available_replicas
+    if updated < wanted:
+        return False, f"{waits} {updated} out of {wanted} new replicas have been updated..."
+    if now.replicas > updated:
+        return False, f"{waits} {now.replicas - updated} old replicas are pending termination..."
+    if available < updated:
+        return False, f"{waits} {available} of {updated} updated replicas are available..."
     return True, f'deployment "{name}" successfully rolled out'
 
 
@@ -163,22 +148,12 @@ def _daemon_progress(found: DaemonSet) -> tuple[bool, str]:
         raise CommandError("rollout status is only available for RollingUpdate strategy type")
     if found.metadata.generation > now.observed_generation:
         return False, "Waiting for daemon set spec update to be observed..."
-    if now.updated_number_scheduled < now.desired_number_scheduled:
-        return (
-            False,
-            (
-                f"{waits} {now.updated_number_scheduled} out of {now.desired_number_scheduled} new"
-                " pods have been updated..."
-            ),
-        )
-    if now.number_available < now.desired_number_scheduled:
-        return (
-            False,
-            (
-                f"{waits} {now.number_available} of {now.desired_number_scheduled} updated pods are"
-                " available..."
-            ),
-        )
+    desired = now.desired_number_scheduled
+    updated = now.updated_number_scheduled
+    if updated < desired:
+        return False, f"{waits} {updated} out of {desired} new pods have been updated..."
+    if now.number_available < desired:
+        return False, f"{waits} {now.number_available} of {desired} updated pods are available..."
     return True, f'daemon set "{found.name}" successfully rolled out'
 
 
@@ -286,7 +261,8 @@ def go_back(call: Call) -> Iterator[OutputItem]:
             raise CommandError(
                 nothing if isinstance(each, Deployment) else "no last revision to roll back to"
             )
-        then = known[wanted or sorted(known)[-2]].template
+        target_revision = wanted or sorted(known)[-2]  # by default, the one before the current one
+        then = known[target_revision].template
         if is_same_template(then, each.spec.template):
             yield from report_change(
                 call, each, f"skipped rollback (current template already matches revision {wanted})"
@@ -309,23 +285,25 @@ def go_back(call: Call) -> Iterator[OutputItem]:
 
 def pause(call: Call) -> Iterator[OutputItem]:
     """Pause the rollouts of a Deployment."""
-    return _hold(call, on=True)
+    return _hold(call, paused=True)
 
 
 def resume(call: Call) -> Iterator[OutputItem]:
     """Resume the rollouts of a Deployment."""
-    return _hold(call, on=False)
+    return _hold(call, paused=False)
 
 
-def _hold(call: Call, *, on: bool) -> Iterator[OutputItem]:
+def _hold(call: Call, *, paused: bool) -> Iterator[OutputItem]:
     def change(each: Any) -> Iterator[OutputItem]:
         name = f'{qualified(type(each))} "{each.name}"'
         if not isinstance(each, Deployment):
-            raise CommandError(f"{name} {'pausing' if on else 'resuming'} is not supported")
-        if bool(each.spec.paused) == on:
-            raise CommandError(f"{name} is {'already paused' if on else 'not paused'}")
+            raise CommandError(f"{name} {'pausing' if paused else 'resuming'} is not supported")
+        if bool(each.spec.paused) == paused:
+            raise CommandError(f"{name} is {'already paused' if paused else 'not paused'}")
         yield from report_change(
-            call, call.patch(each, {"spec": {"paused": on or None}}), "paused" if on else "resumed"
+            call,
+            call.patch(each, {"spec": {"paused": paused or None}}),
+            "paused" if paused else "resumed",
         )
 
     return each_found(_with_all(call), call.words, change)

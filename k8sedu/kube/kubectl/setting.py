@@ -145,13 +145,14 @@ def _stored_variables(call: Call) -> list[Patch]:
     found: Any = call.server.get(cls, name, namespace=call.namespace)
     chosen = call.texts("keys")
     reference = "secretKeyRef" if cls is Secret else "configMapKeyRef"
+    prefix = call.text("prefix")
+    keys = [key for key in sorted(found.data) if not chosen or key in chosen]
     return [
         {
-            "name": call.text("prefix") + re.sub("[^a-zA-Z0-9_]", "_", key).upper(),
+            "name": prefix + re.sub("[^a-zA-Z0-9_]", "_", key).upper(),
             "valueFrom": {reference: {"name": name, "key": key}},
         }
-        for key in sorted(found.data)
-        if not chosen or key in chosen
+        for key in keys
     ]
 
 
@@ -231,10 +232,11 @@ def set_resources(call: Call) -> Iterator[OutputItem]:
 def set_selector(call: Call) -> Iterator[OutputItem]:
     """Set the selector of a Service: `service web app=web,tier=front`."""
     if found := re.search(r"([\w./-]+) +(in|notin) *\((.*?)\)", " ".join(call.words)):
-        operator = "In" if found[2] == "in" else "NotIn"
-        values = " ".join(sorted(value.strip() for value in found[3].split(",")))
+        key, keyword, value_list = found.groups()
+        operator = "In" if keyword == "in" else "NotIn"
+        values = " ".join(sorted(value.strip() for value in value_list.split(",")))
         raise CommandError(
-            f"match expression [{{{found[1]} {operator} [{values}]}}] not supported on this object"
+            f"match expression [{{{key} {operator} [{values}]}}] not supported on this object"
         )
     names, wanted = _split(
         call, tuple(part for word in call.words for part in word.split(",")), "selector"
@@ -245,6 +247,7 @@ def set_selector(call: Call) -> Iterator[OutputItem]:
             raise CommandError(
                 f"setting a selector is only supported for Services, got {found.KIND}"
             )
+        # In a merge patch, None removes the keys of the old selector.
         selector = {**dict.fromkeys(found.spec.selector), **wanted}
         yield from report_change(
             call, call.patch(found, {"spec": {"selector": selector}}, "merge"), "selector updated"
@@ -260,7 +263,7 @@ def set_service_account(call: Call) -> Iterator[OutputItem]:
     *names, account = call.words
 
     def patch(found: Any) -> Iterator[OutputItem]:
-        spec_of(found)  # a template must have a service account
+        spec_of(found)  # raises an error if the object has no Pod template
         body = patch_at((*path_of_spec(found.KIND), "serviceAccountName"), account)
         yield from report_change(call, call.patch(found, body), "serviceaccount updated")
 

@@ -45,8 +45,10 @@ def in_order(objects: Sequence[ObjectT], path: str) -> list[ObjectT]:
     if strange := [value for value in there if isinstance(value, dict | list)]:
         kind = "[]interface {}" if isinstance(strange[0], list) else "map[string]interface {}"
         raise CommandError(f"Field {{{path.strip('{}')}}} is an unsortable type: {kind}")
+    # Values are compared as quantities only if all of them are quantities.
     amounts = [_amount(value) for value in there]
     keys = iter(amounts if None not in amounts else [_natural(str(value)) for value in there])
+    # The leading 0 puts objects without the field first.
     ranked: list[tuple[Any, ...]] = [(0,) if value is None else (1, next(keys)) for value in values]
     return [objects[place] for place in sorted(range(len(objects)), key=ranked.__getitem__)]
 

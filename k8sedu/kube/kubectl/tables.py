@@ -28,6 +28,7 @@ def aligned(lines: Iterable[str], *, gap: int, narrowest: int = 0) -> Iterator[s
     rows = [line.split("\t") for text in lines for line in text.split("\n")]
     widths: list[list[int]] = [[] for _ in rows]
     for column in range(max(map(len, rows), default=1) - 1):
+        # Each block of adjacent rows that have this column gets a width of its own.
         start = 0
         while start < len(rows):
             end = start

@@ -128,9 +128,8 @@ def targets(words: Sequence[str], resources: Iterable[Resource] = ()) -> list[Ta
         return []
     if slashes == 0:
         kinds = kinds_called(words[0], resources)
-        return [Target(cls, name) for cls in kinds for name in words[1:]] or [
-            Target(cls) for cls in kinds
-        ]
+        names = words[1:] or [""]
+        return [Target(cls, name) for cls in kinds for name in names]
     if slashes < len(words):
         raise CommandError(MIXED)
     return [_with_slash(word, resources) for word in words]
@@ -218,7 +217,7 @@ def one(call: Call, cls: type[ApiObject], name: str, namespace: str = "") -> Any
     try:
         return call.server.get(cls, name, namespace=place)
     except NotFoundError:
-        if place:
+        if place:  # if the namespace is missing, too, this reports the namespace instead
             with suppress(ForbiddenError):
                 call.server.get(Namespace, place, namespace="")
         raise

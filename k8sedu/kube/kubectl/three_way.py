@@ -74,15 +74,16 @@ def _list(
     if name in UNIONS:
         gone = [key for key in last if key not in wanted]
         more = [key for key in wanted if key not in found]
-        return ({f"$deleteFromPrimitiveList/{name}": gone} if gone else {}) | (
-            {name: more} if more else {}
-        )
+        parts = {f"$deleteFromPrimitiveList/{name}": gone, name: more}
+        return {field: values for field, values in parts.items() if values}
     key = merge_key(name, holder)
     if key is None or not all(
         isinstance(item, Mapping) and key in item for item in [*last, *wanted, *found]
     ):
         return {name: wanted} if wanted != found else {}
-    before, there, now = ({item[key]: item for item in items} for items in (last, found, wanted))
+    before = {item[key]: item for item in last}
+    there = {item[key]: item for item in found}
+    now = {item[key]: item for item in wanted}
     items: list[Any] = [{key: name, "$patch": "delete"} for name in before if name not in now]
     for item_key, item in now.items():
         if item_key not in there:

@@ -47,8 +47,8 @@ def _mount_of(inside: Inside, word: str) -> Mount:
 def _df(inside: Inside, words: list[str]) -> Output:
     options, paths = values_of(words, "")
     is_short = "h" in options
-    head = ("Size", "Used") if is_short else ("1K-blocks", "Used")
-    rows = [f"{'Filesystem':<20} {head[0]:>9} {head[1]:>9} Available Use% Mounted on"]
+    size_title = "Size" if is_short else "1K-blocks"
+    rows = [f"{'Filesystem':<20} {size_title:>9} {'Used':>9} Available Use% Mounted on"]
     missing = [path for path in paths if not entry_of(inside, path) and not inside.may_have(path)]
     shown = [_mount_of(inside, path) for path in paths if path not in missing]
     for device, path, kib, _ in shown if paths else mounts(inside.site):
@@ -57,7 +57,8 @@ def _df(inside: Inside, words: list[str]) -> Output:
             short_size(1024 * amount) if is_short else amount for amount in (kib, used, kib - used)
         ]
         percent = f"{100 * used // kib}%"
-        rows.append(f"{device:<20} {sizes[0]:>9} {sizes[1]:>9} {sizes[2]:>9} {percent:>4} {path}")
+        size_columns = " ".join(f"{size:>9}" for size in sizes)
+        rows.append(f"{device:<20} {size_columns} {percent:>4} {path}")
     why = "No such file or directory" if inside.is_gnu else "can't find mount point"
     return printed(rows, [f"df: {path}: {why}" for path in missing])
 
@@ -79,14 +80,15 @@ def _sysctl(inside: Inside, words: list[str]) -> Output:
     given = (inside.site.pod.spec.security_context or {}).get("sysctls") or ()
     values = SYSCTLS | {entry["name"]: entry["value"] for entry in given}
     names = [word for word in words if not word.startswith("-")]
-    names = names or sorted(values) * ("-a" in words)
+    if not names and "-a" in words:
+        names = sorted(values)
     if settings := [name.partition("=")[0] for name in names if "=" in name]:
         return _set_sysctl(inside, settings[0])
     unknown = [name for name in names if name not in values]
     errors = "".join(f"sysctl: error: '{name}' is an unknown key\n" for name in unknown)
     form = "{1}\n" if "-n" in words else "{0} = {1}\n"
     lines = (form.format(name, values[name]) for name in names if name in values)
-    return Output("".join(lines), errors, int(bool(errors)))
+    return Output("".join(lines), errors, 1 if errors else 0)
 
 
 def _set_sysctl(inside: Inside, name: str) -> Output:
@@ -114,10 +116,11 @@ def _free(_: Inside, words: list[str]) -> Output:
     unit = 1024 if "m" in "".join(words) else 1
     total = MEMORY_KIB // unit
     used = MEMORY_KIB // 4 // unit
+    format_row = "{:14}{:>11} {:>11} {:>11}\n".format
     return Output(
-        f"{'':14}{'total':>11} {'used':>11} {'free':>11}\n"
-        f"{'Mem:':14}{total:>11} {used:>11} {total - used:>11}\n"
-        f"{'Swap:':14}{0:>11} {0:>11} {0:>11}\n"
+        format_row("", "total", "used", "free")
+        + format_row("Mem:", total, used, total - used)
+        + format_row("Swap:", 0, 0, 0)
     )
 
 
@@ -137,7 +140,7 @@ def _uname(inside: Inside, words: list[str]) -> Output:
 def _may_change_network(inside: Inside) -> bool:
     """Return whether a process has NET_ADMIN. Only root gets the capabilities of its container."""
     pod, container, _ = inside.site
-    has_it = capabilities(container) >> CAPABILITIES.index("NET_ADMIN") & 1
+    has_it = capabilities(container) & (1 << CAPABILITIES.index("NET_ADMIN"))
     return bool(has_it) and not user_of(pod, container)
 
 
@@ -239,7 +242,7 @@ def ping(inside: Inside, words: list[str]) -> Output:
     lines = [_echo_line(address, place).text for place in range(number)]
     text = f"PING {host} ({address}): 56 data bytes\n{''.join(lines)}"
     if "c" in options:
-        received = sum(map(bool, lines))
+        received = sum(1 for line in lines if line)
         text += (
             f"\n--- {host} ping statistics ---\n{number} packets transmitted, {received} packets"
             f" received, {100 - 100 * received // max(number, 1)}% packet loss\n"

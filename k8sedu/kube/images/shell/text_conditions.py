@@ -40,10 +40,12 @@ class Condition(NamedTuple):
 
     def run(self, words: list[str]) -> Output:
         """Exit with 0 if the condition holds, with 1 if not, and with 2 if it is malformed."""
-        if self.name != "test" and words[-1:] != ["]" * len(self.name)]:
+        closing_bracket = "]" * len(self.name)
+        if self.name != "test" and words[-1:] != [closing_bracket]:
             return self.dialect.failure("bracket")
+        expression = words if self.name == "test" else words[:-1]
         try:
-            return Output(code=int(not self._holds(words if self.name == "test" else words[:-1])))
+            return Output(code=0 if self._holds(expression) else 1)
         except FailureError as error:
             return self.dialect.fatal(error)
         except UnknownFormError as error:
@@ -54,6 +56,7 @@ class Condition(NamedTuple):
             return any(words)
         if len(words) == 3 and words[1] in {*OF_NUMBERS, *OF_STRINGS, "=~"}:
             return self._compares(*words)
+        # Split at an operator outside of parentheses; "or" binds less tightly, so it comes first.
         for signs, joins in ((("-o", "||"), any), (("-a", "&&"), all)):
             for place, word in enumerate(words[1:-1], 1):
                 if word in signs and words[:place].count("(") == words[:place].count(")"):

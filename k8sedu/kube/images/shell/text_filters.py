@@ -38,6 +38,7 @@ OTHER_FORMAT = 'this simulation prints the output of "{}" as with {}'
 AWK = re.compile(
     r"\s*(?:(NR\s*(?:==|>|<|>=|<=|!=)\s*\d+)|/((?:[^/\\]|\\.)*)/)?\s*(?:\{\s*print\s*([^}]*)\})?\s*"
 )
+"""An awk program. Its groups are a condition on `NR`, a pattern, and the words after `print`."""
 
 
 def values_of(words: list[str], letters: str) -> tuple[dict[str, str], list[str]]:
@@ -66,7 +67,8 @@ def _ranges(text: str) -> list[tuple[int, int]]:
     for part in text.split(","):
         first, sign, last = part.partition("-")
         begin = int(first) if first.isdecimal() else 1
-        ranges.append((begin, int(last) if last.isdecimal() else 10**9 if sign else begin))
+        default_end = 10**9 if sign else begin
+        ranges.append((begin, int(last) if last.isdecimal() else default_end))
     return ranges
 
 
@@ -89,7 +91,7 @@ def _cut(inside: Inside, words: list[str]) -> Output:
             if any(first <= place <= last for first, last in ranges)
         ]
         lines.append(line if sign and sign not in line else sign.join(chosen))
-    return Output("".join(f"{line}\n" for line in lines), errors, int(bool(errors)))
+    return Output("".join(f"{line}\n" for line in lines), errors, 1 if errors else 0)
 
 
 def _set_of(word: str) -> str:
@@ -132,15 +134,16 @@ def _awk(inside: Inside, words: list[str]) -> Output:
     separator = re.escape(separator) if len(separator) == 1 else separator
     if match is None or not program.strip() or AWK_WORD.sub("", printed).strip("; \n"):
         return unsupported("awk", program, 2)
-    if not (knows_pattern(match[2] or "") and knows_pattern(separator)):
+    number_test, line_pattern, _ = match.groups("")
+    if not (knows_pattern(line_pattern) and knows_pattern(separator)):
         return unsupported("awk", " ".join(words), 2)
     text, errors = input_of(inside, "awk", plain)
     lines = []
     added = -len(text)
     for number, line in enumerate(text.splitlines(), 1):
-        if match[1] and not _holds(match[1], number):
+        if number_test and not _holds(number_test, number):
             continue
-        if match[2] and pattern(match[2]).search(line) is None:
+        if line_pattern and pattern(line_pattern).search(line) is None:
             continue
         fields = line.split() if separator == r"\ " or not line else pattern(separator).split(line)
         parts = _printed(printed, [line, *fields], number)
@@ -198,8 +201,10 @@ def _base64(inside: Inside, words: list[str]) -> Output:
         return Output(data.decode(errors="surrogateescape"))
     coded = b64encode(text.encode(errors="surrogateescape")).decode()
     width = int(options.get("w") or 76)
-    lines = [coded[at : at + width] for at in range(0, len(coded), width)] if width else [coded]
-    return Output("\n".join(lines) + "\n" * bool(width and coded))
+    if not width:
+        return Output(coded)
+    lines = [coded[at : at + width] for at in range(0, len(coded), width)]
+    return Output("".join(f"{line}\n" for line in lines))
 
 
 def _sums(name: str, hashed: Callable[..., object]) -> Callable[[Inside, list[str]], Output]:
@@ -212,14 +217,15 @@ def _sums(name: str, hashed: Callable[..., object]) -> Callable[[Inside, list[st
             f"{hashed(text.encode(errors='surrogateescape')).hexdigest()}  {path}\n"  # type: ignore[attr-defined]  # one of hashlib
             for path, text in files
         ]
-        return Output("".join(lines), errors, int(bool(errors)))
+        return Output("".join(lines), errors, 1 if errors else 0)
 
     return run
 
 
 def _hexdump(inside: Inside, words: list[str]) -> Output:
     """Print bytes as `hexdump -C` does."""
-    text, errors = input_of(inside, "hexdump", values_of(words, "ns")[1])
+    _, paths = values_of(words, "ns")
+    text, errors = input_of(inside, "hexdump", paths)
     data = text.encode("utf-8", "surrogateescape")
     lines = list[str]()
     for at in range(0, len(data), 16):
@@ -227,29 +233,31 @@ def _hexdump(inside: Inside, words: list[str]) -> Output:
         numbers = [f"{byte:02x}" for byte in part] + ["  "] * (16 - len(part))
         shown = "".join(chr(byte) if 32 <= byte < 127 else "." for byte in part)
         lines.append(f"{at:08x}  {' '.join(numbers[:8])}  {' '.join(numbers[8:])}  |{shown}|\n")
-    notices = (OTHER_FORMAT.format("hexdump", "-C"),) * ("-C" not in words)
-    return Output(
-        "".join([*lines, f"{len(data):08x}\n"]), errors, int(bool(errors)), notices=notices
-    )
+    lines.append(f"{len(data):08x}\n")
+    notices = () if "-C" in words else (OTHER_FORMAT.format("hexdump", "-C"),)
+    return Output("".join(lines), errors, 1 if errors else 0, notices=notices)
 
 
 def _nl(inside: Inside, words: list[str]) -> Output:
-    text, errors = input_of(inside, "nl", values_of(words, "")[1])
+    _, paths = values_of(words, "")
+    text, errors = input_of(inside, "nl", paths)
     numbers = count(1)
     lines = "".join(
         f"{next(numbers):6}\t{line}\n" if line else f"{'':7}\n" for line in text.splitlines()
     )
-    return Output(lines, errors, int(bool(errors)))
+    return Output(lines, errors, 1 if errors else 0)
 
 
 def _tac(inside: Inside, words: list[str]) -> Output:
-    text, errors = input_of(inside, "tac", values_of(words, "")[1])
-    return Output("".join(reversed(text.splitlines(keepends=True))), errors, int(bool(errors)))
+    _, paths = values_of(words, "")
+    text, errors = input_of(inside, "tac", paths)
+    return Output("".join(reversed(text.splitlines(keepends=True))), errors, 1 if errors else 0)
 
 
 def _diff(inside: Inside, words: list[str]) -> Output:
     """Compare two files, in the unified format that BusyBox always uses."""
-    files, errors = read_files(inside, "diff", values_of(words, "")[1])
+    _, paths = values_of(words, "")
+    files, errors = read_files(inside, "diff", paths)
     if len(files) != 2:
         return Output(error=errors or "diff: expected two files\n", code=2)
     (old, before), (new, after) = files
@@ -258,7 +266,7 @@ def _diff(inside: Inside, words: list[str]) -> Output:
     if len(before) + len(after) > MOST_COMPARED:
         return unsupported("diff", "such large files")
     lines = unified_diff(before.splitlines(), after.splitlines(), old, new, lineterm="")
-    notices = (OTHER_FORMAT.format("diff", "-u"),) * (inside.is_gnu and "-u" not in words)
+    notices = (OTHER_FORMAT.format("diff", "-u"),) if inside.is_gnu and "-u" not in words else ()
     return Output("".join(f"{line}\n" for line in lines), code=1, notices=notices)
 
 

@@ -36,7 +36,8 @@ def each_option(words: list[str], letters: str) -> Iterator[tuple[str, str]]:
         if word == "--":
             yield from (("", rest) for rest in left)
         elif word.startswith("--"):
-            yield word.partition("=")[::2]
+            name, _, value = word.partition("=")
+            yield name, value
         elif not word.startswith("-") or word == "-":
             yield "", word
         else:

@@ -39,7 +39,8 @@ class _Step:
         texts = (parts["old"], parts["first"][1:-1], parts["last"][1:-1])
         groups = pattern(parts["old"], is_extended=self.is_extended).groups
         escapes = set(re.findall(r"\\(?:([^\W_])|.)", parts["new"]))
-        return escapes <= {"", "n", "t", *map(str, range(groups + 1))} and all(
+        supported_escapes = {"", "n", "t", *map(str, range(groups + 1))}
+        return escapes <= supported_escapes and all(
             knows_pattern(text, is_extended=self.is_extended) for text in texts
         )
 
@@ -68,12 +69,15 @@ class _Step:
         count = 0 if "g" in flags else 1
         # One substitution can square the length of a line, so its result is estimated first.
         rest, matches = form.subn("", line, count=count)
-        check_growth(matches * len(new) + (replacement.count("\\g") - 1) * (len(line) - len(rest)))
+        matched_length = len(line) - len(rest)
+        references = replacement.count("\\g")
+        check_growth(matches * len(new) + (references - 1) * matched_length)
         # Unlike sed, Python also finds an empty match right after `.*` has taken the whole line.
         return form.subn(replacement, line, count=1 if form.fullmatch(line) else count)
 
 
 def _in_template(special: re.Match[str]) -> str:
+    """Translate `&` or an escape sequence in a replacement to the syntax of `re.sub`."""
     letter = special[1] or "0"
     if letter.isdecimal():
         return rf"\g<{letter}>"
@@ -103,11 +107,15 @@ def _edited(text: str, steps: list[_Step], *, is_quiet: bool) -> str:
                 continue
             if step.parts["letter"] == "d":
                 break
-            line, count = (line, 1) if step.parts["letter"] else step.substitute(line)
-            if count and "p" in (step.parts["letter"] or step.parts["flags"]):
+            if step.parts["letter"] == "p":
                 shown.append(line)
-        else:
-            shown += [] if is_quiet else [line]
+                continue
+            line, count = step.substitute(line)
+            if count and "p" in step.parts["flags"]:
+                shown.append(line)
+        else:  # the line was not deleted
+            if not is_quiet:
+                shown.append(line)
         added += sum(map(len, shown)) + len(shown)
         check_growth(added)
         output += shown
@@ -121,7 +129,10 @@ def sed(inside: Inside, words: list[str]) -> Output:
     words = ["-i" if word.startswith("-i") else word for word in words]
     given = dict(each_option(words, "e"))
     paths = values_in(words, "e")
-    program = "\n".join(values_in(words, "e", "e") or [paths.pop(0) if paths else ""]).strip()
+    expressions = values_in(words, "e", "e")
+    if not expressions and paths:  # without -e, the first operand is the program
+        expressions = [paths.pop(0)]
+    program = "\n".join(expressions).strip()
     is_extended = "E" in given or "r" in given
     if not _steps(program, is_extended=is_extended):
         return unsupported("sed", program)

@@ -33,9 +33,12 @@ def sleeps_ms(word: str) -> int | None:
     """
     if re.fullmatch(r"\d{1,5}d", word):
         return int(word[:-1]) * DAY_MS
-    if word not in FOR_EVER and not re.fullmatch(r"[\d.]+[smh]?", word):
+    if word in FOR_EVER:
+        return None
+    if not re.fullmatch(r"[\d.]+[smh]?", word):
         raise TimeError(f"expected a number with the unit s, m, h or d, but got {word!r}")
-    return None if word in FOR_EVER else duration_ms(word + "s" * word.replace(".", "").isdecimal())
+    is_bare_number = word.replace(".", "").isdecimal()
+    return duration_ms(f"{word}s" if is_bare_number else word)
 
 
 def sleep(inside: Inside, words: list[str]) -> Output:
@@ -60,6 +63,7 @@ def sleep(inside: Inside, words: list[str]) -> Output:
 def date(inside: Inside, words: list[str]) -> Output:
     """Print the time. Every container is in UTC."""
     operands = values_in([word for word in words if not word.startswith("-I")], "Ddrs")
+    # The only valid operand is one format, such as `+%F`.
     if wrong := [word for place, word in enumerate(operands) if place or word[:1] != "+"]:
         return Output(error=f"date: invalid date '{wrong[0]}'\n", code=1)
     form = operands[0][1:] if operands else ""
@@ -67,7 +71,8 @@ def date(inside: Inside, words: list[str]) -> Output:
         if iso := re.fullmatch(r"(?:-u?I|--iso[-\d]*=?)(\w*)", word):
             form = next((ISO_FORMS[unit] for unit in ISO_FORMS if unit.startswith(iso[1])), form)
     unknown = [part for part in re.findall(r"%[-_:^\d]*.", form) if as_date_form(part, 0) == part]
-    unknown += ["TZ"] * (not inside.environment.get("TZ", "UTC").endswith("UTC"))
+    if not inside.environment.get("TZ", "UTC").endswith("UTC"):
+        unknown.append("TZ")
     notices = (f'this simulation ignores {", ".join(unknown)} in "date"',) if unknown else ()
     if form:  # a served cluster recognizes only the usual format, and shifts it on its way out
         return Output(

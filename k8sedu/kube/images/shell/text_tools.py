@@ -83,9 +83,10 @@ def unescaped(text: str) -> str:
 
 
 def _character(escape: re.Match[str]) -> str:
-    if escape[3]:
-        return ESCAPES.get(escape[3], escape[0])
-    byte = int(escape[1], 8) if escape[1] else int(escape[2], 16)
+    octal, hexadecimal, letter = escape.groups()
+    if letter:
+        return ESCAPES.get(letter, escape[0])
+    byte = int(octal, 8) if octal else int(hexadecimal, 16)
     return bytes([byte % 256]).decode(errors="surrogateescape")
 
 
@@ -95,12 +96,15 @@ def _echo(_: Inside, words: list[str]) -> Output:
         letters = letters + words[0][1:]
         words = words[1:]
     text = " ".join(words)
-    return Output((unescaped(text) if "e" in letters else text) + "\n" * ("n" not in letters))
+    if "e" in letters:
+        text = unescaped(text)
+    return Output(text if "n" in letters else f"{text}\n")
 
 
 def _printf(_: Inside, words: list[str]) -> Output:
     """Print the arguments in a format, which is repeated until all arguments are used."""
-    words = words[words[:1] == ["--"] :]
+    if words[:1] == ["--"]:
+        words = words[1:]
     if not words:
         return Output(error="printf: missing operand\n", code=1)
     if words[0] == "-v":
@@ -142,18 +146,17 @@ def _reads(
     def run(inside: Inside, words: list[str]) -> Output:
         letters, paths = options(words)
         text, missing = input_of(inside, name, paths)
-        return Output(
-            "".join(f"{line}\n" for line in change(text.splitlines(), letters)),
-            missing,
-            (2 if name == "sort" else 1) if missing else 0,
-        )
+        output = "".join(f"{line}\n" for line in change(text.splitlines(), letters))
+        failure_code = 2 if name == "sort" else 1
+        return Output(output, missing, failure_code if missing else 0)
 
     return run
 
 
 def _cat(inside: Inside, words: list[str]) -> Output:
-    text, missing = input_of(inside, "cat", options(words)[1])
-    return Output(text, missing, int(bool(missing)))
+    _, paths = options(words)
+    text, missing = input_of(inside, "cat", paths)
+    return Output(text, missing, 1 if missing else 0)
 
 
 def _ends(inside: Inside, name: str, words: list[str]) -> Output:
@@ -175,13 +178,15 @@ def _ends(inside: Inside, name: str, words: list[str]) -> Output:
             data = text.encode(errors="surrogateescape")
             part = data[_end(name, count, len(data))].decode(errors="surrogateescape")
         parts.append(f"==> {path} <==\n{part}" if len(paths) > 1 else part)
-    return Output("\n".join(parts), missing, int(bool(missing)))
+    return Output("\n".join(parts), missing, 1 if missing else 0)
 
 
 def _end(name: str, count: str, length: int) -> slice:
     if name == "head":
         return slice(int(count))
-    return slice(max(0, int(count) - 1 if count[0] == "+" else length - abs(int(count))), None)
+    # `tail -n +3` starts at the third line, and `tail -n 3` prints the last three.
+    start = int(count) - 1 if count[0] == "+" else length - abs(int(count))
+    return slice(max(0, start), None)
 
 
 def _tail(inside: Inside, words: list[str]) -> Output:
@@ -195,11 +200,12 @@ def _tail(inside: Inside, words: list[str]) -> Output:
     if output.notices or not paths:
         return output
     if "F" not in given and output.code and not read_files(inside, "tail", paths)[0]:
-        last = "tail: no files remaining\n" * follows if inside.is_gnu else "tail: no files\n"
+        gnu_message = "tail: no files remaining\n" if follows else ""
+        last = gnu_message if inside.is_gnu else "tail: no files\n"
         return output._replace(error=output.error + last)
     if not follows:
         return output
-    notices = (FIRST_ONLY,) * (len(paths) > 1)
+    notices = (FIRST_ONLY,) if len(paths) > 1 else ()
     return output._replace(code=0, takes_ms=None, follows=inside.path(paths[0]), notices=notices)
 
 
@@ -234,7 +240,7 @@ def _grep(inside: Inside, words: list[str]) -> Output:
     for path, text in files:
         lines = _matching(text, forms, is_inverted="v" in given)
         is_found |= bool(lines)
-        label = f"{path}:" * (len(paths) > 1)
+        label = f"{path}:" if len(paths) > 1 else ""
         output += "".join(
             f"{label}{line}\n" for line in ([str(len(lines))] if "c" in given else lines)
         )
@@ -279,6 +285,8 @@ def _translated(text: str, *, is_extended: bool) -> str | None:
     plain = text if is_extended else re.sub(r"\\?[()+?{}|]", _swapped, text)
     if not is_extended:  # `$` is an anchor only at the end, as in s/${NAME}/web/
         plain = re.sub(r"(?<!\\)\$(?=[^|)])", r"\\$", plain)
+    # Hide the escape sequences that mean the same in Python. Then reject repeated groups, the
+    # syntax that only Python has (`(?`, `*?`), and all remaining escape sequences.
     bare = re.sub(r"\\[^dDAZ]", "x", plain)
     if len(re.findall(r"[*+?{]", bare)) > MOST_REPEATS or re.search(r"\)[*+?{]|[(*+]\?|\\", bare):
         return None
@@ -297,16 +305,17 @@ def _swapped(found: re.Match[str]) -> str:
 def _wc(inside: Inside, words: list[str]) -> Output:
     letters, paths = options(words)
     files, missing = read_files(inside, "wc", paths)
-    rows = [(f" {path}" * bool(paths), _counts(text)) for path, text in files]
+    rows = [(f" {path}" if paths else "", _counts(text)) for path, text in files]
     total = {letter: sum(counts[letter] for _, counts in rows) for letter in "lwc"}
-    rows += [(" total", total)] * (len(paths) > 1)
+    if len(paths) > 1:
+        rows.append((" total", total))
     shown = [letter for letter in total if letter in letters] or list(total)
     width = len(str(total["c"])) if inside.is_gnu else 9
     width = 0 if len(shown) == len(rows) == 1 else width
     lines = (
         " ".join(str(counts[each]).rjust(width) for each in shown) + label for label, counts in rows
     )
-    return Output("".join(f"{line}\n" for line in lines), missing, int(bool(missing)))
+    return Output("".join(f"{line}\n" for line in lines), missing, 1 if missing else 0)
 
 
 def _counts(text: str) -> dict[str, int]:

@@ -57,7 +57,7 @@ def condition(name: str, dialect: Dialect, inside: Inside, words: list[str]) -> 
 def _is(inside: Inside, sign: str, word: str) -> bool:
     """Evaluate a test of one word, which is a string or a file name."""
     if sign in {"-n", "-z"}:
-        return (word != "") is (sign == "-n")
+        return bool(word) if sign == "-n" else not word
     entry = entry_of(inside, word)
     if entry is None:
         return False
@@ -117,21 +117,14 @@ def _ps(inside: Inside, words: list[str]) -> Output:
         process.container == inside.site.container.name and _program_of(process) == "ps"
         for process in inside.processes
     )
-    own = Process(
-        1 + max((process.pid for process in inside.processes), default=0), " ".join(["ps", *words])
-    )
+    next_pid = 1 + max((process.pid for process in inside.processes), default=0)
+    own = Process(next_pid, " ".join(["ps", *words]))
     listed = inside.processes if is_listed else (*inside.processes, own)
-    return Output(
-        _lines(
-            [
-                "PID   USER     TIME  COMMAND",
-                *(
-                    f"{process.pid:>5} {_user_name(inside, process):<8}  0:00 {process.command}"
-                    for process in listed
-                ),
-            ]
-        )
-    )
+    rows = [
+        f"{process.pid:>5} {_user_name(inside, process):<8}  0:00 {process.command}"
+        for process in listed
+    ]
+    return Output(_lines(["PID   USER     TIME  COMMAND", *rows]))
 
 
 def _user_name(inside: Inside, process: Process) -> str:

@@ -41,7 +41,8 @@ def excused(output: Output, words: list[str], inside: Inside, unknown: UnknownPr
     if not unknown.is_main:
         _tell(inside, paths[0], "assumes that it does not exist")
         return output
-    program = words[words[0] == "exec"].rpartition("/")[2]
+    program_path = words[1] if words[0] == "exec" else words[0]
+    program = program_path.rpartition("/")[2]
     if program in SHELLS:
         return unknown.run(f'"{paths[0]}"', in_shell=True)
     _tell(inside, paths[0], f'assumes that it exists; "{program}" does nothing and succeeds')

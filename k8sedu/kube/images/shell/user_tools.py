@@ -5,6 +5,8 @@ Source: what BusyBox 1.37 and the GNU coreutils print.
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.known_images.users import Account, account_of
 from k8sedu.kube.images.shell.text_tools import options
@@ -13,9 +15,20 @@ USERS = "/etc/passwd"
 GROUPS = "/etc/group"
 
 
-def _rows(inside: Inside, table: str) -> list[list[str]]:
-    rows = (line.split(":") for line in (inside.read(table) or "root:x:0:0").splitlines())
-    return [row for row in rows if len(row) > 3 and _is_id(row[2])]
+class _Row(NamedTuple):
+    """The first four fields of a line in `USERS` or `GROUPS`."""
+
+    name: str
+    password: str
+    id: str
+    group_id: str
+    """A user's primary group. In `GROUPS`, this field lists the members instead."""
+
+
+def _rows(inside: Inside, table: str) -> list[_Row]:
+    lines = (line.split(":") for line in (inside.read(table) or "root:x:0:0").splitlines())
+    rows = (_Row(*fields[:4]) for fields in lines if len(fields) >= 4)
+    return [row for row in rows if _is_id(row.id)]
 
 
 def _is_id(word: str) -> bool:
@@ -24,18 +37,21 @@ def _is_id(word: str) -> bool:
 
 def name_of(inside: Inside, table: str, number: int) -> str:
     """Return the name of an ID in `USERS` or `GROUPS`, or an empty string if it has none."""
-    return next((row[0] for row in _rows(inside, table) if int(row[2]) == number), "")
+    return next((row.name for row in _rows(inside, table) if int(row.id) == number), "")
 
 
 def number_of(inside: Inside, table: str, word: str) -> int | None:
     """Return the ID for a name or a number, or None if the name is unknown."""
-    named = (int(row[2]) for row in _rows(inside, table) if row[0] == word)
+    named = (int(row.id) for row in _rows(inside, table) if row.name == word)
     return int(word) if _is_id(word) else next(named, None)
 
 
 def _named_account(inside: Inside, name: str) -> Account | None:
-    rows = (row for row in _rows(inside, USERS) if name in {row[0], row[2]} and _is_id(row[3]))
-    return next((Account(int(row[2]), int(row[3]), (int(row[3]),)) for row in rows), None)
+    for row in _rows(inside, USERS):
+        if name in {row.name, row.id} and _is_id(row.group_id):
+            group = int(row.group_id)
+            return Account(int(row.id), group, (group,))
+    return None
 
 
 def show_id(inside: Inside, words: list[str]) -> Output:
@@ -72,7 +88,7 @@ def _names(inside: Inside, table: str, numbers: tuple[int, ...]) -> Output:
     names = {number: name_of(inside, table, number) for number in numbers}
     errors = "".join(f"id: unknown ID {number}\n" for number in numbers if not names[number])
     text = " ".join(names[number] or str(number) for number in numbers)
-    return Output(f"{text}\n", errors, int(bool(errors)))
+    return Output(f"{text}\n", errors, 1 if errors else 0)
 
 
 def whoami(inside: Inside, _: list[str]) -> Output:
