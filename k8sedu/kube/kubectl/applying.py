@@ -77,11 +77,11 @@ def apply(call: Call) -> Iterator[OutputItem]:
             "--dry-run=client doesn't work with --server-side (did you mean --dry-run=server"
             " instead?)"
         )
-    yield from each_document(call, _reported)
+    yield from each_document(call, _apply_and_report)
 
 
-def _reported(call: Call, each: Manifest) -> Iterator[OutputItem]:
-    api_object, outcome = yield from applied(call, each)
+def _apply_and_report(call: Call, manifest: Manifest) -> Iterator[OutputItem]:
+    api_object, outcome = yield from applied(call, manifest)
     yield from report_change(call, api_object, outcome)
 
 
@@ -94,17 +94,17 @@ def applied(
     if call.has("server-side"):
         return _apply_on_server(call, each), "serverside-applied"
     if not each.name:
-        raise _without_name(each)
-    wanted = with_last_applied(each.document)
+        raise _missing_name_error(each)
+    desired = with_last_applied(each.document)
     if keeps_last:
-        del wanted["metadata"]["annotations"][LAST_APPLIED]
+        del desired["metadata"]["annotations"][LAST_APPLIED]
     try:
         stored = call.server.get(each.cls, each.name, namespace=each.namespace)
     except NotFoundError:
-        return _new(call, each._replace(document=wanted)), "created"
+        return _create_from_manifest(call, each._replace(document=desired)), "created"
     if LAST_APPLIED not in stored.metadata.annotations and not keeps_last:
         yield Note(MISSING.format(each.cls.RESOURCE, each.name, LAST_APPLIED))
-    return _merged(call, each._replace(document=wanted), stored)
+    return _patch_three_way(call, each._replace(document=desired), stored)
 
 
 def each_document(
@@ -134,74 +134,80 @@ def each_document(
         raise CommandError(f"no objects passed to {command}")
 
 
-def _apply_on_server(call: Call, each: Manifest) -> ApiObject:
+def _apply_on_server(call: Call, manifest: Manifest) -> ApiObject:
     force = call.text("force-conflicts", "false")
     try:
-        stored: ApiObject = call.server.apply(each.document, force=force)
-        if "dryRun" not in call.server.options and _migrate_managers(call, each, stored):
-            stored = call.server.apply(each.document, force=force)
+        stored: ApiObject = call.server.apply(manifest.document, force=force)
+        if "dryRun" not in call.server.options and _migrate_managers(call, manifest, stored):
+            stored = call.server.apply(manifest.document, force=force)
     except ConflictError as error:
         raise CommandError(f"{error.message}\n{CONFLICTS}") from None
     return stored
 
 
-def _migrate_managers(call: Call, each: Manifest, stored: ApiObject) -> bool:
+def _migrate_managers(call: Call, manifest: Manifest, stored: ApiObject) -> bool:
     """Give the fields of a client-side apply to the server-side manager, so that a field that
     leaves the file also leaves the object. Return whether there were any.
     """
     manager = call.text("field-manager", "kubectl")
-    last = stored.metadata.annotations.get(LAST_APPLIED)
-    if last is None or not any(entry["manager"] == CLIENT_SIDE for entry in _managers(stored)):
+    last_applied = stored.metadata.annotations.get(LAST_APPLIED)
+    if last_applied is None or not any(
+        entry["manager"] == CLIENT_SIDE for entry in _list_managed_fields(stored)
+    ):
         return False
     if manager == "kubectl":  # a separate manager keeps the annotation for a client-side apply
         metadata = {
-            "name": each.name,
-            "namespace": each.namespace,
-            "annotations": {LAST_APPLIED: last},
+            "name": manifest.name,
+            "namespace": manifest.namespace,
+            "annotations": {LAST_APPLIED: last_applied},
         }
-        document = {name: each.document[name] for name in ("apiVersion", "kind")}
+        document = {name: manifest.document[name] for name in ("apiVersion", "kind")}
         stored = call.server.apply(
             document | {"metadata": metadata}, fieldManager="kubectl-last-applied"
         )
-    entries = _managers(stored)
-    for old in [entry for entry in entries if entry["manager"] == CLIENT_SIDE]:
-        entries.remove(old)
+    entries = _list_managed_fields(stored)
+    for client_entry in [entry for entry in entries if entry["manager"] == CLIENT_SIDE]:
+        entries.remove(client_entry)
         for entry in entries:
             if (entry["manager"], entry["operation"]) == (manager, "Apply"):
-                entry["fieldsV1"] = PATCHES["merge"](entry["fieldsV1"], old["fieldsV1"])
+                entry["fieldsV1"] = PATCHES["merge"](entry["fieldsV1"], client_entry["fieldsV1"])
     call.patch(
         stored, [{"op": "replace", "path": "/metadata/managedFields", "value": entries}], "json"
     )
     return True
 
 
-def _managers(stored: ApiObject) -> list[dict[str, Any]]:
+def _list_managed_fields(stored: ApiObject) -> list[dict[str, Any]]:
     return list(plain(stored)["metadata"].get("managedFields", ()))
 
 
-def _merged(call: Call, each: Manifest, stored: ApiObject) -> tuple[ApiObject, str]:
+def _patch_three_way(call: Call, manifest: Manifest, stored: ApiObject) -> tuple[ApiObject, str]:
     current = stored.document() | {"apiVersion": call.server.version_of(stored)}
     patch = three_way(
-        _last_applied(stored), each.document, current, merges_lists=not stored.IS_CUSTOM
+        _read_last_applied(stored), manifest.document, current, merges_lists=not stored.IS_CUSTOM
     )
     if not patch:
         return stored, "unchanged"
     try:
         return call.patch(stored, patch), "configured"
     except ApiError as error:
-        doing = REFUSED.format(compact(patch), _target(each), each.source)
-        raise during(f'{doing}: error when patching "{each.source}"', error) from None
+        context = REFUSED.format(compact(patch), _describe_target(manifest), manifest.source)
+        raise during(f'{context}: error when patching "{manifest.source}"', error) from None
 
 
 def view_last_applied(call: Call) -> Iterator[OutputItem]:
     """Show the file that was last applied to an object."""
-    form = form_of(call, frozenset(("json", "yaml")))[0] or "yaml"
+    output_format = form_of(call, frozenset(("json", "yaml")))[0] or "yaml"
 
-    def show(found: ApiObject) -> Iterator[OutputItem]:
-        if LAST_APPLIED not in found.metadata.annotations:
-            raise CommandError(f"{NEVER_APPLIED}: {found.name}")
-        last = _last_applied(found)
-        text = json.dumps(last, indent=2, ensure_ascii=False) if form == "json" else to_text(last)
+    def show(api_object: ApiObject) -> Iterator[OutputItem]:
+        if LAST_APPLIED not in api_object.metadata.annotations:
+            raise CommandError(f"{NEVER_APPLIED}: {api_object.name}")
+        document = _read_last_applied(api_object)
+        text = (
+            json.dumps(document, indent=2, ensure_ascii=False)
+            if output_format == "json"
+            else to_text(document)
+        )
         yield from text.splitlines()
 
     return each_found(call, call.words, show)
@@ -212,102 +218,102 @@ def set_last_applied(call: Call) -> Iterator[OutputItem]:
     return each_document(call, _set_last_applied)
 
 
-def _set_last_applied(call: Call, each: Manifest) -> Iterator[OutputItem]:
-    stored = call.server.get(each.cls, each.name, namespace=each.namespace)
+def _set_last_applied(call: Call, manifest: Manifest) -> Iterator[OutputItem]:
+    stored = call.server.get(manifest.cls, manifest.name, namespace=manifest.namespace)
     if LAST_APPLIED not in stored.metadata.annotations and not call.has("create-annotation"):
         raise CommandError(
-            f"{NEVER_APPLIED}: {each.name}, to create the annotation, run the command with"
+            f"{NEVER_APPLIED}: {manifest.name}, to create the annotation, run the command with"
             " --create-annotation"
         )
-    patch = {"metadata": {"annotations": {LAST_APPLIED: compact(each.document)}}}
+    patch = {"metadata": {"annotations": {LAST_APPLIED: compact(manifest.document)}}}
     yield from report_change(call, call.patch(stored, patch), "configured")
 
 
-def _last_applied(found: ApiObject) -> Any:
+def _read_last_applied(api_object: ApiObject) -> Any:
     try:
-        return loads(found.metadata.annotations.get(LAST_APPLIED) or "{}")
+        return loads(api_object.metadata.annotations.get(LAST_APPLIED) or "{}")
     except json.JSONDecodeError as error:
         raise CommandError(f"the annotation {LAST_APPLIED} is not valid JSON: {error}") from None
 
 
-def _without_name(each: Manifest) -> CommandError:
+def _missing_name_error(manifest: Manifest) -> CommandError:
     """Return the error for an object that `apply` could not find again."""
-    if prefix := each.document["metadata"].get("generateName"):
+    if prefix := manifest.document["metadata"].get("generateName"):
         return CommandError(f"from {prefix}: cannot use generate name with apply")
     return CommandError(
-        f"error when retrieving current configuration of:\n{_target(each)}\n"
-        f'from server for: "{each.source}": resource name may not be empty'
+        f"error when retrieving current configuration of:\n{_describe_target(manifest)}\n"
+        f'from server for: "{manifest.source}": resource name may not be empty'
     )
 
 
-def _target(each: Manifest) -> str:
+def _describe_target(manifest: Manifest) -> str:
     """Return the resource and the name of an object, as an error message shows them."""
-    version = each.document["apiVersion"]
+    version = manifest.document["apiVersion"]
     version = version if "/" in version else f"/{version}"
     return (
-        f'Resource: "{version}, Resource={each.cls.RESOURCE}", GroupVersionKind: "{version},'
-        f' Kind={each.cls.KIND}"\nName: "{each.name}", Namespace: "{each.namespace}"'
+        f'Resource: "{version}, Resource={manifest.cls.RESOURCE}", GroupVersionKind: "{version},'
+        f' Kind={manifest.cls.KIND}"\nName: "{manifest.name}", Namespace: "{manifest.namespace}"'
     )
 
 
 def create(call: Call) -> Iterator[OutputItem]:
     """Create the objects in the files. An object that already exists is an error."""
-    yield from each_document(call, _created, "create")
+    yield from each_document(call, _create_and_report, "create")
 
 
-def _created(call: Call, each: Manifest) -> Iterator[OutputItem]:
+def _create_and_report(call: Call, manifest: Manifest) -> Iterator[OutputItem]:
     if call.has("save-config"):
-        each = each._replace(document=with_last_applied(each.document))
-    yield from report_change(call, _new(call, each), "created")
+        manifest = manifest._replace(document=with_last_applied(manifest.document))
+    yield from report_change(call, _create_from_manifest(call, manifest), "created")
 
 
-def _new(call: Call, each: Manifest) -> ApiObject:
+def _create_from_manifest(call: Call, manifest: Manifest) -> ApiObject:
     try:
-        return create_object(call, each.document)
+        return create_object(call, manifest.document)
     except ApiError as error:
-        raise during(f'error when creating "{each.source}"', error) from None
+        raise during(f'error when creating "{manifest.source}"', error) from None
 
 
 def replace(call: Call) -> Iterator[OutputItem]:
     """Replace existing objects with those in the files. Fields that a file does not contain are
     lost.
     """
-    yield from each_document(call, _replaced, "replace")
+    yield from each_document(call, _replace_and_report, "replace")
 
 
-def _replaced(call: Call, each: Manifest) -> Iterator[OutputItem]:
+def _replace_and_report(call: Call, manifest: Manifest) -> Iterator[OutputItem]:
     try:
         if not call.has("force"):
             new = (
-                call.server.kinds.read(each.document)
+                call.server.kinds.read(manifest.document)
                 if call.is_dry
-                else call.server.update(_with_version(call, each))
+                else call.server.update(_ensure_resource_version(call, manifest))
             )
         else:  # deleting the object first also allows a change of immutable fields
             old = call.server.delete(
-                each.cls,
-                each.name,
-                namespace=each.namespace,
+                manifest.cls,
+                manifest.name,
+                namespace=manifest.namespace,
                 gracePeriodSeconds=0,
                 propagationPolicy="Background",
             )
             yield deletion_message(call, old)
-            new = create_object(call, each.document)
+            new = create_object(call, manifest.document)
         yield from report_change(call, new, "replaced")
     except ApiError as error:
-        raise during(f'error when replacing "{each.source}"', error) from None
+        raise during(f'error when replacing "{manifest.source}"', error) from None
 
 
-def _with_version(call: Call, each: Manifest) -> dict[str, Any]:
+def _ensure_resource_version(call: Call, manifest: Manifest) -> dict[str, Any]:
     """Return a document with a `resourceVersion`: its own, or else the current one, since some
     kinds cannot be replaced without it.
     """
-    metadata = each.document["metadata"]
+    metadata = manifest.document["metadata"]
     if not metadata.get("resourceVersion"):
         with suppress(NotFoundError, ForbiddenError):  # the update reports it
-            stored = call.server.get(each.cls, each.name, namespace=each.namespace)
+            stored = call.server.get(manifest.cls, manifest.name, namespace=manifest.namespace)
             metadata = metadata | {"resourceVersion": stored.metadata.resource_version}
-    return each.document | {"metadata": metadata}
+    return manifest.document | {"metadata": metadata}
 
 
 def create_object(call: Call, document: dict[str, Any]) -> ApiObject:
@@ -331,9 +337,9 @@ def with_last_applied(document: dict[str, Any]) -> dict[str, Any]:
         for name, value in (metadata.get("annotations") or {}).items()
         if name != LAST_APPLIED
     }
-    applied = compact(document | {"metadata": metadata | {"annotations": annotations}}) + "\n"
+    content = compact(document | {"metadata": metadata | {"annotations": annotations}}) + "\n"
     return document | {
-        "metadata": metadata | {"annotations": annotations | {LAST_APPLIED: applied}}
+        "metadata": metadata | {"annotations": annotations | {LAST_APPLIED: content}}
     }
 
 

@@ -67,50 +67,54 @@ def access_to(call: Call) -> Access:
 def can_i(call: Call) -> Iterator[OutputItem]:
     """Check whether an action is allowed."""
     if call.has("list"):
-        yield from _everything(call)
+        yield from _list_permissions(call)
         return
     if len(call.words) != 2:
         raise CommandError(TWO)
     verb, resource = call.words
-    notes, wanted = _wanted(call, verb, resource)
+    notes, attributes = _parse_action(call, verb, resource)
     yield from map(Note, notes)
-    is_allowed = access_to(call).allows(user_of(call), wanted)
+    is_allowed = access_to(call).allows(user_of(call), attributes)
     if not call.has("quiet"):
         yield "yes" if is_allowed else "no"
     if not is_allowed:
         yield Note("", is_failure=True)
 
 
-def _wanted(call: Call, verb: str, what: str) -> tuple[list[str], Any]:
+def _parse_action(call: Call, verb: str, target: str) -> tuple[list[str], Any]:
     """Return warnings about an action, and its attributes for the permission check."""
     notes = [f"Warning: verb '{verb}' is not a known verb\n"] if verb not in VERBS else []
-    if what.startswith("/"):
-        return notes, Attributes(verb, path=what)
-    word, _, name = what.partition("/")
-    plain, _, group = word.partition(".")
-    resources = _called(plain, group)
-    if resources is None and word != "*":
-        notes.append(f"Warning: the server doesn't have a resource type '{plain}'{_in(group)}\n")
-    elif resources is not None and not resources.namespaced and not call.has("all-namespaces"):
+    if target.startswith("/"):
+        return notes, Attributes(verb, path=target)
+    word, _, name = target.partition("/")
+    type_name, _, group = word.partition(".")
+    api_resource = _find_resource(type_name, group)
+    if api_resource is None and word != "*":
         notes.append(
-            f"Warning: resource '{resources.name}' is not namespace scoped{_in(resources.group)}\n"
+            f"Warning: the server doesn't have a resource type '{type_name}'{_mention_group(group)}\n"
         )
-    resource = resources.name if resources else plain
-    door = f"/{call.text('subresource')}" if call.text("subresource") else ""
+    elif (
+        api_resource is not None and not api_resource.namespaced and not call.has("all-namespaces")
+    ):
+        notes.append(
+            f"Warning: resource '{api_resource.name}' is not namespace scoped{_mention_group(api_resource.group)}\n"
+        )
+    resource = api_resource.name if api_resource else type_name
+    subresource_suffix = f"/{call.text('subresource')}" if call.text("subresource") else ""
     return notes, Attributes(
         verb,
-        group=resources.group if resources else group,
-        resource=resource + door,
+        group=api_resource.group if api_resource else group,
+        resource=resource + subresource_suffix,
         namespace=call.namespace,
         name=name,
     )
 
 
-def _in(group: str) -> str:
+def _mention_group(group: str) -> str:
     return f" in group '{group}'" if group else ""
 
 
-def _called(word: str, group: str) -> Resource | None:
+def _find_resource(word: str, group: str) -> Resource | None:
     """Return the resource with this name, in this group if one is given; None if there is none."""
     resources = [
         resource
@@ -126,15 +130,15 @@ def resource_called(word: str) -> Resource:
     Raises:
         NoResourceError: the server has no such resource.
     """
-    plain, _, group = word.partition(".")
-    resources = _called(plain, group)
-    if resources is None:
-        where = f' in group "{group}"' if group else ""
-        raise NoResourceError(f'the server doesn\'t have a resource type "{plain}"{where}')
-    return resources
+    type_name, _, group = word.partition(".")
+    resource = _find_resource(type_name, group)
+    if resource is None:
+        in_group = f' in group "{group}"' if group else ""
+        raise NoResourceError(f'the server doesn\'t have a resource type "{type_name}"{in_group}')
+    return resource
 
 
-def _everything(call: Call) -> Iterator[OutputItem]:
+def _list_permissions(call: Call) -> Iterator[OutputItem]:
     rules = access_to(call).rules(user_of(call), call.namespace)
     titles = ("Resources", "Non-Resource URLs", "Resource Names", "Verbs")
     rows = [rule.cells for rule in compact(rules)]
@@ -144,8 +148,8 @@ def _everything(call: Call) -> Iterator[OutputItem]:
 def who_am_i(call: Call) -> Iterator[OutputItem]:
     """Show your user name and groups as the server sees them."""
     user = user_of(call)
-    form, template = form_of(call, WHOLE)
-    if form:
+    output_format, template = form_of(call, WHOLE)
+    if output_format:
         info = {"username": user.name, "uid": user.uid, "groups": list(user.groups)}
         status = {"userInfo": {name: value for name, value in info.items() if value}}
         document = {
@@ -154,10 +158,16 @@ def who_am_i(call: Call) -> Iterator[OutputItem]:
             "metadata": {},
             "status": status,
         }
-        yield from printed(document, form, template).splitlines()
+        yield from printed(document, output_format, template).splitlines()
         return
-    given = (("Username", user.name), ("UID", user.uid), ("Groups", f"[{' '.join(user.groups)}]"))
-    yield from table([("ATTRIBUTE", "VALUE"), *((title, text) for title, text in given if text)])
+    attributes = (
+        ("Username", user.name),
+        ("UID", user.uid),
+        ("Groups", f"[{' '.join(user.groups)}]"),
+    )
+    yield from table(
+        [("ATTRIBUTE", "VALUE"), *((title, text) for title, text in attributes if text)]
+    )
 
 
 def token(call: Call) -> Iterator[OutputItem]:

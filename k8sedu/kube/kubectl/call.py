@@ -162,8 +162,8 @@ class Call(NamedTuple):
         return sorted(
             name
             for name in self.file_names
-            if (place := posixpath.normpath(name)).startswith(prefix)
-            and (self.has("recursive") or "/" not in place.removeprefix(prefix))
+            if (file_path := posixpath.normpath(name)).startswith(prefix)
+            and (self.has("recursive") or "/" not in file_path.removeprefix(prefix))
         )
 
     @property
@@ -201,8 +201,8 @@ class Call(NamedTuple):
 
     def with_cause(self, document: Any) -> Any:
         """Return an object or a merge patch with the annotation of `--record`, if it is given."""
-        note = {"metadata": {"annotations": {CHANGE_CAUSE: self.cause}}}
-        return PATCHES["merge"](document, note) if self.cause else document
+        annotation_patch = {"metadata": {"annotations": {CHANGE_CAUSE: self.cause}}}
+        return PATCHES["merge"](document, annotation_patch) if self.cause else document
 
     def patch(
         self, found: ApiObject, patch: Any, kind: str = "strategic", subresource: str = ""

@@ -43,23 +43,23 @@ def scale(call: Call) -> Iterator[OutputItem]:
     """Set the number of replicas."""
     if "replicas" not in call.flags:
         raise CommandError('required flag(s) "replicas" not set')
-    wanted = call.number("replicas")
-    if wanted < 0:
+    replicas = call.number("replicas")
+    if replicas < 0:
         raise CommandError(COUNT)
 
-    def change(each: Any) -> Iterator[OutputItem]:
-        now = next(iter(find(f".{each.REPLICAS}", each.document())), 1)
-        if call.number("current-replicas", -1) not in {-1, now}:
+    def change(workload: Any) -> Iterator[OutputItem]:
+        current = next(iter(find(f".{workload.REPLICAS}", workload.document())), 1)
+        if call.number("current-replicas", -1) not in {-1, current}:
             raise CommandError(
-                f"Expected replicas to be {call.number('current-replicas')}, was {now}"
+                f"Expected replicas to be {call.number('current-replicas')}, was {current}"
             )
         version = call.text("resource-version")
-        if version and version != each.metadata.resource_version:
+        if version and version != workload.metadata.resource_version:
             raise CommandError(
-                f"Expected resource version to be {version}, was {each.metadata.resource_version}"
+                f"Expected resource version to be {version}, was {workload.metadata.resource_version}"
             )
-        path = each.REPLICAS if call.is_dry else "spec.replicas"  # the server gets a Scale
-        scaled = call.patch(each, patch_at(path.split("."), wanted), "merge", "scale")
+        path = workload.REPLICAS if call.is_dry else "spec.replicas"  # the server gets a Scale
+        scaled = call.patch(workload, patch_at(path.split("."), replicas), "merge", "scale")
         yield from report_change(call, scaled, "scaled")
 
     yield from each_found(call, call.words, change)
@@ -70,39 +70,39 @@ def scale(call: Call) -> Iterator[OutputItem]:
 
 def label(call: Call) -> Iterator[OutputItem]:
     """Set and remove labels."""
-    return _mark(call, "labels")
+    return _edit_metadata(call, "labels")
 
 
 def annotate(call: Call) -> Iterator[OutputItem]:
     """Set and remove annotations."""
-    return _mark(call, "annotations")
+    return _edit_metadata(call, "annotations")
 
 
-def _mark(call: Call, where: Literal["labels", "annotations"]) -> Iterator[OutputItem]:
-    singular = where.removesuffix("s")
+def _edit_metadata(call: Call, field: Literal["labels", "annotations"]) -> Iterator[OutputItem]:
+    singular = field.removesuffix("s")
     names = tuple(word for word in call.words if not _is_change(word))
-    changes = _changes([word for word in call.words if _is_change(word)], singular)
+    changes = _parse_changes([word for word in call.words if _is_change(word)], singular)
     if not names and "filename" not in call.flags:
         raise CommandError(NO_TARGET)
     if not changes and not call.has("list"):
         raise CommandError(f"at least one {singular} update is required")
 
-    def change(each: ApiObject) -> Iterator[OutputItem]:
-        has: Mapping[str, str] = getattr(each.metadata, where)
+    def change(api_object: ApiObject) -> Iterator[OutputItem]:
+        current: Mapping[str, str] = getattr(api_object.metadata, field)
         if call.has("list"):
-            yield from (f"{name}={has[name]}" for name in sorted(has))
+            yield from (f"{name}={current[name]}" for name in sorted(current))
             return
-        if where == "labels":
+        if field == "labels":
             yield from (
                 f'label "{name}" not found.'
                 for name, value in changes.items()
-                if value is None and name not in has
+                if value is None and name not in current
             )
-        _refuse_overwriting(call, has, changes, singular)
+        _refuse_overwriting(call, current, changes, singular)
         yield from report_change(
             call,
-            _marked(call, each, where, changes),
-            _what_happened(has, changes, singular, is_overwriting=call.has("overwrite")),
+            _patch_metadata(call, api_object, field, changes),
+            _describe_outcome(current, changes, singular, is_overwriting=call.has("overwrite")),
         )
 
     yield from each_found(call, names, change)
@@ -112,20 +112,20 @@ def _is_change(word: str) -> bool:
     return "=" in word[1:] or word.endswith("-")
 
 
-def _changes(words: list[str], one: str) -> dict[str, str | None]:
+def _parse_changes(words: list[str], noun: str) -> dict[str, str | None]:
     """Return the changes by name: the new value, or None to remove the label or annotation."""
     changes: dict[str, str | None] = {}
     for word in words:
         name, equals, value = word.partition("=")
-        if one == "label" and "=" in value:
+        if noun == "label" and "=" in value:
             raise CommandError(f"invalid label spec: {word}")
         if not equals:
             name = word.removesuffix("-")
-        elif one == "label" and (problem := label_value_problem(value)):
+        elif noun == "label" and (problem := label_value_problem(value)):
             raise CommandError(f'invalid label value: "{word}": {problem}')
         if name in changes:
             raise CommandError(
-                f"can not both modify and remove {'a label' if one == 'label' else 'an annotation'}"
+                f"can not both modify and remove {'a label' if noun == 'label' else 'an annotation'}"
                 " in the same command"
             )
         changes[name] = value if equals else None
@@ -133,44 +133,50 @@ def _changes(words: list[str], one: str) -> dict[str, str | None]:
 
 
 def _refuse_overwriting(
-    call: Call, has: Mapping[str, str], changes: Mapping[str, str | None], one: str
+    call: Call, current: Mapping[str, str], changes: Mapping[str, str | None], noun: str
 ) -> None:
     if call.has("overwrite"):
         return
-    differs = (
+    overwritten = (
         name
         for name, value in changes.items()
-        if value is not None and has.get(name, value) != value
+        if value is not None and current.get(name, value) != value
     )
-    taken = [f"'{name}' already has a value ({has[name]})" for name in differs]
-    if taken and one == "label":
-        raise CommandError(", ".join(f"{key}, and --overwrite is false" for key in taken))
-    if taken:
+    conflicts = [f"'{name}' already has a value ({current[name]})" for name in overwritten]
+    if conflicts and noun == "label":
+        raise CommandError(
+            ", ".join(f"{conflict}, and --overwrite is false" for conflict in conflicts)
+        )
+    if conflicts:
         raise CommandError(
             "--overwrite is false but found the following declared annotation(s):"
-            f" {'; '.join(taken)}"
+            f" {'; '.join(conflicts)}"
         )
 
 
-def _marked(
-    call: Call, each: ApiObject, where: str, changes: Mapping[str, str | None]
+def _patch_metadata(
+    call: Call, api_object: ApiObject, field: str, changes: Mapping[str, str | None]
 ) -> ApiObject:
     version = call.text("resource-version")
-    metadata: dict[str, Any] = {where: dict(changes)}
+    metadata: dict[str, Any] = {field: dict(changes)}
     if version:
         metadata["resourceVersion"] = version
-    made: ApiObject = call.patch(each, {"metadata": metadata}, "merge")
-    return made
+    patched: ApiObject = call.patch(api_object, {"metadata": metadata}, "merge")
+    return patched
 
 
-def _what_happened(
-    has: Mapping[str, str], changes: Mapping[str, str | None], one: str, *, is_overwriting: bool
+def _describe_outcome(
+    current: Mapping[str, str],
+    changes: Mapping[str, str | None],
+    noun: str,
+    *,
+    is_overwriting: bool,
 ) -> str:
     """Return the word for the result: a label may be removed, but for an annotation kubectl always
     prints `annotated`.
     """
-    if one == "annotation":
+    if noun == "annotation":
         return "annotated"
-    if all(has.get(name) == value for name, value in changes.items()):
+    if all(current.get(name) == value for name, value in changes.items()):
         return "not labeled"
     return "unlabeled" if set(changes.values()) == {None} and not is_overwriting else "labeled"

@@ -63,7 +63,7 @@ class Client:
         catalog = self.handler.catalog
         version = self.versions.get(cls, "") if cls.IS_CUSTOM else cls.API_VERSION
         resource = catalog.of_kind(version, cls.KIND)
-        resource = resource or next((each for each in catalog if each.cls is cls), None)
+        resource = resource or next((entry for entry in catalog if entry.cls is cls), None)
         if resource is None:
             raise UnknownResourceError
         return resource
@@ -76,52 +76,60 @@ class Client:
         self, kind: Kind, name: str, *, namespace: str = "default", subresource: str = ""
     ) -> Any:
         """Return an object."""
-        return self._send(ApiRequest("get", self._place(kind, namespace, name, subresource)))
+        return self._send_request(
+            ApiRequest("get", self._locate_object(kind, namespace, name, subresource))
+        )
 
     def list(
         self, kind: Kind, *, namespace: str = "", label_selector: str = "", field_selector: str = ""
     ) -> Listing[Any]:
         """Return the selected objects."""
         options = {"labelSelector": label_selector, "fieldSelector": field_selector}
-        page: Listing[Any] = self._send(
-            ApiRequest("list", self._place(kind, namespace), None, options)
+        page: Listing[Any] = self._send_request(
+            ApiRequest("list", self._locate_object(kind, namespace), None, options)
         )
         return page
 
     def create(self, document: Mapping[str, Any], *, namespace: str = "default") -> Any:
         """Create an object; `namespace` applies if the document names none."""
-        return self._write(
-            "create", self._place_of(document, namespace)._replace(name=""), document
+        return self._send_write(
+            "create", self._locate_document(document, namespace)._replace(name=""), document
         )
 
     def create_subresource(
         self, kind: Kind, name: str, subresource: str, body: Any, *, namespace: str
     ) -> Any:
         """Ask for an eviction, a token or a session."""
-        return self._write("create", self._place(kind, namespace, name, subresource), body)
+        return self._send_write(
+            "create", self._locate_object(kind, namespace, name, subresource), body
+        )
 
     def update(self, document: Mapping[str, Any]) -> Any:
         """Replace an object."""
-        return self._write("update", self._place_of(document, "default"), document)
+        return self._send_write("update", self._locate_document(document, "default"), document)
 
     def apply(self, document: Mapping[str, Any], **options: str) -> Any:
         """Run a server-side apply."""
-        return self._write("patch", self._place_of(document, "default"), document, "apply", options)
+        return self._send_write(
+            "patch", self._locate_document(document, "default"), document, "apply", options
+        )
 
     def patch(self, found: ApiObject, patch: Any, patch_type: str, subresource: str = "") -> Any:
         """Change part of an object."""
-        place = self._place(type(found), found.namespace, found.name, subresource)
-        return self._write("patch", place, patch, patch_type)
+        place = self._locate_object(type(found), found.namespace, found.name, subresource)
+        return self._send_write("patch", place, patch, patch_type)
 
     def delete(self, kind: Kind, name: str, *, namespace: str, **options: Any) -> Any:
         """Delete an object, with the API's delete options."""
-        return self._write("delete", self._place(kind, namespace, name), options)
+        return self._send_write("delete", self._locate_object(kind, namespace, name), options)
 
-    def _place(self, kind: Kind, namespace: str, name: str = "", subresource: str = "") -> Place:
+    def _locate_object(
+        self, kind: Kind, namespace: str, name: str = "", subresource: str = ""
+    ) -> Place:
         resource = self.resource(self.kinds.resource(kind))
         return Place(resource, namespace if resource.namespaced else "", name, subresource)
 
-    def _place_of(self, document: Mapping[str, Any], namespace: str) -> Place:
+    def _locate_document(self, document: Mapping[str, Any], namespace: str) -> Place:
         """Return the place of a document, in the API version that it names."""
         resource = self.handler.catalog.of_kind(document["apiVersion"], document["kind"])
         if resource is None:
@@ -130,7 +138,7 @@ class Client:
         namespace = metadata.get("namespace") or namespace
         return Place(resource, namespace if resource.namespaced else "", metadata.get("name", ""))
 
-    def _write(
+    def _send_write(
         self,
         verb: str,
         place: Place,
@@ -149,15 +157,15 @@ class Client:
         recording = getattr(self.handler.server, "recording_refusals", nullcontext)
         with recording(request):
             try:
-                return self._send(request)
+                return self._send_request(request)
             except BadRequestError as error:
                 if verb not in {"create", "update"} or "cannot unmarshal" not in error.message:
                     raise
             # The server names the first value of a wrong type, and the real kubectl sorts the keys.
             body = json.loads(json.dumps(request.body, sort_keys=True))
-            return self._send(request._replace(body=body))
+            return self._send_request(request._replace(body=body))
 
-    def _send(self, request: ApiRequest) -> Any:
+    def _send_request(self, request: ApiRequest) -> Any:
         try:
             reply = self.handler.handle(request._replace(user=self.user), now_ms=self.now_ms)
         except ApiError as error:

@@ -127,14 +127,14 @@ class Kubectl:
     def run(self, line: str, *, now_ms: int) -> Result:
         """Run a command line; the word `kubectl` at its start is optional."""
         try:
-            if (asked := help_about(words_of(line))) is not None:
-                return Result(tuple(asked))
-            name, call = self._call(line, now_ms)
+            if (help_lines := help_about(words_of(line))) is not None:
+                return Result(tuple(help_lines))
+            name, call = self._parse_call(line, now_ms)
             verb = VERBS[name]
-            output = _with_notices(name, call)
+            output = _run_with_notices(name, call)
             timeout_ms = span_ms(call.text("timeout", verb.default_timeout))
             until_ms = now_ms + timeout_ms if timeout_ms else None
-            result = _result(_with_warnings(output, call), line, until_ms)
+            result = _collect_result(_interleave_warnings(output, call), line, until_ms)
         except OverCapacityError:
             raise
         except K8sEduError as error:
@@ -150,34 +150,34 @@ class Kubectl:
             return Result()
         line, until_ms, pending = result.unfinished
         try:
-            name, call = self._call(line, now_ms)
+            name, call = self._parse_call(line, now_ms)
             verb = VERBS[name]
             assert verb.follow is not None, f"{line!r} waits, but no function continues it"
-            after = _result(verb.follow(call, pending), line, until_ms)
+            new_result = _collect_result(verb.follow(call, pending), line, until_ms)
         except K8sEduError as error:
             return Result((), sentence(error), 1)
-        if after.waits and until_ms is not None and now_ms >= until_ms:
-            return _gives_up(after)
-        return after
+        if new_result.waits and until_ms is not None and now_ms >= until_ms:
+            return _fail_with_timeout(new_result)
+        return new_result
 
-    def _call(self, line: str, now_ms: int) -> tuple[str, Call]:
-        name, rest = verb_of(words_of(line))
+    def _parse_call(self, line: str, now_ms: int) -> tuple[str, Call]:
+        name, words = verb_of(words_of(line))
         verb = VERBS[name]
-        arguments, flags = parse(rest, known_flags(EVERYWHERE + verb.flags), name)
+        arguments, flags = parse(words, known_flags(EVERYWHERE + verb.flags), name)
         client = Client(Handler(self.server), User(), now_ms=now_ms)
         call = Call(
             server=client,
             words=arguments,
             flags=flags,
-            read=self._text,
+            read=self._read_file,
             default_namespace=self.namespace,
             now_ms=now_ms,
             nodes=self.nodes,
             file_names=self.files,
         )
         if call.has("record"):
-            given = (f"--{flag}={value}" for flag in flags for value in flags[flag])
-            call = call._replace(cause=" ".join(("kubectl", name, *arguments, *given)))
+            flag_words = (f"--{flag}={value}" for flag in flags for value in flags[flag])
+            call = call._replace(cause=" ".join(("kubectl", name, *arguments, *flag_words)))
         client.options = _write_options(name, call)
         is_change = bool({name, name.partition(" ")[0]} & CHANGING) and call.dry_run == "none"
         if self.on_change and is_change:
@@ -186,7 +186,7 @@ class Kubectl:
             client.user = user_called(call.text("as"), tuple(flags.get("as-group", ())))
         return name, call
 
-    def _text(self, name: str) -> str:
+    def _read_file(self, name: str) -> str:
         if self._read is not None and name not in self.files:
             return self._read(name)
         return self.files[name]
@@ -194,17 +194,17 @@ class Kubectl:
 
 def _write_options(command: str, call: Call) -> dict[str, str]:
     """Return the options with which a command writes."""
-    first = command.partition(" ")[0]
-    manager = "kubectl" if call.has("server-side") else MANAGERS.get(first, f"kubectl-{first}")
-    validation = call.text("validate", "strict" if first in STRICT else "warn").lower()
+    verb = command.partition(" ")[0]
+    manager = "kubectl" if call.has("server-side") else MANAGERS.get(verb, f"kubectl-{verb}")
+    validation = call.text("validate", "strict" if verb in STRICT else "warn").lower()
     options = {
         "fieldManager": call.text("field-manager", manager),
         "fieldValidation": VALIDATIONS.get(validation, "Strict"),
     }
-    return options | {"dryRun": "All"} if call.dry_run == "server" or first == "diff" else options
+    return options | {"dryRun": "All"} if call.dry_run == "server" or verb == "diff" else options
 
 
-def _with_notices(command: str, call: Call) -> Iterator[OutputItem]:
+def _run_with_notices(command: str, call: Call) -> Iterator[OutputItem]:
     """Run a command, with a notice for each flag that the real kubectl treats differently."""
     for flag in call.flags:
         if flag != "--" and not is_real(command, flag):
@@ -215,14 +215,14 @@ def _with_notices(command: str, call: Call) -> Iterator[OutputItem]:
             yield Note(as_notice(f"the built-in kubectl {IGNORED[command, flag]}"))
 
 
-def _with_warnings(output: Iterator[OutputItem], call: Call) -> Iterator[OutputItem]:
+def _interleave_warnings(output: Iterator[OutputItem], call: Call) -> Iterator[OutputItem]:
     """Yield the output of a command, and each warning of the server as soon as it has arrived."""
-    printed = 0
+    printed_count = 0
 
     def new_warnings() -> list[Note]:
-        nonlocal printed
-        texts = list(call.server.warnings)[printed:]
-        printed += len(texts)
+        nonlocal printed_count
+        texts = list(call.server.warnings)[printed_count:]
+        printed_count += len(texts)
         return [Note(f"Warning: {text}") for text in texts]
 
     if "record" in call.flags:
@@ -247,7 +247,7 @@ def words_of(line: str) -> list[str]:
     return words[1:] if words and words[0].lower() in {"kubectl", "k"} else words
 
 
-def _gives_up(result: Result) -> Result:
+def _fail_with_timeout(result: Result) -> Result:
     """Return the result of a command that has reached its timeout."""
     assert result.unfinished is not None
     pending = result.unfinished.pending
@@ -260,7 +260,7 @@ def _gives_up(result: Result) -> Result:
     return Result(result.lines, "\n".join(filter(None, (result.problem, problem))), 1)
 
 
-def _result(said: Iterator[OutputItem], line: str, until_ms: int | None) -> Result:
+def _collect_result(output: Iterator[OutputItem], line: str, until_ms: int | None) -> Result:
     """Collect the output of a command, including an error that ends the command."""
     lines: list[str] = []
     problems: list[str] = []
@@ -268,18 +268,18 @@ def _result(said: Iterator[OutputItem], line: str, until_ms: int | None) -> Resu
     unfinished = None
     namespace = ""
     try:
-        for part in said:
-            if isinstance(part, str):
-                lines.append(part)
-            elif isinstance(part, PendingCommand):
-                unfinished = Unfinished(line, until_ms, part)
-            elif isinstance(part, KubectlContext):
-                namespace = part.namespace
-            elif isinstance(part, Note):
-                problems.append(part.text)
-                failed = failed or part.is_failure
+        for item in output:
+            if isinstance(item, str):
+                lines.append(item)
+            elif isinstance(item, PendingCommand):
+                unfinished = Unfinished(line, until_ms, item)
+            elif isinstance(item, KubectlContext):
+                namespace = item.namespace
+            elif isinstance(item, Note):
+                problems.append(item.text)
+                failed = failed or item.is_failure
             else:
-                problems.append(sentence(part))
+                problems.append(sentence(item))
                 failed = True
     except OverCapacityError:
         raise

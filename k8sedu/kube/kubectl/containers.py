@@ -49,7 +49,7 @@ def execute(call: Call) -> Iterator[OutputItem]:
     start = int(call.text("--", "1"))
     if not call.words[:start]:
         raise CommandError("pod, type/name or --filename must be specified")
-    pod = _pods(call, call.words[0])[0]
+    pod = _find_pods(call, call.words[0])[0]
     words = list(call.words[start:])
     if words and "--" not in call.flags:  # stored scenarios may use this form
         yield Note(as_notice("the real kubectl exec needs -- before the command, and would fail"))
@@ -59,21 +59,23 @@ def execute(call: Call) -> Iterator[OutputItem]:
         raise CommandError(
             f"cannot exec into a container in a completed pod; current phase is {pod.status.phase}"
         )
-    container = yield from _container(call, pod)
-    yield from _run_in(call, pod, container, words)
+    container = yield from _choose_container(call, pod)
+    yield from _run_in_container(call, pod, container, words)
 
 
-def _run_in(call: Call, pod: Pod, container: str, words: list[str]) -> Iterator[OutputItem]:
+def _run_in_container(
+    call: Call, pod: Pod, container: str, words: list[str]
+) -> Iterator[OutputItem]:
     """Send a command to a container, and yield its output."""
     if container not in {container.name for container in all_containers(pod)}:
         raise BadRequestError(f"container {container} is not valid for pod {pod.name}")
     call.server.create_subresource(Pod, pod.name, "exec", {}, namespace=pod.namespace)
-    spec = next(each for each in all_containers(pod) if each.name == container)
+    spec = next(entry for entry in all_containers(pod) if entry.name == container)
     if call.has("tty") and not lacks(spec, words[0]):
         # A leading `exec` must stay first; see `kubelet.server.execute`.
-        at = 1 if words[0] == "exec" else 0
-        words[at:at] = ["env", "TERM=xterm"]
-    output = _nodes(call).execute(pod, container, words)
+        index = 1 if words[0] == "exec" else 0
+        words[index:index] = ["env", "TERM=xterm"]
+    output = _require_nodes(call).execute(pod, container, words)
     if output is None:
         raise CommandError(
             "Internal error occurred: unable to upgrade connection: container not found"
@@ -95,27 +97,29 @@ SEE = "See 'kubectl logs -h' for help and examples"
 
 def logs(call: Call) -> Iterator[OutputItem]:
     """Print the logs of a container."""
-    call = _with_named_container(call)
-    pods = _logged(call, call.words[0])
+    call = _move_container_to_flag(call)
+    pods = _find_pods_for_logs(call, call.words[0])
     is_previous = call.has("previous")
     pod = pods[0]
     if len(pods) > 1:
         yield Note(f"Found {len(pods)} pods, using pod/{pod.name}")
     names = [container.name for container in all_containers(pod)]
     if not call.has("all-containers"):
-        wanted = yield from _container(call, pod)
-        if wanted not in names:
-            raise CommandError(f"container {wanted} is not valid for pod {pod.name}")
-        names = [wanted]
+        container_name = yield from _choose_container(call, pod)
+        if container_name not in names:
+            raise CommandError(f"container {container_name} is not valid for pod {pod.name}")
+        names = [container_name]
     call.server.get(Pod, pod.name, namespace=pod.namespace, subresource="log")
     for name in names:
-        yield from (Note(f"Warning: {guess}") for guess in _nodes(call).guesses(pod, name))
+        yield from (Note(f"Warning: {guess}") for guess in _require_nodes(call).guesses(pod, name))
         prefix = f"[pod/{pod.name}/{name}] " if call.has("prefix") else ""
-        for line in _last(call, log_of(_nodes(call), pod, name, is_previous=is_previous)):
+        for line in _apply_tail(
+            call, log_of(_require_nodes(call), pod, name, is_previous=is_previous)
+        ):
             yield f"{prefix}{line}"
 
 
-def _with_named_container(call: Call) -> Call:
+def _move_container_to_flag(call: Call) -> Call:
     """Read `logs POD CONTAINER` as `logs POD -c CONTAINER`.
 
     Raises:
@@ -126,22 +130,22 @@ def _with_named_container(call: Call) -> Call:
         raise CommandError(
             f"{usage}\nPOD or TYPE/NAME is a required argument for the logs command\n{SEE}"
         )
-    named = (*call.words[1:], *call.flags.get("container", ())[-1:])
-    if len(named) > 1:
+    containers = (*call.words[1:], *call.flags.get("container", ())[-1:])
+    if len(containers) > 1:
         raise CommandError("only one of -c or an inline [CONTAINER] arg is allowed")
-    if named and call.has("all-containers"):
+    if containers and call.has("all-containers"):
         raise CommandError(
-            f"--all-containers=true should not be specified with container name {named[0]}"
+            f"--all-containers=true should not be specified with container name {containers[0]}"
         )
-    return call._replace(flags={**call.flags, "container": named}) if named else call
+    return call._replace(flags={**call.flags, "container": containers}) if containers else call
 
 
-def _logged(call: Call, word: str) -> list[Pod]:
+def _find_pods_for_logs(call: Call, word: str) -> list[Pod]:
     """Return the Pods whose logs are printed. If the Pod does not exist, `logs` has its own error
     message.
     """
     try:
-        return _pods(call, word)
+        return _find_pods(call, word)
     except (_NoPodsError, UnknownResourceError):
         raise
     except NotFoundError as error:
@@ -150,7 +154,7 @@ def _logged(call: Call, word: str) -> list[Pod]:
         ) from None
 
 
-def _last(call: Call, lines: list[str]) -> list[str]:
+def _apply_tail(call: Call, lines: list[str]) -> list[str]:
     count = call.number("tail", -1)
     return lines if count < 0 else lines[max(0, len(lines) - count) :]
 
@@ -169,11 +173,11 @@ def log_of(
     """
     if not pod.spec.node_name:
         return []
-    known = pod.status
+    pod_status = pod.status
     statuses = (
-        *known.container_statuses,
-        *known.init_container_statuses,
-        *known.ephemeral_container_statuses,
+        *pod_status.container_statuses,
+        *pod_status.init_container_statuses,
+        *pod_status.ephemeral_container_statuses,
     )
     status = next((entry for entry in statuses if entry.name == name), None)
     if status is None:
@@ -183,7 +187,7 @@ def log_of(
         raise BadRequestError(
             f'previous terminated container "{name}" in pod "{pod.name}" not found'
         )
-    if status is None and known.phase == "Failed":  # the kubelet has rejected the Pod
+    if status is None and pod_status.phase == "Failed":  # the kubelet has rejected the Pod
         raise BadRequestError(f'container "{name}" in pod "{pod.name}" is not available')
     if not is_previous and (
         status is None or (waiting is not None and status.last_state.terminated is None)
@@ -194,17 +198,17 @@ def log_of(
             f" {WAITS.get(reason, reason)}"
         )
     assert status is not None
-    ended = status.last_state.terminated
-    asked = (
-        ended.container_id
-        if ended is not None and (is_previous or waiting is not None)
+    previous_run = status.last_state.terminated
+    container_id = (
+        previous_run.container_id
+        if previous_run is not None and (is_previous or waiting is not None)
         else status.container_id
     )
-    lines = (nodes.timed_logs if is_timed else nodes.logs)(pod, asked)
-    return [f"unable to retrieve container logs for {asked}"] if lines is None else lines
+    lines = (nodes.timed_logs if is_timed else nodes.logs)(pod, container_id)
+    return [f"unable to retrieve container logs for {container_id}"] if lines is None else lines
 
 
-def _nodes(call: Call) -> Nodes:
+def _require_nodes(call: Call) -> Nodes:
     if call.nodes is None:
         raise CommandError(
             "this API server has no nodes with containers, expected a cluster from kube.simulate"
@@ -212,7 +216,7 @@ def _nodes(call: Call) -> Nodes:
     return call.nodes
 
 
-def _pods(call: Call, word: str) -> list[Pod]:
+def _find_pods(call: Call, word: str) -> list[Pod]:
     """Return the named Pod, or the Pods of a Deployment, Job or other owner: running Pods first,
     then the oldest.
 
@@ -222,14 +226,14 @@ def _pods(call: Call, word: str) -> list[Pod]:
     if "/" not in word:
         return [call.server.get(Pod, word, namespace=call.namespace)]
     target = targets([word])[0]
-    named: ApiObject = one(call, target.cls, target.name)
-    if isinstance(named, Pod):
-        return [named]
-    wanted = _selector(named)
+    api_object: ApiObject = one(call, target.cls, target.name)
+    if isinstance(api_object, Pod):
+        return [api_object]
+    selector = _read_pod_selector(api_object)
     pods = [
         pod
         for pod in call.server.list(Pod, namespace=call.namespace).items
-        if wanted.matches(pod.labels)
+        if selector.matches(pod.labels)
     ]
     if not pods:
         raise _NoPodsError(f"no pods found for {word}")
@@ -243,23 +247,23 @@ def _pods(call: Call, word: str) -> list[Pod]:
     )
 
 
-def _selector(owner: Any) -> selectors.Selector:
+def _read_pod_selector(owner: Any) -> selectors.Selector:
     """Return the selector for an owner's Pods."""
-    chosen = getattr(getattr(owner, "spec", None), "selector", None)
-    if chosen is None or isinstance(chosen, Mapping):
-        return selectors.of_labels(chosen or {})
-    return selectors.of(chosen)
+    selector = getattr(getattr(owner, "spec", None), "selector", None)
+    if selector is None or isinstance(selector, Mapping):
+        return selectors.of_labels(selector or {})
+    return selectors.of(selector)
 
 
-def _container(call: Call, pod: Pod) -> Generator[OutputItem, None, str]:
+def _choose_container(call: Call, pod: Pod) -> Generator[OutputItem, None, str]:
     """Return the name of the container: the given one, or the Pod's default, or the first one. If
     there are several, a note names the one that was chosen.
     """
-    wanted = call.text("container") or pod.metadata.annotations.get(DEFAULT_CONTAINER, "")
-    others = len(all_containers(pod)) > 1
-    if not wanted and others and not call.has("quiet"):
+    requested = call.text("container") or pod.metadata.annotations.get(DEFAULT_CONTAINER, "")
+    has_several = len(all_containers(pod)) > 1
+    if not requested and has_several and not call.has("quiet"):
         names = [container.name for container in pod.spec.containers]
         names += [f"{container.name} (ephem)" for container in debuggers(pod)]
         names += [f"{container.name} (init)" for container in pod.spec.init_containers]
         yield Note(f'Defaulted container "{names[0]}" out of: {", ".join(names)}')
-    return wanted or pod.spec.containers[0].name
+    return requested or pod.spec.containers[0].name

@@ -91,7 +91,7 @@ def creating(kind: str) -> Command:
             return
         yield from map(Note, odd_verbs(call))
         try:
-            yield from report_change(call, _made(call, document, words[-1]), "created")
+            yield from report_change(call, _create_named(call, document, words[-1]), "created")
         except ApiError as error:
             if not generator.failure:
                 raise
@@ -100,7 +100,7 @@ def creating(kind: str) -> Command:
     return create
 
 
-def _made(call: Call, document: Document, name: str) -> ApiObject:
+def _create_named(call: Call, document: Document, name: str) -> ApiObject:
     """Create an object with this name, in the namespace of the command."""
     metadata = {"name": name, **document.get("metadata", {})}
     if call.text("namespace") and document["kind"] != "Namespace":
@@ -130,12 +130,12 @@ def run(call: Call) -> Iterator[OutputItem]:
     if call.has("expose") and "port" not in call.flags:
         raise CommandError(f"--port must be set when exposing a service\n{SEE_RUN}")
     labels = dict(pairs(call.texts("labels"), NO_LABEL)) or {"run": name}
-    notes = dict(
+    annotations = dict(
         pairs(call.flags.get("annotations", ()), "{} is an invalid annotation, expected key=value")
     )
-    main = _container(call, name, image, [*words[1:], *after_dashes(call)])
+    main = _build_container(call, name, image, [*words[1:], *after_dashes(call)])
     spec = {"containers": [main], "dnsPolicy": "ClusterFirst", "restartPolicy": restart}
-    metadata = {"labels": labels} | ({"annotations": notes} if notes else {})
+    metadata = {"labels": labels} | ({"annotations": annotations} if annotations else {})
     document: Document = {
         "apiVersion": "v1",
         "kind": "Pod",
@@ -151,19 +151,21 @@ def run(call: Call) -> Iterator[OutputItem]:
             "spec": {"ports": [port], "selector": labels},
             "status": {"loadBalancer": {}},
         }
-        yield from report_change(call, _made(call, service, name), "created")
+        yield from report_change(call, _create_named(call, service, name), "created")
         yield from ("---", "---") if call.text("output") == "yaml" else ()
-    yield from report_change(call, _made(call, _overridden(call, document), name), "created")
+    yield from report_change(
+        call, _create_named(call, _apply_overrides(call, document), name), "created"
+    )
 
 
-def _container(call: Call, name: str, image: str, words: list[str]) -> Document:
+def _build_container(call: Call, name: str, image: str, words: list[str]) -> Document:
     """Return the only container of a Pod that `run` creates."""
     ports = [{"containerPort": call.number("port")}] if "port" in call.flags else []
     env = [
         {"name": variable, "value": value}
         for variable, value in pairs(call.flags.get("env", ()), "invalid env: {}")
     ]
-    more = {
+    extra_fields = {
         "imagePullPolicy": call.text("image-pull-policy"),
         "securityContext": {"privileged": True} if call.has("privileged") else {},
     }
@@ -173,11 +175,11 @@ def _container(call: Call, name: str, image: str, words: list[str]) -> Document:
         **{"command" if call.has("command") else "args": words},
         env=env,
         ports=ports,
-        **more,
+        **extra_fields,
     )
 
 
-def _overridden(call: Call, document: Document) -> Document:
+def _apply_overrides(call: Call, document: Document) -> Document:
     """Return a document merged with the JSON of `--overrides`."""
     if "overrides" not in call.flags:
         return document
@@ -195,32 +197,32 @@ def _overridden(call: Call, document: Document) -> Document:
 def expose(call: Call) -> Iterator[OutputItem]:
     """Create a Service for the Pods of an object."""
 
-    def change(each: Any) -> Iterator[OutputItem]:
-        if strange := [port for port in call.texts("port") if not port.isdecimal()]:
-            raise CommandError(f'strconv.Atoi: parsing "{strange[0]}": invalid syntax')
-        ports = [int(port) for port in call.texts("port")] or _ports_of(each)
+    def expose_object(api_object: Any) -> Iterator[OutputItem]:
+        if invalid := [port for port in call.texts("port") if not port.isdecimal()]:
+            raise CommandError(f'strconv.Atoi: parsing "{invalid[0]}": invalid syntax')
+        ports = [int(port) for port in call.texts("port")] or _ports_of(api_object)
         if not ports and call.text("cluster-ip") != "None":
             raise CommandError("couldn't find port via --port flag or introspection")
-        to = call.text("target-port")
-        target = int(to) if to.isdecimal() else to
+        target_flag = call.text("target-port")
+        target = int(target_flag) if target_flag.isdecimal() else target_flag
         port_list: list[Document] = [
             {"port": port, "protocol": call.text("protocol", "TCP"), "targetPort": target or port}
             for port in ports
         ]
         if len(port_list) > 1:
             port_list = [
-                {"name": f"port-{place}", **port} for place, port in enumerate(port_list, 1)
+                {"name": f"port-{number}", **port} for number, port in enumerate(port_list, 1)
             ]
-        spec = {"selector": _selector_of(call, each), "ports": port_list}
-        given: Document = {
+        spec = {"selector": _selector_of(call, api_object), "ports": port_list}
+        optional_fields: Document = {
             "type": call.text("type"),
             "clusterIP": call.text("cluster-ip"),
             "externalIPs": list(call.texts("external-ip")),
             "sessionAffinity": call.text("session-affinity"),
             "loadBalancerIP": call.text("load-balancer-ip"),
         }
-        spec |= {name: value for name, value in given.items() if value}
-        labels = dict(pairs(call.texts("labels"), NO_LABEL)) or dict(each.labels)
+        spec |= {name: value for name, value in optional_fields.items() if value}
+        labels = dict(pairs(call.texts("labels"), NO_LABEL)) or dict(api_object.labels)
         metadata = {"labels": labels} if labels else {}
         document = {
             "apiVersion": "v1",
@@ -230,35 +232,43 @@ def expose(call: Call) -> Iterator[OutputItem]:
             "status": {"loadBalancer": {}},
         }
         yield from report_change(
-            call, _made(call, document, call.text("name") or each.name), "exposed"
+            call, _create_named(call, document, call.text("name") or api_object.name), "exposed"
         )
 
     # here --selector sets the Service's selector, and does not select objects
-    chosen = {name: values for name, values in call.flags.items() if name != "selector"}
-    return each_found(call._replace(flags=chosen), call.words, change)
+    other_flags = {name: values for name, values in call.flags.items() if name != "selector"}
+    return each_found(call._replace(flags=other_flags), call.words, expose_object)
 
 
-def _ports_of(each: Any) -> list[int]:
+def _ports_of(api_object: Any) -> list[int]:
     """Return the ports that an object itself defines."""
-    if each.KIND == "Service":
-        return [port.port for port in each.spec.ports]
+    if api_object.KIND == "Service":
+        return [port.port for port in api_object.spec.ports]
     return [
-        port.container_port for container in spec_of(each).containers for port in container.ports
+        port.container_port
+        for container in spec_of(api_object).containers
+        for port in container.ports
     ]
 
 
-def _selector_of(call: Call, each: Any) -> dict[str, str]:
+def _selector_of(call: Call, api_object: Any) -> dict[str, str]:
     """Return the labels that select the Pods of an object."""
     if call.text("selector"):
         return dict(pairs(call.texts("selector"), NO_LABEL))
-    if each.KIND not in {"Pod", "Service", "ReplicationController", "ReplicaSet", "Deployment"}:
-        raise CommandError(f"cannot expose a {_qualify_kind(each)}")
-    chosen = each.labels if each.KIND == "Pod" else each.spec.selector
-    if isinstance(chosen, LabelSelector) and chosen.match_expressions:
+    if api_object.KIND not in {
+        "Pod",
+        "Service",
+        "ReplicationController",
+        "ReplicaSet",
+        "Deployment",
+    }:
+        raise CommandError(f"cannot expose a {_qualify_kind(api_object)}")
+    selector = api_object.labels if api_object.KIND == "Pod" else api_object.spec.selector
+    if isinstance(selector, LabelSelector) and selector.match_expressions:
         raise CommandError(
             f"{NO_SELECTOR}: couldn't convert expressions to map-based selector format"
         )
-    labels = dict(chosen.match_labels if isinstance(chosen, LabelSelector) else chosen or {})
+    labels = dict(selector.match_labels if isinstance(selector, LabelSelector) else selector or {})
     if not labels:
         raise CommandError(f"{NO_SELECTOR}: the object has no labels and cannot be exposed")
     return labels
@@ -266,15 +276,15 @@ def _selector_of(call: Call, each: Any) -> dict[str, str]:
 
 def autoscale(call: Call) -> Iterator[OutputItem]:
     """Create an autoscaler that sets the number of Pods."""
-    least = call.number("min", -1)
-    most = call.number("max")
+    min_replicas = call.number("min", -1)
+    max_replicas = call.number("max")
     if "max" not in call.flags:
         raise CommandError('required flag(s) "max" not set')
-    if most < 1:
-        raise CommandError(f"--max=MAXPODS is required and must be at least 1, max: {most}")
-    if least > most:
+    if max_replicas < 1:
+        raise CommandError(f"--max=MAXPODS is required and must be at least 1, max: {max_replicas}")
+    if min_replicas > max_replicas:
         raise CommandError(
-            f"--max=MAXPODS must be larger or equal to --min=MINPODS, max: {most}, min: {least}"
+            f"--max=MAXPODS must be larger or equal to --min=MINPODS, max: {max_replicas}, min: {min_replicas}"
         )
     if "cpu-percent" in call.flags:
         yield Note(CPU_PERCENT)
@@ -284,43 +294,47 @@ def autoscale(call: Call) -> Iterator[OutputItem]:
         f"{call.text('cpu-percent')}%" if "cpu-percent" in call.flags else ""
     )
     metrics = [
-        _metric(name, asked, unit)
-        for name, asked, unit in (("cpu", cpu, "m"), ("memory", call.text("memory"), "Mi"))
-        if asked
+        _build_metric(name, target, unit)
+        for name, target, unit in (("cpu", cpu, "m"), ("memory", call.text("memory"), "Mi"))
+        if target
     ]
 
-    def change(each: ApiObject) -> Iterator[OutputItem]:
-        if type(each) not in SCALABLE:
-            version = each.API_VERSION if group(type(each)) else f"/{each.API_VERSION}"
-            why = (
-                f"could not find scale subresource for {version}, Resource={each.RESOURCE} in"
+    def create_autoscaler(workload: ApiObject) -> Iterator[OutputItem]:
+        if type(workload) not in SCALABLE:
+            version = workload.API_VERSION if group(type(workload)) else f"/{workload.API_VERSION}"
+            reason = (
+                f"could not find scale subresource for {version}, Resource={workload.RESOURCE} in"
                 " discovery information"
             )
-            raise CommandError(f"cannot autoscale a {_qualify_kind(each)}: {why}")
-        reference = {"apiVersion": each.API_VERSION, "kind": each.KIND, "name": each.name}
-        spec = {"scaleTargetRef": reference, "maxReplicas": most} | (
-            {"minReplicas": least} if least > 0 else {}
+            raise CommandError(f"cannot autoscale a {_qualify_kind(workload)}: {reason}")
+        reference = {
+            "apiVersion": workload.API_VERSION,
+            "kind": workload.KIND,
+            "name": workload.name,
+        }
+        spec = {"scaleTargetRef": reference, "maxReplicas": max_replicas} | (
+            {"minReplicas": min_replicas} if min_replicas > 0 else {}
         )
         spec |= {"metrics": metrics} if metrics else {}
         document = {"apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscaler", "spec": spec}
         try:
-            made = _made(call, document, call.text("name") or each.name)
+            autoscaler = _create_named(call, document, call.text("name") or workload.name)
         except AlreadyExistsError as error:
             raise (error if cpu else CommandError(NO_FALLBACK)) from None
-        yield from report_change(call, made, "autoscaled")
+        yield from report_change(call, autoscaler, "autoscaled")
 
-    yield from each_found(call, call.words, change)
+    yield from each_found(call, call.words, create_autoscaler)
 
 
-def _metric(name: str, asked: str, unit: str) -> Document:
+def _build_metric(name: str, value: str, unit: str) -> Document:
     """Return the target for a resource: a percentage of the request, or an amount; a number without
     a unit counts in the smallest unit.
     """
     try:
-        amount = Quantity(f"{asked}{unit}" if asked.isdecimal() else asked.removesuffix("%"))
+        amount = Quantity(f"{value}{unit}" if value.isdecimal() else value.removesuffix("%"))
     except QuantityError:
-        raise CommandError(f"invalid resource {name} value: {asked}") from None
+        raise CommandError(f"invalid resource {name} value: {value}") from None
     target: Document = {"type": "AverageValue", "averageValue": str(amount)}
-    if asked.endswith("%"):
-        target = {"type": "Utilization", "averageUtilization": int(asked[:-1])}
+    if value.endswith("%"):
+        target = {"type": "Utilization", "averageUtilization": int(value[:-1])}
     return {"type": "Resource", "resource": {"name": name, "target": target}}

@@ -25,29 +25,29 @@ def debug(call: Call) -> Iterator[OutputItem]:
     if not call.text("image"):
         raise CommandError("you must specify --image, --copy-to or --set-image.")
     pod: Pod = call.server.get(Pod, call.words[0].removeprefix("pod/"), namespace=call.namespace)
-    there: list[Any] = [plain(container) for container in pod.spec.ephemeral_containers]
+    existing: list[Any] = [plain(container) for container in pod.spec.ephemeral_containers]
     name = call.text("container")
     target = call.text("target")
     if target and target not in {container.name for container in pod.spec.containers}:
         raise CommandError(f'couldn\'t find container "{target}" in pod "{pod.name}"')
     if target:
-        why = "it may be because the container runtime doesn't support this feature."
+        hint = "it may be because the container runtime doesn't support this feature."
         yield Note(
-            f'Targeting container "{target}". If you don\'t see processes from this container {why}'
+            f'Targeting container "{target}". If you don\'t see processes from this container {hint}'
         )
     if not name:
-        seed = f"{pod.metadata.uid}/{len(there)}"
-        name = f"debugger-{_letters(seed)}"
+        seed = f"{pod.metadata.uid}/{len(existing)}"
+        name = f"debugger-{_generate_suffix(seed)}"
         yield Note(f"Defaulting debug container name to {name}.")
-    made: dict[str, Any] = {"name": name, "image": call.text("image")}
+    debugger: dict[str, Any] = {"name": name, "image": call.text("image")}
     if target:
-        made["targetContainerName"] = target
+        debugger["targetContainerName"] = target
     if len(call.words) > 1:
-        made["command"] = list(call.words[1:])
-    patch = {"spec": {"ephemeralContainers": [*there, made]}}
+        debugger["command"] = list(call.words[1:])
+    patch = {"spec": {"ephemeralContainers": [*existing, debugger]}}
     call.patch(pod, patch, subresource="ephemeralcontainers")
 
 
-def _letters(text: str) -> str:
+def _generate_suffix(text: str) -> str:
     """Return five letters that look random, but are the same in every run."""
     return "".join(LETTERS[byte % len(LETTERS)] for byte in sha256(text.encode()).digest()[:5])

@@ -56,35 +56,35 @@ class WaitForDeletion(NamedTuple):
 
 def delete(call: Call) -> Iterator[OutputItem]:
     """Delete objects."""
-    cascade = _cascade(call)
+    cascade = _parse_cascade(call)
     if call.has("all") and (call.text("selector") or call.text("field-selector")):
         raise CommandError("setting 'all' parameter but found a non empty selector.")
-    grace = _grace_s(call)
-    if grace == 0 and call.has("force"):
+    grace_s = _parse_grace_period(call)
+    if grace_s == 0 and call.has("force"):
         yield Note(AT_ONCE)
-    left = []
-    is_any = False
+    remaining = []
+    has_matches = False
     for item in find_objects(call, call.words, "error when deleting"):
-        is_any = True
+        has_matches = True
         if isinstance(item, Exception):
             if not is_ignored(call, item):
                 yield item
             continue
         try:
-            is_left = _delete(call, item, cascade, grace)
+            is_terminating = _delete_object(call, item, cascade, grace_s)
         except ApiError as error:
             yield error
             continue
-        yield deletion_message(call, item, is_forced=grace == 0)
-        if is_left:
-            left.append(WaitForDeletion.of(item))
-    if not is_any:
+        yield deletion_message(call, item, is_forced=grace_s == 0)
+        if is_terminating:
+            remaining.append(WaitForDeletion.of(item))
+    if not has_matches:
         yield "No resources found"
-    if left and call.text("wait", "true") == "true":
-        yield from _wait(left)
+    if remaining and call.text("wait", "true") == "true":
+        yield from _wait_for_deletions(remaining)
 
 
-def _cascade(call: Call) -> Propagation:
+def _parse_cascade(call: Call) -> Propagation:
     """Return the propagation policy that `--cascade` names."""
     word = call.text("cascade", "background")
     if word not in CASCADES:
@@ -94,45 +94,47 @@ def _cascade(call: Call) -> Propagation:
     return CASCADES[word]
 
 
-def _grace_s(call: Call) -> int | None:
+def _parse_grace_period(call: Call) -> int | None:
     """Return the grace period in seconds; None for the grace period in the Pod's spec. A grace
     period of 0 requires `--force`, so that it is never set by accident.
     """
-    asked = call.number("grace-period", -1)
+    requested_s = call.number("grace-period", -1)
     if call.has("now"):
         if "grace-period" in call.flags:
             raise CommandError("--now and --grace-period cannot be specified together")
         return 1
-    if call.has("force") and asked > 0:
+    if call.has("force") and requested_s > 0:
         raise CommandError("--force and --grace-period greater than 0 cannot be specified together")
     if call.has("force"):
         return 0
-    return None if asked < 0 else max(asked, 1)
+    return None if requested_s < 0 else max(requested_s, 1)
 
 
-def _delete(call: Call, each: ApiObject, cascade: Propagation, grace: int | None) -> bool:
+def _delete_object(
+    call: Call, api_object: ApiObject, cascade: Propagation, grace_s: int | None
+) -> bool:
     """Delete an object; return whether it still exists."""
-    if isinstance(each, Namespace) and each.name in PERMANENT:
-        raise ForbiddenError.of(Namespace, each.name, "this namespace may not be deleted")
+    if isinstance(api_object, Namespace) and api_object.name in PERMANENT:
+        raise ForbiddenError.of(Namespace, api_object.name, "this namespace may not be deleted")
     if call.is_dry:
         return False
     call.server.delete(
-        type(each),
-        each.name,
-        namespace=each.namespace,
+        type(api_object),
+        api_object.name,
+        namespace=api_object.namespace,
         propagationPolicy=cascade,
-        gracePeriodSeconds=grace,
+        gracePeriodSeconds=grace_s,
     )
-    return call.dry_run == "none" and still_exists(call, WaitForDeletion.of(each))
+    return call.dry_run == "none" and still_exists(call, WaitForDeletion.of(api_object))
 
 
 def deletion_message(call: Call, each: ApiObject, *, is_forced: bool = False) -> str:
     """Return the message about a deleted object."""
     if call.text("output") == "name":
         return name_of(each)
-    place = f" from {each.namespace} namespace" if each.NAMESPACED else ""
+    from_namespace = f" from {each.namespace} namespace" if each.NAMESPACED else ""
     verb = "force deleted" if is_forced else "deleted"
-    return f'{singular(type(each))} "{each.name}" {verb}{place}{call.mark}'
+    return f'{singular(type(each))} "{each.name}" {verb}{from_namespace}{call.mark}'
 
 
 def still_exists(call: Call, each: WaitForDeletion) -> bool:
@@ -146,9 +148,11 @@ def still_exists(call: Call, each: WaitForDeletion) -> bool:
 
 def wait_until_gone(call: Call, pending: PendingCommand) -> Iterator[OutputItem]:
     """Keep waiting for the deleted objects."""
-    yield from _wait([item for item in pending.waits_for if still_exists(call, item)])
+    yield from _wait_for_deletions([item for item in pending.waits_for if still_exists(call, item)])
 
 
-def _wait(left: Sequence[WaitForDeletion]) -> Iterator[OutputItem]:
-    if left:
-        yield PendingCommand(tuple(left), tuple(f"{item.resource}/{item.name}" for item in left))
+def _wait_for_deletions(remaining: Sequence[WaitForDeletion]) -> Iterator[OutputItem]:
+    if remaining:
+        yield PendingCommand(
+            tuple(remaining), tuple(f"{item.resource}/{item.name}" for item in remaining)
+        )

@@ -27,18 +27,20 @@ FILE = "/tmp/{}-1/{}"
 
 def diff(call: Call) -> Iterator[OutputItem]:
     """Show how `apply` would change the objects; the exit code is 1 if it would change any."""
-    return each_document(call, _compared, "diff")
+    return each_document(call, _diff_manifest, "diff")
 
 
-def _compared(call: Call, each: Manifest) -> Iterator[OutputItem]:
+def _diff_manifest(call: Call, manifest: Manifest) -> Iterator[OutputItem]:
     old: Document = {}
     with suppress(NotFoundError):
-        old = _shown(call, call.server.get(each.cls, each.name, namespace=each.namespace))
-    result, _ = yield from applied(call, each, keeps_last=True)
-    new = _shown(call, result)
-    if each.cls.BUILT_IN == "Secret":
-        _mask(old, new)
-    parts = (each.document["apiVersion"], each.cls.KIND, each.namespace, each.name)
+        old = _to_diff_document(
+            call, call.server.get(manifest.cls, manifest.name, namespace=manifest.namespace)
+        )
+    result, _ = yield from applied(call, manifest, keeps_last=True)
+    new = _to_diff_document(call, result)
+    if manifest.cls.BUILT_IN == "Secret":
+        _mask_secret_data(old, new)
+    parts = (manifest.document["apiVersion"], manifest.cls.KIND, manifest.namespace, manifest.name)
     name = ".".join(parts).replace("/", ".")
     live = FILE.format("LIVE", name)
     merged = FILE.format("MERGED", name)
@@ -51,11 +53,11 @@ def _compared(call: Call, each: Manifest) -> Iterator[OutputItem]:
         yield Note("", is_failure=True)
 
 
-def _shown(call: Call, found: ApiObject) -> Document:
-    return without_owners(document_of(found, call.server.version_of(found)))
+def _to_diff_document(call: Call, api_object: ApiObject) -> Document:
+    return without_owners(document_of(api_object, call.server.version_of(api_object)))
 
 
-def _mask(old: Document, new: Document) -> None:
+def _mask_secret_data(old: Document, new: Document) -> None:
     """Hide the values of a Secret, but show which of them change."""
     before = dict(old.get("data", {}))
     after = dict(new.get("data", {}))

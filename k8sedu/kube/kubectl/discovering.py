@@ -35,29 +35,29 @@ def preferred(resources: Iterable[Resource] = ()) -> list[Resource]:
     """
     from k8sedu.kube.apiserver.resources import built_in
 
-    first: dict[tuple[str, str], Resource] = {}
+    by_name: dict[tuple[str, str], Resource] = {}
     for resource in resources or built_in():
-        first.setdefault((resource.group, resource.name), resource)
-    return sorted(first.values(), key=lambda each: (each.group, each.name))
+        by_name.setdefault((resource.group, resource.name), resource)
+    return sorted(by_name.values(), key=lambda resource: (resource.group, resource.name))
 
 
 def api_resources(call: Call) -> Iterator[OutputItem]:
     """List the resources that the server supports."""
-    form = call.text("output")
-    if form not in FORMS:
-        raise CommandError(f"--output {form} is not available")
-    resources = [resource for resource in preferred(served(call)) if _is_asked_for(call, resource)]
+    output_format = call.text("output")
+    if output_format not in FORMS:
+        raise CommandError(f"--output {output_format} is not available")
+    resources = [resource for resource in preferred(served(call)) if _matches_flags(call, resource)]
     if order := call.text("sort-by"):
         if order not in {"name", "kind"}:
             raise CommandError("--sort-by accepts only name or kind")
-        resources.sort(key=lambda each: each.name if order == "name" else each.kind)
-    if form == "name":
+        resources.sort(key=lambda resource: resource.name if order == "name" else resource.kind)
+    if output_format == "name":
         yield from (
             f"{resource.name}.{resource.group}" if resource.group else resource.name
             for resource in resources
         )
         return
-    is_wide = form == "wide"
+    is_wide = output_format == "wide"
     titles = (
         "NAME",
         "SHORTNAMES",
@@ -66,22 +66,28 @@ def api_resources(call: Call) -> Iterator[OutputItem]:
         "KIND",
         *(("VERBS", "CATEGORIES") if is_wide else ()),
     )
-    rows = [_row(resource, is_wide=is_wide) for resource in resources]
+    rows = [_build_row(resource, is_wide=is_wide) for resource in resources]
     yield from table(rows if call.has("no-headers") else [titles, *rows])
 
 
-def _is_asked_for(call: Call, each: Resource) -> bool:
-    if "api-group" in call.flags and each.group != call.text("api-group"):
+def _matches_flags(call: Call, resource: Resource) -> bool:
+    if "api-group" in call.flags and resource.group != call.text("api-group"):
         return False
-    if "namespaced" in call.flags and each.namespaced != call.has("namespaced"):
+    if "namespaced" in call.flags and resource.namespaced != call.has("namespaced"):
         return False
-    has_verbs = set(call.texts("verbs")) <= set(each.verbs)
-    return has_verbs and set(call.texts("categories")) <= set(each.categories)
+    has_verbs = set(call.texts("verbs")) <= set(resource.verbs)
+    return has_verbs and set(call.texts("categories")) <= set(resource.categories)
 
 
-def _row(each: Resource, *, is_wide: bool) -> tuple[str, ...]:
-    row = (each.name, ",".join(each.short), each.version, str(each.namespaced).lower(), each.kind)
-    return (*row, ",".join(each.verbs), ",".join(each.categories)) if is_wide else row
+def _build_row(resource: Resource, *, is_wide: bool) -> tuple[str, ...]:
+    row = (
+        resource.name,
+        ",".join(resource.short),
+        resource.version,
+        str(resource.namespaced).lower(),
+        resource.kind,
+    )
+    return (*row, ",".join(resource.verbs), ",".join(resource.categories)) if is_wide else row
 
 
 def api_versions(call: Call) -> Iterator[OutputItem]:

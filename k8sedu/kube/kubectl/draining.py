@@ -63,45 +63,45 @@ class Draining(NamedTuple):
 
 def drain(call: Call) -> Iterator[OutputItem]:
     """Cordon nodes, and evict their Pods."""
-    is_known = True
+    all_cordoned = True
     for result in cordon(call):
-        is_known = is_known and not isinstance(result, Exception)
+        all_cordoned = all_cordoned and not isinstance(result, Exception)
         yield result
-    if is_known:
+    if all_cordoned:
         items = find_objects(call, nodes_named(call))
         names = tuple(item.name for item in items if isinstance(item, Node))
-        yield from _drain(call, Draining(names))
+        yield from _drain_nodes(call, Draining(names))
 
 
 def go_on_draining(call: Call, pending: PendingCommand) -> Iterator[OutputItem]:
     """Retry the evictions that were refused, and check which Pods are gone."""
-    return _drain(call, Draining(*pending.waits_for))
+    return _drain_nodes(call, Draining(*pending.waits_for))
 
 
-def _drain(call: Call, state: Draining) -> Iterator[OutputItem]:
+def _drain_nodes(call: Call, state: Draining) -> Iterator[OutputItem]:
     """Drain the nodes one by one. Stop at the first node whose Pods are not gone yet."""
     while state.nodes:
-        node, *others = state.nodes
+        node, *later_nodes = state.nodes
         if state.evictions is None:
-            evictions, problems = yield from _plan(call, node)
+            evictions, problems = yield from _plan_evictions(call, node)
             if problems:
-                state = Draining(tuple(others), None, (*state.refused, (node, problems)))
+                state = Draining(tuple(later_nodes), None, (*state.refused, (node, problems)))
                 continue
             state = state._replace(evictions=evictions)
-        left: tuple[PendingEviction, ...] = ()
+        remaining: tuple[PendingEviction, ...] = ()
         for eviction in state.evictions or ():
-            left += yield from _ask(call, eviction)
-        state = state._replace(evictions=left)
+            remaining += yield from _advance_eviction(call, eviction)
+        state = state._replace(evictions=remaining)
         if state.evictions:
             yield PendingCommand(tuple(state), timeout_message=_timeout_message(call, state))
             return
         yield f"node/{node} drained{call.mark}"
-        state = Draining(tuple(others), None, state.refused)
+        state = Draining(tuple(later_nodes), None, state.refused)
     if state.refused:
-        yield Note(_pending(state.refused), is_failure=True)
+        yield Note(_describe_pending_nodes(state.refused), is_failure=True)
 
 
-def _pending(refused: Iterable[tuple[str, tuple[str, ...]]]) -> str:
+def _describe_pending_nodes(refused: Iterable[tuple[str, tuple[str, ...]]]) -> str:
     """Return the message that lists the nodes that could not be drained, with all reasons."""
     names, reasons = zip(*refused, strict=True)
     problems = (problem for problems in reasons for problem in problems)
@@ -110,7 +110,7 @@ def _pending(refused: Iterable[tuple[str, tuple[str, ...]]]) -> str:
     )
 
 
-def _unable(node: str, problems: Sequence[str]) -> str:
+def _describe_failure(node: str, problems: Sequence[str]) -> str:
     reason = problems[0] if len(problems) == 1 else f"[{', '.join(problems)}]"
     return f'error: unable to drain node "{node}" due to error: {reason}, continuing command...'
 
@@ -120,7 +120,7 @@ def _timeout_message(call: Call, state: Draining) -> str:
     node = state.nodes[0]
     problems = tuple(_describe_timeout(call, eviction) for eviction in state.evictions or ())
     refused = (*state.refused, (node, problems))
-    return f"{_unable(node, problems)}\n{_pending(refused)}"
+    return f"{_describe_failure(node, problems)}\n{_describe_pending_nodes(refused)}"
 
 
 def _describe_timeout(call: Call, eviction: PendingEviction) -> str:
@@ -136,7 +136,7 @@ def _describe_timeout(call: Call, eviction: PendingEviction) -> str:
     )
 
 
-def _plan(
+def _plan_evictions(
     call: Call, node: str
 ) -> Generator[OutputItem, None, tuple[tuple[PendingEviction, ...], tuple[str, ...]]]:
     """Return the Pods to evict from a node, and the problems that prevent draining it."""
@@ -146,17 +146,17 @@ def _plan(
     verdicts = [(pod, verdict(call, pod)) for pod in pods]
     problems = tuple(
         f"cannot delete {problem}"
-        for problem in _grouped((pod, verdict.problem) for pod, verdict in verdicts)
+        for problem in _group_by_message((pod, verdict.problem) for pod, verdict in verdicts)
     )
     if problems:
-        yield Note(_unable(node, problems))
-    elif warnings := _grouped((pod, verdict.warning) for pod, verdict in verdicts):
+        yield Note(_describe_failure(node, problems))
+    elif warnings := _group_by_message((pod, verdict.warning) for pod, verdict in verdicts):
         yield Note(f"Warning: {'; '.join(warnings)}")
-    going = (WaitForDeletion.of(pod) for pod, verdict in verdicts if verdict.goes)
-    return tuple(map(PendingEviction, going)), problems
+    to_evict = (WaitForDeletion.of(pod) for pod, verdict in verdicts if verdict.goes)
+    return tuple(map(PendingEviction, to_evict)), problems
 
 
-def _grouped(messages: Iterable[tuple[Pod, str]]) -> list[str]:
+def _group_by_message(messages: Iterable[tuple[Pod, str]]) -> list[str]:
     """Return the messages, each with the Pods that it applies to."""
     pods: dict[str, list[str]] = {}
     for pod, text in messages:
@@ -190,12 +190,12 @@ def verdict(call: Call, pod: Pod) -> Verdict:
     return Verdict(warning="deleting Pods with local storage" if has_data else "")
 
 
-def _ask(
-    call: Call, each: PendingEviction
+def _advance_eviction(
+    call: Call, eviction: PendingEviction
 ) -> Generator[OutputItem, None, tuple[PendingEviction, ...]]:
     """Evict a Pod, or check whether it is gone. Return the Pod if it still exists."""
-    pod = each.pod
-    if not each.is_leaving and call.now_ms >= each.next_ms:
+    pod = eviction.pod
+    if not eviction.is_leaving and call.now_ms >= eviction.next_ms:
         yield f"evicting pod {pod.namespace}/{pod.name}{call.mark}"
         if call.dry_run != "none":
             return ()
@@ -208,12 +208,12 @@ def _ask(
                 f'error when evicting pods/"{pod.name}" -n "{pod.namespace}" (will retry after 5s):'
                 f" {error}"
             )
-            return (each._replace(next_ms=call.now_ms + RETRY_MS),)
-        each = each._replace(is_leaving=True)
-    if each.is_leaving and not still_exists(call, pod):
+            return (eviction._replace(next_ms=call.now_ms + RETRY_MS),)
+        eviction = eviction._replace(is_leaving=True)
+    if eviction.is_leaving and not still_exists(call, pod):
         yield f"pod/{pod.name} evicted"
         return ()
-    return (each,)
+    return (eviction,)
 
 
 def evict(call: Call, pod: WaitForDeletion) -> None:

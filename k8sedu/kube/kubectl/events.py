@@ -29,32 +29,32 @@ def events(call: Call) -> Iterator[OutputItem]:
     if types - TYPES:
         raise CommandError("valid --types are Normal or Warning")
     try:
-        selector = _about(call.text("for"))
+        selector = _build_field_selector(call.text("for"))
     except NoResourceError as error:
         yield Note(str(error), is_failure=True)
         return
     listing = call.server.list(Event, namespace=call.namespace, field_selector=selector)
-    listed = [event for event in listing.items if not types or event.type.lower() in types]
-    listed.sort(key=lambda each: each.last_timestamp or each.event_time or "")
-    form, template = form_of(call, WHOLE)
-    if form == "name":
-        yield from map(name_of, listed)
-    elif form:
-        value = {
+    matching = [event for event in listing.items if not types or event.type.lower() in types]
+    matching.sort(key=lambda event: event.last_timestamp or event.event_time or "")
+    output_format, template = form_of(call, WHOLE)
+    if output_format == "name":
+        yield from map(name_of, matching)
+    elif output_format:
+        document = {
             "apiVersion": "v1",
-            "items": list(map(document_of, listed)),
+            "items": list(map(document_of, matching)),
             "kind": "List",
             "metadata": {"resourceVersion": ""},
         }
-        yield from printed(without_owners(value), form, template).splitlines()
-    elif listed:
-        yield from table(_rows(call, listed))
+        yield from printed(without_owners(document), output_format, template).splitlines()
+    elif matching:
+        yield from table(_build_rows(call, matching))
     else:
         in_namespace = f" in {call.namespace} namespace" if call.namespace else ""
         yield Note(f"No events found{in_namespace}.")
 
 
-def _about(word: str) -> str:
+def _build_field_selector(word: str) -> str:
     """Return the selector for the events of an object, such as `pod/web`."""
     if not word:
         return ""
@@ -64,12 +64,12 @@ def _about(word: str) -> str:
     return f"involvedObject.kind={resource_called(kind).kind},involvedObject.name={name}"
 
 
-def _rows(call: Call, found: Sequence[Event]) -> Iterator[Sequence[object]]:
-    is_everywhere = call.has("all-namespaces")
+def _build_rows(call: Call, matching: Sequence[Event]) -> Iterator[Sequence[object]]:
+    shows_namespace = call.has("all-namespaces")
     if not call.has("no-headers"):
         titles = ["LAST SEEN", "TYPE", "REASON", "OBJECT", "MESSAGE"]
-        yield ["NAMESPACE", *titles] if is_everywhere else titles
-    for event in found:
+        yield ["NAMESPACE", *titles] if shows_namespace else titles
+    for event in matching:
         subject = f"{event.involved_object.kind}/{event.involved_object.name}"
         cells = [seen(event, call.now_ms), event.type, event.reason, subject, event.message.strip()]
-        yield [event.namespace, *cells] if is_everywhere else cells
+        yield [event.namespace, *cells] if shows_namespace else cells

@@ -38,12 +38,14 @@ def explain(call: Call) -> Iterator[OutputItem]:
     except NoResourceError as error:
         yield Note(str(error), is_failure=True)
         return
-    if asked := call.text("api-version"):
+    if version := call.text("api-version"):
         matching = [
-            each for each in served(call) if (each.version, each.name) == (asked, resource.name)
+            candidate
+            for candidate in served(call)
+            if (candidate.version, candidate.name) == (version, resource.name)
         ]
         if not matching:
-            raise CommandError(f'couldn\'t find resource for "{asked}, Resource={resource.name}"')
+            raise CommandError(f'couldn\'t find resource for "{version}, Resource={resource.name}"')
         resource = matching[0]
     if resource.group:
         yield f"GROUP:      {resource.group}"
@@ -53,29 +55,33 @@ def explain(call: Call) -> Iterator[OutputItem]:
         "",
     )
     # The schema writes a list type as `[Container]`, and a map type as `{Quantity}`.
-    holds = kinds()[resource.version, resource.kind].holds
+    type_name = kinds()[resource.version, resource.kind].holds
     explanation = ""
-    for place, name in enumerate(path):
-        owner = holds.strip("[]{}")
-        listed = _fields(holds)
-        if name not in listed:
+    for depth, name in enumerate(path):
+        owner = type_name.strip("[]{}")
+        subfields = _list_fields(type_name)
+        if name not in subfields:
             yield Note(f'error: field "{name}" does not exist', is_failure=True)
             return
-        holds = listed[name].holds
+        type_name = subfields[name].holds
         explanation = explained(owner, name)
-        if place == len(path) - 1:
-            yield from (f"FIELD: {name} <{type_of(name, holds)}>", "", "")
-    yield from _description([explanation, explained(holds.strip("[]{}"))])
-    if listed := _fields(holds):
+        if depth == len(path) - 1:
+            yield from (f"FIELD: {name} <{type_of(name, type_name)}>", "", "")
+    yield from _format_description([explanation, explained(type_name.strip("[]{}"))])
+    if subfields := _list_fields(type_name):
         yield "FIELDS:"
-        yield from _recursive(holds, "  ", ()) if call.has("recursive") else _listed(holds, listed)
+        yield from (
+            _format_field_tree(type_name, "  ", ())
+            if call.has("recursive")
+            else _describe_fields(type_name, subfields)
+        )
         yield ""
 
 
-def _fields(holds: str) -> Mapping[str, Listed]:
+def _list_fields(type_name: str) -> Mapping[str, Listed]:
     """Return the fields of a type, sorted by name."""
-    listed = fields(holds.strip("[]{}"))
-    return {name: listed[name] for name in sorted(listed) if listed[name].is_in(MODELLED)}
+    subfields = fields(type_name.strip("[]{}"))
+    return {name: subfields[name] for name in sorted(subfields) if subfields[name].is_in(MODELLED)}
 
 
 def type_of(name: str, holds: str) -> str:
@@ -101,13 +107,13 @@ def type_of(name: str, holds: str) -> str:
     return SIMPLE.get(holds, holds.removeprefix("V2"))
 
 
-def _description(texts: list[str]) -> Iterator[str]:
-    lines = [line for text in texts if text for line in _wrapped(text)]
+def _format_description(texts: list[str]) -> Iterator[str]:
+    lines = [line for text in texts if text for line in _wrap_indented(text)]
     yield "DESCRIPTION:"
     yield from (*lines, "    ") if lines else ("    <empty>",)
 
 
-def _wrapped(text: str) -> list[str]:
+def _wrap_indented(text: str) -> list[str]:
     return textwrap.wrap(
         text,
         WIDTH,
@@ -118,31 +124,31 @@ def _wrapped(text: str) -> list[str]:
     )
 
 
-def _title(owner: str, name: str, holds: str) -> str:
+def _format_field_title(owner: str, name: str, type_name: str) -> str:
     from k8sedu.kube.rest.openapi import REQUIRED
 
     required_fields = REQUIRED.get(owner.strip("[]{}"), "").split()
     suffix = " -required-" if name in required_fields else ""
-    return f"{name}\t<{type_of(name, holds)}>{suffix}"
+    return f"{name}\t<{type_of(name, type_name)}>{suffix}"
 
 
-def _listed(holds: str, listed: Mapping[str, Listed]) -> Iterator[str]:
+def _describe_fields(type_name: str, subfields: Mapping[str, Listed]) -> Iterator[str]:
     """List the fields, each with its description."""
-    for name, field in listed.items():
-        text = explained(holds.strip("[]{}"), name) or explained(field.holds.strip("[]{}"))
+    for name, field in subfields.items():
+        text = explained(type_name.strip("[]{}"), name) or explained(field.holds.strip("[]{}"))
         yield from (
-            f"  {_title(holds, name, field.holds)}",
-            *(_wrapped(text) if text else ["    <no description>"]),
+            f"  {_format_field_title(type_name, name, field.holds)}",
+            *(_wrap_indented(text) if text else ["    <no description>"]),
             "",
         )
 
 
-def _recursive(holds: str, indent: str, above: tuple[str, ...]) -> Iterator[str]:
+def _format_field_tree(type_name: str, indent: str, ancestors: tuple[str, ...]) -> Iterator[str]:
     """List the names of the fields and their subfields; a type that contains itself is not expanded
     again.
     """
-    for name, field in _fields(holds).items():
-        yield f"{indent}{_title(holds, name, field.holds)}"
-        inner = field.holds.strip("[]{}")
-        if inner not in above:
-            yield from _recursive(field.holds, indent + "  ", (*above, inner))
+    for name, field in _list_fields(type_name).items():
+        yield f"{indent}{_format_field_title(type_name, name, field.holds)}"
+        item_type = field.holds.strip("[]{}")
+        if item_type not in ancestors:
+            yield from _format_field_tree(field.holds, indent + "  ", (*ancestors, item_type))

@@ -56,7 +56,7 @@ def documents(call: Call) -> Iterator[Manifest | Exception]:
         CommandError: a file does not exist.
         ManifestError: a file is not a manifest.
     """
-    for source in _sources(call):
+    for source in _list_source_files(call):
         text = call.file(source, 'the path "{}" does not exist')
         for part in manifest.parts(text, source, twice=[]):
             if (
@@ -66,39 +66,41 @@ def documents(call: Call) -> Iterator[Manifest | Exception]:
             ):
                 manifest.load(text, source)  # the message names the format of the text
             try:
-                yield _manifest(call, source, part)
+                yield _build_manifest(call, source, part)
             except CommandError as error:
                 yield error
 
 
-def _sources(call: Call) -> Iterator[str]:
+def _list_source_files(call: Call) -> Iterator[str]:
     """Yield the files that `-f` names; a folder stands for the manifests in it."""
     for path in call.flags["filename"]:
-        inside = [name for name in call.files_in(path) if name.endswith((".json", ".yaml", ".yml"))]
-        yield from inside or [path]
+        manifest_files = [
+            name for name in call.files_in(path) if name.endswith((".json", ".yaml", ".yml"))
+        ]
+        yield from manifest_files or [path]
 
 
-def _manifest(call: Call, source: str, part: manifest.Part) -> Manifest:
+def _build_manifest(call: Call, source: str, part: manifest.Part) -> Manifest:
     document: Document = plain(part.value)
     version = str(document["apiVersion"])
     kind = str(document["kind"])
     metadata = document.get("metadata") or {}
     cls = call.server.kinds.of(version, kind)
     if cls is None or not isinstance(metadata, dict):
-        why = (
+        reason = (
             why_not_served(version, kind)
             or f'no matches for kind "{kind}" in version "{version}"\nensure CRDs are installed first'
         )
-        named = (
+        subject = (
             f'for name: "{metadata.get("name", "")}" namespace: "{metadata.get("namespace", "")}"'
             f' from "{source}"'
         )
-        raise CommandError(f"resource mapping not found {named}: {why}")
+        raise CommandError(f"resource mapping not found {subject}: {reason}")
     _check_metadata(source, metadata)
     if cls.IS_CUSTOM:
         call.server.versions[cls] = version
     if cls.NAMESPACED and not call.has("local"):
-        metadata["namespace"] = _place(call, metadata.get("namespace") or "")
+        metadata["namespace"] = _resolve_namespace(call, metadata.get("namespace") or "")
     return Manifest(source, cls, document | {"metadata": metadata}, part)
 
 
@@ -118,25 +120,25 @@ def with_hints(message: str, sent: Manifest) -> str:
     """Return a message in which each unknown field has a suggestion and its line in the file."""
     hints = {field.path: field.hint for field in unknown_fields(sent.document)}
 
-    def with_hint(found: re.Match[str]) -> str:
-        line = f" (line {sent.part.line(found[1])})" if sent.part else ""
-        return f"{found[0]}{hints.get(found[1], '')}{line}"
+    def add_hint(match: re.Match[str]) -> str:
+        line = f" (line {sent.part.line(match[1])})" if sent.part else ""
+        return f"{match[0]}{hints.get(match[1], '')}{line}"
 
-    return re.sub(r'unknown field "([^"]*)"', with_hint, message)
+    return re.sub(r'unknown field "([^"]*)"', add_hint, message)
 
 
-def _place(call: Call, own: str) -> str:
+def _resolve_namespace(call: Call, in_file: str) -> str:
     """Return the namespace of an object: its own, which must match `--namespace` if this flag is
     given.
 
     Raises:
         CommandError: the object's namespace differs from the flag.
     """
-    asked = call.text("namespace")
-    if own and asked and own != asked:
+    in_flag = call.text("namespace")
+    if in_file and in_flag and in_file != in_flag:
         raise CommandError(
-            f'the namespace from the provided object "{own}" does not match the namespace'
-            f' "{asked}". '
-            f"You must pass '--namespace={own}' to perform this operation."
+            f'the namespace from the provided object "{in_file}" does not match the namespace'
+            f' "{in_flag}". '
+            f"You must pass '--namespace={in_file}' to perform this operation."
         )
-    return own or asked or call.default_namespace
+    return in_file or in_flag or call.default_namespace

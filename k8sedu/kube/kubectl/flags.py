@@ -114,33 +114,33 @@ def split(line: str) -> list[str]:
     Raises:
         CommandError: a quotation mark is not closed.
     """
-    read = _cached_words if len(line) <= LONGEST_CACHED else _words
+    read = _cached_words if len(line) <= LONGEST_CACHED else _split_words
     return list(read(line.replace("\\\n", " ")))
 
 
-def _unquoted(found: re.Match[str]) -> str:
-    escaped, single, double = found.groups("")
+def _remove_quotes(match: re.Match[str]) -> str:
+    escaped, single, double = match.groups("")
     return escaped + single + re.sub(r'\\(["\\])', r"\1", double)
 
 
-def _words(line: str) -> tuple[str, ...]:
+def _split_words(line: str) -> tuple[str, ...]:
     words: list[str] = []
     # Curly quotes count as quotes only in a line that has no straight ones.
     if "'" not in line and '"' not in line:
         line = line.translate(SIGNS)
-    for found in WORD.finditer(line):
-        if found["open"]:
+    for match in WORD.finditer(line):
+        if match["open"]:
             raise CommandError("the line ends inside a quotation, expected the closing quote")
-        word = QUOTED.sub(_unquoted, found[0])
-        if found[0].startswith("#"):  # a comment
+        word = QUOTED.sub(_remove_quotes, match[0])
+        if match[0].startswith("#"):  # a comment
             break
-        if found[0] in SHELLS:  # between quotes, such a sign is an ordinary argument
+        if match[0] in SHELLS:  # between quotes, such a sign is an ordinary argument
             raise CommandError(f"{word} needs a shell, expected a single kubectl command")
         words.append(DASHES.sub("--", word))
     return tuple(words[1:] if words and words[0] in PROMPTS else words)
 
 
-_cached_words = lru_cache(maxsize=64)(_words)
+_cached_words = lru_cache(maxsize=64)(_split_words)
 """A search runs the same few lines thousands of times."""
 
 
@@ -159,40 +159,40 @@ def parse(words: list[str], known: Mapping[str, Flag], verb: str) -> tuple[tuple
     """
     arguments: list[str] = []
     flags: dict[str, tuple[str, ...]] = {}
-    rest = iter(words)
-    for word in rest:
+    remaining = iter(words)
+    for word in remaining:
         if word == "--":
             flags["--"] = (str(len(arguments)),)
-            arguments.extend(rest)
+            arguments.extend(remaining)
         elif word.startswith("-") and word != "-":
-            for flag, value in _given(word, rest, known, verb):
+            for flag, value in _parse_flag_word(word, remaining, known, verb):
                 flags[flag.name] = (*flags.get(flag.name, ()), value)
         else:
             arguments.append(word)
     return tuple(arguments), flags
 
 
-def _given(
-    word: str, rest: Iterator[str], known: Mapping[str, Flag], verb: str
+def _parse_flag_word(
+    word: str, remaining: Iterator[str], supported: Mapping[str, Flag], verb: str
 ) -> Iterator[tuple[Flag, str]]:
     """Return the flags in one word; `-it` contains two."""
     if word.startswith("--"):
         name, equals, text = word[2:].partition("=")
-        flag = known.get(name) if len(name) > 1 else None
+        flag = supported.get(name) if len(name) > 1 else None
         if flag is None and len(name) > 1 and is_real(verb, name):
-            raise _unsupported(f"--{name}", verb)
+            raise _unsupported_flag_error(f"--{name}", verb)
         if flag is None:
-            raise _unknown(f"unknown flag: --{name}", name, known, verb)
-        yield flag, _value(flag, f"--{name}", text if equals else None, rest, verb)
+            raise _unknown_flag_error(f"unknown flag: --{name}", name, supported, verb)
+        yield flag, _read_flag_value(flag, f"--{name}", text if equals else None, remaining, verb)
         return
     letters = word[1:]
     while letters:
-        flag = known.get(letters[0])
+        flag = supported.get(letters[0])
         if flag is None and is_real(verb, letters[0]):
-            raise _unsupported(f"-{letters[0]}", verb)
+            raise _unsupported_flag_error(f"-{letters[0]}", verb)
         if flag is None:
-            raise _unknown(
-                f"unknown shorthand flag: '{letters[0]}' in -{word[1:]}", "", known, verb
+            raise _unknown_flag_error(
+                f"unknown shorthand flag: '{letters[0]}' in -{word[1:]}", "", supported, verb
             )
         letters = letters[1:]
         value = (
@@ -200,44 +200,48 @@ def _given(
             if letters and (flag.takes or letters.startswith("="))
             else None
         )
-        yield flag, _value(flag, f"-{flag.short}, --{flag.name}", value, rest, verb)
+        yield flag, _read_flag_value(flag, f"-{flag.short}, --{flag.name}", value, remaining, verb)
         if value is not None:
             return
 
 
-def _unsupported(flag: str, verb: str) -> CommandError:
+def _unsupported_flag_error(flag: str, verb: str) -> CommandError:
     return CommandError(
         f"the built-in kubectl does not support {flag}, although the real kubectl {verb} does"
         f"\nSee 'kubectl {verb} --help' for the flags that work here."
     )
 
 
-def _unknown(problem: str, name: str, known: Mapping[str, Flag], verb: str) -> CommandError:
-    meant = nearest(name, [flag for flag in known if len(flag) > 1]) if name else ""
-    hint = f"; did you mean --{meant}?" if meant else ""
+def _unknown_flag_error(
+    problem: str, name: str, supported: Mapping[str, Flag], verb: str
+) -> CommandError:
+    suggestion = nearest(name, [flag for flag in supported if len(flag) > 1]) if name else ""
+    hint = f"; did you mean --{suggestion}?" if suggestion else ""
     return CommandError(f"{problem}{hint}\nSee 'kubectl {verb} --help' for usage.")
 
 
-def _value(flag: Flag, shown: str, given: str | None, rest: Iterator[str], verb: str) -> str:
+def _read_flag_value(
+    flag: Flag, label: str, inline_value: str | None, remaining: Iterator[str], verb: str
+) -> str:
     help_ = f"\nSee 'kubectl {verb} --help' for usage."
-    if given is None and (flag.bare or not flag.takes):
+    if inline_value is None and (flag.bare or not flag.takes):
         return flag.bare or "true"
-    value = next(rest, "") if given is None else given
-    if given is None and not value:
+    value = next(remaining, "") if inline_value is None else inline_value
+    if inline_value is None and not value:
         name = (
             f"'{flag.short}' in -{flag.short}"
-            if shown.startswith("-") and not shown.startswith("--")
-            else shown
+            if label.startswith("-") and not label.startswith("--")
+            else label
         )
         raise CommandError(f"flag needs an argument: {name}{help_}")
-    why = ""
+    problem = ""
     if flag.takes == "=#" and not re.fullmatch(r"[+-]?\d+", value):
-        why = f'strconv.ParseInt: parsing "{value}": invalid syntax'
+        problem = f'strconv.ParseInt: parsing "{value}": invalid syntax'
     elif flag.takes == "=#" and (len(value) > 20 or not -(2**63) <= int(value) < 2**63):
-        why = f'strconv.ParseInt: parsing "{value}": value out of range'
+        problem = f'strconv.ParseInt: parsing "{value}": value out of range'
     elif not flag.takes and value not in {"true", "false"}:
-        why = f'strconv.ParseBool: parsing "{value}": invalid syntax'
-    if why:
+        problem = f'strconv.ParseBool: parsing "{value}": invalid syntax'
+    if problem:
         names = f"-{flag.short}, --{flag.name}" if flag.short else f"--{flag.name}"
-        raise CommandError(f'invalid argument "{value}" for "{names}" flag: {why}{help_}')
+        raise CommandError(f'invalid argument "{value}" for "{names}" flag: {problem}{help_}')
     return value

@@ -104,7 +104,7 @@ def deployment(call: Call, name: str) -> Document:
     }
 
 
-def _work(call: Call, name: str, restart: str) -> Document:
+def _build_job_spec(call: Call, name: str, restart: str) -> Document:
     """Return the Pod template of a Job."""
     containers = [container(name, required(call, "image"), command=after_dashes(call))]
     return {
@@ -120,7 +120,7 @@ def job(call: Call, name: str) -> Document:
         return {
             "apiVersion": "batch/v1",
             "kind": "Job",
-            "spec": _work(call, name, "Never"),
+            "spec": _build_job_spec(call, name, "Never"),
             "status": {},
         }
     (target,) = targets([call.text("from")])
@@ -155,7 +155,7 @@ def cron_job(call: Call, name: str) -> Document:
     """Return a CronJob."""
     template = {
         "metadata": {"name": name},
-        "spec": _work(call, name, call.text("restart", "OnFailure")),
+        "spec": _build_job_spec(call, name, call.text("restart", "OnFailure")),
     }
     spec = {"schedule": required(call, "schedule"), "jobTemplate": template}
     return {"apiVersion": "batch/v1", "kind": "CronJob", "spec": spec, "status": {}}
@@ -167,7 +167,7 @@ def service(call: Call, name: str) -> Document:
     """
     kind = SERVICES[call.words[0]]
     spec: Document = {"selector": {"app": name}, "type": kind}
-    ports = [_port(text) for text in call.texts("tcp")]
+    ports = [_parse_port(text) for text in call.texts("tcp")]
     if kind == "ExternalName":
         spec["externalName"] = required(call, "external-name")
     elif call.text("clusterip"):
@@ -187,17 +187,17 @@ def service(call: Call, name: str) -> Document:
     }
 
 
-def _port(text: str) -> Document:
+def _parse_port(text: str) -> Document:
     """Return a port from `--tcp`: `80`, or `80:8080` if the target port differs."""
     port, _, target = text.partition(":")
     if not port.isdecimal():
         raise CommandError(f'strconv.ParseUint: parsing "{port}": invalid syntax')
-    to = target or port
+    target_port = target or port
     return {
         "name": text.replace(":", "-"),
         "protocol": "TCP",
         "port": int(port),
-        "targetPort": int(to) if to.isdecimal() else to,
+        "targetPort": int(target_port) if target_port.isdecimal() else target_port,
     }
 
 
@@ -208,10 +208,10 @@ def quota(call: Call, _: str) -> Document:
     return {"apiVersion": "v1", "kind": "ResourceQuota", "spec": spec, "status": {}}
 
 
-def _selector(text: str) -> Document:
+def _parse_selector(text: str) -> Document:
     """Return a selector in the form that manifests use.
 
-    >>> _selector("app=web,tier in (a,b),!old")["matchExpressions"][1]
+    >>> _parse_selector("app=web,tier in (a,b),!old")["matchExpressions"][1]
     {'key': 'old', 'operator': 'DoesNotExist'}
     """
     labels = {}
@@ -230,13 +230,15 @@ def disruption_budget(call: Call, _: str) -> Document:
     """Return a PodDisruptionBudget."""
     if not call.text("selector"):
         raise CommandError("a selector must be specified")
-    selector = _selector(call.text("selector"))
-    given = {
+    selector = _parse_selector(call.text("selector"))
+    flag_values = {
         "minAvailable": call.text("min-available"),
         "maxUnavailable": call.text("max-unavailable"),
     }
     amounts = {
-        field: int(value) if value.isdecimal() else value for field, value in given.items() if value
+        field: int(value) if value.isdecimal() else value
+        for field, value in flag_values.items()
+        if value
     }
     if len(amounts) == 2:
         raise CommandError("min-available and max-unavailable cannot be both specified")
@@ -256,14 +258,14 @@ def disruption_budget(call: Call, _: str) -> Document:
 
 def priority_class(call: Call, _: str) -> Document:
     """Return a PriorityClass."""
-    given = {
+    fields = {
         "apiVersion": "scheduling.k8s.io/v1",
         "kind": "PriorityClass",
         "description": call.text("description"),
         "globalDefault": call.has("global-default"),
         "preemptionPolicy": call.text("preemption-policy", "PreemptLowerPriority"),
     }
-    return {"value": call.number("value"), **_drop_empty(given)}
+    return {"value": call.number("value"), **_drop_empty(fields)}
 
 
 DATA = "from-literal= from-file= from-env-file= append-hash "

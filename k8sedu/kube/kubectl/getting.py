@@ -46,20 +46,20 @@ def get(call: Call) -> Iterator[OutputItem]:
     `/api/v1/nodes/node-1/proxy/stats/summary`.
     """
     if call.text("raw"):
-        yield from _raw(call)
+        yield from _get_raw_path(call)
         return
-    form, template = form_of(call, FORMS)
-    if form.startswith("custom-columns") and not template:
+    output_format, template = form_of(call, FORMS)
+    if output_format.startswith("custom-columns") and not template:
         raise CommandError("custom-columns format specified but no custom columns given")
-    if call.has("show-labels") and form not in {"", "wide"}:
-        raise CommandError(f"--show-labels option cannot be used with {form} printer")
+    if call.has("show-labels") and output_format not in {"", "wide"}:
+        raise CommandError(f"--show-labels option cannot be used with {output_format} printer")
     if not call.words and "filename" not in call.flags:
         yield Note(NO_TYPE, is_failure=True)
         return
-    meant = targets_of(call, call.words) if "filename" not in call.flags else []
-    is_list = bool(meant) and not meant[0].name
+    targets = targets_of(call, call.words) if "filename" not in call.flags else []
+    is_list = bool(targets) and not targets[0].name
     items = (
-        [item for target in meant for item in selected(call, target.cls)]
+        [item for target in targets for item in selected(call, target.cls)]
         if is_list
         else list(find_objects(call, call.words))
     )
@@ -68,16 +68,16 @@ def get(call: Call) -> Iterator[OutputItem]:
         try:
             objects = in_order(objects, call.text("sort-by"))
         except NoFieldError:
-            if form not in {"", "wide"}:
+            if output_format not in {"", "wide"}:
                 raise
             objects = []
-    yield from _shown(call, objects, meant, is_list=is_list)
+    yield from _print_objects(call, objects, targets, is_list=is_list)
     yield from (
         item for item in items if isinstance(item, Exception) and not is_ignored(call, item)
     )
 
 
-def _raw(call: Call) -> Iterator[OutputItem]:
+def _get_raw_path(call: Call) -> Iterator[OutputItem]:
     """Return a kubelet's response, requested through the API server.
 
     Raises:
@@ -90,28 +90,32 @@ def _raw(call: Call) -> Iterator[OutputItem]:
     yield from call.nodes.read(node, path).splitlines()
 
 
-def _shown(
-    call: Call, objects: Sequence[ApiObject], meant: Sequence[Target], *, is_list: bool
+def _print_objects(
+    call: Call, objects: Sequence[ApiObject], targets: Sequence[Target], *, is_list: bool
 ) -> Iterator[OutputItem]:
-    form, template = form_of(call, FORMS)
-    if form == "name":
+    output_format, template = form_of(call, FORMS)
+    if output_format == "name":
         yield from map(name_of, objects)
-    elif form.startswith("custom-columns"):
-        yield from _own_columns(call, objects, template)
-    elif form in WHOLE:
-        value = _whole(call, objects, is_list=is_list or len(meant) > 1)
-        if value:
-            is_short = form in {"yaml", "json", "kyaml"} and not call.has("show-managed-fields")
+    elif output_format.startswith("custom-columns"):
+        yield from _print_custom_columns(call, objects, template)
+    elif output_format in WHOLE:
+        document = _build_document(call, objects, is_list=is_list or len(targets) > 1)
+        if document:
+            hides_managers = output_format in {"yaml", "json", "kyaml"} and not call.has(
+                "show-managed-fields"
+            )
             yield from printed(
-                without_owners(value) if is_short else value, form, template
+                without_owners(document) if hides_managers else document, output_format, template
             ).splitlines()
     elif objects:
-        yield from _tables(call, objects, is_mixed=len({target.cls for target in meant}) > 1)
+        yield from _print_tables(
+            call, objects, is_mixed=len({target.cls for target in targets}) > 1
+        )
     elif is_list and not call.has("ignore-not-found"):
-        yield nothing_found(call, meant[0].cls)
+        yield nothing_found(call, targets[0].cls)
 
 
-def _whole(call: Call, objects: Sequence[ApiObject], *, is_list: bool) -> dict[str, Any]:
+def _build_document(call: Call, objects: Sequence[ApiObject], *, is_list: bool) -> dict[str, Any]:
     """Return the complete objects; several objects are returned as the items of a List."""
     documents = [document_of(item, call.server.version_of(item)) for item in objects]
     if is_list:
@@ -124,16 +128,18 @@ def _whole(call: Call, objects: Sequence[ApiObject], *, is_list: bool) -> dict[s
     return documents[0] if objects else {}
 
 
-def _own_columns(call: Call, objects: Sequence[ApiObject], template: str) -> Iterator[OutputItem]:
+def _print_custom_columns(
+    call: Call, objects: Sequence[ApiObject], template: str
+) -> Iterator[OutputItem]:
     """Return a table with custom columns: `NAME:.metadata.name,IMAGE:.spec.containers[*].image`."""
     if call.text("output").startswith("custom-columns-file"):
         text = call.file(template, "open {}: no such file or directory")
         titles, paths = (line.split() for line in text.splitlines()[:2])
         template = ",".join(map(":".join, zip(titles, paths, strict=True)))
     columns = [column.partition(":") for column in template.split(",")]
-    if bad := [title for title, colon, path in columns if not colon or not path]:
+    if invalid := [title for title, colon, path in columns if not colon or not path]:
         raise CommandError(
-            f"unexpected custom-columns spec: {bad[0]}, expected <header>:<json-path-expr>"
+            f"unexpected custom-columns spec: {invalid[0]}, expected <header>:<json-path-expr>"
         )
     rows: list[Sequence[object]] = [[title for title, _, _ in columns]]
     problem = None
@@ -154,31 +160,31 @@ def _format_custom_cell(path: str, document: dict[str, Any]) -> str:
     return ",".join(map(go_text, values)) or "<none>"
 
 
-def _tables(call: Call, objects: Sequence[ApiObject], *, is_mixed: bool) -> Iterator[str]:
+def _print_tables(call: Call, objects: Sequence[ApiObject], *, is_mixed: bool) -> Iterator[str]:
     """Return a table for each kind, with an empty line between them."""
-    for place, cls in enumerate(dict.fromkeys(map(type, objects))):
-        if place:
+    for index, cls in enumerate(dict.fromkeys(map(type, objects))):
+        if index:
             yield ""
-        yield from _table(
+        yield from _print_table(
             call,
             [item for item in objects if type(item) is cls],
             shows_kind=is_mixed or call.has("show-kind"),
         )
 
 
-def _table(call: Call, objects: Sequence[ApiObject], *, shows_kind: bool) -> Iterator[str]:
+def _print_table(call: Call, objects: Sequence[ApiObject], *, shows_kind: bool) -> Iterator[str]:
     is_wide = call.text("output") == "wide"
     cls = type(objects[0])
     declared = call.server.resource(cls).columns if cls.IS_CUSTOM else cls.COLUMNS
-    own = [column for column in declared if is_wide or not column.is_wide]
-    columns = own or columns_of(objects[0].BUILT_IN, is_wide=is_wide)
-    extra = call.texts("label-columns")
-    has_place = call.has("all-namespaces") and objects[0].NAMESPACED
+    visible = [column for column in declared if is_wide or not column.is_wide]
+    columns = visible or columns_of(objects[0].BUILT_IN, is_wide=is_wide)
+    label_keys = call.texts("label-columns")
+    shows_namespace = call.has("all-namespaces") and objects[0].NAMESPACED
     titles = [column.title for column in columns]
-    titles += [name.rpartition("/")[2].upper() for name in extra]
+    titles += [name.rpartition("/")[2].upper() for name in label_keys]
     if call.has("show-labels"):
         titles.append("LABELS")
-    rows: list[Sequence[object]] = [["NAMESPACE", *titles] if has_place else titles]
+    rows: list[Sequence[object]] = [["NAMESPACE", *titles] if shows_namespace else titles]
     for item in objects:
         cells = [column.cell(item, call.now_ms) for column in columns]
         if shows_kind:
@@ -186,9 +192,9 @@ def _table(call: Call, objects: Sequence[ApiObject], *, shows_kind: bool) -> Ite
                 f"{singular(type(item))}/{cell}" if title == "NAME" else cell
                 for title, cell in zip(titles, cells, strict=False)
             ]
-        cells += [item.labels.get(name, "") for name in extra]
+        cells += [item.labels.get(name, "") for name in label_keys]
         if call.has("show-labels"):
             labels = ",".join(f"{name}={item.labels[name]}" for name in sorted(item.labels))
             cells.append(labels or "<none>")
-        rows.append([item.namespace, *cells] if has_place else cells)
+        rows.append([item.namespace, *cells] if shows_namespace else cells)
     yield from table(rows[1:] if call.has("no-headers") else rows)

@@ -33,12 +33,12 @@ def ingress(call: Call, _: str) -> Document:
         service, colon, port = default.partition(":")
         if not colon or not service or not port:
             raise CommandError("default-backend should be in format servicename:serviceport")
-        spec["defaultBackend"] = _backend(service, port)
-    spec |= _ways([_read(rule) for rule in rules])
-    notes = dict(
+        spec["defaultBackend"] = _build_backend(service, port)
+    spec |= _build_rules_and_tls([_parse_rule(rule) for rule in rules])
+    annotations = dict(
         pairs(call.flags.get("annotation", ()), "{} is an invalid annotation, expected key=value")
     )
-    metadata = {"annotations": notes} if notes else {}
+    metadata = {"annotations": annotations} if annotations else {}
     return {
         "apiVersion": "networking.k8s.io/v1",
         "kind": "Ingress",
@@ -48,7 +48,7 @@ def ingress(call: Call, _: str) -> Document:
     }
 
 
-def _read(rule: str) -> re.Match[str]:
+def _parse_rule(rule: str) -> re.Match[str]:
     match = RULE.fullmatch(rule)
     if match is None:
         raise CommandError(
@@ -58,7 +58,7 @@ def _read(rule: str) -> re.Match[str]:
     return match
 
 
-def _backend(service: str, port: str) -> Document:
+def _build_backend(service: str, port: str) -> Document:
     return {
         "service": {
             "name": service,
@@ -67,7 +67,7 @@ def _backend(service: str, port: str) -> Document:
     }
 
 
-def _ways(rules: list[re.Match[str]]) -> Document:
+def _build_rules_and_tls(rules: list[re.Match[str]]) -> Document:
     """Return the paths of each host, and the certificates of the hosts that have one."""
     hosts: dict[str, list[Document]] = {}
     certificates: dict[str, list[str]] = {}
@@ -77,7 +77,7 @@ def _ways(rules: list[re.Match[str]]) -> Document:
             "pathType": "Prefix" if rule["path"].endswith("*") else "Exact",
         }
         hosts.setdefault(rule["host"], []).append(
-            {"backend": _backend(rule["service"], rule["port"]), **path}
+            {"backend": _build_backend(rule["service"], rule["port"]), **path}
         )
         if rule["tls"]:
             tls_hosts = certificates.setdefault(rule["secret"] or "", [])

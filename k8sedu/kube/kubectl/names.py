@@ -21,14 +21,14 @@ def report_change(call: Call, found: ApiObject, what: str) -> Iterator[str]:
     Raises:
         CommandError: the output format is unknown.
     """
-    form, template = form_of(call, WHOLE)
-    if not form:
+    output_format, template = form_of(call, WHOLE)
+    if not output_format:
         yield f"{name_of(found)} {what}{call.mark}"
-    elif form == "name":
+    elif output_format == "name":
         yield name_of(found)
     else:
         document = without_owners(document_of(found, call.server.version_of(found)))
-        if form == "json":
+        if output_format == "json":
             # For known kinds, kubectl writes the fields in the order of their Go type.
             document = {
                 "kind": document.pop("kind"),
@@ -37,4 +37,4 @@ def report_change(call: Call, found: ApiObject, what: str) -> Iterator[str]:
             }
             yield from json.dumps(document, indent=4, ensure_ascii=False).splitlines()
         else:
-            yield from printed(document, form, template).splitlines()
+            yield from printed(document, output_format, template).splitlines()

@@ -109,25 +109,25 @@ def tainted(
     Raises:
         CommandError: a new taint exists already, or a taint to remove does not.
     """
-    again = [taint.key for taint in added if any(map(taint.meets, node.spec.taints))]
-    if again and not is_overwriting:
+    duplicates = [taint.key for taint in added if any(map(taint.meets, node.spec.taints))]
+    if duplicates and not is_overwriting:
         raise CommandError(
-            f"node {node.name} already has {','.join(again)} taint(s) with same effect(s) and"
+            f"node {node.name} already has {','.join(duplicates)} taint(s) with same effect(s) and"
             " --overwrite is false"
         )
-    made = [
+    new_taints = [
         Taint.of({name: value for name, value in taint._asdict().items() if value})
         for taint in added
     ]
     taints = [
-        *made,
+        *new_taints,
         *(old for old in node.spec.taints if not any(taint.meets(old) for taint in added)),
     ]
-    for gone in removed:
-        kept = [taint for taint in taints if not gone.meets(taint)]
-        if len(kept) == len(taints):
-            raise CommandError(f'taint "{gone}" not found')
-        taints = kept
+    for removal in removed:
+        remaining = [taint for taint in taints if not removal.meets(taint)]
+        if len(remaining) == len(taints):
+            raise CommandError(f'taint "{removal}" not found')
+        taints = remaining
     if is_overwriting or (added and removed):
         return taints, "modified"
     return taints, "tainted" if added else "untainted"
@@ -135,17 +135,19 @@ def tainted(
 
 def cordon(call: Call) -> Iterator[OutputItem]:
     """Mark a node as unschedulable, so that it gets no new Pods."""
-    return _schedulable(call, "cordon", unschedulable=True)
+    return _set_unschedulable(call, "cordon", unschedulable=True)
 
 
 def uncordon(call: Call) -> Iterator[OutputItem]:
     """Mark a node as schedulable again."""
-    return _schedulable(call, "uncordon", unschedulable=None)
+    return _set_unschedulable(call, "uncordon", unschedulable=None)
 
 
-def _schedulable(call: Call, verb: str, *, unschedulable: bool | None) -> Iterator[OutputItem]:
+def _set_unschedulable(
+    call: Call, verb: str, *, unschedulable: bool | None
+) -> Iterator[OutputItem]:
     """Patch `spec.unschedulable` of the named nodes. None removes the field."""
-    done = f"{verb}ed"
+    outcome = f"{verb}ed"
     if not call.words and not call.text("selector"):
         raise CommandError(
             f"USAGE: {verb} NODE [flags]\nSee 'kubectl {verb} -h' for help and examples"
@@ -153,10 +155,10 @@ def _schedulable(call: Call, verb: str, *, unschedulable: bool | None) -> Iterat
 
     def change(node: Node) -> Iterator[OutputItem]:
         if bool(node.spec.unschedulable) == bool(unschedulable):
-            yield from report_change(call, node, f"already {done}")
+            yield from report_change(call, node, f"already {outcome}")
         else:
             yield from report_change(
-                call, call.patch(node, {"spec": {"unschedulable": unschedulable}}), done
+                call, call.patch(node, {"spec": {"unschedulable": unschedulable}}), outcome
             )
 
     yield from each_found(call, nodes_named(call), change)

@@ -28,30 +28,30 @@ NO_LISTS = (
 
 def patch(call: Call) -> Iterator[OutputItem]:
     """Apply a patch to objects."""
-    kind = call.text("type", "strategic").lower()
-    if kind not in PATCHES:
-        raise CommandError(f'--type must be one of [json merge strategic], not "{kind}"')
+    patch_type = call.text("type", "strategic").lower()
+    if patch_type not in PATCHES:
+        raise CommandError(f'--type must be one of [json merge strategic], not "{patch_type}"')
     if ("patch" in call.flags) == ("patch-file" in call.flags):
         raise CommandError(
             "must specify --patch or --patch-file containing the contents of the patch"
         )
     missing_file = "unable to read patch file: open {}: no such file or directory"
-    change = _read(call.text("patch") or call.file(call.text("patch-file"), missing_file))
+    change = _parse_patch(call.text("patch") or call.file(call.text("patch-file"), missing_file))
 
-    def apply(each: ApiObject) -> Iterator[OutputItem]:
-        if kind == "strategic" and each.IS_CUSTOM:
-            raise CommandError(NO_LISTS.format(each.API_VERSION, each.KIND))
-        new = call.patch(each, change, kind, call.text("subresource"))
-        what = "patched" if new != each else "patched (no change)"
+    def apply(api_object: ApiObject) -> Iterator[OutputItem]:
+        if patch_type == "strategic" and api_object.IS_CUSTOM:
+            raise CommandError(NO_LISTS.format(api_object.API_VERSION, api_object.KIND))
+        patched = call.patch(api_object, change, patch_type, call.text("subresource"))
+        outcome = "patched" if patched != api_object else "patched (no change)"
         if call.text("subresource") == "scale" and not call.text("output"):
-            yield f"scale.autoscaling/{each.name} {what}{call.mark}"
+            yield f"scale.autoscaling/{api_object.name} {outcome}{call.mark}"
         else:
-            yield from report_change(call, new, what)
+            yield from report_change(call, patched, outcome)
 
     yield from each_found(call, call.words, apply)
 
 
-def _read(text: str) -> Any:
+def _parse_patch(text: str) -> Any:
     """Read a patch in JSON or YAML."""
     try:
         return loads(text)

@@ -29,17 +29,17 @@ NO_REGISTRY = (
 )
 
 
-def _sources(call: Call) -> Iterator[tuple[str, str]]:
+def _read_entries(call: Call) -> Iterator[tuple[str, str]]:
     """Return the data of a ConfigMap or Secret, from literals and files."""
     yield from pairs(
         call.flags.get("from-literal", ()), "invalid literal source {}, expected key=value"
     )
     for word in call.flags.get("from-file", ()):
         name, _, path = word.rpartition("=")
-        inside = call.files_in(path)
-        if inside and name:
+        folder_files = call.files_in(path)
+        if folder_files and name:
             raise CommandError("cannot give a key name for a directory path")
-        for file in inside or [path]:
+        for file in folder_files or [path]:
             yield name or file.rpartition("/")[2], call.file(file, NO_FILE)
     for path in call.flags.get("from-env-file", ()):
         lines = map(str.strip, call.file(path, NO_FILE).splitlines())
@@ -49,18 +49,18 @@ def _sources(call: Call) -> Iterator[tuple[str, str]]:
                 yield name, value
 
 
-def _data(call: Call, kind: str, twice: str) -> dict[str, str]:
+def _collect_data(call: Call, kind: str, duplicate_message: str) -> dict[str, str]:
     data: dict[str, str] = {}
-    for name, value in _sources(call):
+    for name, value in _read_entries(call):
         if problem := key_problem(name):
             raise CommandError(f'"{name}" is not a valid key name for a {kind}: {problem}')
         if name in data:
-            raise CommandError(twice.format(name))
+            raise CommandError(duplicate_message.format(name))
         data[name] = value
     return data
 
 
-def _hashed(call: Call, name: str, document: Document) -> Document:
+def _append_hash(call: Call, name: str, document: Document) -> Document:
     """With `--append-hash`, append a hash of the data to the name, so that changing the data
     creates a new object.
     """
@@ -78,56 +78,56 @@ def _hashed(call: Call, name: str, document: Document) -> Document:
 
 def config_map(call: Call, name: str) -> Document:
     """Return a ConfigMap."""
-    data = _data(
+    data = _collect_data(
         call,
         "ConfigMap",
         'cannot add key "{}", another key by that name already exists in Data for ConfigMap'
         f' "{name}"',
     )
-    return _hashed(
+    return _append_hash(
         call, name, {"apiVersion": "v1", "kind": "ConfigMap"} | ({"data": data} if data else {})
     )
 
 
 def secret(call: Call, name: str) -> Document:
     """Return a Secret. Its values are encoded in Base64, which does not hide them."""
-    form = call.words[0]
-    if form == "tls":
-        certificate = _certificate(call)
-        kind = "kubernetes.io/tls"
-    elif form == "docker-registry":
-        certificate = _registry(call)
-        kind = "kubernetes.io/dockerconfigjson"
+    subtype = call.words[0]
+    if subtype == "tls":
+        entries = _read_tls_files(call)
+        secret_type = "kubernetes.io/tls"
+    elif subtype == "docker-registry":
+        entries = _build_docker_config(call)
+        secret_type = "kubernetes.io/dockerconfigjson"
     else:
-        certificate = _data(
+        entries = _collect_data(
             call, "Secret", "cannot add key {}, another key by that name already exists"
         )
-        kind = call.text("type")
-    data = {key: base64.b64encode(value.encode()).decode() for key, value in certificate.items()}
+        secret_type = call.text("type")
+    data = {key: base64.b64encode(value.encode()).decode() for key, value in entries.items()}
     document: Document = {"apiVersion": "v1", "kind": "Secret"}
     if data:
         document["data"] = data
-    if kind:
-        document["type"] = kind
-    return _hashed(call, name, document)
+    if secret_type:
+        document["type"] = secret_type
+    return _append_hash(call, name, document)
 
 
-def _certificate(call: Call) -> dict[str, str]:
+def _read_tls_files(call: Call) -> dict[str, str]:
     if not call.text("cert") or not call.text("key"):
         raise CommandError("key and cert must be specified")
     missing = "Cannot read file {0}, open {0}: no such file or directory"
     certificate = call.file(call.text("cert"), missing)
     key = call.file(call.text("key"), missing)
-    for what, text in (("certificate", certificate), ("key", key)):
+    for label, text in (("certificate", certificate), ("key", key)):
         if "-----BEGIN " not in text:
-            raise CommandError(f"tls: failed to find any PEM data in {what} input")
+            raise CommandError(f"tls: failed to find any PEM data in {label} input")
     return {"tls.crt": certificate, "tls.key": key}
 
 
-def _registry(call: Call) -> dict[str, str]:
+def _build_docker_config(call: Call) -> dict[str, str]:
     """Return the credentials for an image registry."""
     if "from-file" in call.flags:
-        return {".dockerconfigjson": next(text for _, text in _sources(call))}
+        return {".dockerconfigjson": next(text for _, text in _read_entries(call))}
     user = call.text("docker-username")
     password = call.text("docker-password")
     if not user or not password:

@@ -54,23 +54,23 @@ def prepare(
     if isinstance(manifests, Mapping) and "kind" in manifests:
         manifests = [manifests]  # one object, not file names with their texts
     is_mapping = isinstance(manifests, Mapping)
-    files = dict(manifests) if isinstance(manifests, Mapping) else _collect(manifests, reader)
+    files = dict(manifests) if isinstance(manifests, Mapping) else _collect_files(manifests, reader)
     remarks = list(reader.warnings)
-    found = [
-        each
+    documents = [
+        document
         for name, text in files.items()
         if CONTENT.search(text)
-        for each in reader.read(name, text)
+        for document in reader.read(name, text)
     ]
     if not is_checked:
         reader.warnings = remarks  # the API server reports the others
     reader.report()
     if is_mapping:
         return Preparation(files)
-    return _plan_start(files, found, nodes, awaits_quotas=awaits_quotas)
+    return _plan_start(files, documents, nodes, awaits_quotas=awaits_quotas)
 
 
-def _collect(manifests: object, reader: Reader) -> dict[str, str]:
+def _collect_files(manifests: object, reader: Reader) -> dict[str, str]:
     files: dict[str, str] = {}
     for source in list_sources(manifests):
         for name, text in _read_source(source, reader.warnings.append):
@@ -79,48 +79,54 @@ def _collect(manifests: object, reader: Reader) -> dict[str, str]:
                 file_name = name or f"manifest-{len(files) + 1}.yaml"
             files[file_name] = text
     if not files and list_sources(manifests):
-        skipped = "".join(f"; {each}" for each in reader.warnings[:1])
+        skipped = "".join(f"; {warning}" for warning in reader.warnings[:1])
         raise ObjectsError(f"the folder has no manifests in YAML or JSON{skipped}")
     return files
 
 
 def _read_source(source: object, warn: Callable[[str], object]) -> Iterator[tuple[str, str]]:
     if isinstance(source, ApiObject):
-        yield "", _write([source])
+        yield "", _to_json_lines([source])
     else:
         yield from read_texts(source, warn)
 
 
 def _plan_start(
-    own: Mapping[str, str], found: Sequence[Found], count: int, *, awaits_quotas: bool
+    user_files: Mapping[str, str],
+    documents: Sequence[Found],
+    node_count: int,
+    *,
+    awaits_quotas: bool,
 ) -> Preparation:
-    files = dict(own)
-    reduced = list(reduce_dump([each.object for each in found]))
+    files = dict(user_files)
+    reduced = list(reduce_dump([original.object for original in documents]))
     nodes = {item.name: item for item in reduced if isinstance(item, Node)}
     lines = [f"at 0s crash {name}" for name, node in nodes.items() if _is_down(node)]
     if nodes:
-        files[NODES] = _write(list(nodes.values()))
-    elif any(DISK_REQUEST.search(text) for text in own.values()):
+        files[NODES] = _to_json_lines(list(nodes.values()))
+    elif any(DISK_REQUEST.search(text) for text in user_files.values()):
         # The usual nodes report no disk, and adding one would change the runs of earlier releases.
-        files[NODES] = _write(invent_nodes(count))
+        files[NODES] = _to_json_lines(invent_nodes(node_count))
     if names := find_missing_namespaces([item for item in reduced if item]):
-        files[NAMESPACE_FILE] = _write([Namespace.of({"metadata": {"name": n}}) for n in names])
+        files[NAMESPACE_FILE] = _to_json_lines(
+            [Namespace.of({"metadata": {"name": n}}) for n in names]
+        )
         lines.append(f"at 0s apply {NAMESPACE_FILE}")
     batches = _list_batches(
-        own, list(zip(found, reduced, strict=True)), awaits_quotas=awaits_quotas
+        user_files, list(zip(documents, reduced, strict=True)), awaits_quotas=awaits_quotas
     )
     for number, (time_s, name, pairs) in enumerate(batches, start=1):
-        is_whole = len(pairs) == sum(document.source == name for document in found)
+        is_whole = len(pairs) == sum(document.source == name for document in documents)
         if is_whole and PLAIN_NAME.fullmatch(name) and all(_is_as_written(*pair) for pair in pairs):
             lines.append(f"at {time_s}s apply {name}")
-        elif kept := [
-            each.document if _is_as_written(each, item) else item
-            for each, item in pairs
+        elif to_apply := [
+            original.document if _is_as_written(original, item) else item
+            for original, item in pairs
             if item and not isinstance(item, Node)
         ]:
-            files[f"{GENERATED}{number}.json"] = _write(kept)
+            files[f"{GENERATED}{number}.json"] = _to_json_lines(to_apply)
             # A dump may have fields of a newer release.
-            is_dump = any(is_exported(each.object) for each, _ in pairs)
+            is_dump = any(is_exported(original.object) for original, _ in pairs)
             flag = " --validate=false" if is_dump else ""
             lines.append(f"at {time_s}s apply {GENERATED}{number}.json{flag}")
     return Preparation(files, tuple(lines))
@@ -148,39 +154,42 @@ def _list_batches(
         yield time_s, name, batch
 
 
-def _is_as_written(found: Found, item: ApiObject | None) -> bool:
+def _is_as_written(original: Found, item: ApiObject | None) -> bool:
     """A generated name counts as a change, because `kubectl apply` needs a name."""
-    has_new_name = found.object.name != (found.document.get("metadata") or {}).get("name", "")
-    return item is found.object and not isinstance(item, Node) and not has_new_name
+    has_new_name = original.object.name != (original.document.get("metadata") or {}).get("name", "")
+    return item is original.object and not isinstance(item, Node) and not has_new_name
 
 
 def _is_down(node: Node) -> bool:
-    return any(each.type == "Ready" and each.status != "True" for each in node.status.conditions)
+    return any(
+        condition.type == "Ready" and condition.status != "True"
+        for condition in node.status.conditions
+    )
 
 
-def _write(items: Sequence[Any]) -> str:
+def _to_json_lines(items: Sequence[Any]) -> str:
     documents = [
-        {"apiVersion": each.API_VERSION, "kind": each.KIND, **plain(each)}
-        if isinstance(each, ApiObject)
-        else plain(each)
-        for each in items
+        {"apiVersion": item.API_VERSION, "kind": item.KIND, **plain(item)}
+        if isinstance(item, ApiObject)
+        else plain(item)
+        for item in items
     ]
-    return "\n".join(json.dumps(each, ensure_ascii=False) for each in documents)
+    return "\n".join(json.dumps(document, ensure_ascii=False) for document in documents)
 
 
 def find_missing_namespaces(objects: Sequence[ApiObject]) -> list[str]:
     """Return the namespaces that objects use, but that no earlier object has declared."""
-    known = {"", *NAMESPACES}
+    declared = {"", *NAMESPACES}
     missing = []
     for item in objects:
         if isinstance(item, Namespace):
-            known.add(item.name)
-        elif item.NAMESPACED and item.namespace not in known:
-            known.add(item.namespace)
+            declared.add(item.name)
+        elif item.NAMESPACED and item.namespace not in declared:
+            declared.add(item.namespace)
             missing.append(item.namespace)
     return missing
 
 
 def read_own_nodes(files: Mapping[str, str]) -> tuple[Node, ...]:
     """Return the nodes with which a run starts, if they are not the usual ones."""
-    return tuple(each for each in manifest.load(files.get(NODES, "")) if isinstance(each, Node))
+    return tuple(item for item in manifest.load(files.get(NODES, "")) if isinstance(item, Node))

@@ -56,23 +56,23 @@ def form_of(call: Call, known: frozenset[str]) -> tuple[str, str]:
     Raises:
         CommandError: the format is unknown, or its template is missing.
     """
-    form, _, template = call.text("output").partition("=")
+    output_format, _, template = call.text("output").partition("=")
     template = template or call.text("template")
-    if template and not form:
-        form = "go-template"
-    if form and form not in known:
-        forms = ",".join(sorted(known))
+    if template and not output_format:
+        output_format = "go-template"
+    if output_format and output_format not in known:
+        choices = ",".join(sorted(known))
         raise CommandError(
-            f'unable to match a printer suitable for the output format "{form}", allowed formats'
-            f" are: {forms}"
+            f'unable to match a printer suitable for the output format "{output_format}", allowed formats'
+            f" are: {choices}"
         )
-    if form in TEMPLATES and not template:
+    if output_format in TEMPLATES and not template:
         raise CommandError("template format specified but no template given")
-    if form.endswith("file") and form in TEMPLATES:
+    if output_format.endswith("file") and output_format in TEMPLATES:
         template = call.file(
             template, f"error reading --template {{}}, open {template}: no such file or directory"
         )
-    return TEMPLATES.get(form, form), template
+    return TEMPLATES.get(output_format, output_format), template
 
 
 def printed(value: Mapping[str, Any], form: str, template: str = "") -> str:
@@ -91,11 +91,11 @@ def printed(value: Mapping[str, Any], form: str, template: str = "") -> str:
     if form == "jsonpath":
         return render(template, value)
     if form == "jsonpath-as-json":
-        return _json(values(template, value)) + "\n"
-    return to_text(value) if form == "yaml" else _json(value) + "\n"
+        return _to_json(values(template, value)) + "\n"
+    return to_text(value) if form == "yaml" else _to_json(value) + "\n"
 
 
-def _json(value: Any) -> str:
+def _to_json(value: Any) -> str:
     return json.dumps(value, indent=4, sort_keys=True, ensure_ascii=False)
 
 

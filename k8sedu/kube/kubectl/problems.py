@@ -53,14 +53,14 @@ def sentence(error: Exception) -> str:
         kind = error.details.get("kind")
         name = error.details.get("name", "")
         subject = f'{kind} "{name}"' if kind else "request"
-        return f"The {subject} is invalid{_causes(error.details)}"
+        return f"The {subject} is invalid{_format_causes(error.details)}"
     if isinstance(error, ApiError):
         reason = f" ({error.reason})" if error.reason else ""
         return f"Error from server{reason}: {error.message}"
     return f"error: {error}"
 
 
-def _causes(details: Mapping[str, Any]) -> str:
+def _format_causes(details: Mapping[str, Any]) -> str:
     # kubectl prints the colon even if a cause has no field, as that of an admission policy.
     causes = [
         f"{cause.get('field', '')}: {cause['message']}" for cause in details.get("causes", ())

@@ -27,7 +27,7 @@ def role(call: Call, _: str) -> Document:
         raise CommandError("at least one verb must be specified")
     if not call.texts("resource"):
         raise CommandError("at least one resource must be specified")
-    return {"apiVersion": f"{RBAC}/v1", "kind": "Role", "rules": _rules(call)}
+    return {"apiVersion": f"{RBAC}/v1", "kind": "Role", "rules": _build_rules(call)}
 
 
 def cluster_role(call: Call, _: str) -> Document:
@@ -41,18 +41,18 @@ def cluster_role(call: Call, _: str) -> Document:
                 "aggregation rule must be specified without nonResourceURLs, verbs, resources or"
                 " resourceNames"
             )
-        chosen = {"matchLabels": dict(pairs(labels, "invalid aggregation rule: {}"))}
-        return head | {"aggregationRule": {"clusterRoleSelectors": [chosen]}, "rules": None}
+        selector = {"matchLabels": dict(pairs(labels, "invalid aggregation rule: {}"))}
+        return head | {"aggregationRule": {"clusterRoleSelectors": [selector]}, "rules": None}
     if not call.texts("verb"):
         raise CommandError("at least one verb must be specified")
     paths = call.texts("non-resource-url")
     if not paths and not call.texts("resource"):
         raise CommandError("one of resource or nonResourceURL must be specified")
-    at_paths = [{"nonResourceURLs": list(paths), "verbs": _verbs(call)}] if paths else []
-    return head | {"rules": [*_rules(call), *at_paths]}
+    url_rules = [{"nonResourceURLs": list(paths), "verbs": _list_verbs(call)}] if paths else []
+    return head | {"rules": [*_build_rules(call), *url_rules]}
 
 
-def _verbs(call: Call) -> list[str]:
+def _list_verbs(call: Call) -> list[str]:
     verbs = list(dict.fromkeys(call.texts("verb")))
     return ["*"] if "*" in verbs else verbs
 
@@ -61,29 +61,29 @@ def odd_verbs(call: Call) -> list[str]:
     """Return the warnings about verbs that are not standard."""
     return [
         f"Warning: '{verb}' is not a standard resource verb"
-        for verb in _verbs(call)
+        for verb in _list_verbs(call)
         if verb not in VERBS
     ]
 
 
-def _rules(call: Call) -> list[Document]:
+def _build_rules(call: Call) -> list[Document]:
     """Return one rule for each API group."""
     groups: dict[str, list[str]] = {}
     for word in dict.fromkeys(call.texts("resource")):
-        plain, slash, door = word.partition("/")
-        type_name, _, api_group = plain.partition(".")
+        qualified_name, slash, subresource = word.partition("/")
+        type_name, _, api_group = qualified_name.partition(".")
         if type_name == "*":
-            groups.setdefault(api_group, []).append(f"*{slash}{door}")
+            groups.setdefault(api_group, []).append(f"*{slash}{subresource}")
             continue
-        resource = resource_called(plain)
-        groups.setdefault(resource.group, []).append(f"{resource.name}{slash}{door}")
+        resource = resource_called(qualified_name)
+        groups.setdefault(resource.group, []).append(f"{resource.name}{slash}{subresource}")
     names = (
         {"resourceNames": list(dict.fromkeys(call.texts("resource-name")))}
         if "resource-name" in call.flags
         else {}
     )
     return [
-        {"apiGroups": [group], "resources": group_names, "verbs": _verbs(call), **names}
+        {"apiGroups": [group], "resources": group_names, "verbs": _list_verbs(call), **names}
         for group, group_names in groups.items()
     ]
 
@@ -92,14 +92,14 @@ def role_binding(call: Call, _: str) -> Document:
     """Return a RoleBinding."""
     if bool(call.text("role")) == bool(call.text("clusterrole")):
         raise CommandError("exactly one of clusterrole or role must be specified")
-    return _binding(call, "RoleBinding")
+    return _build_binding(call, "RoleBinding")
 
 
 def cluster_role_binding(call: Call, _: str) -> Document:
     """Return a ClusterRoleBinding."""
     if not call.text("clusterrole"):
         raise CommandError('required flag(s) "clusterrole" not set')
-    return _binding(call, "ClusterRoleBinding")
+    return _build_binding(call, "ClusterRoleBinding")
 
 
 def subjects_of(call: Call) -> list[Document]:
@@ -117,7 +117,7 @@ def subjects_of(call: Call) -> list[Document]:
     return subjects
 
 
-def _binding(call: Call, kind: str) -> Document:
+def _build_binding(call: Call, kind: str) -> Document:
     subjects = subjects_of(call)
     role_kind = "Role" if call.text("role") else "ClusterRole"
     role_name = call.text("role") or call.text("clusterrole")

@@ -50,12 +50,12 @@ class Revision(NamedTuple):
     template: PodTemplateSpec
 
 
-def _with_all(call: Call) -> Call:
+def _default_to_all(call: Call) -> Call:
     """Add `--all` if only a kind is given, as in `rollout restart deployment`: this selects all
     objects of that kind.
     """
-    meant = targets(call.words, served(call))
-    if meant and not meant[0].name:
+    named_targets = targets(call.words, served(call))
+    if named_targets and not named_targets[0].name:
         return call._replace(flags={**call.flags, "all": ("true",)})
     return call
 
@@ -63,41 +63,47 @@ def _with_all(call: Call) -> Call:
 def status(call: Call) -> Iterator[OutputItem]:
     """Show the progress of rollouts one by one, until each is complete."""
     names = []
-    for item in find_objects(_with_all(call), call.words):
+    for item in find_objects(_default_to_all(call), call.words):
         if isinstance(item, Exception):
             yield item
         elif item.KIND not in PROGRESS:
             yield CommandError(f"no status viewer has been implemented for {item.KIND}")
         else:
             names.append((item.RESOURCE, item.namespace, item.name))
-    yield from _watch(call, names, "")
+    yield from _watch_rollouts(call, names, "")
 
 
 def go_on_watching(call: Call, pending: PendingCommand) -> Iterator[OutputItem]:
     """Show what has changed since the last call."""
-    return _watch(call, *pending.waits_for)
+    return _watch_rollouts(call, *pending.waits_for)
 
 
-def _watch(call: Call, names: Sequence[tuple[str, str, str]], last: str) -> Iterator[OutputItem]:
+def _watch_rollouts(
+    call: Call, names: Sequence[tuple[str, str, str]], last: str
+) -> Iterator[OutputItem]:
     """Show the progress of the first rollout, and continue with the next one when the first is
     complete. `last` is the previous message about the first one.
     """
-    for place, (kind, namespace, name) in enumerate(names):
-        item = call.server.get(resource(kind), name, namespace=namespace)
-        wanted = call.number("revision")
-        if wanted > 0 and isinstance(item, Deployment) and wanted != (running := revision_of(item)):
+    for index, (kind, namespace, name) in enumerate(names):
+        workload = call.server.get(resource(kind), name, namespace=namespace)
+        revision = call.number("revision")
+        if (
+            revision > 0
+            and isinstance(workload, Deployment)
+            and revision != (running := revision_of(workload))
+        ):
             raise CommandError(
-                f"desired revision ({wanted}) is different from the running revision ({running})"
+                f"desired revision ({revision}) is different from the running revision ({running})"
             )
         try:
-            is_done, sentence = PROGRESS[item.KIND](item)
+            is_done, message = PROGRESS[workload.KIND](workload)
         except CommandError as error:
             yield error
             continue
-        if place or sentence != last:
-            yield sentence
+        if index or message != last:
+            yield message
         if not is_done and call.text("watch", "true") == "true":
-            yield PendingCommand((tuple(names[place:]), sentence))
+            yield PendingCommand((tuple(names[index:]), message))
             return
 
 
@@ -119,71 +125,80 @@ def progress(found: Deployment) -> tuple[bool, str]:
     Raises:
         CommandError: it has exceeded its progress deadline.
     """
-    now = found.status
+    current = found.status
     name = found.name
-    if found.metadata.generation > now.observed_generation:
+    if found.metadata.generation > current.observed_generation:
         return False, "Waiting for deployment spec update to be observed..."
     if any(
         condition.type == "Progressing" and condition.reason == "ProgressDeadlineExceeded"
-        for condition in now.conditions
+        for condition in current.conditions
     ):
         raise CommandError(f'deployment "{name}" exceeded its progress deadline')
-    waits = f'Waiting for deployment "{name}" rollout to finish:'
-    wanted = found.spec.replicas
-    updated = now.updated_replicas
-    available = now.available_replicas
-    if updated < wanted:
-        return False, f"{waits} {updated} out of {wanted} new replicas have been updated..."
-    if now.replicas > updated:
-        return False, f"{waits} {now.replicas - updated} old replicas are pending termination..."
+    prefix = f'Waiting for deployment "{name}" rollout to finish:'
+    desired = found.spec.replicas
+    updated = current.updated_replicas
+    available = current.available_replicas
+    if updated < desired:
+        return False, f"{prefix} {updated} out of {desired} new replicas have been updated..."
+    if current.replicas > updated:
+        return (
+            False,
+            f"{prefix} {current.replicas - updated} old replicas are pending termination...",
+        )
     if available < updated:
-        return False, f"{waits} {available} of {updated} updated replicas are available..."
+        return False, f"{prefix} {available} of {updated} updated replicas are available..."
     return True, f'deployment "{name}" successfully rolled out'
 
 
-def _daemon_progress(found: DaemonSet) -> tuple[bool, str]:
-    now = found.status
-    waits = f'Waiting for daemon set "{found.name}" rollout to finish:'
-    if found.spec.update_strategy.type == "OnDelete":
+def _check_daemon_set_rollout(daemon_set: DaemonSet) -> tuple[bool, str]:
+    current = daemon_set.status
+    prefix = f'Waiting for daemon set "{daemon_set.name}" rollout to finish:'
+    if daemon_set.spec.update_strategy.type == "OnDelete":
         raise CommandError("rollout status is only available for RollingUpdate strategy type")
-    if found.metadata.generation > now.observed_generation:
+    if daemon_set.metadata.generation > current.observed_generation:
         return False, "Waiting for daemon set spec update to be observed..."
-    desired = now.desired_number_scheduled
-    updated = now.updated_number_scheduled
+    desired = current.desired_number_scheduled
+    updated = current.updated_number_scheduled
     if updated < desired:
-        return False, f"{waits} {updated} out of {desired} new pods have been updated..."
-    if now.number_available < desired:
-        return False, f"{waits} {now.number_available} of {desired} updated pods are available..."
-    return True, f'daemon set "{found.name}" successfully rolled out'
+        return False, f"{prefix} {updated} out of {desired} new pods have been updated..."
+    if current.number_available < desired:
+        return (
+            False,
+            f"{prefix} {current.number_available} of {desired} updated pods are available...",
+        )
+    return True, f'daemon set "{daemon_set.name}" successfully rolled out'
 
 
-def _stateful_progress(found: StatefulSet) -> tuple[bool, str]:
-    now = found.status
-    wanted = found.spec.replicas
-    if found.spec.update_strategy.type == "OnDelete":
+def _check_stateful_set_rollout(stateful_set: StatefulSet) -> tuple[bool, str]:
+    current = stateful_set.status
+    desired = stateful_set.spec.replicas
+    if stateful_set.spec.update_strategy.type == "OnDelete":
         raise CommandError("rollout status is only available for RollingUpdate strategy type")
-    if found.metadata.generation > now.observed_generation or not now.observed_generation:
+    if (
+        stateful_set.metadata.generation > current.observed_generation
+        or not current.observed_generation
+    ):
         return False, "Waiting for statefulset spec update to be observed..."
-    if now.ready_replicas < wanted:
-        return False, f"Waiting for {wanted - now.ready_replicas} pods to be ready..."
-    rolling = found.spec.update_strategy.rolling_update
-    kept = (rolling.partition or 0) if rolling is not None else 0
-    if now.updated_replicas < wanted - kept:
-        counts = f"{now.updated_replicas} out of {wanted - kept}"
+    if current.ready_replicas < desired:
+        return False, f"Waiting for {desired - current.ready_replicas} pods to be ready..."
+    rolling = stateful_set.spec.update_strategy.rolling_update
+    partition = (rolling.partition or 0) if rolling is not None else 0
+    if current.updated_replicas < desired - partition:
+        counts = f"{current.updated_replicas} out of {desired - partition}"
         return (
             False,
             f"Waiting for partitioned roll out to finish: {counts} new pods have been updated...",
         )
     return (
         True,
-        f"partitioned roll out complete: {now.updated_replicas} new pods have been updated...",
+        f"partitioned roll out complete: {current.updated_replicas} new pods have been updated...",
     )
 
 
 PROGRESS: dict[str, Callable[[Any], tuple[bool, str]]] = {
     "Deployment": progress,
-    "DaemonSet": _daemon_progress,
-    "StatefulSet": _stateful_progress,
+    "DaemonSet": _check_daemon_set_rollout,
+    "StatefulSet": _check_stateful_set_rollout,
 }
 
 
@@ -195,118 +210,135 @@ def revisions(call: Call, found: Any) -> dict[int, Revision]:
         CommandError: the kind has no history.
     """
     if isinstance(found, Deployment):
-        sets = owned(call, ReplicaSet, found)
+        replica_sets = owned(call, ReplicaSet, found)
         return {
             revision_of(replica_set): Revision(
                 replica_set.metadata.annotations.get(CHANGE_CAUSE, "<none>"),
                 replica_set.spec.template,
             )
-            for replica_set in sets
+            for replica_set in replica_sets
         }
     if not isinstance(found, StatefulSet | DaemonSet):
         raise CommandError(f'no history viewer has been implemented for "{found.KIND}"')
-    known = {}
+    history = {}
     for revision in owned(call, ControllerRevision, found):
-        then: Any = type(found).of(strategic(found.document(), plain(revision.data)))
-        known[revision.revision] = Revision(
-            revision.metadata.annotations.get(CHANGE_CAUSE, "<none>"), then.spec.template
+        old_object: Any = type(found).of(strategic(found.document(), plain(revision.data)))
+        history[revision.revision] = Revision(
+            revision.metadata.annotations.get(CHANGE_CAUSE, "<none>"), old_object.spec.template
         )
-    return known
+    return history
 
 
 def show_history(call: Call) -> Iterator[OutputItem]:
     """List the revisions of an object, or show one of them."""
-    wanted = call.number("revision")
+    requested = call.number("revision")
 
-    def show(each: Any) -> Iterator[OutputItem]:
-        known = {
-            number: revision for number, revision in sorted(revisions(call, each).items()) if number
+    def show(workload: Any) -> Iterator[OutputItem]:
+        history = {
+            number: revision
+            for number, revision in sorted(revisions(call, workload).items())
+            if number
         }
-        if wanted and wanted not in known:
+        if requested and requested not in history:
             raise CommandError("unable to find the specified revision")
-        if wanted:
-            yield f"{name_of(each)} with revision #{wanted}"
-            cause, then = known[wanted]
-            if isinstance(each, Deployment) and cause != "<none>":
-                notes = {**then.metadata.annotations, CHANGE_CAUSE: cause}
-                then = then.evolve(metadata=then.metadata.evolve(annotations=notes))
-            yield from template(then)
+        if requested:
+            yield f"{name_of(workload)} with revision #{requested}"
+            cause, old_template = history[requested]
+            if isinstance(workload, Deployment) and cause != "<none>":
+                annotations = {**old_template.metadata.annotations, CHANGE_CAUSE: cause}
+                old_template = old_template.evolve(
+                    metadata=old_template.metadata.evolve(annotations=annotations)
+                )
+            yield from template(old_template)
             return
-        yield name_of(each)
+        yield name_of(workload)
         rows = [
             ("REVISION", "CHANGE-CAUSE"),
-            *((str(number), revision.cause) for number, revision in known.items()),
+            *((str(number), revision.cause) for number, revision in history.items()),
         ]
         yield from (
             aligned((f"{number}\t{cause}" for number, cause in rows), gap=2)
-            if known
+            if history
             else ("No rollout history found.",)
         )
 
-    return each_found(_with_all(call), call.words, show)
+    return each_found(_default_to_all(call), call.words, show)
 
 
 def go_back(call: Call) -> Iterator[OutputItem]:
     """Roll out an earlier template again."""
-    wanted = call.number("to-revision")
+    requested = call.number("to-revision")
 
-    def change(each: Any) -> Iterator[OutputItem]:
-        known = {number: revision for number, revision in revisions(call, each).items() if number}
-        if isinstance(each, Deployment) and each.spec.paused:
+    def change(workload: Any) -> Iterator[OutputItem]:
+        history = {
+            number: revision for number, revision in revisions(call, workload).items() if number
+        }
+        if isinstance(workload, Deployment) and workload.spec.paused:
             raise CommandError(PAUSED)
-        if wanted and wanted not in known:
-            raise CommandError(f"unable to find specified revision {wanted} in history")
-        if not wanted and len(known) < 2:
-            nothing = f'no rollout history found for deployment "{each.name}"'
+        if requested and requested not in history:
+            raise CommandError(f"unable to find specified revision {requested} in history")
+        if not requested and len(history) < 2:
+            no_history = f'no rollout history found for deployment "{workload.name}"'
             raise CommandError(
-                nothing if isinstance(each, Deployment) else "no last revision to roll back to"
+                no_history
+                if isinstance(workload, Deployment)
+                else "no last revision to roll back to"
             )
-        target_revision = wanted or sorted(known)[-2]  # by default, the one before the current one
-        then = known[target_revision].template
-        if is_same_template(then, each.spec.template):
-            yield from report_change(
-                call, each, f"skipped rollback (current template already matches revision {wanted})"
-            )
-        elif isinstance(each, Deployment):
+        target_revision = (
+            requested or sorted(history)[-2]
+        )  # by default, the one before the current one
+        old_template = history[target_revision].template
+        if is_same_template(old_template, workload.spec.template):
             yield from report_change(
                 call,
-                call.patch(each, undo(each, owned(call, ReplicaSet, each), revision=wanted)),
+                workload,
+                f"skipped rollback (current template already matches revision {requested})",
+            )
+        elif isinstance(workload, Deployment):
+            yield from report_change(
+                call,
+                call.patch(
+                    workload, undo(workload, owned(call, ReplicaSet, workload), revision=requested)
+                ),
                 "rolled back",
             )
         else:
             yield from report_change(
                 call,
-                call.patch(each, {"spec": {"template": {**then.document(), "$patch": "replace"}}}),
+                call.patch(
+                    workload,
+                    {"spec": {"template": {**old_template.document(), "$patch": "replace"}}},
+                ),
                 "rolled back",
             )
 
-    return each_found(_with_all(call), call.words, change)
+    return each_found(_default_to_all(call), call.words, change)
 
 
 def pause(call: Call) -> Iterator[OutputItem]:
     """Pause the rollouts of a Deployment."""
-    return _hold(call, paused=True)
+    return _set_paused(call, paused=True)
 
 
 def resume(call: Call) -> Iterator[OutputItem]:
     """Resume the rollouts of a Deployment."""
-    return _hold(call, paused=False)
+    return _set_paused(call, paused=False)
 
 
-def _hold(call: Call, *, paused: bool) -> Iterator[OutputItem]:
-    def change(each: Any) -> Iterator[OutputItem]:
-        name = f'{qualified(type(each))} "{each.name}"'
-        if not isinstance(each, Deployment):
+def _set_paused(call: Call, *, paused: bool) -> Iterator[OutputItem]:
+    def change(workload: Any) -> Iterator[OutputItem]:
+        name = f'{qualified(type(workload))} "{workload.name}"'
+        if not isinstance(workload, Deployment):
             raise CommandError(f"{name} {'pausing' if paused else 'resuming'} is not supported")
-        if bool(each.spec.paused) == paused:
+        if bool(workload.spec.paused) == paused:
             raise CommandError(f"{name} is {'already paused' if paused else 'not paused'}")
         yield from report_change(
             call,
-            call.patch(each, {"spec": {"paused": paused or None}}),
+            call.patch(workload, {"spec": {"paused": paused or None}}),
             "paused" if paused else "resumed",
         )
 
-    return each_found(_with_all(call), call.words, change)
+    return each_found(_default_to_all(call), call.words, change)
 
 
 def restart(call: Call) -> Iterator[OutputItem]:
@@ -314,17 +346,19 @@ def restart(call: Call) -> Iterator[OutputItem]:
     triggers the replacement.
     """
 
-    def change(each: Any) -> Iterator[OutputItem]:
-        if each.KIND not in PROGRESS:
-            raise CommandError(f'{qualified(type(each))} "{each.name}" restarting is not supported')
-        if isinstance(each, Deployment) and each.spec.paused:
+    def change(workload: Any) -> Iterator[OutputItem]:
+        if workload.KIND not in PROGRESS:
             raise CommandError(
-                f'{qualified(type(each))} "{each.name}" can\'t restart paused deployment (run'
+                f'{qualified(type(workload))} "{workload.name}" restarting is not supported'
+            )
+        if isinstance(workload, Deployment) and workload.spec.paused:
+            raise CommandError(
+                f'{qualified(type(workload))} "{workload.name}" can\'t restart paused deployment (run'
                 " rollout resume first)"
             )
         template = {"metadata": {"annotations": {RESTARTED: to_text(call.now_ms)}}}
         yield from report_change(
-            call, call.patch(each, {"spec": {"template": template}}), "restarted"
+            call, call.patch(workload, {"spec": {"template": template}}), "restarted"
         )
 
-    return each_found(_with_all(call), call.words, change)
+    return each_found(_default_to_all(call), call.words, change)

@@ -38,19 +38,21 @@ NO_QUANTITY = "Invalid argument syntax {}, expected <resource>=<value>"
 
 def set_image(call: Call) -> Iterator[OutputItem]:
     """Set the images of containers: `web=nginx:1.29`, or `*=nginx:1.29` for all."""
-    names, images = _split(call, call.words, "image")
+    names, images = _split_names_and_pairs(call, call.words, "image")
 
     def change(container: Container) -> Patch:
         image = images.get(container.name, images.get("*", container.image))
         return {} if image == container.image else {"image": image}
 
     def check(_: ApiObject, spec: PodSpec) -> Iterator[OutputItem]:
-        known = {container.name for container in (*spec.init_containers, *spec.containers)}
+        container_names = {
+            container.name for container in (*spec.init_containers, *spec.containers)
+        }
         for name in images:
-            if name not in {"*", *known}:
+            if name not in {"*", *container_names}:
                 yield CommandError(f'unable to find container named "{name}"')
 
-    return _set(
+    return _patch_containers(
         call,
         names,
         change,
@@ -71,70 +73,70 @@ def set_env(call: Call) -> Iterator[OutputItem]:
         yield from _list_env(call, names)
         return
     targets_of(call, names)  # a word without `=` is read as the name of an object
-    stored = _stored_variables(call)
-    if not changes and not stored:
+    references = _build_key_references(call)
+    if not changes and not references:
         raise CommandError("at least one environment variable must be provided")
 
     def change(container: Container) -> Patch:
-        if not _is_meant(call, container):
+        if not _is_selected(call, container):
             return {}
-        items = _changed_variables(container, changes, stored)
+        items = _patch_variables(container, changes, references)
         # Without an order, a strategic merge puts new variables first, where `$(NAME)` fails.
         order = dict.fromkeys(
             [*(old.name for old in container.env), *(new["name"] for new in items)]
         )
         removed = {item["name"] for item in items if "$patch" in item}
-        kept = [{"name": name} for name in order if name not in removed]
-        return {"$setElementOrder/env": kept, "env": items} if items else {}
+        element_order = [{"name": name} for name in order if name not in removed]
+        return {"$setElementOrder/env": element_order, "env": items} if items else {}
 
-    def check(found: ApiObject, spec: PodSpec) -> Iterator[OutputItem]:
+    def check(workload: ApiObject, spec: PodSpec) -> Iterator[OutputItem]:
         if not any(
-            _is_meant(call, container) for container in (*spec.init_containers, *spec.containers)
+            _is_selected(call, container) for container in (*spec.init_containers, *spec.containers)
         ):
             yield Note(
-                f"Warning: {found.KIND}/{found.name} does not have any containers matching"
+                f"Warning: {workload.KIND}/{workload.name} does not have any containers matching"
                 f' "{call.text("containers")}"'
             )
 
-    for variable in stored:
+    for variable in references:
         [reference] = variable["valueFrom"].values()
         name = variable["name"].removeprefix(call.text("prefix"))
         if name != reference["key"]:
             yield Note(f"Warning: key {reference['key']} transferred to {name}")
-    yield from _set(
+    yield from _patch_containers(
         call, names, change, check, ("failed to patch env update to pod template", "env updated")
     )
 
 
-def _changed_variables(
-    container: Container, changes: Mapping[str, str], stored: list[Patch]
+def _patch_variables(
+    container: Container, changes: Mapping[str, str], references: list[Patch]
 ) -> list[Patch]:
     """Return the part of the patch that changes the variables of a container."""
-    has = {variable.name: variable.document() for variable in container.env}
-    removed = [name for name, word in changes.items() if "=" not in word and name in has]
+    current = {variable.name: variable.document() for variable in container.env}
+    removed = [name for name, word in changes.items() if "=" not in word and name in current]
     literal = [
         {"name": name, "value": word.partition("=")[2]}
         for name, word in changes.items()
         if "=" in word
     ]
     items: list[Patch] = [{"name": name, "$patch": "delete"} for name in removed]
-    for variable in (*literal, *stored):
-        old = has.get(variable["name"], {})
+    for variable in (*literal, *references):
+        old = current.get(variable["name"], {})
         if {"value": "", **old} != {"value": "", **variable}:
-            items.append(_replacing(old, variable))
+            items.append(_replace_variable(old, variable))
     return items
 
 
-def _replacing(old: Patch, new: Patch) -> Patch:
+def _replace_variable(old: Patch, new: Patch) -> Patch:
     """Return the patch that replaces a variable. A merge would keep its old value or source."""
-    gone = {field: None for field in old if field not in new}
+    removed_fields = {field: None for field in old if field not in new}
     if "valueFrom" not in new:
-        return {**gone, **new}
+        return {**removed_fields, **new}
     sources = dict.fromkeys(old.get("valueFrom", ()))
-    return {**gone, **new, "valueFrom": {**sources, **new["valueFrom"]}}
+    return {**removed_fields, **new, "valueFrom": {**sources, **new["valueFrom"]}}
 
 
-def _stored_variables(call: Call) -> list[Patch]:
+def _build_key_references(call: Call) -> list[Patch]:
     """Return a variable for each key of the Secret or ConfigMap that `--from` names."""
     if not call.text("from"):
         return []
@@ -142,11 +144,11 @@ def _stored_variables(call: Call) -> list[Patch]:
     cls = resource(kind)
     if cls not in {Secret, ConfigMap}:
         raise CommandError(f"unsupported resource specified in --from: {kind}")
-    found: Any = call.server.get(cls, name, namespace=call.namespace)
-    chosen = call.texts("keys")
+    source: Any = call.server.get(cls, name, namespace=call.namespace)
+    selected_keys = call.texts("keys")
     reference = "secretKeyRef" if cls is Secret else "configMapKeyRef"
     prefix = call.text("prefix")
-    keys = [key for key in sorted(found.data) if not chosen or key in chosen]
+    keys = [key for key in sorted(source.data) if not selected_keys or key in selected_keys]
     return [
         {
             "name": prefix + re.sub("[^a-zA-Z0-9_]", "_", key).upper(),
@@ -157,15 +159,17 @@ def _stored_variables(call: Call) -> list[Patch]:
 
 
 def _list_env(call: Call, names: tuple[str, ...]) -> Iterator[OutputItem]:
-    def show(each: Any) -> Iterator[OutputItem]:
-        for container in spec_of(each).containers:
-            yield f"# {each.KIND} {each.name}, container {container.name}"
-            yield from (_env_line(call, each, variable.document()) for variable in container.env)
+    def show(workload: Any) -> Iterator[OutputItem]:
+        for container in spec_of(workload).containers:
+            yield f"# {workload.KIND} {workload.name}, container {container.name}"
+            yield from (
+                _format_variable(call, workload, variable.document()) for variable in container.env
+            )
 
     return each_found(call, names, show)
 
 
-def _env_line(call: Call, found: ApiObject, variable: Patch) -> str:
+def _format_variable(call: Call, workload: ApiObject, variable: Patch) -> str:
     """Return a variable with its value or its source; `--resolve` reads the value of a key."""
     name = variable["name"]
     match variable.get("valueFrom"):
@@ -181,7 +185,7 @@ def _env_line(call: Call, found: ApiObject, variable: Patch) -> str:
             return f"{name}={variable.get('value', '')}"
     if not call.has("resolve"):
         return f"# {name} from {kind} {source['name']}, key {source['key']}"
-    data = call.server.get(resource(kind), source["name"], namespace=found.namespace).data
+    data = call.server.get(resource(kind), source["name"], namespace=workload.namespace).data
     if (value := data.get(source["key"])) is None:
         raise CommandError(f"key {source['key']} not found in {kind} {source['name']}")
     return f"{name}={b64decode(value).decode(errors='replace') if kind == 'secret' else value}"
@@ -189,17 +193,17 @@ def _env_line(call: Call, found: ApiObject, variable: Patch) -> str:
 
 def set_resources(call: Call) -> Iterator[OutputItem]:
     """Set the requests and limits of containers."""
-    wanted = {
+    desired = {
         part: dict(pairs(call.texts(part), NO_QUANTITY))
         for part in ("requests", "limits")
         if part in call.flags
     }
-    if not wanted:
+    if not desired:
         raise CommandError(
             "you must specify an update to requests or limits (in the form of --requests/--limits)"
         )
 
-    for amount in (amount for values in wanted.values() for amount in values.values()):
+    for amount in (amount for values in desired.values() for amount in values.values()):
         try:
             parse(amount)
         except QuantityError:
@@ -208,19 +212,19 @@ def set_resources(call: Call) -> Iterator[OutputItem]:
             ) from None
 
     def change(container: Container) -> Patch:
-        has = container.resources.document()
+        current = container.resources.document()
         new = {
             part: values
-            for part, values in wanted.items()
-            if not values.items() <= has.get(part, {}).items()
+            for part, values in desired.items()
+            if not values.items() <= current.get(part, {}).items()
         }
-        return {"resources": new} if new and _is_meant(call, container) else {}
+        return {"resources": new} if new and _is_selected(call, container) else {}
 
     def check(_: ApiObject, spec: PodSpec) -> Iterator[OutputItem]:
-        if not any(_is_meant(call, container) for container in spec.containers):
+        if not any(_is_selected(call, container) for container in spec.containers):
             yield CommandError(f"unable to find container named {call.text('containers')}")
 
-    return _set(
+    return _patch_containers(
         call,
         call.words,
         change,
@@ -231,26 +235,26 @@ def set_resources(call: Call) -> Iterator[OutputItem]:
 
 def set_selector(call: Call) -> Iterator[OutputItem]:
     """Set the selector of a Service: `service web app=web,tier=front`."""
-    if found := re.search(r"([\w./-]+) +(in|notin) *\((.*?)\)", " ".join(call.words)):
-        key, keyword, value_list = found.groups()
+    if expression := re.search(r"([\w./-]+) +(in|notin) *\((.*?)\)", " ".join(call.words)):
+        key, keyword, value_list = expression.groups()
         operator = "In" if keyword == "in" else "NotIn"
         values = " ".join(sorted(value.strip() for value in value_list.split(",")))
         raise CommandError(
             f"match expression [{{{key} {operator} [{values}]}}] not supported on this object"
         )
-    names, wanted = _split(
+    names, labels = _split_names_and_pairs(
         call, tuple(part for word in call.words for part in word.split(",")), "selector"
     )
 
-    def patch(found: Any) -> Iterator[OutputItem]:
-        if found.KIND != "Service":
+    def patch(service: Any) -> Iterator[OutputItem]:
+        if service.KIND != "Service":
             raise CommandError(
-                f"setting a selector is only supported for Services, got {found.KIND}"
+                f"setting a selector is only supported for Services, got {service.KIND}"
             )
         # In a merge patch, None removes the keys of the old selector.
-        selector = {**dict.fromkeys(found.spec.selector), **wanted}
+        selector = {**dict.fromkeys(service.spec.selector), **labels}
         yield from report_change(
-            call, call.patch(found, {"spec": {"selector": selector}}, "merge"), "selector updated"
+            call, call.patch(service, {"spec": {"selector": selector}}, "merge"), "selector updated"
         )
 
     return each_found(call, names, patch)
@@ -262,38 +266,40 @@ def set_service_account(call: Call) -> Iterator[OutputItem]:
         raise CommandError("serviceaccount is required")
     *names, account = call.words
 
-    def patch(found: Any) -> Iterator[OutputItem]:
-        spec_of(found)  # raises an error if the object has no Pod template
-        body = patch_at((*path_of_spec(found.KIND), "serviceAccountName"), account)
-        yield from report_change(call, call.patch(found, body), "serviceaccount updated")
+    def patch(workload: Any) -> Iterator[OutputItem]:
+        spec_of(workload)  # raises an error if the object has no Pod template
+        body = patch_at((*path_of_spec(workload.KIND), "serviceAccountName"), account)
+        yield from report_change(call, call.patch(workload, body), "serviceaccount updated")
 
     return each_found(call, tuple(names), patch)
 
 
 def set_subject(call: Call) -> Iterator[OutputItem]:
     """Add users, groups or service accounts to a binding: `rolebinding viewers --user=bob`."""
-    wanted = subjects_of(call)
-    if not wanted:
+    subjects = subjects_of(call)
+    if not subjects:
         raise CommandError("you must specify at least one value of user, group or serviceaccount")
 
-    def patch(found: ApiObject) -> Iterator[OutputItem]:
-        if found.KIND not in {"RoleBinding", "ClusterRoleBinding"}:
+    def patch(binding: ApiObject) -> Iterator[OutputItem]:
+        if binding.KIND not in {"RoleBinding", "ClusterRoleBinding"}:
             raise CommandError(
                 "setting subjects is only supported for RoleBinding/ClusterRoleBinding"
             )
-        has = found.document().get("subjects", [])
-        if new := [subject for subject in wanted if subject not in has]:
-            changed = call.patch(found, {"subjects": [*has, *new]}, "merge")
+        current = binding.document().get("subjects", [])
+        if new := [subject for subject in subjects if subject not in current]:
+            changed = call.patch(binding, {"subjects": [*current, *new]}, "merge")
             yield from report_change(call, changed, "subjects updated")
 
     return each_found(call, call.words, patch)
 
 
-def _is_meant(call: Call, container: Container) -> bool:
+def _is_selected(call: Call, container: Container) -> bool:
     return fnmatchcase(container.name, call.text("containers", "*"))
 
 
-def _split(call: Call, words: tuple[str, ...], what: str) -> tuple[tuple[str, ...], dict[str, str]]:
+def _split_names_and_pairs(
+    call: Call, words: tuple[str, ...], noun: str
+) -> tuple[tuple[str, ...], dict[str, str]]:
     """Return the names of the objects, and the pairs after them."""
     names = tuple(word for word in words if "=" not in word)
     pairs = {
@@ -303,27 +309,27 @@ def _split(call: Call, words: tuple[str, ...], what: str) -> tuple[tuple[str, ..
         raise CommandError(NO_TARGET)
     targets_of(call, names)  # a word without `=` is read as the name of an object
     if not pairs:
-        raise CommandError(f"at least one {what} update is required")
+        raise CommandError(f"at least one {noun} update is required")
     return names, pairs
 
 
-def _set(
+def _patch_containers(
     call: Call,
     names: tuple[str, ...],
     change: Callable[[Container], Patch],
     check: Callable[[ApiObject, PodSpec], Iterator[OutputItem]],
-    says: tuple[str, str],
+    messages: tuple[str, str],
 ) -> Iterator[OutputItem]:
     """Patch the containers of every object; an object that does not change is not reported. `check`
     yields errors and warnings.
     """
-    failure, success = says
+    failure, success = messages
 
-    def patch(found: ApiObject) -> Iterator[OutputItem]:
-        spec = spec_of(found)
-        yield from check(found, spec)
+    def patch(workload: ApiObject) -> Iterator[OutputItem]:
+        spec = spec_of(workload)
+        yield from check(workload, spec)
         body: Patch = {}
-        for where, containers in (
+        for field, containers in (
             ("initContainers", spec.init_containers),
             ("containers", spec.containers),
         ):
@@ -332,11 +338,11 @@ def _set(
                 for container in containers
                 if (new := change(container))
             ]:
-                body[where] = items
+                body[field] = items
         if not body:
             return
         try:
-            changed = call.patch(found, patch_at(path_of_spec(found.KIND), body))
+            changed = call.patch(workload, patch_at(path_of_spec(workload.KIND), body))
         except ApiError as error:
             raise FailedError(failure, error) from None
         yield from report_change(call, changed, success)

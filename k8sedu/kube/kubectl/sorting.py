@@ -37,30 +37,34 @@ def in_order(objects: Sequence[ObjectT], path: str) -> list[ObjectT]:
         CommandError: the field is a list or a map.
     """
     values = [next(iter(find(path.strip("{}"), item.document())), None) for item in objects]
-    there = [value for value in values if value is not None]
-    if objects and not there:
+    present = [value for value in values if value is not None]
+    if objects and not present:
         raise NoFieldError(
             f'couldn\'t find any field with path "{{{path.strip("{}")}}}" in the list of objects'
         )
-    if strange := [value for value in there if isinstance(value, dict | list)]:
-        kind = "[]interface {}" if isinstance(strange[0], list) else "map[string]interface {}"
+    if unsortable := [value for value in present if isinstance(value, dict | list)]:
+        kind = "[]interface {}" if isinstance(unsortable[0], list) else "map[string]interface {}"
         raise CommandError(f"Field {{{path.strip('{}')}}} is an unsortable type: {kind}")
     # Values are compared as quantities only if all of them are quantities.
-    amounts = [_amount(value) for value in there]
-    keys = iter(amounts if None not in amounts else [_natural(str(value)) for value in there])
+    amounts = [_parse_amount(value) for value in present]
+    keys = iter(
+        amounts if None not in amounts else [_natural_sort_key(str(value)) for value in present]
+    )
     # The leading 0 puts objects without the field first.
-    ranked: list[tuple[Any, ...]] = [(0,) if value is None else (1, next(keys)) for value in values]
-    return [objects[place] for place in sorted(range(len(objects)), key=ranked.__getitem__)]
+    sort_keys: list[tuple[Any, ...]] = [
+        (0,) if value is None else (1, next(keys)) for value in values
+    ]
+    return [objects[index] for index in sorted(range(len(objects)), key=sort_keys.__getitem__)]
 
 
-def _amount(value: Any) -> Any:
+def _parse_amount(value: Any) -> Any:
     try:
         return value if isinstance(value, int | float) else Quantity(value)
     except QuantityError:
         return None
 
 
-def _natural(text: str) -> list[tuple[int, int]]:
+def _natural_sort_key(text: str) -> list[tuple[int, int]]:
     """Return the sort key of a string, in which numbers are compared by value."""
     return [
         (ord("0"), int(piece)) if piece[0].isdecimal() else (ord(piece), 0)

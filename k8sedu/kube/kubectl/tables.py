@@ -35,8 +35,8 @@ def aligned(lines: Iterable[str], *, gap: int, narrowest: int = 0) -> Iterator[s
             while end < len(rows) and len(rows[end]) > column + 1:
                 end += 1
             width = max((len(row[column]) + gap for row in rows[start:end]), default=0)
-            for place in range(start, end):
-                widths[place].append(max(narrowest, width))
+            for index in range(start, end):
+                widths[index].append(max(narrowest, width))
             start = end + 1
     for row, columns in zip(rows, widths, strict=True):
         yield "".join(

@@ -77,19 +77,19 @@ def kind_called(word: str, resources: Iterable[Resource] = ()) -> type[ApiObject
     Raises:
         CommandError: no kind has this name.
     """
-    name, _, behind = word.lower().partition(".")
-    asked = VERSION.sub("", behind)
-    usual = SPOKEN.get(name)
-    if usual is not None and group(usual).startswith(asked):
-        return usual
+    name, _, qualifier = word.lower().partition(".")
+    api_group = VERSION.sub("", qualifier)
+    built_in = SPOKEN.get(name)
+    if built_in is not None and group(built_in).startswith(api_group):
+        return built_in
     custom = [resource for resource in resources if resource.cls.IS_CUSTOM]
-    found = _called(name, asked, custom) or _called(name, asked, preferred(resources))
-    if found is not None:
-        return found
+    kind = _find_kind(name, api_group, custom) or _find_kind(name, api_group, preferred(resources))
+    if kind is not None:
+        return kind
     raise CommandError(f'the server doesn\'t have a resource type "{name}"')
 
 
-def _called(name: str, group: str, resources: Iterable[Resource]) -> type[ApiObject] | None:
+def _find_kind(name: str, group: str, resources: Iterable[Resource]) -> type[ApiObject] | None:
     for resource in resources:
         if name in resource.names and "list" in resource.verbs and resource.group.startswith(group):
             return resource.cls
@@ -98,16 +98,16 @@ def _called(name: str, group: str, resources: Iterable[Resource]) -> type[ApiObj
 
 def kinds_called(words: str, resources: Iterable[Resource] = ()) -> list[type[ApiObject]]:
     """Return the kinds in a list such as `deploy,rs`."""
-    found: list[type[ApiObject]] = []
+    kinds: list[type[ApiObject]] = []
     for word in filter(None, words.split(",")):
         names = EVERYTHING if word == "all" else word
-        found += [kind_called(name, resources) for name in names.split(",")]
-        found += [
+        kinds += [kind_called(name, resources) for name in names.split(",")]
+        kinds += [
             resource.cls
             for resource in resources
             if word == "all" and resource.cls.IS_CUSTOM and "all" in resource.categories
         ]
-    return list(dict.fromkeys(found))
+    return list(dict.fromkeys(kinds))
 
 
 def targets(words: Sequence[str], resources: Iterable[Resource] = ()) -> list[Target]:
@@ -132,7 +132,7 @@ def targets(words: Sequence[str], resources: Iterable[Resource] = ()) -> list[Ta
         return [Target(cls, name) for cls in kinds for name in names]
     if slashes < len(words):
         raise CommandError(MIXED)
-    return [_with_slash(word, resources) for word in words]
+    return [_parse_kind_and_name(word, resources) for word in words]
 
 
 def targets_of(call: Call, words: Sequence[str]) -> list[Target]:
@@ -140,15 +140,15 @@ def targets_of(call: Call, words: Sequence[str]) -> list[Target]:
     version for the command's requests.
     """
     resources = served(call)
-    named = {name for word in words for name in word.partition("/")[0].lower().split(",")}
+    type_names = {name for word in words for name in word.partition("/")[0].lower().split(",")}
     for resource in (resource for resource in resources if resource.cls.IS_CUSTOM):
         api_group, _, version = resource.version.rpartition("/")
-        if any(f"{name}.{version}.{api_group}" in named for name in resource.names):
+        if any(f"{name}.{version}.{api_group}" in type_names for name in resource.names):
             call.server.versions[resource.cls] = resource.version
     return targets(words, resources)
 
 
-def _with_slash(word: str, resources: Iterable[Resource]) -> Target:
+def _parse_kind_and_name(word: str, resources: Iterable[Resource]) -> Target:
     kind, _, name = word.partition("/")
     if "/" in name:
         raise CommandError("arguments in resource/name form may not have more than one slash")
@@ -169,30 +169,30 @@ def find_objects(
         CommandError: no object is named, or the arguments contradict each other.
     """
     if "filename" in call.flags:
-        yield from _in_files(call, doing)
+        yield from _find_objects_of_files(call, doing)
         return
     if call.has("local"):
         raise CommandError(NOT_LOCAL)
-    meant = targets_of(call, words)
+    named_targets = targets_of(call, words)
     selects = bool(call.text("selector") or call.text("field-selector") or call.has("all"))
-    if not meant:
+    if not named_targets:
         raise CommandError(NOBODY)
-    if selects and meant[0].name:
+    if selects and named_targets[0].name:
         raise CommandError("name cannot be provided when a selector is specified")
-    if not selects and not meant[0].name:
+    if not selects and not named_targets[0].name:
         raise CommandError(NOTHING)
     if selects:
-        for target in meant:
+        for target in named_targets:
             yield from selected(call, target.cls)
     else:
-        for cls, name in meant:
+        for cls, name in named_targets:
             try:
                 yield one(call, cls, name)
             except ApiError as error:
                 yield error
 
 
-def _in_files(call: Call, doing: str) -> Iterator[ApiObject | Exception]:
+def _find_objects_of_files(call: Call, action: str) -> Iterator[ApiObject | Exception]:
     for document in documents(call):
         if isinstance(document, Exception):
             yield document
@@ -202,7 +202,7 @@ def _in_files(call: Call, doing: str) -> Iterator[ApiObject | Exception]:
             try:
                 yield one(call, document.cls, document.name, document.namespace)
             except ApiError as error:
-                yield during(f'{doing} "{document.source}"', error) if doing else error
+                yield during(f'{action} "{document.source}"', error) if action else error
 
 
 def one(call: Call, cls: type[ApiObject], name: str, namespace: str = "") -> Any:
@@ -211,24 +211,24 @@ def one(call: Call, cls: type[ApiObject], name: str, namespace: str = "") -> Any
     Raises:
         NotFoundError: the object or its namespace does not exist.
     """
-    place = (namespace or call.namespace) if cls.NAMESPACED else ""
-    if cls.NAMESPACED and not place:
+    object_namespace = (namespace or call.namespace) if cls.NAMESPACED else ""
+    if cls.NAMESPACED and not object_namespace:
         raise CommandError("a resource cannot be retrieved by name across all namespaces")
     try:
-        return call.server.get(cls, name, namespace=place)
+        return call.server.get(cls, name, namespace=object_namespace)
     except NotFoundError:
-        if place:  # if the namespace is missing, too, this reports the namespace instead
+        if object_namespace:  # if the namespace is missing, too, this reports the namespace instead
             with suppress(ForbiddenError):
-                call.server.get(Namespace, place, namespace="")
+                call.server.get(Namespace, object_namespace, namespace="")
         raise
 
 
 def owned(call: Call, cls: type[ObjectT], owner: ApiObject) -> list[ObjectT]:
     """Return the objects of a kind that another object controls."""
-    there = call.server.list(cls, namespace=owner.namespace).items
+    candidates = call.server.list(cls, namespace=owner.namespace).items
     return [
         item
-        for item in there
+        for item in candidates
         if item.controller is not None and item.controller.uid == owner.metadata.uid
     ]
 

@@ -51,43 +51,47 @@ def three_way(
     last, found = (version if isinstance(version, Mapping) else {} for version in (last, found))
     patch: dict[str, Any] = {name: None for name in last if name not in wanted}
     for name, value in wanted.items():
-        there = found.get(name)
-        if isinstance(value, Mapping) and isinstance(there, Mapping):
-            inside = three_way(last.get(name), value, there, name, merges_lists=merges_lists)
-            if inside:
-                patch[name] = inside
-        elif merges_lists and isinstance(value, list) and isinstance(there, list):
-            patch |= _list(last.get(name) or [], value, there, name, holder)
-        elif value != there and value is not None:
+        live_value = found.get(name)
+        if isinstance(value, Mapping) and isinstance(live_value, Mapping):
+            nested_patch = three_way(
+                last.get(name), value, live_value, name, merges_lists=merges_lists
+            )
+            if nested_patch:
+                patch[name] = nested_patch
+        elif merges_lists and isinstance(value, list) and isinstance(live_value, list):
+            patch |= _patch_list(last.get(name) or [], value, live_value, name, holder)
+        elif value != live_value and value is not None:
             patch[name] = value
     if patch and merges_lists and holder in RETAINED:
         patch["$retainKeys"] = sorted(wanted)
     return patch
 
 
-def _list(
-    last: list[Any], wanted: list[Any], found: list[Any], name: str, holder: str
+def _patch_list(
+    last: list[Any], desired: list[Any], live: list[Any], name: str, parent_field: str
 ) -> dict[str, Any]:
     """Return the part of a patch for a list: single items if a key identifies them, otherwise the
     whole list.
     """
     if name in UNIONS:
-        gone = [key for key in last if key not in wanted]
-        more = [key for key in wanted if key not in found]
-        parts = {f"$deleteFromPrimitiveList/{name}": gone, name: more}
+        removed = [key for key in last if key not in desired]
+        added = [key for key in desired if key not in live]
+        parts = {f"$deleteFromPrimitiveList/{name}": removed, name: added}
         return {field: values for field, values in parts.items() if values}
-    key = merge_key(name, holder)
+    key = merge_key(name, parent_field)
     if key is None or not all(
-        isinstance(item, Mapping) and key in item for item in [*last, *wanted, *found]
+        isinstance(item, Mapping) and key in item for item in [*last, *desired, *live]
     ):
-        return {name: wanted} if wanted != found else {}
-    before = {item[key]: item for item in last}
-    there = {item[key]: item for item in found}
-    now = {item[key]: item for item in wanted}
-    items: list[Any] = [{key: name, "$patch": "delete"} for name in before if name not in now]
-    for item_key, item in now.items():
-        if item_key not in there:
+        return {name: desired} if desired != live else {}
+    last_by_key = {item[key]: item for item in last}
+    live_by_key = {item[key]: item for item in live}
+    desired_by_key = {item[key]: item for item in desired}
+    items: list[Any] = [
+        {key: name, "$patch": "delete"} for name in last_by_key if name not in desired_by_key
+    ]
+    for item_key, item in desired_by_key.items():
+        if item_key not in live_by_key:
             items.append(item)
-        elif inside := three_way(before.get(item_key), item, there[item_key], name):
-            items.append({key: item_key, **inside})
+        elif item_patch := three_way(last_by_key.get(item_key), item, live_by_key[item_key], name):
+            items.append({key: item_key, **item_patch})
     return {name: items} if items else {}

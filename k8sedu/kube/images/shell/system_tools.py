@@ -37,33 +37,36 @@ SERVICES = re.compile(r"10\.(9[6-9]|10\d|11[01])\.")
 """The addresses of Services, 10.96.0.0/12."""
 
 
-def _mount_of(inside: Inside, word: str) -> Mount:
+def _find_mount(inside: Inside, word: str) -> Mount:
     """Return the innermost file system that contains a path."""
     path = f"{inside.path(word)}/"
-    outer = [each for each in mounts(inside.site) if path.startswith(f"{each.path.rstrip('/')}/")]
-    return max(outer, key=lambda each: len(each.path))
+    parents = [
+        mount for mount in mounts(inside.site) if path.startswith(f"{mount.path.rstrip('/')}/")
+    ]
+    return max(parents, key=lambda mount: len(mount.path))
 
 
-def _df(inside: Inside, words: list[str]) -> Output:
+def _run_df(inside: Inside, words: list[str]) -> Output:
     options, paths = values_of(words, "")
-    is_short = "h" in options
-    size_title = "Size" if is_short else "1K-blocks"
+    is_human_readable = "h" in options
+    size_title = "Size" if is_human_readable else "1K-blocks"
     rows = [f"{'Filesystem':<20} {size_title:>9} {'Used':>9} Available Use% Mounted on"]
     missing = [path for path in paths if not entry_of(inside, path) and not inside.may_have(path)]
-    shown = [_mount_of(inside, path) for path in paths if path not in missing]
-    for device, path, kib, _ in shown if paths else mounts(inside.site):
+    requested_mounts = [_find_mount(inside, path) for path in paths if path not in missing]
+    for device, path, kib, _ in requested_mounts if paths else mounts(inside.site):
         used = kib // 5 if device not in {"shm", "tmpfs"} else 0
         sizes = [
-            short_size(1024 * amount) if is_short else amount for amount in (kib, used, kib - used)
+            short_size(1024 * amount) if is_human_readable else amount
+            for amount in (kib, used, kib - used)
         ]
         percent = f"{100 * used // kib}%"
         size_columns = " ".join(f"{size:>9}" for size in sizes)
         rows.append(f"{device:<20} {size_columns} {percent:>4} {path}")
-    why = "No such file or directory" if inside.is_gnu else "can't find mount point"
-    return printed(rows, [f"df: {path}: {why}" for path in missing])
+    reason = "No such file or directory" if inside.is_gnu else "can't find mount point"
+    return printed(rows, [f"df: {path}: {reason}" for path in missing])
 
 
-def _mount(inside: Inside, words: list[str]) -> Output:
+def _run_mount(inside: Inside, words: list[str]) -> Output:
     if words and (inside.site.container.security_context or {}).get("privileged"):
         return Output(notices=('this simulation accepts "mount", but mounts nothing',))
     if words:
@@ -75,10 +78,10 @@ def _mount(inside: Inside, words: list[str]) -> Output:
     return Output("".join(rows))
 
 
-def _sysctl(inside: Inside, words: list[str]) -> Output:
+def _run_sysctl(inside: Inside, words: list[str]) -> Output:
     """Print kernel parameters, which the Pod's `securityContext` can set."""
-    given = (inside.site.pod.spec.security_context or {}).get("sysctls") or ()
-    values = SYSCTLS | {entry["name"]: entry["value"] for entry in given}
+    pod_sysctls = (inside.site.pod.spec.security_context or {}).get("sysctls") or ()
+    values = SYSCTLS | {entry["name"]: entry["value"] for entry in pod_sysctls}
     names = [word for word in words if not word.startswith("-")]
     if not names and "-a" in words:
         names = sorted(values)
@@ -86,8 +89,8 @@ def _sysctl(inside: Inside, words: list[str]) -> Output:
         return _set_sysctl(inside, settings[0])
     unknown = [name for name in names if name not in values]
     errors = "".join(f"sysctl: error: '{name}' is an unknown key\n" for name in unknown)
-    form = "{1}\n" if "-n" in words else "{0} = {1}\n"
-    lines = (form.format(name, values[name]) for name in names if name in values)
+    template = "{1}\n" if "-n" in words else "{0} = {1}\n"
+    lines = (template.format(name, values[name]) for name in names if name in values)
     return Output("".join(lines), errors, 1 if errors else 0)
 
 
@@ -98,21 +101,21 @@ def _set_sysctl(inside: Inside, name: str) -> Output:
     return Output(notices=(f'this simulation accepts "sysctl", but does not change {name}',))
 
 
-def _uptime(inside: Inside, _: list[str]) -> Output:
+def _run_uptime(inside: Inside, _: list[str]) -> Output:
     minutes = inside.now_ms // 60_000
     return Output(f" up {minutes} min,  0 users,  load average: 0.10, 0.08, 0.05\n")
 
 
-def _install(_: Inside, words: list[str]) -> Output:
+def _pretend_to_install(_: Inside, words: list[str]) -> Output:
     """Pretend to install packages. The usual programs exist from the start."""
     if not {"install", "add", "update"} & set(words):
         return Output()
     packages = [word for word in words if word not in {"install", "add"} and word[:1] != "-"]
-    done = "".join(f"Setting up {name} ...\n" for name in packages if name != "update")
-    return Output(f"Reading package lists... Done\n{done}")
+    progress = "".join(f"Setting up {name} ...\n" for name in packages if name != "update")
+    return Output(f"Reading package lists... Done\n{progress}")
 
 
-def _free(_: Inside, words: list[str]) -> Output:
+def _run_free(_: Inside, words: list[str]) -> Output:
     unit = 1024 if "m" in "".join(words) else 1
     total = MEMORY_KIB // unit
     used = MEMORY_KIB // 4 // unit
@@ -124,7 +127,7 @@ def _free(_: Inside, words: list[str]) -> Output:
     )
 
 
-def _uname(inside: Inside, words: list[str]) -> Output:
+def _run_uname(inside: Inside, words: list[str]) -> Output:
     name = inside.environment.get("HOSTNAME", inside.site.pod.name)
     letters = "".join(word.lstrip("-") for word in words) or "s"
     parts = {"s": "Linux", "n": name, "r": KERNEL, "v": "#1 SMP", "m": "x86_64", "o": "GNU/Linux"}
@@ -140,11 +143,11 @@ def _uname(inside: Inside, words: list[str]) -> Output:
 def _may_change_network(inside: Inside) -> bool:
     """Return whether a process has NET_ADMIN. Only root gets the capabilities of its container."""
     pod, container, _ = inside.site
-    has_it = capabilities(container) & (1 << CAPABILITIES.index("NET_ADMIN"))
-    return bool(has_it) and not user_of(pod, container)
+    net_admin_bit = capabilities(container) & (1 << CAPABILITIES.index("NET_ADMIN"))
+    return bool(net_admin_bit) and not user_of(pod, container)
 
 
-def _ip(inside: Inside, words: list[str]) -> Output:
+def _run_ip(inside: Inside, words: list[str]) -> Output:
     if CHANGES.intersection(words[1:3]):
         if not _may_change_network(inside):
             return Output(error="ip: RTNETLINK answers: Operation not permitted\n", code=2)
@@ -153,7 +156,7 @@ def _ip(inside: Inside, words: list[str]) -> Output:
     if "route".startswith(subject):
         gateway = f"{inside.address.rpartition('.')[0]}.1"
         return Output(f"default via {gateway} dev eth0\n")
-    output = _interfaces(inside)
+    output = _list_interfaces(inside)
     if "link".startswith(subject):
         return Output(re.sub(r" +inet .*\n", "", output.text))
     if "address".startswith(subject):
@@ -161,7 +164,7 @@ def _ip(inside: Inside, words: list[str]) -> Output:
     return Output(notices=(f'this simulation does not have "ip {subject}"',))
 
 
-def _interfaces(inside: Inside) -> Output:
+def _list_interfaces(inside: Inside) -> Output:
     return Output(
         "1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 qdisc noqueue qlen 1000\n"
         "    inet 127.0.0.1/8 scope host lo\n"
@@ -170,7 +173,7 @@ def _interfaces(inside: Inside) -> Output:
     )
 
 
-def _ifconfig(inside: Inside, _: list[str]) -> Output:
+def _run_ifconfig(inside: Inside, _: list[str]) -> Output:
     return Output(
         f"eth0      Link encap:Ethernet\n          inet addr:{inside.address}  Mask:255.255.255.0\n"
         "          UP BROADCAST RUNNING MULTICAST  MTU:1500  Metric:1\n\n"
@@ -184,18 +187,18 @@ def _host_rows(inside: Inside, name: str) -> list[list[str]]:
     return [row for row in rows if name in row[1:] and "." in row[0]]
 
 
-def _addresses(inside: Inside, name: str) -> list[str]:
+def _resolve_name(inside: Inside, name: str) -> list[str]:
     """Return the addresses that `/etc/hosts`, or else DNS, has for a name."""
     if rows := _host_rows(inside, name):
         return [row[0] for row in rows]
     if inside.fetch is None:
         return []
     output = inside.fetch(["nslookup", name], "")
-    found = re.findall(r"^Address \d+: (\S+)", output.text.partition("Name:")[2], re.MULTILINE)
-    return [] if output.code else found
+    addresses = re.findall(r"^Address \d+: (\S+)", output.text.partition("Name:")[2], re.MULTILINE)
+    return [] if output.code else addresses
 
 
-def _getent(inside: Inside, words: list[str]) -> Output:
+def _run_getent(inside: Inside, words: list[str]) -> Output:
     """Look up names (`getent hosts web`) and users (`getent passwd root`)."""
     if len(words) < 2:
         return Output(error="getent: expected a database and a key\n", code=1)
@@ -203,7 +206,7 @@ def _getent(inside: Inside, words: list[str]) -> Output:
         lines = (inside.read(f"/etc/{words[0]}") or "").splitlines(keepends=True)
         text = "".join(line for line in lines if line.startswith(f"{words[1]}:"))
         return Output(text, code=0 if text else 2)
-    addresses = _addresses(inside, words[1])
+    addresses = _resolve_name(inside, words[1])
     names = _host_names(inside, words[1])
     lines = [f"{address:<15} {' '.join(names)}\n" for address in addresses]
     return Output("".join(lines), code=0 if lines else 2)
@@ -227,37 +230,37 @@ def ping(inside: Inside, words: list[str]) -> Output:
     With `--line N`, print only the line of packet N. A shell uses this to run a `ping` that does
     not end by itself.
     """
-    options, plain = values_of(words, "cwWis")
+    options, operands = values_of(words, "cwWis")
     if "--line" in words:
-        place = int(words[1]) if words[1].isdecimal() else 0
-        return _echo_line(_address_of(inside, words[-1]), place)
-    if not plain:
+        sequence = int(words[1]) if words[1].isdecimal() else 0
+        return _format_echo_reply(_address_of(inside, words[-1]), sequence)
+    if not operands:
         return Output(error="ping: expected a host\n", code=1)
-    host = plain[0]
+    host = operands[0]
     count = options.get("c", "0")
     address = _address_of(inside, host)
     if not address:
         return Output(error=f"ping: bad address '{host}'\n", code=1)
-    number = min(int(count), MOST_PINGS) if count.isdecimal() else 1
-    lines = [_echo_line(address, place).text for place in range(number)]
+    packet_count = min(int(count), MOST_PINGS) if count.isdecimal() else 1
+    lines = [_format_echo_reply(address, sequence).text for sequence in range(packet_count)]
     text = f"PING {host} ({address}): 56 data bytes\n{''.join(lines)}"
     if "c" in options:
         received = sum(1 for line in lines if line)
         text += (
-            f"\n--- {host} ping statistics ---\n{number} packets transmitted, {received} packets"
-            f" received, {100 - 100 * received // max(number, 1)}% packet loss\n"
+            f"\n--- {host} ping statistics ---\n{packet_count} packets transmitted, {received} packets"
+            f" received, {100 - 100 * received // max(packet_count, 1)}% packet loss\n"
         )
     is_lost = bool(lines) and not any(lines)
-    return Output(text, code=int(is_lost), takes_ms=max(number - 1, 0) * 1000)
+    return Output(text, code=int(is_lost), takes_ms=max(packet_count - 1, 0) * 1000)
 
 
 def _address_of(inside: Inside, host: str) -> str:
     if host == "localhost" or re.fullmatch(r"[\d.]+", host):
         return "127.0.0.1" if host == "localhost" else host
-    return next(iter(_addresses(inside, host)), "")
+    return next(iter(_resolve_name(inside, host)), "")
 
 
-def _echo_line(address: str, number: int) -> Output:
+def _format_echo_reply(address: str, number: int) -> Output:
     """Return the line about one packet, which is empty if it was lost."""
     is_service = not address or SERVICES.match(address) is not None
     line = f"64 bytes from {address}: seq={number} ttl=63 time=0.1 ms\n"
@@ -265,20 +268,20 @@ def _echo_line(address: str, number: int) -> Output:
 
 
 SYSTEM_TOOLS: Mapping[str, Callable[[Inside, list[str]], Output]] = {
-    "apk": _install,
-    "apt": _install,
-    "apt-get": _install,
-    "df": _df,
+    "apk": _pretend_to_install,
+    "apt": _pretend_to_install,
+    "apt-get": _pretend_to_install,
+    "df": _run_df,
     "dig": dig,
-    "free": _free,
-    "getent": _getent,
-    "ifconfig": _ifconfig,
-    "ip": _ip,
-    "mount": _mount,
+    "free": _run_free,
+    "getent": _run_getent,
+    "ifconfig": _run_ifconfig,
+    "ip": _run_ip,
+    "mount": _run_mount,
     "nproc": lambda *_: Output(f"{CPUS}\n"),
     "ping": ping,
-    "sysctl": _sysctl,
-    "uname": _uname,
-    "uptime": _uptime,
+    "sysctl": _run_sysctl,
+    "uname": _run_uname,
+    "uptime": _run_uptime,
 }
 """Name → the function that runs it."""

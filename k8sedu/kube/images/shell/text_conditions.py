@@ -45,36 +45,38 @@ class Condition(NamedTuple):
             return self.dialect.failure("bracket")
         expression = words if self.name == "test" else words[:-1]
         try:
-            return Output(code=0 if self._holds(expression) else 1)
+            return Output(code=0 if self._is_true(expression) else 1)
         except FailureError as error:
             return self.dialect.fatal(error)
         except UnknownFormError as error:
             return unsupported(self.name, str(error), 2)
 
-    def _holds(self, words: list[str]) -> bool:
+    def _is_true(self, words: list[str]) -> bool:
         if len(words) < 2:
             return any(words)
         if len(words) == 3 and words[1] in {*OF_NUMBERS, *OF_STRINGS, "=~"}:
-            return self._compares(*words)
+            return self._compare_operands(*words)
         # Split at an operator outside of parentheses; "or" binds less tightly, so it comes first.
-        for signs, joins in ((("-o", "||"), any), (("-a", "&&"), all)):
-            for place, word in enumerate(words[1:-1], 1):
-                if word in signs and words[:place].count("(") == words[:place].count(")"):
-                    return joins(map(self._holds, (words[:place], words[place + 1 :])))
+        for operators, combine in ((("-o", "||"), any), (("-a", "&&"), all)):
+            for index, word in enumerate(words[1:-1], 1):
+                if word in operators and words[:index].count("(") == words[:index].count(")"):
+                    return combine(map(self._is_true, (words[:index], words[index + 1 :])))
         if words[0] == "!":
-            return not self._holds(words[1:])
+            return not self._is_true(words[1:])
         if (words[0], words[-1]) == ("(", ")"):
-            return self._holds(words[1:-1])
+            return self._is_true(words[1:-1])
         if UNKNOWN.intersection(words[:2]):
             raise UnknownFormError(" ".join(words))
         if len(words) == 2 and re.fullmatch("-[A-Za-z]", words[0]):
             return self.tests_word(*words) if words[1] else words[0] == "-z"
-        why = f"{words[0]}: unary operator expected" if len(words) == 2 else "too many arguments"
-        raise FailureError("operand", *words[:2], why)
+        reason = f"{words[0]}: unary operator expected" if len(words) == 2 else "too many arguments"
+        raise FailureError("operand", *words[:2], reason)
 
-    def _compares(self, left: str, sign: str, right: str) -> bool:
+    def _compare_operands(self, left: str, sign: str, right: str) -> bool:
         if sign in OF_NUMBERS:
-            return bool(getattr(operator, sign[1:])(self._number(left), self._number(right)))
+            return bool(
+                getattr(operator, sign[1:])(self._parse_integer(left), self._parse_integer(right))
+            )
         if (sign == "==" and self.dialect.name == "dash") or (sign == "=~" and self.name != "[["):
             raise FailureError("operand", left, sign, f"{sign}: binary operator expected")
         if sign == "=~":
@@ -85,7 +87,7 @@ class Condition(NamedTuple):
             return fnmatchcase(left, right) != (sign == "!=")
         return bool(getattr(operator, OF_STRINGS[sign])(left, right))
 
-    def _number(self, word: str) -> int:
+    def _parse_integer(self, word: str) -> int:
         if NUMBER.fullmatch(word):
             return int(word)
         if self.name != "[[" or self.dialect.name == "ash":

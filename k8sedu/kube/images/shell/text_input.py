@@ -31,19 +31,19 @@ def each_option(words: list[str], letters: str) -> Iterator[tuple[str, str]]:
     >>> list(each_option(["-ne", "p", "--", "-a"], "e"))
     [('n', ''), ('e', 'p'), ('', '-a')]
     """
-    left = iter(words)
-    for word in left:
+    remaining = iter(words)
+    for word in remaining:
         if word == "--":
-            yield from (("", rest) for rest in left)
+            yield from (("", operand) for operand in remaining)
         elif word.startswith("--"):
             name, _, value = word.partition("=")
             yield name, value
         elif not word.startswith("-") or word == "-":
             yield "", word
         else:
-            for place, letter in enumerate(word[1:], 2):
+            for value_start, letter in enumerate(word[1:], 2):
                 if letter in letters:
-                    yield letter, word[place:] or next(left, "")
+                    yield letter, word[value_start:] or next(remaining, "")
                     break
                 yield letter, ""
 
@@ -59,7 +59,7 @@ def read_files(inside: Inside, name: str, paths: list[str]) -> tuple[list[tuple[
     """
     files = []
     errors = ""
-    culprit = (GNU_CULPRITS if inside.is_gnu else BUSYBOX_CULPRITS).get(name, "{}")
+    template = (GNU_CULPRITS if inside.is_gnu else BUSYBOX_CULPRITS).get(name, "{}")
     for path in paths or ["-"]:
         text = inside.given if path in {"-", "/dev/stdin"} else inside.read(path)
         if text is not None:
@@ -67,7 +67,7 @@ def read_files(inside: Inside, name: str, paths: list[str]) -> tuple[list[tuple[
         elif name == "cat" and not inside.is_gnu and inside.has_folder(path):
             errors += "cat: read error: Is a directory\n"
         else:
-            errors += f"{name}: {culprit.format(path)}: {inside.why(path)}\n"
+            errors += f"{name}: {template.format(path)}: {inside.why(path)}\n"
     return files, errors
 
 

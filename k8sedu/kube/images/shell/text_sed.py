@@ -64,19 +64,19 @@ class _Step:
     def substitute(self, line: str) -> tuple[str, int]:
         """Return the line after `s`, and the number of replacements."""
         old, new, flags = self.parts.group("old", "new", "flags")
-        form = pattern(old, is_extended=self.is_extended, ignores_case="i" in flags.lower())
-        replacement = re.sub(r"\\(.)|&", _in_template, new)
+        regex = pattern(old, is_extended=self.is_extended, ignores_case="i" in flags.lower())
+        replacement = re.sub(r"\\(.)|&", _translate_escape, new)
         count = 0 if "g" in flags else 1
         # One substitution can square the length of a line, so its result is estimated first.
-        rest, matches = form.subn("", line, count=count)
-        matched_length = len(line) - len(rest)
+        unmatched, matches = regex.subn("", line, count=count)
+        matched_length = len(line) - len(unmatched)
         references = replacement.count("\\g")
         check_growth(matches * len(new) + (references - 1) * matched_length)
         # Unlike sed, Python also finds an empty match right after `.*` has taken the whole line.
-        return form.subn(replacement, line, count=1 if form.fullmatch(line) else count)
+        return regex.subn(replacement, line, count=1 if regex.fullmatch(line) else count)
 
 
-def _in_template(special: re.Match[str]) -> str:
+def _translate_escape(special: re.Match[str]) -> str:
     """Translate `&` or an escape sequence in a replacement to the syntax of `re.sub`."""
     letter = special[1] or "0"
     if letter.isdecimal():
@@ -84,66 +84,68 @@ def _in_template(special: re.Match[str]) -> str:
     return special[0] if letter in "nt\\" else letter
 
 
-def _steps(program: str, *, is_extended: bool) -> list[_Step]:
+def _parse_program(program: str, *, is_extended: bool) -> list[_Step]:
     """Parse a program. Return no steps unless all of it is supported."""
     steps = []
-    place = 0
-    while match := COMMAND.match(program, place):
+    position = 0
+    while match := COMMAND.match(program, position):
         steps.append(_Step(match, is_extended))
-        place = match.end()
-    return steps if place == len(program) and all(step.is_known for step in steps) else []
+        position = match.end()
+    return steps if position == len(program) and all(step.is_known for step in steps) else []
 
 
-def _edited(text: str, steps: list[_Step], *, is_quiet: bool) -> str:
+def _apply_steps(text: str, steps: list[_Step], *, is_quiet: bool) -> str:
     lines = text.splitlines()
     output = list[str]()
-    added = -len(text)
-    shown: list[str] = []
+    growth = -len(text)
+    line_output: list[str] = []
     for number, original in enumerate(lines, 1):
         line = original
-        shown = []
+        line_output = []
         for step in steps:
             if not step.selects(line, number, is_last=number == len(lines)):
                 continue
             if step.parts["letter"] == "d":
                 break
             if step.parts["letter"] == "p":
-                shown.append(line)
+                line_output.append(line)
                 continue
             line, count = step.substitute(line)
             if count and "p" in step.parts["flags"]:
-                shown.append(line)
+                line_output.append(line)
         else:  # the line was not deleted
             if not is_quiet:
-                shown.append(line)
-        added += sum(map(len, shown)) + len(shown)
-        check_growth(added)
-        output += shown
+                line_output.append(line)
+        growth += sum(map(len, line_output)) + len(line_output)
+        check_growth(growth)
+        output += line_output
     result = "".join(f"{line}\n" for line in output)
-    return result[:-1] if shown and not text.endswith("\n") else result
+    return result[:-1] if line_output and not text.endswith("\n") else result
 
 
 def sed(inside: Inside, words: list[str]) -> Output:
     """Print the edited input, or with `-i` edit each file in place."""
     suffix = next((word[2:] for word in words if word.startswith("-i")), "")
     words = ["-i" if word.startswith("-i") else word for word in words]
-    given = dict(each_option(words, "e"))
+    options = dict(each_option(words, "e"))
     paths = values_in(words, "e")
     expressions = values_in(words, "e", "e")
     if not expressions and paths:  # without -e, the first operand is the program
         expressions = [paths.pop(0)]
     program = "\n".join(expressions).strip()
-    is_extended = "E" in given or "r" in given
-    if not _steps(program, is_extended=is_extended):
+    is_extended = "E" in options or "r" in options
+    if not _parse_program(program, is_extended=is_extended):
         return unsupported("sed", program)
 
     def edit(text: str) -> str:
-        return _edited(text, _steps(program, is_extended=is_extended), is_quiet="n" in given)
+        return _apply_steps(
+            text, _parse_program(program, is_extended=is_extended), is_quiet="n" in options
+        )
 
     files, errors = read_files(inside, "sed", paths)
     failure = 2 if inside.is_gnu else 1
     code = failure if errors else 0
-    if "i" not in given or not paths:
+    if "i" not in options or not paths:
         return Output(edit("".join(text for _, text in files)), errors, code)
     for path, text in files:
         inside.files.write(inside.site, inside.path(path), edit(text))

@@ -64,18 +64,24 @@ def date(inside: Inside, words: list[str]) -> Output:
     """Print the time. Every container is in UTC."""
     operands = values_in([word for word in words if not word.startswith("-I")], "Ddrs")
     # The only valid operand is one format, such as `+%F`.
-    if wrong := [word for place, word in enumerate(operands) if place or word[:1] != "+"]:
-        return Output(error=f"date: invalid date '{wrong[0]}'\n", code=1)
-    form = operands[0][1:] if operands else ""
+    if invalid := [word for index, word in enumerate(operands) if index or word[:1] != "+"]:
+        return Output(error=f"date: invalid date '{invalid[0]}'\n", code=1)
+    date_format = operands[0][1:] if operands else ""
     for word in words:
         if iso := re.fullmatch(r"(?:-u?I|--iso[-\d]*=?)(\w*)", word):
-            form = next((ISO_FORMS[unit] for unit in ISO_FORMS if unit.startswith(iso[1])), form)
-    unknown = [part for part in re.findall(r"%[-_:^\d]*.", form) if as_date_form(part, 0) == part]
+            date_format = next(
+                (ISO_FORMS[unit] for unit in ISO_FORMS if unit.startswith(iso[1])), date_format
+            )
+    unknown = [
+        part for part in re.findall(r"%[-_:^\d]*.", date_format) if as_date_form(part, 0) == part
+    ]
     if not inside.environment.get("TZ", "UTC").endswith("UTC"):
         unknown.append("TZ")
     notices = (f'this simulation ignores {", ".join(unknown)} in "date"',) if unknown else ()
-    if form:  # a served cluster recognizes only the usual format, and shifts it on its way out
+    if (
+        date_format
+    ):  # a served cluster recognizes only the usual format, and shifts it on its way out
         return Output(
-            f"{as_date_form(form, inside.now_ms + inside.files.clock_ms)}\n", notices=notices
+            f"{as_date_form(date_format, inside.now_ms + inside.files.clock_ms)}\n", notices=notices
         )
     return Output(f"{as_date_prints(inside.now_ms)}\n", notices=notices)

@@ -79,10 +79,10 @@ def unescaped(text: str) -> str:
     >>> unescaped(r"a\tb\\n\q")
     'a\tb\\n\\q'
     """
-    return re.sub(r"\\(?:(0?[0-7]{1,3})|x([0-9a-fA-F]{1,2})|(.))", _character, text)
+    return re.sub(r"\\(?:(0?[0-7]{1,3})|x([0-9a-fA-F]{1,2})|(.))", _decode_escape, text)
 
 
-def _character(escape: re.Match[str]) -> str:
+def _decode_escape(escape: re.Match[str]) -> str:
     octal, hexadecimal, letter = escape.groups()
     if letter:
         return ESCAPES.get(letter, escape[0])
@@ -90,7 +90,7 @@ def _character(escape: re.Match[str]) -> str:
     return bytes([byte % 256]).decode(errors="surrogateescape")
 
 
-def _echo(_: Inside, words: list[str]) -> Output:
+def _run_echo(_: Inside, words: list[str]) -> Output:
     letters = ""
     while words and re.fullmatch("-[neE]+", words[0]):
         letters = letters + words[0][1:]
@@ -101,7 +101,7 @@ def _echo(_: Inside, words: list[str]) -> Output:
     return Output(text if "n" in letters else f"{text}\n")
 
 
-def _printf(_: Inside, words: list[str]) -> Output:
+def _run_printf(_: Inside, words: list[str]) -> Output:
     """Print the arguments in a format, which is repeated until all arguments are used."""
     if words[:1] == ["--"]:
         words = words[1:]
@@ -109,34 +109,36 @@ def _printf(_: Inside, words: list[str]) -> Output:
         return Output(error="printf: missing operand\n", code=1)
     if words[0] == "-v":
         return unsupported("printf", "-v")
-    form = unescaped(words[0])
-    left = words[1:]
+    template = unescaped(words[0])
+    arguments = words[1:]
     output = ""
     while True:
-        before = len(left)
+        previous_count = len(arguments)
         try:
-            output += CONVERSION.sub(lambda found: _printed(found[1], found[2], left), form)
+            output += CONVERSION.sub(
+                lambda match: _format_next_argument(match[1], match[2], arguments), template
+            )
         except ValueError:
             return unsupported("printf", " ".join(words))
-        if not left or len(left) == before:
+        if not arguments or len(arguments) == previous_count:
             return Output(output)
 
 
-def _printed(width: str, sign: str, left: list[str]) -> str:
+def _format_next_argument(width: str, conversion: str, arguments: list[str]) -> str:
     """Convert the next argument. An unknown conversion or a bad number raises a ValueError."""
-    if sign == "%":
+    if conversion == "%":
         return "%"
-    word = left.pop(0) if left else ""
-    if sign in {"s", "b", "c"}:
-        return f"%{width}s" % {"b": unescaped(word), "c": word[:1]}.get(sign, word)
-    if sign in {"d", "i", "o", "u", "x", "X"}:
-        return f"%{width}{sign}" % int(word or "0", 0)
-    if sign == "f":
+    word = arguments.pop(0) if arguments else ""
+    if conversion in {"s", "b", "c"}:
+        return f"%{width}s" % {"b": unescaped(word), "c": word[:1]}.get(conversion, word)
+    if conversion in {"d", "i", "o", "u", "x", "X"}:
+        return f"%{width}{conversion}" % int(word or "0", 0)
+    if conversion == "f":
         return f"%{width}f" % float(word or "0")
-    raise ValueError(sign)
+    raise ValueError(conversion)
 
 
-def _reads(
+def _make_line_filter(
     name: str, change: Callable[[list[str], str], list[str]]
 ) -> Callable[[Inside, list[str]], Output]:
     """Return a command that prints its input lines changed by `change`, which also receives the
@@ -145,43 +147,47 @@ def _reads(
 
     def run(inside: Inside, words: list[str]) -> Output:
         letters, paths = options(words)
-        text, missing = input_of(inside, name, paths)
+        text, errors = input_of(inside, name, paths)
         output = "".join(f"{line}\n" for line in change(text.splitlines(), letters))
         failure_code = 2 if name == "sort" else 1
-        return Output(output, missing, failure_code if missing else 0)
+        return Output(output, errors, failure_code if errors else 0)
 
     return run
 
 
-def _cat(inside: Inside, words: list[str]) -> Output:
+def _run_cat(inside: Inside, words: list[str]) -> Output:
     _, paths = options(words)
-    text, missing = input_of(inside, "cat", paths)
-    return Output(text, missing, 1 if missing else 0)
+    text, errors = input_of(inside, "cat", paths)
+    return Output(text, errors, 1 if errors else 0)
 
 
-def _ends(inside: Inside, name: str, words: list[str]) -> Output:
+def _run_head_or_tail(inside: Inside, name: str, words: list[str]) -> Output:
     """Print the first or last lines (`-5`, `-n 5`, `-n+1`) or bytes (`-c 5`) of each file."""
-    given = dict(each_option(words, "cns"))
-    short = next((match[1] for word in words if (match := re.match(r"-(\d+)", word))), str(TAIL))
-    size = given.get("c", given.get("--bytes"))
-    count = given.get("n", short) if size is None else size
+    flags = dict(each_option(words, "cns"))
+    default_count = next(
+        (match[1] for word in words if (match := re.match(r"-(\d+)", word))), str(TAIL)
+    )
+    size = flags.get("c", flags.get("--bytes"))
+    count = flags.get("n", default_count) if size is None else size
     if not re.fullmatch(r"[-+]?\d{1,9}", count):
         return unsupported(name, count)
     paths = values_in(words, "cns")
-    files, missing = read_files(inside, name, paths)
+    files, errors = read_files(inside, name, paths)
     parts = []
     for path, text in files:
         if size is None:
             lines = text.splitlines(keepends=True)
-            part = "".join(lines[_end(name, count, len(lines))])
+            part = "".join(lines[_slice_head_or_tail(name, count, len(lines))])
         else:
             data = text.encode(errors="surrogateescape")
-            part = data[_end(name, count, len(data))].decode(errors="surrogateescape")
+            part = data[_slice_head_or_tail(name, count, len(data))].decode(
+                errors="surrogateescape"
+            )
         parts.append(f"==> {path} <==\n{part}" if len(paths) > 1 else part)
-    return Output("\n".join(parts), missing, 1 if missing else 0)
+    return Output("\n".join(parts), errors, 1 if errors else 0)
 
 
-def _end(name: str, count: str, length: int) -> slice:
+def _slice_head_or_tail(name: str, count: str, length: int) -> slice:
     if name == "head":
         return slice(int(count))
     # `tail -n +3` starts at the third line, and `tail -n 3` prints the last three.
@@ -189,20 +195,20 @@ def _end(name: str, count: str, length: int) -> slice:
     return slice(max(0, start), None)
 
 
-def _tail(inside: Inside, words: list[str]) -> Output:
+def _run_tail(inside: Inside, words: list[str]) -> Output:
     """Print the last lines. With `-f` or `-F`, print new lines as the file grows; only `-F` waits
     for a file that does not exist yet.
     """
-    output = _ends(inside, "tail", words)
+    output = _run_head_or_tail(inside, "tail", words)
     paths = values_in(words, "cns")
-    given = dict(each_option(words, "cns"))
-    follows = bool({"f", "F", "--follow"} & set(given))
+    flags = dict(each_option(words, "cns"))
+    follows = bool({"f", "F", "--follow"} & set(flags))
     if output.notices or not paths:
         return output
-    if "F" not in given and output.code and not read_files(inside, "tail", paths)[0]:
+    if "F" not in flags and output.code and not read_files(inside, "tail", paths)[0]:
         gnu_message = "tail: no files remaining\n" if follows else ""
-        last = gnu_message if inside.is_gnu else "tail: no files\n"
-        return output._replace(error=output.error + last)
+        message = gnu_message if inside.is_gnu else "tail: no files\n"
+        return output._replace(error=output.error + message)
     if not follows:
         return output
     notices = (FIRST_ONLY,) if len(paths) > 1 else ()
@@ -220,36 +226,36 @@ def stops_reading(words: Sequence[str]) -> bool:
     return name == "head" or (name == "grep" and ("q" in letters or "m" in letters))
 
 
-def _grep(inside: Inside, words: list[str]) -> Output:
-    given = dict(each_option(words, "ABCem"))
+def _run_grep(inside: Inside, words: list[str]) -> Output:
+    flags = dict(each_option(words, "ABCem"))
     paths = values_in(words, "ABCem")
-    if not paths and "e" not in given:
+    if not paths and "e" not in flags:
         return Output(error="grep: missing pattern\n", code=2)
     texts = values_in(words, "ABCem", "e") or [paths.pop(0)]
-    is_extended = "E" in given
-    is_text = "F" in given
+    is_extended = "E" in flags
+    is_text = "F" in flags
     if not is_text and not all(knows_pattern(text, is_extended=is_extended) for text in texts):
         return unsupported("grep", " ".join(texts), 2)
-    forms = [
-        pattern(text, is_extended=is_extended, is_text=is_text, ignores_case="i" in given)
+    regexes = [
+        pattern(text, is_extended=is_extended, is_text=is_text, ignores_case="i" in flags)
         for text in texts
     ]
-    files, missing = read_files(inside, "grep", paths)
+    files, errors = read_files(inside, "grep", paths)
     output = ""
     is_found = False
     for path, text in files:
-        lines = _matching(text, forms, is_inverted="v" in given)
+        lines = _filter_lines(text, regexes, is_inverted="v" in flags)
         is_found |= bool(lines)
         label = f"{path}:" if len(paths) > 1 else ""
         output += "".join(
-            f"{label}{line}\n" for line in ([str(len(lines))] if "c" in given else lines)
+            f"{label}{line}\n" for line in ([str(len(lines))] if "c" in flags else lines)
         )
-    return Output("" if "q" in given else output, missing, 2 if missing else int(not is_found))
+    return Output("" if "q" in flags else output, errors, 2 if errors else int(not is_found))
 
 
-def _matching(text: str, forms: list[re.Pattern[str]], *, is_inverted: bool) -> list[str]:
+def _filter_lines(text: str, regexes: list[re.Pattern[str]], *, is_inverted: bool) -> list[str]:
     lines = text.splitlines()
-    return [line for line in lines if any(form.search(line) for form in forms) != is_inverted]
+    return [line for line in lines if any(regex.search(line) for regex in regexes) != is_inverted]
 
 
 def pattern(
@@ -265,8 +271,8 @@ def pattern(
     ... )
     (False, True, True)
     """
-    plain = None if is_text else _translated(text, is_extended=is_extended)
-    return re.compile(plain or re.escape(text), re.IGNORECASE if ignores_case else 0)
+    translated = None if is_text else _translate_pattern(text, is_extended=is_extended)
+    return re.compile(translated or re.escape(text), re.IGNORECASE if ignores_case else 0)
 
 
 def knows_pattern(text: str, *, is_extended: bool = True) -> bool:
@@ -275,68 +281,71 @@ def knows_pattern(text: str, *, is_extended: bool = True) -> bool:
     >>> [knows_pattern(text) for text in ("[[:digit:]]+", r"\d+", "(a+)+")]
     [True, False, False]
     """
-    return _translated(text, is_extended=is_extended) is not None
+    return _translate_pattern(text, is_extended=is_extended) is not None
 
 
-def _translated(text: str, *, is_extended: bool) -> str | None:
+def _translate_pattern(text: str, *, is_extended: bool) -> str | None:
     """Return a POSIX expression in Python's syntax, or None if it is invalid, could take too long,
     or means something else in Python.
     """
-    plain = text if is_extended else re.sub(r"\\?[()+?{}|]", _swapped, text)
+    translated = text if is_extended else re.sub(r"\\?[()+?{}|]", _toggle_backslash, text)
     if not is_extended:  # `$` is an anchor only at the end, as in s/${NAME}/web/
-        plain = re.sub(r"(?<!\\)\$(?=[^|)])", r"\\$", plain)
+        translated = re.sub(r"(?<!\\)\$(?=[^|)])", r"\\$", translated)
     # Hide the escape sequences that mean the same in Python. Then reject repeated groups, the
     # syntax that only Python has (`(?`, `*?`), and all remaining escape sequences.
-    bare = re.sub(r"\\[^dDAZ]", "x", plain)
-    if len(re.findall(r"[*+?{]", bare)) > MOST_REPEATS or re.search(r"\)[*+?{]|[(*+]\?|\\", bare):
+    masked = re.sub(r"\\[^dDAZ]", "x", translated)
+    if len(re.findall(r"[*+?{]", masked)) > MOST_REPEATS or re.search(
+        r"\)[*+?{]|[(*+]\?|\\", masked
+    ):
         return None
     for name, letters in {**CLASSES, r"\<": r"\b", r"\>": r"\b"}.items():
-        plain = plain.replace(name, letters)
+        translated = translated.replace(name, letters)
     with suppress(re.error):
-        return re.compile(plain).pattern
+        return re.compile(translated).pattern
     return None
 
 
-def _swapped(found: re.Match[str]) -> str:
+def _toggle_backslash(match: re.Match[str]) -> str:
     r"""Swap `\(` and `(`: in a basic expression, the first one begins a group."""
-    return found[0][1:] if len(found[0]) > 1 else f"\\{found[0]}"
+    return match[0][1:] if len(match[0]) > 1 else f"\\{match[0]}"
 
 
-def _wc(inside: Inside, words: list[str]) -> Output:
+def _run_wc(inside: Inside, words: list[str]) -> Output:
     letters, paths = options(words)
-    files, missing = read_files(inside, "wc", paths)
-    rows = [(f" {path}" if paths else "", _counts(text)) for path, text in files]
+    files, errors = read_files(inside, "wc", paths)
+    rows = [(f" {path}" if paths else "", _measure_text(text)) for path, text in files]
     total = {letter: sum(counts[letter] for _, counts in rows) for letter in "lwc"}
     if len(paths) > 1:
         rows.append((" total", total))
-    shown = [letter for letter in total if letter in letters] or list(total)
+    columns = [letter for letter in total if letter in letters] or list(total)
     width = len(str(total["c"])) if inside.is_gnu else 9
-    width = 0 if len(shown) == len(rows) == 1 else width
+    width = 0 if len(columns) == len(rows) == 1 else width
     lines = (
-        " ".join(str(counts[each]).rjust(width) for each in shown) + label for label, counts in rows
+        " ".join(str(counts[column]).rjust(width) for column in columns) + label
+        for label, counts in rows
     )
-    return Output("".join(f"{line}\n" for line in lines), missing, 1 if missing else 0)
+    return Output("".join(f"{line}\n" for line in lines), errors, 1 if errors else 0)
 
 
-def _counts(text: str) -> dict[str, int]:
+def _measure_text(text: str) -> dict[str, int]:
     size = len(text.encode(errors="surrogateescape"))
     return {"l": text.count("\n"), "w": len(text.split()), "c": size}
 
 
-def _basename(_: Inside, words: list[str]) -> Output:
+def _run_basename(_: Inside, words: list[str]) -> Output:
     if not 1 <= len(words) <= 2:
         return Output(error="Usage: basename FILE [SUFFIX]\n", code=1)
     name = words[0].rstrip("/").rpartition("/")[2] or words[0][:1]
     return Output(f"{name.removesuffix(''.join(words[1:])) or name}\n")
 
 
-def _dirname(_: Inside, words: list[str]) -> Output:
+def _run_dirname(_: Inside, words: list[str]) -> Output:
     if not words:
         return Output(error="Usage: dirname FILENAME\n", code=1)
     return Output(f"{dirname(words[0].rstrip('/') or words[0]) or '.'}\n")
 
 
-def _seq(_: Inside, words: list[str]) -> Output:
+def _run_seq(_: Inside, words: list[str]) -> Output:
     if not 1 <= len(words) <= 3 or any(re.fullmatch(r"-?\d{1,9}", word) is None for word in words):
         return unsupported("seq", " ".join(words))
     numbers = [int(word) for word in words]
@@ -347,7 +356,7 @@ def _seq(_: Inside, words: list[str]) -> Output:
     return Output("".join(f"{number}\n" for number in sequence[:MOST]))
 
 
-def _unlike(lines: list[str], letters: str) -> list[str]:
+def _merge_repeated_lines(lines: list[str], letters: str) -> list[str]:
     """Merge equal lines that follow each other, and with `-c` count them."""
     return [
         f"{len(list(run)):7} {line}" if "c" in letters else line for line, run in groupby(lines)
@@ -355,23 +364,23 @@ def _unlike(lines: list[str], letters: str) -> list[str]:
 
 
 TEXT_TOOLS: Mapping[str, Callable[[Inside, list[str]], Output]] = {
-    "basename": _basename,
-    "cat": _cat,
-    "dirname": _dirname,
-    "echo": _echo,
-    "grep": _grep,
-    "head": lambda inside, words: _ends(inside, "head", words),
-    "printf": _printf,
-    "rev": _reads("rev", lambda lines, _: [line[::-1] for line in lines]),
-    "seq": _seq,
-    "sort": _reads(
+    "basename": _run_basename,
+    "cat": _run_cat,
+    "dirname": _run_dirname,
+    "echo": _run_echo,
+    "grep": _run_grep,
+    "head": lambda inside, words: _run_head_or_tail(inside, "head", words),
+    "printf": _run_printf,
+    "rev": _make_line_filter("rev", lambda lines, _: [line[::-1] for line in lines]),
+    "seq": _run_seq,
+    "sort": _make_line_filter(
         "sort",
         lambda lines, letters: sorted(
             set(lines) if "u" in letters else lines, reverse="r" in letters
         ),
     ),
-    "tail": _tail,
-    "uniq": _reads("uniq", _unlike),
-    "wc": _wc,
+    "tail": _run_tail,
+    "uniq": _make_line_filter("uniq", _merge_repeated_lines),
+    "wc": _run_wc,
 }
 """Name → the function that runs it."""

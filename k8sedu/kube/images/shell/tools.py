@@ -51,18 +51,18 @@ def run_tool(name: str, inside: Inside, words: list[str]) -> Output:
 
 def condition(name: str, dialect: Dialect, inside: Inside, words: list[str]) -> Output:
     """Evaluate `test`, `[ … ]` or `[[ … ]]` as a certain shell does."""
-    return Condition(name, dialect, partial(_is, inside)).run(words)
+    return Condition(name, dialect, partial(_evaluate_unary_test, inside)).run(words)
 
 
-def _is(inside: Inside, sign: str, word: str) -> bool:
+def _evaluate_unary_test(inside: Inside, operator: str, word: str) -> bool:
     """Evaluate a test of one word, which is a string or a file name."""
-    if sign in {"-n", "-z"}:
-        return bool(word) if sign == "-n" else not word
+    if operator in {"-n", "-z"}:
+        return bool(word) if operator == "-n" else not word
     entry = entry_of(inside, word)
     if entry is None:
         return False
     is_file = entry.kind == "-"
-    match sign:
+    match operator:
         case "-r":
             return inside.may(word, READ)
         case "-w":
@@ -73,7 +73,7 @@ def _is(inside: Inside, sign: str, word: str) -> bool:
             return inside.may(word, RUN)
         case "-L" | "-h":
             return bool(link_target(inside, word))
-    return {"-d": not is_file, "-f": is_file, "-s": entry.size_bytes > 0}.get(sign, True)
+    return {"-d": not is_file, "-f": is_file, "-s": entry.size_bytes > 0}.get(operator, True)
 
 
 def _is_writable(inside: Inside, word: str) -> bool:
@@ -89,18 +89,18 @@ def _is_writable(inside: Inside, word: str) -> bool:
 
 def list_variables(inside: Inside) -> Output:
     """Print all environment variables."""
-    return Output(_lines([f"{name}={text}" for name, text in inside.environment.items()]))
+    return Output(_join_lines([f"{name}={text}" for name, text in inside.environment.items()]))
 
 
-def _printenv(inside: Inside, words: list[str]) -> Output:
+def _run_printenv(inside: Inside, words: list[str]) -> Output:
     """Print the values of the given environment variables. Missing ones are skipped."""
     if not words:
         return list_variables(inside)
     values = [inside.environment[name] for name in words if name in inside.environment]
-    return Output(_lines(values), code=int(len(values) < len(words)))
+    return Output(_join_lines(values), code=int(len(values) < len(words)))
 
 
-def _hostname(inside: Inside, words: list[str]) -> Output:
+def _run_hostname(inside: Inside, words: list[str]) -> Output:
     letters = options(words)[0]
     pod = inside.site.pod
     name = inside.environment.get("HOSTNAME", pod.name)
@@ -111,20 +111,20 @@ def _hostname(inside: Inside, words: list[str]) -> Output:
     return Output(f"{inside.address if 'i' in letters.lower() else name}\n")
 
 
-def _ps(inside: Inside, words: list[str]) -> Output:
+def _run_ps(inside: Inside, words: list[str]) -> Output:
     """List the processes. The last one is `ps` itself, unless it is the container's own command."""
     is_listed = any(
         process.container == inside.site.container.name and _program_of(process) == "ps"
         for process in inside.processes
     )
     next_pid = 1 + max((process.pid for process in inside.processes), default=0)
-    own = Process(next_pid, " ".join(["ps", *words]))
-    listed = inside.processes if is_listed else (*inside.processes, own)
+    ps_process = Process(next_pid, " ".join(["ps", *words]))
+    processes = inside.processes if is_listed else (*inside.processes, ps_process)
     rows = [
         f"{process.pid:>5} {_user_name(inside, process):<8}  0:00 {process.command}"
-        for process in listed
+        for process in processes
     ]
-    return Output(_lines(["PID   USER     TIME  COMMAND", *rows]))
+    return Output(_join_lines(["PID   USER     TIME  COMMAND", *rows]))
 
 
 def _user_name(inside: Inside, process: Process) -> str:
@@ -141,35 +141,37 @@ def _program_of(process: Process) -> str:
     return first.rstrip(":").rpartition("/")[2]
 
 
-def _kill(inside: Inside, words: list[str]) -> Output:
+def _run_kill(inside: Inside, words: list[str]) -> Output:
     """Send a signal to a process. The first process of a PID namespace ignores signals that it does
     not handle; that is why `kill -9 1` has no effect in a container.
     """
-    wanted = words[-1] if words else ""
-    target = next((process for process in inside.processes if str(process.pid) == wanted), None)
+    pid = words[-1] if words else ""
+    target = next((process for process in inside.processes if str(process.pid) == pid), None)
     if target is None:
-        return Output(error=f"sh: can't kill pid {wanted}: No such process\n", code=1)
+        return Output(error=f"sh: can't kill pid {pid}: No such process\n", code=1)
     is_reload = bool({"-HUP", "-1"} & set(words)) and _program_of(target) in RELOADED
     is_ignored = is_reload or (target.pid == 1 and "-9" in words)
     return Output(killed="" if is_ignored else target.container)
 
 
-def _killall(inside: Inside, words: list[str]) -> Output:
-    wanted = words[-1] if words else ""
-    target = next((process for process in inside.processes if _program_of(process) == wanted), None)
+def _run_killall(inside: Inside, words: list[str]) -> Output:
+    program = words[-1] if words else ""
+    target = next(
+        (process for process in inside.processes if _program_of(process) == program), None
+    )
     if target is None:
-        return Output(error=f"killall: {wanted}: no process killed\n", code=1)
-    return Output() if "-0" in words else _kill(inside, [*words[:-1], str(target.pid)])
+        return Output(error=f"killall: {program}: no process killed\n", code=1)
+    return Output() if "-0" in words else _run_kill(inside, [*words[:-1], str(target.pid)])
 
 
-def _mysql(inside: Inside, words: list[str]) -> Output:
+def _run_mysql(inside: Inside, words: list[str]) -> Output:
     """Connect to MySQL. The simulation has no SQL, so a statement succeeds without a result."""
     if "-e" in words or "TERM" not in inside.environment:
         return Output()
     return Output(error="this simulation connects to MySQL, but runs no statements\n")
 
 
-def _lines(texts: list[str]) -> str:
+def _join_lines(texts: list[str]) -> str:
     return "".join(f"{text}\n" for text in texts)
 
 
@@ -185,13 +187,13 @@ TOOLS: Mapping[str, Tool] = {
     "date": date,
     "expr": expr,
     "false": lambda *_: Output(code=1),
-    "hostname": _hostname,
+    "hostname": _run_hostname,
     "id": show_id,
-    "kill": _kill,
-    "killall": _killall,
-    "printenv": _printenv,
-    "ps": _ps,
-    "mysql": _mysql,
+    "kill": _run_kill,
+    "killall": _run_killall,
+    "printenv": _run_printenv,
+    "ps": _run_ps,
+    "mysql": _run_mysql,
     "redis-cli": redis.client,
     "pwd": lambda inside, _: Output(f"{inside.folder}\n"),
     "sleep": sleep,

@@ -26,26 +26,28 @@ def excused(output: Output, words: list[str], inside: Inside, unknown: UnknownPr
     if inside.guesses is None:
         return output
     if words[0] in {"test", "[", "[["}:
-        for sign, path in pairwise(words):
-            if sign in FILE_TESTS and _is_missing(inside, path) and _may_exist(inside, path):
-                _tell(inside, path, "assumes that it does not exist")
+        for operator, path in pairwise(words):
+            if operator in FILE_TESTS and _is_missing(inside, path) and _may_exist(inside, path):
+                _report_guess(inside, path, "assumes that it does not exist")
         return output
     is_shell = words[0].rpartition("/")[2] in SHELLS
     if output.code == NOT_FOUND and f"{words[0]}: " in output.error and not is_shell:
-        _tell(inside, words[0], "cannot run it for its output")
+        _report_guess(inside, words[0], "cannot run it for its output")
     if not output.code or "no such file" not in output.error.lower():
         return output
     paths = [word for word in words[1:] if _is_named(word, output) and _is_missing(inside, word)]
     if not paths or not all(_may_exist(inside, path) for path in paths):
         return output
     if not unknown.is_main:
-        _tell(inside, paths[0], "assumes that it does not exist")
+        _report_guess(inside, paths[0], "assumes that it does not exist")
         return output
     program_path = words[1] if words[0] == "exec" else words[0]
     program = program_path.rpartition("/")[2]
     if program in SHELLS:
         return unknown.run(f'"{paths[0]}"', in_shell=True)
-    _tell(inside, paths[0], f'assumes that it exists; "{program}" does nothing and succeeds')
+    _report_guess(
+        inside, paths[0], f'assumes that it exists; "{program}" does nothing and succeeds'
+    )
     return Output(output.text)
 
 
@@ -62,15 +64,19 @@ def _may_exist(inside: Inside, path: str) -> bool:
     """Return whether a real container may have a file: it is in the image, or in an `emptyDir` to
     which an earlier command should have copied files of the image.
     """
-    whole = inside.path(path)
-    spot = spot_of(inside.site, whole)
-    if spot.volume is None:
-        return not whole.startswith("/tmp/")
-    return spot.place.scope == "pod" and inside.guesses is not None and inside.guesses.lacks_files()
+    absolute_path = inside.path(path)
+    location = spot_of(inside.site, absolute_path)
+    if location.volume is None:
+        return not absolute_path.startswith("/tmp/")
+    return (
+        location.place.scope == "pod"
+        and inside.guesses is not None
+        and inside.guesses.lacks_files()
+    )
 
 
-def _tell(inside: Inside, path: str, guess: str) -> None:
+def _report_guess(inside: Inside, path: str, guess: str) -> None:
     container = inside.site.container
     if inside.guesses is not None:
-        about = f'does not know "{path}" in the image "{container.image}"'
-        inside.guesses.tell(container.name, "file", f"{about}, and {guess}")
+        problem = f'does not know "{path}" in the image "{container.image}"'
+        inside.guesses.tell(container.name, "file", f"{problem}, and {guess}")

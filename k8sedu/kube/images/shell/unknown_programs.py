@@ -45,11 +45,11 @@ class UnknownPrograms:
         """
         if in_shell or self.is_main:
             return Output(error=f"sh: {program}: not found\n", code=NOT_FOUND)
-        known = ", ".join(sorted({*TOOLS, *CLIENTS}))
+        available = ", ".join(sorted({*TOOLS, *CLIENTS}))
         return Output(
             error=(
                 f'exec: "{program}": executable file not found in $PATH; containers here know'
-                f" {known} and sh -c\n"
+                f" {available} and sh -c\n"
             ),
             code=NOT_FOUND,
         )
@@ -57,10 +57,10 @@ class UnknownPrograms:
     @staticmethod
     def where(container: Container, programs: list[str]) -> Output:
         """Run `which`, which prints the paths of programs that exist."""
-        known = {*TOOLS, *CLIENTS, *BRIEF, *LASTING, *SHELLS} | {short_name(container.image)}
-        found = [name for name in programs if name in known and not lacks(container, name)]
-        text = "".join(f"/usr/bin/{name}\n" for name in found)
-        return Output(text, code=int(len(found) < len(programs)))
+        available = {*TOOLS, *CLIENTS, *BRIEF, *LASTING, *SHELLS} | {short_name(container.image)}
+        installed = [name for name in programs if name in available and not lacks(container, name)]
+        text = "".join(f"/usr/bin/{name}\n" for name in installed)
+        return Output(text, code=int(len(installed) < len(programs)))
 
     def serve(self, words: Sequence[str] = ()) -> Output:
         """Run a known server, which ends only when it is stopped."""
@@ -86,15 +86,15 @@ class UnknownPrograms:
             return Output(error=f"sh: this simulation does not know {what}\n", code=2)
         self.is_program = True
         if program not in LASTING:
-            self.remarks.append(self._guess(what, is_syntax=not program))
+            self.remarks.append(self._describe_assumption(what, is_syntax=not program))
         return Output(takes_ms=self.works_ms)
 
-    def _guess(self, what: str, *, is_syntax: bool) -> str:
+    def _describe_assumption(self, command: str, *, is_syntax: bool) -> str:
         """Return the remark about a command that is assumed to run."""
-        long = "for ever" if self.works_ms is None else f"for {self.works_ms / 1000:g} s"
+        duration = "for ever" if self.works_ms is None else f"for {self.works_ms / 1000:g} s"
         if is_syntax:
             return (
-                f"this simulation does not support {what} in shell scripts, and assumes that the"
-                f" command prints nothing and runs {long}"
+                f"this simulation does not support {command} in shell scripts, and assumes that the"
+                f" command prints nothing and runs {duration}"
             )
-        return f"this simulation does not know {what}, and takes it for a program that runs {long}"
+        return f"this simulation does not know {command}, and takes it for a program that runs {duration}"
