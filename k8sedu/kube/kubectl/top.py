@@ -114,10 +114,9 @@ def nodes(call: Call) -> Iterator[OutputItem]:
     }
     if not known:
         raise CommandError("metrics not available yet")
-    rows = [
-        _node_cells(*known[line.names[0]])
-        for line in _sorted([Line((name,), *used[:2]) for name, (_, used) in known.items()], call)
-    ]
+    lines = [Line((name,), used.cpu_milli, used.memory_bytes) for name, (_, used) in known.items()]
+    sorted_names = [line.names[0] for line in _sorted(lines, call)]
+    rows = [_node_cells(*known[name]) for name in sorted_names]
     rows += [(node.name, *["<unknown>"] * 4) for node in there if node.name not in known]
     header = ("NAME", "CPU(cores)", "CPU(%)", "MEMORY(bytes)", "MEMORY(%)")
     yield from table(rows if call.has("no-headers") else [header, *rows])
@@ -125,13 +124,14 @@ def nodes(call: Call) -> Iterator[OutputItem]:
 
 def _node_cells(node: Node, used: Usage) -> tuple[str, ...]:
     cpu, memory = (node.status.allocatable[name] for name in ("cpu", "memory"))
-    shares = used.cpu_milli * 100 // cpu.milli_value, used.memory_bytes * 100 // memory.value
+    cpu_percent = used.cpu_milli * 100 // cpu.milli_value
+    memory_percent = used.memory_bytes * 100 // memory.value
     return (
         node.name,
         f"{used.cpu_milli}m",
-        f"{shares[0]}%",
+        f"{cpu_percent}%",
         f"{used.memory_bytes // MEBIBYTE}Mi",
-        f"{shares[1]}%",
+        f"{memory_percent}%",
     )
 
 
@@ -140,13 +140,11 @@ def _sorted(lines: list[Line], call: Call) -> list[Line]:
     by = call.text("sort-by")
     if by not in {"", "cpu", "memory"}:
         raise CommandError("--sort-by accepts only cpu or memory")
-    return sorted(
-        lines,
-        key=lambda line: (
-            -line.cpu_milli * (by == "cpu") - line.memory_bytes * (by == "memory"),
-            line.names,
-        ),
-    )
+    if by == "cpu":
+        return sorted(lines, key=lambda line: (-line.cpu_milli, line.names))
+    if by == "memory":
+        return sorted(lines, key=lambda line: (-line.memory_bytes, line.names))
+    return sorted(lines, key=lambda line: line.names)
 
 
 def _metrics(call: Call, resource: str, namespace: str) -> MetricsServer:

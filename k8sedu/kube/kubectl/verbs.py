@@ -36,7 +36,7 @@ from k8sedu.kube.kubectl import (
 )
 from k8sedu.kube.kubectl.call import Call, Command, KubectlContext, OutputItem, PendingCommand
 from k8sedu.kube.kubectl.describe import describe
-from k8sedu.kube.kubectl.flags import known_flags
+from k8sedu.kube.kubectl.flags import Flag, known_flags
 from k8sedu.kube.kubectl.generators import GENERATORS
 from k8sedu.kube.kubectl.tables import table
 from k8sedu.text.spelling import nearest
@@ -106,10 +106,9 @@ def contexts(call: Call) -> Iterator[OutputItem]:
         yield CONTEXT
         return
     place = "" if call.default_namespace == "default" else call.default_namespace
-    titles = [("CURRENT", "NAME", "CLUSTER", "AUTHINFO", "NAMESPACE")] * (
-        not call.has("no-headers")
-    )
-    yield from table([*titles, ("*", CONTEXT, CONTEXT, "kubernetes-admin", place)])
+    titles = ("CURRENT", "NAME", "CLUSTER", "AUTHINFO", "NAMESPACE")
+    row = ("*", CONTEXT, CONTEXT, "kubernetes-admin", place)
+    yield from table([row] if call.has("no-headers") else [titles, row])
 
 
 VERBS: Mapping[str, Verb] = {
@@ -267,17 +266,17 @@ def help_about(words: list[str]) -> list[str] | None:
     name = verb_of(command)[0]
     more = [verb for verb in VERBS if verb.startswith(f"{name} ")]
     flags = {flag.name: flag for flag in known_flags(EVERYWHERE + VERBS[name].flags).values()}
-    flag_lines = [
-        f"  {f'-{flag.short}, ' if flag.short else '    '}--{flag.name}{'=…' * bool(flag.takes)}"
-        for flag in flags.values()
-    ]
+    flag_lines = [_format_flag_help(flag) for flag in flags.values()]
     also = ["kubectl also has these commands:", *(f"  {verb}" for verb in more)] if more else []
-    return [
-        " ".join((VERBS[name].run.__doc__ or "").partition("\n\n")[0].split()),
-        f"Flags of kubectl {name}:",
-        *flag_lines,
-        *also,
-    ]
+    first_paragraph = (VERBS[name].run.__doc__ or "").partition("\n\n")[0]
+    summary = " ".join(first_paragraph.split())
+    return [summary, f"Flags of kubectl {name}:", *flag_lines, *also]
+
+
+def _format_flag_help(flag: Flag) -> str:
+    short = f"-{flag.short}, " if flag.short else "    "
+    placeholder = "=…" if flag.takes else ""
+    return f"  {short}--{flag.name}{placeholder}"
 
 
 def _command_first(words: list[str]) -> list[str]:

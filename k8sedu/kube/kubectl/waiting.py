@@ -80,6 +80,7 @@ def wait(call: Call) -> Iterator[OutputItem]:
     """Wait until objects meet a condition."""
     condition = read(call.text("for"))
     if condition.kind == "create":
+        # `WaitForDeletion` only names the objects here, which have no UID yet.
         named = [
             WaitForDeletion(
                 target.cls.RESOURCE,
@@ -120,13 +121,11 @@ def _wait(call: Call, condition: WaitCondition, named: Any) -> Iterator[OutputIt
     names = (
         () if condition.kind == "create" else tuple(f"{item.resource}/{item.name}" for item in left)
     )
-    if (
-        left and "timeout" in call.flags and not span_ms(call.text("timeout"))
-    ):  # check once, and do not wait
-        why = [f"condition not met for {name}" for name in names] or [
-            "timed out waiting for the condition"
-        ]
-        yield Note("error: " * (len(why) == 1) + "\n".join(why), is_failure=True)
+    if left and "timeout" in call.flags and not span_ms(call.text("timeout")):
+        # With a timeout of 0, kubectl checks once and does not wait.
+        why = [f"condition not met for {name}" for name in names]
+        why = why or ["timed out waiting for the condition"]
+        yield Note(f"error: {why[0]}" if len(why) == 1 else "\n".join(why), is_failure=True)
     elif left:
         yield PendingCommand(tuple(left), names)
 

@@ -54,11 +54,9 @@ def next_actions(pod: Pod, seen: Observed, verdict: Verdict) -> Actions:
     if seen.needs_sandbox:
         return _from_the_start(pod, seen)
     actions = _go_on(pod, seen, verdict)
-    return (
-        actions
-        if actions.ends_pod or not pod.spec.ephemeral_containers
-        else actions._replace(start=(*to_start(pod, seen), *actions.start))
-    )
+    if actions.ends_pod or not pod.spec.ephemeral_containers:
+        return actions
+    return actions._replace(start=(*to_start(pod, seen), *actions.start))
 
 
 def _go_on(pod: Pod, seen: Observed, verdict: Verdict) -> Actions:
@@ -72,18 +70,20 @@ def _go_on(pod: Pod, seen: Observed, verdict: Verdict) -> Actions:
     for container in pod.spec.containers:
         record = seen.find(container.name)
         if record is None or record.state != "running":
-            start += [container] if should_start(container, pod, seen) else []
+            if should_start(container, pod, seen):
+                start.append(container)
             continue
         fault = _fault(container, record, verdict)
         if fault is None:
             kept += 1
             continue
+        # A change of the spec, unlike a failed probe, restarts a container under any policy.
         again = is_restartable(container, pod) or fault.why == ""
-        start += [container] if again else []
-        message = (
-            f"Container {container.name}"
-            f" {fault.text}{', will be restarted' if again and fault.text != RESIZED else ''}"
-        )
+        message = f"Container {container.name} {fault.text}"
+        if again:
+            start.append(container)
+            if fault.text != RESIZED:
+                message += ", will be restarted"
         kill.append(Order(record, container, grace_of(pod, container, fault.why), message))
     if not kept and not start:
         return Actions(ends_pod=True)
@@ -123,6 +123,7 @@ class Fault(NamedTuple):
 
     text: str
     why: Why = ""
+    """The kind of probe that has failed, or an empty string if the spec has changed."""
 
 
 def _fault(container: Container, record: ContainerRecord, verdict: Verdict) -> Fault | None:
@@ -162,7 +163,8 @@ def _init_actions(pod: Pod, seen: Observed, verdict: Verdict) -> InitContainerPl
     for place, container in reversed(list(enumerate(containers))):
         record = seen.find_active(container.name)
         if record is None:
-            start += [container] if is_past and is_sidecar(container) else []
+            if is_past and is_sidecar(container):
+                start.append(container)
             continue
         if is_past and not is_sidecar(container):
             continue

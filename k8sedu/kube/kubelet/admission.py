@@ -124,14 +124,16 @@ def has_port_conflict(pod: Pod, others: Iterable[Pod]) -> bool:
     (True, False)
     """
     mine = list(_host_ports(pod))
-    return bool(mine) and any(
-        port.host_port == taken.host_port
-        and port.protocol == taken.protocol
-        and (port.host_ip == taken.host_ip or {port.host_ip, taken.host_ip} & {*ANY_IP})
-        for other in others
-        for taken in _host_ports(other)
-        for port in mine
-    )
+    if not mine:
+        return False
+    taken_ports = (taken for other in others for taken in _host_ports(other))
+    return any(_ports_collide(port, taken) for taken in taken_ports for port in mine)
+
+
+def _ports_collide(first: ContainerPort, second: ContainerPort) -> bool:
+    if first.host_port != second.host_port or first.protocol != second.protocol:
+        return False
+    return first.host_ip == second.host_ip or first.host_ip in ANY_IP or second.host_ip in ANY_IP
 
 
 def _host_ports(pod: Pod) -> Iterator[ContainerPort]:

@@ -31,7 +31,8 @@ class Rule(NamedTuple):
     def cells(self) -> tuple[str, str, str, str]:
         """The resource with its group, the paths, the names, and the verbs."""
         plain, slash, subresource = self.resource.partition("/")
-        resource = f"{plain}{f'.{self.group}' * bool(self.group)}{slash}{subresource}"
+        group_suffix = f".{self.group}" if self.group else ""
+        resource = f"{plain}{group_suffix}{slash}{subresource}"
         return resource, f"[{self.path}]", f"[{self.name}]", f"[{' '.join(self.verbs)}]"
 
 
@@ -72,8 +73,9 @@ def _order(rule: Rule) -> str:
         ("APIGroups", rule.group),
         ("Resources", rule.resource),
         ("ResourceNames", rule.name),
+        ("NonResourceURLs", rule.path),
     )
-    return "".join(f"{name}:[{text}]," for name, text in (*parts, ("NonResourceURLs", rule.path)))
+    return "".join(f"{name}:[{text}]," for name, text in parts)
 
 
 def _head(each: Role | ClusterRole | RoleBinding | ClusterRoleBinding | IngressClass) -> Lines:

@@ -66,13 +66,15 @@ def describe(call: Call) -> Iterator[OutputItem]:
         else list(find_objects(call, call.words))
     )
     if is_list and not items:
-        yield Note(f"No resources found{f' in {call.namespace} namespace.' * bool(call.namespace)}")
+        in_namespace = f" in {call.namespace} namespace." if call.namespace else ""
+        yield Note(f"No resources found{in_namespace}")
     objects = [other for item in items for other in _or_prefix_matches(call, item)]
     for place, item in enumerate(objects):
         if isinstance(item, Exception):
             yield item
             continue
-        yield from ("", "") if place else ()
+        if place > 0:
+            yield from ("", "")
         yield from aligned([*_described(call, item), *_events(call, item)], gap=2)
 
 
@@ -148,52 +150,52 @@ def _behind(call: Call, namespace: str) -> networking.Behind:
             service = call.server.get(Service, name, namespace=namespace)
         except NotFoundError as error:
             return f"<error: {error.message}>"
-        asked = (port.get("name"), port.get("number"))
-        named = next(
-            (
-                port.name
-                for port in service.spec.ports
-                if (port.name and port.name == asked[0]) or port.port == asked[1]
-            ),
-            "",
+        port_name = port.get("name")
+        port_number = port.get("number")
+        matching_names = (
+            entry.name
+            for entry in service.spec.ports
+            if (entry.name and entry.name == port_name) or entry.port == port_number
         )
-        return workloads.behind(named, _slices(call, name, namespace))
+        return workloads.behind(next(matching_names, ""), _slices(call, name, namespace))
 
     return behind
 
 
 DESCRIBERS: Mapping[str, Callable[[Call, Any], Lines]] = {
-    "ClusterRole": lambda _, each: access.role(each),
-    "ClusterRoleBinding": lambda _, each: access.binding(each),
-    "ConfigMap": lambda _, each: others.config_map(each),
-    "CronJob": lambda _, each: workloads.cron_job(each),
-    "DaemonSet": lambda call, each: workloads.daemon_set(each, owned(call, Pod, each)),
-    "Deployment": lambda call, each: workloads.deployment(each, owned(call, ReplicaSet, each)),
-    "EndpointSlice": lambda _, each: networking.endpoint_slice(each),
-    "Endpoints": lambda _, each: networking.endpoints(each),
-    "HorizontalPodAutoscaler": lambda _, each: autoscaling.autoscaler(each),
-    "Ingress": lambda call, each: networking.ingress(each, _behind(call, each.namespace)),
-    "IngressClass": lambda _, each: access.ingress_class(each),
-    "Job": lambda call, each: workloads.job(each, owned(call, Pod, each)),
-    "LimitRange": lambda _, each: others.limit_range(each),
+    "ClusterRole": lambda _, role: access.role(role),
+    "ClusterRoleBinding": lambda _, binding: access.binding(binding),
+    "ConfigMap": lambda _, config_map: others.config_map(config_map),
+    "CronJob": lambda _, cron_job: workloads.cron_job(cron_job),
+    "DaemonSet": lambda call, owner: workloads.daemon_set(owner, owned(call, Pod, owner)),
+    "Deployment": lambda call, owner: workloads.deployment(owner, owned(call, ReplicaSet, owner)),
+    "EndpointSlice": lambda _, endpoint_slice: networking.endpoint_slice(endpoint_slice),
+    "Endpoints": lambda _, endpoints: networking.endpoints(endpoints),
+    "HorizontalPodAutoscaler": lambda _, autoscaler: autoscaling.autoscaler(autoscaler),
+    "Ingress": lambda call, ingress: networking.ingress(ingress, _behind(call, ingress.namespace)),
+    "IngressClass": lambda _, ingress_class: access.ingress_class(ingress_class),
+    "Job": lambda call, job: workloads.job(job, owned(call, Pod, job)),
+    "LimitRange": lambda _, limit_range: others.limit_range(limit_range),
     "Namespace": _namespace,
-    "NetworkPolicy": lambda _, each: networking.network_policy(each),
+    "NetworkPolicy": lambda _, policy: networking.network_policy(policy),
     "Node": _node,
-    "PersistentVolume": lambda call, each: storage.volume(each, call.now_ms),
-    "PersistentVolumeClaim": lambda call, each: storage.claim(
-        each, call.server.list(Pod, namespace=each.namespace).items, call.now_ms
+    "PersistentVolume": lambda call, volume: storage.volume(volume, call.now_ms),
+    "PersistentVolumeClaim": lambda call, claim: storage.claim(
+        claim, call.server.list(Pod, namespace=claim.namespace).items, call.now_ms
     ),
-    "Pod": lambda call, each: pods.pod(each, _one(call, Node, each.spec.node_name), call.now_ms),
-    "PodDisruptionBudget": lambda _, each: others.disruption_budget(each),
-    "PriorityClass": lambda _, each: others.priority_class(each),
-    "ReplicaSet": lambda call, each: workloads.replica_set(each, owned(call, Pod, each)),
-    "ResourceQuota": lambda _, each: others.quota(each),
-    "Role": lambda _, each: access.role(each),
-    "RoleBinding": lambda _, each: access.binding(each),
-    "Secret": lambda _, each: others.secret(each),
-    "Service": lambda call, each: workloads.service(each, _slices(call, each.name, each.namespace)),
-    "ServiceAccount": lambda _, each: others.service_account(each),
-    "StatefulSet": lambda call, each: workloads.stateful_set(each, owned(call, Pod, each)),
-    "StorageClass": lambda _, each: storage.storage_class(each),
+    "Pod": lambda call, pod: pods.pod(pod, _one(call, Node, pod.spec.node_name), call.now_ms),
+    "PodDisruptionBudget": lambda _, budget: others.disruption_budget(budget),
+    "PriorityClass": lambda _, priority_class: others.priority_class(priority_class),
+    "ReplicaSet": lambda call, owner: workloads.replica_set(owner, owned(call, Pod, owner)),
+    "ResourceQuota": lambda _, quota: others.quota(quota),
+    "Role": lambda _, role: access.role(role),
+    "RoleBinding": lambda _, binding: access.binding(binding),
+    "Secret": lambda _, secret: others.secret(secret),
+    "Service": lambda call, service: workloads.service(
+        service, _slices(call, service.name, service.namespace)
+    ),
+    "ServiceAccount": lambda _, account: others.service_account(account),
+    "StatefulSet": lambda call, owner: workloads.stateful_set(owner, owned(call, Pod, owner)),
+    "StorageClass": lambda _, storage_class: storage.storage_class(storage_class),
 }
 """Kind → the function that describes it; all others are shown field by field."""

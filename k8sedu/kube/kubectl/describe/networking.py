@@ -78,18 +78,15 @@ def network_policy(each: NetworkPolicy) -> Lines:
     """Describe a network policy: the Pods that it selects, and the traffic that it allows."""
     spec = each.spec
     yield from head(each)
-    yield (
-        "Created"
-        f" on:\t{(each.metadata.creation_timestamp or '').replace('T', ' ').replace('Z', ' +0000 UTC')}"
-    )
+    created = (each.metadata.creation_timestamp or "").replace("T", " ").replace("Z", " +0000 UTC")
+    yield f"Created on:\t{created}"
     yield from labels("Labels", each.labels)
     yield from notes(each.metadata.annotations)
     selected_pods = _selected(spec.pod_selector)
+    if selected_pods == NONE:
+        selected_pods += " (Allowing the specific traffic to all pods in this namespace)"
     yield "Spec:"
-    yield (
-        "  PodSelector:    "
-        f" {selected_pods}{' (Allowing the specific traffic to all pods in this namespace)' * (selected_pods == NONE)}"
-    )
+    yield f"  PodSelector:     {selected_pods}"
     coming = [(rule.ports, rule.from_) for rule in spec.ingress]
     going = [(rule.ports, rule.to) for rule in spec.egress]
     for way, title, end, rules in (
@@ -103,7 +100,8 @@ def network_policy(each: NetworkPolicy) -> Lines:
         if not rules:
             yield f"    {NONE} (Selected pods are isolated for {way.lower()} connectivity)"
         for place, (ports, peers) in enumerate(rules):
-            yield from ("    ----------",) if place else ()
+            if place > 0:
+                yield "    ----------"
             yield from _rule(ports, peers, title, end)
     yield f"  Policy Types: {', '.join(spec.policy_types)}"
 
@@ -148,7 +146,8 @@ def endpoints(each: Endpoints) -> Lines:
     yield "Subsets:"
     for part in each.subsets:
         for title, name in (("Addresses", "addresses"), ("NotReadyAddresses", "notReadyAddresses")):
-            yield f"  {title}:\t{','.join(address['ip'] for address in part.get(name) or ()) or NONE}"
+            addresses = ",".join(address["ip"] for address in part.get(name) or ())
+            yield f"  {title}:\t{addresses or NONE}"
         if ports := part.get("ports"):
             yield "  Ports:"
             yield from rows(

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+from k8sedu.kube.api.objects.affinity import Taint
 from k8sedu.kube.api.objects.cluster import Lease, Node
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.pod_resources import ZERO, pod_limits, pod_requests, total
@@ -39,29 +40,10 @@ def node(found: Node, lease: Lease | None, pods: Sequence[Pod], now_ms: int) -> 
     yield from labels("Labels", found.labels)
     yield from notes(found.metadata.annotations)
     yield f"CreationTimestamp:\t{when(found.metadata.creation_timestamp)}"
-    taints = (
-        f"{taint.key}{f'={taint.value}' * bool(taint.value)}:{taint.effect}"
-        for taint in found.spec.taints
-    )
-    yield from several("Taints", taints)
+    yield from several("Taints", map(_format_taint, found.spec.taints))
     yield f"Unschedulable:\t{str(found.spec.unschedulable).lower()}"
     yield from _lease(lease)
-    yield "Conditions:"
-    titles = ("Type", "Status", "LastHeartbeatTime", "LastTransitionTime", "Reason", "Message")
-    yield from rows(
-        titles,
-        (
-            (
-                f"{condition.type} ",
-                f"{condition.status} ",
-                f"{when(condition.last_heartbeat_time)} ",
-                f"{when(condition.last_transition_time)} ",
-                f"{condition.reason} ",
-                f"{condition.message} ",
-            )
-            for condition in found.status.conditions
-        ),
-    )
+    yield from _describe_conditions(found)
     yield "Addresses:"
     yield from (f"  {address.type}:\t{address.address}" for address in found.status.addresses)
     for title, amounts in (
@@ -82,6 +64,22 @@ def node(found: Node, lease: Lease | None, pods: Sequence[Pod], now_ms: int) -> 
     yield from _pods(
         found, [pod for pod in pods if pod.status.phase not in {"Succeeded", "Failed"}], now_ms
     )
+
+
+def _format_taint(taint: Taint) -> str:
+    value = f"={taint.value}" if taint.value else ""
+    return f"{taint.key}{value}:{taint.effect}"
+
+
+def _describe_conditions(found: Node) -> Lines:
+    yield "Conditions:"
+    titles = ("Type", "Status", "LastHeartbeatTime", "LastTransitionTime", "Reason", "Message")
+    table = []
+    for condition in found.status.conditions:
+        times = (when(condition.last_heartbeat_time), when(condition.last_transition_time))
+        values = (condition.type, condition.status, *times, condition.reason, condition.message)
+        table.append([f"{value} " for value in values])
+    yield from rows(titles, table)
 
 
 def _lease(found: Lease | None) -> Lines:
@@ -145,4 +143,5 @@ def share(amounts: Mapping[str, Quantity], name: str, allocatable: Mapping[str, 
     """
     amount = amounts.get(name, ZERO)
     whole = allocatable.get(name, ZERO)
-    return f"{amount} ({amount.milli_value * 100 // whole.milli_value if whole else 0}%)"
+    percent = amount.milli_value * 100 // whole.milli_value if whole else 0
+    return f"{amount} ({percent}%)"

@@ -86,9 +86,10 @@ def secret(each: Secret) -> Lines:
     yield from ("", f"Type:\t{each.type}", "", "Data", "====")
     for name in sorted(each.data):
         value = base64.b64decode(each.data[name])
-        yield (
-            f"{name}:\t{value.decode() if name == 'token' and each.type == TOKEN else f'{len(value)} bytes'}"
-        )
+        if name == "token" and each.type == TOKEN:
+            yield f"{name}:\t{value.decode()}"
+        else:
+            yield f"{name}:\t{len(value)} bytes"
 
 
 def namespace(
@@ -262,4 +263,6 @@ def _fields(value: Any, indent: str) -> Lines:
 
 
 def _said(value: object) -> object:
-    return str(value).lower() if isinstance(value, bool) else "<nil>" if value is None else value
+    if isinstance(value, bool):
+        return str(value).lower()
+    return "<nil>" if value is None else value

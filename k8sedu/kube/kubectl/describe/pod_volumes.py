@@ -20,8 +20,9 @@ VolumeFields = Mapping[str, Any]
 def volumes(found: Sequence[Volume], *, indent: str = "") -> Lines:
     """Describe the volumes of a Pod."""
     yield f"{indent}Volumes:" if found else f"{indent}Volumes:\t{NONE}"
+    name_indent = "   " if indent else "  "
     for volume in found:
-        yield f"  {' ' * bool(indent)}{volume.name}:"
+        yield f"{name_indent}{volume.name}:"
         kind, source = next(
             ((name, source) for name, source in volume.document().items() if name != "name"),
             ("<unknown>", {}),
@@ -61,9 +62,8 @@ def _claim(said: VolumeFields) -> Lines:
 def _downward(said: VolumeFields) -> Lines:
     yield "Items:"
     for item in said.get("items", ()):
-        source = item.get("fieldRef", {}).get("fieldPath") or item.get("resourceFieldRef", {}).get(
-            "resource", ""
-        )
+        field_path = item.get("fieldRef", {}).get("fieldPath")
+        source = field_path or item.get("resourceFieldRef", {}).get("resource", "")
         yield f"  {source} -> {item.get('path', '')}"
 
 
@@ -81,11 +81,10 @@ def _projected(said: VolumeFields) -> Lines:
 
 
 def _as_it_stands(said: VolumeFields) -> Lines:
-    yield from (
-        f"{name[:1].upper()}{name[1:]}:\t{value}"
-        for name, value in said.items()
-        if not isinstance(value, dict | list)
-    )
+    for name, value in said.items():
+        if not isinstance(value, dict | list):
+            title = name[:1].upper() + name[1:]
+            yield f"{title}:\t{value}"
 
 
 KINDS: Mapping[str, tuple[str, Callable[[VolumeFields], Lines]]] = {

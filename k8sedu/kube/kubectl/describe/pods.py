@@ -54,14 +54,10 @@ def pod(found: Pod, node: Node | None, now_ms: int) -> Lines:
 
 
 def _place(found: Pod, node: Node | None) -> str:
-    address = (
-        next(
-            (address.address for address in node.status.addresses if address.type == "InternalIP"),
-            "",
-        )
-        if node
-        else found.status.host_ip
-    )
+    address = found.status.host_ip
+    if node:
+        internal = (entry.address for entry in node.status.addresses if entry.type == "InternalIP")
+        address = next(internal, "")
     return f"{found.spec.node_name}/{address}" if found.spec.node_name else NONE
 
 

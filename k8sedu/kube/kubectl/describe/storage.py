@@ -47,7 +47,7 @@ def claim(found: PersistentVolumeClaim, pods: Sequence[Pod], now_ms: int) -> Lin
             for title, name in (("APIGroup", "apiGroup"), *KIND_AND_NAME)
             if source.get(name)
         )
-    users = [pod.name for pod in pods if any(_names(pod, found.name))]
+    users = [pod.name for pod in pods if _names(pod, found.name)]
     yield f"Used By:\t{users[0] if users else NONE}"
     yield from (f"\t{name}" for name in users[1:])
     if found.status.conditions:
@@ -69,14 +69,16 @@ def claim(found: PersistentVolumeClaim, pods: Sequence[Pod], now_ms: int) -> Lin
         )
 
 
-def _names(pod: Pod, claim_name: str) -> Sequence[bool]:
+def _names(pod: Pod, claim_name: str) -> bool:
     sources = (volume.persistent_volume_claim for volume in pod.spec.volumes)
-    return [source is not None and source.claim_name == claim_name for source in sources]
+    return any(source is not None and source.claim_name == claim_name for source in sources)
 
 
 def _status(found: ApiObject, phase: str, now_ms: int) -> str:
     deleted = found.metadata.deletion_timestamp
-    return f"Status:\t{f'Terminating (lasts {age(now_ms - to_ms(deleted))})' if deleted else phase}"
+    if deleted:
+        return f"Status:\tTerminating (lasts {age(now_ms - to_ms(deleted))})"
+    return f"Status:\t{phase}"
 
 
 def volume(found: PersistentVolume, now_ms: int) -> Lines:
@@ -88,7 +90,8 @@ def volume(found: PersistentVolume, now_ms: int) -> Lines:
     yield f"Finalizers:\t[{' '.join(found.metadata.finalizers)}]"
     yield f"StorageClass:\t{spec.storage_class_name}"
     yield _status(found, found.status.phase, now_ms)
-    yield f"Claim:\t{f'{spec.claim_ref.namespace}/{spec.claim_ref.name}' if spec.claim_ref else ''}"
+    claim_key = f"{spec.claim_ref.namespace}/{spec.claim_ref.name}" if spec.claim_ref else ""
+    yield f"Claim:\t{claim_key}"
     yield f"Reclaim Policy:\t{spec.persistent_volume_reclaim_policy}"
     yield f"Access Modes:\t{cells.modes(spec.access_modes)}"
     if spec.volume_mode is not None:
@@ -101,11 +104,8 @@ def volume(found: PersistentVolume, now_ms: int) -> Lines:
 
 
 def _affinity(found: PersistentVolume) -> Lines:
-    terms = (
-        found.spec.node_affinity.required.node_selector_terms
-        if found.spec.node_affinity and found.spec.node_affinity.required
-        else ()
-    )
+    affinity = found.spec.node_affinity
+    terms = affinity.required.node_selector_terms if affinity and affinity.required else ()
     yield f"Node Affinity:\t{'' if terms else NONE}"
     if terms:
         yield "  Required Terms:\t"
@@ -157,15 +157,13 @@ def storage_class(found: StorageClass) -> Lines:
     """Describe a storage class."""
     annotations = found.metadata.annotations
     yield f"Name:\t{found.name}"
-    yield (
-        f"IsDefaultClass:\t{'Yes' if any(annotations.get(name) == 'true' for name in DEFAULT) else 'No'}"
-    )
+    is_default = any(annotations.get(name) == "true" for name in DEFAULT)
+    yield f"IsDefaultClass:\t{'Yes' if is_default else 'No'}"
     yield f"Annotations:\t{cells.labels(annotations)}"
     yield f"Provisioner:\t{found.provisioner}"
     yield f"Parameters:\t{cells.labels(found.parameters)}"
-    yield (
-        f"AllowVolumeExpansion:\t{UNSET if found.allow_volume_expansion is None else found.allow_volume_expansion}"
-    )
+    allows_expansion = found.allow_volume_expansion
+    yield f"AllowVolumeExpansion:\t{UNSET if allows_expansion is None else allows_expansion}"
     yield "MountOptions:" if found.mount_options else f"MountOptions:\t{NONE}"
     yield from (f"  {option}" for option in found.mount_options)
     yield f"ReclaimPolicy:\t{found.reclaim_policy}"

@@ -12,6 +12,7 @@ from typing import Any
 from k8sedu.kube.api.objects.affinity import Toleration
 from k8sedu.kube.api.objects.pod import (
     Container,
+    ContainerPort,
     ContainerState,
     ContainerStatus,
     EnvVar,
@@ -44,23 +45,20 @@ def containers(
     """Describe containers, each with its status if there is one."""
     yield f"{indent}{title}:"
     status_by_name = {container_status.name: container_status for container_status in statuses}
+    name_indent = "   " if indent else "  "
     for container in found:
         status = status_by_name.get(container.name)
-        yield f"  {' ' * bool(indent)}{container.name}:"
+        yield f"{name_indent}{container.name}:"
         yield from _basics(container, status)
         yield from _words("Command", container.command)
         yield from _words("Args", container.args)
-        yield from _state(status) if status is not None else ()
+        if status is not None:
+            yield from _state(status)
         for part in ("limits", "requests"):
             amounts: Mapping[str, Any] = getattr(container.resources, part)
-            yield from (
-                (
-                    f"    {part.capitalize()}:",
-                    *(f"      {name}:\t{amounts[name]}" for name in sorted(amounts)),
-                )
-                if amounts
-                else ()
-            )
+            if amounts:
+                yield f"    {part.capitalize()}:"
+                yield from (f"      {name}:\t{amounts[name]}" for name in sorted(amounts))
         yield from _probes(container)
         yield from _sources(container.env_from)
         yield from _environment(container.env)
@@ -73,17 +71,16 @@ def _basics(each: Container, status: ContainerStatus | None) -> Lines:
     yield f"    Image:\t{each.image}"
     if status is not None:
         yield f"    Image ID:\t{status.image_id}"
-    ports = [
-        f"{port.container_port}/{port.protocol or 'TCP'}{f' ({port.name})' * bool(port.name)}"
-        for port in each.ports
-    ]
-    hosts = [
-        f"{port.host_port}/{port.protocol or 'TCP'}{f' ({port.name})' * bool(port.name)}"
-        for port in each.ports
-    ]
-    several_ports = "s" * (len(ports) > 1)
-    yield f"    Port{several_ports}:\t{', '.join(ports) or NONE}"
-    yield f"    Host Port{several_ports}:\t{', '.join(hosts) or NONE}"
+    ports = [_format_port(port.container_port, port) for port in each.ports]
+    host_ports = [_format_port(port.host_port, port) for port in each.ports]
+    title = "Ports" if len(ports) > 1 else "Port"
+    yield f"    {title}:\t{', '.join(ports) or NONE}"
+    yield f"    Host {title}:\t{', '.join(host_ports) or NONE}"
+
+
+def _format_port(number: int | None, port: ContainerPort) -> str:
+    name = f" ({port.name})" if port.name else ""
+    return f"{number}/{port.protocol or 'TCP'}{name}"
 
 
 def _words(title: str, found: Sequence[str]) -> Lines:
@@ -221,6 +218,6 @@ def _toleration(found: Toleration) -> str:
     )
     if found.operator == "Exists" and not found.value:
         text += " op=Exists" if found.key or found.effect else "op=Exists"
-    return text + (
-        f" for {found.toleration_seconds}s" if found.toleration_seconds is not None else ""
-    )
+    if found.toleration_seconds is not None:
+        text += f" for {found.toleration_seconds}s"
+    return text

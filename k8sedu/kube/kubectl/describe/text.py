@@ -56,9 +56,9 @@ def _note(key: str, value: str) -> Lines:
         yield f"{key}: {value}"
         return
     yield f"{key}:"
-    yield from (
-        f"  {line[: LONGEST - 2]}{'...' * (len(line) > LONGEST - 2)}" for line in value.split("\n")
-    )
+    width = LONGEST - 2  # without the indentation
+    for line in value.split("\n"):
+        yield f"  {line[:width]}..." if len(line) > width else f"  {line}"
 
 
 def rows(titles: Sequence[str], found: Iterable[Sequence[object]], *, indent: str = "  ") -> Lines:

@@ -57,7 +57,7 @@ def deployment(found: Deployment, sets: Sequence[ReplicaSet]) -> Lines:
         (now.available_replicas, "available"),
         (now.unavailable_replicas, "unavailable"),
     )
-    yield f"Replicas:\t{' | '.join(f'{count} {state}' for count, state in counts)}"
+    yield "Replicas:\t" + " | ".join(f"{count} {state}" for count, state in counts)
     yield f"StrategyType:\t{spec.strategy.type}"
     yield f"MinReadySeconds:\t{spec.min_ready_seconds}"
     if (rolling := spec.strategy.rolling_update) is not None:
@@ -81,13 +81,11 @@ def _conditions(found: Sequence[Condition]) -> Lines:
 
 
 def _sizes(sets: Sequence[ReplicaSet]) -> str:
-    return (
-        ", ".join(
-            f"{replica_set.name} ({replica_set.status.replicas}/{size_of(replica_set)} replicas created)"
-            for replica_set in sets
-        )
-        or NONE
+    sizes = (
+        f"{replica_set.name} ({replica_set.status.replicas}/{size_of(replica_set)} replicas created)"
+        for replica_set in sets
     )
+    return ", ".join(sizes) or NONE
 
 
 def _phases(pods: Sequence[Pod]) -> str:
@@ -99,7 +97,7 @@ def _phases(pods: Sequence[Pod]) -> str:
         ("Succeeded", "Succeeded"),
         ("Failed", "Failed"),
     )
-    return f"Pods Status:\t{' / '.join(f'{phases[phase]} {word}' for phase, word in names)}"
+    return "Pods Status:\t" + " / ".join(f"{phases[phase]} {word}" for phase, word in names)
 
 
 def replica_set(found: ReplicaSet, pods: Sequence[Pod]) -> Lines:
@@ -197,21 +195,22 @@ def cron_job(found: CronJob) -> Lines:
     yield from head(found)
     yield from labels("Labels", found.labels)
     yield from notes(found.metadata.annotations)
-    given = (
-        ("Schedule", spec.schedule),
-        ("Concurrency Policy", spec.concurrency_policy),
-        ("Suspend", bool(spec.suspend)),
-        ("Successful Job History Limit", spec.successful_jobs_history_limit),
-        ("Failed Job History Limit", spec.failed_jobs_history_limit),
-        (
-            "Starting Deadline Seconds",
-            spec.starting_deadline_seconds and f"{spec.starting_deadline_seconds}s",
-        ),
-        ("Selector", selectors.of(inner.selector) if inner.selector is not None else None),
-        ("Parallelism", inner.parallelism if inner.gives("parallelism") else None),
-        ("Completions", inner.completions),
-    )
-    yield from (f"{title}:\t{UNSET if value is None else value}" for title, value in given)
+    deadline_s = spec.starting_deadline_seconds
+    schedule_fields: dict[str, object] = {
+        "Schedule": spec.schedule,
+        "Concurrency Policy": spec.concurrency_policy,
+        "Suspend": bool(spec.suspend),
+        "Successful Job History Limit": spec.successful_jobs_history_limit,
+        "Failed Job History Limit": spec.failed_jobs_history_limit,
+        "Starting Deadline Seconds": f"{deadline_s}s" if deadline_s else deadline_s,
+    }
+    job_fields: dict[str, object] = {
+        "Selector": selectors.of(inner.selector) if inner.selector is not None else None,
+        "Parallelism": inner.parallelism if inner.gives("parallelism") else None,
+        "Completions": inner.completions,
+    }
+    for title, value in (schedule_fields | job_fields).items():
+        yield f"{title}:\t{UNSET if value is None else value}"
     yield from template(inner.template)
     yield f"Last Schedule Time:\t{when(found.status.last_schedule_time)}"
     yield f"Active Jobs:\t{', '.join(reference.name for reference in found.status.active) or NONE}"
@@ -259,14 +258,19 @@ def _port_suffixes(name: str, found: EndpointSlice) -> list[str]:
 
 def behind(name: str, slices: Sequence[EndpointSlice]) -> str:
     """Return the addresses behind a port of a Service."""
-    return cells.listed(
-        (
-            f"{address}{suffix}"
-            for endpoint_slice in slices
-            for suffix in _port_suffixes(name, endpoint_slice)
-            for endpoint in endpoint_slice.endpoints
-            if endpoint.conditions.ready is not False
-            for address in endpoint.addresses
-        ),
-        "" if slices else NONE,
+    addresses = (
+        f"{address}{suffix}"
+        for endpoint_slice in slices
+        for suffix in _port_suffixes(name, endpoint_slice)
+        for address in _list_ready_addresses(endpoint_slice)
     )
+    return cells.listed(addresses, "" if slices else NONE)
+
+
+def _list_ready_addresses(endpoint_slice: EndpointSlice) -> list[str]:
+    return [
+        address
+        for endpoint in endpoint_slice.endpoints
+        if endpoint.conditions.ready is not False
+        for address in endpoint.addresses
+    ]

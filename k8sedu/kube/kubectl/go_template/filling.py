@@ -31,7 +31,9 @@ class LeaveError(K8sEduError, ValueError):
     def __init__(self, text: str, *, goes_on: bool) -> None:
         super().__init__(text)
         self.text = text
+        """The output of the iteration so far."""
         self.goes_on = goes_on
+        """True for `continue`, and False for `break`."""
 
 
 def fill(template: str, value: Any) -> str:
@@ -101,7 +103,9 @@ class Filler:
         inner = variables.new_child() if block.kind != "show" else variables
         value = self.value(block.pipeline, dot, inner)
         if block.kind == "show":
-            return "" if block.pipeline.variables else NOTHING if value is None else go_text(value)
+            if block.pipeline.variables:  # an assignment prints nothing
+                return ""
+            return NOTHING if value is None else go_text(value)
         if block.kind == "range" and value:
             return self._each(block, value, inner)
         if not value:
@@ -120,7 +124,8 @@ class Filler:
         text = ""
         names = block.pipeline.variables
         for key, item in items:
-            own = variables.new_child(dict(zip(names, (key, item)[-len(names) :], strict=False)))
+            bound = (item,) if len(names) == 1 else (key, item)
+            own = variables.new_child(dict(zip(names, bound, strict=False)))
             try:
                 text += self.text(block.inside, item, own)
             except LeaveError as leave:
@@ -131,6 +136,7 @@ class Filler:
 
     def value(self, pipeline: Pipeline, dot: Any, variables: Variables) -> Any:
         """Return the value of a pipeline, and store it in the pipeline's variables."""
+        # The value of each command becomes the last argument of the next one.
         last: tuple[Any, ...] = ()
         for command in pipeline.commands:
             last = (self._command(command, last, dot, variables),)
@@ -156,7 +162,8 @@ class Filler:
         values: list[Any] = []
         for operand in rest:
             values.append(self._operand(operand, dot, variables))
-            if first.value in {"and", "or"} and bool(values[-1]) == (first.value == "or"):
+            deciding_value = first.value == "or"  # `or` stops at true, `and` at false
+            if first.value in {"and", "or"} and bool(values[-1]) == deciding_value:
                 return values[-1]  # the others are not evaluated
         try:
             return FUNCTIONS[first.value](*values, *last)
@@ -177,7 +184,7 @@ class Filler:
             line = self.template.count("\n", 0, operand.place) + 1
             raise UndefinedError(f'template: output:{line}: undefined variable "{operand.value}"')
         value = variables[operand.value] if operand.kind == "variable" else dot
-        if operand.kind == "sign":
+        if operand.kind == "sign":  # a pipeline in parentheses
             value = self.value(operand.value, dot, variables)
         for name in operand.fields:
             if value is not None and not isinstance(value, Mapping):
@@ -186,10 +193,11 @@ class Filler:
         return value
 
     def _problem(self, operand: Operand, why: str) -> TemplateError:
-        before = self.template[: operand.place]
-        where = f"{before.count(chr(10)) + 1}:{len(before) - before.rfind(chr(10)) - 1}"
+        lines = self.template[: operand.place].split("\n")
+        line = len(lines)
+        column = len(lines[-1])
         return TemplateError(
-            f'template: output:{where}: executing "output" at <{operand.said}>: {why}'
+            f'template: output:{line}:{column}: executing "output" at <{operand.said}>: {why}'
         )
 
 

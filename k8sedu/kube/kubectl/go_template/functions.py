@@ -50,34 +50,44 @@ def printf(form: str, *values: Any) -> str:
             return "%"
         if not rest:
             return f"%!{verb}(MISSING)"
-        value = rest.pop(0)
-        fits = {"d": int, "x": int, "f": float, "e": float, "t": bool, "s": str, "q": str}.get(verb)
-        if fits is not None and (
-            not isinstance(value, fits) or (fits is int and isinstance(value, bool))
-        ):
-            return f"%!{verb}({NAMES.get(type(value), '<nil>')}{f'={go_text(value)}' * (value is not None)})"
-        text = json.dumps(value, ensure_ascii=False) if verb == "q" else go_text(value)
-        if verb in {"d", "x", "f", "e"}:
-            text = f"{value:{found['exact'] or ('.6' if verb in {'f', 'e'} else '')}{verb}}"
-        width = int(found["width"] or 0)
-        return (
-            text.ljust(width)
-            if "-" in found["flags"]
-            else text.rjust(width, "0" if "0" in found["flags"] else " ")
-        )
+        return _format_argument(rest.pop(0), found)
 
     text = VERB.sub(shown, form)
     extra = ", ".join(f"{NAMES.get(type(value), '<nil>')}={go_text(value)}" for value in rest)
     return f"{text}%!(EXTRA {extra})" if rest else text
 
 
+def _format_argument(value: Any, specifier: re.Match[str]) -> str:
+    """Format one value for a specifier such as `%-6s`, or report a wrong type as Go does."""
+    verb = specifier["verb"]
+    if not _fits_verb(value, verb):
+        detail = "" if value is None else f"={go_text(value)}"
+        return f"%!{verb}({NAMES.get(type(value), '<nil>')}{detail})"
+    text = json.dumps(value, ensure_ascii=False) if verb == "q" else go_text(value)
+    if verb in {"d", "x", "f", "e"}:
+        default_precision = ".6" if verb in {"f", "e"} else ""
+        precision = specifier["exact"] or default_precision
+        text = format(value, precision + verb)
+    width = int(specifier["width"] or 0)
+    if "-" in specifier["flags"]:
+        return text.ljust(width)
+    return text.rjust(width, "0" if "0" in specifier["flags"] else " ")
+
+
+def _fits_verb(value: Any, verb: str) -> bool:
+    expected = {"d": int, "x": int, "f": float, "e": float, "t": bool, "s": str, "q": str}.get(verb)
+    if expected is int and isinstance(value, bool):
+        return False
+    return expected is None or isinstance(value, expected)
+
+
 def _print(*values: Any) -> str:
     """Join values, with a space between two that are not strings."""
     text = ""
     for place, value in enumerate(values):
-        text += " " * (
-            place > 0 and not isinstance(value, str) and not isinstance(values[place - 1], str)
-        ) + go_text(value)
+        if place > 0 and not isinstance(value, str) and not isinstance(values[place - 1], str):
+            text += " "
+        text += go_text(value)
     return text
 
 

@@ -51,7 +51,9 @@ class Operand(NamedTuple):
     kind: str
     value: Any
     place: int
+    """The offset in the template that an error message reports."""
     said: str
+    """The operand as it is written in the template."""
     fields: tuple[str, ...] = ()
 
 
@@ -88,14 +90,16 @@ class Reader:
         self.template = template
         self.parts = _parts(template)
         self.words: list[Token] = []
+        """The remaining tokens of the current action."""
         self.end = ""
+        """The keyword that has ended the latest block: `end` or `else`."""
         self.ranges = 0
+        """The number of enclosing `range` blocks."""
 
     def problem(self, why: str, place: int) -> TemplateError:
         """Return an error with its line number."""
-        return TemplateError(
-            f"template: output:{self.template.count(chr(10), 0, place) + 1}: {why}"
-        )
+        line = self.template.count("\n", 0, place) + 1
+        return TemplateError(f"template: output:{line}: {why}")
 
     def blocks(self, *, within: str = "", is_last: bool = False) -> tuple[Block, ...]:
         """Read the blocks up to the end of the enclosing block or of the template. A block cannot
@@ -106,7 +110,7 @@ class Reader:
         """
         block_list: list[Block] = []
         for text, start in self.parts:
-            if start < 0:
+            if start < 0:  # literal text
                 if "{{" in text:
                     raise self.problem("unclosed action", len(self.template))
                 block_list += [Block("text", text)] if text else []
@@ -142,9 +146,10 @@ class Reader:
             return Block(first, name, pipeline)
         if first in {"if", "range", "with"} and not pipeline.commands:
             raise self.problem(f"missing value for {first}", start)
-        self.ranges += first == "range"
+        added_ranges = 1 if first == "range" else 0
+        self.ranges += added_ranges
         inside = self.blocks(within=first)
-        self.ranges -= first == "range"
+        self.ranges -= added_ranges
         otherwise: tuple[Block, ...] = ()
         if self.end == "else":
             del self.words[0]
@@ -169,20 +174,20 @@ class Reader:
                 raise self.problem(_strange(text, place), start + place)
         return tokens
 
+    def _parse_assignment(self) -> tuple[tuple[str, ...], bool]:
+        """Consume a leading `$x :=` or `$i, $x =`. Return the variables, and whether it is `:=`."""
+        match [word.text for word in self.words[:4]]:
+            case [name, ":=" | "=" as operator, *_]:
+                del self.words[:2]
+                return (name,), operator == ":="
+            case [key, _, item, ":=" | "=" as operator]:
+                del self.words[:4]
+                return (key, item), operator == ":="
+        return (), False
+
     def _pipeline(self, start: int) -> Pipeline:
         """Read a pipeline up to the end of the action or the closing parenthesis."""
-        signs = [word.text for word in self.words[:4]]
-        count = next(
-            (
-                length
-                for length, sign in ((1, 1), (2, 3))
-                if signs[sign : sign + 1] in ([":="], ["="])
-            ),
-            0,
-        )
-        variables = tuple(word.text for word in self.words[: 2 * count : 2]) if count else ()
-        declares = bool(count) and signs[2 * count - 1] == ":="
-        del self.words[: 2 * count]
+        variables, declares = self._parse_assignment()
         commands: list[tuple[Operand, ...]] = [()]
         while self.words and self.words[0].text != ")":
             if self.words[0].text == "|":
@@ -207,17 +212,16 @@ class Reader:
         elif word.kind in {"text", "number"}:
             value = _constant(word.text)
         elif word.text in WORDS:
-            word, value = word._replace(kind="text"), WORDS[word.text]
+            value = WORDS[word.text]
+            word = word._replace(kind="text")
         elif word.kind == "word" and word.text not in FUNCTIONS:
             raise self.problem(f'function "{word.text}" not defined', word.place)
         fields = [word] if word.kind == "field" else []
         while self.words and self.words[0].kind == "field" and not self.words[0].is_apart:
             fields.append(self.words.pop(0))
         place = fields[1].place if word.kind == "field" and len(fields) > 1 else word.place
-        source = self.template[
-            word.place : (fields[-1] if fields else word).place
-            + len((fields[-1] if fields else word).text)
-        ]
+        last_token = fields[-1] if fields else word
+        source = self.template[word.place : last_token.place + len(last_token.text)]
         return Operand(
             word.kind, value, place, said=source, fields=tuple(field.text[1:] for field in fields)
         )
@@ -249,8 +253,8 @@ def _constant(text: str) -> Any:
 
 
 def _parts(template: str) -> Iterator[tuple[str, int]]:
-    """Split a template into literal text, and actions with their positions; a dash in the braces
-    removes the adjacent spaces.
+    """Split a template into literal text, with the position -1, and actions with their positions.
+    A dash in the braces removes the adjacent spaces.
     """
     place = 0
     trims = False
