@@ -40,7 +40,7 @@ class Line(NamedTuple):
 
 def pods(call: Call) -> Iterator[OutputItem]:
     """Print the resource usage of Pods, or, with `--containers`, the usage of each container."""
-    server = _metrics(call, "pods", call.namespace)
+    server = _authorize_metrics(call, "pods", call.namespace)
     name = next(iter(call.words), "")
     if name and (call.text("selector") or call.text("field-selector")):
         raise CommandError("only one of NAME or selector can be provided")
@@ -48,18 +48,18 @@ def pods(call: Call) -> Iterator[OutputItem]:
     if name and not pods:
         raise NotFoundError(f'podmetrics.metrics.k8s.io "{call.namespace}/{name}" not found')
     if not pods:
-        yield from _nothing(call)
+        yield from _explain_missing_metrics(call)
         return
-    places = ("NAMESPACE",) if not call.namespace else ()
+    namespace_column = ("NAMESPACE",) if not call.namespace else ()
     columns = (
-        *places,
+        *namespace_column,
         *(("POD",) if call.has("containers") else ()),
         "NAME",
         "CPU(cores)",
         "MEMORY(bytes)",
     )
-    lines = [line for pod in pods for line in _lines(pod, server.pod(pod.key), call)]
-    rows: list[Sequence[str]] = [line.cells for line in _sorted(lines, call)]
+    lines = [line for pod in pods for line in _build_pod_lines(pod, server.pod(pod.key), call)]
+    rows: list[Sequence[str]] = [line.cells for line in _sort_lines(lines, call)]
     if call.has("sum"):
         total = Line(
             ("",) * (len(columns) - 2),
@@ -70,23 +70,23 @@ def pods(call: Call) -> Iterator[OutputItem]:
     yield from table(rows if call.has("no-headers") else [columns, *rows])
 
 
-def _lines(pod: Pod, used: dict[str, Usage], call: Call) -> list[Line]:
-    place = () if call.namespace else (pod.namespace,)
+def _build_pod_lines(pod: Pod, usages: dict[str, Usage], call: Call) -> list[Line]:
+    namespace_cell = () if call.namespace else (pod.namespace,)
     if call.has("containers"):
         return [
-            Line((*place, pod.name, name), usage.cpu_milli, usage.memory_bytes)
-            for name, usage in sorted(used.items())
+            Line((*namespace_cell, pod.name, name), usage.cpu_milli, usage.memory_bytes)
+            for name, usage in sorted(usages.items())
         ]
     return [
         Line(
-            (*place, pod.name),
-            sum(usage.cpu_milli for usage in used.values()),
-            sum(usage.memory_bytes for usage in used.values()),
+            (*namespace_cell, pod.name),
+            sum(usage.cpu_milli for usage in usages.values()),
+            sum(usage.memory_bytes for usage in usages.values()),
         )
     ]
 
 
-def _nothing(call: Call) -> Iterator[OutputItem]:
+def _explain_missing_metrics(call: Call) -> Iterator[OutputItem]:
     """Return the reason why there are no metrics: there are no Pods, or they have just started."""
     if selected(call, Pod):
         raise CommandError("metrics not available yet")
@@ -99,64 +99,70 @@ def _nothing(call: Call) -> Iterator[OutputItem]:
 
 def nodes(call: Call) -> Iterator[OutputItem]:
     """Print the resource usage of nodes."""
-    server = _metrics(call, "nodes", "")
-    wanted = selectors.parse(call.text("selector"))
-    there = [
+    server = _authorize_metrics(call, "nodes", "")
+    selector = selectors.parse(call.text("selector"))
+    matching = [
         node
         for node in call.server.list(Node).items
-        if (not call.words or node.name in call.words) and wanted.matches(node.labels)
+        if (not call.words or node.name in call.words) and selector.matches(node.labels)
     ]
-    missing = next((name for name in call.words if name not in {node.name for node in there}), None)
+    missing = next(
+        (name for name in call.words if name not in {node.name for node in matching}), None
+    )
     if missing is not None:
         raise NotFoundError(f'nodemetrics.metrics.k8s.io "{missing}" not found')
-    known = {
-        node.name: (node, used) for node in there if (used := server.node(node.name)) is not None
+    measured = {
+        node.name: (node, usage)
+        for node in matching
+        if (usage := server.node(node.name)) is not None
     }
-    if not known:
+    if not measured:
         raise CommandError("metrics not available yet")
-    lines = [Line((name,), used.cpu_milli, used.memory_bytes) for name, (_, used) in known.items()]
-    sorted_names = [line.names[0] for line in _sorted(lines, call)]
-    rows = [_node_cells(*known[name]) for name in sorted_names]
-    rows += [(node.name, *["<unknown>"] * 4) for node in there if node.name not in known]
+    lines = [
+        Line((name,), usage.cpu_milli, usage.memory_bytes) for name, (_, usage) in measured.items()
+    ]
+    sorted_names = [line.names[0] for line in _sort_lines(lines, call)]
+    rows = [_node_cells(*measured[name]) for name in sorted_names]
+    rows += [(node.name, *["<unknown>"] * 4) for node in matching if node.name not in measured]
     header = ("NAME", "CPU(cores)", "CPU(%)", "MEMORY(bytes)", "MEMORY(%)")
     yield from table(rows if call.has("no-headers") else [header, *rows])
 
 
-def _node_cells(node: Node, used: Usage) -> tuple[str, ...]:
+def _node_cells(node: Node, usage: Usage) -> tuple[str, ...]:
     cpu, memory = (node.status.allocatable[name] for name in ("cpu", "memory"))
-    cpu_percent = used.cpu_milli * 100 // cpu.milli_value
-    memory_percent = used.memory_bytes * 100 // memory.value
+    cpu_percent = usage.cpu_milli * 100 // cpu.milli_value
+    memory_percent = usage.memory_bytes * 100 // memory.value
     return (
         node.name,
-        f"{used.cpu_milli}m",
+        f"{usage.cpu_milli}m",
         f"{cpu_percent}%",
-        f"{used.memory_bytes // MEBIBYTE}Mi",
+        f"{usage.memory_bytes // MEBIBYTE}Mi",
         f"{memory_percent}%",
     )
 
 
-def _sorted(lines: list[Line], call: Call) -> list[Line]:
+def _sort_lines(lines: list[Line], call: Call) -> list[Line]:
     """Sort by name, or by the highest usage."""
-    by = call.text("sort-by")
-    if by not in {"", "cpu", "memory"}:
+    column = call.text("sort-by")
+    if column not in {"", "cpu", "memory"}:
         raise CommandError("--sort-by accepts only cpu or memory")
-    if by == "cpu":
+    if column == "cpu":
         return sorted(lines, key=lambda line: (-line.cpu_milli, line.names))
-    if by == "memory":
+    if column == "memory":
         return sorted(lines, key=lambda line: (-line.memory_bytes, line.names))
     return sorted(lines, key=lambda line: line.names)
 
 
-def _metrics(call: Call, resource: str, namespace: str) -> MetricsServer:
+def _authorize_metrics(call: Call, resource: str, namespace: str) -> MetricsServer:
     if call.nodes is None or call.nodes.metrics is None:
         raise CommandError("Metrics API not available")
     name = next(iter(call.words), "")
-    wanted = Attributes(
+    attributes = Attributes(
         verb="get" if name else "list",
         group="metrics.k8s.io",
         resource=resource,
         namespace=namespace,
         name=name,
     )
-    call.server.handler.access.check(call.server.user, wanted)
+    call.server.handler.access.check(call.server.user, attributes)
     return call.nodes.metrics

@@ -105,9 +105,9 @@ def contexts(call: Call) -> Iterator[OutputItem]:
     if call.text("output") == "name":
         yield CONTEXT
         return
-    place = "" if call.default_namespace == "default" else call.default_namespace
+    namespace = "" if call.default_namespace == "default" else call.default_namespace
     titles = ("CURRENT", "NAME", "CLUSTER", "AUTHINFO", "NAMESPACE")
-    row = ("*", CONTEXT, CONTEXT, "kubernetes-admin", place)
+    row = ("*", CONTEXT, CONTEXT, "kubernetes-admin", namespace)
     yield from table([row] if call.has("no-headers") else [titles, row])
 
 
@@ -257,20 +257,24 @@ def help_about(words: list[str]) -> list[str] | None:
     >>> help_about(["uncordon", "--help"])[0]
     'Mark a node as schedulable again.'
     """
-    asks = {"help", "--help", "-h"}
-    if not asks.intersection(words[: words.index("--")] if "--" in words else words):
+    help_words = {"help", "--help", "-h"}
+    if not help_words.intersection(words[: words.index("--")] if "--" in words else words):
         return None
-    command = [word for word in words if word not in asks]
+    command = [word for word in words if word not in help_words]
     if not command:
         return ["kubectl has these commands:", *(f"  {name}" for name in sorted(VERBS))]
     name = verb_of(command)[0]
-    more = [verb for verb in VERBS if verb.startswith(f"{name} ")]
+    subcommands = [verb for verb in VERBS if verb.startswith(f"{name} ")]
     flags = {flag.name: flag for flag in known_flags(EVERYWHERE + VERBS[name].flags).values()}
     flag_lines = [_format_flag_help(flag) for flag in flags.values()]
-    also = ["kubectl also has these commands:", *(f"  {verb}" for verb in more)] if more else []
+    subcommand_lines = (
+        ["kubectl also has these commands:", *(f"  {verb}" for verb in subcommands)]
+        if subcommands
+        else []
+    )
     first_paragraph = (VERBS[name].run.__doc__ or "").partition("\n\n")[0]
     summary = " ".join(first_paragraph.split())
-    return [summary, f"Flags of kubectl {name}:", *flag_lines, *also]
+    return [summary, f"Flags of kubectl {name}:", *flag_lines, *subcommand_lines]
 
 
 def _format_flag_help(flag: Flag) -> str:
@@ -279,7 +283,7 @@ def _format_flag_help(flag: Flag) -> str:
     return f"  {short}--{flag.name}{placeholder}"
 
 
-def _command_first(words: list[str]) -> list[str]:
+def _move_command_first(words: list[str]) -> list[str]:
     """Move the flags that precede a command or subcommand behind its arguments. They stay before
     `--`, because the words after it belong to the container.
     """
@@ -306,29 +310,29 @@ def verb_of(words: list[str]) -> tuple[str, list[str]]:
     Raises:
         CommandError: there is no such command.
     """
-    words = _command_first(words)
+    words = _move_command_first(words)
     if not words:
         raise CommandError(f"no command, expected one of {', '.join(FIRST)}")
     first = words[0]
-    rest = _command_first(words[1:])
-    second = SHORT.get(rest[0], rest[0]) if rest else ""
+    arguments = _move_command_first(words[1:])
+    second = SHORT.get(arguments[0], arguments[0]) if arguments else ""
     if f"{first} {second}" in VERBS:
-        return f"{first} {second}", rest[1:]
+        return f"{first} {second}", arguments[1:]
     if f"{first} {second}" in ELSEWHERE:
         first = f"{first} {second}"
     if first in VERBS and (first != "create" or not second or words[1].startswith("-")):
         return first, words[1:]
-    seconds = [name.partition(" ")[2] for name in VERBS if name.startswith(f"{first} ")]
-    if not seconds:
+    subcommands = [name.partition(" ")[2] for name in VERBS if name.startswith(f"{first} ")]
+    if not subcommands:
         if first in ELSEWHERE:
-            others = "patch, set, apply" if first == "edit" else ", ".join(FIRST)
+            alternatives = "patch, set, apply" if first == "edit" else ", ".join(FIRST)
             raise CommandError(
-                f"kubectl {first} is not part of this model, expected one of {others}"
+                f"kubectl {first} is not part of this model, expected one of {alternatives}"
             )
-        meant = nearest(first, FIRST)
+        suggestion = nearest(first, FIRST)
         raise CommandError(
             f'unknown command "{first}" for "kubectl"'
-            + (f"\n\nDid you mean this?\n\t{meant}" if meant else "")
+            + (f"\n\nDid you mean this?\n\t{suggestion}" if suggestion else "")
         )
     if first == "create" and second:
         raise CommandError(
@@ -340,5 +344,5 @@ def verb_of(words: list[str]) -> tuple[str, list[str]]:
             f"unknown command \"{second}\"\nSee 'kubectl {first} -h' for help and examples"
         )
     raise CommandError(
-        f'unknown command "{first}", expected {first} with one of {", ".join(seconds)}'
+        f'unknown command "{first}", expected {first} with one of {", ".join(subcommands)}'
     )

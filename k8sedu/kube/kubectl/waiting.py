@@ -59,11 +59,11 @@ def read(text: str) -> WaitCondition:
         name, _, value = text.partition("=")[2].partition("=")
         return WaitCondition("condition", name, value or "true")
     if text.startswith("jsonpath="):
-        return _path(text.removeprefix("jsonpath="))
+        return _parse_jsonpath_condition(text.removeprefix("jsonpath="))
     raise CommandError(f'unrecognized condition: "{text}"')
 
 
-def _path(text: str) -> WaitCondition:
+def _parse_jsonpath_condition(text: str) -> WaitCondition:
     """Read a path and its expected value."""
     if not text:
         raise CommandError("jsonpath expression cannot be empty")
@@ -81,7 +81,7 @@ def wait(call: Call) -> Iterator[OutputItem]:
     condition = read(call.text("for"))
     if condition.kind == "create":
         # `WaitForDeletion` only names the objects here, which have no UID yet.
-        named = [
+        references = [
             WaitForDeletion(
                 target.cls.RESOURCE,
                 call.namespace if target.cls.NAMESPACED else "",
@@ -90,7 +90,7 @@ def wait(call: Call) -> Iterator[OutputItem]:
             )
             for target in targets(call.words, served(call))
         ]
-        yield from _wait(call, condition, named)
+        yield from _check_objects(call, condition, references)
         return
     items = list(find_objects(call, call.words))
     if not items:
@@ -101,55 +101,65 @@ def wait(call: Call) -> Iterator[OutputItem]:
         if isinstance(item, Exception)
         and not (condition.kind == "delete" and isinstance(item, NotFoundError))
     )
-    yield from _wait(
+    yield from _check_objects(
         call, condition, [WaitForDeletion.of(item) for item in items if isinstance(item, ApiObject)]
     )
 
 
 def go_on_waiting(call: Call, pending: PendingCommand) -> Iterator[OutputItem]:
     """Check the condition again."""
-    return _wait(call, read(call.text("for")), pending.waits_for)
+    return _check_objects(call, read(call.text("for")), pending.waits_for)
 
 
-def _wait(call: Call, condition: WaitCondition, named: Any) -> Iterator[OutputItem]:
-    left = []
-    for item in named:
-        if (name := _met(call, condition, item)) is None:
-            left.append(item)
+def _check_objects(call: Call, condition: WaitCondition, references: Any) -> Iterator[OutputItem]:
+    pending = []
+    for item in references:
+        if (name := _name_if_met(call, condition, item)) is None:
+            pending.append(item)
         else:
             yield f"{name} condition met"
     names = (
-        () if condition.kind == "create" else tuple(f"{item.resource}/{item.name}" for item in left)
+        ()
+        if condition.kind == "create"
+        else tuple(f"{item.resource}/{item.name}" for item in pending)
     )
-    if left and "timeout" in call.flags and not span_ms(call.text("timeout")):
+    if pending and "timeout" in call.flags and not span_ms(call.text("timeout")):
         # With a timeout of 0, kubectl checks once and does not wait.
-        why = [f"condition not met for {name}" for name in names]
-        why = why or ["timed out waiting for the condition"]
-        yield Note(f"error: {why[0]}" if len(why) == 1 else "\n".join(why), is_failure=True)
-    elif left:
-        yield PendingCommand(tuple(left), names)
+        messages = [f"condition not met for {name}" for name in names]
+        messages = messages or ["timed out waiting for the condition"]
+        yield Note(
+            f"error: {messages[0]}" if len(messages) == 1 else "\n".join(messages), is_failure=True
+        )
+    elif pending:
+        yield PendingCommand(tuple(pending), names)
 
 
-def _met(call: Call, condition: WaitCondition, each: WaitForDeletion) -> str | None:
+def _name_if_met(call: Call, condition: WaitCondition, reference: WaitForDeletion) -> str | None:
     """Return the object's name if it meets the condition."""
-    cls = call.server.kinds.resource(each.resource)
+    cls = call.server.kinds.resource(reference.resource)
     if condition.kind == "delete":
-        return None if still_exists(call, each) else f"{singular(cls)}/{each.name}"
+        return None if still_exists(call, reference) else f"{singular(cls)}/{reference.name}"
     try:
-        now: Any = call.server.get(cls, each.name, namespace=each.namespace)
+        api_object: Any = call.server.get(cls, reference.name, namespace=reference.namespace)
     except NotFoundError:
         return None
-    return name_of(now) if condition.kind == "create" or _holds(condition, now) else None
+    return (
+        name_of(api_object)
+        if condition.kind == "create" or _is_met(condition, api_object)
+        else None
+    )
 
 
-def _holds(condition: WaitCondition, now: Any) -> bool:
+def _is_met(condition: WaitCondition, api_object: Any) -> bool:
     if condition.kind == "jsonpath":
-        values = find(condition.name, now.document())
+        values = find(condition.name, api_object.document())
         if condition.value and values and isinstance(values[0], dict | list):
             raise CommandError(NESTED)
         return bool(values) and (not condition.value or shown(values[0]) == condition.value)
-    conditions = (now.document().get("status") or {}).get("conditions") or ()
+    conditions = (api_object.document().get("status") or {}).get("conditions") or ()
     name = condition.name.lower()
     value = condition.value.lower()
-    met: Any = next((each for each in conditions if each.get("type", "").lower() == name), {})
-    return bool(met.get("status", "").lower() == value)
+    matching: Any = next(
+        (entry for entry in conditions if entry.get("type", "").lower() == name), {}
+    )
+    return bool(matching.get("status", "").lower() == value)

@@ -52,63 +52,63 @@ def next_actions(pod: Pod, seen: Observed, verdict: Verdict) -> Actions:
     (0, ['setup'])
     """
     if seen.needs_sandbox:
-        return _from_the_start(pod, seen)
-    actions = _go_on(pod, seen, verdict)
+        return _plan_new_sandbox(pod, seen)
+    actions = _plan_in_sandbox(pod, seen, verdict)
     if actions.ends_pod or not pod.spec.ephemeral_containers:
         return actions
     return actions._replace(start=(*to_start(pod, seen), *actions.start))
 
 
-def _go_on(pod: Pod, seen: Observed, verdict: Verdict) -> Actions:
+def _plan_in_sandbox(pod: Pod, observed: Observed, verdict: Verdict) -> Actions:
     """Return the next steps for a Pod that has a working sandbox."""
-    begun = _init_actions(pod, seen, verdict)
-    if begun.ends_pod or not begun.is_done:
-        return Actions(ends_pod=begun.ends_pod, kill=begun.kill, start=begun.start)
-    kept = 0
-    kill = list(begun.kill)
+    init_plan = _plan_init_containers(pod, observed, verdict)
+    if init_plan.ends_pod or not init_plan.is_done:
+        return Actions(ends_pod=init_plan.ends_pod, kill=init_plan.kill, start=init_plan.start)
+    healthy_count = 0
+    kill = list(init_plan.kill)
     start = []
     for container in pod.spec.containers:
-        record = seen.find(container.name)
+        record = observed.find(container.name)
         if record is None or record.state != "running":
-            if should_start(container, pod, seen):
+            if should_start(container, pod, observed):
                 start.append(container)
             continue
-        fault = _fault(container, record, verdict)
+        fault = _find_kill_reason(container, record, verdict)
         if fault is None:
-            kept += 1
+            healthy_count += 1
             continue
         # A change of the spec, unlike a failed probe, restarts a container under any policy.
-        again = is_restartable(container, pod) or fault.why == ""
+        will_restart = is_restartable(container, pod) or fault.why == ""
         message = f"Container {container.name} {fault.text}"
-        if again:
+        if will_restart:
             start.append(container)
             if fault.text != RESIZED:
                 message += ", will be restarted"
         kill.append(Order(record, container, grace_of(pod, container, fault.why), message))
-    if not kept and not start:
+    if not healthy_count and not start:
         return Actions(ends_pod=True)
-    return Actions(kill=tuple(kill), start=(*begun.start, *start))
+    return Actions(kill=tuple(kill), start=(*init_plan.start, *start))
 
 
-def _from_the_start(pod: Pod, seen: Observed) -> Actions:
+def _plan_new_sandbox(pod: Pod, observed: Observed) -> Actions:
     """Return the next steps for a Pod without a working sandbox. If the Pod has run and its restart
     policy does not allow another run, it does not get a new sandbox.
     """
-    attempt = seen.sandboxes[0].attempt + 1 if seen.sandboxes else 0
-    if pod.spec.restart_policy == "Never" and attempt and seen.containers:
+    attempt = observed.sandboxes[0].attempt + 1 if observed.sandboxes else 0
+    if pod.spec.restart_policy == "Never" and attempt and observed.containers:
         return Actions(ends_pod=True)
     start = tuple(
         container
         for container in pod.spec.containers
-        if not _has_done_its_work(container, pod, seen)
+        if not _has_completed(container, pod, observed)
     )
-    if not start and any(seen.find(container.name) for container in pod.spec.containers):
+    if not start and any(observed.find(container.name) for container in pod.spec.containers):
         return Actions(ends_pod=True)
     return Actions(ends_pod=True, sandbox=attempt, start=pod.spec.init_containers[:1] or start)
 
 
-def _has_done_its_work(container: Container, pod: Pod, seen: Observed) -> bool:
-    record = seen.find(container.name)
+def _has_completed(container: Container, pod: Pod, observed: Observed) -> bool:
+    record = observed.find(container.name)
     policy = container.restart_policy or pod.spec.restart_policy
     return (
         policy == "OnFailure"
@@ -126,7 +126,9 @@ class Fault(NamedTuple):
     """The kind of probe that has failed, or an empty string if the spec has changed."""
 
 
-def _fault(container: Container, record: ContainerRecord, verdict: Verdict) -> Fault | None:
+def _find_kill_reason(
+    container: Container, record: ContainerRecord, verdict: Verdict
+) -> Fault | None:
     if record.image != container.image:
         return Fault("definition changed")
     if needs_restart(container, record):
@@ -150,36 +152,40 @@ class InitContainerPlan(NamedTuple):
     start: tuple[Container, ...] = ()
 
 
-def _init_actions(pod: Pod, seen: Observed, verdict: Verdict) -> InitContainerPlan:
+def _plan_init_containers(pod: Pod, observed: Observed, verdict: Verdict) -> InitContainerPlan:
     """Check the init containers from last to first. The last one that was started shows how far the
     initialization has progressed. Of the ones before it, only sidecars still matter.
     """
     containers = pod.spec.init_containers
     if not containers:
         return InitContainerPlan(is_done=True)
-    is_done = is_past = any(seen.find_active(container.name) for container in pod.spec.containers)
+    is_done = later_has_started = any(
+        observed.find_active(container.name) for container in pod.spec.containers
+    )
     kill: list[Order] = []
     start: list[Container] = []
-    for place, container in reversed(list(enumerate(containers))):
-        record = seen.find_active(container.name)
+    for index, container in reversed(list(enumerate(containers))):
+        record = observed.find_active(container.name)
         if record is None:
-            if is_past and is_sidecar(container):
+            if later_has_started and is_sidecar(container):
                 start.append(container)
             continue
-        if is_past and not is_sidecar(container):
+        if later_has_started and not is_sidecar(container):
             continue
         if _has_failed(container, pod, record):
             return InitContainerPlan(ends_pod=True)
-        step = _look_at(container, pod, record, verdict)
-        if step.is_done and place == len(containers) - 1:
+        step = _plan_started_init_container(container, pod, record, verdict)
+        if step.is_done and index == len(containers) - 1:
             is_done = True
-        elif step.is_done and not is_past:
-            start.append(containers[place + 1])
+        elif step.is_done and not later_has_started:
+            start.append(containers[index + 1])
         kill += step.kill
         start += step.start
-        is_past = True
+        later_has_started = True
     return InitContainerPlan(
-        is_done, kill=tuple(kill), start=tuple(reversed(start)) if is_past else containers[:1]
+        is_done,
+        kill=tuple(kill),
+        start=tuple(reversed(start)) if later_has_started else containers[:1],
     )
 
 
@@ -191,7 +197,7 @@ def _has_failed(container: Container, pod: Pod, record: ContainerRecord) -> bool
     )
 
 
-def _look_at(
+def _plan_started_init_container(
     container: Container, pod: Pod, record: ContainerRecord, verdict: Verdict
 ) -> InitContainerPlan:
     """Return the next steps for an init container that was started, and whether that container is
@@ -205,7 +211,7 @@ def _look_at(
     if not is_sidecar(container):
         return InitContainerPlan()
     has_started = container.startup_probe is None or verdict("startup", record.id)
-    fault = _fault(container, record, verdict)
+    fault = _find_kill_reason(container, record, verdict)
     if fault is not None and (fault.why == "startup" or has_started):
         message = f"Init container {container.name} {fault.text}"
         order = Order(record, container, grace_of(pod, container, fault.why), message)

@@ -56,9 +56,9 @@ def insufficient_resource(
     >>> insufficient_resource({"cpu": 2_000}, [{"cpu": 2_000}], {"cpu": 3_000}).message
     "Node didn't have enough resource: cpu, requested: 2000, used: 2000, capacity: 3000"
     """
-    taken = list(beside)
+    other_requests = list(beside)
     for name, amount in asked.items():
-        used = sum([pod_requests.get(name, 0) for pod_requests in taken])
+        used = sum([pod_requests.get(name, 0) for pod_requests in other_requests])
         capacity = allocatable.get(name, 0)
         if amount and amount + used > capacity:
             return InsufficientResource(name, amount, used, capacity)
@@ -123,11 +123,11 @@ def has_port_conflict(pod: Pod, others: Iterable[Pod]) -> bool:
     >>> has_port_conflict(web, [web]), has_port_conflict(web, [Pod()])
     (True, False)
     """
-    mine = list(_host_ports(pod))
-    if not mine:
+    requested_ports = list(_host_ports(pod))
+    if not requested_ports:
         return False
     taken_ports = (taken for other in others for taken in _host_ports(other))
-    return any(_ports_collide(port, taken) for taken in taken_ports for port in mine)
+    return any(_ports_collide(port, taken) for taken in taken_ports for port in requested_ports)
 
 
 def _ports_collide(first: ContainerPort, second: ContainerPort) -> bool:

@@ -45,7 +45,7 @@ class AllocationManager:
         """Return the first resource that is too scarce on the node for a new Pod, or None if the
         Pod fits.
         """
-        return self._missing(pod.metadata.uid, asked_by(pod))
+        return self._find_shortage(pod.metadata.uid, asked_by(pod))
 
     def has_port_conflict(self, pod: Pod) -> bool:
         """Return whether a running Pod uses one of a new Pod's host ports."""
@@ -60,13 +60,13 @@ class AllocationManager:
         requested = asked_by(pod)
         if requested == self._requested[uid]:
             return None
-        missing = self._missing(uid, requested)
+        missing = self._find_shortage(uid, requested)
         if missing is not None:
             return Refused.of(missing)
         self._requested[uid] = requested
         return None
 
-    def _missing(self, uid: str, requested: Mapping[str, int]) -> InsufficientResource | None:
+    def _find_shortage(self, uid: str, requested: Mapping[str, int]) -> InsufficientResource | None:
         """Return the first resource that is too scarce next to the requests of the other active
         Pods, or None.
         """

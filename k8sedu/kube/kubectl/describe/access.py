@@ -30,9 +30,9 @@ class Rule(NamedTuple):
     @property
     def cells(self) -> tuple[str, str, str, str]:
         """The resource with its group, the paths, the names, and the verbs."""
-        plain, slash, subresource = self.resource.partition("/")
+        type_name, slash, subresource = self.resource.partition("/")
         group_suffix = f".{self.group}" if self.group else ""
-        resource = f"{plain}{group_suffix}{slash}{subresource}"
+        resource = f"{type_name}{group_suffix}{slash}{subresource}"
         return resource, f"[{self.path}]", f"[{self.name}]", f"[{' '.join(self.verbs)}]"
 
 
@@ -45,28 +45,30 @@ def compact(rules: Iterable[Mapping[str, Any]]) -> list[Rule]:
     >>> compact(rules)[0].cells
     ('pods', '[]', '[]', '[get list]')
     """
-    together: dict[tuple[str, str, str], tuple[str, ...]] = {}
+    verbs_by_target: dict[tuple[str, str, str], tuple[str, ...]] = {}
     paths: list[Rule] = []
     for rule in rules:
         verbs = rule.get("verbs") or ()
-        named = product(
+        combinations = product(
             rule.get("apiGroups") or (),
             rule.get("resources") or (),
             verbs,
             rule.get("resourceNames") or ("",),
         )
-        for group, resource, verb, name in named:
-            has = together.get((group, resource, name), ())
-            together[group, resource, name] = has if verb in has else (*has, verb)
+        for group, resource, verb, name in combinations:
+            allowed = verbs_by_target.get((group, resource, name), ())
+            verbs_by_target[group, resource, name] = (
+                allowed if verb in allowed else (*allowed, verb)
+            )
         paths += [
             Rule((verb,), path=path)
             for path, verb in product(rule.get("nonResourceURLs") or (), verbs)
         ]
-    merged = [Rule(verbs, *where) for where, verbs in together.items()]
-    return sorted([*merged, *paths], key=_order)
+    merged = [Rule(verbs, *target) for target, verbs in verbs_by_target.items()]
+    return sorted([*merged, *paths], key=_sort_key)
 
 
-def _order(rule: Rule) -> str:
+def _sort_key(rule: Rule) -> str:
     """Return the sort key of a rule: its text as Go prints it."""
     parts = (
         ("Verbs", " ".join(rule.verbs)),
@@ -78,15 +80,17 @@ def _order(rule: Rule) -> str:
     return "".join(f"{name}:[{text}]," for name, text in parts)
 
 
-def _head(each: Role | ClusterRole | RoleBinding | ClusterRoleBinding | IngressClass) -> Lines:
-    yield f"Name:\t{each.name}"
-    yield from labels("Labels", each.labels)
-    yield from notes(each.metadata.annotations)
+def _describe_metadata(
+    api_object: Role | ClusterRole | RoleBinding | ClusterRoleBinding | IngressClass,
+) -> Lines:
+    yield f"Name:\t{api_object.name}"
+    yield from labels("Labels", api_object.labels)
+    yield from notes(api_object.metadata.annotations)
 
 
 def role(each: Role | ClusterRole) -> Lines:
     """Describe what a role allows."""
-    yield from _head(each)
+    yield from _describe_metadata(each)
     yield "PolicyRule:"
     titles = ("Resources", "Non-Resource URLs", "Resource Names", "Verbs")
     yield from rows(titles, (rule.cells for rule in compact(each.extra.get("rules") or ())))
@@ -94,9 +98,14 @@ def role(each: Role | ClusterRole) -> Lines:
 
 def binding(each: RoleBinding | ClusterRoleBinding) -> Lines:
     """Describe the role of a binding, and the users who have it."""
-    yield from _head(each)
-    given = each.extra["roleRef"]
-    yield from ("Role:", f"  Kind:\t{given['kind']}", f"  Name:\t{given['name']}", "Subjects:")
+    yield from _describe_metadata(each)
+    role_ref = each.extra["roleRef"]
+    yield from (
+        "Role:",
+        f"  Kind:\t{role_ref['kind']}",
+        f"  Name:\t{role_ref['name']}",
+        "Subjects:",
+    )
     subjects = each.extra.get("subjects") or ()
     yield from rows(
         ("Kind", "Name", "Namespace"),
@@ -106,7 +115,7 @@ def binding(each: RoleBinding | ClusterRoleBinding) -> Lines:
 
 def ingress_class(each: IngressClass) -> Lines:
     """Describe which controller implements an Ingress."""
-    yield from _head(each)
+    yield from _describe_metadata(each)
     yield f"Controller:\t{each.extra['spec'].get('controller', '')}"
     if parameters := each.extra["spec"].get("parameters"):
         yield "Parameters:"

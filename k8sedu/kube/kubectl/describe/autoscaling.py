@@ -26,15 +26,17 @@ def autoscaler(each: HorizontalPodAutoscaler) -> Lines:
         f"Reference:\t{target.kind}/{target.name}",
     )
     yield "Metrics:\t( current / target )"
-    for place, metric in enumerate(spec.metrics):
-        now, wanted = compared(metric, status.current_metrics[place : place + 1], with_value=True)
-        yield f"  {_title(metric)}:\t{now} / {wanted}"
+    for index, metric in enumerate(spec.metrics):
+        current, desired = compared(
+            metric, status.current_metrics[index : index + 1], with_value=True
+        )
+        yield f"  {_format_metric_title(metric)}:\t{current} / {desired}"
     yield f"Min replicas:\t{spec.min_replicas}"
     yield f"Max replicas:\t{spec.max_replicas}"
     if spec.behavior is not None:
         yield "Behavior:"
-        yield from _rules("Scale Up", spec.behavior.scale_up)
-        yield from _rules("Scale Down", spec.behavior.scale_down)
+        yield from _describe_scaling_rules("Scale Up", spec.behavior.scale_up)
+        yield from _describe_scaling_rules("Scale Down", spec.behavior.scale_down)
     yield (
         f"{target.kind} pods:\t{status.current_replicas} current / {status.desired_replicas}"
         " desired"
@@ -48,7 +50,7 @@ def autoscaler(each: HorizontalPodAutoscaler) -> Lines:
         yield from rows(("Type", "Status", "Reason", "Message"), conditions)
 
 
-def _title(metric: Metric) -> str:
+def _format_metric_title(metric: Metric) -> str:
     """Return the text before a metric's numbers."""
     source = metric.source
     is_average = metric.source.target.average_value is not None
@@ -66,7 +68,7 @@ def _title(metric: Metric) -> str:
     return f"{name} (target {'average ' if is_average else ''}value)"
 
 
-def _rules(direction: str, rules: ScalingRules | None) -> Lines:
+def _describe_scaling_rules(direction: str, rules: ScalingRules | None) -> Lines:
     if rules is None:
         return
     yield f"  {direction}:"

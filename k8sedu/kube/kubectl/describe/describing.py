@@ -56,69 +56,73 @@ def describe(call: Call) -> Iterator[OutputItem]:
     """Describe objects."""
     if not call.words and "filename" not in call.flags:
         raise CommandError(NO_TYPE)
-    meant = targets(call.words, served(call)) if "filename" not in call.flags else []
-    if len({target.cls for target in meant}) > 1 and not any("/" in word for word in call.words):
+    named_targets = targets(call.words, served(call)) if "filename" not in call.flags else []
+    if len({target.cls for target in named_targets}) > 1 and not any(
+        "/" in word for word in call.words
+    ):
         raise CommandError("you may only specify a single resource type")
-    is_list = bool(meant) and not meant[0].name
+    is_list = bool(named_targets) and not named_targets[0].name
     items = (
-        [item for target in meant for item in selected(call, target.cls)]
+        [item for target in named_targets for item in selected(call, target.cls)]
         if is_list
         else list(find_objects(call, call.words))
     )
     if is_list and not items:
         in_namespace = f" in {call.namespace} namespace." if call.namespace else ""
         yield Note(f"No resources found{in_namespace}")
-    objects = [other for item in items for other in _or_prefix_matches(call, item)]
-    for place, item in enumerate(objects):
+    objects = [match for item in items for match in _fall_back_to_prefix(call, item)]
+    for index, item in enumerate(objects):
         if isinstance(item, Exception):
             yield item
             continue
-        if place > 0:
+        if index > 0:
             yield from ("", "")
-        yield from aligned([*_described(call, item), *_events(call, item)], gap=2)
+        yield from aligned([*_describe_object(call, item), *_describe_events(call, item)], gap=2)
 
 
-def _or_prefix_matches(call: Call, each: ApiObject | Exception) -> Sequence[ApiObject | Exception]:
+def _fall_back_to_prefix(
+    call: Call, result: ApiObject | Exception
+) -> Sequence[ApiObject | Exception]:
     """Return the object; if none has this name, return all objects whose names start with it."""
-    if not isinstance(each, NotFoundError):
-        return [each]
-    asked = each.details.get("name", "")
+    if not isinstance(result, NotFoundError):
+        return [result]
+    prefix = result.details.get("name", "")
     kinds = (
         {target.cls for target in targets(call.words, served(call))}
         if "filename" not in call.flags
         else set()
     )
-    alike = [
+    matches = [
         item
         for cls in kinds
-        if each.details.get("kind") == cls.RESOURCE
+        if result.details.get("kind") == cls.RESOURCE
         for item in selected(call, cls)
-        if item.name.startswith(asked)
+        if item.name.startswith(prefix)
     ]
-    return alike or [each]
+    return matches or [result]
 
 
-def _events(call: Call, each: ApiObject) -> Lines:
-    if isinstance(each, WITHOUT_EVENTS):
+def _describe_events(call: Call, api_object: ApiObject) -> Lines:
+    if isinstance(api_object, WITHOUT_EVENTS):
         return iter(())
-    place = each.namespace if each.NAMESPACED else ""
-    uids = [each.metadata.uid]
-    if isinstance(each, Node):
-        uids.append(each.name)  # in its events, a kubelet uses the node's name as the UID
-    listed: list[Event] = []
+    namespace = api_object.namespace if api_object.NAMESPACED else ""
+    uids = [api_object.metadata.uid]
+    if isinstance(api_object, Node):
+        uids.append(api_object.name)  # in its events, a kubelet uses the node's name as the UID
+    related: list[Event] = []
     for uid in uids:
         with suppress(ForbiddenError):  # kubectl describes the object without its events
             selector = f"involvedObject.uid={uid}"
-            listed += call.server.list(Event, namespace=place, field_selector=selector).items
-    return events(listed, call.now_ms)
+            related += call.server.list(Event, namespace=namespace, field_selector=selector).items
+    return events(related, call.now_ms)
 
 
-def _described(call: Call, each: Any) -> Lines:
-    describer = DESCRIBERS.get(each.BUILT_IN)
-    return describer(call, each) if describer else others.anything(each)
+def _describe_object(call: Call, api_object: Any) -> Lines:
+    describer = DESCRIBERS.get(api_object.BUILT_IN)
+    return describer(call, api_object) if describer else others.anything(api_object)
 
 
-def _one(call: Call, cls: type[Any], name: str, namespace: str = "") -> Any:
+def _get_or_none(call: Call, cls: type[Any], name: str, namespace: str = "") -> Any:
     """Return an object, or None if it does not exist."""
     try:
         return call.server.get(cls, name, namespace=namespace) if name else None
@@ -126,26 +130,30 @@ def _one(call: Call, cls: type[Any], name: str, namespace: str = "") -> Any:
         return None
 
 
-def _node(call: Call, each: Node) -> Lines:
-    running = call.server.list(Pod, field_selector=f"spec.nodeName={each.name}").items
-    return nodes.node(each, _one(call, Lease, each.name, "kube-node-lease"), running, call.now_ms)
+def _describe_node(call: Call, node: Node) -> Lines:
+    running = call.server.list(Pod, field_selector=f"spec.nodeName={node.name}").items
+    return nodes.node(
+        node, _get_or_none(call, Lease, node.name, "kube-node-lease"), running, call.now_ms
+    )
 
 
-def _namespace(call: Call, each: Namespace) -> Lines:
-    quotas = call.server.list(ResourceQuota, namespace=each.name).items
-    return others.namespace(each, quotas, call.server.list(LimitRange, namespace=each.name).items)
+def _describe_namespace(call: Call, namespace: Namespace) -> Lines:
+    quotas = call.server.list(ResourceQuota, namespace=namespace.name).items
+    return others.namespace(
+        namespace, quotas, call.server.list(LimitRange, namespace=namespace.name).items
+    )
 
 
-def _slices(call: Call, name: str, namespace: str) -> Sequence[EndpointSlice]:
+def _list_endpoint_slices(call: Call, name: str, namespace: str) -> Sequence[EndpointSlice]:
     return call.server.list(
         EndpointSlice, namespace=namespace, label_selector=f"kubernetes.io/service-name={name}"
     ).items
 
 
-def _behind(call: Call, namespace: str) -> networking.Behind:
+def _make_endpoint_lookup(call: Call, namespace: str) -> networking.Behind:
     """Return a function that finds the addresses behind a port of a Service in this namespace."""
 
-    def behind(name: str, port: Mapping[str, Any]) -> str:
+    def look_up(name: str, port: Mapping[str, Any]) -> str:
         try:
             service = call.server.get(Service, name, namespace=namespace)
         except NotFoundError as error:
@@ -157,9 +165,11 @@ def _behind(call: Call, namespace: str) -> networking.Behind:
             for entry in service.spec.ports
             if (entry.name and entry.name == port_name) or entry.port == port_number
         )
-        return workloads.behind(next(matching_names, ""), _slices(call, name, namespace))
+        return workloads.behind(
+            next(matching_names, ""), _list_endpoint_slices(call, name, namespace)
+        )
 
-    return behind
+    return look_up
 
 
 DESCRIBERS: Mapping[str, Callable[[Call, Any], Lines]] = {
@@ -172,18 +182,22 @@ DESCRIBERS: Mapping[str, Callable[[Call, Any], Lines]] = {
     "EndpointSlice": lambda _, endpoint_slice: networking.endpoint_slice(endpoint_slice),
     "Endpoints": lambda _, endpoints: networking.endpoints(endpoints),
     "HorizontalPodAutoscaler": lambda _, autoscaler: autoscaling.autoscaler(autoscaler),
-    "Ingress": lambda call, ingress: networking.ingress(ingress, _behind(call, ingress.namespace)),
+    "Ingress": lambda call, ingress: networking.ingress(
+        ingress, _make_endpoint_lookup(call, ingress.namespace)
+    ),
     "IngressClass": lambda _, ingress_class: access.ingress_class(ingress_class),
     "Job": lambda call, job: workloads.job(job, owned(call, Pod, job)),
     "LimitRange": lambda _, limit_range: others.limit_range(limit_range),
-    "Namespace": _namespace,
+    "Namespace": _describe_namespace,
     "NetworkPolicy": lambda _, policy: networking.network_policy(policy),
-    "Node": _node,
+    "Node": _describe_node,
     "PersistentVolume": lambda call, volume: storage.volume(volume, call.now_ms),
     "PersistentVolumeClaim": lambda call, claim: storage.claim(
         claim, call.server.list(Pod, namespace=claim.namespace).items, call.now_ms
     ),
-    "Pod": lambda call, pod: pods.pod(pod, _one(call, Node, pod.spec.node_name), call.now_ms),
+    "Pod": lambda call, pod: pods.pod(
+        pod, _get_or_none(call, Node, pod.spec.node_name), call.now_ms
+    ),
     "PodDisruptionBudget": lambda _, budget: others.disruption_budget(budget),
     "PriorityClass": lambda _, priority_class: others.priority_class(priority_class),
     "ReplicaSet": lambda call, owner: workloads.replica_set(owner, owned(call, Pod, owner)),
@@ -192,7 +206,7 @@ DESCRIBERS: Mapping[str, Callable[[Call, Any], Lines]] = {
     "RoleBinding": lambda _, binding: access.binding(binding),
     "Secret": lambda _, secret: others.secret(secret),
     "Service": lambda call, service: workloads.service(
-        service, _slices(call, service.name, service.namespace)
+        service, _list_endpoint_slices(call, service.name, service.namespace)
     ),
     "ServiceAccount": lambda _, account: others.service_account(account),
     "StatefulSet": lambda call, owner: workloads.stateful_set(owner, owned(call, Pod, owner)),

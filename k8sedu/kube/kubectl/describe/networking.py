@@ -34,7 +34,7 @@ PORTS = ("Name", "Port", "Protocol")
 def ingress(each: Ingress, behind: Behind) -> Lines:
     """Describe an Ingress: the Service for each host and path."""
     spec = each.spec
-    default = _backend(spec.default_backend, behind) if spec.default_backend else "<default>"
+    default = _format_backend(spec.default_backend, behind) if spec.default_backend else "<default>"
     yield f"Name:\t{each.name}"
     yield from labels("Labels", each.labels)
     yield f"Namespace:\t{each.namespace}"
@@ -53,7 +53,7 @@ def ingress(each: Ingress, behind: Behind) -> Lines:
     for rule in http_rules:
         yield f"  {rule.get('host') or '*'}\t"
         yield from (
-            f"    \t{path.get('path', '')} \t{_backend(path['backend'], behind)}"
+            f"    \t{path.get('path', '')} \t{_format_backend(path['backend'], behind)}"
             for path in rule["http"]["paths"]
         )
     if not http_rules:
@@ -61,17 +61,19 @@ def ingress(each: Ingress, behind: Behind) -> Lines:
     yield from notes(each.metadata.annotations)
 
 
-def _backend(found: Mapping[str, Any], behind: Behind) -> str:
+def _format_backend(backend: Mapping[str, Any], find_endpoints: Behind) -> str:
     """Return the target of a rule: a Service with its addresses, or an object of another kind."""
-    if "resource" in found:
-        target = found["resource"]
+    if "resource" in backend:
+        target = backend["resource"]
         return (
             f"APIGroup: {target.get('apiGroup') or NONE}, Kind: {target['kind']}, Name:"
             f" {target['name']}"
         )
-    service = found["service"]["name"]
-    port = found["service"].get("port") or {}
-    return f"{service}:{port.get('name') or port.get('number', '')} ({behind(service, port)})"
+    service = backend["service"]["name"]
+    port = backend["service"].get("port") or {}
+    return (
+        f"{service}:{port.get('name') or port.get('number', '')} ({find_endpoints(service, port)})"
+    )
 
 
 def network_policy(each: NetworkPolicy) -> Lines:
@@ -82,48 +84,53 @@ def network_policy(each: NetworkPolicy) -> Lines:
     yield f"Created on:\t{created}"
     yield from labels("Labels", each.labels)
     yield from notes(each.metadata.annotations)
-    selected_pods = _selected(spec.pod_selector)
+    selected_pods = _format_selector(spec.pod_selector)
     if selected_pods == NONE:
         selected_pods += " (Allowing the specific traffic to all pods in this namespace)"
     yield "Spec:"
     yield f"  PodSelector:     {selected_pods}"
-    coming = [(rule.ports, rule.from_) for rule in spec.ingress]
-    going = [(rule.ports, rule.to) for rule in spec.egress]
-    for way, title, end, rules in (
-        ("Ingress", "From", "source", coming),
-        ("Egress", "To", "destination", going),
+    ingress_rules = [(rule.ports, rule.from_) for rule in spec.ingress]
+    egress_rules = [(rule.ports, rule.to) for rule in spec.egress]
+    for direction, title, peer_role, rules in (
+        ("Ingress", "From", "source", ingress_rules),
+        ("Egress", "To", "destination", egress_rules),
     ):
-        if way not in spec.policy_types:
-            yield f"  Not affecting {way.lower()} traffic"
+        if direction not in spec.policy_types:
+            yield f"  Not affecting {direction.lower()} traffic"
             continue
-        yield f"  Allowing {way.lower()} traffic:"
+        yield f"  Allowing {direction.lower()} traffic:"
         if not rules:
-            yield f"    {NONE} (Selected pods are isolated for {way.lower()} connectivity)"
-        for place, (ports, peers) in enumerate(rules):
-            if place > 0:
+            yield f"    {NONE} (Selected pods are isolated for {direction.lower()} connectivity)"
+        for index, (ports, peers) in enumerate(rules):
+            if index > 0:
                 yield "    ----------"
-            yield from _rule(ports, peers, title, end)
+            yield from _describe_rule(ports, peers, title, peer_role)
     yield f"  Policy Types: {', '.join(spec.policy_types)}"
 
 
-def _selected(found: LabelSelector) -> str:
-    return str(selectors.of(found)) or NONE
+def _format_selector(selector: LabelSelector) -> str:
+    return str(selectors.of(selector)) or NONE
 
 
-def _rule(
-    ports: Sequence[NetworkPolicyPort], peers: Sequence[NetworkPolicyPeer], title: str, end: str
+def _describe_rule(
+    ports: Sequence[NetworkPolicyPort],
+    peers: Sequence[NetworkPolicyPeer],
+    title: str,
+    peer_role: str,
 ) -> Lines:
     yield from (
-        map(_port, ports) if ports else ("    To Port: <any> (traffic allowed to all ports)",)
+        map(_format_port, ports)
+        if ports
+        else ("    To Port: <any> (traffic allowed to all ports)",)
     )
     if not peers:
-        yield f"    {title}: <any> (traffic not restricted by {end})"
+        yield f"    {title}: <any> (traffic not restricted by {peer_role})"
     for peer in peers:
         yield f"    {title}:"
         if peer.namespace_selector is not None:
-            yield f"      NamespaceSelector: {_selected(peer.namespace_selector)}"
+            yield f"      NamespaceSelector: {_format_selector(peer.namespace_selector)}"
         if peer.pod_selector is not None:
-            yield f"      PodSelector: {_selected(peer.pod_selector)}"
+            yield f"      PodSelector: {_format_selector(peer.pod_selector)}"
         if peer.ip_block is not None:
             yield from (
                 "      IPBlock:",
@@ -132,7 +139,7 @@ def _rule(
             )
 
 
-def _port(port: NetworkPolicyPort) -> str:
+def _format_port(port: NetworkPolicyPort) -> str:
     if port.end_port is not None:
         return f"    To Port Range: {port.port}-{port.end_port}/{port.protocol}"
     return f"    To Port: {'<nil>' if port.port is None else port.port}/{port.protocol}"
@@ -144,11 +151,11 @@ def endpoints(each: Endpoints) -> Lines:
     yield from labels("Labels", each.labels)
     yield from notes(each.metadata.annotations)
     yield "Subsets:"
-    for part in each.subsets:
+    for subset in each.subsets:
         for title, name in (("Addresses", "addresses"), ("NotReadyAddresses", "notReadyAddresses")):
-            addresses = ",".join(address["ip"] for address in part.get(name) or ())
+            addresses = ",".join(address["ip"] for address in subset.get(name) or ())
             yield f"  {title}:\t{addresses or NONE}"
-        if ports := part.get("ports"):
+        if ports := subset.get("ports"):
             yield "  Ports:"
             yield from rows(
                 PORTS,
@@ -178,20 +185,25 @@ def endpoint_slice(each: EndpointSlice) -> Lines:
         )
     yield "Endpoints:" if each.endpoints else f"Endpoints: {NONE}"
     for endpoint in each.endpoints:
-        yield from _endpoint(endpoint)
+        yield from _describe_endpoint(endpoint)
 
 
-def _endpoint(found: Endpoint) -> Lines:
-    ready = found.conditions.ready
-    yield f"  - Addresses:\t{', '.join(found.addresses) or NONE}"
+def _describe_endpoint(endpoint: Endpoint) -> Lines:
+    ready = endpoint.conditions.ready
+    yield f"  - Addresses:\t{', '.join(endpoint.addresses) or NONE}"
     yield from (
         "    Conditions:",
         f"      Ready:\t{UNSET if ready is None else str(ready).lower()}",
     )
-    yield f"    Hostname:\t{found.hostname or UNSET}"
-    if found.target_ref is not None:
-        yield f"    TargetRef:\t{found.target_ref.kind}/{found.target_ref.name}"
-    yield from (f"    NodeName:\t{found.node_name or UNSET}", f"    Zone:\t{found.zone or UNSET}")
-    if found.deprecated_topology:
+    yield f"    Hostname:\t{endpoint.hostname or UNSET}"
+    if endpoint.target_ref is not None:
+        yield f"    TargetRef:\t{endpoint.target_ref.kind}/{endpoint.target_ref.name}"
+    yield from (
+        f"    NodeName:\t{endpoint.node_name or UNSET}",
+        f"    Zone:\t{endpoint.zone or UNSET}",
+    )
+    if endpoint.deprecated_topology:
         yield "    Topology:"
-        yield from (f"      {name}:\t{value}" for name, value in found.deprecated_topology.items())
+        yield from (
+            f"      {name}:\t{value}" for name, value in endpoint.deprecated_topology.items()
+        )

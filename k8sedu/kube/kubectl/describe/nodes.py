@@ -42,7 +42,7 @@ def node(found: Node, lease: Lease | None, pods: Sequence[Pod], now_ms: int) -> 
     yield f"CreationTimestamp:\t{when(found.metadata.creation_timestamp)}"
     yield from several("Taints", map(_format_taint, found.spec.taints))
     yield f"Unschedulable:\t{str(found.spec.unschedulable).lower()}"
-    yield from _lease(lease)
+    yield from _describe_lease(lease)
     yield from _describe_conditions(found)
     yield "Addresses:"
     yield from (f"  {address.type}:\t{address.address}" for address in found.status.addresses)
@@ -61,7 +61,7 @@ def node(found: Node, lease: Lease | None, pods: Sequence[Pod], now_ms: int) -> 
             f"PodCIDR:\t{found.spec.pod_cidr}",
             f"PodCIDRs:\t{','.join(found.spec.pod_cidrs)}",
         )
-    yield from _pods(
+    yield from _describe_allocation(
         found, [pod for pod in pods if pod.status.phase not in {"Succeeded", "Failed"}], now_ms
     )
 
@@ -71,32 +71,32 @@ def _format_taint(taint: Taint) -> str:
     return f"{taint.key}{value}:{taint.effect}"
 
 
-def _describe_conditions(found: Node) -> Lines:
+def _describe_conditions(node: Node) -> Lines:
     yield "Conditions:"
     titles = ("Type", "Status", "LastHeartbeatTime", "LastTransitionTime", "Reason", "Message")
     table = []
-    for condition in found.status.conditions:
+    for condition in node.status.conditions:
         times = (when(condition.last_heartbeat_time), when(condition.last_transition_time))
         values = (condition.type, condition.status, *times, condition.reason, condition.message)
         table.append([f"{value} " for value in values])
     yield from rows(titles, table)
 
 
-def _lease(found: Lease | None) -> Lines:
+def _describe_lease(lease: Lease | None) -> Lines:
     yield "Lease:"
-    if found is None:
+    if lease is None:
         yield "  HolderIdentity:\t<unset>"
         return
-    yield f"  HolderIdentity:\t{found.spec.holder_identity or '<unset>'}"
+    yield f"  HolderIdentity:\t{lease.spec.holder_identity or '<unset>'}"
     yield from (
-        f"  AcquireTime:\t{when(found.spec.acquire_time)}",
-        f"  RenewTime:\t{when(found.spec.renew_time)}",
+        f"  AcquireTime:\t{when(lease.spec.acquire_time)}",
+        f"  RenewTime:\t{when(lease.spec.renew_time)}",
     )
 
 
-def _pods(found: Node, pods: Sequence[Pod], now_ms: int) -> Lines:
+def _describe_allocation(node: Node, pods: Sequence[Pod], now_ms: int) -> Lines:
     """List the Pods, and the total of their reserved resources."""
-    allocatable = found.status.allocatable
+    allocatable = node.status.allocatable
     yield f"Non-terminated Pods:\t({len(pods)} in total)"
     titles = (
         "Namespace",
@@ -142,6 +142,6 @@ def share(amounts: Mapping[str, Quantity], name: str, allocatable: Mapping[str, 
     '500m (12%)'
     """
     amount = amounts.get(name, ZERO)
-    whole = allocatable.get(name, ZERO)
-    percent = amount.milli_value * 100 // whole.milli_value if whole else 0
+    capacity = allocatable.get(name, ZERO)
+    percent = amount.milli_value * 100 // capacity.milli_value if capacity else 0
     return f"{amount} ({percent}%)"

@@ -124,7 +124,7 @@ def namespace(
             "  Resource\tUsed\tHard",
             "  --------\t---\t---",
         )
-        yield from (f"  {name}\t{used}\t{most}" for name, used, most in amounts(quota))
+        yield from (f"  {name}\t{used}\t{hard}" for name, used, hard in amounts(quota))
     yield from ("", "Resource Limits" if ranges else "No LimitRange resource.")
     if ranges:
         yield from rows(
@@ -170,8 +170,8 @@ def limits(each: LimitRange) -> Iterator[tuple[object, ...]]:
 def amounts(each: ResourceQuota) -> list[tuple[str, object, object]]:
     """Return each limited resource with the used and the maximum amount."""
     return [
-        (name, each.status.used.get(name, 0), most)
-        for name, most in sorted(each.status.hard.items())
+        (name, each.status.used.get(name, 0), hard)
+        for name, hard in sorted(each.status.hard.items())
     ]
 
 
@@ -188,7 +188,7 @@ def service_account(each: ServiceAccount) -> Lines:
 def disruption_budget(each: PodDisruptionBudget) -> Lines:
     """Describe a PodDisruptionBudget."""
     spec = each.spec
-    now = each.status
+    status = each.status
     yield from head(each)
     if spec.min_available is not None:
         yield f"Min available:\t{spec.min_available}"
@@ -199,10 +199,10 @@ def disruption_budget(each: PodDisruptionBudget) -> Lines:
     )
     yield "Status:"
     yield from (
-        f"    Allowed disruptions:\t{now.disruptions_allowed}",
-        f"    Current:\t{now.current_healthy}",
+        f"    Allowed disruptions:\t{status.disruptions_allowed}",
+        f"    Current:\t{status.current_healthy}",
     )
-    yield from (f"    Desired:\t{now.desired_healthy}", f"    Total:\t{now.expected_pods}")
+    yield from (f"    Desired:\t{status.desired_healthy}", f"    Total:\t{status.expected_pods}")
 
 
 def priority_class(each: PriorityClass) -> Lines:
@@ -226,7 +226,7 @@ def anything(each: ApiObject) -> Lines:
     yield from notes(each.metadata.annotations)
     document = plain(each)
     metadata = {name: value for name, value in document["metadata"].items() if name not in HIDDEN}
-    yield from _fields({**document, "metadata": metadata}, "")
+    yield from _describe_fields({**document, "metadata": metadata}, "")
 
 
 def title(field: str) -> str:
@@ -243,26 +243,26 @@ def title(field: str) -> str:
     )
 
 
-def _fields(value: Any, indent: str) -> Lines:
+def _describe_fields(value: Any, indent: str) -> Lines:
     """Return the fields of any value, level by level."""
     for name in sorted(value):
         inner = value[name]
         if isinstance(inner, dict):
             yield f"{indent}{title(name)}:"
-            yield from _fields(inner, indent + "  ")
+            yield from _describe_fields(inner, indent + "  ")
         elif isinstance(inner, list):
             yield f"{indent}{title(name)}:"
             for item in inner:
                 yield from (
-                    _fields(item, indent + "  ")
+                    _describe_fields(item, indent + "  ")
                     if isinstance(item, dict)
-                    else (f"{indent}  {_said(item)}",)
+                    else (f"{indent}  {_format_scalar(item)}",)
                 )
         else:
-            yield f"{indent}{title(name)}:\t{_said(inner)}"
+            yield f"{indent}{title(name)}:\t{_format_scalar(inner)}"
 
 
-def _said(value: object) -> object:
+def _format_scalar(value: object) -> object:
     if isinstance(value, bool):
         return str(value).lower()
     return "<nil>" if value is None else value

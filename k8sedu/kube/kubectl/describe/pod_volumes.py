@@ -27,79 +27,91 @@ def volumes(found: Sequence[Volume], *, indent: str = "") -> Lines:
             ((name, source) for name, source in volume.document().items() if name != "name"),
             ("<unknown>", {}),
         )
-        title, lines = KINDS.get(kind, (kind, _as_it_stands))
+        title, describe_source = KINDS.get(kind, (kind, _describe_scalar_fields))
         yield f"    Type:\t{title}"
-        yield from (f"    {line}" for line in lines(source))
+        yield from (f"    {line}" for line in describe_source(source))
 
 
-def _optional(said: VolumeFields) -> str:
-    return f"Optional:\t{str(bool(said.get('optional'))).lower()}"
+def _format_optional(fields: VolumeFields) -> str:
+    return f"Optional:\t{str(bool(fields.get('optional'))).lower()}"
 
 
-def _config_map(said: VolumeFields) -> Lines:
-    yield from (f"Name:\t{said.get('name', '')}", _optional(said))
+def _describe_config_map(fields: VolumeFields) -> Lines:
+    yield from (f"Name:\t{fields.get('name', '')}", _format_optional(fields))
 
 
-def _secret(said: VolumeFields) -> Lines:
-    yield from (f"SecretName:\t{said.get('secretName', '')}", _optional(said))
+def _describe_secret(fields: VolumeFields) -> Lines:
+    yield from (f"SecretName:\t{fields.get('secretName', '')}", _format_optional(fields))
 
 
-def _empty_dir(said: VolumeFields) -> Lines:
-    yield from (f"Medium:\t{said.get('medium', '')}", f"SizeLimit:\t{said.get('sizeLimit', UNSET)}")
-
-
-def _host_path(said: VolumeFields) -> Lines:
-    yield from (f"Path:\t{said.get('path', '')}", f"HostPathType:\t{said.get('type', '')}")
-
-
-def _claim(said: VolumeFields) -> Lines:
+def _describe_empty_dir(fields: VolumeFields) -> Lines:
     yield from (
-        f"ClaimName:\t{said.get('claimName', '')}",
-        f"ReadOnly:\t{str(bool(said.get('readOnly'))).lower()}",
+        f"Medium:\t{fields.get('medium', '')}",
+        f"SizeLimit:\t{fields.get('sizeLimit', UNSET)}",
     )
 
 
-def _downward(said: VolumeFields) -> Lines:
+def _describe_host_path(fields: VolumeFields) -> Lines:
+    yield from (f"Path:\t{fields.get('path', '')}", f"HostPathType:\t{fields.get('type', '')}")
+
+
+def _describe_claim(fields: VolumeFields) -> Lines:
+    yield from (
+        f"ClaimName:\t{fields.get('claimName', '')}",
+        f"ReadOnly:\t{str(bool(fields.get('readOnly'))).lower()}",
+    )
+
+
+def _describe_downward_api(fields: VolumeFields) -> Lines:
     yield "Items:"
-    for item in said.get("items", ()):
+    for item in fields.get("items", ()):
         field_path = item.get("fieldRef", {}).get("fieldPath")
         source = field_path or item.get("resourceFieldRef", {}).get("resource", "")
         yield f"  {source} -> {item.get('path', '')}"
 
 
-def _projected(said: VolumeFields) -> Lines:
+def _describe_projected(fields: VolumeFields) -> Lines:
     """Describe several sources in one folder; every Pod has such a volume with its token."""
-    for source in said.get("sources", ()):
+    for source in fields.get("sources", ()):
         if secret := source.get("secret"):
-            yield from (f"SecretName:\t{secret.get('name', '')}", _optional(secret))
+            yield from (f"SecretName:\t{secret.get('name', '')}", _format_optional(secret))
         if config_map := source.get("configMap"):
-            yield from (f"ConfigMapName:\t{config_map.get('name', '')}", _optional(config_map))
+            yield from (
+                f"ConfigMapName:\t{config_map.get('name', '')}",
+                _format_optional(config_map),
+            )
         if "downwardAPI" in source:
             yield "DownwardAPI:\ttrue"
         if token := source.get("serviceAccountToken"):
             yield f"TokenExpirationSeconds:\t{token.get('expirationSeconds', 3600)}"
 
 
-def _as_it_stands(said: VolumeFields) -> Lines:
-    for name, value in said.items():
+def _describe_scalar_fields(fields: VolumeFields) -> Lines:
+    for name, value in fields.items():
         if not isinstance(value, dict | list):
             title = name[:1].upper() + name[1:]
             yield f"{title}:\t{value}"
 
 
 KINDS: Mapping[str, tuple[str, Callable[[VolumeFields], Lines]]] = {
-    "configMap": ("ConfigMap (a volume populated by a ConfigMap)", _config_map),
-    "downwardAPI": ("DownwardAPI (a volume populated by information about the pod)", _downward),
-    "emptyDir": ("EmptyDir (a temporary directory that shares a pod's lifetime)", _empty_dir),
-    "hostPath": ("HostPath (bare host directory volume)", _host_path),
+    "configMap": ("ConfigMap (a volume populated by a ConfigMap)", _describe_config_map),
+    "downwardAPI": (
+        "DownwardAPI (a volume populated by information about the pod)",
+        _describe_downward_api,
+    ),
+    "emptyDir": (
+        "EmptyDir (a temporary directory that shares a pod's lifetime)",
+        _describe_empty_dir,
+    ),
+    "hostPath": ("HostPath (bare host directory volume)", _describe_host_path),
     "persistentVolumeClaim": (
         "PersistentVolumeClaim (a reference to a PersistentVolumeClaim in the same namespace)",
-        _claim,
+        _describe_claim,
     ),
     "projected": (
         "Projected (a volume that contains injected data from multiple sources)",
-        _projected,
+        _describe_projected,
     ),
-    "secret": ("Secret (a volume populated by a Secret)", _secret),
+    "secret": ("Secret (a volume populated by a Secret)", _describe_secret),
 }
 """Field of a volume → its title, and the function that describes it."""

@@ -25,12 +25,12 @@ def pod(found: Pod, node: Node | None, now_ms: int) -> Lines:
     if found.spec.runtime_class_name:
         yield f"Runtime Class Name:\t{found.spec.runtime_class_name}"
     yield f"Service Account:\t{found.spec.service_account_name or 'default'}"
-    yield f"Node:\t{_place(found, node)}"
+    yield f"Node:\t{_format_node(found, node)}"
     if found.status.start_time:
         yield f"Start Time:\t{when(found.status.start_time)}"
     yield from labels("Labels", found.labels)
     yield from notes(found.metadata.annotations)
-    yield from _status(found, now_ms)
+    yield from _describe_status(found, now_ms)
     if found.spec.init_containers:
         yield from containers(
             "Init Containers", found.spec.init_containers, found.status.init_container_statuses
@@ -53,29 +53,29 @@ def pod(found: Pod, node: Node | None, now_ms: int) -> Lines:
     yield from tolerations(found.spec.tolerations)
 
 
-def _place(found: Pod, node: Node | None) -> str:
-    address = found.status.host_ip
+def _format_node(pod: Pod, node: Node | None) -> str:
+    address = pod.status.host_ip
     if node:
         internal = (entry.address for entry in node.status.addresses if entry.type == "InternalIP")
         address = next(internal, "")
-    return f"{found.spec.node_name}/{address}" if found.spec.node_name else NONE
+    return f"{pod.spec.node_name}/{address}" if pod.spec.node_name else NONE
 
 
-def _status(found: Pod, now_ms: int) -> Lines:
-    if found.metadata.deletion_timestamp:
-        yield f"Status:\tTerminating (lasts {since(found.metadata.deletion_timestamp, now_ms)})"
-        yield f"Termination Grace Period:\t{found.metadata.deletion_grace_period_seconds}s"
+def _describe_status(pod: Pod, now_ms: int) -> Lines:
+    if pod.metadata.deletion_timestamp:
+        yield f"Status:\tTerminating (lasts {since(pod.metadata.deletion_timestamp, now_ms)})"
+        yield f"Termination Grace Period:\t{pod.metadata.deletion_grace_period_seconds}s"
     else:
-        yield f"Status:\t{found.status.phase}"
+        yield f"Status:\t{pod.status.phase}"
     yield from (
         f"{title}:\t{text}"
-        for title, text in (("Reason", found.status.reason), ("Message", found.status.message))
+        for title, text in (("Reason", pod.status.reason), ("Message", pod.status.message))
         if text
     )
-    yield f"IP:\t{found.status.pod_ip}"
-    yield "IPs:" if found.status.pod_ips else f"IPs:\t{NONE}"
-    yield from (f"  IP:\t{pod_ip.ip}" for pod_ip in found.status.pod_ips)
-    if (owner := found.controller) is not None:
+    yield f"IP:\t{pod.status.pod_ip}"
+    yield "IPs:" if pod.status.pod_ips else f"IPs:\t{NONE}"
+    yield from (f"  IP:\t{pod_ip.ip}" for pod_ip in pod.status.pod_ips)
+    if (owner := pod.controller) is not None:
         yield f"Controlled By:\t{owner.kind}/{owner.name}"
-    if found.status.nominated_node_name:
-        yield f"NominatedNodeName:\t{found.status.nominated_node_name}"
+    if pod.status.nominated_node_name:
+        yield f"NominatedNodeName:\t{pod.status.nominated_node_name}"

@@ -29,7 +29,7 @@ def claim(found: PersistentVolumeClaim, pods: Sequence[Pod], now_ms: int) -> Lin
     """Describe a claim, and the Pods that use it."""
     yield from head(found)
     yield f"StorageClass:\t{class_name(found)}"
-    yield _status(found, found.status.phase, now_ms)
+    yield _format_status(found, found.status.phase, now_ms)
     yield f"Volume:\t{found.spec.volume_name}"
     yield from labels("Labels", found.labels)
     yield from notes(found.metadata.annotations)
@@ -47,7 +47,7 @@ def claim(found: PersistentVolumeClaim, pods: Sequence[Pod], now_ms: int) -> Lin
             for title, name in (("APIGroup", "apiGroup"), *KIND_AND_NAME)
             if source.get(name)
         )
-    users = [pod.name for pod in pods if _names(pod, found.name)]
+    users = [pod.name for pod in pods if _uses_claim(pod, found.name)]
     yield f"Used By:\t{users[0] if users else NONE}"
     yield from (f"\t{name}" for name in users[1:])
     if found.status.conditions:
@@ -69,15 +69,15 @@ def claim(found: PersistentVolumeClaim, pods: Sequence[Pod], now_ms: int) -> Lin
         )
 
 
-def _names(pod: Pod, claim_name: str) -> bool:
+def _uses_claim(pod: Pod, claim_name: str) -> bool:
     sources = (volume.persistent_volume_claim for volume in pod.spec.volumes)
     return any(source is not None and source.claim_name == claim_name for source in sources)
 
 
-def _status(found: ApiObject, phase: str, now_ms: int) -> str:
-    deleted = found.metadata.deletion_timestamp
-    if deleted:
-        return f"Status:\tTerminating (lasts {age(now_ms - to_ms(deleted))})"
+def _format_status(api_object: ApiObject, phase: str, now_ms: int) -> str:
+    deleted_at = api_object.metadata.deletion_timestamp
+    if deleted_at:
+        return f"Status:\tTerminating (lasts {age(now_ms - to_ms(deleted_at))})"
     return f"Status:\t{phase}"
 
 
@@ -89,7 +89,7 @@ def volume(found: PersistentVolume, now_ms: int) -> Lines:
     yield from notes(found.metadata.annotations)
     yield f"Finalizers:\t[{' '.join(found.metadata.finalizers)}]"
     yield f"StorageClass:\t{spec.storage_class_name}"
-    yield _status(found, found.status.phase, now_ms)
+    yield _format_status(found, found.status.phase, now_ms)
     claim_key = f"{spec.claim_ref.namespace}/{spec.claim_ref.name}" if spec.claim_ref else ""
     yield f"Claim:\t{claim_key}"
     yield f"Reclaim Policy:\t{spec.persistent_volume_reclaim_policy}"
@@ -97,59 +97,59 @@ def volume(found: PersistentVolume, now_ms: int) -> Lines:
     if spec.volume_mode is not None:
         yield f"VolumeMode:\t{spec.volume_mode}"
     yield f"Capacity:\t{spec.capacity.get('storage', 0)}"
-    yield from _affinity(found)
+    yield from _describe_node_affinity(found)
     yield f"Message:\t{found.status.message}"
     yield "Source:"
-    yield from _source(found)
+    yield from _describe_source(found)
 
 
-def _affinity(found: PersistentVolume) -> Lines:
-    affinity = found.spec.node_affinity
+def _describe_node_affinity(volume: PersistentVolume) -> Lines:
+    affinity = volume.spec.node_affinity
     terms = affinity.required.node_selector_terms if affinity and affinity.required else ()
     yield f"Node Affinity:\t{'' if terms else NONE}"
     if terms:
         yield "  Required Terms:\t"
-    for place, term in enumerate(terms):
-        requirements = map(_requirement, term.match_expressions)
-        yield f"    Term {place}:\t{next(requirements, '')}"
+    for index, term in enumerate(terms):
+        requirements = map(_format_requirement, term.match_expressions)
+        yield f"    Term {index}:\t{next(requirements, '')}"
         yield from (f"\t{requirement}" for requirement in requirements)
 
 
-def _requirement(each: NodeSelectorRequirement) -> str:
-    values = f" [{', '.join(each.values)}]" if each.values else ""
-    return f"{each.key} {each.operator.lower()}{values}"
+def _format_requirement(requirement: NodeSelectorRequirement) -> str:
+    values = f" [{', '.join(requirement.values)}]" if requirement.values else ""
+    return f"{requirement.key} {requirement.operator.lower()}{values}"
 
 
-def _source(found: PersistentVolume) -> Lines:
-    if found.spec.csi:
+def _describe_source(volume: PersistentVolume) -> Lines:
+    if volume.spec.csi:
         yield "    Type:\tCSI (a Container Storage Interface (CSI) volume source)"
-        yield f"    Driver:\t{found.spec.csi.get('driver', '')}"
-        yield f"    FSType:\t{found.spec.csi.get('fsType', '')}"
-        yield f"    VolumeHandle:\t{found.spec.csi.get('volumeHandle', '')}"
-        yield _read_only(found.spec.csi)
+        yield f"    Driver:\t{volume.spec.csi.get('driver', '')}"
+        yield f"    FSType:\t{volume.spec.csi.get('fsType', '')}"
+        yield f"    VolumeHandle:\t{volume.spec.csi.get('volumeHandle', '')}"
+        yield _format_read_only(volume.spec.csi)
         attributes = [
             f"{name}={value}"
-            for name, value in sorted((found.spec.csi.get("volumeAttributes") or {}).items())
+            for name, value in sorted((volume.spec.csi.get("volumeAttributes") or {}).items())
         ]
         yield f"    VolumeAttributes:\t    {attributes[0] if attributes else NONE}"
         yield from (f"\t    {attribute}" for attribute in attributes[1:])
-    elif folder := found.spec.extra.get("hostPath"):
+    elif folder := volume.spec.extra.get("hostPath"):
         yield "    Type:\tHostPath (bare host directory volume)"
         yield f"    Path:\t{folder.get('path', '')}"
         yield f"    HostPathType:\t{folder.get('type', '')}"
-    elif share := found.spec.extra.get("nfs"):
+    elif share := volume.spec.extra.get("nfs"):
         yield "    Type:\tNFS (an NFS mount that lasts the lifetime of a pod)"
         yield from (
             f"    Server:\t{share.get('server', '')}",
             f"    Path:\t{share.get('path', '')}",
-            _read_only(share),
+            _format_read_only(share),
         )
-    elif disk := found.spec.extra.get("local"):
+    elif disk := volume.spec.extra.get("local"):
         yield "    Type:\tLocalVolume (a persistent volume backed by local storage on a node)"
         yield f"    Path:\t{disk.get('path', '')}"
 
 
-def _read_only(source: Mapping[str, Any]) -> str:
+def _format_read_only(source: Mapping[str, Any]) -> str:
     return f"    ReadOnly:\t{str(bool(source.get('readOnly'))).lower()}"
 
 
@@ -170,9 +170,9 @@ def storage_class(found: StorageClass) -> Lines:
     yield f"VolumeBindingMode:\t{found.volume_binding_mode}"
     if found.allowed_topologies:
         yield "AllowedTopologies:\t"
-    for place, term in enumerate(found.allowed_topologies):
+    for index, term in enumerate(found.allowed_topologies):
         expressions = [
             f"{expression['key']} in [{', '.join(expression['values'])}]"
             for expression in term.get("matchLabelExpressions") or ()
         ]
-        yield from several(f"Term {place}", expressions, indent="  ")
+        yield from several(f"Term {index}", expressions, indent="  ")

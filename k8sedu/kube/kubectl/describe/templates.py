@@ -49,30 +49,30 @@ def containers(
     for container in found:
         status = status_by_name.get(container.name)
         yield f"{name_indent}{container.name}:"
-        yield from _basics(container, status)
-        yield from _words("Command", container.command)
-        yield from _words("Args", container.args)
+        yield from _describe_image_and_ports(container, status)
+        yield from _describe_command("Command", container.command)
+        yield from _describe_command("Args", container.args)
         if status is not None:
-            yield from _state(status)
+            yield from _describe_status(status)
         for part in ("limits", "requests"):
             amounts: Mapping[str, Any] = getattr(container.resources, part)
             if amounts:
                 yield f"    {part.capitalize()}:"
                 yield from (f"      {name}:\t{amounts[name]}" for name in sorted(amounts))
-        yield from _probes(container)
-        yield from _sources(container.env_from)
-        yield from _environment(container.env)
-        yield from _mounts(container)
+        yield from _describe_probes(container)
+        yield from _describe_env_from(container.env_from)
+        yield from _describe_environment(container.env)
+        yield from _describe_mounts(container)
 
 
-def _basics(each: Container, status: ContainerStatus | None) -> Lines:
+def _describe_image_and_ports(container: Container, status: ContainerStatus | None) -> Lines:
     if status is not None:
         yield f"    Container ID:\t{status.container_id}"
-    yield f"    Image:\t{each.image}"
+    yield f"    Image:\t{container.image}"
     if status is not None:
         yield f"    Image ID:\t{status.image_id}"
-    ports = [_format_port(port.container_port, port) for port in each.ports]
-    host_ports = [_format_port(port.host_port, port) for port in each.ports]
+    ports = [_format_port(port.container_port, port) for port in container.ports]
+    host_ports = [_format_port(port.host_port, port) for port in container.ports]
     title = "Ports" if len(ports) > 1 else "Port"
     yield f"    {title}:\t{', '.join(ports) or NONE}"
     yield f"    Host {title}:\t{', '.join(host_ports) or NONE}"
@@ -83,14 +83,14 @@ def _format_port(number: int | None, port: ContainerPort) -> str:
     return f"{number}/{port.protocol or 'TCP'}{name}"
 
 
-def _words(title: str, found: Sequence[str]) -> Lines:
+def _describe_command(title: str, words: Sequence[str]) -> Lines:
     """List a command word by word."""
-    if found:
+    if words:
         yield f"    {title}:"
-        yield from (f"      {line}" for word in found for line in word.split("\n"))
+        yield from (f"      {line}" for word in words for line in word.split("\n"))
 
 
-def _state(status: ContainerStatus) -> Lines:
+def _describe_status(status: ContainerStatus) -> Lines:
     yield from state("State", status.state)
     if status.last_state.terminated is not None:
         yield from state("Last State", status.last_state)
@@ -103,17 +103,17 @@ def state(title: str, found: ContainerState) -> Lines:
     if found.running is not None:
         yield from (f"    {title}:\tRunning", f"      Started:\t{when(found.running.started_at)}")
     elif found.terminated is not None:
-        ended = found.terminated
+        terminated = found.terminated
         yield f"    {title}:\tTerminated"
         yield from (
             f"      {name}:\t{text}"
-            for name, text in (("Reason", ended.reason), ("Message", ended.message))
+            for name, text in (("Reason", terminated.reason), ("Message", terminated.message))
             if text
         )
-        yield f"      Exit Code:\t{ended.exit_code}"
+        yield f"      Exit Code:\t{terminated.exit_code}"
         yield from (
-            f"      Started:\t{when(ended.started_at)}",
-            f"      Finished:\t{when(ended.finished_at)}",
+            f"      Started:\t{when(terminated.started_at)}",
+            f"      Finished:\t{when(terminated.finished_at)}",
         )
     else:
         yield f"    {title}:\tWaiting"
@@ -121,42 +121,42 @@ def state(title: str, found: ContainerState) -> Lines:
             yield f"      Reason:\t{found.waiting.reason}"
 
 
-def _probes(each: Container) -> Lines:
+def _describe_probes(container: Container) -> Lines:
     for title, probe in (
-        ("Liveness", each.liveness_probe),
-        ("Readiness", each.readiness_probe),
-        ("Startup", each.startup_probe),
+        ("Liveness", container.liveness_probe),
+        ("Readiness", container.readiness_probe),
+        ("Startup", container.startup_probe),
     ):
         if probe is not None:
-            yield f"    {title}:\t{_probe(probe.document())}"
+            yield f"    {title}:\t{_format_probe(probe.document())}"
 
 
-def _probe(found: Mapping[str, Any]) -> str:
+def _format_probe(probe: Mapping[str, Any]) -> str:
     """Return a probe as text: the check, its timing and its thresholds."""
     delay, timeout, period = (
-        found.get(name, 0) for name in ("initialDelaySeconds", "timeoutSeconds", "periodSeconds")
+        probe.get(name, 0) for name in ("initialDelaySeconds", "timeoutSeconds", "periodSeconds")
     )
-    counts = (
-        f"#success={found.get('successThreshold', 0)} #failure={found.get('failureThreshold', 0)}"
+    thresholds = (
+        f"#success={probe.get('successThreshold', 0)} #failure={probe.get('failureThreshold', 0)}"
     )
-    rhythm = f"delay={delay}s timeout={timeout}s period={period}s {counts}"
-    if http := found.get("httpGet"):
+    timing = f"delay={delay}s timeout={timeout}s period={period}s {thresholds}"
+    if http := probe.get("httpGet"):
         address = f"{http.get('host', '')}:{http.get('port', '')}{http.get('path', '')}"
-        return f"http-get {http.get('scheme', 'http').lower()}://{address} {rhythm}"
-    if tcp := found.get("tcpSocket"):
-        return f"tcp-socket {tcp.get('host', '')}:{tcp.get('port', '')} {rhythm}"
-    if command := found.get("exec"):
-        return f"exec [{' '.join(command.get('command', ()))}] {rhythm}"
-    if grpc := found.get("grpc"):
-        return f"grpc <pod>:{grpc.get('port', '')} {grpc.get('service', '')} {rhythm}"
-    return f"unknown {rhythm}"
+        return f"http-get {http.get('scheme', 'http').lower()}://{address} {timing}"
+    if tcp := probe.get("tcpSocket"):
+        return f"tcp-socket {tcp.get('host', '')}:{tcp.get('port', '')} {timing}"
+    if command := probe.get("exec"):
+        return f"exec [{' '.join(command.get('command', ()))}] {timing}"
+    if grpc := probe.get("grpc"):
+        return f"grpc <pod>:{grpc.get('port', '')} {grpc.get('service', '')} {timing}"
+    return f"unknown {timing}"
 
 
-def _sources(found: Sequence[Mapping[str, Any]]) -> Lines:
+def _describe_env_from(sources: Sequence[Mapping[str, Any]]) -> Lines:
     """List the ConfigMaps and Secrets whose keys all become variables."""
-    if found:
+    if sources:
         yield "    Environment Variables from:"
-    for source in found:
+    for source in sources:
         kind, reference = (
             ("ConfigMap", source["configMapRef"])
             if "configMapRef" in source
@@ -169,23 +169,26 @@ def _sources(found: Sequence[Mapping[str, Any]]) -> Lines:
         )
 
 
-def _environment(found: Sequence[EnvVar]) -> Lines:
-    yield "    Environment:" if found else f"    Environment:\t{NONE}"
-    for variable in found:
-        first, *more = _value(variable).split("\n")
-        yield from (f"      {variable.name}:\t{first}", *(f"      \t{line}" for line in more))
+def _describe_environment(variables: Sequence[EnvVar]) -> Lines:
+    yield "    Environment:" if variables else f"    Environment:\t{NONE}"
+    for variable in variables:
+        first, *later_lines = _format_variable(variable).split("\n")
+        yield from (
+            f"      {variable.name}:\t{first}",
+            *(f"      \t{line}" for line in later_lines),
+        )
 
 
-def _value(found: EnvVar) -> str:
+def _format_variable(variable: EnvVar) -> str:
     """Return the value of a variable, or its source."""
-    source: Any = found.value_from
+    source: Any = variable.value_from
     if source is None:
-        return found.value
+        return variable.value
     (kind, reference), *_ = source.items()
     if kind in {"configMapKeyRef", "secretKeyRef"}:
-        where = "of config map" if kind == "configMapKeyRef" else "in secret"
+        origin = "of config map" if kind == "configMapKeyRef" else "in secret"
         return (
-            f"<set to the key '{reference.get('key')}' {where} '{reference.get('name')}'>\tOptional:"
+            f"<set to the key '{reference.get('key')}' {origin} '{reference.get('name')}'>\tOptional:"
             f" {str(reference.get('optional', False)).lower()}"
         )
     return (
@@ -195,9 +198,9 @@ def _value(found: EnvVar) -> str:
     )
 
 
-def _mounts(each: Container) -> Lines:
-    yield "    Mounts:" if each.volume_mounts else f"    Mounts:\t{NONE}"
-    for mount in sorted(each.volume_mounts, key=lambda found: found.mount_path):
+def _describe_mounts(container: Container) -> Lines:
+    yield "    Mounts:" if container.volume_mounts else f"    Mounts:\t{NONE}"
+    for mount in sorted(container.volume_mounts, key=lambda entry: entry.mount_path):
         path = f',path="{mount.sub_path}"' if mount.sub_path else ""
         yield (
             f"      {mount.mount_path} from {mount.name}"
@@ -207,17 +210,17 @@ def _mounts(each: Container) -> Lines:
 
 def tolerations(found: Sequence[Toleration], *, indent: str = "") -> Lines:
     """List the taints that a Pod tolerates."""
-    return several("Tolerations", sorted(map(_toleration, found)), indent=indent)
+    return several("Tolerations", sorted(map(_format_toleration, found)), indent=indent)
 
 
-def _toleration(found: Toleration) -> str:
+def _format_toleration(toleration: Toleration) -> str:
     text = (
-        found.key
-        + (f"={found.value}" if found.value else "")
-        + (f":{found.effect}" if found.effect else "")
+        toleration.key
+        + (f"={toleration.value}" if toleration.value else "")
+        + (f":{toleration.effect}" if toleration.effect else "")
     )
-    if found.operator == "Exists" and not found.value:
-        text += " op=Exists" if found.key or found.effect else "op=Exists"
-    if found.toleration_seconds is not None:
-        text += f" for {found.toleration_seconds}s"
+    if toleration.operator == "Exists" and not toleration.value:
+        text += " op=Exists" if toleration.key or toleration.effect else "op=Exists"
+    if toleration.toleration_seconds is not None:
+        text += f" for {toleration.toleration_seconds}s"
     return text

@@ -30,8 +30,8 @@ def several(name: str, values: Iterable[str], *, indent: str = "") -> Lines:
     >>> list(several("Labels", ["app=web", "tier=front"]))
     ['Labels:\tapp=web', '\ttier=front']
     """
-    for place, value in enumerate(list(values) or [NONE]):
-        yield f"{indent}{name}:\t{value}" if not place else f"{indent}\t{value}"
+    for index, value in enumerate(list(values) or [NONE]):
+        yield f"{indent}{name}:\t{value}" if not index else f"{indent}\t{value}"
 
 
 def labels(name: str, found: Mapping[str, str], *, indent: str = "") -> Lines:
@@ -45,12 +45,17 @@ def notes(found: Mapping[str, str], *, indent: str = "") -> Lines:
     """
     return several(
         "Annotations",
-        (line for key in sorted(found) if key != LAST_APPLIED for line in _note(key, found[key])),
+        (
+            line
+            for key in sorted(found)
+            if key != LAST_APPLIED
+            for line in _format_annotation(key, found[key])
+        ),
         indent=indent,
     )
 
 
-def _note(key: str, value: str) -> Lines:
+def _format_annotation(key: str, value: str) -> Lines:
     value = value.removesuffix("\n")
     if len(key) + len(value) + 2 <= LONGEST and "\n" not in value:
         yield f"{key}: {value}"
@@ -78,9 +83,9 @@ def events(found: Sequence[Event], now_ms: int) -> Lines:
         "  Type\tReason\tAge\tFrom\tMessage",
         "  ----\t------\t----\t----\t-------",
     )
-    for shown in sorted(found, key=lambda event: event.last_timestamp or ""):
-        source = (shown.source or {}).get("component") or shown.reporting_component
-        yield f"  {shown.type}\t{shown.reason}\t{seen(shown, now_ms)}\t{source}\t{_message(shown)}"
+    for event in sorted(found, key=lambda event: event.last_timestamp or ""):
+        source = (event.source or {}).get("component") or event.reporting_component
+        yield f"  {event.type}\t{event.reason}\t{seen(event, now_ms)}\t{source}\t{_format_message(event)}"
 
 
 def seen(event: Event, now_ms: int) -> str:
@@ -94,6 +99,6 @@ def seen(event: Event, now_ms: int) -> str:
     return f"{since(last, now_ms)} (x{count} over {first})" if count > 1 else first
 
 
-def _message(event: Event) -> str:
-    where = event.involved_object.field_path
-    return f"{where}: {event.message.strip()}" if where else event.message.strip()
+def _format_message(event: Event) -> str:
+    field_path = event.involved_object.field_path
+    return f"{field_path}: {event.message.strip()}" if field_path else event.message.strip()

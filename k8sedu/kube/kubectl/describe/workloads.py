@@ -36,26 +36,26 @@ def head(found: ApiObject) -> Lines:
         yield f"Namespace:\t{found.namespace}"
 
 
-def _selector(found: Any) -> str:
-    return f"Selector:\t{selectors.of(found.spec.selector)}"
+def _format_selector(workload: Any) -> str:
+    return f"Selector:\t{selectors.of(workload.spec.selector)}"
 
 
 def deployment(found: Deployment, sets: Sequence[ReplicaSet]) -> Lines:
     """Describe a Deployment with its ReplicaSets."""
     spec = found.spec
-    now = found.status
+    status = found.status
     replica_sets = replica_set_history(found, sets)
     yield from head(found)
     yield f"CreationTimestamp:\t{when(found.metadata.creation_timestamp)}"
     yield from labels("Labels", found.labels)
     yield from notes(found.metadata.annotations)
-    yield _selector(found)
+    yield _format_selector(found)
     counts = (
         (cells.size(found), "desired"),
-        (now.updated_replicas, "updated"),
-        (now.replicas, "total"),
-        (now.available_replicas, "available"),
-        (now.unavailable_replicas, "unavailable"),
+        (status.updated_replicas, "updated"),
+        (status.replicas, "total"),
+        (status.available_replicas, "available"),
+        (status.unavailable_replicas, "unavailable"),
     )
     yield "Replicas:\t" + " | ".join(f"{count} {state}" for count, state in counts)
     yield f"StrategyType:\t{spec.strategy.type}"
@@ -66,21 +66,24 @@ def deployment(found: Deployment, sets: Sequence[ReplicaSet]) -> Lines:
             f" {rolling.max_surge} max surge"
         )
     yield from template(spec.template)
-    yield from _conditions(now.conditions)
-    yield f"OldReplicaSets:\t{_sizes(replica_sets.old)}"
-    yield f"NewReplicaSet:\t{_sizes([replica_sets.new] if replica_sets.new else [])}"
+    yield from _describe_conditions(status.conditions)
+    yield f"OldReplicaSets:\t{_format_sizes(replica_sets.old)}"
+    yield f"NewReplicaSet:\t{_format_sizes([replica_sets.new] if replica_sets.new else [])}"
 
 
-def _conditions(found: Sequence[Condition]) -> Lines:
-    if found:
+def _describe_conditions(conditions: Sequence[Condition]) -> Lines:
+    if conditions:
         yield "Conditions:"
         yield from rows(
             ("Type", "Status", "Reason"),
-            ((f"{condition.type} ", condition.status, condition.reason) for condition in found),
+            (
+                (f"{condition.type} ", condition.status, condition.reason)
+                for condition in conditions
+            ),
         )
 
 
-def _sizes(sets: Sequence[ReplicaSet]) -> str:
+def _format_sizes(sets: Sequence[ReplicaSet]) -> str:
     sizes = (
         f"{replica_set.name} ({replica_set.status.replicas}/{size_of(replica_set)} replicas created)"
         for replica_set in sets
@@ -88,7 +91,7 @@ def _sizes(sets: Sequence[ReplicaSet]) -> str:
     return ", ".join(sizes) or NONE
 
 
-def _phases(pods: Sequence[Pod]) -> str:
+def _format_phase_counts(pods: Sequence[Pod]) -> str:
     """Count the Pods in each phase."""
     phases: Counter[str] = Counter(pod.status.phase for pod in pods)
     names = (
@@ -103,18 +106,18 @@ def _phases(pods: Sequence[Pod]) -> str:
 def replica_set(found: ReplicaSet, pods: Sequence[Pod]) -> Lines:
     """Describe a ReplicaSet."""
     yield from head(found)
-    yield _selector(found)
+    yield _format_selector(found)
     yield from labels("Labels", found.labels)
     yield from notes(found.metadata.annotations)
-    yield from _owner(found)
+    yield from _describe_owner(found)
     yield f"Replicas:\t{found.status.replicas} current / {size_of(found)} desired"
-    yield _phases(pods)
+    yield _format_phase_counts(pods)
     yield from template(found.spec.template)
-    yield from _conditions(found.status.conditions)
+    yield from _describe_conditions(found.status.conditions)
 
 
-def _owner(found: ApiObject) -> Lines:
-    if (owner := found.controller) is not None:
+def _describe_owner(api_object: ApiObject) -> Lines:
+    if (owner := api_object.controller) is not None:
         yield f"Controlled By:\t{owner.kind}/{owner.name}"
 
 
@@ -122,7 +125,7 @@ def stateful_set(found: StatefulSet, pods: Sequence[Pod]) -> Lines:
     """Describe a StatefulSet."""
     yield from head(found)
     yield f"CreationTimestamp:\t{when(found.metadata.creation_timestamp)}"
-    yield _selector(found)
+    yield _format_selector(found)
     yield from labels("Labels", found.labels)
     yield from notes(found.metadata.annotations)
     yield f"Replicas:\t{cells.size(found)} desired | {found.status.replicas} total"
@@ -130,7 +133,7 @@ def stateful_set(found: StatefulSet, pods: Sequence[Pod]) -> Lines:
     rolling = found.spec.update_strategy.rolling_update
     if rolling is not None and rolling.partition is not None:
         yield f"  Partition:\t{rolling.partition}"
-    yield _phases(pods)
+    yield _format_phase_counts(pods)
     yield from template(found.spec.template)
     claims = found.spec.volume_claim_templates
     yield "Volume Claims:" if claims else f"Volume Claims:\t{NONE}"
@@ -147,42 +150,42 @@ def stateful_set(found: StatefulSet, pods: Sequence[Pod]) -> Lines:
 
 def daemon_set(found: DaemonSet, pods: Sequence[Pod]) -> Lines:
     """Describe a DaemonSet."""
-    now = found.status
+    status = found.status
     yield from head(found)
-    yield _selector(found)
+    yield _format_selector(found)
     yield f"Node-Selector:\t{cells.labels(found.spec.template.spec.node_selector)}"
     yield from labels("Labels", found.labels)
     yield from notes(found.metadata.annotations)
-    yield f"Desired Number of Nodes Scheduled: {now.desired_number_scheduled}"
-    yield f"Current Number of Nodes Scheduled: {now.current_number_scheduled}"
-    yield f"Number of Nodes Scheduled with Up-to-date Pods: {now.updated_number_scheduled}"
-    yield f"Number of Nodes Scheduled with Available Pods: {now.number_available}"
-    yield f"Number of Nodes Misscheduled: {now.number_misscheduled}"
-    yield _phases(pods)
+    yield f"Desired Number of Nodes Scheduled: {status.desired_number_scheduled}"
+    yield f"Current Number of Nodes Scheduled: {status.current_number_scheduled}"
+    yield f"Number of Nodes Scheduled with Up-to-date Pods: {status.updated_number_scheduled}"
+    yield f"Number of Nodes Scheduled with Available Pods: {status.number_available}"
+    yield f"Number of Nodes Misscheduled: {status.number_misscheduled}"
+    yield _format_phase_counts(pods)
     yield from template(found.spec.template)
 
 
 def job(found: Job, _: Sequence[Pod]) -> Lines:
     """Describe a Job."""
     spec = found.spec
-    now = found.status
+    status = found.status
     yield from head(found)
-    yield _selector(found)
+    yield _format_selector(found)
     yield from labels("Labels", found.labels)
     yield from notes(found.metadata.annotations)
-    yield from _owner(found)
+    yield from _describe_owner(found)
     yield f"Parallelism:\t{spec.parallelism}"
     yield f"Completions:\t{UNSET if spec.completions is None else spec.completions}"
     yield f"Completion Mode:\t{spec.completion_mode}"
     yield f"Suspend:\t{str(bool(spec.suspend)).lower()}"
     yield f"Backoff Limit:\t{spec.backoff_limit}"
-    times = (("Start Time", now.start_time), ("Completed At", now.completion_time))
+    times = (("Start Time", status.start_time), ("Completed At", status.completion_time))
     yield from (f"{title}:\t{when(moment)}" for title, moment in times if moment)
-    if now.completion_time:
+    if status.completion_time:
         yield f"Duration:\t{cells.duration(found, 0)}"
-    ready = "" if now.ready is None else f" ({now.ready} Ready)"
+    ready = "" if status.ready is None else f" ({status.ready} Ready)"
     yield (
-        f"Pods Statuses:\t{now.active} Active{ready} / {now.succeeded} Succeeded / {now.failed}"
+        f"Pods Statuses:\t{status.active} Active{ready} / {status.succeeded} Succeeded / {status.failed}"
         " Failed"
     )
     yield from template(spec.template)
@@ -191,7 +194,7 @@ def job(found: Job, _: Sequence[Pod]) -> Lines:
 def cron_job(found: CronJob) -> Lines:
     """Describe a CronJob: its schedule, and the Jobs that it creates."""
     spec = found.spec
-    inner = found.spec.job_template.spec
+    job_spec = found.spec.job_template.spec
     yield from head(found)
     yield from labels("Labels", found.labels)
     yield from notes(found.metadata.annotations)
@@ -205,13 +208,13 @@ def cron_job(found: CronJob) -> Lines:
         "Starting Deadline Seconds": f"{deadline_s}s" if deadline_s else deadline_s,
     }
     job_fields: dict[str, object] = {
-        "Selector": selectors.of(inner.selector) if inner.selector is not None else None,
-        "Parallelism": inner.parallelism if inner.gives("parallelism") else None,
-        "Completions": inner.completions,
+        "Selector": selectors.of(job_spec.selector) if job_spec.selector is not None else None,
+        "Parallelism": job_spec.parallelism if job_spec.gives("parallelism") else None,
+        "Completions": job_spec.completions,
     }
     for title, value in (schedule_fields | job_fields).items():
         yield f"{title}:\t{UNSET if value is None else value}"
-    yield from template(inner.template)
+    yield from template(job_spec.template)
     yield f"Last Schedule Time:\t{when(found.status.last_schedule_time)}"
     yield f"Active Jobs:\t{', '.join(reference.name for reference in found.status.active) or NONE}"
 
@@ -229,8 +232,11 @@ def service(found: Service, slices: Sequence[EndpointSlice]) -> Lines:
     yield f"IP Families:\t{','.join(spec.ip_families) or NONE}"
     yield f"IP:\t{spec.cluster_ip}"
     yield f"IPs:\t{','.join(spec.cluster_ips) or NONE}"
-    given = (("External IPs", ",".join(spec.external_ips)), ("External Name", spec.external_name))
-    yield from (f"{title}:\t{text}" for title, text in given if text)
+    external_fields = (
+        ("External IPs", ",".join(spec.external_ips)),
+        ("External Name", spec.external_name),
+    )
+    yield from (f"{title}:\t{text}" for title, text in external_fields if text)
     for port in spec.ports:
         name = port.name or UNSET
         yield f"Port:\t{name}\t{port.port}/{port.protocol}"
@@ -247,13 +253,13 @@ def service(found: Service, slices: Sequence[EndpointSlice]) -> Lines:
         yield f"Traffic Distribution:\t{distribution}"
 
 
-def _port_suffixes(name: str, found: EndpointSlice) -> list[str]:
+def _port_suffixes(name: str, endpoint_slice: EndpointSlice) -> list[str]:
     """Return what follows each address. If no Pod has the named `targetPort`, the slice has no
     ports, and kubectl still lists the bare addresses.
     """
-    if not found.ports:
+    if not endpoint_slice.ports:
         return [""]
-    return [f":{port.port}" for port in found.ports if (port.name or "") == name]
+    return [f":{port.port}" for port in endpoint_slice.ports if (port.name or "") == name]
 
 
 def behind(name: str, slices: Sequence[EndpointSlice]) -> str:

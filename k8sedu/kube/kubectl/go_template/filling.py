@@ -81,12 +81,12 @@ class Filler:
         text = ""
         for block in blocks:
             try:
-                text += self._shown(block, dot, variables)
+                text += self._render_block(block, dot, variables)
             except LeaveError as leave:
                 raise LeaveError(text + leave.text, goes_on=leave.goes_on) from None
         return text
 
-    def _shown(self, block: Block, dot: Any, variables: Variables) -> str:
+    def _render_block(self, block: Block, dot: Any, variables: Variables) -> str:
         if block.kind == "text":
             return block.text
         if block.kind in {"break", "continue"}:
@@ -100,34 +100,34 @@ class Filler:
                 if block.kind == "define"
                 else self.text(self.defined[block.text], value, ChainMap({"$": value}))
             )
-        inner = variables.new_child() if block.kind != "show" else variables
-        value = self.value(block.pipeline, dot, inner)
+        scope = variables.new_child() if block.kind != "show" else variables
+        value = self.value(block.pipeline, dot, scope)
         if block.kind == "show":
             if block.pipeline.variables:  # an assignment prints nothing
                 return ""
             return NOTHING if value is None else go_text(value)
         if block.kind == "range" and value:
-            return self._each(block, value, inner)
+            return self._render_range(block, value, scope)
         if not value:
-            return self.text(block.otherwise, dot, inner)
-        return self.text(block.inside, value if block.kind == "with" else dot, inner)
+            return self.text(block.otherwise, dot, scope)
+        return self.text(block.inside, value if block.kind == "with" else dot, scope)
 
-    def _each(self, block: Block, value: Any, variables: Variables) -> str:
+    def _render_range(self, block: Block, value: Any, variables: Variables) -> str:
         """Evaluate the body of a range for each item, and return the output; a map is sorted by its
         keys.
         """
         items = (
             [(key, value[key]) for key in sorted(value)]
             if isinstance(value, Mapping)
-            else list(enumerate(_items(value)))
+            else list(enumerate(_to_iterable(value)))
         )
         text = ""
         names = block.pipeline.variables
         for key, item in items:
             bound = (item,) if len(names) == 1 else (key, item)
-            own = variables.new_child(dict(zip(names, bound, strict=False)))
+            scope = variables.new_child(dict(zip(names, bound, strict=False)))
             try:
-                text += self.text(block.inside, item, own)
+                text += self.text(block.inside, item, scope)
             except LeaveError as leave:
                 text += leave.text
                 if not leave.goes_on:
@@ -137,49 +137,51 @@ class Filler:
     def value(self, pipeline: Pipeline, dot: Any, variables: Variables) -> Any:
         """Return the value of a pipeline, and store it in the pipeline's variables."""
         # The value of each command becomes the last argument of the next one.
-        last: tuple[Any, ...] = ()
+        piped: tuple[Any, ...] = ()
         for command in pipeline.commands:
-            last = (self._command(command, last, dot, variables),)
+            piped = (self._evaluate_command(command, piped, dot, variables),)
         for name in pipeline.variables:
-            holder = (
+            target_scope = (
                 variables.maps[0]
                 if pipeline.declares
                 else next((scope for scope in variables.maps if name in scope), variables.maps[0])
             )
-            holder[name] = last[0]
-        return last[0]
+            target_scope[name] = piped[0]
+        return piped[0]
 
-    def _command(
-        self, command: tuple[Operand, ...], last: tuple[Any, ...], dot: Any, variables: Variables
+    def _evaluate_command(
+        self, command: tuple[Operand, ...], piped: tuple[Any, ...], dot: Any, variables: Variables
     ) -> Any:
-        first, *rest = command
-        if first.said == "nil" and not rest:
-            raise self._problem(first, "nil is not a command")
+        first, *arguments = command
+        if first.said == "nil" and not arguments:
+            raise self._execution_error(first, "nil is not a command")
         if first.kind != "word":
-            if rest or last:
-                raise self._problem(first, f"can't give argument to non-function {first.said}")
+            if arguments or piped:
+                raise self._execution_error(
+                    first, f"can't give argument to non-function {first.said}"
+                )
             return self._operand(first, dot, variables)
         values: list[Any] = []
-        for operand in rest:
+        for operand in arguments:
             values.append(self._operand(operand, dot, variables))
             deciding_value = first.value == "or"  # `or` stops at true, `and` at false
             if first.value in {"and", "or"} and bool(values[-1]) == deciding_value:
                 return values[-1]  # the others are not evaluated
         try:
-            return FUNCTIONS[first.value](*values, *last)
+            return FUNCTIONS[first.value](*values, *piped)
         except FunctionError as error:
-            raise self._problem(
+            raise self._execution_error(
                 first._replace(said=" ".join(word.said for word in command)), str(error)
             ) from None
         except TypeError:
-            why = f"wrong number of args for {first.value}: got {len(values) + len(last)}"
-            raise self._problem(first, why) from None
+            reason = f"wrong number of args for {first.value}: got {len(values) + len(piped)}"
+            raise self._execution_error(first, reason) from None
 
     def _operand(self, operand: Operand, dot: Any, variables: Variables) -> Any:
         if operand.kind in {"text", "number"}:
             return operand.value
         if operand.kind == "word":
-            return self._command((operand,), (), dot, variables)
+            return self._evaluate_command((operand,), (), dot, variables)
         if operand.kind == "variable" and operand.value not in variables:
             line = self.template.count("\n", 0, operand.place) + 1
             raise UndefinedError(f'template: output:{line}: undefined variable "{operand.value}"')
@@ -188,18 +190,20 @@ class Filler:
             value = self.value(operand.value, dot, variables)
         for name in operand.fields:
             if value is not None and not isinstance(value, Mapping):
-                raise self._problem(operand, f"can't evaluate field {name} in type interface {{}}")
+                raise self._execution_error(
+                    operand, f"can't evaluate field {name} in type interface {{}}"
+                )
             value = value.get(name) if value is not None else None
         return value
 
-    def _problem(self, operand: Operand, why: str) -> TemplateError:
+    def _execution_error(self, operand: Operand, reason: str) -> TemplateError:
         lines = self.template[: operand.place].split("\n")
         line = len(lines)
         column = len(lines[-1])
         return TemplateError(
-            f'template: output:{line}:{column}: executing "output" at <{operand.said}>: {why}'
+            f'template: output:{line}:{column}: executing "output" at <{operand.said}>: {reason}'
         )
 
 
-def _items(value: Any) -> Iterable[Any]:
+def _to_iterable(value: Any) -> Iterable[Any]:
     return range(value) if isinstance(value, int) else value

@@ -42,19 +42,19 @@ def printf(form: str, *values: Any) -> str:
     >>> printf("%d %s", "web")
     '%!d(string=web) %!s(MISSING)'
     """
-    rest = list(values)
+    remaining = list(values)
 
-    def shown(found: re.Match[str]) -> str:
-        verb = found["verb"]
+    def substitute(specifier: re.Match[str]) -> str:
+        verb = specifier["verb"]
         if verb == "%":
             return "%"
-        if not rest:
+        if not remaining:
             return f"%!{verb}(MISSING)"
-        return _format_argument(rest.pop(0), found)
+        return _format_argument(remaining.pop(0), specifier)
 
-    text = VERB.sub(shown, form)
-    extra = ", ".join(f"{NAMES.get(type(value), '<nil>')}={go_text(value)}" for value in rest)
-    return f"{text}%!(EXTRA {extra})" if rest else text
+    text = VERB.sub(substitute, form)
+    extra = ", ".join(f"{NAMES.get(type(value), '<nil>')}={go_text(value)}" for value in remaining)
+    return f"{text}%!(EXTRA {extra})" if remaining else text
 
 
 def _format_argument(value: Any, specifier: re.Match[str]) -> str:
@@ -81,11 +81,15 @@ def _fits_verb(value: Any, verb: str) -> bool:
     return expected is None or isinstance(value, expected)
 
 
-def _print(*values: Any) -> str:
+def _join_values(*values: Any) -> str:
     """Join values, with a space between two that are not strings."""
     text = ""
-    for place, value in enumerate(values):
-        if place > 0 and not isinstance(value, str) and not isinstance(values[place - 1], str):
+    for position, value in enumerate(values):
+        if (
+            position > 0
+            and not isinstance(value, str)
+            and not isinstance(values[position - 1], str)
+        ):
             text += " "
         text += go_text(value)
     return text
@@ -139,7 +143,7 @@ def length(value: Any) -> int:
     return len(value.encode() if isinstance(value, str) else value)
 
 
-def _compared(name: str, test: Callable[[Any, Any], bool]) -> Callable[..., bool]:
+def _make_comparison(name: str, test: Callable[[Any, Any], bool]) -> Callable[..., bool]:
     def compare(first: Any, *others: Any) -> bool:
         if not others:
             raise FunctionError(f"error calling {name}: missing argument for comparison")
@@ -158,7 +162,7 @@ def _compared(name: str, test: Callable[[Any, Any], bool]) -> Callable[..., bool
     return compare
 
 
-def _script(text: str) -> str:
+def _escape_javascript(text: str) -> str:
     """Escape a string for JavaScript, including JavaScript inside a web page."""
     for letter in "<>&=":
         text = text.replace(letter, f"\\u{ord(letter):04X}")
@@ -180,23 +184,23 @@ FUNCTIONS: Mapping[str, Callable[..., Any]] = {
     "and": lambda *values: next((value for value in values if not value), values[-1]),
     "or": lambda *values: next((value for value in values if value), values[-1]),
     "not": lambda value: not value,
-    "eq": _compared("eq", lambda a, b: a == b),
-    "ne": _compared("ne", lambda a, b: a != b),
-    "lt": _compared("lt", lambda a, b: a < b),
-    "le": _compared("le", lambda a, b: a <= b),
-    "gt": _compared("gt", lambda a, b: a > b),
-    "ge": _compared("ge", lambda a, b: a >= b),
+    "eq": _make_comparison("eq", lambda a, b: a == b),
+    "ne": _make_comparison("ne", lambda a, b: a != b),
+    "lt": _make_comparison("lt", lambda a, b: a < b),
+    "le": _make_comparison("le", lambda a, b: a <= b),
+    "gt": _make_comparison("gt", lambda a, b: a > b),
+    "ge": _make_comparison("ge", lambda a, b: a >= b),
     "index": index,
     "len": length,
     "slice": lambda value, start=0, end=None: value[start:end],
-    "print": _print,
+    "print": _join_values,
     "printf": printf,
     "println": lambda *values: " ".join(map(go_text, values)) + "\n",
     "html": lambda *values: (
-        html.escape(_print(*values)).replace("&quot;", "&#34;").replace("&#x27;", "&#39;")
+        html.escape(_join_values(*values)).replace("&quot;", "&#34;").replace("&#x27;", "&#39;")
     ),
-    "js": lambda *values: _script(_print(*values)),
-    "urlquery": lambda *values: quote_plus(_print(*values)),
+    "js": lambda *values: _escape_javascript(_join_values(*values)),
+    "urlquery": lambda *values: quote_plus(_join_values(*values)),
     "exists": exists,
     "base64decode": decoded,
 }

@@ -88,7 +88,7 @@ class Reader:
 
     def __init__(self, template: str) -> None:
         self.template = template
-        self.parts = _parts(template)
+        self.parts = _split_template(template)
         self.words: list[Token] = []
         """The remaining tokens of the current action."""
         self.end = ""
@@ -115,7 +115,7 @@ class Reader:
                     raise self.problem("unclosed action", len(self.template))
                 block_list += [Block("text", text)] if text else []
                 continue
-            self.words = self._tokens(text, start)
+            self.words = self._tokenize_action(text, start)
             first = self.words[0].text if self.words else ""
             if first in {"end", "else"}:
                 if not within:
@@ -125,53 +125,53 @@ class Reader:
                 self.end = first
                 return tuple(block_list)
             if self.words or not text.strip().startswith("/*"):
-                block_list.append(self._block(first, start))
+                block_list.append(self._parse_block(first, start))
         if within:
             raise self.problem("unexpected EOF", len(self.template))
         return tuple(block_list)
 
-    def _block(self, first: str, start: int) -> Block:
-        if first in {"break", "continue"}:
+    def _parse_block(self, keyword: str, start: int) -> Block:
+        if keyword in {"break", "continue"}:
             if not self.ranges:
-                raise self.problem(f"{{{{{first}}}}} outside {{{{range}}}}", start)
-            return Block(first)
-        if first not in OPENS | {"template"}:
-            return Block("show", pipeline=self._pipeline(start))
+                raise self.problem(f"{{{{{keyword}}}}} outside {{{{range}}}}", start)
+            return Block(keyword)
+        if keyword not in OPENS | {"template"}:
+            return Block("show", pipeline=self._parse_pipeline(start))
         del self.words[0]
         name = (
-            json.loads(self.words.pop(0).text) if first in {"template", "define", "block"} else ""
+            json.loads(self.words.pop(0).text) if keyword in {"template", "define", "block"} else ""
         )
-        pipeline = self._pipeline(start) if self.words else Pipeline(())
-        if first == "template":
-            return Block(first, name, pipeline)
-        if first in {"if", "range", "with"} and not pipeline.commands:
-            raise self.problem(f"missing value for {first}", start)
-        added_ranges = 1 if first == "range" else 0
+        pipeline = self._parse_pipeline(start) if self.words else Pipeline(())
+        if keyword == "template":
+            return Block(keyword, name, pipeline)
+        if keyword in {"if", "range", "with"} and not pipeline.commands:
+            raise self.problem(f"missing value for {keyword}", start)
+        added_ranges = 1 if keyword == "range" else 0
         self.ranges += added_ranges
-        inside = self.blocks(within=first)
+        body = self.blocks(within=keyword)
         self.ranges -= added_ranges
         otherwise: tuple[Block, ...] = ()
         if self.end == "else":
             del self.words[0]
             if self.words:  # else if
-                otherwise = (self._block(self.words[0].text, start),)
+                otherwise = (self._parse_block(self.words[0].text, start),)
             else:
-                otherwise = self.blocks(within=first, is_last=True)
-        return Block(kind=first, text=name, pipeline=pipeline, inside=inside, otherwise=otherwise)
+                otherwise = self.blocks(within=keyword, is_last=True)
+        return Block(kind=keyword, text=name, pipeline=pipeline, inside=body, otherwise=otherwise)
 
-    def _tokens(self, text: str, start: int) -> list[Token]:
+    def _tokenize_action(self, text: str, start: int) -> list[Token]:
         tokens = []
-        place = 0
-        while place < len(text):
-            token = TOKEN.match(text, place)
+        position = 0
+        while position < len(text):
+            token = TOKEN.match(text, position)
             if token is not None:
-                is_apart = place == 0 or text[place - 1].isspace()
-                tokens.append(Token(token.lastgroup or "", token[0], start + place, is_apart))
-                place = token.end()
-            elif text[place].isspace() or text.startswith("/*", place):
-                place = place + 1 if text[place].isspace() else len(text)
+                is_apart = position == 0 or text[position - 1].isspace()
+                tokens.append(Token(token.lastgroup or "", token[0], start + position, is_apart))
+                position = token.end()
+            elif text[position].isspace() or text.startswith("/*", position):
+                position = position + 1 if text[position].isspace() else len(text)
             else:
-                raise self.problem(_strange(text, place), start + place)
+                raise self.problem(_describe_bad_character(text, position), start + position)
         return tokens
 
     def _parse_assignment(self) -> tuple[tuple[str, ...], bool]:
@@ -185,7 +185,7 @@ class Reader:
                 return (key, item), operator == ":="
         return (), False
 
-    def _pipeline(self, start: int) -> Pipeline:
+    def _parse_pipeline(self, start: int) -> Pipeline:
         """Read a pipeline up to the end of the action or the closing parenthesis."""
         variables, declares = self._parse_assignment()
         commands: list[tuple[Operand, ...]] = [()]
@@ -200,50 +200,54 @@ class Reader:
         return Pipeline(tuple(commands), variables, declares)
 
     def _operand(self) -> Operand:
-        word = self.words.pop(0)
-        value: Any = word.text
-        if word.text == "(":
-            value = self._pipeline(word.place)
+        token = self.words.pop(0)
+        value: Any = token.text
+        if token.text == "(":
+            value = self._parse_pipeline(token.place)
             if not self.words:
-                raise self.problem("unclosed left paren", word.place)
+                raise self.problem("unclosed left paren", token.place)
             del self.words[0]
-        elif word.kind == "sign":
-            raise self.problem(f"unexpected {json.dumps(word.text)} in operand", word.place)
-        elif word.kind in {"text", "number"}:
-            value = _constant(word.text)
-        elif word.text in WORDS:
-            value = WORDS[word.text]
-            word = word._replace(kind="text")
-        elif word.kind == "word" and word.text not in FUNCTIONS:
-            raise self.problem(f'function "{word.text}" not defined', word.place)
-        fields = [word] if word.kind == "field" else []
+        elif token.kind == "sign":
+            raise self.problem(f"unexpected {json.dumps(token.text)} in operand", token.place)
+        elif token.kind in {"text", "number"}:
+            value = _parse_constant(token.text)
+        elif token.text in WORDS:
+            value = WORDS[token.text]
+            token = token._replace(kind="text")
+        elif token.kind == "word" and token.text not in FUNCTIONS:
+            raise self.problem(f'function "{token.text}" not defined', token.place)
+        fields = [token] if token.kind == "field" else []
         while self.words and self.words[0].kind == "field" and not self.words[0].is_apart:
             fields.append(self.words.pop(0))
-        place = fields[1].place if word.kind == "field" and len(fields) > 1 else word.place
-        last_token = fields[-1] if fields else word
-        source = self.template[word.place : last_token.place + len(last_token.text)]
+        position = fields[1].place if token.kind == "field" and len(fields) > 1 else token.place
+        last_token = fields[-1] if fields else token
+        source = self.template[token.place : last_token.place + len(last_token.text)]
         return Operand(
-            word.kind, value, place, said=source, fields=tuple(field.text[1:] for field in fields)
+            token.kind,
+            value,
+            position,
+            said=source,
+            fields=tuple(field.text[1:] for field in fields),
         )
 
 
-def _strange(text: str, place: int) -> str:
+def _describe_bad_character(text: str, position: int) -> str:
     """Return the error for a character that does not begin a token."""
-    if text[place] in "\"'`":
+    if text[position] in "\"'`":
         return (
             "unterminated quoted string"
-            if text[place] == '"'
+            if text[position] == '"'
             else "unterminated character constant"
         )
     problem = (
         "unrecognized character in action:"
-        if text[place - 1 : place].isspace()
+        if text[position - 1 : position].isspace()
         else "bad character"
     )
-    return f"{problem} U+{ord(text[place]):04X} '{text[place]}'"
+    return f"{problem} U+{ord(text[position]):04X} '{text[position]}'"
 
 
-def _constant(text: str) -> Any:
+def _parse_constant(text: str) -> Any:
     """Return the value of a constant: a string, a character as its number, or a number."""
     if text[0] in "`'":
         return text[1:-1] if text[0] == "`" else ord(text[1])
@@ -252,17 +256,17 @@ def _constant(text: str) -> Any:
     return int(text, 0) if re.fullmatch(r"[+-]?(0x\w+|[1-9][\d_]*|0)", text) else float(text)
 
 
-def _parts(template: str) -> Iterator[tuple[str, int]]:
+def _split_template(template: str) -> Iterator[tuple[str, int]]:
     """Split a template into literal text, with the position -1, and actions with their positions.
     A dash in the braces removes the adjacent spaces.
     """
-    place = 0
+    position = 0
     trims = False
     for action in ACTION.finditer(template):
-        text = template[place : action.start()]
+        text = template[position : action.start()]
         yield (text.lstrip() if trims else text), -1
-        inside = action["inside"]
-        trims = re.search(r"\s-$", inside) is not None
-        yield (inside[:-2] if trims else inside), action.start("inside")
-        place = action.end()
-    yield (template[place:].lstrip() if trims else template[place:]), -1
+        content = action["inside"]
+        trims = re.search(r"\s-$", content) is not None
+        yield (content[:-2] if trims else content), action.start("inside")
+        position = action.end()
+    yield (template[position:].lstrip() if trims else template[position:]), -1
