@@ -26,10 +26,10 @@ PERIOD_US = 100_000
 LEAST_QUOTA_US = 1_000
 LEAST_SHARES = 2
 NODE_CRITICAL = 2_000_001_000
-GUARANTEED, BEST_EFFORT = -997, 1000
-"""The score adjustments of the containers that are killed last and first; the kubelet itself has
--999.
-"""
+GUARANTEED = -997
+"""The score adjustment of the containers that are killed last; the kubelet itself has -999."""
+BEST_EFFORT = 1000
+"""The score adjustment of the containers that are killed first."""
 
 
 def cpu_shares(request_milli: int) -> int:
@@ -73,7 +73,8 @@ def run_burst(work_us: int, limit_milli: int, *, threads: int = 1) -> Burst:
     (50000, Burst(took_us=112500, periods=2, throttled=1))
     """
     intervals = stretches(work_us, limit_milli, threads=threads)
-    is_held = (cpu_quota_us(limit_milli) or threads * PERIOD_US) < threads * PERIOD_US
+    demand_us = threads * PERIOD_US
+    is_held = (cpu_quota_us(limit_milli) or demand_us) < demand_us
     return Burst(intervals[-1].end_us, len(intervals), len(intervals) - 1 if is_held else 0)
 
 
@@ -91,11 +92,13 @@ def stretches(work_us: int, limit_milli: int, *, threads: int = 1) -> list[Stret
     [Stretch(start_us=0, end_us=20000), Stretch(start_us=100000, end_us=120000),
     Stretch(start_us=200000, end_us=210000)]
     """
-    quota_us = min(cpu_quota_us(limit_milli) or threads * PERIOD_US, threads * PERIOD_US)
+    demand_us = threads * PERIOD_US  # the CPU time that the threads can use in one period
+    quota_us = min(cpu_quota_us(limit_milli) or demand_us, demand_us)
     parts = [min(quota_us, work_us - done) for done in range(0, max(work_us, 1), quota_us)]
+    durations_us = [-(-part // threads) for part in parts]  # rounds up
     return [
-        Stretch(number * PERIOD_US, number * PERIOD_US - (-part // threads))
-        for number, part in enumerate(parts)
+        Stretch(number * PERIOD_US, number * PERIOD_US + duration_us)
+        for number, duration_us in enumerate(durations_us)
     ]
 
 
@@ -117,7 +120,9 @@ def oom_score_adj(pod: Pod, container: Container, capacity_bytes: int) -> int:
     asked = _memory(container)
     if is_sidecar(container) and container in pod.spec.init_containers:
         asked = max(asked, min(_memory(other) for other in pod.spec.containers))
-    return min(max(1000 - 1000 * asked // capacity_bytes, 1000 + GUARANTEED), BEST_EFFORT - 1)
+    adjustment = 1000 - 1000 * asked // capacity_bytes
+    # A Burstable container is killed before the Guaranteed ones, and after the BestEffort ones.
+    return min(max(adjustment, 1000 + GUARANTEED), BEST_EFFORT - 1)
 
 
 def _memory(container: Container) -> int:

@@ -41,7 +41,8 @@ ADDED_LATER = {"HOME", "HOSTNAME", "PATH"}
 """The runtime adds these variables after the kubelet has replaced `$(NAME)` in a command."""
 MOST_LINES = 10_000
 """The maximum number of lines about requests that a log keeps."""
-MOST_ROUNDS, LAST_ROUNDS = 20_000, 1_000
+MOST_ROUNDS = 20_000
+LAST_ROUNDS = 1_000
 """A skipped loop catches up with at most `MOST_ROUNDS` rounds at once. If it is further behind,
 only about the `LAST_ROUNDS` newest follow, and those in between are missing from its output.
 """
@@ -114,7 +115,7 @@ class Commands:
         self._network_probed: set[str] = set()
         """The IDs of the containers with a probe whose command has sent a request."""
         self._ended: list[Ended] = []
-        self._is_acting = False
+        self._is_catching_up = False
 
     def start(
         self,
@@ -137,8 +138,9 @@ class Commands:
                 return Behavior(runs=(Run(0, 1),), prints=tuple((0, line) for line in errors))
         if guess := self.guesses.at_start.get(container.name):
             self.guesses.tell(container.name, "image", guess)
-        for path in log_files(container) if self.guesses.is_on else ():
-            self._append(container_id, path, "")
+        if self.guesses.is_on:
+            for path in log_files(container):
+                self._append(container_id, path, "")
         if does.command:
             hidden = ADDED_LATER - {variable.name for variable in container.env}
             values = {name: text for name, text in environment.items() if name not in hidden}
@@ -190,24 +192,23 @@ class Commands:
 
     def catch_up(self, now_ms: int) -> None:
         """Advance all commands to `now_ms`."""
-        if self._is_acting:  # another Pod has sent a request back
+        if self._is_catching_up:  # another Pod has sent a request back
             return
-        self._is_acting = True
+        self._is_catching_up = True
         begin_ms = self.next_ms or 0
         rounds = 0
         while (due_ms := self.next_ms) is not None and due_ms <= now_ms:
             rounds += 1
             if rounds == MOST_ROUNDS:
-                self._skip_to(now_ms - (due_ms - begin_ms) * LAST_ROUNDS // MOST_ROUNDS)
-            for container_id in [
-                other_id for other_id, script in self.scripts.items() if script.next_ms == due_ms
-            ]:
+                last_rounds_ms = (due_ms - begin_ms) * LAST_ROUNDS // MOST_ROUNDS
+                self._skip_to(now_ms - last_rounds_ms)
+            due_ids = [key for key, script in self.scripts.items() if script.next_ms == due_ms]
+            for container_id in due_ids:
                 self._go_on(container_id, due_ms)
-        for container_id in [
-            other_id for other_id, script in self.scripts.items() if script.output.follows
-        ]:
+        tailing_ids = [key for key, script in self.scripts.items() if script.output.follows]
+        for container_id in tailing_ids:
             self._go_on(container_id, now_ms)
-        self._is_acting = False
+        self._is_catching_up = False
 
     def _skip_to(self, time_ms: int) -> None:
         """Let the loops that only print continue at a later time."""
@@ -303,7 +304,8 @@ class Commands:
         is_open = False
         for piece in script.output.written if script is not None else ():
             lines = piece.text.splitlines(keepends=True)
-            times += [piece.at_ms] * (len(lines) - is_open)
+            new_lines = len(lines) - 1 if is_open else len(lines)  # an open line has its time
+            times += [piece.at_ms] * new_lines
             is_open = not lines[-1].endswith("\n")
         return times + [at_ms for at_ms, _ in self.server_logs.get(container_id, [])]
 
@@ -401,12 +403,8 @@ class Commands:
         """Return what a container has written to its termination message file."""
         self.catch_up(now_ms)
         container = self.containers[container_id]
-        text = (
-            self._inside(container_id, now_ms).read(
-                container.termination_message_path or MESSAGE_FILE
-            )
-            or ""
-        )
+        path = container.termination_message_path or MESSAGE_FILE
+        text = self._inside(container_id, now_ms).read(path) or ""
         return text[:MESSAGE_BYTES]
 
     def signal(self, container_id: str, *, now_ms: int) -> bool:

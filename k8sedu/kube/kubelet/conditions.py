@@ -55,9 +55,8 @@ def containers_ready(pod: Pod, statuses: Mapping[str, ContainerStatus], phase: s
     """
     if phase in FINISHED:
         return _condition(type="ContainersReady", status="False", reason=REASONS[phase])
-    asked = [container.name for container in pod.spec.init_containers if is_sidecar(container)] + [
-        container.name for container in pod.spec.containers
-    ]
+    asked = [container.name for container in pod.spec.init_containers if is_sidecar(container)]
+    asked += [container.name for container in pod.spec.containers]
     unready = [name for name in asked if not statuses[name].ready]
     if not unready:
         return _condition(type="ContainersReady", status="True")

@@ -203,11 +203,9 @@ def _value(pod: Pod, container: Container, source: Mapping[str, Any], known: Kno
                 return _key(pod, kind, source[field], known)
     if source.get("fieldRef"):
         return field_of(pod, source["fieldRef"]["fieldPath"])
-    return (
-        _resource(pod, container, source["resourceFieldRef"], known)
-        if source.get("resourceFieldRef")
-        else None
-    )
+    if source.get("resourceFieldRef"):
+        return _resource(pod, container, source["resourceFieldRef"], known)
+    return None
 
 
 def _object(pod: Pod, kind: str, reference: Mapping[str, Any], known: Known) -> Mapping[str, str]:
@@ -252,16 +250,11 @@ def field_of(pod: Pod, path: str) -> str:
         "metadata.annotations": pod.metadata.annotations,
     }
     if whole in mappings:
-        texts = {
-            name: json.dumps(text, ensure_ascii=False)
-            for name, text in sorted(mappings[whole].items())
-        }
-        return (
-            mappings[whole].get(key[:-2], "")
-            if key
-            else "\n".join(f"{name}={text}" for name, text in texts.items())
-        )
-    return {
+        if key:
+            return mappings[whole].get(key[: -len("']")], "")
+        entries = sorted(mappings[whole].items())
+        return "\n".join(f"{name}={json.dumps(text, ensure_ascii=False)}" for name, text in entries)
+    fields = {
         "metadata.name": pod.name,
         "metadata.namespace": pod.namespace or "default",
         "metadata.uid": pod.metadata.uid,
@@ -271,7 +264,8 @@ def field_of(pod: Pod, path: str) -> str:
         "status.podIPs": pod.status.pod_ip,
         "status.hostIP": pod.status.host_ip,
         "status.hostIPs": pod.status.host_ip,
-    }.get(path, "")
+    }
+    return fields.get(path, "")
 
 
 def _resource(pod: Pod, container: Container, source: Mapping[str, Any], known: Known) -> str:
@@ -288,9 +282,8 @@ def _resource(pod: Pod, container: Container, source: Mapping[str, Any], known: 
     if amount is None:
         node = (known("Node", "", pod.spec.node_name) or {}) if which == "limits" else {}
         amount = Quantity(node.get(resource, "0"))
-    divisor = (
-        Quantity(str(source.get("divisor") or "1")).milli_value or 1_000
-    )  # an empty divisor is stored as "0"
+    # An empty divisor is stored as "0".
+    divisor = Quantity(str(source.get("divisor") or "1")).milli_value or 1_000
     return str(-(-amount.milli_value // divisor))
 
 
@@ -319,11 +312,9 @@ def files(pod: Pod, volume: Volume, known: Known) -> Mapping[str, str] | None:
         with _reading("" if part is source else f"projected.sources[{index}]"):
             if (file_set := _written(pod, part, known)) is not None:
                 written.append(file_set)
-    return (
-        None
-        if not written
-        else {path: text for file_set in written for path, text in file_set.items()}
-    )
+    if not written:
+        return None
+    return {path: text for file_set in written for path, text in file_set.items()}
 
 
 def _written(pod: Pod, source: Mapping[str, Any], known: Known) -> dict[str, str] | None:
@@ -339,8 +330,10 @@ def _written(pod: Pod, source: Mapping[str, Any], known: Known) -> dict[str, str
         return None
     account = pod.spec.service_account_name or "default"
     wanted = source["serviceAccountToken"]
+    expiration = wanted.get("expirationSeconds") or ""
+    audience = wanted.get("audience") or ""
     # `PodRequests.token_of` reads this name.
-    name = f"{account}:{pod.name}:{wanted.get('expirationSeconds') or ''}/{wanted.get('audience') or ''}"
+    name = f"{account}:{pod.name}:{expiration}/{audience}"
     issued = known("Token", pod.namespace or "default", name) or {}
     path = wanted.get("path") or "token"
     return {f"/{path}": issued.get("token", "eyJhbGciOiJSUzI1NiJ9")}

@@ -99,11 +99,9 @@ def _from_records(records: list[ContainerRecord], old: ContainerStatus | None) -
         image_id=latest.image_id,
         container_id=latest.id,
     )
-    return (
-        status.evolve(started=old.started)
-        if latest.state == "running" and old is not None
-        else status
-    )
+    if latest.state == "running" and old is not None:
+        return status.evolve(started=old.started)
+    return status
 
 
 def _state(record: ContainerRecord) -> ContainerState:
@@ -147,7 +145,8 @@ def _without_records(
         "The container could not be located when the pod was deleted.  The container used to be"
         " Running"
     )
-    restarts = old.restart_count + (pod.metadata.deletion_timestamp is None)
+    will_restart = pod.metadata.deletion_timestamp is None
+    restarts = old.restart_count + 1 if will_restart else old.restart_count
     return status.evolve(
         restart_count=restarts, last_state=ContainerState(terminated=unknown_end(lost))
     )

@@ -123,31 +123,33 @@ class NodeDisk:
         self.images = images
         self.system_bytes = 0
         """The size of the files that do not belong to any Pod, such as system logs."""
-        self._kept: dict[Place, int] = {}
+        self._leftover_bytes: dict[Place, int] = {}
         """Place → the number of bytes that terminated containers have written there."""
 
     @property
     def is_written(self) -> bool:
         """Return whether terminated containers have left any data."""
-        return bool(self._kept)
+        return bool(self._leftover_bytes)
 
     def keep(self, pod: Pod, runtime: ContainerRuntime, name: str, now_ms: int) -> None:
         """Record the data that a terminated container leaves behind."""
         record = runtime.seen.find(name)
-        for place, amount in written(pod, runtime, record, now_ms) if record is not None else ():
-            self._kept[place] = self._kept.get(place, 0) + amount
+        if record is None:
+            return
+        for place, amount in written(pod, runtime, record, now_ms):
+            self._leftover_bytes[place] = self._leftover_bytes.get(place, 0) + amount
 
     def drop(self, uid: str) -> None:
         """Delete the data in the volumes of a Pod that was removed."""
-        self._kept = {
+        self._leftover_bytes = {
             place: amount
-            for place, amount in self._kept.items()
+            for place, amount in self._leftover_bytes.items()
             if (place.scope, place.owner) != ("pod", uid)
         }
 
     def used_by(self, pod: Pod, runtime: ContainerRuntime, now_ms: int) -> PodDisk:
         """Return a Pod's disk usage."""
-        sizes = dict(self._kept) if self._kept else {}
+        sizes = dict(self._leftover_bytes) if self._leftover_bytes else {}
         for record in runtime.seen.running:
             for place, amount in written(pod, runtime, record, now_ms):
                 sizes[place] = sizes.get(place, 0) + amount
@@ -156,14 +158,12 @@ class NodeDisk:
         for place, amount in sizes.items():
             if place.scope == "container" and place.owner in names:
                 containers[names[place.owner]] = containers.get(names[place.owner], 0) + amount
-        own = [
-            (place, amount)
+        volumes = {
+            place.volume: amount
             for place, amount in sizes.items()
-            if place[:2] == ("pod", pod.metadata.uid)
-        ]
-        return PodDisk(
-            containers, {place.volume: amount for place, amount in own if not place.in_memory}
-        )
+            if place.scope == "pod" and place.owner == pod.metadata.uid and not place.in_memory
+        }
+        return PodDisk(containers, volumes)
 
     def left(
         self, pods: Iterable[tuple[Pod, ContainerRuntime]], now_ms: int, *, is_clean: bool = False
@@ -172,7 +172,9 @@ class NodeDisk:
         unused images.
         """
         pods = list(pods)
-        shared = sum(amount for place, amount in self._kept.items() if place.scope == "node")
+        shared = sum(
+            amount for place, amount in self._leftover_bytes.items() if place.scope == "node"
+        )
         shared += sum(
             amount
             for pod, runtime in pods

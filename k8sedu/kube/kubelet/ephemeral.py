@@ -1,8 +1,8 @@
 """Ephemeral containers, with which you inspect a running Pod using tools that its own images do not
 have.
 
-    kubectl debug web --image=busybox --target=app          and then: kubectl exec web -c
-                                                            debugger-2xz9k -- ps
+    kubectl debug web --image=busybox --target=app
+    kubectl exec web -c debugger-2xz9k -- ps
 
 You add them to an existing Pod. They are never restarted, have no probes, ports or resources, and
 cannot be removed: they stay in the Pod's spec after they have terminated.
@@ -53,14 +53,10 @@ def _read(entries: tuple[Any, ...]) -> tuple[Container, ...]:
 
 def target_of(pod: Pod, name: str) -> str:
     """Return the container whose processes an ephemeral container sees, or an empty string."""
-    return next(
-        (
-            str(container.get("targetContainerName", ""))
-            for container in pod.spec.ephemeral_containers
-            if container["name"] == name
-        ),
-        "",
-    )
+    for container in pod.spec.ephemeral_containers:
+        if container["name"] == name:
+            return str(container.get("targetContainerName", ""))
+    return ""
 
 
 def all_containers(pod: Pod) -> tuple[Container, ...]:

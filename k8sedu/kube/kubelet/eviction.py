@@ -140,10 +140,10 @@ class EvictionManager:
         self.settings = settings or EvictionSettings()
         self.capacity = capacity
         self.conditions: tuple[str, ...] = ()
-        self._acting: list[Threshold] = []
+        self._active_thresholds: list[Threshold] = []
         """Thresholds whose grace period had passed at the last check."""
-        self._since: dict[Threshold, int] = {}
-        self._last: dict[str, int] = {}
+        self._met_since_ms: dict[Threshold, int] = {}
+        self._last_pressure_ms: dict[str, int] = {}
         """Condition → the time when the node was last under this pressure."""
 
     def look(
@@ -164,7 +164,7 @@ class EvictionManager:
                 unused images; `left` by default.
         """
         self._observe(left, now_ms)
-        met = _by_urgency(self._acting)
+        met = _by_urgency(self._active_thresholds)
         if not met:
             return Verdict(self.conditions)
         worst = met[0]
@@ -178,14 +178,8 @@ class EvictionManager:
         ):
             return Verdict(self.conditions, cleans_up)
         ranking = rank(pods, worst.resource)
-        eviction = next(
-            (
-                self._evict(usage, worst, left)
-                for usage in ranking
-                if _priority(usage.pod) < CRITICAL
-            ),
-            None,
-        )
+        victim = next((usage for usage in ranking if _priority(usage.pod) < CRITICAL), None)
+        eviction = None if victim is None else self._evict(victim, worst, left)
         return Verdict(self.conditions, cleans_up, tuple(usage.pod for usage in ranking), eviction)
 
     def admits(self, pod: Pod) -> bool:
@@ -196,40 +190,46 @@ class EvictionManager:
             return True
         return self.conditions == ("MemoryPressure",) and qos_class(pod.spec) != "BestEffort"
 
-    def _observe(self, left: Left, now_ms: int) -> None:
+    def _observe(self, available: Left, now_ms: int) -> None:
         """Determine which thresholds are met, how long they have been met, and which conditions the
         node reports.
         """
-        met = [threshold for threshold in self.settings.thresholds if self._is_met(threshold, left)]
+        met = [
+            threshold
+            for threshold in self.settings.thresholds
+            if self._is_met(threshold, available)
+        ]
         met += [
             threshold
-            for threshold in self._acting
-            if threshold not in met and self._is_met(threshold, left, with_reclaim=True)
+            for threshold in self._active_thresholds
+            if threshold not in met and self._is_met(threshold, available, with_reclaim=True)
         ]
-        self._since = {threshold: self._since.get(threshold, now_ms) for threshold in met}
-        self._last |= {CONDITIONS[threshold.resource]: now_ms for threshold in met}
+        self._met_since_ms = {
+            threshold: self._met_since_ms.get(threshold, now_ms) for threshold in met
+        }
+        self._last_pressure_ms |= {CONDITIONS[threshold.resource]: now_ms for threshold in met}
         self.conditions = tuple(
             sorted(
                 name
-                for name, last_ms in self._last.items()
+                for name, last_ms in self._last_pressure_ms.items()
                 if now_ms - last_ms < self.settings.transition_ms
             )
         )
-        self._acting = [
+        self._active_thresholds = [
             threshold
-            for threshold, since_ms in self._since.items()
+            for threshold, since_ms in self._met_since_ms.items()
             if now_ms - since_ms >= threshold.grace_ms
         ]
 
-    def _is_met(self, threshold: Threshold, left: Left, *, with_reclaim: bool = False) -> bool:
-        available = left.get(threshold.signal)
+    def _is_met(self, threshold: Threshold, amounts: Left, *, with_reclaim: bool = False) -> bool:
+        available = amounts.get(threshold.signal)
         return available is not None and threshold.is_met(
             available, self.capacity.get(threshold.signal), with_reclaim=with_reclaim
         )
 
-    def _evict(self, pod: PodUsage, threshold: Threshold, left: Left) -> Eviction:
+    def _evict(self, pod: PodUsage, threshold: Threshold, available: Left) -> Eviction:
         return Eviction(
-            pod.pod, self._grace_s(threshold, pod.pod), self._message(threshold, left, pod)
+            pod.pod, self._grace_s(threshold, pod.pod), self._message(threshold, available, pod)
         )
 
     def _grace_s(self, threshold: Threshold, pod: Pod) -> int:
@@ -237,7 +237,7 @@ class EvictionManager:
             return HARD_GRACE_S
         return min(pod.spec.termination_grace_period_seconds, self.settings.max_grace_s)
 
-    def _message(self, threshold: Threshold, left: Left, evicted: PodUsage) -> str:
+    def _message(self, threshold: Threshold, available: Left, evicted: PodUsage) -> str:
         """Return the message for the Pod's status: the amount that was available, and the
         containers that use more than their request.
         """
@@ -252,7 +252,7 @@ class EvictionManager:
                     container=container.name, used=used, requested=requested, resource=resource
                 )
         return NODE_IS_LOW.format(
-            resource=resource, least=least, left=left[threshold.signal], consumers=consumers
+            resource=resource, least=least, left=available[threshold.signal], consumers=consumers
         )
 
 

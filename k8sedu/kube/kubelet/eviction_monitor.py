@@ -89,7 +89,8 @@ class EvictionMonitor:
         active = {uid: worker for uid, worker in self.workers.items() if worker.stage == "syncing"}
         evictions = list(self._over_limit(active, now_ms))
         self._collect_images(now_ms)
-        left, after_cleaning = (self._left(now_ms, is_clean=is_begun) for is_begun in (False, True))
+        left = self._left(now_ms, is_clean=False)
+        after_cleaning = self._left(now_ms, is_clean=True)
         used = (usage for usage in self.usage(now_ms) if usage.pod.metadata.uid in active)
         verdict = self.manager.look(left, used, now_ms=now_ms, after_cleaning=after_cleaning)
         if evictions:

@@ -47,7 +47,7 @@ class Guesses:
         """Container → the guess to report when it starts."""
         self.pending: list[tuple[str, str]] = []
         """The containers and sentences that have no event yet."""
-        self._told: dict[tuple[str, Topic], list[str]] = {}
+        self._reported: dict[tuple[str, Topic], list[str]] = {}
 
     def tell(self, container: str, topic: Topic, guess: str) -> None:
         """Report a guess, which is a sentence without its subject, "this simulation"."""
@@ -57,19 +57,19 @@ class Guesses:
         """Report a whole sentence, unless it has been reported before."""
         if not self.is_on:
             return
-        told = self._told.setdefault((container, topic), [])
+        told = self._reported.setdefault((container, topic), [])
         if sentence not in told and len(told) < MOST_PER_TOPIC:
             told.append(sentence)
             self.pending.append((container, sentence))
 
     def about(self, container: str) -> list[str]:
         """Return all sentences that have been reported about a container."""
-        groups = (told for (name, _), told in self._told.items() if name == container)
+        groups = (told for (name, _), told in self._reported.items() if name == container)
         return [sentence for told in groups for sentence in told]
 
     def lacks_files(self, container: str = "") -> bool:
         """Return whether a container, or any container, has used an unknown file of its image."""
-        return any(topic == "file" and container in {"", name} for name, topic in self._told)
+        return any(topic == "file" and container in {"", name} for name, topic in self._reported)
 
     def take(self) -> list[tuple[str, str]]:
         """Return the containers and sentences that have no event yet, and forget them."""

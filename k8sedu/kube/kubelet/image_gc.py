@@ -80,10 +80,8 @@ def collect(
         return Collection()
     missing = capacity_bytes * (100 - LOW_PERCENT) // 100 - available_bytes
     gone = []
-    for image in sorted(
-        (image for image in images if not image.is_used),
-        key=lambda each: (each.used_ms, each.found_ms),
-    ):
+    unused = (image for image in images if not image.is_used)
+    for image in sorted(unused, key=lambda each: (each.used_ms, each.found_ms)):
         if missing > 0 and now_ms - image.found_ms >= LEAST_AGE_MS:
             gone.append(image)
             missing -= image.size_bytes
@@ -106,7 +104,7 @@ class ImageRecords:
         self.present = present
         self.sizes: dict[str, int] = {}
         """Image → bytes, if its size is known."""
-        self._known: dict[str, StoredImage] = {}
+        self._stored_images: dict[str, StoredImage] = {}
 
     def learn(self, sources: Mapping[str, HasSize]) -> None:
         """Record the sizes of images. An image without a given size takes no space."""
@@ -120,12 +118,12 @@ class ImageRecords:
         """Record which images are on the node, and which of these images a container uses."""
         images = {}
         for name in sorted(self.present):
-            old = self._known.get(name) or StoredImage(name, 0, used_ms=0, found_ms=now_ms)
+            old = self._stored_images.get(name) or StoredImage(name, 0, used_ms=0, found_ms=now_ms)
             used_ms = now_ms if name in used else old.used_ms
             images[name] = old._replace(
                 size_bytes=self.sizes.get(name, 0), is_used=name in used, used_ms=used_ms
             )
-        self._known = images
+        self._stored_images = images
 
     def size(self, names: Names[str] | None = None) -> int:
         """Return the total size of the named images, by default of all images."""
@@ -139,7 +137,7 @@ class ImageRecords:
         """
         return self._remove(
             collect(
-                self._known.values(),
+                self._stored_images.values(),
                 capacity_bytes=capacity,
                 available_bytes=available,
                 now_ms=now_ms,
@@ -152,7 +150,7 @@ class ImageRecords:
         """
         return self._remove(
             image
-            for image in self._known.values()
+            for image in self._stored_images.values()
             if not image.is_used and now_ms - image.found_ms >= LEAST_AGE_MS
         )
 

@@ -35,6 +35,10 @@ def pull_policy(container: Container) -> str:
     return "Always" if tag in {"", "latest"} and "@" not in container.image else "IfNotPresent"
 
 
+def _build_warning(reason: str, container: str, message: str, *, field: str) -> ContainerEvent:
+    return ContainerEvent("Warning", reason, container, message, field=field)
+
+
 class ImageManager:
     """Pulls the images for the containers of one Pod.
 
@@ -62,19 +66,8 @@ class ImageManager:
                 f'Failed to apply default image tag "{image}": couldn\'t parse image name "{image}":'
                 f" {problem}"
             )
-            return (
-                [
-                    ContainerEvent(
-                        type="Warning",
-                        reason="InspectFailed",
-                        container=name,
-                        message=message,
-                        field="image",
-                    )
-                ],
-                Failure("InvalidImageName", message),
-                False,
-            )
+            event = _build_warning("InspectFailed", name, message, field="image")
+            return [event], Failure("InvalidImageName", message), False
         is_present = image in self.runtime.present
         if is_present and policy != "Always":
             message = (
@@ -84,36 +77,15 @@ class ImageManager:
             return [ContainerEvent("Normal", "Pulled", name, message)], None, False
         if policy == "Never":
             message = f'Container image "{image}" is not present with pull policy of Never'
-            return (
-                [
-                    ContainerEvent(
-                        type="Warning",
-                        reason="ErrImageNeverPull",
-                        container=name,
-                        message=message,
-                        field="imagePullPolicy",
-                    )
-                ],
-                Failure("ErrImageNeverPull", message),
-                False,
-            )
-        if image in self._failed:
-            why = self._failed[image][1]
-            if self.until_ms(image, now_ms) is not None:
-                message = f'Back-off pulling image "{image}"'
-                return (
-                    [ContainerEvent("Normal", "BackOff", name, message)],
-                    Failure("ImagePullBackOff", f"{message}: ErrImagePull: {why}"),
-                    False,
-                )
-        return (
-            [
-                ContainerEvent("Normal", "Pulling", name, f'Pulling image "{image}"'),
-                Call("PullImage", image),
-            ],
-            None,
-            True,
-        )
+            event = _build_warning("ErrImageNeverPull", name, message, field="imagePullPolicy")
+            return [event], Failure("ErrImageNeverPull", message), False
+        if image in self._failed and self.until_ms(image, now_ms) is not None:
+            _, why = self._failed[image]
+            message = f'Back-off pulling image "{image}"'
+            event = ContainerEvent("Normal", "BackOff", name, message)
+            return [event], Failure("ImagePullBackOff", f"{message}: ErrImagePull: {why}"), False
+        event = ContainerEvent("Normal", "Pulling", name, f'Pulling image "{image}"')
+        return [event, Call("PullImage", image)], None, True
 
     def check_secrets(self, pod: Pod) -> list[ContainerEvent]:
         """Return a warning if `imagePullSecrets` are missing. The kubelet pulls without them."""
@@ -130,11 +102,10 @@ class ImageManager:
 
     def until_ms(self, image: str, now_ms: int) -> int | None:
         """Return the time when a failed pull is retried, or None if there is no wait."""
-        return (
-            self._backoff.until_ms(image, failed_ms=self._failed[image][0], now_ms=now_ms)
-            if image in self._failed
-            else None
-        )
+        if image not in self._failed:
+            return None
+        failed_ms, _ = self._failed[image]
+        return self._backoff.until_ms(image, failed_ms=failed_ms, now_ms=now_ms)
 
     def finish(self, container: Container, now_ms: int) -> tuple[ContainerEvent, Failure | None]:
         """Finish a pull. Return the event about its result, and the failure, if any."""
@@ -143,13 +114,9 @@ class ImageManager:
         if why:
             self._backoff.raise_(image, failed_ms=now_ms, now_ms=now_ms)
             self._failed[image] = (now_ms, why)
-            return ContainerEvent(
-                type="Warning",
-                reason="Failed",
-                container=container.name,
-                message=f'Failed to pull image "{image}": {why}',
-                field="image",
-            ), Failure("ErrImagePull", why)
+            message = f'Failed to pull image "{image}": {why}'
+            event = _build_warning("Failed", container.name, message, field="image")
+            return event, Failure("ErrImagePull", why)
         source = self.runtime.source(image)
         took = duration_text(source.takes_ms)
         message = (

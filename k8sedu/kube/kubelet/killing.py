@@ -65,6 +65,7 @@ class Victim:
     order: Order
     grace_s: int
     stage: Literal["hook", "turn", "stop", "gone"] = "hook"
+    """The container runs its preStop hook, waits for its turn, has received SIGTERM, or is gone."""
     since_ms: int = 0
     """The time when the current stage began."""
     until_ms: int | None = None
@@ -127,11 +128,8 @@ class Killing:
                 "Normal", "Killing", name, victim.order.message or f"Stopping container {name}"
             )
         ]
-        hook = (
-            ((victim.order.container.lifecycle or {}).get("preStop") or {})
-            if victim.grace_s > 0
-            else {}
-        )
+        lifecycle = victim.order.container.lifecycle or {}
+        hook = (lifecycle.get("preStop") or {}) if victim.grace_s > 0 else {}
         takes_ms = 0
         if "sleep" in hook:
             takes_ms = 1000 * hook["sleep"]["seconds"]
@@ -159,7 +157,8 @@ class Killing:
         is_over = victim.until_ms is not None and victim.until_ms <= now_ms
         if victim.stage == "hook" and is_over:
             self._spend(victim, now_ms)
-            victim.stage, victim.until_ms = "turn", now_ms + 1000 * max(victim.grace_s, 0)
+            victim.stage = "turn"
+            victim.until_ms = now_ms + 1000 * max(victim.grace_s, 0)
             return True
         if victim.stage == "turn" and (is_over or not self._waits(victim)):
             self._spend(victim, now_ms)

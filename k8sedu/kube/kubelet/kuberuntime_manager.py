@@ -32,7 +32,8 @@ class KubeRuntimeManager:
     def __init__(self, runtime: ContainerRuntime, random: Random) -> None:
         self.runtime = runtime
         self.random = random
-        self.backoff, self.images = Backoff(), ImageManager(runtime)
+        self.backoff = Backoff()
+        self.images = ImageManager(runtime)
 
     def sync(self, pod: Pod, seen: Observed, verdict: Verdict, now_ms: int) -> Sync | Mounting:
         """Begin the next steps of a Pod. A new sandbox is created only when the Pod's volumes are

@@ -49,9 +49,11 @@ class MemoryCgroup(NamedTuple):
         """Return the time when the memory will be full if its usage keeps growing at this rate."""
         excess = self.excess(now_ms)
         growth = self.growth
-        if excess > 0 or not growth:
-            return now_ms + 1 if excess > 0 else None
-        return now_ms - excess * 1000 // growth + 1
+        if excess > 0:
+            return now_ms + 1
+        if not growth:
+            return None
+        return now_ms - excess * 1000 // growth + 1  # the excess is negative or zero
 
     def victim(self, node_bytes: int, now_ms: int) -> tuple[PodWorker, str] | None:
         """Return the container that the kernel kills when the memory is full, which is the one with
@@ -62,10 +64,8 @@ class MemoryCgroup(NamedTuple):
             containers = {container.name: container for container in all_containers(worker.pod)}
             for name, amount in worker.runtime.memory_bytes(now_ms).items():
                 score = oom_score_adj(worker.pod, containers[name], node_bytes)
-                processes[Process(f"{worker.pod.metadata.uid}/{name}", amount, score)] = (
-                    worker,
-                    name,
-                )
+                process = Process(f"{worker.pod.metadata.uid}/{name}", amount, score)
+                processes[process] = (worker, name)
         victim = oom_victim(processes, self.limit_bytes)
         return processes[victim] if victim is not None else None
 

@@ -113,7 +113,11 @@ class MetricsServer(NoMetrics):
             return None
         if new.at_ms > last.at_ms:
             return last, new
-        return (before[0], new) if before is not None and before[0].at_ms < new.at_ms else None
+        if before is None:
+            return None
+        # The kubelet has no newer reading, so the window keeps its start.
+        window_start, _ = before
+        return (window_start, new) if window_start.at_ms < new.at_ms else None
 
     # -- answers -----------------------------------------------------------------------------------
 
@@ -127,8 +131,10 @@ class MetricsServer(NoMetrics):
         known.
         """
         pod = self.pods_known.get(key)
+        if pod is None:
+            return {}
         used = {}
-        for name in pod.containers if pod is not None else ():
+        for name in pod.containers:
             pair = self._pairs.get((key, name))
             if pair is None:
                 return {}
@@ -183,9 +189,6 @@ def _used(pair: Pair) -> Usage:
     """
     before, now = pair
     window_ms = now.at_ms - before.at_ms
-    return Usage(
-        max(-(-(now.cpu_us - before.cpu_us) // window_ms), 0),
-        now.memory_bytes,
-        now.at_ms,
-        window_ms,
-    )
+    cpu_us = now.cpu_us - before.cpu_us
+    cpu_milli = -(-cpu_us // window_ms)  # rounds up
+    return Usage(max(cpu_milli, 0), now.memory_bytes, now.at_ms, window_ms)

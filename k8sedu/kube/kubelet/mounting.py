@@ -24,10 +24,10 @@ from k8sedu.kube.kubelet.volumes import Files, Site, is_plain, place_of, spot_of
 
 FIRST_MS = 500
 MOST_MS = 122_000
-LOOK_MS, PATIENCE_MS = 300, 123_000
-"""The time between two checks for a disk, and the time after which the kubelet reports a
-timeout.
-"""
+LOOK_MS = 300
+"""The time between two checks for a disk."""
+PATIENCE_MS = 123_000
+"""The time after which the kubelet reports a timeout."""
 WAITS = (
     "Unable to attach or mount volumes: unmounted volumes=[{}], unattached volumes=[], failed to"
     " process volumes=[]: context deadline exceeded"
@@ -59,7 +59,7 @@ def runtime_problem(files: Files, site: Site) -> str:
         return ""
     clashes = (_clash(files, site, mount.mount_path) for mount in site.container.volume_mounts)
     cause = next(filter(None, clashes), "") or _program_problem(files, site)
-    return cause and f"{CREATE}: {cause}"
+    return f"{CREATE}: {cause}" if cause else ""
 
 
 def find_start_field(files: Files, site: Site) -> str:
@@ -86,6 +86,7 @@ def _clash(files: Files, site: Site, mount_path: str) -> str:
         return 'error mounting "etc-hosts" to rootfs at "/etc/hosts": read-only file system'
     own = image_files(site.container)
     is_file = files.read(site, path) is not None
+    # A file cannot be mounted over a folder of the image, nor a folder over a file.
     is_wrong = any(name.startswith(f"{path}/") for name in own) if is_file else path in own
     error = f'error mounting "{volume.name}" to rootfs at "{path}": not a directory'
     return error if is_wrong else ""
@@ -108,7 +109,7 @@ class Mounting:
     >>> pod = Pod.of({"spec": {"volumes": [{"name": "v", "secret": {"secretName": "key"}}]}})
     >>> secrets = {}
     >>> mounting = Mounting(pod, Files(lambda kind, namespace, name: secrets.get(name)), now_ms=0)
-    >>> [told.reason for told in mounting.step(0)], mounting.next_ms, mounting.is_done
+    >>> [event.reason for event in mounting.step(0)], mounting.next_ms, mounting.is_done
     (['FailedMount'], 500, False)
     >>> secrets["key"] = {}
     >>> mounting.step(500), mounting.is_done

@@ -37,11 +37,9 @@ def root_problem(pod: Pod, container: Container) -> str:
     asked = security_of(pod, container)
     user = asked.get("runAsUser")
     name = short_name(container.image)
-    if (
-        not asked.get("runAsNonRoot")
-        or user
-        or (user is None and not (is_official(container.image) and name in ROOT))
-    ):
+    if not asked.get("runAsNonRoot") or user:  # root is the user 0
+        return ""
+    if user is None and not (is_official(container.image) and name in ROOT):
         return ""
     why = (
         "container has runAsNonRoot and image will run as root"

@@ -69,14 +69,10 @@ class Observed(NamedTuple):
 
     def find_active(self, name: str) -> ContainerRecord | None:
         """Return the latest run of a container in the latest sandbox."""
-        return next(
-            (
-                container
-                for container in self.containers
-                if container.name == name and container.sandbox == self.sandboxes[0].attempt
-            ),
-            None,
-        )
+        for container in self.containers:
+            if container.name == name and container.sandbox == self.sandboxes[0].attempt:
+                return container
+        return None
 
     @property
     def running(self) -> tuple[ContainerRecord, ...]:

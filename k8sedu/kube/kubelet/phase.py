@@ -76,7 +76,8 @@ def phase_of(
 
 
 def _finished(main: Counter[str], *, is_terminal: bool) -> Phase:
-    if main["restarts"] + main["succeeds again"] and not is_terminal:
+    """Return the phase of a Pod without running containers, from the counts of their progress."""
+    if main["restarts"] + main["restarts after success"] and not is_terminal:
         return "Running"
     return "Failed" if main["failed"] + main["restarts"] else "Succeeded"
 
@@ -103,13 +104,10 @@ def _progress(container: Container, pod: Pod, status: ContainerStatus | None) ->
     ended = _end(status)
     if ended is None:
         return "waiting"
+    has_succeeded = status.state.terminated is not None and not ended.exit_code
     if restarts_after(container, pod.spec, ended.exit_code):
-        return (
-            "succeeds again"
-            if status.state.terminated is not None and not ended.exit_code
-            else "restarts"
-        )
-    return "succeeded" if status.state.terminated is not None and not ended.exit_code else "failed"
+        return "restarts after success" if has_succeeded else "restarts"
+    return "succeeded" if has_succeeded else "failed"
 
 
 def _sidecar_progress(status: ContainerStatus | None) -> str:

@@ -25,6 +25,7 @@ class PodLifecycleEvents(NamedTuple):
     """The changes between two consecutive lists."""
 
     is_worth_a_look: bool = False
+    """Whether a container or the sandbox has changed, so that the Pod needs a sync."""
     ended: tuple[str, ...] = ()
     """The names of terminated containers. The sandbox has an empty name."""
 
@@ -59,10 +60,8 @@ class PodLifecycleEventGenerator:
         """Return the time after `when_ms` at which the kubelet next lists the containers."""
         if when_ms is None:
             return None
-        return max(
-            self.next_ms,
-            self.next_ms + self.every_ms * ((when_ms - self.next_ms) // self.every_ms + 1),
-        )
+        periods = (when_ms - self.next_ms) // self.every_ms + 1
+        return self.next_ms + self.every_ms * max(periods, 0)
 
     def catch_up(self, now_ms: int) -> None:
         """Skip all lists before `now_ms`, because these lists would not show any changes."""
@@ -95,8 +94,8 @@ class PodLifecycleEventGenerator:
         dead = [record for record in self.seen.containers if record.state == "exited"]
         if is_over:
             return dead if ended else []
-        return [
-            record
-            for name in ended
-            for record in [container for container in dead if container.name == name][1:]
-        ]
+        removable: list[ContainerRecord] = []
+        for name in ended:
+            runs = [record for record in dead if record.name == name]
+            removable += runs[1:]  # the latest run stays, for its status and its log
+        return removable

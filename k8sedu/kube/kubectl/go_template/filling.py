@@ -160,10 +160,10 @@ class Filler:
                 raise self._execution_error(
                     first, f"can't give argument to non-function {first.said}"
                 )
-            return self._operand(first, dot, variables)
+            return self._evaluate_operand(first, dot, variables)
         values: list[Any] = []
         for operand in arguments:
-            values.append(self._operand(operand, dot, variables))
+            values.append(self._evaluate_operand(operand, dot, variables))
             deciding_value = first.value == "or"  # `or` stops at true, `and` at false
             if first.value in {"and", "or"} and bool(values[-1]) == deciding_value:
                 return values[-1]  # the others are not evaluated
@@ -177,7 +177,7 @@ class Filler:
             reason = f"wrong number of args for {first.value}: got {len(values) + len(piped)}"
             raise self._execution_error(first, reason) from None
 
-    def _operand(self, operand: Operand, dot: Any, variables: Variables) -> Any:
+    def _evaluate_operand(self, operand: Operand, dot: Any, variables: Variables) -> Any:
         if operand.kind in {"text", "number"}:
             return operand.value
         if operand.kind == "word":

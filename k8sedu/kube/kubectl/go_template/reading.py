@@ -194,12 +194,12 @@ class Reader:
                 del self.words[0]
                 commands.append(())
             else:
-                commands[-1] += (self._operand(),)
+                commands[-1] += (self._parse_operand(),)
         if not all(commands):
             raise self.problem("missing value for command", start)
         return Pipeline(tuple(commands), variables, declares)
 
-    def _operand(self) -> Operand:
+    def _parse_operand(self) -> Operand:
         token = self.words.pop(0)
         value: Any = token.text
         if token.text == "(":
