@@ -74,8 +74,8 @@ def run_burst(work_us: int, limit_milli: int, *, threads: int = 1) -> Burst:
     """
     intervals = stretches(work_us, limit_milli, threads=threads)
     demand_us = threads * PERIOD_US
-    is_held = (cpu_quota_us(limit_milli) or demand_us) < demand_us
-    return Burst(intervals[-1].end_us, len(intervals), len(intervals) - 1 if is_held else 0)
+    is_throttled = (cpu_quota_us(limit_milli) or demand_us) < demand_us
+    return Burst(intervals[-1].end_us, len(intervals), len(intervals) - 1 if is_throttled else 0)
 
 
 class Stretch(NamedTuple):
@@ -94,7 +94,7 @@ def stretches(work_us: int, limit_milli: int, *, threads: int = 1) -> list[Stret
     """
     demand_us = threads * PERIOD_US  # the CPU time that the threads can use in one period
     quota_us = min(cpu_quota_us(limit_milli) or demand_us, demand_us)
-    parts = [min(quota_us, work_us - done) for done in range(0, max(work_us, 1), quota_us)]
+    parts = [min(quota_us, work_us - done_us) for done_us in range(0, max(work_us, 1), quota_us)]
     durations_us = [-(-part // threads) for part in parts]  # rounds up
     return [
         Stretch(number * PERIOD_US, number * PERIOD_US + duration_us)
@@ -112,20 +112,22 @@ def oom_score_adj(pod: Pod, container: Container, capacity_bytes: int) -> int:
     >>> oom_score_adj(pod, pod.spec.containers[0], 4 * 2**30)
     750
     """
-    quality = qos_class(pod.spec)
-    if quality == "Guaranteed" or (pod.spec.priority or 0) >= NODE_CRITICAL:
+    qos = qos_class(pod.spec)
+    if qos == "Guaranteed" or (pod.spec.priority or 0) >= NODE_CRITICAL:
         return GUARANTEED
-    if quality == "BestEffort":
+    if qos == "BestEffort":
         return BEST_EFFORT
-    asked = _memory(container)
+    request_bytes = _memory_request_bytes(container)
     if is_sidecar(container) and container in pod.spec.init_containers:
-        asked = max(asked, min(_memory(other) for other in pod.spec.containers))
-    adjustment = 1000 - 1000 * asked // capacity_bytes
+        request_bytes = max(
+            request_bytes, min(_memory_request_bytes(other) for other in pod.spec.containers)
+        )
+    adjustment = 1000 - 1000 * request_bytes // capacity_bytes
     # A Burstable container is killed before the Guaranteed ones, and after the BestEffort ones.
     return min(max(adjustment, 1000 + GUARANTEED), BEST_EFFORT - 1)
 
 
-def _memory(container: Container) -> int:
+def _memory_request_bytes(container: Container) -> int:
     return container.resources.requests.get("memory", ZERO).value
 
 
@@ -151,6 +153,6 @@ def oom_victim(processes: Iterable[Process], capacity_bytes: int) -> Process | N
     """
     return max(
         processes,
-        key=lambda each: each.memory_bytes * 1000 + each.score_adj * capacity_bytes,
+        key=lambda process: process.memory_bytes * 1000 + process.score_adj * capacity_bytes,
         default=None,
     )

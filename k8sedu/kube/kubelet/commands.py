@@ -58,14 +58,14 @@ class Ended(NamedTuple):
     exit_code: int
 
 
-def _recording(inside: Inside, responses: list[Output]) -> Inside:
+def _record_responses(inside: Inside, responses: list[Output]) -> Inside:
     """Return a view of a served container that appends each network response to `responses`."""
     fetch = inside.fetch
     if fetch is None or not inside.is_served:
         return inside
 
-    def record(words: list[str], given: str) -> Output:
-        responses.append(fetch(words, given))
+    def record(words: list[str], stdin: str) -> Output:
+        responses.append(fetch(words, stdin))
         return responses[-1]
 
     return inside._replace(fetch=record)
@@ -140,7 +140,7 @@ class Commands:
             self.guesses.tell(container.name, "image", guess)
         if self.guesses.is_on:
             for path in log_files(container):
-                self._append(container_id, path, "")
+                self._append_to_file(container_id, path, "")
         if does.command:
             hidden = ADDED_LATER - {variable.name for variable in container.env}
             values = {name: text for name, text in environment.items() if name not in hidden}
@@ -204,10 +204,10 @@ class Commands:
                 self._skip_to(now_ms - last_rounds_ms)
             due_ids = [key for key, script in self.scripts.items() if script.next_ms == due_ms]
             for container_id in due_ids:
-                self._go_on(container_id, due_ms)
+                self._resume_script(container_id, due_ms)
         tailing_ids = [key for key, script in self.scripts.items() if script.output.follows]
         for container_id in tailing_ids:
-            self._go_on(container_id, now_ms)
+            self._resume_script(container_id, now_ms)
         self._is_catching_up = False
 
     def _skip_to(self, time_ms: int) -> None:
@@ -216,10 +216,10 @@ class Commands:
             if script.is_skippable and script.clock.next_ms is not None:
                 script.clock.next_ms = max(script.clock.next_ms, time_ms)
 
-    def _go_on(self, container_id: str, now_ms: int) -> None:
+    def _resume_script(self, container_id: str, now_ms: int) -> None:
         script = self.scripts[container_id]
         name = self.containers[container_id].name
-        inside = self._inside(container_id, now_ms)
+        inside = self._view_container(container_id, now_ms)
         self.has_disks = any(
             volume.persistent_volume_claim or volume.host_path
             for volume in inside.site.pod.spec.volumes
@@ -233,21 +233,23 @@ class Commands:
                 self.remarks.append((name, remark))
         script.unknown.remarks.clear()
         if script.exit_code is not None:
-            code = self._result(inside.site.pod, name, script.exit_code)
+            code = self._decide_exit_code(inside.site.pod, name, script.exit_code)
             self._ended.append(Ended(container_id, now_ms, code))
 
-    def _result(self, pod: Pod, name: str, code: int) -> int:
+    def _decide_exit_code(self, pod: Pod, name: str, code: int) -> int:
         """Return the exit code of a container. An init container succeeds if its script may have
         failed only because the files of its image are not known.
         """
-        steps = [step.name for step in pod.spec.init_containers if not is_sidecar(step)]
-        if not code or name not in steps or not self.guesses.lacks_files(name):
+        init_names = [
+            container.name for container in pod.spec.init_containers if not is_sidecar(container)
+        ]
+        if not code or name not in init_names or not self.guesses.lacks_files(name):
             return code
         guess = f"assumes that the script succeeds in the real image; here it exited with {code}"
         self.guesses.tell(name, "result", guess)
         return 0
 
-    def _inside(self, container_id: str, now_ms: int) -> Inside:
+    def _view_container(self, container_id: str, now_ms: int) -> Inside:
         container = self.containers[container_id]
         is_unknown = self.guesses.is_on and not knows_image(container.image)
         guesses = self.guesses if is_unknown else None
@@ -314,13 +316,13 @@ class Commands:
         oldest lines.
         """
         if files := log_files(self.containers[container_id]):
-            self._append(container_id, files[0], "".join(f"{line}\n" for line in lines))
+            self._append_to_file(container_id, files[0], "".join(f"{line}\n" for line in lines))
             return
         log = self.server_logs.setdefault(container_id, [])
         log += [(now_ms, line) for line in lines]
         del log[:-MOST_LINES]
 
-    def _append(self, container_id: str, path: str, text: str) -> None:
+    def _append_to_file(self, container_id: str, path: str, text: str) -> None:
         from k8sedu.kube.images.shell.redirection import write
 
         with suppress(ReadOnlyError):
@@ -339,7 +341,9 @@ class Commands:
             raise MissingError(f"{EXEC}: {not_found(words[0])}")
         script = Script(list(words), now_ms=now_ms, is_main=False)
         responses: list[Output] = []
-        result = finish(script, _recording(self._inside(container_id, now_ms), responses))
+        result = finish(
+            script, _record_responses(self._view_container(container_id, now_ms), responses)
+        )
         if responses:
             self._network_probed.add(container_id)
         # A made-up page may lack the text that the probe looks for.
@@ -374,7 +378,7 @@ class Commands:
 
         self.catch_up(now_ms)
         script = Script(list(words), now_ms=now_ms, works_ms=0)
-        result = finish(script, self._inside(container_id, now_ms))
+        result = finish(script, self._view_container(container_id, now_ms))
         for remark in script.unknown.remarks:
             self.guesses.repeat(self.containers[container_id].name, "program", remark)
         return (
@@ -384,12 +388,12 @@ class Commands:
 
     def get(self, container_id: str, handler: Mapping[str, Any], *, now_ms: int) -> Hook:
         """Send the HTTP request of a hook, by default to the Pod itself. Return its result."""
-        inside = self._inside(container_id, now_ms)
+        inside = self._view_container(container_id, now_ms)
         port = handler.get("port", 80)
-        names = {named.name: named.container_port for named in inside.site.container.ports}
+        ports_by_name = {entry.name: entry.container_port for entry in inside.site.container.ports}
         host = handler.get("host") or inside.address
         path = str(handler.get("path") or "/")
-        url = f"http://{host}:{names.get(port, port)}/{path.lstrip('/')}"
+        url = f"http://{host}:{ports_by_name.get(port, port)}/{path.lstrip('/')}"
         headers = [
             word
             for header in handler.get("httpHeaders") or ()
@@ -404,7 +408,7 @@ class Commands:
         self.catch_up(now_ms)
         container = self.containers[container_id]
         path = container.termination_message_path or MESSAGE_FILE
-        text = self._inside(container_id, now_ms).read(path) or ""
+        text = self._view_container(container_id, now_ms).read(path) or ""
         return text[:MESSAGE_BYTES]
 
     def signal(self, container_id: str, *, now_ms: int) -> bool:
@@ -418,5 +422,7 @@ class Commands:
         script = self.scripts.get(container_id)
         if script is None or script.unknown.is_program:
             return False
-        is_first = not self._inside(container_id, now_ms).site.pod.spec.share_process_namespace
-        return script.signal("TERM", now_ms) or is_first
+        is_process_one = not self._view_container(
+            container_id, now_ms
+        ).site.pod.spec.share_process_namespace
+        return script.signal("TERM", now_ms) or is_process_one

@@ -25,7 +25,7 @@ REASONS = {"Succeeded": "PodCompleted", "Failed": "PodFailed"}
 
 
 @lru_cache(maxsize=1024)
-def _condition(**fields: Any) -> Condition:
+def _shared_condition(**fields: Any) -> Condition:
     """Return the condition with these fields. Most Pods have the same conditions, so they share
     them, and the API server does not need to parse them again.
     """
@@ -37,15 +37,15 @@ def conditions_of(
 ) -> tuple[Condition, ...]:
     """Return the kubelet's conditions, without the times at which they changed."""
     ready = containers_ready(pod, statuses, phase)
-    sandbox = _condition(
+    sandbox = _shared_condition(
         type="PodReadyToStartContainers", status="False" if seen.needs_sandbox else "True"
     )
     return (
         sandbox,
-        _initialized(pod, statuses, phase),
+        _build_initialized_condition(pod, statuses, phase),
         pod_ready(pod, ready),
         ready,
-        _condition(type="PodScheduled", status="True"),
+        _shared_condition(type="PodScheduled", status="True"),
     )
 
 
@@ -54,14 +54,14 @@ def containers_ready(pod: Pod, statuses: Mapping[str, ContainerStatus], phase: s
     ready.
     """
     if phase in FINISHED:
-        return _condition(type="ContainersReady", status="False", reason=REASONS[phase])
-    asked = [container.name for container in pod.spec.init_containers if is_sidecar(container)]
-    asked += [container.name for container in pod.spec.containers]
-    unready = [name for name in asked if not statuses[name].ready]
+        return _shared_condition(type="ContainersReady", status="False", reason=REASONS[phase])
+    names = [container.name for container in pod.spec.init_containers if is_sidecar(container)]
+    names += [container.name for container in pod.spec.containers]
+    unready = [name for name in names if not statuses[name].ready]
     if not unready:
-        return _condition(type="ContainersReady", status="True")
+        return _shared_condition(type="ContainersReady", status="True")
     message = f"containers with unready status: [{' '.join(unready)}]"
-    return _condition(
+    return _shared_condition(
         type="ContainersReady", status="False", reason="ContainersNotReady", message=message
     )
 
@@ -69,48 +69,50 @@ def containers_ready(pod: Pod, statuses: Mapping[str, ContainerStatus], phase: s
 def pod_ready(pod: Pod, containers: Condition) -> Condition:
     """Return the condition Ready, which is true if the Pod may receive requests."""
     if containers.status != "True":
-        return _condition(**vars(containers) | {"type": "Ready"})
+        return _shared_condition(**vars(containers) | {"type": "Ready"})
     statuses = {condition.type: condition.status for condition in pod.status.conditions}
     missing = [
-        _missing(gate.condition_type, statuses)
+        _describe_unmet_gate(gate.condition_type, statuses)
         for gate in pod.spec.readiness_gates
         if statuses.get(gate.condition_type) != "True"
     ]
     if not missing:
-        return _condition(type="Ready", status="True")
-    return _condition(
+        return _shared_condition(type="Ready", status="True")
+    return _shared_condition(
         type="Ready", status="False", reason="ReadinessGatesNotReady", message=", ".join(missing)
     )
 
 
-def _missing(gate: str, found: Mapping[str, str]) -> str:
-    if gate not in found:
+def _describe_unmet_gate(gate: str, statuses: Mapping[str, str]) -> str:
+    if gate not in statuses:
         return f'corresponding condition of pod readiness gate "{gate}" does not exist.'
-    return f'the status of pod readiness gate "{gate}" is not "True", but {found[gate]}'
+    return f'the status of pod readiness gate "{gate}" is not "True", but {statuses[gate]}'
 
 
-def _initialized(pod: Pod, statuses: Mapping[str, ContainerStatus], phase: str) -> Condition:
+def _build_initialized_condition(
+    pod: Pod, statuses: Mapping[str, ContainerStatus], phase: str
+) -> Condition:
     """Return the condition Initialized, which is true if the init containers are done and the
     sidecars have started. It stays true once a main container has started.
     """
     if phase == "Succeeded":
-        return _condition(type="Initialized", status="True", reason="PodCompleted")
+        return _shared_condition(type="Initialized", status="True", reason="PodCompleted")
     if any(_has_started(statuses[container.name]) for container in pod.spec.containers):
-        return _condition(type="Initialized", status="True")
-    rest = [
+        return _shared_condition(type="Initialized", status="True")
+    incomplete = [
         container.name
         for container in pod.spec.init_containers
-        if not _is_past(statuses[container.name], container)
+        if not _is_init_complete(statuses[container.name], container)
     ]
-    if not rest:
-        return _condition(type="Initialized", status="True")
-    message = f"containers with incomplete status: [{' '.join(rest)}]"
-    return _condition(
+    if not incomplete:
+        return _shared_condition(type="Initialized", status="True")
+    message = f"containers with incomplete status: [{' '.join(incomplete)}]"
+    return _shared_condition(
         type="Initialized", status="False", reason="ContainersNotInitialized", message=message
     )
 
 
-def _is_past(status: ContainerStatus, container: Container) -> bool:
+def _is_init_complete(status: ContainerStatus, container: Container) -> bool:
     return bool(status.started if is_sidecar(container) else status.ready)
 
 
@@ -127,12 +129,12 @@ def since(
     conditions: Iterable[Condition], before: Iterable[Condition], now: str
 ) -> tuple[Condition, ...]:
     """Return the conditions, each with the time at which its status last changed."""
-    known = {condition.type: condition for condition in before}
-    made = []
+    previous_by_type = {condition.type: condition for condition in before}
+    stamped = []
     for condition in conditions:
-        old = known.get(condition.type)
-        when = (
+        old = previous_by_type.get(condition.type)
+        changed_at = (
             old.last_transition_time if old is not None and old.status == condition.status else now
         )
-        made.append(_condition(**vars(condition) | {"last_transition_time": when}))
-    return tuple(made)
+        stamped.append(_shared_condition(**vars(condition) | {"last_transition_time": changed_at}))
+    return tuple(stamped)

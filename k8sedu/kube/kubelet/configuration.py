@@ -48,7 +48,7 @@ class MissingError(K8sEduError, LookupError):
 
 
 @contextmanager
-def _reading(path: str) -> Iterator[None]:
+def _prefix_error_field(path: str) -> Iterator[None]:
     """Return a context that puts a path before the field of a `MissingError`."""
     try:
         yield
@@ -106,15 +106,15 @@ def variables(
     for index, source in enumerate(container.env_from):
         for field, kind in (("configMapRef", "ConfigMap"), ("secretRef", "Secret")):
             if source.get(field):
-                with _reading(f"envFrom[{index}].{field}"):
-                    data = _object(pod, kind, source[field], known)
+                with _prefix_error_field(f"envFrom[{index}].{field}"):
+                    data = _read_object_data(pod, kind, source[field], known)
                 values |= {source.get("prefix", "") + key: text for key, text in data.items()}
     for index, variable in enumerate(container.env):
         if variable.value_from is None:
             values[variable.name] = expanded(variable.value, {**services, **values})
             continue
-        with _reading(f"env[{index}].valueFrom"):
-            text = _value(pod, container, variable.value_from, known)
+        with _prefix_error_field(f"env[{index}].valueFrom"):
+            text = _resolve_value_from(pod, container, variable.value_from, known)
         if text is not None:
             values[variable.name] = text
     # The container runtime adds this variable, so the others cannot refer to it.
@@ -131,8 +131,8 @@ def host_name(pod: Pod) -> str:
     spec = pod.spec
     namespace = pod.namespace or "default"
     name = str(spec.extra.get("hostnameOverride") or spec.hostname or pod.name)
-    is_long = bool(spec.subdomain and spec.extra.get("setHostnameAsFQDN"))
-    return f"{name}.{spec.subdomain}.{namespace}.svc.cluster.local" if is_long else name
+    is_fqdn = bool(spec.subdomain and spec.extra.get("setHostnameAsFQDN"))
+    return f"{name}.{spec.subdomain}.{namespace}.svc.cluster.local" if is_fqdn else name
 
 
 def service_variables(services: Iterable[Service]) -> dict[str, str]:
@@ -192,25 +192,29 @@ def expanded(text: str, known: Mapping[str, str]) -> str:
     ('is $(B) $(A) blue', '$(C)')
     """
     return REFERENCE.sub(
-        lambda found: "$" if found[1] == "$" else known.get(found[2], found[0]), text
+        lambda match: "$" if match[1] == "$" else known.get(match[2], match[0]), text
     )
 
 
-def _value(pod: Pod, container: Container, source: Mapping[str, Any], known: Known) -> str | None:
+def _resolve_value_from(
+    pod: Pod, container: Container, source: Mapping[str, Any], lookup: Known
+) -> str | None:
     for field, kind in (("configMapKeyRef", "ConfigMap"), ("secretKeyRef", "Secret")):
         if source.get(field):
-            with _reading(field):
-                return _key(pod, kind, source[field], known)
+            with _prefix_error_field(field):
+                return _read_key(pod, kind, source[field], lookup)
     if source.get("fieldRef"):
         return field_of(pod, source["fieldRef"]["fieldPath"])
     if source.get("resourceFieldRef"):
-        return _resource(pod, container, source["resourceFieldRef"], known)
+        return _read_resource_field(pod, container, source["resourceFieldRef"], lookup)
     return None
 
 
-def _object(pod: Pod, kind: str, reference: Mapping[str, Any], known: Known) -> Mapping[str, str]:
+def _read_object_data(
+    pod: Pod, kind: str, reference: Mapping[str, Any], lookup: Known
+) -> Mapping[str, str]:
     name = str(reference.get("name", reference.get("secretName", "")))
-    data = known(kind, pod.namespace or "default", name)
+    data = lookup(kind, pod.namespace or "default", name)
     if data is None and not reference.get("optional"):
         message = OBJECT_MISSING.format(kind=kind.lower(), name=name)
         field = "name" if "name" in reference else "secretName"
@@ -218,12 +222,12 @@ def _object(pod: Pod, kind: str, reference: Mapping[str, Any], known: Known) -> 
     return data or {}
 
 
-def _key(pod: Pod, kind: str, reference: Mapping[str, Any], known: Known) -> str | None:
-    data = _object(pod, kind, reference, known)
+def _read_key(pod: Pod, kind: str, reference: Mapping[str, Any], lookup: Known) -> str | None:
+    data = _read_object_data(pod, kind, reference, lookup)
     key = reference["key"]
-    if key not in data and not reference.get("optional") and known is not anything:
-        place = f"{pod.namespace or 'default'}/{reference['name']}"
-        message = KEY_MISSING.format(key=key, kind=kind, object=place)
+    if key not in data and not reference.get("optional") and lookup is not anything:
+        object_key = f"{pod.namespace or 'default'}/{reference['name']}"
+        message = KEY_MISSING.format(key=key, kind=kind, object=object_key)
         raise MissingError(message, "key", Missing(kind, reference["name"], key))
     return data.get(key)
 
@@ -244,15 +248,15 @@ def field_of(pod: Pod, path: str) -> str:
     ... )
     ('node-1', 'shop', 'app="shop"\ntier="front"')
     """
-    whole, _, key = path.partition("['")
+    base_path, _, key = path.partition("['")
     mappings = {
         "metadata.labels": pod.metadata.labels,
         "metadata.annotations": pod.metadata.annotations,
     }
-    if whole in mappings:
+    if base_path in mappings:
         if key:
-            return mappings[whole].get(key[: -len("']")], "")
-        entries = sorted(mappings[whole].items())
+            return mappings[base_path].get(key[: -len("']")], "")
+        entries = sorted(mappings[base_path].items())
         return "\n".join(f"{name}={json.dumps(text, ensure_ascii=False)}" for name, text in entries)
     fields = {
         "metadata.name": pod.name,
@@ -268,19 +272,21 @@ def field_of(pod: Pod, path: str) -> str:
     return fields.get(path, "")
 
 
-def _resource(pod: Pod, container: Container, source: Mapping[str, Any], known: Known) -> str:
+def _read_resource_field(
+    pod: Pod, container: Container, source: Mapping[str, Any], lookup: Known
+) -> str:
     """Return a request or a limit of a container in units of the divisor, rounded up. A container
     without a limit can use everything that its node has.
     """
     name = source.get("containerName") or container.name
-    which, _, resource = str(source["resource"]).partition(".")
-    containers = {each.name: each for each in (*pod.spec.containers, *pod.spec.init_containers)}
+    section, _, resource = str(source["resource"]).partition(".")
+    containers = {entry.name: entry for entry in (*pod.spec.containers, *pod.spec.init_containers)}
     if name not in containers:
         raise MissingError(f"container {name} not found", "resourceFieldRef.containerName")
-    container_spec = containers[name].resources
-    amount = (container_spec.limits if which == "limits" else container_spec.requests).get(resource)
+    resources = containers[name].resources
+    amount = (resources.limits if section == "limits" else resources.requests).get(resource)
     if amount is None:
-        node = (known("Node", "", pod.spec.node_name) or {}) if which == "limits" else {}
+        node = (lookup("Node", "", pod.spec.node_name) or {}) if section == "limits" else {}
         amount = Quantity(node.get(resource, "0"))
     # An empty divisor is stored as "0".
     divisor = Quantity(str(source.get("divisor") or "1")).milli_value or 1_000
@@ -307,46 +313,51 @@ def files(pod: Pod, volume: Volume, known: Known) -> Mapping[str, str] | None:
     """
     source = {key: value for key, value in volume.document().items() if key != "name"}
     parts = (source.get("projected") or {}).get("sources") or [source]
-    written = []
+    file_sets = []
     for index, part in enumerate(parts):
-        with _reading("" if part is source else f"projected.sources[{index}]"):
-            if (file_set := _written(pod, part, known)) is not None:
-                written.append(file_set)
-    if not written:
+        with _prefix_error_field("" if part is source else f"projected.sources[{index}]"):
+            if (file_set := _project_source(pod, part, known)) is not None:
+                file_sets.append(file_set)
+    if not file_sets:
         return None
-    return {path: text for file_set in written for path, text in file_set.items()}
+    return {path: text for file_set in file_sets for path, text in file_set.items()}
 
 
-def _written(pod: Pod, source: Mapping[str, Any], known: Known) -> dict[str, str] | None:
+def _project_source(pod: Pod, source: Mapping[str, Any], lookup: Known) -> dict[str, str] | None:
     for field, kind in (("configMap", "ConfigMap"), ("secret", "Secret")):
         if field in source:
-            with _reading(field):
-                return _chosen(_object(pod, kind, source[field], known), source[field], kind, known)
+            with _prefix_error_field(field):
+                return _select_items(
+                    _read_object_data(pod, kind, source[field], lookup), source[field], kind, lookup
+                )
     if "downwardAPI" in source:
         items = source["downwardAPI"].get("items") or []
-        first = next(iter(pod.spec.containers), Container())
-        return {f"/{item['path']}": _value(pod, first, item, known) or "" for item in items}
+        first_container = next(iter(pod.spec.containers), Container())
+        return {
+            f"/{item['path']}": _resolve_value_from(pod, first_container, item, lookup) or ""
+            for item in items
+        }
     if "serviceAccountToken" not in source:
         return None
     account = pod.spec.service_account_name or "default"
-    wanted = source["serviceAccountToken"]
-    expiration = wanted.get("expirationSeconds") or ""
-    audience = wanted.get("audience") or ""
+    projection = source["serviceAccountToken"]
+    expiration = projection.get("expirationSeconds") or ""
+    audience = projection.get("audience") or ""
     # `PodRequests.token_of` reads this name.
     name = f"{account}:{pod.name}:{expiration}/{audience}"
-    issued = known("Token", pod.namespace or "default", name) or {}
-    path = wanted.get("path") or "token"
+    issued = lookup("Token", pod.namespace or "default", name) or {}
+    path = projection.get("path") or "token"
     return {f"/{path}": issued.get("token", "eyJhbGciOiJSUzI1NiJ9")}
 
 
-def _chosen(
-    data: Mapping[str, str], source: Mapping[str, Any], kind: str, known: Known
+def _select_items(
+    data: Mapping[str, str], source: Mapping[str, Any], kind: str, lookup: Known
 ) -> dict[str, str]:
     items: Iterable[Mapping[str, str]] = source.get("items") or [
         {"key": key, "path": key} for key in data
     ]
     for index, key in enumerate(item["key"] for item in items):
-        if key not in data and not source.get("optional") and known is not anything:
+        if key not in data and not source.get("optional") and lookup is not anything:
             message = f"references non-existent secret key: {key}"
             if kind == "ConfigMap":
                 message = f"configmap references non-existent config key: {key}"

@@ -57,42 +57,48 @@ def container_statuses(
     'ContainerCreating'
     """
     containers = pod.spec.init_containers if init else pod.spec.containers
-    old = {status.name: status for status in before}
-    made = []
+    old_by_name = {status.name: status for status in before}
+    statuses = []
     for container in containers:
         records = [record for record in seen.containers if record.name == container.name][:2]
-        known = old.get(container.name)
+        old_status = old_by_name.get(container.name)
         status = (
-            _from_records(records, known) if records else _without_records(container, pod, known)
+            _build_status_from_records(records, old_status)
+            if records
+            else _build_unlisted_status(container, pod, old_status)
         )
-        made.append(_explained(status, container, pod, seen, failures, init=init))
-    return tuple(made if init else sorted(made, key=lambda status: status.name))
+        statuses.append(_add_waiting_reason(status, container, pod, seen, failures, init=init))
+    return tuple(statuses if init else sorted(statuses, key=lambda status: status.name))
 
 
 def ephemeral_statuses(
     pod: Pod, seen: Observed, failures: Mapping[str, Failure] = EMPTY
 ) -> tuple[ContainerStatus, ...]:
     """Return the statuses of ephemeral containers, which are never ready and never restarted."""
-    made = []
+    statuses = []
     for container in debuggers(pod):
         records = [record for record in seen.containers if record.name == container.name]
         if records:
-            made.append(_from_records(records, None))
+            statuses.append(_build_status_from_records(records, None))
         else:
-            waiting = _without_records(container, pod, None)
-            made.append(_explained(waiting, container, pod, seen, failures, init=False))
-    return tuple(made)
+            waiting = _build_unlisted_status(container, pod, None)
+            statuses.append(
+                _add_waiting_reason(waiting, container, pod, seen, failures, init=False)
+            )
+    return tuple(statuses)
 
 
-def _from_records(records: list[ContainerRecord], old: ContainerStatus | None) -> ContainerStatus:
+def _build_status_from_records(
+    records: list[ContainerRecord], old: ContainerStatus | None
+) -> ContainerStatus:
     """Return the status of a container, based on the runtime's records. A running container keeps
     the previous value of `started` until a startup probe changes it, even if a new run has begun.
     """
     latest = records[0]
-    last = _state(records[1]) if len(records) > 1 else ContainerState()
+    last = _to_container_state(records[1]) if len(records) > 1 else ContainerState()
     status = ContainerStatus(
         name=latest.name,
-        state=_state(latest),
+        state=_to_container_state(latest),
         last_state=last,
         restart_count=latest.restart_count,
         image=latest.image,
@@ -104,25 +110,25 @@ def _from_records(records: list[ContainerRecord], old: ContainerStatus | None) -
     return status
 
 
-def _state(record: ContainerRecord) -> ContainerState:
+def _to_container_state(record: ContainerRecord) -> ContainerState:
     if record.state == "created":
         return ContainerState(waiting=StateWaiting())
-    started = to_text(record.started_ms)
+    started_at = to_text(record.started_ms)
     if record.state == "running":
-        return ContainerState(running=StateRunning(started_at=started))
-    ended = StateTerminated(
+        return ContainerState(running=StateRunning(started_at=started_at))
+    terminated = StateTerminated(
         exit_code=record.exit_code,
         reason=record.reason,
-        started_at=started,
+        started_at=started_at,
         finished_at=to_text(record.finished_ms),
         container_id=record.id,
     )
     return ContainerState(
-        terminated=ended.evolve(message=record.message) if record.message else ended
+        terminated=terminated.evolve(message=record.message) if record.message else terminated
     )
 
 
-def _without_records(
+def _build_unlisted_status(
     container: Container, pod: Pod, old: ContainerStatus | None
 ) -> ContainerStatus:
     """Return the status of a container that the runtime does not list, because the container has
@@ -141,14 +147,14 @@ def _without_records(
     status = status.evolve(restart_count=old.restart_count, last_state=old.last_state)
     if old.state.running is None or old.last_state.terminated is not None:
         return status
-    lost = (
+    message = (
         "The container could not be located when the pod was deleted.  The container used to be"
         " Running"
     )
     will_restart = pod.metadata.deletion_timestamp is None
     restarts = old.restart_count + 1 if will_restart else old.restart_count
     return status.evolve(
-        restart_count=restarts, last_state=ContainerState(terminated=unknown_end(lost))
+        restart_count=restarts, last_state=ContainerState(terminated=unknown_end(message))
     )
 
 
@@ -161,17 +167,17 @@ def unknown_end(
     return StateTerminated(reason=LOST, message=message, exit_code=137)
 
 
-def _explained(
+def _add_waiting_reason(
     status: ContainerStatus,
     container: Container,
     pod: Pod,
-    seen: Observed,
+    observed: Observed,
     failures: Mapping[str, Failure],
     *,
     init: bool,
 ) -> ContainerStatus:
     """If a container should run but cannot be started, add the reason to its status."""
-    latest = seen.find(container.name)
+    latest = observed.find(container.name)
     if init and latest is not None and latest.state == "exited" and latest.exit_code == 0:
         return status
     if (
@@ -179,7 +185,7 @@ def _explained(
         and latest is None
         and not is_sidecar(container)
         and status.state.waiting
-        and _is_initialized(pod, seen)
+        and _is_initialized(pod, observed)
     ):
         message = (
             "Unable to get init container status from container runtime and pod has been"
@@ -189,7 +195,7 @@ def _explained(
             state=ContainerState(terminated=StateTerminated(reason="Completed", message=message))
         )
     failure = failures.get(container.name)
-    if failure is None or not should_start(container, pod, seen):
+    if failure is None or not should_start(container, pod, observed):
         return status
     last = status.state if status.state.terminated is not None else status.last_state
     return status.evolve(
@@ -198,5 +204,5 @@ def _explained(
     )
 
 
-def _is_initialized(pod: Pod, seen: Observed) -> bool:
-    return any(seen.find(container.name) for container in pod.spec.containers)
+def _is_initialized(pod: Pod, observed: Observed) -> bool:
+    return any(observed.find(container.name) for container in pod.spec.containers)

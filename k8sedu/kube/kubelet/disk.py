@@ -172,20 +172,20 @@ class NodeDisk:
         unused images.
         """
         pods = list(pods)
-        shared = sum(
+        host_path_bytes = sum(
             amount for place, amount in self._leftover_bytes.items() if place.scope == "node"
         )
-        shared += sum(
+        host_path_bytes += sum(
             amount
             for pod, runtime in pods
             for record in runtime.seen.running
             for place, amount in written(pod, runtime, record, now_ms)
             if place.scope == "node"
         )
-        own = sum(self.used_by(pod, runtime, now_ms).total for pod, runtime in pods)
-        images = self.images.size(
+        pod_bytes = sum(self.used_by(pod, runtime, now_ms).total for pod, runtime in pods)
+        image_bytes = self.images.size(
             {record.image for _, runtime in pods for record in runtime.seen.containers}
             if is_clean
             else None
         )
-        return max(self.capacity - self.system_bytes - own - shared - images, 0)
+        return max(self.capacity - self.system_bytes - pod_bytes - host_path_bytes - image_bytes, 0)

@@ -38,11 +38,11 @@ def debuggers(pod: Pod) -> tuple[Container, ...]:
     ... ]
     ['d']
     """
-    return _read(pod.spec.ephemeral_containers) if pod.spec.ephemeral_containers else ()
+    return _parse_containers(pod.spec.ephemeral_containers) if pod.spec.ephemeral_containers else ()
 
 
 @lru_cache(maxsize=100)
-def _read(entries: tuple[Any, ...]) -> tuple[Container, ...]:
+def _parse_containers(entries: tuple[Any, ...]) -> tuple[Container, ...]:
     return tuple(
         Container.of(
             {key: value for key, value in plain(entry).items() if key != "targetContainerName"}

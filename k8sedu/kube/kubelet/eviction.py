@@ -96,19 +96,19 @@ def rank(pods: Iterable[PodUsage], resource: str) -> list[PodUsage]:
     """
     if resource == "pids":
         return sorted(
-            pods, key=lambda each: (_priority(each.pod), -each.used.get(resource, ZERO).value)
+            pods, key=lambda usage: (_priority_of(usage.pod), -usage.used.get(resource, ZERO).value)
         )
     return sorted(
         pods,
-        key=lambda each: (
-            each.over(resource) <= ZERO,
-            _priority(each.pod),
-            -each.over(resource).value,
+        key=lambda usage: (
+            usage.over(resource) <= ZERO,
+            _priority_of(usage.pod),
+            -usage.over(resource).value,
         ),
     )
 
 
-def _priority(pod: Pod) -> int:
+def _priority_of(pod: Pod) -> int:
     return pod.spec.priority or 0
 
 
@@ -163,8 +163,8 @@ class EvictionManager:
             after_cleaning: the amount that would be available without terminated containers and
                 unused images; `left` by default.
         """
-        self._observe(left, now_ms)
-        met = _by_urgency(self._active_thresholds)
+        self._update_pressure(left, now_ms)
+        met = _sort_by_urgency(self._active_thresholds)
         if not met:
             return Verdict(self.conditions)
         worst = met[0]
@@ -178,19 +178,19 @@ class EvictionManager:
         ):
             return Verdict(self.conditions, cleans_up)
         ranking = rank(pods, worst.resource)
-        victim = next((usage for usage in ranking if _priority(usage.pod) < CRITICAL), None)
-        eviction = None if victim is None else self._evict(victim, worst, left)
+        victim = next((usage for usage in ranking if _priority_of(usage.pod) < CRITICAL), None)
+        eviction = None if victim is None else self._build_eviction(victim, worst, left)
         return Verdict(self.conditions, cleans_up, tuple(usage.pod for usage in ranking), eviction)
 
     def admits(self, pod: Pod) -> bool:
         """Return whether a Pod is admitted. Under memory pressure, BestEffort Pods are rejected;
         under any other pressure, all Pods are. Critical Pods are always admitted.
         """
-        if not self.conditions or _priority(pod) >= CRITICAL:
+        if not self.conditions or _priority_of(pod) >= CRITICAL:
             return True
         return self.conditions == ("MemoryPressure",) and qos_class(pod.spec) != "BestEffort"
 
-    def _observe(self, available: Left, now_ms: int) -> None:
+    def _update_pressure(self, available: Left, now_ms: int) -> None:
         """Determine which thresholds are met, how long they have been met, and which conditions the
         node reports.
         """
@@ -227,9 +227,11 @@ class EvictionManager:
             available, self.capacity.get(threshold.signal), with_reclaim=with_reclaim
         )
 
-    def _evict(self, pod: PodUsage, threshold: Threshold, available: Left) -> Eviction:
+    def _build_eviction(self, usage: PodUsage, threshold: Threshold, available: Left) -> Eviction:
         return Eviction(
-            pod.pod, self._grace_s(threshold, pod.pod), self._message(threshold, available, pod)
+            usage.pod,
+            self._grace_s(threshold, usage.pod),
+            self._describe_eviction(threshold, available, usage),
         )
 
     def _grace_s(self, threshold: Threshold, pod: Pod) -> int:
@@ -237,12 +239,12 @@ class EvictionManager:
             return HARD_GRACE_S
         return min(pod.spec.termination_grace_period_seconds, self.settings.max_grace_s)
 
-    def _message(self, threshold: Threshold, available: Left, evicted: PodUsage) -> str:
+    def _describe_eviction(self, threshold: Threshold, available: Left, evicted: PodUsage) -> str:
         """Return the message for the Pod's status: the amount that was available, and the
         containers that use more than their request.
         """
         resource = threshold.resource
-        least = threshold.quantity(self.capacity.get(threshold.signal))
+        minimum = threshold.quantity(self.capacity.get(threshold.signal))
         consumers = ""
         for container in (*evicted.pod.spec.containers, *evicted.pod.spec.init_containers):
             used = evicted.containers.get(container.name, {}).get(resource, ZERO)
@@ -252,11 +254,11 @@ class EvictionManager:
                     container=container.name, used=used, requested=requested, resource=resource
                 )
         return NODE_IS_LOW.format(
-            resource=resource, least=least, left=available[threshold.signal], consumers=consumers
+            resource=resource, least=minimum, left=available[threshold.signal], consumers=consumers
         )
 
 
-def _by_urgency(thresholds: Sequence[Threshold]) -> list[Threshold]:
+def _sort_by_urgency(thresholds: Sequence[Threshold]) -> list[Threshold]:
     """Sort thresholds with memory first. If both the hard and the soft threshold for memory are
     met, the soft one comes first, as in the real kubelet.
     """

@@ -87,19 +87,21 @@ class EvictionMonitor:
         limits, or one Pod if the node runs short.
         """
         active = {uid: worker for uid, worker in self.workers.items() if worker.stage == "syncing"}
-        evictions = list(self._over_limit(active, now_ms))
+        evictions = list(self._find_pods_over_limit(active, now_ms))
         self._collect_images(now_ms)
-        left = self._left(now_ms, is_clean=False)
-        after_cleaning = self._left(now_ms, is_clean=True)
-        used = (usage for usage in self.usage(now_ms) if usage.pod.metadata.uid in active)
-        verdict = self.manager.look(left, used, now_ms=now_ms, after_cleaning=after_cleaning)
+        available = self._measure_available(now_ms, is_clean=False)
+        after_cleaning = self._measure_available(now_ms, is_clean=True)
+        usages = (usage for usage in self.usage(now_ms) if usage.pod.metadata.uid in active)
+        verdict = self.manager.look(available, usages, now_ms=now_ms, after_cleaning=after_cleaning)
         if evictions:
             return evictions
         if verdict.cleans_up:
             self.disk.images.purge(now_ms=now_ms)
         return [verdict.eviction] if verdict.eviction is not None else []
 
-    def _over_limit(self, active: Mapping[str, PodWorker], now_ms: int) -> Iterator[Eviction]:
+    def _find_pods_over_limit(
+        self, active: Mapping[str, PodWorker], now_ms: int
+    ) -> Iterator[Eviction]:
         """Return the Pods that exceed their disk limits."""
         if not self.disk.is_written and not self._fills_disk():
             return
@@ -117,17 +119,17 @@ class EvictionMonitor:
                     used = with_disk(used, self.disk.used_by(pod, runtime, now_ms))
                 yield used
 
-    def _left(self, now_ms: int, *, is_clean: bool) -> dict[str, Quantity]:
+    def _measure_available(self, now_ms: int, *, is_clean: bool) -> dict[str, Quantity]:
         """Return the available memory and disk space, or with `is_clean` what would be available
         without unused images. Resources without a limit are left out.
         """
-        left: dict[str, Quantity] = {}
+        available: dict[str, Quantity] = {}
         if self.memory.capacity:
-            left["memory.available"] = in_pages(-self.memory.node.excess(now_ms))
+            available["memory.available"] = in_pages(-self.memory.node.excess(now_ms))
         if self.disk.capacity:
             disk = in_pages(self.disk.left(self.runtimes, now_ms, is_clean=is_clean))
-            left |= {"nodefs.available": disk, "imagefs.available": disk}
-        return left
+            available |= {"nodefs.available": disk, "imagefs.available": disk}
+        return available
 
     def _collect_images(self, now_ms: int) -> None:
         """Record which images are in use. Every five minutes, delete some of the others if the disk

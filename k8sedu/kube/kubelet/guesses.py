@@ -57,15 +57,15 @@ class Guesses:
         """Report a whole sentence, unless it has been reported before."""
         if not self.is_on:
             return
-        told = self._reported.setdefault((container, topic), [])
-        if sentence not in told and len(told) < MOST_PER_TOPIC:
-            told.append(sentence)
+        sentences = self._reported.setdefault((container, topic), [])
+        if sentence not in sentences and len(sentences) < MOST_PER_TOPIC:
+            sentences.append(sentence)
             self.pending.append((container, sentence))
 
     def about(self, container: str) -> list[str]:
         """Return all sentences that have been reported about a container."""
-        groups = (told for (name, _), told in self._reported.items() if name == container)
-        return [sentence for told in groups for sentence in told]
+        groups = (sentences for (name, _), sentences in self._reported.items() if name == container)
+        return [sentence for sentences in groups for sentence in sentences]
 
     def lacks_files(self, container: str = "") -> bool:
         """Return whether a container, or any container, has used an unknown file of its image."""

@@ -78,14 +78,14 @@ def collect(
     """
     if 100 - available_bytes * 100 // capacity_bytes < HIGH_PERCENT:
         return Collection()
-    missing = capacity_bytes * (100 - LOW_PERCENT) // 100 - available_bytes
-    gone = []
+    missing_bytes = capacity_bytes * (100 - LOW_PERCENT) // 100 - available_bytes
+    to_delete = []
     unused = (image for image in images if not image.is_used)
-    for image in sorted(unused, key=lambda each: (each.used_ms, each.found_ms)):
-        if missing > 0 and now_ms - image.found_ms >= LEAST_AGE_MS:
-            gone.append(image)
-            missing -= image.size_bytes
-    return Collection(tuple(gone), max(missing, 0))
+    for image in sorted(unused, key=lambda candidate: (candidate.used_ms, candidate.found_ms)):
+        if missing_bytes > 0 and now_ms - image.found_ms >= LEAST_AGE_MS:
+            to_delete.append(image)
+            missing_bytes -= image.size_bytes
+    return Collection(tuple(to_delete), max(missing_bytes, 0))
 
 
 class ImageRecords:
@@ -135,7 +135,7 @@ class ImageRecords:
         """Delete images if the disk is too full. The kubelet calls this every five minutes. Return
         the deleted images.
         """
-        return self._remove(
+        return self._delete_images(
             collect(
                 self._stored_images.values(),
                 capacity_bytes=capacity,
@@ -148,13 +148,13 @@ class ImageRecords:
         """Delete all unused images except those that were just pulled, because the node is short of
         disk space.
         """
-        return self._remove(
+        return self._delete_images(
             image
             for image in self._stored_images.values()
             if not image.is_used and now_ms - image.found_ms >= LEAST_AGE_MS
         )
 
-    def _remove(self, images: Iterable[StoredImage]) -> list[str]:
+    def _delete_images(self, images: Iterable[StoredImage]) -> list[str]:
         names = [image.name for image in images]
         self.present.difference_update(names)
         return names

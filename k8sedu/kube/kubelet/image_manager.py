@@ -80,18 +80,18 @@ class ImageManager:
             event = _build_warning("ErrImageNeverPull", name, message, field="imagePullPolicy")
             return [event], Failure("ErrImageNeverPull", message), False
         if image in self._failed and self.until_ms(image, now_ms) is not None:
-            _, why = self._failed[image]
+            _, error = self._failed[image]
             message = f'Back-off pulling image "{image}"'
             event = ContainerEvent("Normal", "BackOff", name, message)
-            return [event], Failure("ImagePullBackOff", f"{message}: ErrImagePull: {why}"), False
+            return [event], Failure("ImagePullBackOff", f"{message}: ErrImagePull: {error}"), False
         event = ContainerEvent("Normal", "Pulling", name, f'Pulling image "{image}"')
         return [event, Call("PullImage", image)], None, True
 
     def check_secrets(self, pod: Pod) -> list[ContainerEvent]:
         """Return a warning if `imagePullSecrets` are missing. The kubelet pulls without them."""
         names = [secret.get("name") for secret in pod.spec.image_pull_secrets]
-        known = self.runtime.files.known
-        missing = [name for name in names if name and known("Secret", pod.namespace, name) is None]
+        lookup = self.runtime.files.known
+        missing = [name for name in names if name and lookup("Secret", pod.namespace, name) is None]
         if not missing:
             return []
         message = (
@@ -110,17 +110,17 @@ class ImageManager:
     def finish(self, container: Container, now_ms: int) -> tuple[ContainerEvent, Failure | None]:
         """Finish a pull. Return the event about its result, and the failure, if any."""
         image = container.image
-        why = self.runtime.pull(image)
-        if why:
+        error = self.runtime.pull(image)
+        if error:
             self._backoff.raise_(image, failed_ms=now_ms, now_ms=now_ms)
-            self._failed[image] = (now_ms, why)
-            message = f'Failed to pull image "{image}": {why}'
+            self._failed[image] = (now_ms, error)
+            message = f'Failed to pull image "{image}": {error}'
             event = _build_warning("Failed", container.name, message, field="image")
-            return event, Failure("ErrImagePull", why)
+            return event, Failure("ErrImagePull", error)
         source = self.runtime.source(image)
-        took = duration_text(source.takes_ms)
+        duration = duration_text(source.takes_ms)
         message = (
-            f'Successfully pulled image "{image}" in {took} ({took} including waiting). Image size:'
+            f'Successfully pulled image "{image}" in {duration} ({duration} including waiting). Image size:'
             f" {source.size_bytes} bytes."
         )
         return ContainerEvent("Normal", "Pulled", container.name, message), None

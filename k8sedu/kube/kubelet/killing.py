@@ -109,21 +109,21 @@ class Killing:
 
     def step(self, runtime: ContainerRuntime, now_ms: int) -> list[Call | ContainerEvent]:
         """Advance every container as far as possible at this time. Return the actions taken."""
-        done: list[Call | ContainerEvent] = []
+        actions: list[Call | ContainerEvent] = []
         if not self._has_begun:
             self._has_begun = True
             for victim in self.victims:
-                done += self._begin(victim, runtime, now_ms)
-        while any(self._move(victim, runtime, now_ms, done) for victim in self.victims):
+                actions += self._start_pre_stop(victim, runtime, now_ms)
+        while any(self._advance_stage(victim, runtime, now_ms, actions) for victim in self.victims):
             pass
-        return done
+        return actions
 
-    def _begin(
+    def _start_pre_stop(
         self, victim: Victim, runtime: ContainerRuntime, now_ms: int
     ) -> list[Call | ContainerEvent]:
         """Report the stop, and start the preStop hook."""
         name = victim.order.record.name
-        done: list[Call | ContainerEvent] = [
+        actions: list[Call | ContainerEvent] = [
             ContainerEvent(
                 "Normal", "Killing", name, victim.order.message or f"Stopping container {name}"
             )
@@ -135,42 +135,42 @@ class Killing:
             takes_ms = 1000 * hook["sleep"]["seconds"]
         elif hook:
             takes_ms = runtime.begin_hook(name, "preStop", now_ms=now_ms).takes_ms
-            done.append(Call("hook", name, "prestop"))
+            actions.append(Call("hook", name, "prestop"))
             victim.hook_ends_ms = now_ms + takes_ms
         victim.until_ms = now_ms + min(takes_ms, 1000 * victim.grace_s)
-        return done
+        return actions
 
-    def _move(
+    def _advance_stage(
         self,
         victim: Victim,
         runtime: ContainerRuntime,
         now_ms: int,
-        done: list[Call | ContainerEvent],
+        actions: list[Call | ContainerEvent],
     ) -> bool:
         """Advance to the next stage if the current one is over."""
         if victim.hook_ends_ms is not None:
-            self._watch_hook(victim, runtime, now_ms, done)
+            self._watch_hook(victim, runtime, now_ms, actions)
         if victim.stage == "stop" and not runtime.is_running(victim.order.record.id):
             victim.stage = "gone"
             victim.until_ms = None
             return True
         is_over = victim.until_ms is not None and victim.until_ms <= now_ms
         if victim.stage == "hook" and is_over:
-            self._spend(victim, now_ms)
+            self._deduct_from_grace(victim, now_ms)
             victim.stage = "turn"
             victim.until_ms = now_ms + 1000 * max(victim.grace_s, 0)
             return True
-        if victim.stage == "turn" and (is_over or not self._waits(victim)):
-            self._spend(victim, now_ms)
+        if victim.stage == "turn" and (is_over or not self._must_wait(victim)):
+            self._deduct_from_grace(victim, now_ms)
             victim.stage = "stop"
             victim.until_ms = None
             grace_s = max(victim.grace_s, LEAST_GRACE_S)
-            done.append(Call("StopContainer", victim.order.record.name, grace_s))
+            actions.append(Call("StopContainer", victim.order.record.name, grace_s))
             runtime.stop(victim.order.record.id, grace_ms=1000 * grace_s, now_ms=now_ms)
             return True
         return False
 
-    def _spend(self, victim: Victim, now_ms: int) -> None:
+    def _deduct_from_grace(self, victim: Victim, now_ms: int) -> None:
         """Subtract the whole seconds that a stage took from the grace period."""
         victim.grace_s -= (now_ms - victim.since_ms) // 1000
         victim.since_ms = now_ms
@@ -180,27 +180,30 @@ class Killing:
         victim: Victim,
         runtime: ContainerRuntime,
         now_ms: int,
-        done: list[Call | ContainerEvent],
+        actions: list[Call | ContainerEvent],
     ) -> None:
         """Check whether the preStop hook has ended. The hook fails if it returns an error, or if
         the container terminates before the hook ends.
         """
         assert victim.hook_ends_ms is not None
         name = victim.order.record.name
-        is_cut = not runtime.is_running(victim.order.record.id) and now_ms < victim.hook_ends_ms
-        if is_cut or victim.hook_ends_ms <= now_ms:
+        is_interrupted = (
+            not runtime.is_running(victim.order.record.id) and now_ms < victim.hook_ends_ms
+        )
+        if is_interrupted or victim.hook_ends_ms <= now_ms:
             victim.hook_ends_ms = None
             if victim.stage == "hook":
                 victim.until_ms = now_ms
-            if is_cut or runtime.hook(name, "preStop").fails:
-                done.append(
+            if is_interrupted or runtime.hook(name, "preStop").fails:
+                actions.append(
                     ContainerEvent("Warning", "FailedPreStopHook", name, "PreStopHook failed")
                 )
 
-    def _waits(self, victim: Victim) -> bool:
-        before = self.waits_for.get(victim.order.record.name, ())
+    def _must_wait(self, victim: Victim) -> bool:
+        predecessors = self.waits_for.get(victim.order.record.name, ())
         return any(
-            other.stage != "gone" and other.order.record.name in before for other in self.victims
+            other.stage != "gone" and other.order.record.name in predecessors
+            for other in self.victims
         )
 
 
@@ -213,10 +216,10 @@ def turns(pod: Pod) -> dict[str, set[str]]:
     >>> {name: sorted(before) for name, before in turns(pod).items()}
     {'logs': ['app'], 'proxy': ['app', 'logs']}
     """
-    before = {container.name for container in pod.spec.containers}
-    made = {}
+    predecessors = {container.name for container in pod.spec.containers}
+    waits_for = {}
     for container in reversed(pod.spec.init_containers):
         if is_sidecar(container):
-            made[container.name] = set(before)
-            before.add(container.name)
-    return made
+            waits_for[container.name] = set(predecessors)
+            predecessors.add(container.name)
+    return waits_for

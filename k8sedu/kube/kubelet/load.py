@@ -48,12 +48,12 @@ def flow(before: Flow, *, comes_per_s: int, answers_per_s: int | None, ms: int) 
             if no container answers.
         ms: the length of the period.
     """
-    there = before.waiting + comes_per_s * ms
+    total = before.waiting + comes_per_s * ms
     if answers_per_s is None:
-        return Flow(0, before.served + there, before.lost)
-    served = min(there, answers_per_s * ms)
-    waiting = min(there - served, answers_per_s * PATIENCE_MS)
-    return Flow(waiting, before.served + served, before.lost + there - served - waiting)
+        return Flow(0, before.served + total, before.lost)
+    served = min(total, answers_per_s * ms)
+    waiting = min(total - served, answers_per_s * PATIENCE_MS)
+    return Flow(waiting, before.served + served, before.lost + total - served - waiting)
 
 
 def wait_ms(requests: Flow, answers_per_s: int | None) -> int:

@@ -91,7 +91,7 @@ class NodeMemory:
         """The memory that all Pods on the node share."""
         return MemoryCgroup(self.capacity.value, tuple(self.workers.values()))
 
-    def _limited(self) -> Iterator[MemoryCgroup]:
+    def _list_limited_cgroups(self) -> Iterator[MemoryCgroup]:
         """The node if it has a limit, and each Pod with a Pod-level limit."""
         if self.capacity:
             yield self.node
@@ -104,7 +104,7 @@ class NodeMemory:
         """Compute when the memory will be full. Call this after a container has started, terminated
         or changed.
         """
-        times = (cgroup.full_ms(now_ms) for cgroup in self._limited())
+        times = (cgroup.full_ms(now_ms) for cgroup in self._list_limited_cgroups())
         self.next_ms = min((time for time in times if time is not None), default=None)
 
     def kill(self, now_ms: int) -> str | None:
@@ -112,7 +112,7 @@ class NodeMemory:
         Return the UID of its Pod.
         """
         self.next_ms = None
-        fullest = max(self._limited(), key=lambda cgroup: cgroup.excess(now_ms))
+        fullest = max(self._list_limited_cgroups(), key=lambda cgroup: cgroup.excess(now_ms))
         victim = fullest.victim(self.capacity.value, now_ms)
         if victim is None:
             return None

@@ -97,26 +97,26 @@ class MetricsServer(NoMetrics):
             for name, reading in pod.containers.items()
         }
         readings |= {(name, ""): reading for name, reading in (nodes or {}).items()}
-        pairs = {key: self._paired(key, reading) for key, reading in readings.items()}
+        pairs = {key: self._pair_reading(key, reading) for key, reading in readings.items()}
         self.pods_known = dict(pods)
         self._last = readings
         self._pairs = {key: pair for key, pair in pairs.items() if pair is not None}
 
-    def _paired(self, key: tuple[str, str], new: Reading) -> Pair | None:
+    def _pair_reading(self, key: tuple[str, str], new: Reading) -> Pair | None:
         """Pair a reading with an older one of the same run, if there is one."""
         age_ms = new.at_ms - new.started_ms
         last = self._last.get(key)
-        before = self._pairs.get(key)
+        previous_pair = self._pairs.get(key)
         if FRESH_MS <= age_ms < self.resolution_ms:
             return Reading(new.started_ms, new.started_ms, 0), new
         if last is None or new.started_ms >= last.at_ms:
             return None
         if new.at_ms > last.at_ms:
             return last, new
-        if before is None:
+        if previous_pair is None:
             return None
         # The kubelet has no newer reading, so the window keeps its start.
-        window_start, _ = before
+        window_start, _ = previous_pair
         return (window_start, new) if window_start.at_ms < new.at_ms else None
 
     # -- answers -----------------------------------------------------------------------------------
@@ -124,7 +124,7 @@ class MetricsServer(NoMetrics):
     def node(self, name: str) -> Usage | None:
         """Return the usage of a node, or None if it is not known yet."""
         pair = self._pairs.get((name, ""))
-        return _used(pair) if pair is not None else None
+        return _average_usage(pair) if pair is not None else None
 
     def pod(self, key: str) -> dict[str, Usage]:
         """Return the usage of a Pod's containers. It is empty until the usage of all of them is
@@ -133,13 +133,13 @@ class MetricsServer(NoMetrics):
         pod = self.pods_known.get(key)
         if pod is None:
             return {}
-        used = {}
+        usages = {}
         for name in pod.containers:
             pair = self._pairs.get((key, name))
             if pair is None:
                 return {}
-            used[name] = _used(pair)
-        return used
+            usages[name] = _average_usage(pair)
+        return usages
 
     def resource(
         self,
@@ -155,40 +155,40 @@ class MetricsServer(NoMetrics):
         Raises:
             MetricsError: there are no metrics for any of the selected Pods.
         """
-        wanted = selectors.parse(selector)
-        place = f"{namespace}/"
+        pod_selector = selectors.parse(selector)
+        prefix = f"{namespace}/"
         is_cpu = name == "cpu"
         samples: dict[str, Sample] = {}
         for key, pod in self.pods_known.items():
-            if not key.startswith(place) or not wanted.matches(pod.labels):
+            if not key.startswith(prefix) or not pod_selector.matches(pod.labels):
                 continue
-            used = self.pod(key)
+            usages = self.pod(key)
             if container:
-                used = {container: used[container]} if container in used else {}
-            if used:
-                samples[key[len(place) :]] = _together(used, is_cpu=is_cpu)
+                usages = {container: usages[container]} if container in usages else {}
+            if usages:
+                samples[key[len(prefix) :]] = _sum_usages(usages, is_cpu=is_cpu)
         if not samples:
             raise MetricsError(NOTHING)
         return samples
 
 
-def _together(used: Mapping[str, Usage], *, is_cpu: bool) -> Sample:
+def _sum_usages(usages: Mapping[str, Usage], *, is_cpu: bool) -> Sample:
     """Return the total usage of several containers, with the time of the earliest reading."""
-    first, *others = used.values()
-    value = first.cpu_milli if is_cpu else 1_000 * first.memory_bytes
+    earliest, *others = usages.values()
+    value = earliest.cpu_milli if is_cpu else 1_000 * earliest.memory_bytes
     for sample in others:
         value += sample.cpu_milli if is_cpu else 1_000 * sample.memory_bytes
-        first = min(first, sample, key=attrgetter("at_ms"))
-    return Sample(value, first.at_ms, first.window_ms)
+        earliest = min(earliest, sample, key=attrgetter("at_ms"))
+    return Sample(value, earliest.at_ms, earliest.window_ms)
 
 
-def _used(pair: Pair) -> Usage:
+def _average_usage(pair: Pair) -> Usage:
     """Return the average usage between two readings. One microsecond of CPU time per millisecond is
     a thousandth of a CPU. When a container ends, the counter of its node decreases; a decrease
     counts as a usage of 0.
     """
-    before, now = pair
-    window_ms = now.at_ms - before.at_ms
-    cpu_us = now.cpu_us - before.cpu_us
+    older, newer = pair
+    window_ms = newer.at_ms - older.at_ms
+    cpu_us = newer.cpu_us - older.cpu_us
     cpu_milli = -(-cpu_us // window_ms)  # rounds up
-    return Usage(max(cpu_milli, 0), now.memory_bytes, now.at_ms, window_ms)
+    return Usage(max(cpu_milli, 0), newer.memory_bytes, newer.at_ms, window_ms)

@@ -36,10 +36,12 @@ WAITS = (
 
 def is_held_up(pod: Pod, files: Files) -> bool:
     """Return whether anything that a Pod mounts is not available yet."""
-    return bool(pod.spec.volumes) and (bool(_problem(pod, files)) or not files.has_disks(pod))
+    return bool(pod.spec.volumes) and (
+        bool(_find_mount_problem(pod, files)) or not files.has_disks(pod)
+    )
 
 
-def _problem(pod: Pod, files: Files) -> ContainerEvent | None:
+def _find_mount_problem(pod: Pod, files: Files) -> ContainerEvent | None:
     """Return why a volume cannot be mounted. The kubelet of a served cluster, like a real one,
     skips the volumes that no container mounts.
     """
@@ -57,8 +59,11 @@ def runtime_problem(files: Files, site: Site) -> str:
     """
     if not files.is_detailed:
         return ""
-    clashes = (_clash(files, site, mount.mount_path) for mount in site.container.volume_mounts)
-    cause = next(filter(None, clashes), "") or _program_problem(files, site)
+    clashes = (
+        _find_mount_conflict(files, site, mount.mount_path)
+        for mount in site.container.volume_mounts
+    )
+    cause = next(filter(None, clashes), "") or _find_program_problem(files, site)
     return f"{CREATE}: {cause}" if cause else ""
 
 
@@ -68,12 +73,12 @@ def find_start_field(files: Files, site: Site) -> str:
     if lacks_memory(container):
         return "resources.limits.memory"
     for index, mount in enumerate(container.volume_mounts if files.is_detailed else ()):
-        if _clash(files, site, mount.mount_path):
+        if _find_mount_conflict(files, site, mount.mount_path):
             return f"volumeMounts[{index}].mountPath"
     return "command[0]" if container.command else "args[0]"
 
 
-def _clash(files: Files, site: Site, mount_path: str) -> str:
+def _find_mount_conflict(files: Files, site: Site, mount_path: str) -> str:
     """Return an error if a volume from API objects does not fit what the image has at its path."""
     path = mount_path.rstrip("/")
     volume = spot_of(site, path).volume
@@ -84,15 +89,17 @@ def _clash(files: Files, site: Site, mount_path: str) -> str:
         return ""
     if path == "/etc":
         return 'error mounting "etc-hosts" to rootfs at "/etc/hosts": read-only file system'
-    own = image_files(site.container)
+    image_paths = image_files(site.container)
     is_file = files.read(site, path) is not None
     # A file cannot be mounted over a folder of the image, nor a folder over a file.
-    is_wrong = any(name.startswith(f"{path}/") for name in own) if is_file else path in own
+    has_wrong_type = (
+        any(name.startswith(f"{path}/") for name in image_paths) if is_file else path in image_paths
+    )
     error = f'error mounting "{volume.name}" to rootfs at "{path}": not a directory'
-    return error if is_wrong else ""
+    return error if has_wrong_type else ""
 
 
-def _program_problem(files: Files, site: Site) -> str:
+def _find_program_problem(files: Files, site: Site) -> str:
     """Return an error if the command names a file of a ConfigMap or Secret that cannot be run."""
     program = next(iter(site.container.command), "")
     volume = spot_of(site, program).volume if program and "$(" not in program else None
@@ -128,7 +135,7 @@ class Mounting:
         """Retry if the next attempt is due."""
         if self.next_ms is None or self.next_ms > now_ms:
             return []
-        problem = _problem(self.pod, self.files)
+        problem = _find_mount_problem(self.pod, self.files)
         if not problem:
             return self._look_for_disks(now_ms)
         self.next_ms = now_ms + self.wait_ms

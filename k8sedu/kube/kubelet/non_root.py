@@ -34,17 +34,17 @@ def root_problem(pod: Pod, container: Container) -> str:
     >>> root_problem(Pod(), Container(name="c", image="shop/web:1", security_context=rule))
     ''
     """
-    asked = security_of(pod, container)
-    user = asked.get("runAsUser")
+    context = security_of(pod, container)
+    user = context.get("runAsUser")
     name = short_name(container.image)
-    if not asked.get("runAsNonRoot") or user:  # root is the user 0
+    if not context.get("runAsNonRoot") or user:  # root is the user 0
         return ""
     if user is None and not (is_official(container.image) and name in ROOT):
         return ""
-    why = (
+    reason = (
         "container has runAsNonRoot and image will run as root"
         if user is None
         else "container's runAsUser breaks non-root policy"
     )
-    place = f"{pod.name}_{pod.namespace or 'default'}({pod.metadata.uid})"
-    return f'{why} (pod: "{place}", container: {container.name})'
+    pod_id = f"{pod.name}_{pod.namespace or 'default'}({pod.metadata.uid})"
+    return f'{reason} (pod: "{pod_id}", container: {container.name})'

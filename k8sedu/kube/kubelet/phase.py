@@ -50,21 +50,22 @@ def phase_of(
         is_terminal: whether no container will be restarted, regardless of the restart policy.
         was_initialized: whether one of the main containers has been started in this sandbox.
     """
-    begun = [
+    init_progress = [
         _init_progress(container, pod, statuses.get(container.name))
         for container in pod.spec.init_containers
     ]
-    if "failed" in begun:
+    if "failed" in init_progress:
         return "Failed"
     main = Counter(
-        _progress(container, pod, statuses.get(container.name)) for container in pod.spec.containers
+        _main_progress(container, pod, statuses.get(container.name))
+        for container in pod.spec.containers
     )
     sidecars = [
         _sidecar_progress(statuses.get(container.name))
         for container in pod.spec.init_containers
         if is_sidecar(container)
     ]
-    if "pending" in begun or (
+    if "pending" in init_progress or (
         not was_initialized and {"starting", "waiting", "unknown"} & set(sidecars)
     ):
         return "Pending"
@@ -72,10 +73,10 @@ def phase_of(
         return "Pending"
     if main["running"] or {"running", "starting"} & set(sidecars):
         return "Running"
-    return _finished(main, is_terminal=is_terminal) if main else "Pending"
+    return _phase_when_stopped(main, is_terminal=is_terminal) if main else "Pending"
 
 
-def _finished(main: Counter[str], *, is_terminal: bool) -> Phase:
+def _phase_when_stopped(main: Counter[str], *, is_terminal: bool) -> Phase:
     """Return the phase of a Pod without running containers, from the counts of their progress."""
     if main["restarts"] + main["restarts after success"] and not is_terminal:
         return "Running"
@@ -88,7 +89,7 @@ def _init_progress(container: Container, pod: Pod, status: ContainerStatus | Non
     """
     if is_sidecar(container):
         return "sidecar"
-    ended = _end(status)
+    ended = _last_termination(status)
     if ended is None:
         return "pending"
     if ended.exit_code and not restarts_after(container, pod.spec, ended.exit_code):
@@ -96,12 +97,12 @@ def _init_progress(container: Container, pod: Pod, status: ContainerStatus | Non
     return "done"
 
 
-def _progress(container: Container, pod: Pod, status: ContainerStatus | None) -> str:
+def _main_progress(container: Container, pod: Pod, status: ContainerStatus | None) -> str:
     if status is None:
         return "unknown"
     if status.state.running is not None:
         return "running"
-    ended = _end(status)
+    ended = _last_termination(status)
     if ended is None:
         return "waiting"
     has_succeeded = status.state.terminated is not None and not ended.exit_code
@@ -118,10 +119,10 @@ def _sidecar_progress(status: ContainerStatus | None) -> str:
         return "unknown"
     if status.state.running is not None:
         return "running" if status.started else "starting"
-    return "waiting" if _end(status) is None else "ended"
+    return "waiting" if _last_termination(status) is None else "ended"
 
 
-def _end(status: ContainerStatus | None) -> StateTerminated | None:
+def _last_termination(status: ContainerStatus | None) -> StateTerminated | None:
     """Return how the container last terminated, even if it is now waiting to restart."""
     if status is None or status.state.running is not None:
         return None

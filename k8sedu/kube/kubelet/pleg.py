@@ -65,28 +65,30 @@ class PodLifecycleEventGenerator:
 
     def catch_up(self, now_ms: int) -> None:
         """Skip all lists before `now_ms`, because these lists would not show any changes."""
-        passed = (now_ms - self.next_ms + self.every_ms - 1) // self.every_ms
-        if passed > 0:
-            self.next_ms += self.every_ms * passed
+        skipped_lists = (now_ms - self.next_ms + self.every_ms - 1) // self.every_ms
+        if skipped_lists > 0:
+            self.next_ms += self.every_ms * skipped_lists
             self.is_fresh = True
 
     def look(self) -> PodLifecycleEvents:
         """List the containers, and return the changes since the previous list."""
-        before = self.seen
+        previous = self.seen
         self.seen = self.runtime.seen
         self.is_fresh = True
         self.next_ms += self.every_ms
-        if before is self.seen:
+        if previous is self.seen:
             return PodLifecycleEvents()
-        known = {record.id: record.state for record in before.containers}
+        previous_states = {record.id: record.state for record in previous.containers}
         changed = [
-            record for record in self.seen.containers if known.get(record.id) != record.state
+            record
+            for record in self.seen.containers
+            if previous_states.get(record.id) != record.state
         ]
         ended = [record.name for record in changed if record.state == "exited"]
-        if before.sandboxes != self.seen.sandboxes and not self.seen.sandboxes[0].is_ready:
+        if previous.sandboxes != self.seen.sandboxes and not self.seen.sandboxes[0].is_ready:
             ended.append("")
         return PodLifecycleEvents(
-            bool(changed) or before.sandboxes != self.seen.sandboxes, tuple(ended)
+            bool(changed) or previous.sandboxes != self.seen.sandboxes, tuple(ended)
         )
 
     def removable(self, ended: Collection[str], *, is_over: bool) -> list[ContainerRecord]:

@@ -47,5 +47,5 @@ class PodSyncStatus:
         if self.stage == "syncing":
             self.stage = "terminating"
         requested = [seconds for seconds in (self.grace_s or None, grace_s) if seconds is not None]
-        usual = pod.spec.termination_grace_period_seconds
-        self.grace_s = max(min(requested, default=usual), 1)
+        default_s = pod.spec.termination_grace_period_seconds
+        self.grace_s = max(min(requested, default=default_s), 1)

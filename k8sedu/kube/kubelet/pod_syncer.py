@@ -46,8 +46,8 @@ class PodSyncer:
         self.statuses = statuses
         self.generator = generator
         self.containers = KubeRuntimeManager(runtime, random)
-        known = (*pod.status.container_statuses, *pod.status.init_container_statuses)
-        self.probers = ProberManager(runtime, random, is_brief=is_brief, known=known)
+        stored_statuses = (*pod.status.container_statuses, *pod.status.init_container_statuses)
+        self.probers = ProberManager(runtime, random, is_brief=is_brief, known=stored_statuses)
 
     def observe(
         self, pod: Pod, seen: Observed, now_ms: int, *, is_terminal: bool = False
@@ -71,16 +71,16 @@ class PodSyncer:
         )
         if self.containers.runtime.has_network:  # a small cluster keeps its statuses short
             status = with_actual_resources(status, seen)
-        self._set(status, now_ms, force=pod.metadata.deletion_timestamp is not None)
+        self._store_status(status, now_ms, force=pod.metadata.deletion_timestamp is not None)
         return events
 
     def finish(self, pod: Pod, seen: Observed, now_ms: int) -> list[ContainerEvent]:
         """Generate the last status of a Pod."""
         events = self.observe(pod, seen, now_ms, is_terminal=True)
-        self._set(final(pod, self.statuses.status), now_ms, force=True)
+        self._store_status(final(pod, self.statuses.status), now_ms, force=True)
         return events
 
-    def _set(self, status: PodStatus, now_ms: int, *, force: bool = False) -> None:
+    def _store_status(self, status: PodStatus, now_ms: int, *, force: bool = False) -> None:
         if self.statuses.set(status, now_ms=now_ms, force=force):
             self.probers.stir(now_ms)
 
@@ -88,11 +88,11 @@ class PodSyncer:
         """Run one of the probes that are due. Return the actions taken, and whether the Pod needs
         another sync.
         """
-        done, changed = self.probers.step(pod, self.statuses.status, now_ms)
-        if changed is None:
-            return done, False
-        self._take_result(pod, changed, now_ms)
-        return done, changed.kind != "liveness" or changed.result is False
+        actions, changed_prober = self.probers.step(pod, self.statuses.status, now_ms)
+        if changed_prober is None:
+            return actions, False
+        self._take_result(pod, changed_prober, now_ms)
+        return actions, changed_prober.kind != "liveness" or changed_prober.result is False
 
     def _take_result(self, pod: Pod, prober: Prober, now_ms: int) -> None:
         """Write the result of a probe into the status."""
@@ -100,9 +100,9 @@ class PodSyncer:
         container = prober.container_id
         if prober.kind == "readiness":
             status = with_readiness(pod, status, container, ready=bool(prober.result))
-            self._set(status, now_ms)
+            self._store_status(status, now_ms)
         elif prober.kind == "startup":
-            self._set(with_startup(status, container, started=bool(prober.result)), now_ms)
+            self._store_status(with_startup(status, container, started=bool(prober.result)), now_ms)
 
     def resize(self, pod: Pod, seen: Observed) -> ContainerEvent | None:
         """Resize running containers to the desired resources. Return one event when this begins,
