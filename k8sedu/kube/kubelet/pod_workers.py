@@ -191,7 +191,7 @@ class PodWorkers:
         resized, and its status shows this.
         """
         uid = pod.metadata.uid
-        worker = self.workers[pod.metadata.uid]
+        worker = self.workers[uid]
         happened: list[Happening] = []
         refused = self.allocation.resize(pod)
         if refused is not None:
@@ -251,7 +251,7 @@ class PodWorkers:
         worker = self.workers[uid]
         self.adopt(worker.pod, worker.runtime, now_ms=now_ms, pod_ip=worker.pod_ip)
 
-    # -- what people do to containers --------------------------------------------------------------
+    # -- user actions on containers ----------------------------------------------------------------
 
     def kill(self, uid: str, *, now_ms: int, container: str = "") -> None:
         """Kill all processes of a Pod or of one container."""
@@ -388,6 +388,5 @@ def refusal(reason: str, message: str) -> tuple[ContainerEvent, Reported]:
     >>> refusal("Evicted", "The node had condition: [MemoryPressure]. ")[1].status.message
     'Pod was rejected: The node had condition: [MemoryPressure]. '
     """
-    return ContainerEvent("Warning", reason, "", message), Reported(
-        PodStatus(phase="Failed", reason=reason, message=f"Pod was rejected: {message}")
-    )
+    status = PodStatus(phase="Failed", reason=reason, message=f"Pod was rejected: {message}")
+    return ContainerEvent("Warning", reason, "", message), Reported(status)

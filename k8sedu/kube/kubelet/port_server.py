@@ -209,17 +209,10 @@ def converse(
 
     Redis runs the commands in the text. An HTTP server rejects text that is not a request.
     """
-    from k8sedu.kube.images.image_servers import netexec
-    from k8sedu.kube.images.image_servers.servers import server_of
     from k8sedu.kube.images.shell import redis
 
     if is_udp:
-        for record in worker.runtime.seen.running:
-            seen = inside(worker, record.name, fetch)._replace(now_ms=now_ms)
-            found = server_of(seen)
-            if found is not None and found[1][:2] == ("/agnhost", "netexec"):
-                return netexec.datagram(seen, text, client)
-        return None
+        return _answer_datagram(worker, text, fetch, client=client, now_ms=now_ms)
     target = listener(worker, port, fetch, now_ms=now_ms)
     if target is None:
         return None
@@ -233,8 +226,23 @@ def converse(
         return ""
     first = text.split()
     if len(first) > 1 and first[0].isupper() and first[1].startswith("/"):
-        response = respond(
-            worker, port, HttpRequest(first[1], first[0], client=client), fetch, now_ms=now_ms
-        )
+        method, path = first[:2]
+        request = HttpRequest(path, method, client=client)
+        response = respond(worker, port, request, fetch, now_ms=now_ms)
         return response.head + response.body if response is not None else ""
     return HttpResponse("400 Bad Request", 400).head + "400 Bad Request"
+
+
+def _answer_datagram(
+    worker: PodWorker, text: str, fetch: Fetch | None, *, client: str, now_ms: int
+) -> str | None:
+    """Return the answer to a UDP packet. Only `agnhost netexec` sends one."""
+    from k8sedu.kube.images.image_servers import netexec
+    from k8sedu.kube.images.image_servers.servers import server_of
+
+    for record in worker.runtime.seen.running:
+        view = inside(worker, record.name, fetch)._replace(now_ms=now_ms)
+        _, command = server_of(view) or (None, ())
+        if command[:2] == ("/agnhost", "netexec"):
+            return netexec.datagram(view, text, client)
+    return None

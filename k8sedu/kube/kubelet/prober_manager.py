@@ -75,21 +75,17 @@ class ProberManager:
         """
         main = {container.name for container in pod.spec.containers}
         self.probers = {
-            key: prober
-            for key, prober in self.probers.items()
-            if key[0] not in main or key[1] == "readiness"
+            (name, kind): prober
+            for (name, kind), prober in self.probers.items()
+            if name not in main or kind == "readiness"
         }
 
     def verdict(self, kind: ProbeKind, container_id: str) -> Answer:
         """Return the result of a container's probes, or None if it is not known yet."""
-        return next(
-            (
-                prober.result
-                for prober in self.probers.values()
-                if prober.kind == kind and prober.container_id == container_id
-            ),
-            None,
-        )
+        for prober in self.probers.values():
+            if prober.kind == kind and prober.container_id == container_id:
+                return prober.result
+        return None
 
     def of(self, status: ContainerStatus) -> tuple[bool, bool]:
         """Return whether a container has started, and whether it is ready. If its readiness probe
@@ -125,16 +121,19 @@ class ProberManager:
         due = [prober for prober in self.probers.values() if prober.next_ms <= now_ms]
         if not due:
             return [], None
+        # Real probes run concurrently, so a startup probe may come before or after the others.
         is_first = due[0].kind != "startup" or len(due) == 1 or self.random.random() < 0.5
         prober = due[0] if is_first else due[-1]
         done: list[Asked | ContainerEvent] = []
         if prober.is_waiting:
-            changed = self._hear(prober, pod, answer=None, done=done)
+            changed = self._hear(prober, pod, answer=None, actions=done)
         else:
             prober.wake(now_ms, self.random)
             changed = self._turn(prober, pod, status, now_ms, done)
-        self.changes += changed
-        return done, prober if changed else None
+        if not changed:
+            return done, None
+        self.changes += 1
+        return done, prober
 
     def stir(self, now_ms: int) -> None:
         """Discard predicted results, because something has changed."""
@@ -148,7 +147,7 @@ class ProberManager:
         pod: Pod,
         status: PodStatus,
         now_ms: int,
-        done: list[Asked | ContainerEvent],
+        actions: list[Asked | ContainerEvent],
     ) -> bool:
         """Run one probe if its container can be probed. Return whether the result has changed."""
         container = prober.find(status)
@@ -170,7 +169,7 @@ class ProberManager:
                 f" {prober.error}"
             )
             field = prober.find_field(pod, is_refused=True)
-            done.append(
+            actions.append(
                 ContainerEvent(
                     type="Warning",
                     reason="Unhealthy",
@@ -188,14 +187,15 @@ class ProberManager:
                 )
             )
             return changed
-        done.append(asked)
-        return (
-            asked.answer is not None and self._hear(prober, pod, answer=asked.answer, done=done)
-        ) or changed
+        actions.append(asked)
+        if asked.answer is None:  # the result is counted when the probe times out
+            return changed
+        return self._hear(prober, pod, answer=asked.answer, actions=actions) or changed
 
     def _hear(
-        self, prober: Prober, pod: Pod, *, answer: Answer, done: list[Asked | ContainerEvent]
+        self, prober: Prober, pod: Pod, *, answer: Answer, actions: list[Asked | ContainerEvent]
     ) -> bool:
+        """Count a result, with an event if it is a failure. Return whether the verdict changes."""
         if not answer:
             is_refused = self.runtime.asked(prober.container_id, prober.port) is None
             is_refused = is_refused or misses_pod(pod, prober.probe)
@@ -208,7 +208,7 @@ class ProberManager:
             text = failure_text(
                 prober.probe, address, **how, status=status, said=prober.said, port=prober.port
             )
-            done.append(
+            actions.append(
                 ContainerEvent(
                     type="Warning",
                     reason="Unhealthy",

@@ -73,13 +73,9 @@ def port_of(container: Container, probe: Probe) -> int:
     (8080, 0)
     """
     port = _asked_port(probe)
-    return (
-        port
-        if isinstance(port, int)
-        else next(
-            (declared.container_port for declared in container.ports if declared.name == port), 0
-        )
-    )
+    if isinstance(port, int):
+        return port
+    return next((entry.container_port for entry in container.ports if entry.name == port), 0)
 
 
 def misses_pod(pod: Pod, probe: Probe) -> bool:
@@ -115,7 +111,7 @@ def failure_text(
     number = port or _asked_port(probe)
     if probe.http_get is not None:
         get = probe.http_get
-        path = get.path and f"/{get.path.removeprefix('/')}"
+        path = f"/{get.path.removeprefix('/')}" if get.path else ""
         url = f"{get.scheme.lower()}://{get.host or address}:{number}{path}"
         if is_refused:
             return (
@@ -186,8 +182,8 @@ class Prober:
         """The probe's output or protocol error, and the error if it could not run."""
         self.status: int | None = None
         """The HTTP status of the requested page, if the program is known."""
-        self._last: Answer = None
-        self._run = 0
+        self._last_answer: Answer = None
+        self._streak = 0
         self._is_held = False
         """Whether probing is suspended until there is a new container, because the current one is
         about to be killed or its startup probe has succeeded.
@@ -203,7 +199,9 @@ class Prober:
     def wake(self, now_ms: int, random: Random) -> None:
         """Start the next period. If the probe was triggered, its period starts now."""
         is_tick = self.tick_ms <= now_ms
-        if self.next_ms == 0 and (not is_tick or random.random() < 0.5):
+        is_triggered = self.next_ms == 0
+        # If both are due, Go's `select` chooses between the trigger and the tick at random.
+        if is_triggered and (not is_tick or random.random() < 0.5):
             self.tick_ms = now_ms + self.period_ms
         else:
             self.tick_ms += self.period_ms * ((now_ms - self.tick_ms) // self.period_ms + 1)
@@ -245,11 +243,9 @@ class Prober:
         """
         is_new = container_status.container_id != self.container_id
         if is_new:
-            self.container_id, self.result, self._is_held = (
-                container_status.container_id,
-                INITIAL[self.kind],
-                False,
-            )
+            self.container_id = container_status.container_id
+            self.result = INITIAL[self.kind]
+            self._is_held = False
         if self._is_held or container_status.state.running is not None:
             return is_new
         changed = is_new or self.result is not False
@@ -265,7 +261,8 @@ class Prober:
         whole_ms = started_ms // 1000 * 1000  # times in the status are whole seconds
         if (now_ms - whole_ms) // 1000 < self.probe.initial_delay_seconds:
             return False
-        return bool(container_status.started) != (self.kind == "startup")
+        has_started = bool(container_status.started)
+        return not has_started if self.kind == "startup" else has_started
 
     # -- the results -------------------------------------------------------------------------------
 
@@ -296,7 +293,8 @@ class Prober:
             self.status = self._get(runtime, self.probe.http_get, now_ms)
             answer = self.status is None or self.status < FIRST_ERROR
         if answer is None:
-            self.is_waiting, self.next_ms = True, now_ms + timeout_ms
+            self.is_waiting = True
+            self.next_ms = now_ms + timeout_ms
         return Asked(self.kind, self.container.name, answer)
 
     def _get(self, runtime: ContainerRuntime, page: HttpGet, now_ms: int) -> int | None:
@@ -327,11 +325,9 @@ class Prober:
                 guess = NOT_EVALUATED.format(self.kind)
                 runtime.commands.guesses.tell(self.container.name, "probe", guess)
             return True
-        return (
-            None
-            if succeeded.takes_ms is None or succeeded.takes_ms > timeout_ms
-            else succeeded.code == 0
-        )
+        if succeeded.takes_ms is None or succeeded.takes_ms > timeout_ms:
+            return None
+        return succeeded.code == 0
 
     def find_field(self, pod: Pod, *, is_refused: bool, is_late: bool = False) -> str:
         """Return the container's field because of which the latest probe has failed."""
@@ -353,7 +349,7 @@ class Prober:
     @property
     def is_failing(self) -> bool:
         """Whether the latest probe has failed, or could not run."""
-        return self._last is False or bool(self.error)
+        return self._last_answer is False or bool(self.error)
 
     def hear(self, answer: bool) -> bool:  # noqa: FBT001 (yes or no is what it is about)
         """Count a single result. Return whether the overall result has changed.
@@ -367,15 +363,16 @@ class Prober:
         [True, False, False]
         """
         if self.is_waiting:
-            self.is_waiting, self.next_ms = False, self.tick_ms
-        self._run = self._run + 1 if self._last is answer else 1
-        self._last = answer
+            self.is_waiting = False
+            self.next_ms = self.tick_ms
+        self._streak = self._streak + 1 if self._last_answer is answer else 1
+        self._last_answer = answer
         threshold = self.probe.success_threshold if answer else self.probe.failure_threshold
-        if self._run < threshold:
+        if self._streak < threshold:
             return False
         changed = self.result is not answer
         self.result = answer
         if self.kind == "startup" or (self.kind == "liveness" and not answer):
             self._is_held = True
-            self._run = 0
+            self._streak = 0
         return changed

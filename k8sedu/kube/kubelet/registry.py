@@ -62,9 +62,11 @@ SMALLEST = 20 * 2**20
 """The smallest size of any other image."""
 BASED_ON = {"nginx-slim": "nginx", "nginxhttps": "nginx", "nginx-unprivileged": "nginx"}
 """Image → the well-known image with the same program and files."""
-REQUEST_US, REQUESTS_US = 1_000, {"hpa-example": 50_000}
-"""The CPU time per request in microseconds, by default and for certain images. The example of the
-autoscaling tutorial computes a million square roots for each request.
+REQUEST_US = 1_000
+"""The default CPU time per request, in microseconds."""
+REQUESTS_US = {"hpa-example": 50_000}
+"""Image → its CPU time per request. The example of the autoscaling tutorial computes a million
+square roots for each request.
 """
 IMAGE_FOLDERS = ("/bin/", "/etc/", "/lib/", "/opt/", "/sbin/", "/usr/", "/var/")
 FIXED = {"-c", "exit", "false", "sh", "sleep", "true"}
@@ -90,8 +92,10 @@ def size_of(image: str) -> int:
     >>> size_of("busybox:1.37"), 20 * 2**20 < size_of("shop/web:2") < 200 * 2**20
     (2223685, True)
     """
-    known = SIZES.get(software(image))
-    return known or SMALLEST + int(sha256(image.encode()).hexdigest()[:7], 16) * 2 // 3
+    if known_size := SIZES.get(software(image)):
+        return known_size
+    name_hash = int(sha256(image.encode()).hexdigest()[:7], 16)  # below 256 Mi
+    return SMALLEST + name_hash * 2 // 3
 
 
 def is_missing(image: str) -> bool:
@@ -235,4 +239,6 @@ def digest_of(image: str) -> str:
         folder = "docker.io/library"
     elif "." not in host and ":" not in host and host != "localhost":
         folder = f"docker.io/{folder}"
-    return f"{folder}/{last.partition(':')[0]}@{digest or f'sha256:{sha256(name.encode()).hexdigest()}'}"
+    repository = last.partition(":")[0]
+    digest = digest or f"sha256:{sha256(name.encode()).hexdigest()}"
+    return f"{folder}/{repository}@{digest}"

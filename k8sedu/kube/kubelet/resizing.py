@@ -110,13 +110,11 @@ def resize(
     for container, record in changed:
         if not needs_restart(container, record):
             runtime.resize(container)
-    return (
-        resize_event(pod, "started")
-        if changed and not is_begun
-        else resize_event(pod, "completed")
-        if is_begun and not changed
-        else None
-    )
+    if changed and not is_begun:
+        return resize_event(pod, "started")
+    if is_begun and not changed:
+        return resize_event(pod, "completed")
+    return None
 
 
 def with_size(status: PodStatus, resizing: Condition | None) -> PodStatus:
@@ -129,16 +127,19 @@ def with_size(status: PodStatus, resizing: Condition | None) -> PodStatus:
 
 def with_resources_of(pod: Pod, old: Pod) -> Pod:
     """Undo a refused resize. Other changes, such as a new image, still apply."""
-    groups = {
-        group: tuple(
-            container.evolve(resources=before.resources)
-            for container, before in zip(
-                getattr(pod.spec, group), getattr(old.spec, group), strict=True
-            )
-        )
-        for group in ("containers", "init_containers")
-    }
-    return pod.evolve(spec=pod.spec.evolve(resources=old.spec.resources, **groups))
+    spec = pod.spec.evolve(
+        resources=old.spec.resources,
+        containers=_restore_resources(pod.spec.containers, old.spec.containers),
+        init_containers=_restore_resources(pod.spec.init_containers, old.spec.init_containers),
+    )
+    return pod.evolve(spec=spec)
+
+
+def _restore_resources(
+    containers: tuple[Container, ...], old_containers: tuple[Container, ...]
+) -> tuple[Container, ...]:
+    pairs = zip(containers, old_containers, strict=True)
+    return tuple(container.evolve(resources=old.resources) for container, old in pairs)
 
 
 def with_actual_resources(status: PodStatus, seen: Observed) -> PodStatus:

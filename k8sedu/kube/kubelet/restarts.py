@@ -42,7 +42,8 @@ def restarts_after(container: Container, spec: PodSpec, exit_code: int) -> bool:
 
 def _matches(rule: Mapping[str, Any], exit_code: int) -> bool:
     codes = rule.get("exitCodes", {})
-    return bool((exit_code in codes.get("values", ())) == (codes.get("operator") == "In"))
+    is_listed = exit_code in codes.get("values", ())
+    return is_listed if codes.get("operator") == "In" else not is_listed
 
 
 def is_restartable(container: Container, pod: Pod) -> bool:

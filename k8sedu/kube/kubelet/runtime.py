@@ -79,7 +79,9 @@ class ContainerRuntime:
         uid: str = "",
         files: Files | None = None,
     ) -> None:
-        self.behaviors, self.images, self.uid = dict(behaviors or {}), dict(images or {}), uid
+        self.behaviors = dict(behaviors or {})
+        self.images = dict(images or {})
+        self.uid = uid
         self.sandbox_failures = sandbox_failures
         self.files = files or Files(anything)
         self.present: set[str] = set() if present is None else present
@@ -96,8 +98,8 @@ class ContainerRuntime:
         self.queues_ms: dict[str, int] = {}
         """Container → how long a new request waits in its queue."""
         self.seen = Observed()
-        self._open: tuple[Observed, set[int]] = self.seen, set()
-        """The containers when the ports were last checked, and the ports that were open then."""
+        self._open_ports: set[int] = set()
+        self._seen_at_port_check = self.seen
         self.changed: Callable[[], None] = lambda: None
         """A function that is called after each change of `seen`."""
         self.addresses = "", ""
@@ -111,7 +113,7 @@ class ContainerRuntime:
         """Container → its image."""
         self._specs: dict[str, Container] = {}
         self._hooks: dict[tuple[str, HookKind], Hook] = {}
-        self._known: dict[str, Behavior | None] = {}
+        self._default_behaviors: dict[str, Behavior | None] = {}
         """Container → the behavior derived from its manifest, if any."""
         self._prints: dict[str, tuple[tuple[int, str], ...]] = {}
         """Container ID → the lines that its program prints, each with its time."""
@@ -146,7 +148,7 @@ class ContainerRuntime:
         """Turn the node off and on again. All containers have terminated, with no record of how."""
         for record in self.seen.running:
             self.commands.stop(record.id)
-            self._replace(
+            self._set_record(
                 record.id, state="exited", finished_ms=now_ms, exit_code=UNSEEN, reason="Unknown"
             )
         self._ends.clear()
@@ -171,43 +173,44 @@ class ContainerRuntime:
         """Create a container, and return its ID."""
         name = container.name
         self._images[name] = container.image
-        self._known[name] = behavior_of(container)
+        self._default_behaviors[name] = behavior_of(container)
         self._specs[name] = container
         number = self._starts[name] = self._starts.get(name, -1) + 1
-        self._limits[name] = {
-            resource: amount.milli_value for resource, amount in container.resources.limits.items()
-        }
+        self._store_limits(container)
         made = sha256(f"{self.uid}/{name}/{number}".encode()).hexdigest()
-        image_id = digest_of(container.image)
         record = ContainerRecord(
             id=f"containerd://{made}",
             name=name,
             image=container.image,
             restart_count=restart_count,
             sandbox=self.seen.sandboxes[0].attempt,
-            image_id=image_id,
+            image_id=digest_of(container.image),
+            resources=container.resources,
         )
-        record = record._replace(resources=container.resources)
         self._change_seen(containers=(record, *self.seen.containers))
         return record.id
 
+    def _store_limits(self, container: Container) -> None:
+        limits = container.resources.limits
+        self._limits[container.name] = {name: amount.milli_value for name, amount in limits.items()}
+
     def refuse(self, container_id: str, why: str, *, now_ms: int) -> None:
         """Record that a created container cannot start."""
-        end = {"reason": "StartError", "message": why}
-        self._replace(
+        self._set_record(
             container_id,
             state="exited",
             started_ms=now_ms,
             finished_ms=now_ms,
             exit_code=START_ERROR,
-            **end,
+            reason="StartError",
+            message=why,
         )
 
     def start(self, container_id: str, *, now_ms: int) -> None:
         """Start a container that was created."""
         wanted = self.behavior(self.record(container_id).name).port
         is_taken = bool(wanted) and self.listener(wanted) is not None
-        record = self._replace(container_id, state="running", started_ms=now_ms)
+        record = self._set_record(container_id, state="running", started_ms=now_ms)
         if is_taken:  # bind: address already in use
             self.plan(container_id, End(now_ms, 1, "Error"))
         does = self.behavior(record.name)
@@ -224,9 +227,8 @@ class ContainerRuntime:
 
     def _meet_limit(self, record: ContainerRecord) -> None:
         """Kill a container that exceeds its memory limit, as the kernel does."""
-        full_ms = self.behavior(record.name).full_after_ms(
-            self._limits[record.name].get("memory", 0) // 1000
-        )
+        limit_bytes = self._limits[record.name].get("memory", 0) // 1000
+        full_ms = self.behavior(record.name).full_after_ms(limit_bytes)
         if full_ms is not None:
             self.plan(record.id, End(record.started_ms + full_ms, KILLED, "OOMKilled"))
 
@@ -253,10 +255,8 @@ class ContainerRuntime:
         """
         record = self.seen.find(container.name)
         assert record is not None
-        self._limits[container.name] = {
-            name: amount.milli_value for name, amount in container.resources.limits.items()
-        }
-        resized = self._replace(record.id, resources=container.resources)
+        self._store_limits(container)
+        resized = self._set_record(record.id, resources=container.resources)
         end = self._ends.get(record.id)
         if end is not None and end.reason == "OOMKilled":
             del self._ends[record.id]
@@ -269,9 +269,8 @@ class ContainerRuntime:
         if not self.is_running(container_id):
             return
         behavior = self.behavior(self.record(container_id).name)
-        patience = (
-            None if self.commands.signal(container_id, now_ms=now_ms) else behavior.stops_after_ms
-        )
+        script_decides = self.commands.signal(container_id, now_ms=now_ms)
+        patience = None if script_decides else behavior.stops_after_ms
         ends = End(now_ms + grace_ms, KILLED, "Error")
         if patience is not None and patience <= grace_ms:
             ends = End(now_ms + patience, behavior.stop_code, _reason(behavior.stop_code))
@@ -294,19 +293,12 @@ class ContainerRuntime:
         """Send SIGTERM, which the process may ignore, or SIGKILL."""
         record = self.seen.find(name)
         behavior = self.behavior(name)
+        stop_ms = behavior.stops_after_ms
         if is_kill:
             self.kill(name, now_ms=now_ms)
-        elif (
-            record is not None and record.state == "running" and behavior.stops_after_ms is not None
-        ):
-            self.plan(
-                record.id,
-                End(
-                    now_ms + behavior.stops_after_ms,
-                    behavior.stop_code,
-                    _reason(behavior.stop_code),
-                ),
-            )
+        elif record is not None and record.state == "running" and stop_ms is not None:
+            end = End(now_ms + stop_ms, behavior.stop_code, _reason(behavior.stop_code))
+            self.plan(record.id, end)
 
     def plan(self, container_id: str, end: End) -> None:
         """Set how a process will end, unless it ends earlier."""
@@ -339,12 +331,11 @@ class ContainerRuntime:
         for container_id in due:
             at_ms, code, reason = self._ends.pop(container_id)
             message = self._last_words(
-                self._replace(container_id, finished_ms=at_ms, exit_code=code)
+                self._set_record(container_id, finished_ms=at_ms, exit_code=code)
             )
             self.commands.stop(container_id)
-            ended.append(
-                self._replace(container_id, state="exited", reason=reason, message=message)
-            )
+            exited = self._set_record(container_id, state="exited", reason=reason, message=message)
+            ended.append(exited)
         return sorted(ended, key=lambda record: record.name)
 
     def _last_words(self, record: ContainerRecord) -> str:
@@ -352,12 +343,10 @@ class ContainerRuntime:
         the end of the log if the manifest specifies this.
         """
         written = self.commands.message(record.id, now_ms=record.finished_ms)
-        if (
-            written
-            or not record.exit_code
-            or self._specs[record.name].termination_message_policy != "FallbackToLogsOnError"
-        ):
+        if written or not record.exit_code:
             return written
+        if self._specs[record.name].termination_message_policy != "FallbackToLogsOnError":
+            return ""
         return "\n".join(self.logs(record.id, now_ms=record.finished_ms) or ())[-LAST_BYTES:]
 
     def listener(self, port: int) -> ContainerRecord | None:
@@ -377,10 +366,8 @@ class ContainerRuntime:
         ... )
         ('cache', [('twin', 1)])
         """
-        return next(
-            (record for record in self.seen.running if self.behavior(record.name).port == port),
-            None,
-        )
+        running = self.seen.running
+        return next((record for record in running if self.behavior(record.name).port == port), None)
 
     def asked(self, container_id: str, port: int) -> ContainerRecord | None:
         """Return the container that responds to a probe. If the probe has a port, this is the
@@ -391,21 +378,20 @@ class ContainerRuntime:
         if port and any(self.behavior(name).port for name in self._images):
             return self.listener(port)
         if port and not self.commands.may_listen(container_id):
-            return next(
-                (record for record in self.seen.running if self.commands.may_listen(record.id)),
-                None,
-            )
+            running = self.seen.running
+            return next((record for record in running if self.commands.may_listen(record.id)), None)
         return self.record(container_id)
 
     def _is_open(self, port: int) -> bool:
         """Return whether a container listens on a port. An open port is remembered until a
         container starts or ends.
         """
-        if self._open[0] is not self.seen:
-            self._open = self.seen, set()
-        if port not in self._open[1] and self.listens(port):
-            self._open[1].add(port)
-        return port in self._open[1]
+        if self._seen_at_port_check is not self.seen:
+            self._seen_at_port_check = self.seen
+            self._open_ports = set()
+        if port not in self._open_ports and self.listens(port):
+            self._open_ports.add(port)
+        return port in self._open_ports
 
     def ask(self, container_id: str, kind: ProbeKind, *, port: int = 0, now_ms: int) -> Answer:
         """Run a probe in a container or on a port of its Pod, and return the result."""
@@ -438,11 +424,9 @@ class ContainerRuntime:
         (1500, 0)
         """
         record = self.asked(container_id, port) if port else None
-        return (
-            0
-            if record is None
-            else self.behavior(record.name).answer_ms + self.queues_ms.get(record.name, 0)
-        )
+        if record is None:
+            return 0
+        return self.behavior(record.name).answer_ms + self.queues_ms.get(record.name, 0)
 
     def next_answer_ms(
         self, container_id: str, kind: ProbeKind, *, port: int = 0, now_ms: int
@@ -454,9 +438,8 @@ class ContainerRuntime:
         if record is None:
             return None
         pace = self.pace(record.name)
-        after_ms = self.behavior(record.name).changes_after_ms(
-            kind, int((now_ms - record.started_ms) * pace)
-        )
+        progress_ms = int((now_ms - record.started_ms) * pace)
+        after_ms = self.behavior(record.name).changes_after_ms(kind, progress_ms)
         due = (
             None if after_ms is None else record.started_ms + int(after_ms / pace),
             None if port else self.commands.next_check_ms(container_id, now_ms=now_ms),
@@ -473,7 +456,8 @@ class ContainerRuntime:
         wanted = self.behavior(name).cpu_milli
         limit = self._limits[name].get("cpu", 0)
         record = self.seen.find(name)
-        wanted = wanted or (1_000 if record is not None and self.commands.is_busy(record.id) else 0)
+        if not wanted and record is not None and self.commands.is_busy(record.id):
+            wanted = 1_000  # a busy loop uses a whole core
         return min(wanted, limit or wanted)
 
     def has_quota(self, name: str) -> bool:
@@ -489,21 +473,18 @@ class ContainerRuntime:
 
     def logs(self, container_id: str, *, now_ms: int) -> list[str] | None:
         """Return the log of a container, or None if the container was removed."""
-        record = next(
-            (container for container in self.seen.containers if container.id == container_id), None
-        )
+        record = next((run for run in self.seen.containers if run.id == container_id), None)
         if record is None:
             return None
-        running_ms = (
-            record.finished_ms if record.state == "exited" else now_ms
-        ) - record.started_ms
+        end_ms = record.finished_ms if record.state == "exited" else now_ms
+        running_ms = end_ms - record.started_ms
         lines = [
             as_date_form(text, record.started_ms + at_ms) if "%T" in text else text
             for at_ms, text in self._prints.get(container_id, ())
             if at_ms <= running_ms
         ]
         lines = lines or self._last_cry(record)
-        return lines + self.commands.logs(container_id, now_ms=record.started_ms + running_ms)
+        return lines + self.commands.logs(container_id, now_ms=end_ms)
 
     def timed_logs(self, container_id: str, *, now_ms: int) -> list[str] | None:
         """Return the log of a container with the time of each line, as the kubelet stores it."""
@@ -554,9 +535,8 @@ class ContainerRuntime:
     def hook(self, name: str, kind: HookKind) -> Hook:
         """Return the result of a hook that has begun."""
         behavior = self.behavior(name)
-        return self._hooks.get((name, kind)) or (
-            behavior.post_start if kind == "postStart" else behavior.pre_stop
-        )
+        configured = behavior.post_start if kind == "postStart" else behavior.pre_stop
+        return self._hooks.get((name, kind)) or configured
 
     def behavior(self, name: str) -> Behavior:
         """Return the behavior of a container: the one given for the container or its image,
@@ -565,7 +545,7 @@ class ContainerRuntime:
         return (
             self.behaviors.get(name)
             or self.behaviors.get(self._images.get(name, ""))
-            or self._known.get(name)
+            or self._default_behaviors.get(name)
             or DEFAULT
         )
 
@@ -575,9 +555,7 @@ class ContainerRuntime:
 
     def started_ms(self, container_id: str) -> int:
         """Return the time when a container was started, or 0 if it no longer exists."""
-        return next(
-            (record.started_ms for record in self.seen.containers if record.id == container_id), 0
-        )
+        return next((run.started_ms for run in self.seen.containers if run.id == container_id), 0)
 
     def is_running(self, container_id: str) -> bool:
         """Return whether the container is running."""
@@ -590,7 +568,7 @@ class ContainerRuntime:
         self.seen = self.seen._replace(**changes)  # type: ignore[arg-type]  # names of its own fields
         self.changed()
 
-    def _replace(self, container_id: str, **changes: object) -> ContainerRecord:
+    def _set_record(self, container_id: str, **changes: object) -> ContainerRecord:
         changed = self.record(container_id)._replace(**changes)  # type: ignore[arg-type]  # names of its own fields
         records = tuple(
             changed if record.id == container_id else record for record in self.seen.containers

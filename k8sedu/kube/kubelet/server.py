@@ -88,6 +88,13 @@ def inside(worker: PodWorker, container: str, fetch: Fetch | None = None) -> Ins
     site = Site(worker.pod, spec, own.id if own is not None else "")
     asks = partial(fetch, _with_address(worker)) if fetch is not None else None
     guesses = worker.runtime.commands.guesses
+    neighbors: Mapping[str, Site] = EMPTY
+    if len(seen) > 1:
+        neighbors = {
+            name: site._replace(container=specs[name], container_id=record.id)
+            for name, record in records.items()
+        }
+    pid = next((process.pid for process in seen if process.container == container), 1)
     return Inside(
         site,
         worker.runtime.files,
@@ -95,14 +102,9 @@ def inside(worker: PodWorker, container: str, fetch: Fetch | None = None) -> Ins
         processes=seen,
         fetch=asks,
         address=worker.pod_ip,
-        neighbours={
-            name: site._replace(container=specs[name], container_id=records[name].id)
-            for name in records
-        }
-        if len(seen) > 1
-        else EMPTY,
+        neighbours=neighbors,
         folder=working_folder(spec),
-        pid=next((process.pid for process in seen if process.container == container), 1),
+        pid=pid,
         tell=partial(guesses.repeat, container, "command") if guesses.is_on else None,
     )
 
@@ -151,4 +153,5 @@ def _run_with_notices(seen: Inside, words: list[str]) -> Output:
     image = seen.site.container.image
     notices = [] if knows_image(image) or is_placeholder(image) else [UNKNOWN.format(image)]
     result = run(seen._replace(tell=notices.append), words)
-    return result._replace(notices=tuple(dict.fromkeys([*notices, *result.notices]))[:MOST_NOTICES])
+    unique_notices = tuple(dict.fromkeys([*notices, *result.notices]))
+    return result._replace(notices=unique_notices[:MOST_NOTICES])

@@ -60,7 +60,8 @@ def read_copy(text: str) -> Copy | None:
     if not words.lower().startswith(("scp ", "ssh ")):
         return None
     if copied := _COPY.fullmatch(words):
-        return Copy(copied[2], copied[3] or copied[1].rpartition("/")[2], copied[1])
+        source, node, name = copied.groups()
+        return Copy(node, name or source.rpartition("/")[2], source)
     if removed := _REMOVE.fullmatch(words):
         return Copy(removed[1], removed[2])
     raise CopyError(f"got {words!r}, expected scp FILE NODE:{FOLDER}/ or ssh NODE rm {FOLDER}/FILE")

@@ -109,11 +109,8 @@ def status_of(
     own = conditions_of(
         pod, seen, {container.name: container for container in (*begun, *main)}, phase
     )
-    kept |= (
-        {"ephemeral_container_statuses": ephemeral_statuses(pod, seen, failures)}
-        if pod.spec.ephemeral_containers
-        else {}
-    )
+    if pod.spec.ephemeral_containers:
+        kept["ephemeral_container_statuses"] = ephemeral_statuses(pod, seen, failures)
     return PodStatus(
         phase=phase,
         conditions=others + own,
@@ -172,6 +169,7 @@ def reported(pod: Pod, own: PodStatus, *, may_run: bool) -> PodStatus:
         may_run: whether one of the containers may still run.
     """
     known = pod.status
+    # Other components set DisruptionTarget, too. The kubelet's own counts once the Pod has stopped.
     shared = {DISRUPTED} if own.phase in FINISHED and not may_run else set()
     types = {*OWN, *TYPES, *shared.intersection(condition.type for condition in own.conditions)}
     conditions = tuple(condition for condition in own.conditions if condition.type in types)
@@ -219,11 +217,9 @@ def final(pod: Pod, status: PodStatus) -> PodStatus:
 
 
 def _ended(status: ContainerStatus) -> ContainerStatus:
-    return (
-        status
-        if status.state.terminated is not None
-        else status.evolve(state=ContainerState(terminated=unknown_end()))
-    )
+    if status.state.terminated is not None:
+        return status
+    return status.evolve(state=ContainerState(terminated=unknown_end()))
 
 
 def _was_initialized(pod: Pod) -> bool:
@@ -246,10 +242,11 @@ def _was_initialized(pod: Pod) -> bool:
 
 def with_addresses(status: PodStatus, pod_ip: str, host_ip: str) -> PodStatus:
     """Add the known addresses to the status."""
-    given: dict[str, Any] = (
-        {"host_ip": host_ip, "host_ips": (PodIp(ip=host_ip),)} if host_ip else {}
-    )
-    given |= {"pod_ip": pod_ip, "pod_ips": (PodIp(ip=pod_ip),)} if pod_ip else {}
+    given: dict[str, Any] = {}
+    if host_ip:
+        given.update(host_ip=host_ip, host_ips=(PodIp(ip=host_ip),))
+    if pod_ip:
+        given.update(pod_ip=pod_ip, pod_ips=(PodIp(ip=pod_ip),))
     return status.evolve(**given) if given else status
 
 

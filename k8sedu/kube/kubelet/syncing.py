@@ -112,15 +112,9 @@ class Sync:
         if not self.is_begun:
             self.is_begun = True
             done += self.images.check_secrets(self.pod) if self.starts else []
-            if self.actions.sandbox:
-                done.append(
-                    ContainerEvent(
-                        "Normal",
-                        "SandboxChanged",
-                        "",
-                        "Pod sandbox changed, it will be killed and re-created.",
-                    )
-                )
+            if self.actions.sandbox:  # the first attempt has the number 0
+                message = "Pod sandbox changed, it will be killed and re-created."
+                done.append(ContainerEvent("Normal", "SandboxChanged", "", message))
         if self.kills:
             done += self.kills[0].step(self.runtime, now_ms)
             if self.kills[0].is_done:
@@ -157,14 +151,8 @@ class Sync:
         self._purge(done)
         done.append(Call("RunPodSandbox", self.actions.sandbox))
         if not self.runtime.run_sandbox(self.actions.sandbox):
-            done.append(
-                ContainerEvent(
-                    "Warning",
-                    "FailedCreatePodSandBox",
-                    "",
-                    "Failed to create pod sandbox: no network",
-                )
-            )
+            message = "Failed to create pod sandbox: no network"
+            done.append(ContainerEvent("Warning", "FailedCreatePodSandBox", "", message))
             self.outcome.has_failed = self.is_done = True
 
     def _purge(self, done: list[Call | ContainerEvent]) -> None:
@@ -172,10 +160,8 @@ class Sync:
         sandbox.
         """
         names = [container.name for container in self.pod.spec.init_containers]
-        for record in sorted(
-            (container for container in self.seen.containers if container.name in names),
-            key=lambda each: names.index(each.name),
-        ):
+        records = (record for record in self.seen.containers if record.name in names)
+        for record in sorted(records, key=lambda record: names.index(record.name)):
             self.runtime.remove(record.id)
             done.append(Call("RemoveContainer", record.name, record.restart_count))
 
@@ -205,10 +191,8 @@ class Sync:
         event, failure, is_pulling = self.images.need(container, now_ms)
         done += event
         if is_pulling:
-            self.pulling, self.until_ms = (
-                container,
-                now_ms + self.runtime.source(container.image).takes_ms,
-            )
+            self.pulling = container
+            self.until_ms = now_ms + self.runtime.source(container.image).takes_ms
         elif failure is not None:
             self._refuse(container, failure, done)
         else:
@@ -218,14 +202,8 @@ class Sync:
         """Return the time when a crashed container may start again. If it may start now, return
         None and increase its next back-off.
         """
-        crashed = next(
-            (
-                candidate
-                for candidate in self.seen.containers
-                if candidate.name == container.name and candidate.state == "exited"
-            ),
-            None,
-        )
+        runs = (record for record in self.seen.containers if record.name == container.name)
+        crashed = next((record for record in runs if record.state == "exited"), None)
         if crashed is None:
             return None
         until_ms = self.backoff.until_ms(
@@ -288,11 +266,9 @@ class Sync:
         ]
         if (container.lifecycle or {}).get("postStart"):
             done.append(Call("hook", container.name, "poststart"))
-            self.hooked, self.until_ms = (
-                container,
-                now_ms
-                + self.runtime.begin_hook(container.name, "postStart", now_ms=now_ms).takes_ms,
-            )
+            hook = self.runtime.begin_hook(container.name, "postStart", now_ms=now_ms)
+            self.hooked = container
+            self.until_ms = now_ms + hook.takes_ms
         else:
             self._end(container, None)
 
@@ -334,12 +310,8 @@ class Sync:
         )
         record = self.runtime.seen.find(container.name)
         assert record is not None
-        self.kills.append(
-            Killing(
-                [Order(record, container, grace_of(self.pod, container), "FailedPostStartHook")],
-                now_ms=now_ms,
-            )
-        )
+        order = Order(record, container, grace_of(self.pod, container), "FailedPostStartHook")
+        self.kills.append(Killing([order], now_ms=now_ms))
         self._end(container, Failure("PostStartHookError", "PostStartHook failed"))
 
     def _refuse(

@@ -77,7 +77,7 @@ def with_disk(pod_usage: PodUsage, disk: PodDisk) -> PodUsage:
 
 
 def in_pages(amount: int) -> Quantity:
-    """Round up to whole pages of 4 KiB, in which memory is allocated.
+    """Round down to whole pages of 4 KiB, in which memory is allocated.
 
     >>> in_pages(10_000)
     Quantity('8Ki')
@@ -104,23 +104,8 @@ def summary(
     {'time': '2026-01-01T00:00:10Z', 'usageNanoCores': 300000000, 'usageCoreNanoSeconds':
     3000000000}
     """
-    summaries: list[dict[str, Any]] = [
-        {
-            "podRef": {
-                "name": pod.name,
-                "namespace": pod.namespace or "default",
-                "uid": pod.metadata.uid,
-            },
-            "startTime": pod.status.start_time,
-            "containers": [
-                {
-                    "name": container.name,
-                    "startTime": to_text(container.started_ms),
-                    **_stats(runtime, container, now_ms, extra_us),
-                }
-                for container in runtime.seen.running
-            ],
-        }
+    summaries = [
+        _summarize_pod(pod, runtime, now_ms, extra_us)
         for pod, runtime in pods
         if runtime.seen.running
     ]
@@ -129,6 +114,21 @@ def summary(
         "node": {"nodeName": node, **_sum(parts, now_ms)},
         "pods": [{**pod, **_sum(pod["containers"], now_ms)} for pod in summaries],
     }
+
+
+def _summarize_pod(
+    pod: Pod, runtime: ContainerRuntime, now_ms: int, extra_us: ExtraUse
+) -> dict[str, Any]:
+    reference = {"name": pod.name, "namespace": pod.namespace or "default", "uid": pod.metadata.uid}
+    containers = [
+        {
+            "name": container.name,
+            "startTime": to_text(container.started_ms),
+            **_stats(runtime, container, now_ms, extra_us),
+        }
+        for container in runtime.seen.running
+    ]
+    return {"podRef": reference, "startTime": pod.status.start_time, "containers": containers}
 
 
 def _stats(
@@ -203,9 +203,8 @@ def metrics(
         for name, values in _counters(runtime, now_ms, extra_us).items():
             labels = f'container="{name}",namespace="{pod.namespace or "default"}",pod="{pod.name}"'
             for counter, value in zip(COUNTERS, values, strict=True):
-                lines[counter] += (
-                    [] if value is None else [f"{counter}{{{labels}}} {_number(value)}"]
-                )
+                if value is not None:
+                    lines[counter].append(f"{counter}{{{labels}}} {_number(value)}")
     return "\n".join(line for samples in lines.values() for line in samples) + "\n"
 
 
@@ -222,7 +221,8 @@ def _counters(
         got = runtime.cpu_milli(record.name)
         wanted = runtime.behavior(record.name).cpu_milli
         periods = running_ms * 1000 // PERIOD_US if runtime.has_quota(record.name) else None
-        throttled = periods and (periods if got < wanted else 0)
+        # A container that gets less than it needs is throttled in every period.
+        throttled = 0 if periods and got >= wanted else periods
         counters[record.name] = (
             (got * running_ms + extra_us(runtime.uid, record)) / 1e6,
             periods,

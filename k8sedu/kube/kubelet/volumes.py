@@ -338,11 +338,10 @@ class Files:
         owners: dict[Place, dict[str, tuple[int, int]]] = {}
         for (place, path), owner in self.owners.items():
             owners.setdefault(place, {})[path] = owner
-        volumes = {
-            place: Contents(dict(files), {}, {}, owners.get(place, {}))
-            for place, files in self._files.items()
-            if place.scope in {"pod", "node", "claim"} and not place.in_memory
-        }
+        volumes: dict[Place, Contents] = {}
+        for place, files in self._files.items():
+            if place.scope in {"pod", "node", "claim"} and not place.in_memory:
+                volumes[place] = Contents(dict(files), {}, {}, owners.get(place, {}))
         for (place, path), mode in self.modes.items():
             if place in volumes:
                 volumes[place].modes[path] = mode

@@ -58,7 +58,9 @@ def _ends(notes: Notes, code: str, at: str, once: str | None) -> None:
     """Add the end of a run. Without `once` it also applies to all later runs."""
     if int(code) > 255:
         raise BehaviorError(f"the exit code is {code}, expected 0 to 255")
-    notes.runs[-1:] = [Run(duration_ms(at), int(code)), *([Run()] if once else [])]
+    notes.runs[-1] = Run(duration_ms(at), int(code))
+    if once:
+        notes.runs.append(Run())
 
 
 def _set(name: str, read: Callable[[str], Any]) -> Callable[..., None]:
@@ -196,13 +198,16 @@ def read_scenario(text: str) -> Scenario:
                 f'the line is "{line.strip()}", expected a container and what it does, such as'
                 ' "app: exits 1 at 40s"'
             )
-        name = name.strip()[len("image ") if is_image else 0 :].strip()
+        name = name.strip()
+        if is_image:
+            name = name[len("image ") :].strip()
         notes = Notes({}, [Run()], [], {})
         for phrase in filter(None, (" ".join(phrase.split()) for phrase in phrases.split(","))):
             _read(phrase, {**PHRASES, **IMAGES} if is_image else PHRASES, name, notes)
         if notes.source:
             images[name] = ImageSource(**notes.source)
-        if notes[:3] != ({}, [Run()], []) or not is_image:
+        has_behavior = notes.fields or notes.spans or notes.runs != [Run()]
+        if has_behavior or not is_image:
             behaviors[name] = _behavior(notes)
     return Scenario(behaviors, images)
 
@@ -235,19 +240,17 @@ def _timeline(notes: Notes, kind: str) -> tuple[tuple[int, Answer], ...]:
     """Return the results of one kind of probe, each with the time from which it applies. Later
     phrases take precedence.
     """
-    spans = [span for span in notes.spans if span[2] in ("", kind)]
-    moments = sorted(
-        {
-            0,
-            *(since for since, *_ in spans),
-            *(until for _, until, *_ in spans if until is not None),
-        }
-    )
+    spans = [
+        (since, until, answer) for since, until, probe, answer in notes.spans if probe in ("", kind)
+    ]
+    starts = {since for since, _, _ in spans}
+    ends = {until for _, until, _ in spans if until is not None}
+    moments = sorted({0, *starts, *ends})
     behaviors = []
     for moment in moments:
         heard = [
             answer
-            for since, until, _, answer in spans
+            for since, until, answer in spans
             if since <= moment and (until is None or moment < until)
         ]
         behaviors.append((moment, heard[-1] if heard else True))

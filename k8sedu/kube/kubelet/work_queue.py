@@ -21,25 +21,26 @@ class WorkQueue:
 
     def __init__(self) -> None:
         self._entries: list[tuple[int, int, str]] = []
+        """A heap of `(due_ms, rank, uid)`."""
         self._due: dict[str, int] = {}
         """UID → the time when the Pod is due. Entries with a different time are outdated."""
-        self._numbers: dict[str, int] = {}
+        self._ranks: dict[str, int] = {}
         """UID → its rank among Pods that are due at the same time."""
         self._added = 0
 
     def add(self, uid: str) -> None:
         """Add a Pod. It comes after all others that are due at the same time."""
-        self._numbers[uid] = self._added
+        self._ranks[uid] = self._added
         self._added += 1
 
     def drop(self, uid: str) -> None:
         """Remove a Pod that no longer has a worker."""
-        del self._numbers[uid]
+        del self._ranks[uid]
 
     def put(self, uid: str, due_ms: int) -> None:
         """Set the time when a Pod's worker continues."""
         self._due[uid] = due_ms
-        heappush(self._entries, (due_ms, self._numbers[uid], uid))
+        heappush(self._entries, (due_ms, self._ranks[uid], uid))
 
     def remove(self, uid: str) -> bool:
         """Remove the time at which a Pod is due. Return whether the Pod had such a time."""
@@ -50,9 +51,12 @@ class WorkQueue:
         """The earliest time at which a worker continues, or None if no worker has anything to
         do.
         """
-        while self._entries and self._due.get(self._entries[0][2]) != self._entries[0][0]:
+        while self._entries:
+            due_ms, _, uid = self._entries[0]
+            if self._due.get(uid) == due_ms:
+                return due_ms
             heappop(self._entries)
-        return self._entries[0][0] if self._entries else None
+        return None
 
     def take(self, now_ms: int) -> str | None:
         """Return the next Pod that is due, or None."""

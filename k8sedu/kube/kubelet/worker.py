@@ -7,9 +7,8 @@ to an earlier stage.
 
 The kubelet does not watch containers but polls them: once a second it requests a list of all
 containers from the runtime. A change wakes the worker. After each sync the worker waits for the
-next list, so that it
-never acts on data from before its own changes. This explains most delays: a crashed container
-restarts up to a second later, and a status is up to a second old.
+next list, so that it never acts on data from before its own changes. This explains most delays: a
+crashed container restarts up to a second later, and a status is up to a second old.
 
 Source: kubernetes 1.35, pkg/kubelet/pod_workers.go, kubelet.go (SyncPod, SyncTerminatingPod,
 SyncTerminatedPod) and pleg/generic.go.
@@ -101,7 +100,8 @@ class PodWorker:
         self.now_ms = now_ms
         self.server = PodServer(runtime)
         self.most_wait_ms = most_wait_ms
-        self.sync, self.updates = PodSyncStatus(), PodUpdates(random)
+        self.sync = PodSyncStatus()
+        self.updates = PodUpdates(random)
         self.pleg = PodLifecycleEventGenerator(
             runtime, list_ms=list_ms, now_ms=now_ms, every_ms=list_every_ms
         )
@@ -116,9 +116,9 @@ class PodWorker:
             is_brief=is_brief,
         )
         self.job: Sync | Killing | Mounting | None = None
-        self._settled: tuple[object, ...] = ()
+        self._settled_inputs: tuple[object, ...] = ()
         """The inputs of the last sync, if there was nothing to do."""
-        self._done: list[Done] = []
+        self._actions: list[Done] = []
 
     @property
     def stage(self) -> Stage:
@@ -208,7 +208,7 @@ class PodWorker:
 
     def _resync(self) -> None:
         """Sync the Pod again, even if no input of a sync has changed."""
-        self._settled = ()
+        self._settled_inputs = ()
         self.updates.request()
 
     # -- time --------------------------------------------------------------------------------------
@@ -247,8 +247,8 @@ class PodWorker:
         """Do everything that is due. Return the actions in order."""
         self.now_ms = now_ms
         ended = self.runtime.advance(now_ms)
-        self._done = [Call("exit", record.name, record.exit_code) for record in ended]
-        self._done += [
+        self._actions = [Call("exit", record.name, record.exit_code) for record in ended]
+        self._actions += [
             ContainerEvent("Normal", "Simplified", name, remark)
             for name, remark in self.runtime.commands.take_remarks()
         ]
@@ -258,7 +258,7 @@ class PodWorker:
             self._relist(now_ms)
         self.syncer.statuses.reconcile(now_ms)
         self._report()
-        return self._done
+        return self._actions
 
     def _relist(self, now_ms: int) -> None:
         """Get the changes from the runtime. A sync that was waiting for the list runs first, and
@@ -270,7 +270,7 @@ class PodWorker:
         self._settle(now_ms)
         if events.is_worth_a_look:
             self.updates.request()
-        self._done += self.syncer.containers.remove(removable)
+        self._actions += self.syncer.containers.remove(removable)
         self._settle(now_ms)
         deadline = self._deadline_ms()
         if self.updates.alarm.rings(now_ms) or (deadline is not None and deadline <= now_ms):
@@ -288,7 +288,7 @@ class PodWorker:
         if due_ms is None or due_ms > now_ms:
             return False
         done, needs_work = self.syncer.probe(self.pod, now_ms)
-        self._done += done
+        self._actions += done
         if needs_work:
             self.updates.request()
         return True
@@ -302,10 +302,10 @@ class PodWorker:
         status = statuses.report(self.pod, may_run=self.may_run, is_finished=is_finished)
         if status != self.pod.status:
             self.pod = self.pod.evolve(status=status)
-            self._done.append(Reported(status))
+            self._actions.append(Reported(status))
         if is_finished and self.pod.metadata.deletion_timestamp is not None:
             self.sync.is_gone = True
-            self._done.append(Released())
+            self._actions.append(Released())
 
     # -- syncs -------------------------------------------------------------------------------------
 
@@ -323,51 +323,52 @@ class PodWorker:
         elif update.stage == "terminating":
             self._sync_terminating_pod(update.pod, now_ms)
         else:
-            self._done += self.syncer.finish(update.pod, self.pleg.seen, now_ms)
+            self._actions += self.syncer.finish(update.pod, self.pleg.seen, now_ms)
             self._next_stage("finished", now_ms)
         return True
 
     def _sync_pod(self, pod: Pod, now_ms: int) -> None:
         """Start the Pod, or continue starting it."""
-        if self._settled == self._situation(pod):
+        if self._settled_inputs == self._situation(pod):
             self._end_round(RESYNC_MS, now_ms)
             return
         syncer = self.syncer
         seen = self.pleg.seen
-        self._done += syncer.observe(pod, seen, now_ms)
+        self._actions += syncer.observe(pod, seen, now_ms)
         if self.status.phase in FINISHED:
             self._next_stage("terminating", now_ms)
             return
         syncer.probers.add(pod, now_ms)
         event = syncer.resize(pod, seen)
         if event is not None:  # the next sync sees that this has succeeded
-            self._done.append(event)
+            self._actions.append(event)
             self._resync()
-            self._done += syncer.observe(pod, seen, now_ms)
+            self._actions += syncer.observe(pod, seen, now_ms)
         self.job = syncer.containers.sync(pod, seen, syncer.probers.verdict, now_ms)
 
     def _sync_terminating_pod(self, pod: Pod, now_ms: int) -> None:
         """Stop all containers."""
-        self._done += self.syncer.observe(pod, self.pleg.seen, now_ms)
+        self._actions += self.syncer.observe(pod, self.pleg.seen, now_ms)
         self.syncer.probers.spare(pod)
         grace_s = self.sync.grace_s or None
         self.job = kill_pod(pod, self.pleg.seen, grace_s=grace_s, now_ms=now_ms)
 
     def _go_on(self, job: Sync | Killing | Mounting, now_ms: int) -> bool:
         """Continue a job. Return whether it is finished."""
-        self._done += (
+        self._actions += (
             job.step(self.runtime, now_ms) if isinstance(job, Killing) else job.step(now_ms)
         )
         if not job.is_done:
             return False
-        self.job, update = None, self.updates.active
+        self.job = None
+        update = self.updates.active
         assert update is not None
         if isinstance(job, Killing):
             self._end_killing(update.pod, now_ms)
         elif isinstance(job, Sync):
             self._end_sync(job, update.pod, now_ms)
         else:
-            self._settled = ()
+            self._settled_inputs = ()
             if self.stage == "syncing":
                 self._sync_pod(update.pod, now_ms)
             else:
@@ -376,9 +377,9 @@ class PodWorker:
 
     def _end_killing(self, pod: Pod, now_ms: int) -> None:
         """Finish the termination after all containers have stopped."""
-        self._done += self.syncer.containers.stop_sandboxes()
+        self._actions += self.syncer.containers.stop_sandboxes()
         self.syncer.probers.stop()
-        self._done += self.syncer.observe(pod, self.runtime.seen, now_ms, is_terminal=True)
+        self._actions += self.syncer.observe(pod, self.runtime.seen, now_ms, is_terminal=True)
         self._next_stage("terminated", now_ms)
 
     def _end_sync(self, job: Sync, pod: Pod, now_ms: int) -> None:
@@ -386,7 +387,7 @@ class PodWorker:
         self.syncer.generator.note_starts(job.outcome.failures)
         has_limit = pod.spec.active_deadline_seconds is not None
         is_settled = job.actions == Actions() and is_ready(self.status) and not has_limit
-        self._settled = self._situation(pod) if is_settled else ()
+        self._settled_inputs = self._situation(pod) if is_settled else ()
         wait_ms = RESYNC_MS
         if job.outcome.has_failed:
             retry_ms = job.outcome.retry_ms
