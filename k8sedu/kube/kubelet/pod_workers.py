@@ -163,16 +163,18 @@ class PodWorkers:
         """
         uid = pod.metadata.uid
         if uid in self.workers:
-            return self._change(pod, now_ms)
+            return self._update_running_pod(pod, now_ms)
         if pod.metadata.deletion_timestamp is None:
             if pod.status.phase in FINISHED:
                 return []
-            if refused := self._refusal(pod, node):
-                return [Happening(uid, done) for done in refused]
+            if rejection := self._check_admission(pod, node):
+                return [Happening(uid, action) for action in rejection]
         self.adopt(pod, self.new_runtime(uid), now_ms=now_ms, pod_ip=pod_ip)
         return []
 
-    def _refusal(self, pod: Pod, node: Node | None) -> tuple[ContainerEvent, Reported] | None:
+    def _check_admission(
+        self, pod: Pod, node: Node | None
+    ) -> tuple[ContainerEvent, Reported] | None:
         """Return why a new Pod is rejected, or None if it is admitted."""
         if not self.eviction.manager.admits(pod):
             return refusal(
@@ -186,22 +188,22 @@ class PodWorkers:
         reason = failed_predicate(pod, node, is_port_taken=self.allocation.has_port_conflict(pod))
         return refusal(reason, FAILED_PREDICATES[reason]) if reason else None
 
-    def _change(self, pod: Pod, now_ms: int) -> list[Happening]:
+    def _update_running_pod(self, pod: Pod, now_ms: int) -> list[Happening]:
         """Update a running Pod. If the Pod requests more than the node has left, the Pod is not
         resized, and its status shows this.
         """
         uid = pod.metadata.uid
         worker = self.workers[uid]
-        happened: list[Happening] = []
+        actions: list[Happening] = []
         refused = self.allocation.resize(pod)
         if refused is not None:
             if worker.hold_size(refused.condition):
                 event = resize_event(pod, refused.reason.lower(), error=refused.message)
-                happened.append(Happening(uid, event))
+                actions.append(Happening(uid, event))
             pod = with_resources_of(pod, worker.pod)
         worker.update(pod)
-        self._plan(uid, now_ms)
-        return happened
+        self._schedule_worker(uid, now_ms)
+        return actions
 
     def new_runtime(self, uid: str) -> ContainerRuntime:
         """Create a container runtime for one Pod, with the images and files of the node."""
@@ -230,13 +232,13 @@ class PodWorkers:
         runtime.page_status = partial(page_status, worker)
         if pod.metadata.deletion_timestamp is not None:
             worker.leave()
-        self._plan(uid, now_ms)
+        self._schedule_worker(uid, now_ms)
 
     def forget(self, uid: str, *, now_ms: int) -> None:
         """Forget a Pod whose object has been removed from the API server."""
         if uid in self.workers:
             self.workers[uid].forget()
-            self._plan(uid, now_ms)
+            self._schedule_worker(uid, now_ms)
 
     def restart(self, *, now_ms: int) -> None:
         """Restart the kubelet itself. Its back-offs and probe results are lost, and the containers
@@ -259,13 +261,13 @@ class PodWorkers:
         for record in runtime.seen.running:
             if container in {"", record.name}:
                 runtime.kill(record.name, now_ms=now_ms)
-        self._plan(uid, now_ms)
+        self._schedule_worker(uid, now_ms)
 
     def execute(self, uid: str, container: str, words: list[str], *, now_ms: int) -> Output:
         """Run a command in a running container."""
         output = execute(self.workers[uid], container, words, now_ms=now_ms, fetch=self.fetch)
         self.workers[uid].stir(now_ms)
-        self._plan(uid, now_ms)
+        self._schedule_worker(uid, now_ms)
         return output
 
     def respond(
@@ -274,17 +276,17 @@ class PodWorkers:
         """Return a Pod's response to a request, or None if no container listens on the port."""
         response = respond(self.workers[uid], port, request, self.fetch, now_ms=now_ms)
         self.workers[uid].stir(now_ms)
-        self._plan(uid, now_ms)
+        self._schedule_worker(uid, now_ms)
         return response
 
     def report_guesses(self, uid: str, *, now_ms: int) -> None:
         """Wake the worker of a Pod, so that it writes the events about new guesses."""
-        self._plan(uid, now_ms)
+        self._schedule_worker(uid, now_ms)
 
     def lose_sandbox(self, uid: str, *, now_ms: int) -> None:
         """End the pause container of a Pod."""
         self.workers[uid].runtime.lose_sandbox()
-        self._plan(uid, now_ms)
+        self._schedule_worker(uid, now_ms)
 
     def change_container(
         self, uid: str, container: str, behavior: Behavior, *, now_ms: int
@@ -292,7 +294,7 @@ class PodWorkers:
         """Change the behavior of one container from now on."""
         self.workers[uid].runtime.change(container, behavior)
         self.workers[uid].stir(now_ms)
-        self._plan(uid, now_ms)
+        self._schedule_worker(uid, now_ms)
         self._plan_resources(now_ms)
 
     def change(self, scenario: Scenario, *, now_ms: int) -> None:
@@ -305,7 +307,7 @@ class PodWorkers:
             worker.runtime.behaviors = dict(scenario.behaviors)
             worker.runtime.images = dict(scenario.images)
             worker.stir(now_ms)
-            self._plan(uid, now_ms)
+            self._schedule_worker(uid, now_ms)
         self._plan_resources(now_ms)
 
     # -- time --------------------------------------------------------------------------------------
@@ -318,44 +320,44 @@ class PodWorkers:
 
     def step(self, now_ms: int) -> list[Happening]:
         """Do everything that is due. Return the actions in order."""
-        happened: list[Happening] = []
+        actions: list[Happening] = []
         if self.memory.next_ms is not None and self.memory.next_ms <= now_ms:
-            killed = self.memory.kill(now_ms)
-            if killed is not None:
-                self._plan(killed, now_ms)
+            killed_uid = self.memory.kill(now_ms)
+            if killed_uid is not None:
+                self._schedule_worker(killed_uid, now_ms)
         if self.eviction.next_ms is not None and self.eviction.next_ms <= now_ms:
-            happened += self._evict(now_ms)
+            actions += self._evict_pods(now_ms)
         while (uid := self._queue.take(now_ms)) is not None:
             try:
-                happened += [Happening(uid, done) for done in self.workers[uid].step(now_ms)]
-                self._plan(uid, now_ms)
+                actions += [Happening(uid, action) for action in self.workers[uid].step(now_ms)]
+                self._schedule_worker(uid, now_ms)
             except Exception as error:
                 if self.failed is None:
                     raise
                 self.failed(uid, error)
-        calls = [(uid, done) for uid, done in happened if isinstance(done, Call)]
+        calls = [(uid, action) for uid, action in actions if isinstance(action, Call)]
         for uid, call in calls:
             if call.name == "exit" and uid in self.workers:
                 worker = self.workers[uid]
                 self.disk.keep(worker.pod, worker.runtime, str(call.about), now_ms)
         if calls:
             self._plan_resources(now_ms)
-        return happened
+        return actions
 
-    def _evict(self, now_ms: int) -> list[Happening]:
+    def _evict_pods(self, now_ms: int) -> list[Happening]:
         """Evict Pods if the node runs short of resources or if they exceed their limits."""
-        happened = []
+        actions = []
         for pod, grace_s, message in self.eviction.synchronize(now_ms):
             uid = pod.metadata.uid
-            happened.append(Happening(uid, self.workers[uid].evict(message, grace_s=grace_s)))
-            self._plan(uid, now_ms)
+            actions.append(Happening(uid, self.workers[uid].evict(message, grace_s=grace_s)))
+            self._schedule_worker(uid, now_ms)
         self._plan_resources(now_ms)
-        return happened
+        return actions
 
     def _note_change(self) -> None:
         self.changes += 1
 
-    def _plan(self, uid: str, now_ms: int) -> None:
+    def _schedule_worker(self, uid: str, now_ms: int) -> None:
         """Update the time when a worker is due next. Remove the worker of a deleted Pod when the
         worker is done.
         """

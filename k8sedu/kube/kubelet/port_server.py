@@ -46,21 +46,21 @@ def listener(worker: PodWorker, port: int, fetch: Fetch | None, *, now_ms: int) 
     runtime = worker.runtime
     unknown: list[Listener] = []
     for record in reversed(runtime.seen.running):
-        seen = inside(worker, record.name, fetch)._replace(now_ms=now_ms)
-        found = server_of(seen)
-        if found is not None:
-            server, words = found
-            if port in server.ports(seen, words):
-                return Listener(record, seen, server, words)
+        view = inside(worker, record.name, fetch)._replace(now_ms=now_ms)
+        known_server = server_of(view)
+        if known_server is not None:
+            server, words = known_server
+            if port in server.ports(view, words):
+                return Listener(record, view, server, words)
         elif runtime.commands.may_listen(record.id):
             words = runtime.commands.server(record.id)
-            if (database := _database_on(port, seen, words)) is not None:
-                return Listener(record, seen, database, words)
-            unknown.append(Listener(record, seen, None, ()))
-    return _unknown_listener(worker, unknown, port)
+            if (database := _find_database(port, view, words)) is not None:
+                return Listener(record, view, database, words)
+            unknown.append(Listener(record, view, None, ()))
+    return _guess_listener(worker, unknown, port)
 
 
-def _database_on(port: int, seen: Inside, words: Words) -> Server | None:
+def _find_database(port: int, view: Inside, words: Words) -> Server | None:
     """Return the database that a script has started on a port. A web server does not count, because
     its answers depend on files that the simulation may not have.
     """
@@ -69,10 +69,10 @@ def _database_on(port: int, seen: Inside, words: Words) -> Server | None:
     server = SERVERS.get(words[0].rpartition("/")[2]) if words else None
     if server is None or server.respond is not None:
         return None
-    return server if port in server.ports(seen, words) else None
+    return server if port in server.ports(view, words) else None
 
 
-def _unknown_listener(worker: PodWorker, unknown: list[Listener], port: int) -> Listener | None:
+def _guess_listener(worker: PodWorker, unknown: list[Listener], port: int) -> Listener | None:
     """Return the unknown program that declares a port, or else one whose settings suggest the
     port, or else one that declares no port at all.
     """
@@ -91,15 +91,15 @@ def _unknown_listener(worker: PodWorker, unknown: list[Listener], port: int) -> 
         if not worker.runtime.behavior(candidate.record.name).port:
             declared = ", ".join(map(str, _ports_of(worker, candidate)))
             guess = f"listens only on its declared ports ({declared}), so port {port} is closed"
-            _tell(worker, candidate, guess)
+            _report_guess(worker, candidate, guess)
     return None
 
 
 def _ports_of(worker: PodWorker, target: Listener) -> list[int]:
     """Return the port that a scenario gives a program, or else those in its manifest."""
-    described = worker.runtime.behavior(target.record.name).port
+    scenario_port = worker.runtime.behavior(target.record.name).port
     declared = {port.container_port for port in target.inside.site.container.ports}
-    return [described] if described else sorted(declared)
+    return [scenario_port] if scenario_port else sorted(declared)
 
 
 def _evidence_for(worker: PodWorker, target: Listener, port: int) -> str:
@@ -109,20 +109,22 @@ def _evidence_for(worker: PodWorker, target: Listener, port: int) -> str:
     return undeclared_ports(target.inside.site.container).get(port, "")
 
 
-def _tell_if_undeclared(worker: PodWorker, target: Listener, port: int) -> None:
+def _report_undeclared_port(worker: PodWorker, target: Listener, port: int) -> None:
     """Report that a request is answered on a port that its container does not declare."""
     declared = _ports_of(worker, target)
     if target.server is not None or port in declared:
         return
     if evidence := _evidence_for(worker, target, port):
-        _tell(worker, target, f"listens on port {port}, since {evidence}")
+        _report_guess(worker, target, f"listens on port {port}, since {evidence}")
     elif not declared:
-        _tell(worker, target, f"listens on port {port}, since the container declares no ports")
+        _report_guess(
+            worker, target, f"listens on port {port}, since the container declares no ports"
+        )
 
 
-def _tell(worker: PodWorker, target: Listener, guess: str) -> None:
-    about = f'does not know the program in "{target.record.image}"'
-    sentence = f"{about}, and assumes that it {guess}"
+def _report_guess(worker: PodWorker, target: Listener, guess: str) -> None:
+    problem = f'does not know the program in "{target.record.image}"'
+    sentence = f"{problem}, and assumes that it {guess}"
     worker.runtime.commands.guesses.tell(target.record.name, "port", sentence)
 
 
@@ -156,13 +158,13 @@ def respond(
     target = listener(worker, port, fetch, now_ms=now_ms)
     if target is None:
         return None
-    _tell_if_undeclared(worker, target, port)
-    record, seen, server, words = target
+    _report_undeclared_port(worker, target, port)
+    record, view, server, words = target
     if server is None:
-        return HttpResponse(f"{worker.pod.name} answers ({seen.site.container.image})\n")
+        return HttpResponse(f"{worker.pod.name} answers ({view.site.container.image})\n")
     if server.respond is None:
         return HttpResponse("", 0)
-    response = server.respond(seen, words, request, port)
+    response = server.respond(view, words, request, port)
     worker.runtime.commands.write_log(record.id, response.log, now_ms=now_ms)
     if response.exit_code is not None:
         reason = "Error" if response.exit_code else "Completed"
@@ -177,15 +179,15 @@ def page_status(worker: PodWorker, port: int, page: HttpGet, now_ms: int) -> int
     """
     target = listener(worker, port, None, now_ms=now_ms)
     if target is not None:
-        _tell_if_undeclared(worker, target, port)
+        _report_undeclared_port(worker, target, port)
     if target is None or target.server is None or target.server.respond is None:
         return None
     headers = {header["name"].lower(): header.get("value", "") for header in page.http_headers}
     request = HttpRequest(page.path, headers=headers)
-    own = f"http://{target.inside.address}:{port}".removesuffix(":80")
+    origin = f"http://{target.inside.address}:{port}".removesuffix(":80")
     for _ in range(MOST_REDIRECTS):
         response = target.server.respond(target.inside, target.words, request, port)
-        location = dict(response.headers).get("Location", "").removeprefix(own)
+        location = dict(response.headers).get("Location", "").removeprefix(origin)
         if not location.startswith("/") or "$" in location:  # nginx's variables stay unexpanded
             break
         request = request._replace(target=location)
@@ -216,17 +218,17 @@ def converse(
     target = listener(worker, port, fetch, now_ms=now_ms)
     if target is None:
         return None
-    _tell_if_undeclared(worker, target, port)
-    record, seen, server, words = target
+    _report_undeclared_port(worker, target, port)
+    record, view, server, words = target
     if redis.is_server(words):
-        for guess in redis.simplifications(seen, words):
+        for guess in redis.simplifications(view, words):
             worker.runtime.commands.guesses.tell(record.name, "program", guess)
-        return redis.serve(seen, words, text)
+        return redis.serve(view, words, text)
     if server is None or server.respond is None or not text.strip():
         return ""
-    first = text.split()
-    if len(first) > 1 and first[0].isupper() and first[1].startswith("/"):
-        method, path = first[:2]
+    request_words = text.split()
+    if len(request_words) > 1 and request_words[0].isupper() and request_words[1].startswith("/"):
+        method, path = request_words[:2]
         request = HttpRequest(path, method, client=client)
         response = respond(worker, port, request, fetch, now_ms=now_ms)
         return response.head + response.body if response is not None else ""

@@ -50,11 +50,11 @@ class ProberManager:
 
     def add(self, pod: Pod, now_ms: int) -> None:
         """Start probing the containers of a Pod, unless they are already being probed."""
-        asked = (
+        probed_containers = (
             *pod.spec.containers,
             *(container for container in pod.spec.init_containers if is_sidecar(container)),
         )
-        for container in asked:
+        for container in probed_containers:
             for kind in KINDS:
                 if probe_of(container, kind) is None:
                     continue
@@ -124,16 +124,16 @@ class ProberManager:
         # Real probes run concurrently, so a startup probe may come before or after the others.
         is_first = due[0].kind != "startup" or len(due) == 1 or self.random.random() < 0.5
         prober = due[0] if is_first else due[-1]
-        done: list[Asked | ContainerEvent] = []
+        actions: list[Asked | ContainerEvent] = []
         if prober.is_waiting:
-            changed = self._hear(prober, pod, answer=None, actions=done)
+            changed = self._record_result(prober, pod, answer=None, actions=actions)
         else:
             prober.wake(now_ms, self.random)
-            changed = self._turn(prober, pod, status, now_ms, done)
+            changed = self._run_probe(prober, pod, status, now_ms, actions)
         if not changed:
-            return done, None
+            return actions, None
         self.changes += 1
-        return done, prober
+        return actions, prober
 
     def stir(self, now_ms: int) -> None:
         """Discard predicted results, because something has changed."""
@@ -141,7 +141,7 @@ class ProberManager:
             for prober in self.probers.values():
                 prober.stir(now_ms)
 
-    def _turn(
+    def _run_probe(
         self,
         prober: Prober,
         pod: Pod,
@@ -160,9 +160,9 @@ class ProberManager:
         if not prober.may_ask(container, self.runtime.started_ms(prober.container_id), now_ms):
             return changed
         if misses_pod(pod, prober.probe):
-            asked = Asked(prober.kind, prober.container.name, answer=False)
+            attempt = Asked(prober.kind, prober.container.name, answer=False)
         else:
-            asked = prober.ask(self.runtime, now_ms)
+            attempt = prober.ask(self.runtime, now_ms)
         if prober.error:  # an error is not a result and changes nothing
             problem = (
                 f"{prober.kind.capitalize()} probe errored and resulted in unknown state:"
@@ -179,7 +179,7 @@ class ProberManager:
                 )
             )
             return changed
-        if self.is_brief and asked.answer and prober.result and prober.kind != "startup":
+        if self.is_brief and attempt.answer and prober.result and prober.kind != "startup":
             prober.hear(answer=True)
             prober.rest(
                 self.runtime.next_answer_ms(
@@ -187,26 +187,33 @@ class ProberManager:
                 )
             )
             return changed
-        actions.append(asked)
-        if asked.answer is None:  # the result is counted when the probe times out
+        actions.append(attempt)
+        if attempt.answer is None:  # the result is counted when the probe times out
             return changed
-        return self._hear(prober, pod, answer=asked.answer, actions=actions) or changed
+        return self._record_result(prober, pod, answer=attempt.answer, actions=actions) or changed
 
-    def _hear(
+    def _record_result(
         self, prober: Prober, pod: Pod, *, answer: Answer, actions: list[Asked | ContainerEvent]
     ) -> bool:
         """Count a result, with an event if it is a failure. Return whether the verdict changes."""
         if not answer:
             is_refused = self.runtime.asked(prober.container_id, prober.port) is None
             is_refused = is_refused or misses_pod(pod, prober.probe)
-            does = self.runtime.behavior(prober.container.name)
-            usual = 404 if lacks_page(prober.container, prober.probe) else does.error_status
-            status = prober.status or usual
-            how = {"is_late": answer is None, "is_refused": is_refused}
+            behavior = self.runtime.behavior(prober.container.name)
+            default_status = (
+                404 if lacks_page(prober.container, prober.probe) else behavior.error_status
+            )
+            status = prober.status or default_status
+            failure_kind = {"is_late": answer is None, "is_refused": is_refused}
             # An early probe can come before the Pod's status has the address.
             address = pod.status.pod_ip or self.runtime.addresses[0]
             text = failure_text(
-                prober.probe, address, **how, status=status, said=prober.said, port=prober.port
+                prober.probe,
+                address,
+                **failure_kind,
+                status=status,
+                said=prober.said,
+                port=prober.port,
             )
             actions.append(
                 ContainerEvent(
@@ -214,7 +221,7 @@ class ProberManager:
                     reason="Unhealthy",
                     container=prober.container.name,
                     message=f"{prober.kind.capitalize()} probe failed: {text}",
-                    field=prober.find_field(pod, **how),
+                    field=prober.find_field(pod, **failure_kind),
                 )
             )
         return prober.hear(bool(answer))

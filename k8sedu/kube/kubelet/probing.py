@@ -56,7 +56,7 @@ def probe_of(container: Container, kind: ProbeKind) -> Probe | None:
     return probe
 
 
-def _asked_port(probe: Probe) -> int | str:
+def _configured_port(probe: Probe) -> int | str:
     handler = probe.http_get or probe.tcp_socket or probe.grpc
     return handler.port if handler is not None else 0
 
@@ -72,7 +72,7 @@ def port_of(container: Container, probe: Probe) -> int:
     ... )
     (8080, 0)
     """
-    port = _asked_port(probe)
+    port = _configured_port(probe)
     if isinstance(port, int):
         return port
     return next((entry.container_port for entry in container.ports if entry.name == port), 0)
@@ -108,7 +108,7 @@ def failure_text(
     awaiting headers)
     """
     timeout_s = probe.timeout_seconds
-    number = port or _asked_port(probe)
+    number = port or _configured_port(probe)
     if probe.http_get is not None:
         get = probe.http_get
         path = f"/{get.path.removeprefix('/')}" if get.path else ""
@@ -126,8 +126,8 @@ def failure_text(
             " headers)"
         )
     if probe.tcp_socket is not None:
-        why = "i/o timeout" if is_late else "connect: connection refused"
-        return f"dial tcp {probe.tcp_socket.host or address}:{number}: {why}"
+        cause = "i/o timeout" if is_late else "connect: connection refused"
+        return f"dial tcp {probe.tcp_socket.host or address}:{number}: {cause}"
     if probe.grpc is not None:
         if is_late or is_refused or said:
             return (
@@ -272,7 +272,7 @@ class Prober:
         A probe that only connects (`tcpSocket`) succeeds even if the program hangs, because the
         kernel accepts the connection.
         """
-        if not self.port and (name := _asked_port(self.probe)):
+        if not self.port and (name := _configured_port(self.probe)):
             # The kubelet looks for the name in this container only, and then tries it as a number.
             self.error = f'strconv.Atoi: parsing "{name}": invalid syntax'
             return Asked(self.kind, self.container.name, answer=False)
@@ -284,20 +284,20 @@ class Prober:
         elif is_late:
             answer = None
         if answer and self.probe.exec is not None:
-            answer = self._check(runtime, self.probe.exec.command, now_ms, timeout_ms)
+            answer = self._run_command(runtime, self.probe.exec.command, now_ms, timeout_ms)
         self.status = None
         if answer and self.port and runtime.has_network:
             self.said = protocol_error(self.container, self.probe, self.port)
             answer = not self.said
         if answer and self.probe.http_get is not None:
-            self.status = self._get(runtime, self.probe.http_get, now_ms)
+            self.status = self._fetch_status(runtime, self.probe.http_get, now_ms)
             answer = self.status is None or self.status < FIRST_ERROR
         if answer is None:
             self.is_waiting = True
             self.next_ms = now_ms + timeout_ms
         return Asked(self.kind, self.container.name, answer)
 
-    def _get(self, runtime: ContainerRuntime, page: HttpGet, now_ms: int) -> int | None:
+    def _fetch_status(self, runtime: ContainerRuntime, page: HttpGet, now_ms: int) -> int | None:
         """Return the HTTP status of a page, or None if this simulation does not know the program,
         or if a scenario sets the result of the probe.
         """
@@ -306,7 +306,7 @@ class Prober:
         is_known = runtime.has_network and not is_set
         return runtime.page_status(self.port, page, now_ms) if is_known else None
 
-    def _check(
+    def _run_command(
         self, runtime: ContainerRuntime, command: tuple[str, ...], now_ms: int, timeout_ms: int
     ) -> Answer:
         """Run the command of the probe if the simulation can determine its result."""
@@ -315,19 +315,19 @@ class Prober:
         values = {variable.name: variable.value or "" for variable in self.container.env}
         command = tuple(expanded(word, values) for word in command)
         try:
-            succeeded = runtime.check(self.container_id, self.kind, command, now_ms=now_ms)
+            output = runtime.check(self.container_id, self.kind, command, now_ms=now_ms)
         except MissingError as error:
             self.error = str(error)
             return False
-        self.said = "" if succeeded is None else succeeded.text + succeeded.error
-        if succeeded is None:
+        self.said = "" if output is None else output.text + output.error
+        if output is None:
             if not runtime.behavior(self.container.name).answers:
                 guess = NOT_EVALUATED.format(self.kind)
                 runtime.commands.guesses.tell(self.container.name, "probe", guess)
             return True
-        if succeeded.takes_ms is None or succeeded.takes_ms > timeout_ms:
+        if output.takes_ms is None or output.takes_ms > timeout_ms:
             return None
-        return succeeded.code == 0
+        return output.code == 0
 
     def find_field(self, pod: Pod, *, is_refused: bool, is_late: bool = False) -> str:
         """Return the container's field because of which the latest probe has failed."""

@@ -47,8 +47,10 @@ def undeclared_ports(container: Container) -> dict[int, str]:
     >>> undeclared_ports(Container.of({**fields, "ports": ports[:1]}))
     {81: '--port names that port'}
     """
-    named = {port: f"{name} names that port" for port, name in _configured_ports(container).items()}
-    return dict.fromkeys(_health_ports(container), AGREED) | named
+    configured = {
+        port: f"{name} names that port" for port, name in _configured_ports(container).items()
+    }
+    return dict.fromkeys(_health_ports(container), AGREED) | configured
 
 
 def _health_ports(container: Container) -> list[int]:
@@ -70,18 +72,20 @@ def _configured_ports(container: Container) -> dict[int, str]:
     {8081: '--probe-address'}
     """
     settings = dict(settings_of(container))
-    remote = {_plain(name) for name, value in settings.items() if value not in {"0.0.0.0", "::"}}
+    remote = {
+        _normalize_name(name) for name, value in settings.items() if value not in {"0.0.0.0", "::"}
+    }
     ports = {}
     for name, value in settings.items():
         if address := OWN_ADDRESS.fullmatch(value):
             ports[int(address[1])] = name
-        elif re.fullmatch(r"\d{1,5}", value) and _is_own_port(_plain(name), remote):
+        elif re.fullmatch(r"\d{1,5}", value) and _is_own_port(_normalize_name(name), remote):
             ports[int(value)] = name
     ports.pop(0, None)  # port 0 switches a server off
     return ports
 
 
-def _plain(name: str) -> str:
+def _normalize_name(name: str) -> str:
     """Return the name of a setting in lowercase, with hyphens between its words."""
     spaced = re.sub(r"(?<=[a-z])(?=[A-Z])", "-", name.lstrip("-"))
     return re.sub(r"[._]", "-", spaced).lower()
@@ -90,4 +94,4 @@ def _plain(name: str) -> str:
 def _is_own_port(name: str, remote: set[str]) -> bool:
     """Return whether a setting is a port that does not belong to another machine."""
     match = PORT_SETTING.fullmatch(name)
-    return match is not None and not any(match[1] + end in remote for end in PEER_SUFFIXES)
+    return match is not None and not any(match[1] + suffix in remote for suffix in PEER_SUFFIXES)

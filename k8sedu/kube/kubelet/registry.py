@@ -213,12 +213,12 @@ def greeting(container: Container) -> Behavior | None:
         "liveness": container.liveness_probe,
         "startup": container.startup_probe,
     }
-    missed = {
+    failing_probes = {
         kind: ((0, False),)
         for kind, probe in probes.items()
         if probe is not None and lacks_page(container, probe)
     }
-    return Behavior(prints=tuple((0, line) for line in lines), answers=missed)
+    return Behavior(prints=tuple((0, line) for line in lines), answers=failing_probes)
 
 
 @lru_cache(maxsize=1_000)

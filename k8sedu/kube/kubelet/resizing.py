@@ -89,8 +89,8 @@ def needs_restart(container: Container, record: ContainerRecord) -> bool:
         if policy.get("restartPolicy") == "RestartContainer"
     ]
     before, after = (
-        [(of.limits.get(name), of.requests.get(name)) for name in names]
-        for of in (record.resources, container.resources)
+        [(resources.limits.get(name), resources.requests.get(name)) for name in names]
+        for resources in (record.resources, container.resources)
     )
     return before != after
 
@@ -145,17 +145,17 @@ def _restore_resources(
 def with_actual_resources(status: PodStatus, seen: Observed) -> PodStatus:
     """Add the resources with which the containers run. They show whether a resize has happened."""
 
-    def sized(container: ContainerStatus) -> ContainerStatus:
+    def add_resources(container: ContainerStatus) -> ContainerStatus:
         record = seen.find(container.name)
         if record is None or not record.resources.requests:
             return container
-        resources = _short(plain(record.resources))
+        resources = _keep_limits_and_requests(plain(record.resources))
         fields = {"allocatedResources": resources["requests"], "resources": resources}
         return container.evolve(extra=freeze(fields))
 
     return status.evolve(
-        container_statuses=tuple(map(sized, status.container_statuses)),
-        init_container_statuses=tuple(map(sized, status.init_container_statuses)),
+        container_statuses=tuple(map(add_resources, status.container_statuses)),
+        init_container_statuses=tuple(map(add_resources, status.init_container_statuses)),
     )
 
 
@@ -173,7 +173,7 @@ def resize_event(pod: Pod, what: str, *, error: str = "") -> ContainerEvent:
     {"containers":[{"name":"a","resources":{"limits":{"cpu":"2"}}}],"generation":2}'
     """
     containers = [
-        {"name": container.name, "resources": _short(plain(container.resources))}
+        {"name": container.name, "resources": _keep_limits_and_requests(plain(container.resources))}
         for container in pod.spec.containers
     ]
     details = {
@@ -190,5 +190,5 @@ def resize_event(pod: Pod, what: str, *, error: str = "") -> ContainerEvent:
     )
 
 
-def _short(resources: Mapping[str, object]) -> dict[str, object]:
+def _keep_limits_and_requests(resources: Mapping[str, object]) -> dict[str, object]:
     return {name: resources[name] for name in ("limits", "requests") if resources.get(name)}

@@ -34,13 +34,13 @@ def restarts_after(container: Container, spec: PodSpec, exit_code: int) -> bool:
     """
     if container.restart_policy is not None:
         for rule in container.extra.get("restartPolicyRules", ()):
-            if _matches(rule, exit_code):
+            if _matches_exit_code(rule, exit_code):
                 return bool(rule["action"] == "Restart")
     policy = container.restart_policy or spec.restart_policy
     return policy == "Always" or (policy == "OnFailure" and exit_code != 0)
 
 
-def _matches(rule: Mapping[str, Any], exit_code: int) -> bool:
+def _matches_exit_code(rule: Mapping[str, Any], exit_code: int) -> bool:
     codes = rule.get("exitCodes", {})
     is_listed = exit_code in codes.get("values", ())
     return is_listed if codes.get("operator") == "In" else not is_listed

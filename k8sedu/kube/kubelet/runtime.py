@@ -177,9 +177,9 @@ class ContainerRuntime:
         self._specs[name] = container
         number = self._starts[name] = self._starts.get(name, -1) + 1
         self._store_limits(container)
-        made = sha256(f"{self.uid}/{name}/{number}".encode()).hexdigest()
+        digest = sha256(f"{self.uid}/{name}/{number}".encode()).hexdigest()
         record = ContainerRecord(
-            id=f"containerd://{made}",
+            id=f"containerd://{digest}",
             name=name,
             image=container.image,
             restart_count=restart_count,
@@ -208,24 +208,24 @@ class ContainerRuntime:
 
     def start(self, container_id: str, *, now_ms: int) -> None:
         """Start a container that was created."""
-        wanted = self.behavior(self.record(container_id).name).port
-        is_taken = bool(wanted) and self.listener(wanted) is not None
+        port = self.behavior(self.record(container_id).name).port
+        is_taken = bool(port) and self.listener(port) is not None
         record = self._set_record(container_id, state="running", started_ms=now_ms)
         if is_taken:  # bind: address already in use
             self.plan(container_id, End(now_ms, 1, "Error"))
-        does = self.behavior(record.name)
+        behavior = self.behavior(record.name)
         environment = self.environments.get(record.name, {})
-        does = self.commands.start(
-            container_id, self._specs[record.name], does, environment, now_ms=now_ms
+        behavior = self.commands.start(
+            container_id, self._specs[record.name], behavior, environment, now_ms=now_ms
         )
-        self._prints[container_id] = does.prints
-        run = does.run(self._starts[record.name])
+        self._prints[container_id] = behavior.prints
+        run = behavior.run(self._starts[record.name])
         if run.ends_after_ms is not None:
-            reason = "OOMKilled" if run.is_oom else _reason(run.exit_code)
+            reason = "OOMKilled" if run.is_oom else _exit_reason(run.exit_code)
             self.plan(container_id, End(now_ms + run.ends_after_ms, run.exit_code, reason))
-        self._meet_limit(record)
+        self._plan_oom_kill(record)
 
-    def _meet_limit(self, record: ContainerRecord) -> None:
+    def _plan_oom_kill(self, record: ContainerRecord) -> None:
         """Kill a container that exceeds its memory limit, as the kernel does."""
         limit_bytes = self._limits[record.name].get("memory", 0) // 1000
         full_ms = self.behavior(record.name).full_after_ms(limit_bytes)
@@ -247,7 +247,7 @@ class ContainerRuntime:
         self.behaviors = {**self.behaviors, name: behavior}
         record = self.seen.find(name)
         if record is not None and record.state == "running":
-            self._meet_limit(record)
+            self._plan_oom_kill(record)
 
     def resize(self, container: Container) -> None:
         """Set new limits. If the container uses more memory than the new limit allows, it is killed
@@ -260,7 +260,7 @@ class ContainerRuntime:
         end = self._ends.get(record.id)
         if end is not None and end.reason == "OOMKilled":
             del self._ends[record.id]
-        self._meet_limit(resized)
+        self._plan_oom_kill(resized)
 
     def stop(self, container_id: str, *, grace_ms: int, now_ms: int) -> None:
         """Send SIGTERM to a container, and kill it if it is still running at the end of the grace
@@ -270,11 +270,11 @@ class ContainerRuntime:
             return
         behavior = self.behavior(self.record(container_id).name)
         script_decides = self.commands.signal(container_id, now_ms=now_ms)
-        patience = None if script_decides else behavior.stops_after_ms
-        ends = End(now_ms + grace_ms, KILLED, "Error")
-        if patience is not None and patience <= grace_ms:
-            ends = End(now_ms + patience, behavior.stop_code, _reason(behavior.stop_code))
-        self.plan(container_id, ends)
+        stop_ms = None if script_decides else behavior.stops_after_ms
+        end = End(now_ms + grace_ms, KILLED, "Error")
+        if stop_ms is not None and stop_ms <= grace_ms:
+            end = End(now_ms + stop_ms, behavior.stop_code, _exit_reason(behavior.stop_code))
+        self.plan(container_id, end)
 
     def kill(
         self,
@@ -297,7 +297,7 @@ class ContainerRuntime:
         if is_kill:
             self.kill(name, now_ms=now_ms)
         elif record is not None and record.state == "running" and stop_ms is not None:
-            end = End(now_ms + stop_ms, behavior.stop_code, _reason(behavior.stop_code))
+            end = End(now_ms + stop_ms, behavior.stop_code, _exit_reason(behavior.stop_code))
             self.plan(record.id, end)
 
     def plan(self, container_id: str, end: End) -> None:
@@ -325,12 +325,12 @@ class ContainerRuntime:
     def advance(self, now_ms: int) -> list[ContainerRecord]:
         """Advance to `now_ms`. Return the records of the containers that have terminated."""
         for container_id, at_ms, code in self.commands.advance(now_ms):
-            self.plan(container_id, End(at_ms, code, _reason(code)))
+            self.plan(container_id, End(at_ms, code, _exit_reason(code)))
         due = [container_id for container_id, end in self._ends.items() if end.at_ms <= now_ms]
         ended = []
         for container_id in due:
             at_ms, code, reason = self._ends.pop(container_id)
-            message = self._last_words(
+            message = self._read_termination_message(
                 self._set_record(container_id, finished_ms=at_ms, exit_code=code)
             )
             self.commands.stop(container_id)
@@ -338,13 +338,13 @@ class ContainerRuntime:
             ended.append(exited)
         return sorted(ended, key=lambda record: record.name)
 
-    def _last_words(self, record: ContainerRecord) -> str:
+    def _read_termination_message(self, record: ContainerRecord) -> str:
         """Return the termination message, as `kubectl describe` shows it: /dev/termination-log, or
         the end of the log if the manifest specifies this.
         """
-        written = self.commands.message(record.id, now_ms=record.finished_ms)
-        if written or not record.exit_code:
-            return written
+        message = self.commands.message(record.id, now_ms=record.finished_ms)
+        if message or not record.exit_code:
+            return message
         if self._specs[record.name].termination_message_policy != "FallbackToLogsOnError":
             return ""
         return "\n".join(self.logs(record.id, now_ms=record.finished_ms) or ())[-LAST_BYTES:]
@@ -407,9 +407,11 @@ class ContainerRuntime:
         result, or if the command looks for files that this simulation does not know.
         """
         name = self.record(container_id).name
-        does = self.behavior(name)
-        runs = bool(does.command) or can_run(self._specs[name], command, is_served=self.has_network)
-        is_known = runs and kind not in does.answers
+        behavior = self.behavior(name)
+        runs = bool(behavior.command) or can_run(
+            self._specs[name], command, is_served=self.has_network
+        )
+        is_known = runs and kind not in behavior.answers
         return self.commands.check(container_id, command, now_ms=now_ms) if is_known else None
 
     def delay_ms(self, container_id: str, *, port: int) -> int:
@@ -448,17 +450,17 @@ class ContainerRuntime:
 
     def pace(self, name: str) -> float:
         """Return the speed of a container, which is lower if a CPU limit throttles it."""
-        wanted = self.behavior(name).cpu_milli
-        return self.cpu_milli(name) / wanted if wanted else 1.0
+        demand = self.behavior(name).cpu_milli
+        return self.cpu_milli(name) / demand if demand else 1.0
 
     def cpu_milli(self, name: str) -> int:
         """Return the CPU that a container uses, which is what it needs, up to its limit."""
-        wanted = self.behavior(name).cpu_milli
+        demand = self.behavior(name).cpu_milli
         limit = self._limits[name].get("cpu", 0)
         record = self.seen.find(name)
-        if not wanted and record is not None and self.commands.is_busy(record.id):
-            wanted = 1_000  # a busy loop uses a whole core
-        return min(wanted, limit or wanted)
+        if not demand and record is not None and self.commands.is_busy(record.id):
+            demand = 1_000  # a busy loop uses a whole core
+        return min(demand, limit or demand)
 
     def has_quota(self, name: str) -> bool:
         """Return whether the container has a CPU limit."""
@@ -483,7 +485,7 @@ class ContainerRuntime:
             for at_ms, text in self._prints.get(container_id, ())
             if at_ms <= running_ms
         ]
-        lines = lines or self._last_cry(record)
+        lines = lines or self._explain_crash(record)
         return lines + self.commands.logs(container_id, now_ms=end_ms)
 
     def timed_logs(self, container_id: str, *, now_ms: int) -> list[str] | None:
@@ -498,14 +500,14 @@ class ContainerRuntime:
             for at_ms, line in zip(times, lines, strict=False)
         ]
 
-    def _last_cry(self, record: ContainerRecord) -> list[str]:
+    def _explain_crash(self, record: ContainerRecord) -> list[str]:
         """Return the last lines in the log of a run that crashed because its scenario says so. They
         explain the crash.
         """
-        given = self.behaviors.get(record.name) or self.behaviors.get(self._images[record.name])
-        end = given.run(record.restart_count) if given else Run()
+        behavior = self.behaviors.get(record.name) or self.behaviors.get(self._images[record.name])
+        run = behavior.run(record.restart_count) if behavior else Run()
         lasted_ms = record.finished_ms - record.started_ms
-        if not end.exit_code or (end.ends_after_ms, end.exit_code) != (lasted_ms, record.exit_code):
+        if not run.exit_code or (run.ends_after_ms, run.exit_code) != (lasted_ms, record.exit_code):
             return []
         image = self._images[record.name]
         name = image.partition(":")[0]
@@ -577,5 +579,5 @@ class ContainerRuntime:
         return changed
 
 
-def _reason(exit_code: int) -> str:
+def _exit_reason(exit_code: int) -> str:
     return "Error" if exit_code else "Completed"

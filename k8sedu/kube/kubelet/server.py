@@ -54,14 +54,14 @@ def processes(pod: Pod, running: Mapping[str, Container], container: str) -> tup
     [(1, 'nginx', 'app')]
     """
     if not pod.spec.share_process_namespace:
-        seen = [name for name in (target_of(pod, container), container) if name in running]
+        visible = [name for name in (target_of(pod, container), container) if name in running]
         return tuple(
-            Process(1 + FIRST_PID * place, program(running[name]), name)
-            for place, name in enumerate(seen)
+            Process(1 + FIRST_PID * index, program(running[name]), name)
+            for index, name in enumerate(visible)
         )
     others = (
-        Process(FIRST_PID + STEP * number, program(container_id), name)
-        for number, (name, container_id) in enumerate(running.items())
+        Process(FIRST_PID + STEP * number, program(spec), name)
+        for number, (name, spec) in enumerate(running.items())
     )
     return (Process(1, "/pause"), *others)
 
@@ -81,26 +81,26 @@ def inside(worker: PodWorker, container: str, fetch: Fetch | None = None) -> Ins
         for record in reversed(worker.runtime.seen.running)
         if record.name in specs
     }
-    seen = processes(worker.pod, {name: specs[name] for name in records}, container)
+    visible_processes = processes(worker.pod, {name: specs[name] for name in records}, container)
     environment = worker.runtime.environments.get(container, {"HOSTNAME": worker.pod.name})
     spec = with_sub_paths(specs[container], environment)
-    own = records.get(container) or worker.runtime.seen.find(container)
-    site = Site(worker.pod, spec, own.id if own is not None else "")
-    asks = partial(fetch, _with_address(worker)) if fetch is not None else None
+    own_record = records.get(container) or worker.runtime.seen.find(container)
+    site = Site(worker.pod, spec, own_record.id if own_record is not None else "")
+    fetch_from_pod = partial(fetch, _copy_pod_with_address(worker)) if fetch is not None else None
     guesses = worker.runtime.commands.guesses
     neighbors: Mapping[str, Site] = EMPTY
-    if len(seen) > 1:
+    if len(visible_processes) > 1:
         neighbors = {
             name: site._replace(container=specs[name], container_id=record.id)
             for name, record in records.items()
         }
-    pid = next((process.pid for process in seen if process.container == container), 1)
+    pid = next((process.pid for process in visible_processes if process.container == container), 1)
     return Inside(
         site,
         worker.runtime.files,
         environment,
-        processes=seen,
-        fetch=asks,
+        processes=visible_processes,
+        fetch=fetch_from_pod,
         address=worker.pod_ip,
         neighbours=neighbors,
         folder=working_folder(spec),
@@ -109,7 +109,7 @@ def inside(worker: PodWorker, container: str, fetch: Fetch | None = None) -> Ins
     )
 
 
-def _with_address(worker: PodWorker) -> Pod:
+def _copy_pod_with_address(worker: PodWorker) -> Pod:
     """Return a Pod with the address of its sandbox. The Pod's own status shows this address only a
     moment later.
     """
@@ -131,13 +131,13 @@ def execute(
     from k8sedu.kube.images.shell.running import run
 
     worker.runtime.commands.catch_up(now_ms)
-    seen = inside(worker, container, fetch)._replace(now_ms=now_ms)
+    view = inside(worker, container, fetch)._replace(now_ms=now_ms)
     if words[:1] != ["exec"]:
-        seen = seen._replace(pid=seen.unused_pid)
-    result = _run_with_notices(seen, words) if seen.is_served else run(seen, words)
+        view = view._replace(pid=view.unused_pid)
+    result = _run_with_notices(view, words) if view.is_served else run(view, words)
     if tuple(words[:2]) == OWN_EXIT:
         reason = "Error" if result.code else "Completed"
-        worker.runtime.plan(seen.site.container_id, End(now_ms, result.code, reason))
+        worker.runtime.plan(view.site.container_id, End(now_ms, result.code, reason))
         result = result._replace(killed=container)
     elif result.killed:
         worker.runtime.signal(
@@ -146,12 +146,12 @@ def execute(
     return result
 
 
-def _run_with_notices(seen: Inside, words: list[str]) -> Output:
+def _run_with_notices(view: Inside, words: list[str]) -> Output:
     """Run a command for a user, who gets the notices with its output instead of as events."""
     from k8sedu.kube.images.shell.running import run
 
-    image = seen.site.container.image
+    image = view.site.container.image
     notices = [] if knows_image(image) or is_placeholder(image) else [UNKNOWN.format(image)]
-    result = run(seen._replace(tell=notices.append), words)
+    result = run(view._replace(tell=notices.append), words)
     unique_notices = tuple(dict.fromkeys([*notices, *result.notices]))
     return result._replace(notices=unique_notices[:MOST_NOTICES])

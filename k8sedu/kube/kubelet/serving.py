@@ -44,19 +44,24 @@ class PodServer:
     def serves(self, port: int, *, now_ms: int) -> bool:
         """Return whether every running container responds on this port; 0 stands for any port."""
         runtime = self.runtime
-        last = self._last.get(port)
-        seen = runtime.seen
+        cached = self._last.get(port)
+        observed = runtime.seen
         behaviors = runtime.behaviors
-        may_last = not runtime.has_network and not runtime.commands.scripts
-        if last is not None and may_last and last.seen is seen and last.behaviors is behaviors:
-            return last.serves
-        running = seen.running
+        may_cache = not runtime.has_network and not runtime.commands.scripts
+        if (
+            cached is not None
+            and may_cache
+            and cached.seen is observed
+            and cached.behaviors is behaviors
+        ):
+            return cached.serves
+        running = observed.running
         serves = bool(running) and all(
             runtime.ask(record.id, "readiness", port=port, now_ms=now_ms) for record in running
         )
-        if may_last and all(
+        if may_cache and all(
             runtime.next_answer_ms(record.id, "readiness", port=port, now_ms=now_ms) is None
             for record in running
         ):
-            self._last[port] = Lasting(seen, behaviors, port, serves)
+            self._last[port] = Lasting(observed, behaviors, port, serves)
         return serves

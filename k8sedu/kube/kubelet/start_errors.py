@@ -48,22 +48,22 @@ def sandbox_problem(pod: Pod) -> ContainerEvent | None:
                 message=message,
                 field=blame_largest(pod, "limits", "memory").field,
             )
-    asked = pod.spec.security_context or {}
-    if asked.get("runAsGroup") is not None and asked.get("runAsUser") is None:
-        return _failed_sandbox(
+    context = pod.spec.security_context or {}
+    if context.get("runAsGroup") is not None and context.get("runAsUser") is None:
+        return _build_sandbox_failure(
             "failed to generate sandbox container spec options: failed to generate user string:"
-            f' user group "{asked["runAsGroup"]}" is specified without user',
+            f' user group "{context["runAsGroup"]}" is specified without user',
             "spec.securityContext.runAsGroup",
         )
     if 0 < limit_bytes <= FEWEST_BYTES:
-        return _failed_sandbox(
+        return _build_sandbox_failure(
             f"{RUNC}: container init was OOM-killed (memory limit too low?)",
             blame_largest(pod, "limits", "memory").field,
         )
     return None
 
 
-def _failed_sandbox(cause: str, field: str) -> ContainerEvent:
+def _build_sandbox_failure(cause: str, field: str) -> ContainerEvent:
     message = f"Failed to create pod sandbox: rpc error: code = Unknown desc = {cause}"
     return ContainerEvent(
         type="Warning", reason="FailedCreatePodSandBox", container="", message=message, field=field

@@ -78,9 +78,12 @@ def static_pod(pod: Pod, node: str) -> Pod:
     uid = md5(
         repr(plain((pod.metadata, pod.spec, node))).encode(), usedforsecurity=False
     ).hexdigest()
-    notes = {**pod.metadata.annotations, HASH: uid, SOURCE: "file"}
+    all_annotations = {**pod.metadata.annotations, HASH: uid, SOURCE: "file"}
     metadata = pod.metadata.evolve(
-        name=f"{pod.name}-{node}", namespace=pod.namespace or "default", uid=uid, annotations=notes
+        name=f"{pod.name}-{node}",
+        namespace=pod.namespace or "default",
+        uid=uid,
+        annotations=all_annotations,
     )
     spec = pod.spec.evolve(
         node_name=node,
@@ -94,9 +97,9 @@ def mirror_of(pod: Pod, node_uid: str) -> Pod:
     owner = OwnerReference(
         api_version="v1", kind="Node", name=pod.spec.node_name, uid=node_uid, controller=True
     )
-    notes = {**pod.metadata.annotations, MIRROR: pod.metadata.annotations[HASH]}
+    all_annotations = {**pod.metadata.annotations, MIRROR: pod.metadata.annotations[HASH]}
     return pod.evolve(
-        metadata=pod.metadata.evolve(uid="", annotations=notes, owner_references=(owner,))
+        metadata=pod.metadata.evolve(uid="", annotations=all_annotations, owner_references=(owner,))
     )
 
 

@@ -73,55 +73,57 @@ def status_of(
         verdict: why the Pod has to stop, or None if it may continue.
     """
     main = container_statuses(pod, seen, old.container_statuses, failures, init=False)
-    begun = container_statuses(pod, seen, old.init_container_statuses, failures, init=True)
+    init = container_statuses(pod, seen, old.init_container_statuses, failures, init=True)
     # As in the real kubelet, the phase depends on the previous sync's result of whether a sidecar
     # has started, because probes are evaluated afterwards.
     phase = phase_of(
         pod,
-        {container.name: container for container in (*begun, *main)},
+        {container.name: container for container in (*init, *main)},
         is_terminal=is_terminal,
-        was_initialized=_is_under_way(pod, seen),
+        was_initialized=_has_started_main_container(pod, seen),
     )
-    for known in (pod.status.phase, old.phase):
-        if phase not in FINISHED and (known in {"Succeeded", "Failed"}):
-            phase = known
-    main = tuple(_with_health(status, None, health) for status in main)
-    begun = tuple(
-        _with_health(status, container, health)
-        for status, container in zip(begun, pod.spec.init_containers, strict=True)
+    for earlier_phase in (pod.status.phase, old.phase):
+        if phase not in FINISHED and (earlier_phase in {"Succeeded", "Failed"}):
+            phase = earlier_phase
+    main = tuple(_apply_probe_results(status, None, health) for status in main)
+    init = tuple(
+        _apply_probe_results(status, container, health)
+        for status, container in zip(init, pod.spec.init_containers, strict=True)
     )
     if verdict is not None:
         phase = "Failed"
-    kept = {
+    extra_fields = {
         name: getattr(old, name)
         for name in ("reason", "message")
         if phase == old.phase and getattr(old, name)
     }
     if verdict is not None:
-        kept = {"reason": verdict.reason, "message": verdict.message}
-    others = tuple(condition for condition in pod.status.conditions if condition.type not in OWN)
+        extra_fields = {"reason": verdict.reason, "message": verdict.message}
+    foreign_conditions = tuple(
+        condition for condition in pod.status.conditions if condition.type not in OWN
+    )
     # A Pod that exceeds its own limit is at fault, so it gets no DisruptionTarget condition.
     if verdict is not None and verdict.reason == "Evicted" and not is_over_limit(verdict.message):
-        others = (
-            *(condition for condition in others if condition.type != DISRUPTED),
-            _disrupted(verdict),
+        foreign_conditions = (
+            *(condition for condition in foreign_conditions if condition.type != DISRUPTED),
+            _build_disruption_condition(verdict),
         )
-    own = conditions_of(
-        pod, seen, {container.name: container for container in (*begun, *main)}, phase
+    own_conditions = conditions_of(
+        pod, seen, {container.name: container for container in (*init, *main)}, phase
     )
     if pod.spec.ephemeral_containers:
-        kept["ephemeral_container_statuses"] = ephemeral_statuses(pod, seen, failures)
+        extra_fields["ephemeral_container_statuses"] = ephemeral_statuses(pod, seen, failures)
     return PodStatus(
         phase=phase,
-        conditions=others + own,
-        init_container_statuses=begun,
+        conditions=foreign_conditions + own_conditions,
+        init_container_statuses=init,
         container_statuses=main,
         qos_class=qos_class(pod.spec),
-        **kept,
+        **extra_fields,
     )
 
 
-def _disrupted(verdict: Failure) -> Condition:
+def _build_disruption_condition(verdict: Failure) -> Condition:
     return Condition(
         type=DISRUPTED, status="True", reason="TerminationByKubelet", message=verdict.message
     )
@@ -135,13 +137,13 @@ def is_ready(status: PodStatus) -> bool:
     )
 
 
-def _is_under_way(pod: Pod, seen: Observed) -> bool:
-    return bool(seen.sandboxes) and any(
-        seen.find_active(container.name) for container in pod.spec.containers
+def _has_started_main_container(pod: Pod, observed: Observed) -> bool:
+    return bool(observed.sandboxes) and any(
+        observed.find_active(container.name) for container in pod.spec.containers
     )
 
 
-def _with_health(
+def _apply_probe_results(
     status: ContainerStatus, init: Container | None, health: Opinion
 ) -> ContainerStatus:
     started, ready = health(status)
@@ -153,10 +155,12 @@ def _with_health(
 def stamped(status: PodStatus, old: PodStatus, now_ms: int) -> PodStatus:
     """Add the times when the conditions changed and when the kubelet first saw the Pod."""
     now = to_text(now_ms)
-    made = status.evolve(
+    updated = status.evolve(
         conditions=since(status.conditions, old.conditions, now), start_time=old.start_time or now
     )
-    return made if made.init_container_statuses else made.without("init_container_statuses")
+    return (
+        updated if updated.init_container_statuses else updated.without("init_container_statuses")
+    )
 
 
 def reported(pod: Pod, own: PodStatus, *, may_run: bool) -> PodStatus:
@@ -168,25 +172,25 @@ def reported(pod: Pod, own: PodStatus, *, may_run: bool) -> PodStatus:
         own: the kubelet's own status.
         may_run: whether one of the containers may still run.
     """
-    known = pod.status
+    stored = pod.status
     # Other components set DisruptionTarget, too. The kubelet's own counts once the Pod has stopped.
     shared = {DISRUPTED} if own.phase in FINISHED and not may_run else set()
     types = {*OWN, *TYPES, *shared.intersection(condition.type for condition in own.conditions)}
     conditions = tuple(condition for condition in own.conditions if condition.type in types)
-    foreign = tuple(condition for condition in known.conditions if condition.type not in types)
+    foreign = tuple(condition for condition in stored.conditions if condition.type not in types)
     status = own.evolve(conditions=foreign + conditions)
-    if own.phase in FINISHED and known.phase not in FINISHED and may_run:
+    if own.phase in FINISHED and stored.phase not in FINISHED and may_run:
         status = status.without("phase", "reason", "message").evolve(
-            phase=known.phase, reason=known.reason, message=known.message
+            phase=stored.phase, reason=stored.reason, message=stored.message
         )
     if status.phase not in FINISHED:
         return status
     return status.evolve(
-        conditions=tuple(_unready(condition, status.phase) for condition in status.conditions)
+        conditions=tuple(_mark_unready(condition, status.phase) for condition in status.conditions)
     )
 
 
-def _unready(condition: Condition, phase: str) -> Condition:
+def _mark_unready(condition: Condition, phase: str) -> Condition:
     if condition.type not in {"Ready", "ContainersReady"} or condition.status != "True":
         return condition
     return condition.evolve(status="False", reason=REASONS[phase])
@@ -197,26 +201,26 @@ def final(pod: Pod, status: PodStatus) -> PodStatus:
     failed.
     """
     main = status.container_statuses
-    begun = status.init_container_statuses
+    init = status.init_container_statuses
     if _was_initialized(pod):
-        main = tuple(_ended(container_status) for container_status in main)
-    tried = max(
+        main = tuple(_mark_terminated(container_status) for container_status in main)
+    last_attempted = max(
         (
-            place
-            for place, container_status in enumerate(begun)
+            index
+            for index, container_status in enumerate(init)
             if container_status.state.waiting is None or container_status.last_state.terminated
         ),
         default=0,
     )
-    begun = tuple(
-        _ended(container_status) if place <= tried else container_status
-        for place, container_status in enumerate(begun)
+    init = tuple(
+        _mark_terminated(container_status) if index <= last_attempted else container_status
+        for index, container_status in enumerate(init)
     )
     phase = status.phase if status.phase in FINISHED else "Failed"
-    return status.evolve(container_statuses=main, init_container_statuses=begun, phase=phase)
+    return status.evolve(container_statuses=main, init_container_statuses=init, phase=phase)
 
 
-def _ended(status: ContainerStatus) -> ContainerStatus:
+def _mark_terminated(status: ContainerStatus) -> ContainerStatus:
     if status.state.terminated is not None:
         return status
     return status.evolve(state=ContainerState(terminated=unknown_end()))
@@ -224,42 +228,42 @@ def _ended(status: ContainerStatus) -> ContainerStatus:
 
 def _was_initialized(pod: Pod) -> bool:
     """Return whether the API server's copy shows that the main containers have been started."""
-    begun = pod.status.init_container_statuses
+    init = pod.status.init_container_statuses
     if not pod.spec.init_containers or any(
         status.last_state.terminated or not status.state.waiting
         for status in pod.status.container_statuses
     ):
         return True
-    if not begun:
+    if not init:
         return False
     if is_sidecar(pod.spec.init_containers[-1]):
-        return begun[-1].state.running is not None and bool(begun[-1].started)
+        return init[-1].state.running is not None and bool(init[-1].started)
     return any(
         ended is not None and ended.exit_code == 0
-        for ended in (begun[-1].state.terminated, begun[-1].last_state.terminated)
+        for ended in (init[-1].state.terminated, init[-1].last_state.terminated)
     )
 
 
 def with_addresses(status: PodStatus, pod_ip: str, host_ip: str) -> PodStatus:
     """Add the known addresses to the status."""
-    given: dict[str, Any] = {}
+    addresses: dict[str, Any] = {}
     if host_ip:
-        given.update(host_ip=host_ip, host_ips=(PodIp(ip=host_ip),))
+        addresses.update(host_ip=host_ip, host_ips=(PodIp(ip=host_ip),))
     if pod_ip:
-        given.update(pod_ip=pod_ip, pod_ips=(PodIp(ip=pod_ip),))
-    return status.evolve(**given) if given else status
+        addresses.update(pod_ip=pod_ip, pod_ips=(PodIp(ip=pod_ip),))
+    return status.evolve(**addresses) if addresses else status
 
 
 def with_startup(status: PodStatus, container_id: str, *, started: bool) -> PodStatus:
     """Update the status at once with the result of a startup probe."""
-    return _with(status, container_id, started=started)
+    return _update_container_status(status, container_id, started=started)
 
 
 def with_readiness(pod: Pod, status: PodStatus, container_id: str, *, ready: bool) -> PodStatus:
     """Update the status of the container and its Pod at once with the result of a readiness
     probe.
     """
-    changed = _with(status, container_id, ready=ready)
+    changed = _update_container_status(status, container_id, ready=ready)
     if changed == status:
         return status
     statuses = {
@@ -273,7 +277,7 @@ def with_readiness(pod: Pod, status: PodStatus, container_id: str, *, ready: boo
     )
 
 
-def _with(status: PodStatus, container_id: str, **changes: bool) -> PodStatus:
+def _update_container_status(status: PodStatus, container_id: str, **changes: bool) -> PodStatus:
     def change(statuses: Iterable[ContainerStatus]) -> tuple[ContainerStatus, ...]:
         return tuple(
             status.evolve(**changes) if status.container_id == container_id else status

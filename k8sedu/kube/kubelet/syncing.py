@@ -102,21 +102,21 @@ class Sync:
 
     def step(self, now_ms: int) -> list[Call | ContainerEvent]:
         """Continue as far as possible. Return the actions taken."""
-        done: list[Call | ContainerEvent] = []
-        while not self.is_done and self._go_on(now_ms, done):
+        performed: list[Call | ContainerEvent] = []
+        while not self.is_done and self._take_step(now_ms, performed):
             pass
-        return done
+        return performed
 
-    def _go_on(self, now_ms: int, done: list[Call | ContainerEvent]) -> bool:
+    def _take_step(self, now_ms: int, performed: list[Call | ContainerEvent]) -> bool:
         """Take one step. Return whether that was possible."""
         if not self.is_begun:
             self.is_begun = True
-            done += self.images.check_secrets(self.pod) if self.starts else []
+            performed += self.images.check_secrets(self.pod) if self.starts else []
             if self.actions.sandbox:  # the first attempt has the number 0
                 message = "Pod sandbox changed, it will be killed and re-created."
-                done.append(ContainerEvent("Normal", "SandboxChanged", "", message))
+                performed.append(ContainerEvent("Normal", "SandboxChanged", "", message))
         if self.kills:
-            done += self.kills[0].step(self.runtime, now_ms)
+            performed += self.kills[0].step(self.runtime, now_ms)
             if self.kills[0].is_done:
                 self.kills.pop(0)
                 return True
@@ -125,37 +125,39 @@ class Sync:
             self.kills.append(Killing([self.orders.pop(0)], now_ms=now_ms))
             return True
         if not self.has_sandbox:
-            self._sandbox(done)
+            self._prepare_sandbox(performed)
             return True
         if self.until_ms is not None:
             if self.until_ms > now_ms:
                 return False
             self.until_ms = None
-            self._resume(now_ms, done)
+            self._resume_start(now_ms, performed)
         elif self.starts:
-            self._begin(self.starts[0], now_ms, done)
+            self._begin_start(self.starts[0], now_ms, performed)
         else:
             self.is_done = True
         return True
 
-    def _sandbox(self, done: list[Call | ContainerEvent]) -> None:
+    def _prepare_sandbox(self, performed: list[Call | ContainerEvent]) -> None:
         self.has_sandbox = True
         if self.actions.ends_pod:
-            done += [Call("StopPodSandbox", attempt) for attempt in self.runtime.stop_sandboxes()]
+            performed += [
+                Call("StopPodSandbox", attempt) for attempt in self.runtime.stop_sandboxes()
+            ]
         if self.actions.sandbox is None:
             return
         if self.runtime.has_network and (problem := sandbox_problem(self.pod)):
-            done.append(problem)
+            performed.append(problem)
             self.outcome.has_failed = self.is_done = True
             return
-        self._purge(done)
-        done.append(Call("RunPodSandbox", self.actions.sandbox))
+        self._remove_init_containers(performed)
+        performed.append(Call("RunPodSandbox", self.actions.sandbox))
         if not self.runtime.run_sandbox(self.actions.sandbox):
             message = "Failed to create pod sandbox: no network"
-            done.append(ContainerEvent("Warning", "FailedCreatePodSandBox", "", message))
+            performed.append(ContainerEvent("Warning", "FailedCreatePodSandBox", "", message))
             self.outcome.has_failed = self.is_done = True
 
-    def _purge(self, done: list[Call | ContainerEvent]) -> None:
+    def _remove_init_containers(self, performed: list[Call | ContainerEvent]) -> None:
         """Remove the old init containers, because the Pod starts from the beginning in a new
         sandbox.
         """
@@ -163,16 +165,18 @@ class Sync:
         records = (record for record in self.seen.containers if record.name in names)
         for record in sorted(records, key=lambda record: names.index(record.name)):
             self.runtime.remove(record.id)
-            done.append(Call("RemoveContainer", record.name, record.restart_count))
+            performed.append(Call("RemoveContainer", record.name, record.restart_count))
 
     # -- starting a container ----------------------------------------------------------------------
 
-    def _begin(self, container: Container, now_ms: int, done: list[Call | ContainerEvent]) -> None:
+    def _begin_start(
+        self, container: Container, now_ms: int, performed: list[Call | ContainerEvent]
+    ) -> None:
         """Start a container, unless it is in back-off or its image is missing."""
         until_ms = self._back_off(container, now_ms)
         if until_ms is not None:
             pod = f"{self.pod.name}_{self.pod.namespace or 'default'}({self.pod.metadata.uid})"
-            done.append(
+            performed.append(
                 ContainerEvent(
                     "Warning",
                     "BackOff",
@@ -181,22 +185,22 @@ class Sync:
                 )
             )
             wait_ms = self.backoff.wait_ms(backoff_key(container))
-            wait = (
+            message = (
                 f"back-off {duration_text(wait_ms)} restarting failed container={container.name}"
                 f" pod={pod}"
             )
             self.outcome.retry_ms = min(until_ms, self.outcome.retry_ms or until_ms)
-            self._end(container, Failure("CrashLoopBackOff", wait))
+            self._finish_start(container, Failure("CrashLoopBackOff", message))
             return
-        event, failure, is_pulling = self.images.need(container, now_ms)
-        done += event
+        pull_actions, failure, is_pulling = self.images.need(container, now_ms)
+        performed += pull_actions
         if is_pulling:
             self.pulling = container
             self.until_ms = now_ms + self.runtime.source(container.image).takes_ms
         elif failure is not None:
-            self._refuse(container, failure, done)
+            self._fail_start(container, failure, performed)
         else:
-            self._run(container, now_ms, done)
+            self._create_and_start(container, now_ms, performed)
 
     def _back_off(self, container: Container, now_ms: int) -> int | None:
         """Return the time when a crashed container may start again. If it may start now, return
@@ -215,64 +219,70 @@ class Sync:
             )
         return until_ms
 
-    def _resume(self, now_ms: int, done: list[Call | ContainerEvent]) -> None:
+    def _resume_start(self, now_ms: int, performed: list[Call | ContainerEvent]) -> None:
         """Continue after a pull or a postStart hook."""
         if self.pulling is not None:
             container = self.pulling
             self.pulling = None
             event, failure = self.images.finish(container, now_ms)
-            done.append(event)
+            performed.append(event)
             if failure is not None:
-                self._refuse(container, failure, done)
+                self._fail_start(container, failure, performed)
             else:
-                self._run(container, now_ms, done)
+                self._create_and_start(container, now_ms, performed)
         elif self.hooked is not None:
             container = self.hooked
             self.hooked = None
-            self._after_hook(container, now_ms, done)
+            self._finish_post_start(container, now_ms, performed)
 
-    def _run(self, container: Container, now_ms: int, done: list[Call | ContainerEvent]) -> None:
+    def _create_and_start(
+        self, container: Container, now_ms: int, performed: list[Call | ContainerEvent]
+    ) -> None:
         if problem := root_problem(self.pod, container):
             is_root = security_of(self.pod, container).get("runAsUser") == 0
             path = "securityContext.runAsUser" if is_root else "securityContext.runAsNonRoot"
-            self._refuse(container, Failure("CreateContainerConfigError", problem), done, path)
+            self._fail_start(
+                container, Failure("CreateContainerConfigError", problem), performed, path
+            )
             return
         try:
-            environment = self.runtime.environments[container.name] = self._environment(container)
+            environment = self.runtime.environments[container.name] = self._build_environment(
+                container
+            )
             mounted = with_sub_paths(container, environment)
         except MissingError as error:
             failure = Failure("CreateContainerConfigError", str(error))
-            self._refuse(container, failure, done, error.field, error.missing)
+            self._fail_start(container, failure, performed, error.field, error.missing)
             return
-        before = self.seen.find(container.name)
-        count = 0 if before is None else before.restart_count + 1
-        made = self.runtime.create(container, restart_count=count)
-        done += [
-            Call("CreateContainer", container.name, count),
+        previous_run = self.seen.find(container.name)
+        restart_count = 0 if previous_run is None else previous_run.restart_count + 1
+        container_id = self.runtime.create(container, restart_count=restart_count)
+        performed += [
+            Call("CreateContainer", container.name, restart_count),
             ContainerEvent("Normal", "Created", container.name, "Container created"),
         ]
-        site = Site(self.pod, mounted, made)
+        site = Site(self.pod, mounted, container_id)
         problem = path_problem(container) or start_problem(container)
         if problem := problem or runtime_problem(self.runtime.files, site):
-            self.runtime.refuse(made, problem, now_ms=now_ms)
+            self.runtime.refuse(container_id, problem, now_ms=now_ms)
             path = find_start_field(self.runtime.files, site)
-            self._refuse(container, Failure("RunContainerError", problem), done, path)
+            self._fail_start(container, Failure("RunContainerError", problem), performed, path)
             return
         self.runtime.files.make_sub_paths(site)
-        self.runtime.start(made, now_ms=now_ms)
-        done += [
+        self.runtime.start(container_id, now_ms=now_ms)
+        performed += [
             Call("StartContainer", container.name),
             ContainerEvent("Normal", "Started", container.name, "Container started"),
         ]
         if (container.lifecycle or {}).get("postStart"):
-            done.append(Call("hook", container.name, "poststart"))
+            performed.append(Call("hook", container.name, "poststart"))
             hook = self.runtime.begin_hook(container.name, "postStart", now_ms=now_ms)
             self.hooked = container
             self.until_ms = now_ms + hook.takes_ms
         else:
-            self._end(container, None)
+            self._finish_start(container, None)
 
-    def _environment(self, container: Container) -> dict[str, str]:
+    def _build_environment(self, container: Container) -> dict[str, str]:
         """Return the environment variables of a container. The Pod's sandbox must already have an
         address.
         """
@@ -282,24 +292,24 @@ class Sync:
             pod_ip, host_ip = self.runtime.addresses
             pod = pod.evolve(status=pod.status.evolve(pod_ip=pod_ip, host_ip=host_ip))
         services = service_variables(files.services(pod))
-        own = variables(pod, container, files.known, services)
-        more = {**services, "HOME": account_of(pod, container).home}
+        declared = variables(pod, container, files.known, services)
+        defaults = {**services, "HOME": account_of(pod, container).home}
         return {
             **image_variables(container),
-            **own,
-            **{name: text for name, text in more.items() if name not in own},
+            **declared,
+            **{name: text for name, text in defaults.items() if name not in declared},
         }
 
-    def _after_hook(
-        self, container: Container, now_ms: int, done: list[Call | ContainerEvent]
+    def _finish_post_start(
+        self, container: Container, now_ms: int, performed: list[Call | ContainerEvent]
     ) -> None:
         """Finish the start of a container after its postStart hook. If the hook has failed, stop
         the container.
         """
         if not self.runtime.hook(container.name, "postStart").fails:
-            self._end(container, None)
+            self._finish_start(container, None)
             return
-        done.append(
+        performed.append(
             ContainerEvent(
                 type="Warning",
                 reason="FailedPostStartHook",
@@ -312,34 +322,34 @@ class Sync:
         assert record is not None
         order = Order(record, container, grace_of(self.pod, container), "FailedPostStartHook")
         self.kills.append(Killing([order], now_ms=now_ms))
-        self._end(container, Failure("PostStartHookError", "PostStartHook failed"))
+        self._finish_start(container, Failure("PostStartHookError", "PostStartHook failed"))
 
-    def _refuse(
+    def _fail_start(
         self,
         container: Container,
         failure: Failure,
-        done: list[Call | ContainerEvent],
+        performed: list[Call | ContainerEvent],
         path: str = "",
         missing: Missing | None = None,
     ) -> None:
-        why = (
+        cause = (
             failure.message
             if failure.reason in {"CreateContainerConfigError", "RunContainerError"}
             else failure.reason
         )
-        done.append(
+        performed.append(
             ContainerEvent(
                 type="Warning",
                 reason="Failed",
                 container=container.name,
-                message=START_FAILED.format(cause=why),
+                message=START_FAILED.format(cause=cause),
                 field=path,
                 missing=missing,
             )
         )
-        self._end(container, failure)
+        self._finish_start(container, failure)
 
-    def _end(self, container: Container, failure: Failure | None) -> None:
+    def _finish_start(self, container: Container, failure: Failure | None) -> None:
         """Store the result of a start. An init container that could not be started blocks all
         others.
         """
@@ -356,23 +366,25 @@ class Sync:
 
 def in_any_order(orders: Iterable[Order], random: Random) -> list[Order]:
     """Shuffle the containers. A single container does not use a random number."""
-    left = list(orders)
-    made = []
-    while len(left) > 1:
-        made.append(left.pop(int(random.random() * len(left))))
-    return made + left
+    remaining = list(orders)
+    shuffled = []
+    while len(remaining) > 1:
+        shuffled.append(remaining.pop(int(random.random() * len(remaining))))
+    return shuffled + remaining
 
 
 def kill_pod(pod: Pod, seen: Observed, *, grace_s: int | None = None, now_ms: int) -> Killing:
     """Stop all running containers of a Pod."""
     specs = {container.name: container for container in all_containers(pod)}
-    orders = [(record, specs[record.name]) for record in seen.running if record.name in specs]
-    made = [
+    running = [(record, specs[record.name]) for record in seen.running if record.name in specs]
+    kill_orders = [
         Order(record, spec, grace_of(pod, spec) if grace_s is None else grace_s)
-        for record, spec in orders
+        for record, spec in running
     ]
     return Killing(
-        sorted(made, key=lambda order: order.record.name), waits_for=turns(pod), now_ms=now_ms
+        sorted(kill_orders, key=lambda order: order.record.name),
+        waits_for=turns(pod),
+        now_ms=now_ms,
     )
 
 

@@ -79,20 +79,22 @@ class Threshold(NamedTuple):
         >>> Threshold("memory.available", "10%").quantity(Quantity("8Gi"))
         Quantity('858993459')
         """
-        return _amount(self.value, capacity)
+        return _parse_amount(self.value, capacity)
 
     def is_met(
         self, available: Quantity, capacity: Quantity | None = None, *, with_reclaim: bool = False
     ) -> bool:
         """Return whether less than the required amount is available."""
-        least = self.quantity(capacity)
-        return available < (least + _amount(self.reclaim, capacity) if with_reclaim else least)
+        minimum = self.quantity(capacity)
+        return available < (
+            minimum + _parse_amount(self.reclaim, capacity) if with_reclaim else minimum
+        )
 
 
 DEFAULTS = tuple(Threshold(signal, value) for signal, value in HARD.items())
 
 
-def _amount(text: str, capacity: Quantity | None) -> Quantity:
+def _parse_amount(text: str, capacity: Quantity | None) -> Quantity:
     if not text.endswith("%"):
         return Quantity(text)
     if capacity is None:
@@ -146,10 +148,10 @@ class EvictionSettings(NamedTuple):
             (name for name in document if name not in {*FIELDS, "apiVersion", "kind"}), None
         )
         if unknown is not None:
-            meant = nearest(unknown, FIELDS)
+            suggestion = nearest(unknown, FIELDS)
             raise ThresholdError(
                 f'the kubelet has no setting "{unknown}" here, expected'
-                f" {meant or ', '.join(FIELDS)}"
+                f" {suggestion or ', '.join(FIELDS)}"
             )
         hard = document.get("evictionHard", HARD)
         soft = document.get("evictionSoft", {})
@@ -166,13 +168,13 @@ class EvictionSettings(NamedTuple):
                     f'evictionSoft has "{signal}" without a grace period, expected one in'
                     " evictionSoftGracePeriod"
                 )
-        made = [
+        thresholds = [
             Threshold(signal, str(value), 0, str(reclaim.get(signal, 0)))
             for signal, value in hard.items()
         ]
-        made += [
+        thresholds += [
             Threshold(signal, str(value), duration_ms(grace[signal]), str(reclaim.get(signal, 0)))
             for signal, value in soft.items()
         ]
         transition_ms = duration_ms(document.get("evictionPressureTransitionPeriod", "5m"))
-        return cls(tuple(made), document.get("evictionMaxPodGracePeriod", 0), transition_ms)
+        return cls(tuple(thresholds), document.get("evictionMaxPodGracePeriod", 0), transition_ms)

@@ -35,7 +35,7 @@ arguments are the UID of a Pod and the record of the container.
 """
 
 
-def _nothing(_uid: str, _record: ContainerRecord) -> int:
+def _no_extra_use(_uid: str, _record: ContainerRecord) -> int:
     """Return 0, because there are no outside requests."""
     return 0
 
@@ -66,9 +66,9 @@ def usage(pod: Pod, runtime: ContainerRuntime, now_ms: int) -> PodUsage:
 def with_disk(pod_usage: PodUsage, disk: PodDisk) -> PodUsage:
     """Add the disk usage of the Pod."""
     total = in_pages(disk.total)
-    own = {name: in_pages(amount) for name, amount in disk.containers.items()}
+    by_container = {name: in_pages(amount) for name, amount in disk.containers.items()}
     containers = {
-        name: {**used, "ephemeral-storage": own.get(name, ZERO)}
+        name: {**used, "ephemeral-storage": by_container.get(name, ZERO)}
         for name, used in pod_usage.containers.items()
     }
     return pod_usage._replace(
@@ -90,7 +90,7 @@ def summary(
     pods: Iterable[tuple[Pod, ContainerRuntime]],
     now_ms: int,
     *,
-    extra_us: ExtraUse = _nothing,
+    extra_us: ExtraUse = _no_extra_use,
 ) -> dict[str, Any]:
     """Return the response of the summary API, `/stats/summary` on the kubelet's port 10250.
 
@@ -109,10 +109,10 @@ def summary(
         for pod, runtime in pods
         if runtime.seen.running
     ]
-    parts = [container for pod in summaries for container in pod["containers"]]
+    containers = [container for pod in summaries for container in pod["containers"]]
     return {
-        "node": {"nodeName": node, **_sum(parts, now_ms)},
-        "pods": [{**pod, **_sum(pod["containers"], now_ms)} for pod in summaries],
+        "node": {"nodeName": node, **_sum_usage(containers, now_ms)},
+        "pods": [{**pod, **_sum_usage(pod["containers"], now_ms)} for pod in summaries],
     }
 
 
@@ -124,14 +124,14 @@ def _summarize_pod(
         {
             "name": container.name,
             "startTime": to_text(container.started_ms),
-            **_stats(runtime, container, now_ms, extra_us),
+            **_measure_container(runtime, container, now_ms, extra_us),
         }
         for container in runtime.seen.running
     ]
     return {"podRef": reference, "startTime": pod.status.start_time, "containers": containers}
 
 
-def _stats(
+def _measure_container(
     runtime: ContainerRuntime, record: ContainerRecord, now_ms: int, extra_us: ExtraUse
 ) -> dict[str, dict[str, Any]]:
     """Return the current usage of one container, and its total CPU time since the start."""
@@ -148,7 +148,7 @@ def _stats(
     }
 
 
-def _sum(parts: Sequence[Mapping[str, Any]], now_ms: int) -> dict[str, dict[str, Any]]:
+def _sum_usage(containers: Sequence[Mapping[str, Any]], now_ms: int) -> dict[str, dict[str, Any]]:
     """Return the total usage of several containers."""
     usage: dict[str, dict[str, Any]] = {
         "cpu": {"time": to_text(now_ms)},
@@ -159,7 +159,7 @@ def _sum(parts: Sequence[Mapping[str, Any]], now_ms: int) -> dict[str, dict[str,
         ("cpu", "usageCoreNanoSeconds"),
         ("memory", "workingSetBytes"),
     ):
-        usage[kind][name] = sum(part[kind][name] for part in parts)
+        usage[kind][name] = sum(container[kind][name] for container in containers)
     return usage
 
 
@@ -172,7 +172,7 @@ COUNTERS = {
 
 
 def metrics(
-    pods: Iterable[tuple[Pod, ContainerRuntime]], now_ms: int, *, extra_us: ExtraUse = _nothing
+    pods: Iterable[tuple[Pod, ContainerRuntime]], now_ms: int, *, extra_us: ExtraUse = _no_extra_use
 ) -> str:
     r"""Return the metrics that cAdvisor exposes to Prometheus for the containers of a node
     (`/metrics/cadvisor` on the kubelet's port 10250).
@@ -200,15 +200,15 @@ def metrics(
         name: [f"# TYPE {name} {kind}"] for name, kind in COUNTERS.items()
     }
     for pod, runtime in pods:
-        for name, values in _counters(runtime, now_ms, extra_us).items():
+        for name, values in _read_counters(runtime, now_ms, extra_us).items():
             labels = f'container="{name}",namespace="{pod.namespace or "default"}",pod="{pod.name}"'
             for counter, value in zip(COUNTERS, values, strict=True):
                 if value is not None:
-                    lines[counter].append(f"{counter}{{{labels}}} {_number(value)}")
+                    lines[counter].append(f"{counter}{{{labels}}} {_format_number(value)}")
     return "\n".join(line for samples in lines.values() for line in samples) + "\n"
 
 
-def _counters(
+def _read_counters(
     runtime: ContainerRuntime, now_ms: int, extra_us: ExtraUse
 ) -> dict[str, tuple[float | None, ...]]:
     """Return the values of `COUNTERS` for each container. The numbers of periods are None for a
@@ -218,13 +218,13 @@ def _counters(
     counters: dict[str, tuple[float | None, ...]] = {}
     for record in runtime.seen.running:
         running_ms = now_ms - record.started_ms
-        got = runtime.cpu_milli(record.name)
-        wanted = runtime.behavior(record.name).cpu_milli
+        granted_milli = runtime.cpu_milli(record.name)
+        demand_milli = runtime.behavior(record.name).cpu_milli
         periods = running_ms * 1000 // PERIOD_US if runtime.has_quota(record.name) else None
         # A container that gets less than it needs is throttled in every period.
-        throttled = 0 if periods and got >= wanted else periods
+        throttled = 0 if periods and granted_milli >= demand_milli else periods
         counters[record.name] = (
-            (got * running_ms + extra_us(runtime.uid, record)) / 1e6,
+            (granted_milli * running_ms + extra_us(runtime.uid, record)) / 1e6,
             periods,
             throttled,
             memory[record.name],
@@ -232,10 +232,10 @@ def _counters(
     return counters
 
 
-def _number(value: float) -> str:
+def _format_number(value: float) -> str:
     """Format a number as Go does.
 
-    >>> _number(12), _number(0.25), _number(134_217_728)
+    >>> _format_number(12), _format_number(0.25), _format_number(134_217_728)
     ('12', '0.25', '1.34217728e+08')
     """
     mantissa, exponent = f"{value:.14e}".split("e")

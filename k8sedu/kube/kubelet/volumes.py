@@ -186,16 +186,16 @@ class Files:
             ReadOnlyError: the volume is mounted read-only, or is filled from an object of the API
                 server.
         """
-        spot = spot_of(site, path)
-        files = self._writable(site, path)
+        location = spot_of(site, path)
+        files = self._open_for_writing(site, path)
         if self.now_ms is not None:
-            self.times[spot.place, spot.path] = self.now_ms()
-            if spot.path not in files and knows_user(site):
+            self.times[location.place, location.path] = self.now_ms()
+            if location.path not in files and knows_user(site):
                 account = account_of(site.pod, site.container)
-                shared = self.shared_group(site, spot)
-                group = account.group if shared is None else shared
-                self.owners[spot.place, spot.path.rstrip("/")] = (account.user, group)
-        files[spot.path] = text
+                fs_group = self.shared_group(site, location)
+                group = account.group if fs_group is None else fs_group
+                self.owners[location.place, location.path.rstrip("/")] = (account.user, group)
+        files[location.path] = text
 
     def node_folder(self, place: Place) -> str:
         """Return the `hostPath` of a volume or of a static PersistentVolume, if it has one."""
@@ -225,9 +225,9 @@ class Files:
             if kind == "FileOrCreate":
                 self._files.setdefault(place, dict(host_files(place.volume))).setdefault("", "")
             if mount.sub_path and self.read(site, mount.mount_path) is None:
-                spot = spot_of(site, f"{mount.mount_path.rstrip('/')}/")
-                if spot.place.scope != "object":
-                    self._files.setdefault(spot.place, {}).setdefault(spot.path, "")
+                location = spot_of(site, f"{mount.mount_path.rstrip('/')}/")
+                if location.place.scope != "object":
+                    self._files.setdefault(location.place, {}).setdefault(location.path, "")
 
     def remove(self, site: Site, path: str) -> None:
         """Remove a file from a container. The folder remains, even if no other file is in it.
@@ -235,36 +235,38 @@ class Files:
         Raises:
             ReadOnlyError: see `write`.
         """
-        files = self._writable(site, path)
-        place, own, *_ = spot_of(site, path)
-        files.pop(own, None)
-        for known in (self.modes, self.owners):
-            known.pop((place, own.rstrip("/")), None)
-        folder = own.rstrip("/").rpartition("/")[0]
+        files = self._open_for_writing(site, path)
+        place, inner_path, *_ = spot_of(site, path)
+        files.pop(inner_path, None)
+        for table in (self.modes, self.owners):
+            table.pop((place, inner_path.rstrip("/")), None)
+        folder = inner_path.rstrip("/").rpartition("/")[0]
         if folder and not any(other.startswith(f"{folder}/") for other in files):
             files[f"{folder}/"] = ""
 
-    def _writable(self, site: Site, path: str) -> dict[str, str]:
-        spot = check_mount(site, path)
-        is_closed = spot.volume is None and not path.startswith((*MADE_BY_RUNTIME, *FOR_ALL_USERS))
-        if is_closed and user_of(site.pod, site.container) and is_plain(site.container.image):
+    def _open_for_writing(self, site: Site, path: str) -> dict[str, str]:
+        location = check_mount(site, path)
+        needs_root = location.volume is None and not path.startswith(
+            (*MADE_BY_RUNTIME, *FOR_ALL_USERS)
+        )
+        if needs_root and user_of(site.pod, site.container) and is_plain(site.container.image):
             name = site.container.name
             raise DeniedError(f"{name} does not run as root, and writes {path}", path=path)
-        return self._files.setdefault(spot.place, dict(self._from_image(site, spot)))
+        return self._files.setdefault(location.place, dict(self._initial_files(site, location)))
 
     def read(self, site: Site, path: str) -> str | None:
         """Return the content of a file as a container sees it; None if it does not exist."""
-        spot = spot_of(site, path)
-        return self._at(site, spot).get(spot.path)
+        location = spot_of(site, path)
+        return self._load_files(site, location).get(location.path)
 
     def under(self, site: Site, path: str) -> list[str]:
         """Return the names in a folder as a container sees them."""
-        spot = spot_of(site, path)
-        inner = f"{spot.path.rstrip('/')}/"
+        location = spot_of(site, path)
+        prefix = f"{location.path.rstrip('/')}/"
         names = {
-            path[len(inner) :].partition("/")[0]
-            for path in self._at(site, spot)
-            if path.startswith(inner)
+            path[len(prefix) :].partition("/")[0]
+            for path in self._load_files(site, location)
+            if path.startswith(prefix)
         }
         folder = f"{path.rstrip('/')}/"
         mounts = [mount.mount_path for mount in site.container.volume_mounts]
@@ -273,25 +275,25 @@ class Files:
         }
         return sorted(filter(None, names | mounted))
 
-    def _at(self, site: Site, spot: Spot) -> Mapping[str, str]:
-        is_copy = spot.volume is not None and spot.place.scope == "container"
-        if (is_copy and spot.place not in self._files) or spot.place.scope == "object":
-            assert spot.volume is not None, "only volumes are filled from objects"
+    def _load_files(self, site: Site, location: Spot) -> Mapping[str, str]:
+        is_copy = location.volume is not None and location.place.scope == "container"
+        if (is_copy and location.place not in self._files) or location.place.scope == "object":
+            assert location.volume is not None, "only volumes are filled from objects"
             with suppress(MissingError):  # a deleted object leaves its last files in the volume
-                self._files[spot.place] = dict(
-                    configuration.files(site.pod, spot.volume, self.known) or {}
+                self._files[location.place] = dict(
+                    configuration.files(site.pod, location.volume, self.known) or {}
                 )
-        files = self._files.get(spot.place)
-        return self._from_image(site, spot) if files is None else files
+        files = self._files.get(location.place)
+        return self._initial_files(site, location) if files is None else files
 
     @staticmethod
-    def _from_image(site: Site, spot: Spot) -> Mapping[str, str]:
+    def _initial_files(site: Site, location: Spot) -> Mapping[str, str]:
         """Return the files that a place contains at the start: the image's files outside of
         volumes, the node's files in a `hostPath` volume, and no files in any other volume.
         """
-        if spot.place.scope == "node":
-            return host_files(spot.place.volume)
-        return image_files(site.container) if spot.place.scope == "container" else EMPTY
+        if location.place.scope == "node":
+            return host_files(location.place.volume)
+        return image_files(site.container) if location.place.scope == "container" else EMPTY
 
     def fill(
         self,
@@ -312,10 +314,10 @@ class Files:
             for place, files in self._files.items()
             if place.owner != owner or place.scope not in scopes
         }
-        for known in self._attributes():
-            for place, path in list(known):
+        for table in self._attribute_tables():
+            for place, path in list(table):
                 if (place.scope, place.owner) == (scope, owner):
-                    del known[place, path]
+                    del table[place, path]
 
     def move(self, scope: Scope, owner: str, to: str) -> None:
         """Change the owner of files."""
@@ -325,12 +327,12 @@ class Files:
             ): files
             for place, files in self._files.items()
         }
-        for known in self._attributes():
-            for place, path in list(known):
+        for table in self._attribute_tables():
+            for place, path in list(table):
                 if (place.scope, place.owner) == (scope, owner):
-                    known[place._replace(owner=to), path] = known.pop((place, path))
+                    table[place._replace(owner=to), path] = table.pop((place, path))
 
-    def _attributes(self) -> tuple[dict[tuple[Place, str], Any], ...]:
+    def _attribute_tables(self) -> tuple[dict[tuple[Place, str], Any], ...]:
         return self.modes, self.times, self.owners
 
     def on_disks(self) -> dict[Place, Contents]:
@@ -385,17 +387,17 @@ def check_mount(site: Site, path: str) -> Spot:
     Raises:
         ReadOnlyError: its file system is mounted read-only.
     """
-    spot = spot_of(site, path)
+    location = spot_of(site, path)
     name = site.container.name
-    is_apart = path.startswith(MADE_BY_RUNTIME) or path == "/etc/hosts"
-    is_root = spot.place.scope == "container" and not is_apart
-    if is_root and (site.container.security_context or {}).get("readOnlyRootFilesystem"):
+    is_separate_mount = path.startswith(MADE_BY_RUNTIME) or path == "/etc/hosts"
+    is_root_filesystem = location.place.scope == "container" and not is_separate_mount
+    if is_root_filesystem and (site.container.security_context or {}).get("readOnlyRootFilesystem"):
         raise ReadOnlyError(f"the root filesystem of {name} is read-only", path=path)
-    if not spot.is_writable:
+    if not location.is_writable:
         raise ReadOnlyError(
-            f"{name} writes {path}, but {spot.place.volume} is read-only there", path=path
+            f"{name} writes {path}, but {location.place.volume} is read-only there", path=path
         )
-    return spot
+    return location
 
 
 def spot_of(site: Site, path: str) -> Spot:
@@ -419,10 +421,10 @@ def spot_of(site: Site, path: str) -> Spot:
     if not mounts:
         # Except in BusyBox, /var/run is a link to /run.
         is_linked = path.startswith("/run/") and system_of(site.container.image) != "busybox"
-        if is_linked and (spot := spot_of(site, f"/var{path}")).volume is not None:
-            return spot
+        if is_linked and (location := spot_of(site, f"/var{path}")).volume is not None:
+            return location
         return Spot(Place("container", site.container_id), path)
-    mount = max(mounts, key=lambda each: len(each.mount_path.rstrip("/")))
+    mount = max(mounts, key=lambda candidate: len(candidate.mount_path.rstrip("/")))
     volume = next(
         (volume for volume in site.pod.spec.volumes if volume.name == mount.name),
         Volume(name=mount.name),
@@ -430,13 +432,15 @@ def spot_of(site: Site, path: str) -> Spot:
     place = place_of(volume, site.pod)
     claim = volume.persistent_volume_claim
     is_read_only = mount.read_only or (claim is not None and claim.document().get("readOnly"))
-    inner = _inner(mount, path)
+    inner_path = _path_in_volume(mount, path)
     if place.scope != "object":
-        return Spot(place, inner, volume, is_writable=not is_read_only)
+        return Spot(place, inner_path, volume, is_writable=not is_read_only)
     if mount.sub_path:
         place = Place("container", site.container_id, mount.name)
-    version = VERSION.match(inner)
-    return Spot(place, inner[version.end() :] if version else inner, volume, is_writable=False)
+    version = VERSION.match(inner_path)
+    return Spot(
+        place, inner_path[version.end() :] if version else inner_path, volume, is_writable=False
+    )
 
 
 def with_sub_paths(container: Container, environment: Mapping[str, str]) -> Container:
@@ -460,15 +464,15 @@ def with_sub_paths(container: Container, environment: Mapping[str, str]) -> Cont
             raise MissingError(f"missing value for {', '.join(missing)}", field)
         path = configuration.expanded(mount.sub_path_expr, environment) or mount.sub_path
         if path.startswith("/") or ".." in path.split("/"):
-            what = "be an absolute path" if path.startswith("/") else "contain '..'"
-            raise configuration.MissingError(f"subPath must not {what}", field)
+            violation = "be an absolute path" if path.startswith("/") else "contain '..'"
+            raise configuration.MissingError(f"subPath must not {violation}", field)
         mounts.append(mount.evolve(sub_path=path))
     return container.evolve(volume_mounts=tuple(mounts))
 
 
-def _inner(mount: VolumeMount, path: str) -> str:
-    rest = path[len(mount.mount_path.rstrip("/")) :]
-    return f"/{mount.sub_path.strip('/')}{rest}" if mount.sub_path else rest
+def _path_in_volume(mount: VolumeMount, path: str) -> str:
+    relative = path[len(mount.mount_path.rstrip("/")) :]
+    return f"/{mount.sub_path.strip('/')}{relative}" if mount.sub_path else relative
 
 
 def place_of(volume: Volume, pod: Pod) -> Place:
@@ -487,13 +491,13 @@ def place_of(volume: Volume, pod: Pod) -> Place:
         return Place("claim", f"{namespace}/{volume.persistent_volume_claim.claim_name}")
     if volume.host_path is not None:
         return Place("node", pod.spec.node_name, volume.host_path["path"])
-    if volume.empty_dir is None and _written_by_objects(volume):
+    if volume.empty_dir is None and _is_from_api_objects(volume):
         return Place("object", pod.metadata.uid, volume.name)
     in_memory = (volume.empty_dir or {}).get("medium") == "Memory"
     return Place("pod", pod.metadata.uid, volume.name, in_memory)
 
 
-def _written_by_objects(volume: Volume) -> bool:
+def _is_from_api_objects(volume: Volume) -> bool:
     return any(
         key in {"configMap", "secret", "downwardAPI", "projected"} for key in volume.document()
     )

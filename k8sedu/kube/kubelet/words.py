@@ -54,47 +54,47 @@ class Notes(NamedTuple):
     """The arguments for the image's `ImageSource`."""
 
 
-def _ends(notes: Notes, code: str, at: str, once: str | None) -> None:
+def _add_exit(notes: Notes, code: str, time: str, once: str | None) -> None:
     """Add the end of a run. Without `once` it also applies to all later runs."""
     if int(code) > 255:
         raise BehaviorError(f"the exit code is {code}, expected 0 to 255")
-    notes.runs[-1] = Run(duration_ms(at), int(code))
+    notes.runs[-1] = Run(duration_ms(time), int(code))
     if once:
         notes.runs.append(Run())
 
 
-def _set(name: str, read: Callable[[str], Any]) -> Callable[..., None]:
-    def note(notes: Notes, value: str = "") -> None:
-        notes.fields[name] = read(value)
+def _field_setter(name: str, parse: Callable[[str], Any]) -> Callable[..., None]:
+    def record(notes: Notes, value: str = "") -> None:
+        notes.fields[name] = parse(value)
 
-    return note
+    return record
 
 
-def _write(notes: Notes, amount: str, is_rate: str | None, path: str | None) -> None:
+def _add_write(notes: Notes, amount: str, is_rate: str | None, path: str | None) -> None:
     """Add writes to a folder, or to the container's own file system if no path is given."""
-    many = _bytes(amount)
-    written = Written(path or "/", 0 if is_rate else many, many if is_rate else 0)
+    size_bytes = _parse_bytes(amount)
+    written = Written(path or "/", 0 if is_rate else size_bytes, size_bytes if is_rate else 0)
     notes.fields["writes"] = (*notes.fields.get("writes", ()), written)
 
 
-def _say(notes: Notes, text: str, at: str | None) -> None:
+def _add_log_line(notes: Notes, text: str, time: str | None) -> None:
     """Add a line that the container prints, and that `kubectl logs` then shows."""
     notes.fields["prints"] = (
         *notes.fields.get("prints", ()),
-        (duration_ms(at or "0s"), text.strip("\"'")),
+        (duration_ms(time or "0s"), text.strip("\"'")),
     )
 
 
-def _span(kind: str, *, answer: Answer) -> Callable[..., None]:
-    def note(notes: Notes, since: str, until: str | None = None) -> None:
+def _span_adder(kind: str, *, answer: Answer) -> Callable[..., None]:
+    def record(notes: Notes, since: str, until: str | None = None) -> None:
         notes.spans.append(
             (duration_ms(since), None if until is None else duration_ms(until), kind, answer)
         )
 
-    return note
+    return record
 
 
-def _bytes(text: str) -> int:
+def _parse_bytes(text: str) -> int:
     return Quantity(text).value
 
 
@@ -111,46 +111,49 @@ PHRASES: dict[str, tuple[str, Callable[..., None]]] = {
         r"is never ready",
         lambda notes: notes.spans.append((0, None, "readiness", False)),
     ),
-    "hangs at 60s": (rf"hangs (?:at|from) {TIME}(?: to {TIME})?", _span("", answer=None)),
+    "hangs at 60s": (rf"hangs (?:at|from) {TIME}(?: to {TIME})?", _span_adder("", answer=None)),
     "is unready from 20s to 30s": (
         rf"is unready (?:at|from) {TIME}(?: to {TIME})?",
-        _span("readiness", answer=False),
+        _span_adder("readiness", answer=False),
     ),
-    "exits 1 at 40s": (rf"exits ([0-9]+) (?:at|after) {TIME}( once)?", _ends),
+    "exits 1 at 40s": (rf"exits ([0-9]+) (?:at|after) {TIME}( once)?", _add_exit),
     "completes after 10s": (
         rf"completes (?:at|after) {TIME}( once)?",
-        lambda notes, *when: _ends(notes, "0", *when),
+        lambda notes, *when: _add_exit(notes, "0", *when),
     ),
     "crashes": (
         rf"crashes(?: (?:at|after) {TIME})?( once)?",
-        lambda notes, at, once: _ends(notes, "1", at or "0s", once),
+        lambda notes, at, once: _add_exit(notes, "1", at or "0s", once),
     ),
-    "listens on 8080": (r"listens (?:on|at) (?:port )?([0-9]+)", _set("port", int)),
+    "listens on 8080": (r"listens (?:on|at) (?:port )?([0-9]+)", _field_setter("port", int)),
     "answers 100 requests/s": (
         r"answers ([0-9]+) requests?(?:/s| (?:a|per) second)",
-        _set("answers_per_s", int),
+        _field_setter("answers_per_s", int),
     ),
-    "writes 10Mi/s to /data": (rf"writes {AMOUNT}(/s)?(?: (?:to|into) (/\S*))?", _write),
-    "says hello at 2s": (rf"(?:says|prints) (.+?)(?: at {TIME})?", _say),
-    "answers in 2s": (rf"answers (?:in|after) {TIME}", _set("answer_ms", duration_ms)),
-    "leaks 20Mi/s": (rf"leaks {AMOUNT}/s", _set("leaks_bytes_per_s", _bytes)),
-    "uses 200Mi": (rf"uses {AMOUNT}", _set("memory_bytes", _bytes)),
+    "writes 10Mi/s to /data": (rf"writes {AMOUNT}(/s)?(?: (?:to|into) (/\S*))?", _add_write),
+    "says hello at 2s": (rf"(?:says|prints) (.+?)(?: at {TIME})?", _add_log_line),
+    "answers in 2s": (rf"answers (?:in|after) {TIME}", _field_setter("answer_ms", duration_ms)),
+    "leaks 20Mi/s": (rf"leaks {AMOUNT}/s", _field_setter("leaks_bytes_per_s", _parse_bytes)),
+    "uses 200Mi": (rf"uses {AMOUNT}", _field_setter("memory_bytes", _parse_bytes)),
     "uses 500m cpu": (
         rf"uses {AMOUNT} cpu",
-        _set("cpu_milli", lambda text: Quantity(text).milli_value),
+        _field_setter("cpu_milli", lambda text: Quantity(text).milli_value),
     ),
-    "ignores SIGTERM": (r"ignores sigterm", _set("stops_after_ms", lambda _: None)),
-    "stops after 5s": (rf"stops after {TIME}", _set("stops_after_ms", duration_ms)),
+    "ignores SIGTERM": (r"ignores sigterm", _field_setter("stops_after_ms", lambda _: None)),
+    "stops after 5s": (rf"stops after {TIME}", _field_setter("stops_after_ms", duration_ms)),
     "postStart takes 2s": (
         rf"poststart takes {TIME}",
-        _set("post_start", lambda text: Hook(duration_ms(text))),
+        _field_setter("post_start", lambda text: Hook(duration_ms(text))),
     ),
-    "postStart fails": (r"poststart fails", _set("post_start", lambda _: Hook(fails=True))),
+    "postStart fails": (
+        r"poststart fails",
+        _field_setter("post_start", lambda _: Hook(fails=True)),
+    ),
     "preStop takes 5s": (
         rf"prestop takes {TIME}",
-        _set("pre_stop", lambda text: Hook(duration_ms(text))),
+        _field_setter("pre_stop", lambda text: Hook(duration_ms(text))),
     ),
-    "preStop fails": (r"prestop fails", _set("pre_stop", lambda _: Hook(fails=True))),
+    "preStop fails": (r"prestop fails", _field_setter("pre_stop", lambda _: Hook(fails=True))),
 }
 """An example of each phrase, its pattern, and the function that records it."""
 
@@ -158,7 +161,7 @@ IMAGES: dict[str, tuple[str, Callable[..., None]]] = {
     "cannot be pulled": (r"cannot be pulled", lambda notes: notes.source.update(failures=-1)),
     "has 500Mi": (
         rf"has {AMOUNT}",
-        lambda notes, text: notes.source.update(size_bytes=_bytes(text)),
+        lambda notes, text: notes.source.update(size_bytes=_parse_bytes(text)),
     ),
     "takes 20s": (
         rf"takes {TIME}",
@@ -203,40 +206,42 @@ def read_scenario(text: str) -> Scenario:
             name = name[len("image ") :].strip()
         notes = Notes({}, [Run()], [], {})
         for phrase in filter(None, (" ".join(phrase.split()) for phrase in phrases.split(","))):
-            _read(phrase, {**PHRASES, **IMAGES} if is_image else PHRASES, name, notes)
+            _read_phrase(phrase, {**PHRASES, **IMAGES} if is_image else PHRASES, name, notes)
         if notes.source:
             images[name] = ImageSource(**notes.source)
         has_behavior = notes.fields or notes.spans or notes.runs != [Run()]
         if has_behavior or not is_image:
-            behaviors[name] = _behavior(notes)
+            behaviors[name] = _build_behavior(notes)
     return Scenario(behaviors, images)
 
 
-def _behavior(notes: Notes) -> Behavior:
+def _build_behavior(notes: Notes) -> Behavior:
     answers = (
-        {kind: _timeline(notes, kind) for kind in ("startup", "liveness", "readiness")}
+        {kind: _build_probe_timeline(notes, kind) for kind in ("startup", "liveness", "readiness")}
         if notes.spans
         else {}
     )
     return Behavior(runs=tuple(notes.runs), answers=answers, **notes.fields)
 
 
-def _read(
-    phrase: str, known: Mapping[str, tuple[str, Callable[..., None]]], name: str, notes: Notes
+def _read_phrase(
+    phrase: str, grammar: Mapping[str, tuple[str, Callable[..., None]]], name: str, notes: Notes
 ) -> None:
-    for form, note in known.values():
-        match = re.fullmatch(form, phrase, re.IGNORECASE)
+    for pattern, record in grammar.values():
+        match = re.fullmatch(pattern, phrase, re.IGNORECASE)
         if match is not None:
             try:
-                return note(notes, *match.groups())
+                return record(notes, *match.groups())
             except (QuantityError, TimeError, BehaviorError) as error:
                 raise BehaviorError(f'{name} does "{phrase}": {error}') from None
-    meant = nearest(phrase, known, cutoff=0.6)
-    hint = f'did you mean "{meant}"?' if meant else f"expected one of: {', '.join(known)}"
+    suggestion = nearest(phrase, grammar, cutoff=0.6)
+    hint = (
+        f'did you mean "{suggestion}"?' if suggestion else f"expected one of: {', '.join(grammar)}"
+    )
     raise BehaviorError(f'"{phrase}" of {name} is not a known phrase; {hint}')
 
 
-def _timeline(notes: Notes, kind: str) -> tuple[tuple[int, Answer], ...]:
+def _build_probe_timeline(notes: Notes, kind: str) -> tuple[tuple[int, Answer], ...]:
     """Return the results of one kind of probe, each with the time from which it applies. Later
     phrases take precedence.
     """
@@ -246,12 +251,12 @@ def _timeline(notes: Notes, kind: str) -> tuple[tuple[int, Answer], ...]:
     starts = {since for since, _, _ in spans}
     ends = {until for _, until, _ in spans if until is not None}
     moments = sorted({0, *starts, *ends})
-    behaviors = []
+    timeline = []
     for moment in moments:
-        heard = [
+        answers = [
             answer
             for since, until, answer in spans
             if since <= moment and (until is None or moment < until)
         ]
-        behaviors.append((moment, heard[-1] if heard else True))
-    return tuple(behaviors)
+        timeline.append((moment, answers[-1] if answers else True))
+    return tuple(timeline)

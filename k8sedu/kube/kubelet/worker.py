@@ -148,13 +148,15 @@ class PodWorker:
 
         The kubelet also receives its own status reports, and ignores them.
         """
-        before = self.pod
+        previous = self.pod
         self.pod = pod
         statuses = self.syncer.statuses
-        is_other_status = pod.status != before.status
-        is_news = pod.spec != before.spec or _marks(pod) != _marks(before)
-        statuses.may_differ = statuses.may_differ or is_news or is_other_status
-        if not is_news and not (pod.spec.readiness_gates and is_other_status):
+        has_new_status = pod.status != previous.status
+        has_changed = pod.spec != previous.spec or _relevant_metadata(pod) != _relevant_metadata(
+            previous
+        )
+        statuses.may_differ = statuses.may_differ or has_changed or has_new_status
+        if not has_changed and not (pod.spec.readiness_gates and has_new_status):
             return
         if pod.metadata.deletion_timestamp is not None:
             if self.stage == "finished":  # the API server is still waiting for the last report
@@ -165,7 +167,7 @@ class PodWorker:
     def leave(self) -> None:
         """Handle the deletion of the Pod."""
         self.sync.delete()
-        self._terminate(self.pod.metadata.deletion_grace_period_seconds)
+        self._start_termination(self.pod.metadata.deletion_grace_period_seconds)
 
     def evict(self, message: str, *, grace_s: int) -> ContainerEvent:
         """Evict the Pod because the node needs its resources. It is not started again. Return the
@@ -173,16 +175,16 @@ class PodWorker:
         """
         self.syncer.generator.eviction = Failure("Evicted", message)
         self.sync.is_unneeded = True
-        self._terminate(grace_s)
+        self._start_termination(grace_s)
         return ContainerEvent("Warning", "Evicted", "", message)
 
     def forget(self) -> None:
         """Handle the removal of the Pod's object from the API server."""
         self.sync.is_gone = True
         self.sync.delete()
-        self._terminate(0)
+        self._start_termination(0)
 
-    def _terminate(self, grace_s: int | None) -> None:
+    def _start_termination(self, grace_s: int | None) -> None:
         self.sync.terminate(self.pod, grace_s=grace_s)
         if isinstance(self.job, Mounting):
             self.job.cancel()
@@ -195,7 +197,7 @@ class PodWorker:
         generator = self.syncer.generator
         is_new = generator.resizing != why
         generator.resizing = why
-        self._resync()
+        self._force_sync()
         return is_new
 
     def move(self, pod_ip: str) -> None:
@@ -206,7 +208,7 @@ class PodWorker:
         """Update the probes, because their results may now be different."""
         self.syncer.probers.stir(now_ms)
 
-    def _resync(self) -> None:
+    def _force_sync(self) -> None:
         """Sync the Pod again, even if no input of a sync has changed."""
         self._settled_inputs = ()
         self.updates.request()
@@ -253,47 +255,47 @@ class PodWorker:
             for name, remark in self.runtime.commands.take_remarks()
         ]
         self.pleg.catch_up(now_ms)
-        self._settle(now_ms)
+        self._run_until_idle(now_ms)
         if self.pleg.next_ms == now_ms:
-            self._relist(now_ms)
+            self._relist_containers(now_ms)
         self.syncer.statuses.reconcile(now_ms)
-        self._report()
+        self._report_status()
         return self._actions
 
-    def _relist(self, now_ms: int) -> None:
+    def _relist_containers(self, now_ms: int) -> None:
         """Get the changes from the runtime. A sync that was waiting for the list runs first, and
         any changes request another sync.
         """
         events = self.pleg.look()
         is_over = self.sync.is_unneeded and not self.may_run
         removable = self.pleg.removable(events.ended, is_over=is_over)
-        self._settle(now_ms)
+        self._run_until_idle(now_ms)
         if events.is_worth_a_look:
             self.updates.request()
         self._actions += self.syncer.containers.remove(removable)
-        self._settle(now_ms)
+        self._run_until_idle(now_ms)
         deadline = self._deadline_ms()
         if self.updates.alarm.rings(now_ms) or (deadline is not None and deadline <= now_ms):
             self.updates.request()
-            self._settle(now_ms)
+            self._run_until_idle(now_ms)
 
-    def _settle(self, now_ms: int) -> None:
+    def _run_until_idle(self, now_ms: int) -> None:
         """Continue until there is nothing left to do at this time."""
-        while self._work(now_ms) or self._probe(now_ms):
+        while self._advance_sync(now_ms) or self._run_due_probe(now_ms):
             pass
 
-    def _probe(self, now_ms: int) -> bool:
+    def _run_due_probe(self, now_ms: int) -> bool:
         """Run a probe that is due. Return False if there is none."""
         due_ms = self.syncer.probers.next_ms
         if due_ms is None or due_ms > now_ms:
             return False
-        done, needs_work = self.syncer.probe(self.pod, now_ms)
-        self._actions += done
+        actions, needs_work = self.syncer.probe(self.pod, now_ms)
+        self._actions += actions
         if needs_work:
             self.updates.request()
         return True
 
-    def _report(self) -> None:
+    def _report_status(self) -> None:
         """Send the status if it has changed, and release a deleted Pod that has terminated."""
         statuses = self.syncer.statuses
         is_finished = self.stage == "finished"
@@ -309,10 +311,10 @@ class PodWorker:
 
     # -- syncs -------------------------------------------------------------------------------------
 
-    def _work(self, now_ms: int) -> bool:
+    def _advance_sync(self, now_ms: int) -> bool:
         """Start or continue a sync. Return whether anything was done."""
         if self.job is not None:
-            return self._go_on(self.job, now_ms)
+            return self._continue_job(self.job, now_ms)
         if self.updates.start(self.stage, self.pod):
             return True
         update = self.updates.active
@@ -329,22 +331,22 @@ class PodWorker:
 
     def _sync_pod(self, pod: Pod, now_ms: int) -> None:
         """Start the Pod, or continue starting it."""
-        if self._settled_inputs == self._situation(pod):
+        if self._settled_inputs == self._collect_sync_inputs(pod):
             self._end_round(RESYNC_MS, now_ms)
             return
         syncer = self.syncer
-        seen = self.pleg.seen
-        self._actions += syncer.observe(pod, seen, now_ms)
+        observed = self.pleg.seen
+        self._actions += syncer.observe(pod, observed, now_ms)
         if self.status.phase in FINISHED:
             self._next_stage("terminating", now_ms)
             return
         syncer.probers.add(pod, now_ms)
-        event = syncer.resize(pod, seen)
+        event = syncer.resize(pod, observed)
         if event is not None:  # the next sync sees that this has succeeded
             self._actions.append(event)
-            self._resync()
-            self._actions += syncer.observe(pod, seen, now_ms)
-        self.job = syncer.containers.sync(pod, seen, syncer.probers.verdict, now_ms)
+            self._force_sync()
+            self._actions += syncer.observe(pod, observed, now_ms)
+        self.job = syncer.containers.sync(pod, observed, syncer.probers.verdict, now_ms)
 
     def _sync_terminating_pod(self, pod: Pod, now_ms: int) -> None:
         """Stop all containers."""
@@ -353,7 +355,7 @@ class PodWorker:
         grace_s = self.sync.grace_s or None
         self.job = kill_pod(pod, self.pleg.seen, grace_s=grace_s, now_ms=now_ms)
 
-    def _go_on(self, job: Sync | Killing | Mounting, now_ms: int) -> bool:
+    def _continue_job(self, job: Sync | Killing | Mounting, now_ms: int) -> bool:
         """Continue a job. Return whether it is finished."""
         self._actions += (
             job.step(self.runtime, now_ms) if isinstance(job, Killing) else job.step(now_ms)
@@ -387,7 +389,7 @@ class PodWorker:
         self.syncer.generator.note_starts(job.outcome.failures)
         has_limit = pod.spec.active_deadline_seconds is not None
         is_settled = job.actions == Actions() and is_ready(self.status) and not has_limit
-        self._settled_inputs = self._situation(pod) if is_settled else ()
+        self._settled_inputs = self._collect_sync_inputs(pod) if is_settled else ()
         wait_ms = RESYNC_MS
         if job.outcome.has_failed:
             retry_ms = job.outcome.retry_ms
@@ -396,7 +398,7 @@ class PodWorker:
             )
         self._end_round(wait_ms, now_ms)
 
-    def _situation(self, pod: Pod) -> tuple[object, ...]:
+    def _collect_sync_inputs(self, pod: Pod) -> tuple[object, ...]:
         """Return the inputs of a sync. If no input has been replaced since the last sync, there is
         nothing to do.
         """
@@ -413,7 +415,7 @@ class PodWorker:
         self.updates.complete(wait_ms=wait_ms, now_ms=now_ms)
 
 
-def _marks(pod: Pod) -> tuple[object, ...]:
+def _relevant_metadata(pod: Pod) -> tuple[object, ...]:
     """Return the parts of a Pod's metadata that matter to a kubelet."""
     metadata = pod.metadata
     return (
