@@ -19,15 +19,8 @@ from typing import Any
 from k8sedu.kube.images.inside import Output
 from k8sedu.kube.images.shell.interactive import is_interactive, program_of, prompt_of_client
 from k8sedu.kube.images.shell.running import ASSIGNMENT
-from k8sedu.kube.images.shell.script import (
-    Command,
-    Define,
-    Do,
-    IncompleteError,
-    Jump,
-    ScriptError,
-    read_script,
-)
+from k8sedu.kube.images.shell.script import Command, Define, Do, Jump, read_script
+from k8sedu.kube.images.shell.script_tokens import IncompleteError, ScriptError
 from k8sedu.kube.kubelet.guesses import as_notice
 from k8sedu.limits import EXEC_INPUT, MIB
 from k8sedu.text.shell_words import split_leniently

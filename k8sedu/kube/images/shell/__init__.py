@@ -1,10 +1,10 @@
 """The shell in a container, which parses, expands and runs scripts, and the programs that scripts
 can call.
 
-Read in this order: `script` and `expansion` parse a script, `running` executes it, with
-`call_stack`, `script_clock`, `script_output` and `signals`; `builtin_commands`, `tools` and
-`text_tools` are its commands, `nginx` and `redis` those of two images, and
-`unknown_programs` handles all others.
+Read in this order: `script_tokens`, `script` and `expansion` parse a script, `running` executes it,
+with `call_stack`, `script_clock`, `script_output` and `signals`; `dispatch` chooses the program for
+a command: `builtin_commands`, `tools` and `text_tools` have the usual ones, `nginx` and `redis`
+those of two images, and `unknown_programs` handles all others.
 """
 
 from __future__ import annotations

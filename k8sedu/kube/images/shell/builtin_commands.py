@@ -17,9 +17,10 @@ from k8sedu.kube.images.file_modes import RUN
 from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.shell.call_stack import CallStack, Frame, Input
 from k8sedu.kube.images.shell.expansion import Scope, arguments_of, calculate
-from k8sedu.kube.images.shell.script import SMALL_SHELLS, read_script
+from k8sedu.kube.images.shell.script import read_script
 from k8sedu.kube.images.shell.script_clock import ScriptClock
 from k8sedu.kube.images.shell.script_dialects import NO_FILE, NOT_IN_DASH, FailureError, dialect_of
+from k8sedu.kube.images.shell.script_tokens import SMALL_SHELLS
 from k8sedu.kube.images.shell.signals import Signals
 from k8sedu.kube.images.shell.text_times import sleeps_ms
 from k8sedu.kube.images.shell.text_tools import pattern, unescaped

@@ -6,8 +6,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from k8sedu.kube.images.shell.expansion import arguments_of
-from k8sedu.kube.images.shell.script import Instruction, ScriptError, read_script
+from k8sedu.kube.images.shell.script import Instruction, read_script
 from k8sedu.kube.images.shell.script_dialects import Dialect
+from k8sedu.kube.images.shell.script_tokens import ScriptError
 from k8sedu.kube.images.shell.skippable_loops import skippable_loops
 
 DEEPEST = 200

@@ -19,8 +19,8 @@ from collections.abc import Callable, Iterator, Mapping, MutableMapping
 from fnmatch import fnmatchcase
 from typing import Any, NamedTuple, TypeAlias
 
-from k8sedu.kube.images.shell.script import SMALL_SHELLS, UnknownFormError, skip
 from k8sedu.kube.images.shell.script_dialects import FailureError
+from k8sedu.kube.images.shell.script_tokens import SMALL_SHELLS, UnknownFormError, skip
 
 NAME = re.compile(r"\$([A-Za-z_]\w*|[?#$@*!0-9])")
 BRACES = re.compile(
@@ -285,18 +285,27 @@ def _expand_parameter(text: str, scope: Scope) -> str:
             value = items[index] if index < len(items) else ""
         elif is_length:
             return str(len(items))
-    is_missing = value is None or (value == "" and (sign or "").startswith(":"))
-    if sign is not None and sign[0] in "#%":
+    if sign is not None:
+        value = _apply_operator(name, value, sign, operand, scope)
+    return str(len(value or "")) if is_length else value or ""
+
+
+def _apply_operator(
+    name: str, value: str | None, sign: str, operand: str, scope: Scope
+) -> str | None:
+    """Apply an operator such as `:-` or `##`. With a colon, an empty value counts as missing."""
+    is_missing = value is None or (value == "" and sign.startswith(":"))
+    if sign[0] in "#%":
         value = _trim_pattern(value or "", sign, pattern_of(operand, scope))
-    elif sign is not None and sign[-1] == "+":
+    elif sign[-1] == "+":
         value = "" if is_missing else text_of(operand, scope)
-    elif sign is not None and is_missing:
+    elif is_missing:
         value = _expand_default(operand, scope)
         if sign[-1] == "?":
             raise FailureError("required", name, value or "parameter not set")
         if sign[-1] == "=":
             scope.variables[name] = value
-    return str(len(value or "")) if is_length else value or ""
+    return value
 
 
 def _expand_default(word: str, scope: Scope) -> str:

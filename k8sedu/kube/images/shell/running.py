@@ -14,22 +14,16 @@ Source: POSIX, "Shell Command Language"; what BusyBox's shell prints.
 
 from __future__ import annotations
 
-import re
 from functools import partial
 from shlex import join
 from typing import Literal, TypeAlias
 
-from k8sedu.kube.images.file_modes import may_run
 from k8sedu.kube.images.inside import Inside, Output
-from k8sedu.kube.images.installed import CLIENTS, SERVER_PROGRAMS, lacks
-from k8sedu.kube.images.shell import nginx
-from k8sedu.kube.images.shell.agnhost import run_agnhost
 from k8sedu.kube.images.shell.builtin_commands import (
-    run_builtin,
-    run_file,
     timed_out,
 )
 from k8sedu.kube.images.shell.call_stack import CallStack, Frame, Input
+from k8sedu.kube.images.shell.dispatch import dispatch_command, run_unsupported
 from k8sedu.kube.images.shell.expansion import (
     Scope,
     calculate,
@@ -37,24 +31,16 @@ from k8sedu.kube.images.shell.expansion import (
     text_of,
 )
 from k8sedu.kube.images.shell.notices import tell_differences
-from k8sedu.kube.images.shell.redirection import fetched, opened, send
-from k8sedu.kube.images.shell.script import (
-    HERE,
-    TRUE,
-    Command,
-    Do,
-    ScriptError,
-    UnknownFormError,
-    read_script,
-)
+from k8sedu.kube.images.shell.redirection import opened, send
+from k8sedu.kube.images.shell.script import TRUE, Command, Do, read_script
 from k8sedu.kube.images.shell.script_clock import MOST_AT_ONCE_STEPS, ScriptClock
 from k8sedu.kube.images.shell.script_dialects import NO_FILE
 from k8sedu.kube.images.shell.script_output import ScriptOutput, check_growth, follow_notices
+from k8sedu.kube.images.shell.script_tokens import HERE, ScriptError, UnknownFormError
 from k8sedu.kube.images.shell.script_words import ASSIGNMENT as ASSIGNMENT  # noqa: PLC0414 (its public place)
 from k8sedu.kube.images.shell.script_words import (
     LONGEST,
     assignments,
-    is_path,
     literal,
     needs_subshell,
     special_value,
@@ -62,11 +48,9 @@ from k8sedu.kube.images.shell.script_words import (
     words_of,
 )
 from k8sedu.kube.images.shell.signals import Signals
-from k8sedu.kube.images.shell.system_tools import ping
-from k8sedu.kube.images.shell.text_tools import PIPED_ONCE, options, stops_reading
-from k8sedu.kube.images.shell.tools import TOOLS, run_tool
+from k8sedu.kube.images.shell.text_tools import PIPED_ONCE, stops_reading
 from k8sedu.kube.images.shell.unknown_files import excused
-from k8sedu.kube.images.shell.unknown_programs import NOT_FOUND, UnknownPrograms
+from k8sedu.kube.images.shell.unknown_programs import UnknownPrograms
 from k8sedu.kube.kubelet.volumes import ReadOnlyError
 
 AT_ONCE_MS = 60_000
@@ -74,7 +58,6 @@ AT_ONCE_MS = 60_000
 Position: TypeAlias = Literal["alone", "early", "last", "behind"]
 """The position of a command in its pipe, or that it runs alone in the background."""
 JOBS_END = "sh: in this simulation, commands in the background (&) end with the command line\n"
-ENDS_PING = re.compile(r"-[4nq]*[cw]|--line")
 MOST_JOBS = 50
 """The maximum number of loops, groups and functions in the background."""
 
@@ -267,7 +250,9 @@ class Script:
         except UnknownFormError as error:
             if inside.tell is not None and not self.unknown.is_main:
                 inside.tell(f"this simulation does not support {error} in shell scripts")
-            return self._finish_pipeline(self._run_unknown(str(error)), TRUE, self.frame, inside)
+            return self._finish_pipeline(
+                run_unsupported(self, str(error)), TRUE, self.frame, inside
+            )
         except (ScriptError, RecursionError) as error:
             failure = self.frame.dialect.fatal(error)
             self._print_output(failure, inside)
@@ -477,70 +462,7 @@ class Script:
 
     def run(self, words: list[str], inside: Inside) -> Output:
         """Run one command with its arguments."""
-        name = words[0].rpartition("/")[2] if words else ":"
-        if words and lacks(inside.site.container, words[0]) and not is_path(words[0], inside):
-            return self._report_missing(words[0])
-        if (output := run_builtin(self, inside, words or [name])) is not None:
-            return output
-        if "-s" in words and words[-1] in {"quit", "stop"}:  # nginx -s quit
-            words = ["killall", name]
-            name = "killall"
-        if (output := self._run_image_program(name, words, inside)) is not None:
-            return output
-        if name in TOOLS:
-            survivors = tuple(
-                process
-                for process in inside.processes
-                if not self.killed or process.container != self.killed
-            )
-            result = run_tool(name, inside._replace(processes=survivors), words[1:])
-            self.killed = result.killed or self.killed
-            return result
-        if name in CLIENTS and not (name == "nc" and "l" in options(words)[0]):
-            self.unknown.is_unsure |= not inside.is_served
-            return fetched([name, *words[1:]], inside)
-        if is_path(words[0], inside):
-            return self._run_file(words, inside)
-        return self._run_unknown(f'"{words[0]}"', words[0])
-
-    def _run_file(self, words: list[str], inside: Inside) -> Output:
-        """Run a file as a script."""
-        if inside.content(words[0]) is None:
-            return self.frame.dialect.failure("folder", words[0])
-        if not may_run(inside.files, inside.site, inside.path(words[0])):
-            return self.frame.dialect.failure("mode", words[0])
-        return run_file(self, inside, words)
-
-    def _run_image_program(self, name: str, words: list[str], inside: Inside) -> Output | None:
-        """Run a program of a well-known image. Return None for any other."""
-        if name.startswith("agnhost") and words[0].startswith(("/", "agnhost")):
-            output = run_agnhost(self, inside, words)
-            return self.unknown.serve(words) if output is None else output
-        if name == "which":
-            return self.unknown.where(inside.site.container, words[1:])
-        if name == "nginx" and (output := nginx.command(inside, words[1:])) is not None:
-            return output
-        if name == "ping" and words[1:] and not any(map(ENDS_PING.match, words)):
-            output = ping(inside, words[1:])
-            loop = f"for n in $(seq 0 999); do ping --line $n {join(words[-1:])}; sleep 1; done"
-            self.stack.insert(loop if not output.code else f"exit {output.code}")
-            return output
-        is_server = name in SERVER_PROGRAMS and self.unknown.is_main
-        return self.unknown.serve(words) if is_server and self.unknown.works_ms != 0 else None
-
-    def _report_missing(self, program: str) -> Output:
-        """Report that a program does not exist."""
-        if self.frame.dialect.name:
-            return self.frame.dialect.failure("path" if "/" in program else "program", program)
-        return self.unknown.missing(program, in_shell=len(self.stack.frames) > 1)
-
-    def _run_unknown(self, description: str, program: str = "") -> Output:
-        """Handle a program or a syntax that this simulation does not support."""
-        name = program.rpartition("/")[2]
-        output = self.unknown.run(description, name, in_shell=len(self.stack.frames) > 1)
-        if output.code == NOT_FOUND and self.frame.dialect.name:
-            return self._report_missing(program)
-        return output
+        return dispatch_command(self, words, inside)
 
     def scope(self, inside: Inside) -> Scope:
         """Return the variables and files that words can refer to at this point."""

@@ -21,40 +21,22 @@ import re
 from collections.abc import Iterator
 from typing import Literal, NamedTuple, TypeAlias
 
-from k8sedu.errors import K8sEduError
+from k8sedu.kube.images.shell.script_tokens import (
+    SIGN,
+    SMALL_SHELLS,
+    IncompleteError,
+    ScriptError,
+    UnknownFormError,
+    tokens,
+)
 
-SIGN = re.compile(r"\n|;;|;|&&|\|\||&>>?|[012]?>&[012]|[012]?>>?|<<[<-]?|<|\||&|\(|\)")
-UNKNOWN_SIGN = re.compile(r"[3-9]>|\d<|[<>]\(|<[&>]|[12]?>&(?![12])|0>|>\||\|&|;;?&")
-SMALL_SHELLS = {"ash", "dash"}
-"""The shells without arrays, `((…))`, `<<<`, `+=` and `{1..5}`."""
-ARRAY = re.compile(r"\w+\+?=(?=\()")
 SENDS = re.compile(r"&>>?|[012]?>>?|<{1,3}")
 """Operators that are followed by a file name, or by the text of an input."""
-HERE = "<<"
-"""The operator of a here-document. The word after it is the document, preceded by `'` if it is
-taken literally, and otherwise by `"`.
-"""
-DOCUMENT = re.compile(r"<<(-?)[ \t]*([^\s;&|<>()]+)")
 COMPOUND = frozenset(("while", "until", "for", "if", "case", "{", "("))
 """The words that begin a command with other commands in it."""
-BREAKS = " \t\n;&|<>()"
-"""The characters that end a word."""
-BLANKS = " \t\n"
-"""The characters that end a word within `[[ … ]]`."""
+
 ENDS = {"", "do", "done", "then", "elif", "else", "fi", "}", ")", ";;", "esac"}
 When: TypeAlias = Literal["always", "success", "failure"]
-
-
-class ScriptError(K8sEduError, ValueError):
-    """Raised when a script has a syntax error."""
-
-
-class IncompleteError(ScriptError):
-    """Raised when a script ends too early, so that a shell waits for more lines."""
-
-
-class UnknownFormError(ScriptError):
-    """Raised when a script is valid in a real shell but not supported here."""
 
 
 class Command(NamedTuple):
@@ -151,7 +133,7 @@ def read_script(text: str, dialect: str = "") -> tuple[Instruction, ...]:
     """
     parser = _Parser(tokens(text, dialect), dialect)
     try:
-        parser.script()
+        parser.parse_script()
     except ScriptError as error:
         if not dialect or isinstance(error, UnknownFormError):
             raise
@@ -195,7 +177,7 @@ class _Parser:
         error_type = ScriptError if self.token else IncompleteError
         return error_type(f"syntax error: unexpected {actual}{expecting}")
 
-    def script(self) -> None:
+    def parse_script(self) -> None:
         """Parse all lines."""
         self.take()
         while self.token:
@@ -205,17 +187,17 @@ class _Parser:
             else:
                 self._parse_chain()
 
-    def jump(self, when: When = "always") -> int:
+    def add_jump(self, when: When = "always") -> int:
         """Add a jump whose target is set later."""
         self.code.append(Jump(-1, when))
         return len(self.code) - 1
 
-    def land(self, *jumps: int) -> None:
+    def patch_jumps(self, *jumps: int) -> None:
         """Set the target of these jumps to the current position."""
         for index in jumps:
             self.code[index] = self.code[index]._replace(to=len(self.code))  # type: ignore[call-arg]  # a jump, or the start of a loop
 
-    def block(self, *, may_be_empty: bool = False) -> None:
+    def parse_block(self, *, may_be_empty: bool = False) -> None:
         """Parse commands up to a word that ends the block."""
         begin = len(self.code)
         self._skip_lines()
@@ -231,12 +213,11 @@ class _Parser:
         self._parse_pipeline()
         while self.token in {"&&", "||"}:
             self._mark_tested(begin)
-            jump = self.jump("failure" if self.take() == "&&" else "success")
+            jump = self.add_jump("failure" if self.take() == "&&" else "success")
             self._skip_lines()
             self._parse_pipeline()
-            self.land(jump)
-        if self.token == "&":
-            self.take()
+            self.patch_jumps(jump)
+        if self._accept_token("&"):
             first = self.code[begin]
             if len(self.code) > begin + 1 or not isinstance(first, Do) or len(first.commands) > 1:
                 command = self._fold_into_command(begin)
@@ -279,8 +260,7 @@ class _Parser:
         elif words[:1] in {("break",), ("continue",)} and self.loops:
             self._add_loop_jump(words)
         else:
-            while self.token == "|":
-                self.take()
+            while self._accept_token("|"):
                 self._skip_lines()
                 commands.append(self._parse_command())
             self.code.append(Do(tuple(commands), is_negated, is_tested=is_negated))
@@ -354,30 +334,30 @@ class _Parser:
         end = "}" if self.take() == "{" else ")"
         loops = self.loops
         self.loops = loops if end == "}" else []
-        self.block()
+        self.parse_block()
         self.take(end)
         self.loops = loops
 
     def _parse_condition(self) -> None:
         begin = len(self.code)
-        self.block()
+        self.parse_block()
         self._mark_tested(begin)
 
     def _parse_loop_body(self, begin: int, exit_jump: int) -> None:
         """Parse the body of a loop."""
         self.take("do")
         self.loops.append((begin, [exit_jump]))
-        self.block()
+        self.parse_block()
         self.take("done")
         self.code.append(Jump(begin))
         _, exit_jumps = self.loops.pop()
-        self.land(*exit_jumps)
+        self.patch_jumps(*exit_jumps)
 
     def _parse_while(self) -> None:
         is_until = self.take() == "until"
         begin = len(self.code)
         self._parse_condition()
-        self._parse_loop_body(begin, self.jump("success" if is_until else "failure"))
+        self._parse_loop_body(begin, self.add_jump("success" if is_until else "failure"))
         if not is_until:
             self.code.append(EndLoop())
 
@@ -390,8 +370,7 @@ class _Parser:
             return
         if not name.isidentifier():
             raise ScriptError("syntax error: bad for loop variable")
-        if self.token == "in":
-            self.take()
+        if self._accept_token("in"):
             while self.token not in {";", "\n", ""}:
                 words.append(self.take())
         else:
@@ -413,7 +392,7 @@ class _Parser:
         self.code += [initialize, Jump(begin + 1), advance, test]
         while self.token in {";", "\n"}:
             self.take()
-        self._parse_loop_body(begin, self.jump("failure"))
+        self._parse_loop_body(begin, self.add_jump("failure"))
         self.code.append(TRUE)
 
     def _parse_if(self) -> None:
@@ -421,20 +400,19 @@ class _Parser:
         self.take()
         self._parse_condition()
         self.take("then")
-        else_jump = self.jump("failure")
-        self.block()
-        end_jump = self.jump()
-        self.land(else_jump)
+        else_jump = self.add_jump("failure")
+        self.parse_block()
+        end_jump = self.add_jump()
+        self.patch_jumps(else_jump)
         if self.token == "elif":
             self._parse_if()
-            self.land(end_jump)
+            self.patch_jumps(end_jump)
             return
-        if self.token == "else":
-            self.take()
-            self.block()
+        if self._accept_token("else"):
+            self.parse_block()
         else:
             self.code.append(TRUE)
-        self.land(end_jump)
+        self.patch_jumps(end_jump)
         self.take("fi")
 
     def _parse_case(self) -> None:
@@ -447,31 +425,28 @@ class _Parser:
         while self.token not in {"esac", ""}:
             self.code.append(Match(self._parse_patterns(), -1))
             match_index = len(self.code) - 1
-            self.block(may_be_empty=True)
-            end_jumps.append(self.jump())
-            self.land(match_index)
+            self.parse_block(may_be_empty=True)
+            end_jumps.append(self.add_jump())
+            self.patch_jumps(match_index)
             if self.token != "esac":
                 self.take(";;")
                 self._skip_lines()
         self.code.append(TRUE)
-        self.land(*end_jumps)
+        self.patch_jumps(*end_jumps)
         self.take("esac")
 
     def _parse_patterns(self) -> tuple[str, ...]:
         """Parse the patterns of one branch of `case`: `start|run)`."""
-        if self.token == "(":
-            self.take()
+        self._accept_token("(")
         patterns = [self.take()]
-        while self.token == "|":
-            self.take()
+        while self._accept_token("|"):
             patterns.append(self.take())
         self.take(")")
         return tuple(patterns)
 
     def _parse_function(self, name: str) -> None:
         """Parse the definition of a function, from the end of its name."""
-        if self.token == "(":
-            self.take()
+        if self._accept_token("("):
             self.take(")")
         self._skip_lines()
         if self.token not in COMPOUND:
@@ -485,117 +460,3 @@ class _Parser:
 
 def _is_redirection(token: str) -> bool:
     return SENDS.fullmatch(token) is not None or (">&" in token and bool(SIGN.fullmatch(token)))
-
-
-# -- characters ------------------------------------------------------------------------------------
-
-
-def tokens(text: str, dialect: str = "") -> Iterator[str]:
-    r"""Return the words and operators of a script.
-
-    >>> list(tokens('echo "a; $(date)">>/log 2>&1  # at last'))
-    ['echo', '"a; $(date)"', '>>', '/log', '2>&1']
-    """
-    position = 0
-    in_condition = False  # within `[[ … ]]`, operators are words
-    while position < len(text):
-        if text[position] in (" \t\r\n" if in_condition else " \t\r"):
-            position += 1
-        elif text.startswith("\\\n", position):
-            position += 2
-        elif text[position] == "#":
-            position = (text + "\n").index("\n", position)
-        elif not in_condition and (match := DOCUMENT.match(text, position)):
-            document, text = _extract_here_document(text, match, may_be_open=bool(dialect))
-            yield from (HERE, document)
-            position = match.end()
-        elif in_condition:
-            end = _find_word_end(text, position, BLANKS)
-            if text.startswith("]]", position):
-                end = position + 2
-            token = text[position:end]
-            yield f"'{token}'" if SIGN.fullmatch(token) else token
-            in_condition = token != "]]"
-            position = max(end, position + 1)
-        else:
-            end = _find_token_end(text, position, dialect)
-            token = text[position:end]
-            yield token
-            in_condition = token == "[[" and dialect != "dash"
-            position = max(end, position + 1)
-
-
-def _find_token_end(text: str, position: int, dialect: str) -> int:
-    if unknown := UNKNOWN_SIGN.match(text, position):
-        raise UnknownFormError(f'"{unknown[0]}"')
-    is_small = dialect in SMALL_SHELLS
-    if dialect == "dash" and text.startswith("&>", position):
-        return position + 1  # so the command runs in the background, and keeps its output
-    if (sign := SIGN.match(text, position)) and (is_small or not text.startswith("((", position)):
-        return sign.end()
-    array = ARRAY.match(text, position) if is_small else None
-    return array.end() if array else _find_word_end(text, position, BREAKS)
-
-
-def _extract_here_document(
-    text: str, match: re.Match[str], *, may_be_open: bool
-) -> tuple[str, str]:
-    """Return the document that begins on the next line, and the script without it."""
-    begin = _find_word_end(text, match.end(), "\n") + 1
-    strips_tabs, delimiter = match.groups()
-    end_word = re.sub(r"['\"\\]", "", delimiter)
-    lines = text[begin:].split("\n")
-    stripped_lines = [line.lstrip("\t") for line in lines] if strips_tabs else lines
-    if end_word in stripped_lines:
-        count = stripped_lines.index(end_word)
-    elif may_be_open:
-        count = len(stripped_lines) if stripped_lines[-1] else len(stripped_lines) - 1
-    else:
-        raise IncompleteError(f'syntax error: unexpected end (expecting "{end_word}")')
-    quote = '"' if end_word == delimiter else "'"
-    document = quote + "".join(f"{line}\n" for line in stripped_lines[:count])
-    return document, text[:begin] + "\n".join(lines[count + 1 :])
-
-
-def _find_word_end(text: str, position: int, breaks: str) -> int:
-    while position < len(text) and (text[position] not in breaks or _is_in_word(text, position)):
-        position = skip(text, position)
-    return position
-
-
-def _is_in_word(text: str, position: int) -> bool:
-    """Return whether a parenthesis belongs to a word, as in `((i++))` or `names=(a b)`."""
-    return text.startswith("((", position) or (
-        text[position] == "(" and text[position - 1 : position] == "="
-    )
-
-
-def skip(text: str, place: int) -> int:
-    """Return the end of the character, the quoted string or the part in parentheses that begins
-    here.
-
-    >>> [skip(text, 0) for text in ("ab", "'a b'c", "$(echo ')' )d", "${A:-b}c")]
-    [1, 5, 12, 7]
-    """
-    if text[place] == "\\":
-        return min(place + 2, len(text))
-    if text[place] == "'":
-        closing_quote = text.find("'", place + 1)
-        if closing_quote < 0:
-            raise IncompleteError("syntax error: unterminated quoted string")
-        return closing_quote + 1
-    if text[place : place + 2] in {"$(", "${"}:
-        return _skip_past_closer(text, place + 2, ")" if text[place + 1] == "(" else "}")
-    if text[place] in '"`(':
-        return _skip_past_closer(text, place + 1, ")" if text[place] == "(" else text[place])
-    return place + 1
-
-
-def _skip_past_closer(text: str, position: int, closer: str) -> int:
-    while position < len(text) and text[position] != closer:
-        is_literal = closer == '"' and text[position] in "'("
-        position = position + 1 if is_literal else skip(text, position)
-    if position >= len(text):
-        construct = "quoted string" if closer in '"`' else f"text before {closer}"
-        raise IncompleteError(f"syntax error: unterminated {construct}")
-    return position + 1

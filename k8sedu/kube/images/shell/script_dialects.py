@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.known_images.systems import system_of
-from k8sedu.kube.images.shell.script import ScriptError
+from k8sedu.kube.images.shell.script_tokens import ScriptError
 
 SH = {"alpine": "ash", "busybox": "ash", "debian": "dash"}
 NOT_IN_DASH = {"[[", "let", "source", "time"}

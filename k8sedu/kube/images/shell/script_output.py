@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from k8sedu.kube.images.inside import Inside, Output, Written
-from k8sedu.kube.images.shell.script import ScriptError
+from k8sedu.kube.images.shell.script_tokens import ScriptError
 
 MOST_PIECES = 100_000
 """The number of writes at which a container's log is rotated."""

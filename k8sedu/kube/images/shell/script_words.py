@@ -16,7 +16,6 @@ from k8sedu.kube.images.shell.builtin_commands import BUILTINS
 from k8sedu.kube.images.shell.call_stack import Frame
 from k8sedu.kube.images.shell.expansion import Scope, expand, pattern_of, text_of
 from k8sedu.kube.images.shell.script import (
-    SMALL_SHELLS,
     Choose,
     Command,
     Define,
@@ -26,11 +25,10 @@ from k8sedu.kube.images.shell.script import (
     Instruction,
     Jump,
     Match,
-    ScriptError,
     Take,
-    tokens,
 )
 from k8sedu.kube.images.shell.script_clock import ScriptClock
+from k8sedu.kube.images.shell.script_tokens import SMALL_SHELLS, ScriptError, tokens
 
 ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)(\+?)=(.*)", re.DOTALL)
 LONGEST = 100_000

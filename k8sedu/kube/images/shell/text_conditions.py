@@ -13,8 +13,8 @@ from typing import NamedTuple
 
 from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.shell.expansion import Scope, calculate
-from k8sedu.kube.images.shell.script import ScriptError, UnknownFormError
 from k8sedu.kube.images.shell.script_dialects import Dialect, FailureError
+from k8sedu.kube.images.shell.script_tokens import ScriptError, UnknownFormError
 from k8sedu.kube.images.shell.text_input import unsupported
 from k8sedu.kube.images.shell.text_tools import knows_pattern, pattern
 
