@@ -17,6 +17,7 @@ from k8sedu.homework.record.attempts import (
 from k8sedu.homework.record.decisions import Signature, set_date
 from k8sedu.homework.record.facts import LateRule, Matter
 from k8sedu.homework.record.late_rules import convert_late_policy, read_late_rule
+from k8sedu.homework.remarks import Kind, Remark
 from k8sedu.homework.submissions.owners import Owner
 from k8sedu.homework.submissions.students import Student
 from tests.homework.record.sample_facts import (
@@ -122,3 +123,12 @@ def test_a_class_list_can_lift_a_deadline_and_give_a_time():
     assert rule == LateRule(
         listed_deadlines={"ada": None}, listed_submission_times={"ada": noon(3)}
     )
+
+
+def test_a_graders_time_removes_only_the_flag_about_the_time():
+    """The platform has called the work late without saying how late."""
+    facts = make_class()
+    facts.add(make_attempt(remarks=(Remark("late", Kind.LATE_WITHOUT_TIME), Remark("two files"))))
+    assert result_of(facts).flags == ("late", "two files")
+    set_date(facts, "ada", Matter.SUBMISSION_TIME, noon(1), AGREED, notebook="a")
+    assert result_of(facts).flags == ("two files",)

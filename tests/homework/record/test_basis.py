@@ -2,9 +2,17 @@
 
 from __future__ import annotations
 
+from hashlib import sha256
+
 import pytest
 
-from k8sedu.homework.record.basis import describe_question, has_same_answer, has_same_test
+from k8sedu.homework.marking.results import ManualResult
+from k8sedu.homework.record.basis import (
+    describe_question,
+    describe_written_answer,
+    has_same_answer,
+    has_same_test,
+)
 from k8sedu.homework.record.facts import Basis
 from tests.homework.record.sample_facts import make_result
 
@@ -39,3 +47,12 @@ def test_an_answer_includes_the_code_that_it_uses():
     result = make_result(code=tuple(code.items()))
     basis = describe_question(result, result.questions[0], None)
     assert basis.answer.split("\n\n") == [code["a"], code["b"], code["q1"]]
+
+
+def test_the_hash_of_a_rubric_is_part_of_the_stored_format():
+    """Another hash would unsettle the decisions in existing records."""
+    answer = ManualResult("why", 4, "", rubric=((4, "overlap"),))
+    assert (
+        describe_written_answer(make_result(), answer).test
+        == sha256(b'[[4, "overlap"]]').hexdigest()[:16]
+    )

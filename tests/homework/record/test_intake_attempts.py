@@ -90,3 +90,12 @@ def test_a_stray_file_counts_while_it_is_in_its_folder():
         download(facts)
         assert choose_attempt(facts, "ada") is None
     assert len(facts.withdrawals) == 2
+
+
+def test_a_newer_worksheet_does_not_revive_an_old_download():
+    """A time without any attempt records nothing, either."""
+    facts = make_class()
+    download(facts, listed_day=1)
+    for digest, listed_day in (("a", 1), ("b", 2), ("a", 3)):
+        download(facts, make_attempt(digest, folder=digest), folder=digest, listed_day=listed_day)
+    assert list_times(facts) == [noon(1), noon(2)]
