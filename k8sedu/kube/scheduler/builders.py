@@ -140,29 +140,25 @@ def pod(
         "resources": {"requests": asked, "limits": _read_extended(resources)},
     }
     borne = [_toleration(text) for text in tolerations]
+    metadata = {
+        "name": name,
+        "namespace": namespace,
+        "uid": name if namespace == "default" else f"{namespace}.{name}",
+        "labels": dict(labels or {}),
+    }
+    pod_spec: dict[str, Any] = {"containers": [container], "tolerations": borne}
+    if node:
+        pod_spec["nodeName"] = node
+    pod_spec |= _read_spec(spec)
+    status = {"phase": "Running" if node else "Pending"}
+    if started_ms is not None:
+        status["startTime"] = times.to_text(read_value("started_ms", started_ms))
     document = {
         "apiVersion": "v1",
         "kind": "Pod",
-        "metadata": {
-            "name": name,
-            "namespace": namespace,
-            "uid": name if namespace == "default" else f"{namespace}.{name}",
-            "labels": dict(labels or {}),
-        },
-        "spec": {
-            "containers": [container],
-            "tolerations": borne,
-            **({"nodeName": node} if node else {}),
-            **_read_spec(spec),
-        },
-        "status": {
-            "phase": "Running" if node else "Pending",
-            **(
-                {}
-                if started_ms is None
-                else {"startTime": times.to_text(read_value("started_ms", started_ms))}
-            ),
-        },
+        "metadata": metadata,
+        "spec": pod_spec,
+        "status": status,
     }
     return with_defaults(Pod.of(document))
 
@@ -190,7 +186,9 @@ def _read_spec(given: Mapping[str, Any]) -> dict[str, Any]:
         re.sub("_([a-z])", lambda match: match[1].upper(), name): read_value(name, to_amount(value))
         for name, value in given.items()
     }
-    for field in unknown_fields({"apiVersion": "v1", "kind": "Pod", "spec": spec}) if spec else ():
+    if not spec:
+        return spec
+    for field in unknown_fields({"apiVersion": "v1", "kind": "Pod", "spec": spec}):
         name = field.path.removeprefix("spec.")
         hint = did_you_mean(name, keywords(pod)) or field.hint
         warn_user(f"{name} has no effect, because a Pod has no such field{hint}", SettingWarning)

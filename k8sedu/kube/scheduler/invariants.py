@@ -90,6 +90,7 @@ def check_running(running: Mapping[str, Mapping[str, Pod]], nodes: Mapping[str, 
 
 
 def _raise(*told: tuple[str, str]) -> None:
+    """Raise for the first pair of invariant name and violation whose violation is not empty."""
     for name, sentence in told:
         if sentence:
             raise BrokenPromiseError(f"{name}: {sentence}")

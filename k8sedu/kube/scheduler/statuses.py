@@ -20,8 +20,9 @@ from k8sedu.errors import K8sEduError
 Ints: TypeAlias = NDArray[np.int64]
 Truth: TypeAlias = NDArray[np.bool_]
 
-MIN_SCORE, MAX_SCORE = 0, 100
-"""The range of normalized scores."""
+MIN_SCORE = 0
+MAX_SCORE = 100
+"""Normalized scores range from `MIN_SCORE` to `MAX_SCORE`."""
 
 
 class SchedulerError(K8sEduError, ValueError):

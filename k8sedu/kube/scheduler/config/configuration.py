@@ -319,12 +319,15 @@ def _profile(
         raise FieldError(f"{path}.schedulerName", "", "a name")
     _check_percentage(form.percentage_of_nodes_to_score, f"{path}.percentageOfNodesToScore")
     _check_names(form.plugins, f"{path}.plugins", {**default.plugins, **own})
-    plugins = _listed(default, form.plugins) if version.by_point else form.plugins
-    merged = _merged(
-        default._replace(plugins=EMPTY) if version.by_point else default, plugins.multi_point
-    )
+    if version.by_point:
+        # v1beta2 has its default plugins in each extension point, and none in `multiPoint`.
+        plugins = _listed(default, form.plugins)
+        merged = _merged(default._replace(plugins=EMPTY), plugins.multi_point)
+    else:
+        plugins = form.plugins
+        merged = _merged(default, plugins.multi_point)
     only = {point: _at(point, merged, plugins, {**default.plugins, **own}) for point in POINTS}
-    named = {name: None for listed in (merged, *only.values()) for name in listed}
+    named = dict.fromkeys(name for names in (merged, *only.values()) for name in names)
     classes = {name: own.get(name) or plugin_class(name) for name in named}
     listed = {point: tuple(names) for point, names in only.items()}
     profile = default._replace(

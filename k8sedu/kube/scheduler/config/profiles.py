@@ -167,7 +167,7 @@ class Profile(NamedTuple):
 
 def default_profile(release: str = "1.35") -> Profile:
     """Return the default profile of a release."""
-    minor(release)
+    minor(release)  # raises for an unsupported release
     weights = default_plugins(release)
     plugins = Frozen({name: plugin_class(name) for name in weights})
     return Profile(

@@ -131,20 +131,27 @@ class Creation:
         if remaining := self._without_orphans(asked):
             asked = remaining
             self._dependents = Dependents([*self.there, *asked])
-        self._present = [*self.there, *filter(is_stored, asked)]
-        self._own = {_key(item): item for item in self.there if isinstance(item, KEPT)}
+        self._stored_objects = [*self.there, *filter(is_stored, asked)]
+        self._existing_immutable = {
+            _key(item): item for item in self.there if isinstance(item, KEPT)
+        }
         self._lists_namespaces = self.known.get(Namespace, "", "default") is not None
-        self._asked: set[Key] = set()
+        self._reapplied_pods: set[Key] = set()
         """Pods that exist in the cluster and are also in `wanted`."""
-        self._leaving: set[Key] = set()
+        self._replaced_pods: set[Key] = set()
         """Old Pods that a rolling update deletes."""
-        self._last: tuple[Pod, Pod] | None = None
+        self._last_admission: tuple[Pod, Pod] | None = None
         """The last admitted Pod: as sent, and as stored."""
         self._begin(item for item in (*self.there, *asked) if isinstance(item, StatefulSet))
+        # The objects that admission reads come first.
         for item in sorted(asked, key=lambda found: not isinstance(found, RULES)):
             self._take(item)
-        self.there = [item for item in self.there if _key(item) not in self._asked | self._leaving]
-        self.pods = [item for item in self.pods if _key(item) not in self._leaving]
+        self.there = [
+            item
+            for item in self.there
+            if _key(item) not in self._reapplied_pods | self._replaced_pods
+        ]
+        self.pods = [item for item in self.pods if _key(item) not in self._replaced_pods]
 
     def _once_each(self, wanted: Iterable[ApiObject]) -> list[ApiObject]:
         """Return the last version of each object, in the order in which the objects first appear.
@@ -192,18 +199,19 @@ class Creation:
             return quota
         namespace = quota.namespace or "default"
         return counted(
-            quota, (item for item in self._present if (item.namespace or "default") == namespace)
+            quota,
+            (item for item in self._stored_objects if (item.namespace or "default") == namespace),
         )
 
     # -- one object --------------------------------------------------------------------------------
 
     def _take(self, found: ApiObject) -> None:
         """Create an object and everything that controllers create for it, unless it exists."""
-        own = self._own.get(_key(found))
+        own = self._existing_immutable.get(_key(found))
         if own is not None:
             if isinstance(own, Pod):
                 self.pods.append(own)
-                self._asked.add(_key(own))
+                self._reapplied_pods.add(_key(own))
             return
         try:
             stored = found if is_stored(found) else self._admitted(found)
@@ -212,7 +220,7 @@ class Creation:
             return
         self._keep(stored)
         if not (isinstance(stored, ReplicaSet) and self._dependents.is_managed(stored)):
-            self._leaving |= {_key(pod) for pod in leaving(stored, self._dependents)}
+            self._replaced_pods |= {_key(pod) for pod in leaving(stored, self._dependents)}
             self._follow(stored)
 
     def _refuse(self, found: ApiObject, error: ApiError) -> None:
@@ -245,31 +253,34 @@ class Creation:
                 ReplicaSet, item.namespace, item.name
             )
             try:
-                self._keep(
-                    item
-                    if is_there
-                    else self._admitted(item, is_checked=not isinstance(owner, StatefulSet))
-                )
+                if is_there:
+                    self._keep(item)
+                else:
+                    self._keep(
+                        self._admitted(item, is_validated=not isinstance(owner, StatefulSet))
+                    )
             except ApiError as error:
+                # `made` is an iterator, so it now holds only the objects after the rejected one.
                 missing = sum(isinstance(other, Pod) for other in (item, *made))
                 event = _event(maker, item, error)
                 self.refused.append(
                     Refusal(maker, "FailedCreate", event, missing, missing_kind=error.missing_kind)
                 )
                 return
-            maker = item if isinstance(item, ReplicaSet) else maker
+            if isinstance(item, ReplicaSet):
+                maker = item
         if is_idle and (why := why_idle(owner, self._dependents)):
             self.idle.append(Idle(owner, why))
 
     # -- admission ---------------------------------------------------------------------------------
 
-    def _admitted(self, found: ApiObject, *, is_checked: bool = True) -> ApiObject:
+    def _admitted(self, found: ApiObject, *, is_validated: bool = True) -> ApiObject:
         """Return the object as the API server stores it. Pods from the same template are identical,
         so the later ones are only checked against quotas.
 
         Args:
             found: the object.
-            is_checked: whether the object or its template is already validated. It is then
+            is_validated: whether the object or its template is already validated. It is then
                 validated again only if admission changes it.
 
         Raises:
@@ -281,7 +292,7 @@ class Creation:
         if new is None:
             self._open(found.namespace)
             new = admission.mutate(self.known, found)
-            problems = [] if is_checked and not _is_changed(found, new) else _problems(new)
+            problems = [] if is_validated and not _is_changed(found, new) else _problems(new)
             if problems:
                 raise InvalidError.of(type(new), new.name, problems)
         elif not self.known.all(ResourceQuota, found.namespace):
@@ -289,26 +300,23 @@ class Creation:
         for quota in admission.validate(self.known, new):
             self.known.put(quota)
         if isinstance(found, Pod) and isinstance(new, Pod):
-            self._last = found, new
+            self._last_admission = found, new
         return new
 
     def _as_last(self, pod: Pod) -> Pod | None:
-        if self._last is None:
+        """Return the Pod as admitted if it has the same template as the last one, else None."""
+        if self._last_admission is None:
             return None
-        before, after = self._last
+        before, after = self._last_admission
         same = (
             pod.spec is before.spec
             and pod.namespace == before.namespace
             and pod.metadata.annotations is before.metadata.annotations
         )
-        return (
-            pod.evolve(
-                spec=after.spec,
-                metadata=pod.metadata.evolve(annotations=after.metadata.annotations),
-            )
-            if same
-            else None
-        )
+        if not same:
+            return None
+        metadata = pod.metadata.evolve(annotations=after.metadata.annotations)
+        return pod.evolve(spec=after.spec, metadata=metadata)
 
     def _open(self, namespace: str) -> None:
         """Treat every namespace as existing if the files list none."""

@@ -148,15 +148,9 @@ def made_of(
         )
     elif isinstance(found, CronJob) and not found.spec.suspend and not there.of(found, Job):
         template = found.spec.job_template
-        yield from made_of(
-            Job.of(
-                {
-                    "metadata": {"name": found.name, "namespace": found.namespace},
-                    "spec": plain(template.spec),
-                }
-            ),
-            nodes,
-        )
+        metadata = {"name": found.name, "namespace": found.namespace}
+        job = Job.of({"metadata": metadata, "spec": plain(template.spec)})
+        yield from made_of(job, nodes)
 
 
 def _replica_set(found: Deployment, there: Dependents) -> ReplicaSet:
@@ -176,9 +170,8 @@ def leaving(found: ApiObject, there: Dependents) -> tuple[Pod, ...]:
     if not isinstance(found, Deployment) or not there.replica_sets(found):
         return ()
     _, old, sizes = _update(found, there)
-    return tuple(
-        sorted(old, key=lambda pod: (bool(pod.spec.node_name), pod.name))[: len(old) - sizes.old]
-    )
+    pending_first = sorted(old, key=lambda pod: (bool(pod.spec.node_name), pod.name))
+    return tuple(pending_first[: len(old) - sizes.old])
 
 
 def _update(
@@ -250,8 +243,10 @@ def _numbered(
         for number in itertools.count()
         if not there.has(Pod, found.namespace, f"{name}-{number}")
     )
-    make = _maker(found, template or PodTemplateSpec()) if count > 0 else None
-    return (make(name) for name in itertools.islice(free, max(count, 0))) if make else iter(())
+    if count <= 0:
+        return iter(())
+    make = _maker(found, template or PodTemplateSpec())
+    return (make(pod_name) for pod_name in itertools.islice(free, count))
 
 
 def _of_stateful_set(found: StatefulSet, there: Dependents) -> Iterator[ApiObject]:

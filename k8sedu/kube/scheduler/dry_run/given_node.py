@@ -41,7 +41,9 @@ def lacking_volume(cluster: Cluster, pod: Pod) -> str:
 
     A claim with WaitForFirstConsumer waits for the scheduler, which never handles such a Pod.
     """
-    for use in uses_of(cluster, PodInfo(pod, cluster.release)) if pod.spec.volumes else ():
+    if not pod.spec.volumes:
+        return ""
+    for use in uses_of(cluster, PodInfo(pod, cluster.release)):
         key = f"{pod.namespace or 'default'}/{use.claim_name}"
         if use.claim is None:
             return (

@@ -49,20 +49,17 @@ def remark_on_size(table: NodeTable, info: PodInfo, reasons: Container[str]) -> 
 def _words(name: str, asked: int, most: int) -> Words:
     amount = _told(name, asked)
     largest = _told(name, most)
-    en, zh = (
-        (f"{amount} CPUs", f"{amount} 个 CPU")
-        if name == "cpu"
-        else (f"{amount} of {name}", f"{amount} 的 {name}")
-    )
+    en = f"{amount} CPUs" if name == "cpu" else f"{amount} of {name}"
+    zh = f"{amount} 个 CPU" if name == "cpu" else f"{amount} 的 {name}"
     if not most:
         return Words(
             f"the Pod requests {en}, but no node has any", f"该 Pod 请求 {zh}，但没有节点提供"
         )
     is_slip = name == "cpu" and asked >= SUSPICIOUS * most
+    tip = Words("; half a CPU is 500m", "；半个 CPU 写作 500m") if is_slip else Words("", "")
     return Words(
-        f"the Pod requests {en}, but no node has more than {largest}"
-        + "; half a CPU is 500m" * is_slip,
-        f"该 Pod 请求 {zh}，而最大的节点只有 {largest}" + "；半个 CPU 写作 500m" * is_slip,
+        f"the Pod requests {en}, but no node has more than {largest}{tip.en}",
+        f"该 Pod 请求 {zh}，而最大的节点只有 {largest}{tip.zh}",
     )
 
 

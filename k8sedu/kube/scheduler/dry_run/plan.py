@@ -154,31 +154,26 @@ class Plan:
         are_stored: bool = False,
     ) -> None:
         created = Creation(there, wanted if are_stored else map(stored, wanted))
-        self._kinds = {
-            type(item)
-            for item in (
-                *(created.there or created.others),
-                *(refusal.found for refusal in created.refused),
-            )
-        }
+        dumped_objects = created.there or created.others
+        rejected_objects = [refusal.found for refusal in created.refused]
+        self._dumped_kinds = {type(item) for item in (*dumped_objects, *rejected_objects)}
         self.refused = tuple(
-            refusal._replace(remark=remark_on(refusal.missing_kind, self._kinds))
+            refusal._replace(remark=remark_on(refusal.missing_kind, self._dumped_kinds))
             for refusal in created.refused
         )
         """The rejected objects; the plan does not include their Pods."""
         self.idle = tuple(created.idle)
         """Workloads without Pods, and the reasons."""
         self.cluster, self._volumes = self._furnish(created, release)
-        mine, others = (
-            [item for item in part if _waits(item)] for part in (created.pods, created.there)
-        )
+        mine = [item for item in created.pods if _waits(item)]
+        others = [item for item in created.there if _waits(item)]
         self.ignored = 0 if pending else len(others)
         """The number of pending Pods that the plan ignores."""
         classes = {
             priority_class.name: priority_class
             for priority_class in created.known.all(PriorityClass)
         }
-        asked = [*others, *mine] if pending else mine
+        asked = [*others, *mine] if pending else [*mine]
         self.pods = [
             with_priority(item, classes) if is_stored(item) else item
             for item in asked
@@ -193,7 +188,8 @@ class Plan:
         self._frameworks = {
             profile.name: Framework(profile, self.cluster) for profile in configuration.profiles
         }
-        self._nominator, self._rotation = Nominator(), Rotation()
+        self._nominator = Nominator()
+        self._rotation = Rotation()
 
     def _furnish(self, created: Creation, release: str) -> tuple[Cluster, VolumeController]:
         """Add the running Pods, and volumes for the claims that are bound before scheduling."""
@@ -202,13 +198,16 @@ class Plan:
             created.known, [item for item in objects if isinstance(item, Node)]
         )
         self._events: dict[str, ClaimEvent] = {}
-        for claim in [
+        unbound_claims = [
             item
             for item in objects
             if isinstance(item, PersistentVolumeClaim) and not is_bound(item)
-        ]:
+        ]
+        for claim in unbound_claims:
             synced = volumes.settle(claim, provisions=not is_stored(claim))
-            objects += [synced.claim, *([synced.volume] if synced.volume else [])]
+            objects.append(synced.claim)
+            if synced.volume:
+                objects.append(synced.volume)
             if synced.event is not None:
                 self._events[claim.key] = synced.event
         return Cluster([*objects, *filter(is_stored, created.pods)], release=release), volumes
@@ -332,14 +331,12 @@ class Plan:
         """
         info = PodInfo(pod, self.cluster.release)
         uses = tuple(uses_of(self.cluster, info)) if pod.spec.volumes else ()
-        missing = (
-            PersistentVolumeClaim
-            if any(use.claim is None for use in uses)
-            else PersistentVolume
-            if VOLUME_GONE in reasons
-            else None
-        )
-        remark = remark_on(missing, self._kinds) or remark_on_size(
+        missing: type[ApiObject] | None = None
+        if any(use.claim is None for use in uses):
+            missing = PersistentVolumeClaim
+        elif VOLUME_GONE in reasons:
+            missing = PersistentVolume
+        remark = remark_on(missing, self._dumped_kinds) or remark_on_size(
             self.cluster.table, info, reasons
         )
         if remark is not None:
@@ -353,11 +350,10 @@ class Plan:
         unfit = remark_on_volumes(claim, self.cluster.all("PersistentVolume"))
         if event is None or (unfit is not None and event.reason == "WaitForFirstConsumer"):
             return unfit
-        lacking = remark_on(event.missing_kind, self._kinds)
+        if lacking := remark_on(event.missing_kind, self._dumped_kinds):
+            return lacking
         told = f"persistentvolumeclaim {claim.key}: {event.message}"
-        return lacking or (
-            Words(f"{told}; {unfit.en}", f"{told}；{unfit.zh}") if unfit else Words(told, told)
-        )
+        return Words(f"{told}; {unfit.en}", f"{told}；{unfit.zh}") if unfit else Words(told, told)
 
 
 def contributors_of(decision: Decision, top: int = 3) -> tuple[Contribution, ...]:
@@ -373,12 +369,9 @@ def contributors_of(decision: Decision, top: int = 3) -> tuple[Contribution, ...
     contributions = [
         Contribution(name, score, total / len(decision.rows)) for name, score, total in columns
     ]
-    return tuple(
-        sorted(
-            (contribution for contribution in contributions if contribution.difference > 0),
-            key=lambda each: -each.difference,
-        )[:top]
-    )
+    favorable = [contribution for contribution in contributions if contribution.difference > 0]
+    favorable.sort(key=lambda contribution: -contribution.difference)
+    return tuple(favorable[:top])
 
 
 def _waits(found: ApiObject) -> bool:

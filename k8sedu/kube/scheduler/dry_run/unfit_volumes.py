@@ -41,10 +41,9 @@ def remark_on_volumes(
     ... ).en
     'volume v does not match: it has 10Gi, but the claim requests 20Gi'
     """
-    candidates = [
-        (volume, list(_lacks(claim, volume)))
-        for volume in (volumes if len(volumes) <= MANY else ())
-    ]
+    if len(volumes) > MANY:
+        return None
+    candidates = [(volume, list(_lacks(claim, volume))) for volume in volumes]
     volume, lacks = min(candidates, key=lambda each: len(each[1]), default=(None, []))
     if volume is None or len(lacks) != 1:
         return None

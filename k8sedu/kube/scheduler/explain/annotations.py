@@ -26,6 +26,8 @@ def annotations_of(found: Results) -> dict[str, str]:
     """Return annotation → value; `result-history` repeats the others, since the simulator keeps
     earlier attempts there.
     """
+    volume_binding = {"VolumeBinding": DONE} if found.node else {}
+    binding = {"DefaultBinder": DONE} if found.node else {}
     parts: dict[str, Any] = {
         "prefilter-result-status": _before(found),
         "prefilter-result": _narrowed(found),
@@ -34,11 +36,11 @@ def annotations_of(found: Results) -> dict[str, str]:
         "prescore-result": _before_scores(found),
         "score-result": _by_node(found.raw, found),
         "finalscore-result": _by_node(found.weighted, found),
-        "reserve-result": {"VolumeBinding": DONE} if found.node else {},
+        "reserve-result": volume_binding,
         "permit-result": {},
         "permit-result-timeout": {},
-        "prebind-result": {"VolumeBinding": DONE} if found.node else {},
-        "bind-result": {"DefaultBinder": DONE} if found.node else {},
+        "prebind-result": volume_binding,
+        "bind-result": binding,
     }
     texts = {f"{PREFIX}{name}": _json(part) for name, part in sorted(parts.items())}
     texts[f"{PREFIX}selected-node"] = found.node
@@ -114,11 +116,9 @@ def _after(found: Results) -> dict[str, dict[str, str]]:
 
 
 def _before_scores(found: Results) -> dict[str, str]:
-    return (
-        {plugin: "" if plugin in found.skipped_scores else DONE for plugin in found.pre_scores}
-        if found.was_scored
-        else {}
-    )
+    if not found.was_scored:
+        return {}
+    return {plugin: "" if plugin in found.skipped_scores else DONE for plugin in found.pre_scores}
 
 
 def _by_node(scores: Mapping[str, Mapping[str, int]], found: Results) -> dict[str, dict[str, str]]:

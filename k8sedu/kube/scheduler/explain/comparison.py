@@ -149,7 +149,9 @@ class Comparison(NamedTuple):
             f"{pod} {node or nowhere} / {other or nowhere}"
             for pod, (node, other) in self.differences.items()
         ]
-        shown = ", ".join([*examples[:3], *(["…"] if len(examples) > 3 else [])])
+        shown = ", ".join(examples[:3])
+        if len(examples) > 3:
+            shown += ", …"
         known = {"number": len(examples), "pods": len(self.one.placements), "shown": shown or "–"}
         yield cut(ELSEWHERE.in_(language).format(**known))
 

@@ -1,4 +1,4 @@
-"""The fields because of which a filter rejects a node.
+"""The fields that cause a filter to reject a node.
 
 Filters check all nodes at once and keep no paths, so this module looks at one node afterward.
 """
@@ -113,6 +113,7 @@ def _blame_ports(pod: Pod, neighbors: Sequence[Pod]) -> Iterator[Culprit]:
 
 
 def _blame_affinity(pod: Any, why: Sequence[str], pods: Sequence[Pod]) -> Iterator[Culprit]:
+    """Yield the selector field at fault in the Pod's required terms, or else a topology key."""
     if reasons.ANTI_AFFINITY_OF_EXISTING_PODS in why:
         return
     is_anti = reasons.ANTI_AFFINITY in why
@@ -123,6 +124,7 @@ def _blame_affinity(pod: Any, why: Sequence[str], pods: Sequence[Pod]) -> Iterat
     domains = []
     for index, term in enumerate(rules.required_during_scheduling_ignored_during_execution):
         path = f"spec.affinity.{kind}.{REQUIRED}[{index}]"
+        # Compare with the running Pod that comes closest to matching the selector.
         unmet = min((find_unmet(term.label_selector, own) for own in labels), key=len)
         if is_anti:  # here the fault is a selector that a Pod does meet
             unmet = {} if unmet else find_unmet(term.label_selector, {})

@@ -73,22 +73,25 @@ class Explanation(Results):
 
     def document(self) -> dict[str, Any]:
         """Return all results as plain data, for JSON."""
-        return {
+        summary = {
             "pod": self.pod.key,
             "node": self.node,
             "message": self.message,
             "profile": self.profile_name,
             "release": self.release,
+        }
+        filtering = {
             "preFilter": self.pre_filter.document(),
             "nodeNames": None if self.node_names is None else list(self.node_names),
             "skippedFilters": list(self.skipped_filters),
             "skippedScores": list(self.skipped_scores),
-            "verdicts": {node: status.document() for node, status in self.verdicts.items()},
+            "verdicts": _statuses_to_data(self.verdicts),
             "filters": {
-                plugin: {node: status.document() for node, status in statuses.items()}
-                for plugin, statuses in self.filters.items()
+                plugin: _statuses_to_data(statuses) for plugin, statuses in self.filters.items()
             },
             "feasible": list(self.feasible),
+        }
+        scoring = {
             "raw": _plain(self.raw),
             "normalized": _plain(self.normalized),
             "weights": dict(self.weights),
@@ -96,6 +99,11 @@ class Explanation(Results):
             "totals": dict(self.totals),
             "winners": list(self.winners),
             "scored": self.was_scored,
+        }
+        return {
+            **summary,
+            **filtering,
+            **scoring,
             "nominatedNode": self.nominated_node,
             "preEnqueue": self.pre_enqueue.document(),
         }
@@ -115,6 +123,10 @@ class Explanation(Results):
 
     def __repr__(self) -> str:
         return self.text()
+
+
+def _statuses_to_data(statuses: Mapping[str, Status]) -> dict[str, dict[str, object]]:
+    return {node: status.document() for node, status in statuses.items()}
 
 
 def _plain(found: PerNode) -> dict[str, dict[str, int]]:
@@ -185,33 +197,36 @@ def explain_decision(framework: Framework, decision: Decision) -> Explanation:
     scores = _scores(framework, decision)
     cycle = decision.cycle
     diagnosis = decision.diagnosis
-    node, message = (decision.node, decision.message) if gates.is_success else ("", gates.message)
+    profile = framework.profile
+    nodes = cycle.everyone
+    # Reading the message runs preemption, which sets `post_filtered`.
+    message = decision.message if gates.is_success else gates.message
+    nominated_node = decision.post_filtered.nominated_node if decision.post_filtered else ""
+    skipped_filters = tuple(name for name in profile.filters if name in cycle.skipped_filters)
     return Explanation(
         pod=cycle.pod,
-        node=node,
+        node=decision.node if gates.is_success else "",
         message=message,
         pre_enqueue=gates,
-        profile_name=framework.profile.name,
+        profile_name=profile.name,
         release=cycle.release,
-        nodes=cycle.everyone.names,
+        nodes=nodes.names,
         verdicts=_verdicts(decision),
         filters=_alone(framework, decision),
-        skipped_filters=tuple(
-            name for name in framework.profile.filters if name in cycle.skipped_filters
-        ),
+        skipped_filters=skipped_filters,
         pre_filter=diagnosis.pre_filter,
         node_names=diagnosis.names,
         feasible=decision.feasible,
         was_scored=decision.scored,
-        usage=_usage(cycle.everyone, cycle.pod),
-        residents={name: framework.table.infos_on(name) for name in cycle.everyone.names},
+        usage=_usage(nodes, cycle.pod),
+        residents={name: framework.table.infos_on(name) for name in nodes.names},
         strategy=_strategy(framework),
-        zones=_zones(cycle.everyone),
-        taints={each.name: each.spec.taints for each in cycle.everyone.objects if each.spec.taints},
-        node_objects=dict(zip(cycle.everyone.names, cycle.everyone.objects, strict=True)),
-        pre_filters=framework.profile.at("pre_filter"),
-        pre_scores=framework.profile.at("pre_score"),
-        nominated_node=decision.post_filtered.nominated_node if decision.post_filtered else "",
+        zones=_zones(nodes),
+        taints={node.name: node.spec.taints for node in nodes.objects if node.spec.taints},
+        node_objects=dict(zip(nodes.names, nodes.objects, strict=True)),
+        pre_filters=profile.at("pre_filter"),
+        pre_scores=profile.at("pre_score"),
+        nominated_node=nominated_node,
         **scores,
     )
 
@@ -268,15 +283,13 @@ def _scores(framework: Framework, decision: Decision) -> dict[str, Any]:
             for plugin, column in columns.items()
         }
 
+    weighted = {
+        plugin: column * scored.weights[plugin] for plugin, column in scored.normalized.items()
+    }
     return {
         "raw": named(scored.raw),
         "normalized": named(scored.normalized),
-        "weighted": named(
-            {
-                plugin: column * scored.weights[plugin]
-                for plugin, column in scored.normalized.items()
-            }
-        ),
+        "weighted": named(weighted),
         "weights": scored.weights,
         "skipped_scores": scored.skipped,
         "totals": dict(zip(names, scored.total.tolist(), strict=True)),

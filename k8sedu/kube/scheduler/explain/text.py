@@ -72,9 +72,9 @@ def _rejected(found: Results, language: str | None) -> Iterator[str]:
         yield f"  {MORE.in_(language).format(number=len(out) - REJECTED)}"
 
 
-def _scores(found: Results, language: str | None, nodes: int) -> Iterator[str]:
+def _scores(found: Results, language: str | None, max_nodes: int) -> Iterator[str]:
     """Return the table of scores: a row per plugin, a column per node, the best node first."""
-    shown = found.ranked[:nodes]
+    shown = found.ranked[:max_nodes]
     if not found.was_scored:
         if found.node:
             yield ALONE.in_(language)
@@ -134,5 +134,6 @@ def cut(text: str, width: int = WIDTH) -> str:
     ('xx…', 100)
     """
     while wide(text) > width:
+        # Drop at least two characters, since "…" adds one; each may be two columns wide.
         text = text[: -max(2, (wide(text) - width) // 2)] + "…"
     return text

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from k8sedu.kube.api import manifest
+from k8sedu.kube.api.objects import Node
 from k8sedu.kube.scheduler.attempts import find_victims
 from k8sedu.kube.scheduler.explain.explanation import Explanation, explain
 from k8sedu.kube.scheduler.lab.lab_state import LabState
@@ -78,25 +79,22 @@ class Chapter(NamedTuple):
         pod = self.explanation.pod.name
         node = self.explanation.node
         reasons = {name: verdict.reasons for name, verdict in self.explanation.verdicts.items()}
-        nodes = {
-            node.name: {
-                "unschedulable": node.spec.unschedulable,
-                "taints": [f"{taint.key}:{taint.effect}" for taint in node.spec.taints],
-                "pods": [
-                    running_pod.name
-                    for running_pod in self.state.running
-                    if running_pod.spec.node_name == node.name
-                ],
-            }
-            for node in self.state.nodes
-        }
+        nodes = {node.name: _summarize_node(node, self.state) for node in self.state.nodes}
         detail = freeze({"pod": pod, "node": node, "reasons": reasons})
         frame = freeze({"nodes": nodes, "pod": self.state.pod.document()})
         return ("place" if node else "refuse"), pod, detail, frame
 
 
-def _instant_us(kind: str, place: int) -> int:
-    return OUTCOME_US + OUTCOMES[kind] * STEP_US if kind in OUTCOMES else place * STEP_US
+def _summarize_node(node: Node, state: LabState) -> dict[str, object]:
+    return {
+        "unschedulable": node.spec.unschedulable,
+        "taints": [f"{taint.key}:{taint.effect}" for taint in node.spec.taints],
+        "pods": [pod.name for pod in state.running if pod.spec.node_name == node.name],
+    }
+
+
+def _instant_us(kind: str, step_index: int) -> int:
+    return OUTCOME_US + OUTCOMES[kind] * STEP_US if kind in OUTCOMES else step_index * STEP_US
 
 
 # -- the film --------------------------------------------------------------------------------------
@@ -115,11 +113,12 @@ def film(
         for moment in _moments(chapter, place, is_last=place == last)
     ]
     outcomes = tuple(place for place, moment in enumerate(shown) if OUTCOMES.get(moment.kind) == 0)
+    jump_to_outcome = Jump(Words("outcome", "结果"), outcomes)
     return live_film(
         shown,
         title=TITLE,
         bands=tuple(_bands(chapters)),
-        jumps=(Jump(Words("outcome", "结果"), outcomes),),
+        jumps=(jump_to_outcome,),
         menus=MENUS,
         controls=tuple(controls),
         source=_source(chapters[-1].state),
@@ -143,14 +142,14 @@ def draw_chapters(chapters: Sequence[Chapter], start_us: int) -> Document:
     return join_cycles(shown, title=TITLE)
 
 
-def _moments(chapter: Chapter, place: int, *, is_last: bool) -> Iterator[Shown]:
+def _moments(chapter: Chapter, chapter_index: int, *, is_last: bool) -> Iterator[Shown]:
     menus = {node.name: CLOSED if node.spec.unschedulable else OPEN for node in chapter.state.nodes}
     boards = CycleBoards(chapter.explanation, chapter.preemption, menus=menus)
     for number, moment in enumerate(cycle_moments(boards)):
         if is_last or moment.kind in OUTCOMES:
             is_waiting = is_last and moment.kind == "nominate" and chapter.has_victims
             yield moment._replace(
-                time_us=place * CHAPTER_US + _instant_us(moment.kind, number),
+                time_us=chapter_index * CHAPTER_US + _instant_us(moment.kind, number),
                 caption=_with_next_action(moment.caption) if is_waiting else moment.caption,
             )
 

@@ -1,5 +1,5 @@
-"""Lists that set a Pod's tolerations, affinity and topology spread without YAML. Their options
-depend on the cluster.
+"""Drop-down lists that set a Pod's tolerations, affinity and topology spread without YAML. Their
+options depend on the cluster.
 
 Each list sets a part of the Pod's spec. If you type a value that is not in the list, it is shown as
 "as written".
@@ -17,10 +17,13 @@ from k8sedu.stage.animation.document import Choice
 
 WRITTEN = "written"
 Part = Mapping[str, Any]
+"""Some fields of a Pod's spec."""
+_NamedOption = tuple[str, tuple[Words, Part]]
+"""The name of an option, then its label and the fields that it sets."""
 
 
 class Pick(NamedTuple):
-    """A list: the fields of the spec that it sets, and the value of each option."""
+    """A drop-down list: the fields of the spec that it sets, and the value of each option."""
 
     id: str
     label: Words
@@ -50,7 +53,8 @@ class Pick(NamedTuple):
             holder = holder.setdefault(step, {})
         for field in self.fields:
             holder.pop(field, None)
-        holder.update(self.options[option][1])
+        _, values = self.options[option]
+        holder.update(values)
         if self.holder and not holder:
             document["spec"].pop(self.holder[0])
         return state.with_pod(document)
@@ -69,61 +73,48 @@ NOTHING: tuple[Words, Part] = (Words("none", "无"), {})
 
 def picks(state: LabState) -> tuple[Pick, ...]:
     """Return the lists for this state."""
-    return (
-        Pick(
-            id="tolerations",
-            label=Words("tolerates", "容忍"),
-            holder=(),
-            fields=("tolerations",),
-            options=dict(_tolerations(state)),
-        ),
-        Pick(
-            id="node_affinity",
-            label=Words("node affinity", "节点亲和性"),
-            holder=("affinity",),
-            fields=("nodeAffinity",),
-            options=dict(_node_affinity(state)),
-        ),
-        Pick(
-            id="pod_affinity",
-            label=Words("other Pods", "其他 Pod"),
-            holder=("affinity",),
-            fields=("podAffinity", "podAntiAffinity"),
-            options=dict(_pod_affinity(state)),
-        ),
-        Pick(
-            id="spread",
-            label=Words("spread", "分布"),
-            holder=(),
-            fields=("topologySpreadConstraints",),
-            options=dict(_spread(state)),
-        ),
+    tolerations = Pick(
+        id="tolerations",
+        label=Words("tolerates", "容忍"),
+        holder=(),
+        fields=("tolerations",),
+        options=dict(_tolerations(state)),
     )
+    node_affinity = Pick(
+        id="node_affinity",
+        label=Words("node affinity", "节点亲和性"),
+        holder=("affinity",),
+        fields=("nodeAffinity",),
+        options=dict(_node_affinity(state)),
+    )
+    pod_affinity = Pick(
+        id="pod_affinity",
+        label=Words("other Pods", "其他 Pod"),
+        holder=("affinity",),
+        fields=("podAffinity", "podAntiAffinity"),
+        options=dict(_pod_affinity(state)),
+    )
+    spread = Pick(
+        id="spread",
+        label=Words("spread", "分布"),
+        holder=(),
+        fields=("topologySpreadConstraints",),
+        options=dict(_spread(state)),
+    )
+    return tolerations, node_affinity, pod_affinity, spread
 
 
-def _tolerations(state: LabState) -> Iterator[tuple[str, tuple[Words, Part]]]:
+def _tolerations(state: LabState) -> Iterator[_NamedOption]:
     yield "none", NOTHING
     for key in sorted({taint.key for node in state.nodes for taint in node.spec.taints}):
-        yield (
-            key,
-            (
-                Words(f"taint {key}", f"污点 {key}"),
-                {"tolerations": [{"key": key, "operator": "Exists"}]},
-            ),
-        )
-    yield (
-        "everything",
-        (
-            Words("every taint", "所有污点"),
-            {"tolerations": [{"operator": "Exists"}]},
-        ),
-    )
+        label = Words(f"taint {key}", f"污点 {key}")
+        yield key, (label, {"tolerations": [{"key": key, "operator": "Exists"}]})
+    label = Words("every taint", "所有污点")
+    yield "everything", (label, {"tolerations": [{"operator": "Exists"}]})
 
 
 def _labels(state: LabState) -> Iterator[tuple[str, str]]:
-    """Return the labels that differ between groups of nodes, except those that differ on every
-    node.
-    """
+    """Yield up to eight labels of the nodes, except the host name."""
     labels = {
         (key, value)
         for node in state.nodes
@@ -133,7 +124,7 @@ def _labels(state: LabState) -> Iterator[tuple[str, str]]:
     yield from sorted(labels)[:8]
 
 
-def _node_affinity(state: LabState) -> Iterator[tuple[str, tuple[Words, Part]]]:
+def _node_affinity(state: LabState) -> Iterator[_NamedOption]:
     yield "none", NOTHING
     for key, value in _labels(state):
         shown = f"{key.rpartition('/')[2]}={value}"
@@ -142,24 +133,14 @@ def _node_affinity(state: LabState) -> Iterator[tuple[str, tuple[Words, Part]]]:
         rather = {
             "preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "preference": term}]
         }
-        yield (
-            f"must {shown}",
-            (
-                Words(f"required: {shown}", f"必须：{shown}"),
-                {"nodeAffinity": must},
-            ),
-        )
-        yield (
-            f"rather {shown}",
-            (
-                Words(f"preferred: {shown}", f"偏好：{shown}"),
-                {"nodeAffinity": rather},
-            ),
-        )
+        label = Words(f"required: {shown}", f"必须：{shown}")
+        yield f"must {shown}", (label, {"nodeAffinity": must})
+        label = Words(f"preferred: {shown}", f"偏好：{shown}")
+        yield f"rather {shown}", (label, {"nodeAffinity": rather})
 
 
-def _term(labels: Mapping[str, str], key: str) -> dict[str, Any]:
-    return {"labelSelector": {"matchLabels": dict(labels)}, "topologyKey": key}
+def _term(labels: Mapping[str, str], topology_key: str) -> dict[str, Any]:
+    return {"labelSelector": {"matchLabels": dict(labels)}, "topologyKey": topology_key}
 
 
 def _must(terms: dict[str, Any]) -> dict[str, Any]:
@@ -174,52 +155,27 @@ def _rather(term: dict[str, Any]) -> dict[str, Any]:
     }
 
 
-def _pod_affinity(state: LabState) -> Iterator[tuple[str, tuple[Words, Part]]]:
+def _pod_affinity(state: LabState) -> Iterator[_NamedOption]:
     yield "none", NOTHING
     own = dict(state.pod.labels)
     if own:
         alone = _term(own, HOSTNAME)
         apart = _term(own, ZONE)
-        yield (
-            "apart",
-            (
-                Words("required: one replica per node", "必须：每节点一个副本"),
-                {"podAntiAffinity": _must(alone)},
-            ),
-        )
-        yield (
-            "rather apart",
-            (
-                Words("preferred: one replica per node", "偏好：每节点一个副本"),
-                {"podAntiAffinity": _rather(alone)},
-            ),
-        )
-        yield (
-            "zone apart",
-            (
-                Words("required: one replica per zone", "必须：每区一个副本"),
-                {"podAntiAffinity": _must(apart)},
-            ),
-        )
+        label = Words("required: one replica per node", "必须：每节点一个副本")
+        yield "apart", (label, {"podAntiAffinity": _must(alone)})
+        label = Words("preferred: one replica per node", "偏好：每节点一个副本")
+        yield "rather apart", (label, {"podAntiAffinity": _rather(alone)})
+        label = Words("required: one replica per zone", "必须：每区一个副本")
+        yield "zone apart", (label, {"podAntiAffinity": _must(apart)})
     for app in sorted({pod.labels["app"] for pod in state.running if "app" in pod.labels})[:4]:
         near = _term({"app": app}, ZONE)
-        yield (
-            f"near {app}",
-            (
-                Words(f"required: a zone with {app}", f"必须：区内有 {app}"),
-                {"podAffinity": _must(near)},
-            ),
-        )
-        yield (
-            f"preferred: near {app}",
-            (
-                Words(f"preferred: a zone with {app}", f"偏好：区内有 {app}"),
-                {"podAffinity": _rather(near)},
-            ),
-        )
+        label = Words(f"required: a zone with {app}", f"必须：区内有 {app}")
+        yield f"near {app}", (label, {"podAffinity": _must(near)})
+        label = Words(f"preferred: a zone with {app}", f"偏好：区内有 {app}")
+        yield f"preferred: near {app}", (label, {"podAffinity": _rather(near)})
 
 
-def _spread(state: LabState) -> Iterator[tuple[str, tuple[Words, Part]]]:
+def _spread(state: LabState) -> Iterator[_NamedOption]:
     yield "none", NOTHING
     labels = dict(state.pod.labels)
     for name, key, words in (
