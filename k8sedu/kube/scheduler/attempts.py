@@ -54,12 +54,14 @@ def place(pods: Iterable[Pod], cluster: Cluster, profile: Profile | None = None)
     framework = Framework(profile, cluster)
     rotation = Rotation()
     order = visiting_order(cluster.table)
-    want = num_feasible_nodes_to_find(
+    nodes_to_find = num_feasible_nodes_to_find(
         len(order), framework.profile.percentage_of_nodes_to_score or 0
     )
     decisions = []
     for pod in pods:
-        decision = framework.schedule(pod, start=rotation.begin(len(order)), want=want, order=order)
+        decision = framework.schedule(
+            pod, start=rotation.begin(len(order)), want=nodes_to_find, order=order
+        )
         rotation.advance(decision.advance, nodes=len(order))
         if decision.node:
             cluster.add(pod.evolve(spec=pod.spec.evolve(node_name=decision.node)))

@@ -75,9 +75,11 @@ def node(
     Raises:
         BuilderError: a taint without key or effect.
     """
-    spoken = {HOSTNAME: name, **({ZONE: zone} if zone else {}), **(labels or {})}
+    all_labels = {HOSTNAME: name, **({ZONE: zone} if zone else {}), **(labels or {})}
     spec: dict[str, Any] = {
-        "taints": [_parts(_TAINT, text, "a taint such as 'gpu=yes:NoSchedule'") for text in taints]
+        "taints": [
+            _parse_fields(_TAINT, text, "a taint such as 'gpu=yes:NoSchedule'") for text in taints
+        ]
     }
     if unschedulable:
         spec["unschedulable"] = True
@@ -92,7 +94,7 @@ def node(
         {
             "apiVersion": "v1",
             "kind": "Node",
-            "metadata": {"name": name, "labels": spoken},
+            "metadata": {"name": name, "labels": all_labels},
             "spec": spec,
             "status": status,
         }
@@ -131,22 +133,24 @@ def pod(
     Raises:
         BuilderError: an invalid toleration.
     """
-    asked = {name: to_amount(n) for name, n in (("cpu", cpu), ("memory", memory)) if n}
-    asked |= _read_extended(resources)
+    requests = {
+        name: to_amount(amount) for name, amount in (("cpu", cpu), ("memory", memory)) if amount
+    }
+    requests |= _read_extended(resources)
     container = {
         "name": "main",
         "image": f"{name.partition('-')[0]}:1",
         # The API server requires an extended resource's limit to equal its request.
-        "resources": {"requests": asked, "limits": _read_extended(resources)},
+        "resources": {"requests": requests, "limits": _read_extended(resources)},
     }
-    borne = [_toleration(text) for text in tolerations]
+    parsed_tolerations = [_parse_toleration(text) for text in tolerations]
     metadata = {
         "name": name,
         "namespace": namespace,
         "uid": name if namespace == "default" else f"{namespace}.{name}",
         "labels": dict(labels or {}),
     }
-    pod_spec: dict[str, Any] = {"containers": [container], "tolerations": borne}
+    pod_spec: dict[str, Any] = {"containers": [container], "tolerations": parsed_tolerations}
     if node:
         pod_spec["nodeName"] = node
     pod_spec |= _read_spec(spec)
@@ -180,11 +184,11 @@ def budget(name: str, labels: Mapping[str, str], *, allowed: int) -> PodDisrupti
     )
 
 
-def _read_spec(given: Mapping[str, Any]) -> dict[str, Any]:
+def _read_spec(fields: Mapping[str, Any]) -> dict[str, Any]:
     """Return keywords as fields of a Pod's spec, and warn about those that the API lacks."""
     spec = {
         re.sub("_([a-z])", lambda match: match[1].upper(), name): read_value(name, to_amount(value))
-        for name, value in given.items()
+        for name, value in fields.items()
     }
     if not spec:
         return spec
@@ -199,13 +203,15 @@ def _read_extended(resources: Mapping[str, Any] | None) -> dict[str, str]:
     return {key: str(to_amount(value)) for key, value in (resources or {}).items()}
 
 
-def _toleration(text: str) -> dict[str, str]:
-    parts = _parts(_TOLERATION, text, "a toleration such as 'gpu=yes:NoSchedule', 'gpu' or ''")
+def _parse_toleration(text: str) -> dict[str, str]:
+    parts = _parse_fields(
+        _TOLERATION, text, "a toleration such as 'gpu=yes:NoSchedule', 'gpu' or ''"
+    )
     return {**parts, "operator": "Equal" if "value" in parts else "Exists"}
 
 
-def _parts(form: re.Pattern[str], text: str, expected: str) -> dict[str, str]:
-    match = form.fullmatch(text)
+def _parse_fields(pattern: re.Pattern[str], text: str, expected: str) -> dict[str, str]:
+    match = pattern.fullmatch(text)
     if match is None:
         raise BuilderError(f"got {text!r}, expected {expected}")
     return {name: value for name, value in match.groupdict().items() if value}

@@ -32,15 +32,15 @@ def nominated_resources_are_reserved(
     """Return "" if the Pod takes no resources that are reserved for a nominated Pod of at least its
     priority.
     """
-    promised = nominator.for_pod(pod).get(node, ())
-    if not promised:
+    nominated_pods = nominator.for_pod(pod).get(node, ())
+    if not nominated_pods:
         return ""
     row = table.row(node)
-    asked = _sum(
-        [PodInfo(promised_pod, table.release).requests for promised_pod in (pod, *promised)]
+    requests = _sum_requests(
+        [PodInfo(counted_pod, table.release).requests for counted_pod in (pod, *nominated_pods)]
     )
-    names = ", ".join(promised_pod.key for promised_pod in promised)
-    for name, amount in asked.items():
+    names = ", ".join(nominated_pod.key for nominated_pod in nominated_pods)
+    for name, amount in requests.items():
         free = int(table.allocatable(name)[row]) - int(table.requested(name)[row])
         if amount > free:
             return (
@@ -52,12 +52,10 @@ def nominated_resources_are_reserved(
 
 def no_node_is_overcommitted(node: Node, pods: Iterable[Pod]) -> str:
     """Return "" if the Pods on a node together request no more than its allocatable resources."""
-    there = whole(node.status.allocatable)
-    for name, amount in _sum([amounts_of(pod.spec).requests for pod in pods]).items():
-        if amount > there.get(name, 0):
-            return (
-                f"the Pods on {node.name} request {amount} {name}, and it has {there.get(name, 0)}"
-            )
+    allocatable = whole(node.status.allocatable)
+    for name, amount in _sum_requests([amounts_of(pod.spec).requests for pod in pods]).items():
+        if amount > allocatable.get(name, 0):
+            return f"the Pods on {node.name} request {amount} {name}, and it has {allocatable.get(name, 0)}"
     return ""
 
 
@@ -67,7 +65,7 @@ def check_placement(table: NodeTable, nominator: Nominator, pod: Pod, node: str)
     Raises:
         BrokenPromiseError: an invariant is violated; the message names it.
     """
-    _raise(
+    _raise_first_violation(
         ("gated Pods are not placed", no_gate_is_passed(pod)),
         (
             "nominated resources are reserved",
@@ -84,21 +82,21 @@ def check_running(running: Mapping[str, Mapping[str, Pod]], nodes: Mapping[str, 
     """
     for name, pods in running.items():
         if name in nodes:
-            _raise(
+            _raise_first_violation(
                 ("no node is overcommitted", no_node_is_overcommitted(nodes[name], pods.values()))
             )
 
 
-def _raise(*told: tuple[str, str]) -> None:
+def _raise_first_violation(*results: tuple[str, str]) -> None:
     """Raise for the first pair of invariant name and violation whose violation is not empty."""
-    for name, sentence in told:
-        if sentence:
-            raise BrokenPromiseError(f"{name}: {sentence}")
+    for name, violation in results:
+        if violation:
+            raise BrokenPromiseError(f"{name}: {violation}")
 
 
-def _sum(parts: Iterable[Mapping[str, int]]) -> dict[str, int]:
+def _sum_requests(pod_requests: Iterable[Mapping[str, int]]) -> dict[str, int]:
     total: dict[str, int] = {}
-    for part in parts:
-        for name, amount in part.items():
+    for requests in pod_requests:
+        for name, amount in requests.items():
             total[name] = total.get(name, 0) + amount
     return total

@@ -69,7 +69,7 @@ def fit_error(
         release: from 1.25 to 1.29 a second full stop follows the message of preemption (kubernetes
             issue 123301).
     """
-    parts = counted(reason for given in reasons.values() for reason in given)
+    parts = counted(reason for node_reasons in reasons.values() for reason in node_reasons)
     return told(nodes, parts, pre_filter=pre_filter, post_filter=post_filter, release=release)
 
 
@@ -88,8 +88,8 @@ def told(
         text += f" {pre_filter}."
     elif joined:
         text += f" {joined}."
-    stop = "." if minor(release) >= minor("1.25") and not has(release, "single_full_stop") else ""
-    return f"{text} {post_filter}{stop}" if post_filter else text
+    period = "." if minor(release) >= minor("1.25") and not has(release, "single_full_stop") else ""
+    return f"{text} {post_filter}{period}" if post_filter else text
 
 
 def cut(note: str) -> str:
@@ -98,10 +98,10 @@ def cut(note: str) -> str:
     >>> len(cut("x" * 2_000)), cut("x" * 2_000)[-5:], cut("short")
     (1024, 'x ...', 'short')
     """
-    whole = note.encode()
-    if len(whole) <= NOTE_LENGTH_LIMIT:
+    encoded = note.encode()
+    if len(encoded) <= NOTE_LENGTH_LIMIT:
         return note
-    return whole[: NOTE_LENGTH_LIMIT - len(SUFFIX)].decode(errors="ignore") + SUFFIX
+    return encoded[: NOTE_LENGTH_LIMIT - len(SUFFIX)].decode(errors="ignore") + SUFFIX
 
 
 def failed_scheduling(message: str) -> Notice:

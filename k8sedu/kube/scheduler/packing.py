@@ -47,9 +47,9 @@ class Allocated(FirstBest):
 
     def points(self, machines: Machines, kinds: Kinds, place: int) -> Ints:
         """Return the scores of one node for every kind of Pod."""
-        there = machines.machines[place].capacity
-        cpu = _share(there.cpu_millicores, int(machines.cpu[place]), kinds.cpu)
-        memory = _share(there.memory_bytes, int(machines.memory[place]), kinds.memory)
+        capacity = machines.machines[place].capacity
+        cpu = _compute_share(capacity.cpu_millicores, int(machines.cpu[place]), kinds.cpu)
+        memory = _compute_share(capacity.memory_bytes, int(machines.memory[place]), kinds.memory)
         return weighted_mean([cpu, memory], self.formula)
 
 
@@ -67,11 +67,11 @@ class MostAllocated(Allocated):
         super().__init__(most_allocated)
 
 
-def _share(allocatable: int, free: int, asked: Ints) -> Share:
+def _compute_share(allocatable: int, free: int, requests: Ints) -> Share:
     """Return the allocatable and the requested amount of one resource on a node, with one more Pod
     of each kind.
     """
-    return Share(np.full_like(asked, allocatable), allocatable - free + asked)
+    return Share(np.full_like(requests, allocatable), allocatable - free + requests)
 
 
 PACKERS: Mapping[str, type[Policy]] = {

@@ -20,7 +20,7 @@ from k8sedu.language import Words
 
 OLDEST = "1.22"
 NEWEST = "1.37"
-_FORM = re.compile(r"v?1\.(\d{1,3})(\.\d+)?")
+_RELEASE_PATTERN = re.compile(r"v?1\.(\d{1,3})(\.\d+)?")
 
 
 class ReleaseError(K8sEduError, ValueError):
@@ -194,8 +194,8 @@ def minor(release: str) -> int:
     Raises:
         ReleaseError: this is not a release, or the model does not support it.
     """
-    match = _FORM.fullmatch(release)
-    if match is None or not _minor(OLDEST) <= int(match[1]) <= _minor(NEWEST):
+    match = _RELEASE_PATTERN.fullmatch(release)
+    if match is None or not _parse_minor(OLDEST) <= int(match[1]) <= _parse_minor(NEWEST):
         raise ReleaseError(f"got the release {release!r}, expected {OLDEST} to {NEWEST}")
     return int(match[1])
 
@@ -207,8 +207,8 @@ def has(release: str, change: str) -> bool:
     >>> has("1.34", "unresolvable_fit"), has("1.33", "unresolvable_fit")
     (True, False)
     """
-    return minor(release) >= _minor(CHANGES[change].since)
+    return minor(release) >= _parse_minor(CHANGES[change].since)
 
 
-def _minor(release: str) -> int:
+def _parse_minor(release: str) -> int:
     return int(release.partition(".")[2])

@@ -169,14 +169,14 @@ class Configuration(NamedTuple):
         Raises:
             ProfileError: no profile has this name. In a real cluster the Pod would stay Pending.
         """
-        named = {profile.name: profile for profile in self.profiles}
+        by_name = {profile.name: profile for profile in self.profiles}
         if not scheduler_name:
-            return named.get("default-scheduler", self.profiles[0])
-        if scheduler_name not in named:
+            return by_name.get("default-scheduler", self.profiles[0])
+        if scheduler_name not in by_name:
             raise ProfileError(
-                f"got the scheduler {scheduler_name!r}, {nearest(scheduler_name, list(named))}"
+                f"got the scheduler {scheduler_name!r}, {nearest(scheduler_name, list(by_name))}"
             )
-        return named[scheduler_name]
+        return by_name[scheduler_name]
 
 
 @suggests_keywords
@@ -221,18 +221,18 @@ def load(
         line, problem = explained(text, error)
         raise ConfigurationError(source, line, problem) from None
     if len(document_list) != 1:
-        met = f"got {len(document_list)} documents" if document_list else "the file is empty"
-        raise ConfigurationError(source, 1, f"{met}, expected one {KIND}")
+        complaint = f"got {len(document_list)} documents" if document_list else "the file is empty"
+        raise ConfigurationError(source, 1, f"{complaint}, expected one {KIND}")
     try:
-        form = _form(document_list[0], source, release)
-        return _read(form, release, {plugin.NAME: plugin for plugin in plugins})
+        config = _decode_file(document_list[0], source, release)
+        return _build_configuration(config, release, {plugin.NAME: plugin for plugin in plugins})
     except FieldError as error:
         raise ConfigurationError(
             source, line_of(document_list[0].node, error.path), str(error), path=error.path
         ) from None
 
 
-def _form(document: Document, source: str, release: str) -> KubeSchedulerConfiguration:
+def _decode_file(document: Document, source: str, release: str) -> KubeSchedulerConfiguration:
     """Decode the file strictly, as the scheduler does; one error lists all unknown fields."""
     if isinstance(document.value, Mapping) and document.value.get("kind") == "ConfigMap":
         raise FieldError(
@@ -244,9 +244,9 @@ def _form(document: Document, source: str, release: str) -> KubeSchedulerConfigu
             "Policy",
             f"{KIND}: Kubernetes 1.23 removed policies, and plugins replace their predicates",
         )
-    form = KubeSchedulerConfiguration.of(document.value)
-    lacks = version_of(form.api_version, release).lacks
-    if unknown := list(unknown_in(form, lacks)):
+    config = KubeSchedulerConfiguration.of(document.value)
+    absent_fields = version_of(config.api_version, release).lacks
+    if unknown := list(unknown_in(config, absent_fields)):
         raise together(
             [
                 ConfigurationError(
@@ -255,116 +255,129 @@ def _form(document: Document, source: str, release: str) -> KubeSchedulerConfigu
                 for field in unknown
             ]
         )
-    return form
+    return config
 
 
-def _read(
-    form: KubeSchedulerConfiguration, release: str, own: Mapping[str, type[Plugin]]
+def _build_configuration(
+    config: KubeSchedulerConfiguration, release: str, custom_plugins: Mapping[str, type[Plugin]]
 ) -> Configuration:
-    _check(form)
-    version = version_of(form.api_version, release)
-    wanted = form.profiles or (KubeSchedulerProfile(),)
+    _check_global_settings(config)
+    version = version_of(config.api_version, release)
+    profile_specs = config.profiles or (KubeSchedulerProfile(),)
     profiles = [
-        _profile(profile, f"profiles[{place}]", default_of(version, release), version, own)
-        for place, profile in enumerate(wanted)
+        _build_profile(
+            profile, f"profiles[{index}]", default_of(version, release), version, custom_plugins
+        )
+        for index, profile in enumerate(profile_specs)
     ]
     names = [profile.name for profile in profiles]
-    for place, name in enumerate(names):
-        if name in names[:place]:
+    for index, name in enumerate(names):
+        if name in names[:index]:
             raise FieldError(
-                f"profiles[{place}].schedulerName", name, "a name that no other profile has"
+                f"profiles[{index}].schedulerName", name, "a name that no other profile has"
             )
-    backoff = (form.pod_initial_backoff_seconds, form.pod_max_backoff_seconds)
+    backoff = (config.pod_initial_backoff_seconds, config.pod_max_backoff_seconds)
     return Configuration(
-        tuple(profiles), form.percentage_of_nodes_to_score or 0, *backoff, form.parallelism
+        tuple(profiles), config.percentage_of_nodes_to_score or 0, *backoff, config.parallelism
     )
 
 
-def _check(form: KubeSchedulerConfiguration) -> None:
-    if form.extenders:
+def _check_global_settings(config: KubeSchedulerConfiguration) -> None:
+    if config.extenders:
         raise FieldError(
             "extenders",
-            list(form.extenders),
+            list(config.extenders),
             "none: an extender is an external program, which the model cannot call",
         )
-    if form.parallelism < 1:
-        raise FieldError("parallelism", form.parallelism, "1 or more")
-    if form.pod_initial_backoff_seconds < 1:
-        raise FieldError("podInitialBackoffSeconds", form.pod_initial_backoff_seconds, "1 or more")
-    if form.pod_max_backoff_seconds < form.pod_initial_backoff_seconds:
+    if config.parallelism < 1:
+        raise FieldError("parallelism", config.parallelism, "1 or more")
+    if config.pod_initial_backoff_seconds < 1:
+        raise FieldError(
+            "podInitialBackoffSeconds", config.pod_initial_backoff_seconds, "1 or more"
+        )
+    if config.pod_max_backoff_seconds < config.pod_initial_backoff_seconds:
         raise FieldError(
             "podMaxBackoffSeconds",
-            form.pod_max_backoff_seconds,
+            config.pod_max_backoff_seconds,
             "at least podInitialBackoffSeconds",
         )
-    _check_percentage(form.percentage_of_nodes_to_score, "percentageOfNodesToScore")
+    _check_percentage(config.percentage_of_nodes_to_score, "percentageOfNodesToScore")
 
 
-def _check_percentage(found: int | None, path: str) -> None:
-    if found is not None and not 0 <= found <= 100:
-        raise FieldError(path, found, "0 to 100; 0 chooses a percentage by the number of nodes")
+def _check_percentage(percentage: int | None, path: str) -> None:
+    if percentage is not None and not 0 <= percentage <= 100:
+        raise FieldError(
+            path, percentage, "0 to 100; 0 chooses a percentage by the number of nodes"
+        )
 
 
 # -- one profile -----------------------------------------------------------------------------------
 
 
-def _profile(
-    form: KubeSchedulerProfile,
+def _build_profile(
+    spec: KubeSchedulerProfile,
     path: str,
     default: Profile,
     version: Version,
-    own: Mapping[str, type[Plugin]],
+    custom_plugins: Mapping[str, type[Plugin]],
 ) -> Profile:
-    if not form.scheduler_name:
+    if not spec.scheduler_name:
         raise FieldError(f"{path}.schedulerName", "", "a name")
-    _check_percentage(form.percentage_of_nodes_to_score, f"{path}.percentageOfNodesToScore")
-    _check_names(form.plugins, f"{path}.plugins", {**default.plugins, **own})
+    _check_percentage(spec.percentage_of_nodes_to_score, f"{path}.percentageOfNodesToScore")
+    _check_names(spec.plugins, f"{path}.plugins", {**default.plugins, **custom_plugins})
     if version.by_point:
         # v1beta2 has its default plugins in each extension point, and none in `multiPoint`.
-        plugins = _listed(default, form.plugins)
-        merged = _merged(default._replace(plugins=EMPTY), plugins.multi_point)
+        plugins = _merge_by_point(default, spec.plugins)
+        multi_point = _merge_multi_point(default._replace(plugins=EMPTY), plugins.multi_point)
     else:
-        plugins = form.plugins
-        merged = _merged(default, plugins.multi_point)
-    only = {point: _at(point, merged, plugins, {**default.plugins, **own}) for point in POINTS}
-    named = dict.fromkeys(name for names in (merged, *only.values()) for name in names)
-    classes = {name: own.get(name) or plugin_class(name) for name in named}
-    listed = {point: tuple(names) for point, names in only.items()}
-    profile = default._replace(
-        name=form.scheduler_name,
-        plugins=Frozen(classes),
-        weights=Frozen(_weights(merged, plugins)),
-        only=Frozen(listed),
-        percentage_of_nodes_to_score=form.percentage_of_nodes_to_score,
+        plugins = spec.plugins
+        multi_point = _merge_multi_point(default, plugins.multi_point)
+    enabled_by_point = {
+        point: _list_plugins_at(point, multi_point, plugins, {**default.plugins, **custom_plugins})
+        for point in POINTS
+    }
+    enabled_names = dict.fromkeys(
+        name for names in (multi_point, *enabled_by_point.values()) for name in names
     )
-    return _configured(profile, form.plugin_config, f"{path}.pluginConfig")
+    classes = {name: custom_plugins.get(name) or plugin_class(name) for name in enabled_names}
+    names_by_point = {point: tuple(names) for point, names in enabled_by_point.items()}
+    profile = default._replace(
+        name=spec.scheduler_name,
+        plugins=Frozen(classes),
+        weights=Frozen(_merge_weights(multi_point, plugins)),
+        only=Frozen(names_by_point),
+        percentage_of_nodes_to_score=spec.percentage_of_nodes_to_score,
+    )
+    return _apply_plugin_configs(profile, spec.plugin_config, f"{path}.pluginConfig")
 
 
-def _check_names(plugins: Plugins, path: str, known: Mapping[str, type[Plugin]]) -> None:
+def _check_names(plugins: Plugins, path: str, plugin_classes: Mapping[str, type[Plugin]]) -> None:
     """Check that every enabled plugin exists and implements the extension point. A disabled plugin
     need not exist.
     """
     for point in (*POINTS, "queue_sort", "multi_point"):
-        for place, ref in enumerate(getattr(plugins, point).enabled):
-            where = f"{path}.{wire_name(point)}.enabled[{place}]"
-            if ref.name not in known:
+        for index, ref in enumerate(getattr(plugins, point).enabled):
+            ref_path = f"{path}.{wire_name(point)}.enabled[{index}]"
+            if ref.name not in plugin_classes:
                 raise FieldError(
-                    f"{where}.name",
+                    f"{ref_path}.name",
                     ref.name,
-                    f"a plugin of the scheduler; {nearest(ref.name, list(known))}",
+                    f"a plugin of the scheduler; {nearest(ref.name, list(plugin_classes))}",
                 )
-            if point in POINTS and not known[ref.name].has(point):
-                having = [name for name, plugin in known.items() if plugin.has(point)]
+            if point in POINTS and not plugin_classes[ref.name].has(point):
+                implementers = [
+                    name for name, plugin in plugin_classes.items() if plugin.has(point)
+                ]
                 raise FieldError(
-                    f"{where}.name",
+                    f"{ref_path}.name",
                     ref.name,
-                    f"a plugin that implements {wire_name(point)}: {', '.join(having)}",
+                    f"a plugin that implements {wire_name(point)}: {', '.join(implementers)}",
                 )
             if ref.weight < 0:
-                raise FieldError(f"{where}.weight", ref.weight, "1 or more")
+                raise FieldError(f"{ref_path}.weight", ref.weight, "1 or more")
 
 
-def _listed(default: Profile, custom: Plugins) -> Plugins:
+def _merge_by_point(default: Profile, custom: Plugins) -> Plugins:
     """Return the plugins of each extension point as v1beta2 merges them: default plugins keep their
     order, new ones come last.
     """
@@ -373,76 +386,90 @@ def _listed(default: Profile, custom: Plugins) -> Plugins:
         plugin_set: PluginSet = getattr(custom, point)
         disabled = {ref.name for ref in plugin_set.disabled}
         enabled = {ref.name: ref for ref in plugin_set.enabled}
-        kept = (
+        default_names = (
             [] if "*" in disabled else [name for name in default.at(point) if name not in disabled]
         )
-        there = [
-            enabled.pop(name, PluginRef(name=name, weight=default.weight(name))) for name in kept
+        default_refs = [
+            enabled.pop(name, PluginRef(name=name, weight=default.weight(name)))
+            for name in default_names
         ]
-        points[point] = PluginSet(enabled=(*there, *enabled.values()))
+        points[point] = PluginSet(enabled=(*default_refs, *enabled.values()))
     return custom.evolve(**points)
 
 
-def _merged(default: Profile, custom: PluginSet) -> dict[str, int]:
+def _merge_multi_point(default: Profile, custom: PluginSet) -> dict[str, int]:
     """Return the plugins of all points, name → weight: first the default plugins that are not
     disabled, then new ones.
     """
     disabled = {ref.name for ref in custom.disabled}
     enabled = {ref.name: ref.weight for ref in custom.enabled}
-    kept = (
+    default_weights = (
         {}
         if "*" in disabled
         else {name: default.weight(name) for name in default.plugins if name not in disabled}
     )
-    return {**{name: enabled.get(name, weight) for name, weight in kept.items()}, **enabled}
+    return {
+        **{name: enabled.get(name, weight) for name, weight in default_weights.items()},
+        **enabled,
+    }
 
 
-def _at(
-    point: str, merged: Mapping[str, int], plugins: Plugins, known: Mapping[str, type[Plugin]]
+def _list_plugins_at(
+    point: str,
+    multi_point: Mapping[str, int],
+    plugins: Plugins,
+    plugin_classes: Mapping[str, type[Plugin]],
 ) -> list[str]:
     """Return the plugins of one point: first those that both `multiPoint` and the point enable,
     then those only in `multiPoint`, then those only in the point.
     """
     custom: PluginSet = getattr(plugins, point)
     disabled = {ref.name for ref in custom.disabled}
-    here = [ref.name for ref in custom.enabled]
-    everywhere = (
+    from_point = [ref.name for ref in custom.enabled]
+    from_multi_point = (
         []
         if "*" in disabled
-        else [name for name in merged if known[name].has(point) and name not in disabled]
+        else [
+            name for name in multi_point if plugin_classes[name].has(point) and name not in disabled
+        ]
     )
-    both = [name for name in here if name in everywhere]
-    return list(dict.fromkeys([*both, *everywhere, *here]))
+    both = [name for name in from_point if name in from_multi_point]
+    return list(dict.fromkeys([*both, *from_multi_point, *from_point]))
 
 
-def _weights(merged: Mapping[str, int], plugins: Plugins) -> dict[str, int]:
+def _merge_weights(multi_point: Mapping[str, int], plugins: Plugins) -> dict[str, int]:
     """Return the weights. Weights in `score` take precedence over weights in `multiPoint`; 0 means
     1.
     """
-    own = {ref.name: ref.weight for ref in plugins.score.enabled}
-    return {name: weight or 1 for name, weight in {**merged, **own}.items()}
+    score_weights = {ref.name: ref.weight for ref in plugins.score.enabled}
+    return {name: weight or 1 for name, weight in {**multi_point, **score_weights}.items()}
 
 
-def _configured(profile: Profile, configs: Sequence[PluginConfig], path: str) -> Profile:
+def _apply_plugin_configs(profile: Profile, configs: Sequence[PluginConfig], path: str) -> Profile:
     seen: set[str] = set()
-    for place, config in enumerate(configs):
-        where = f"{path}[{place}]"
+    for index, config in enumerate(configs):
+        config_path = f"{path}[{index}]"
         if config.name in seen:
-            raise FieldError(f"{where}.name", config.name, "each plugin once")
+            raise FieldError(f"{config_path}.name", config.name, "each plugin once")
         seen.add(config.name)
         if config.name not in profile.plugins:
             raise FieldError(
-                f"{where}.name",
+                f"{config_path}.name",
                 config.name,
                 f"a plugin of the profile; {nearest(config.name, list(profile.plugins))}",
             )
         profile = profile._replace(
-            args=Frozen({**profile.args, config.name: _args(profile, config, f"{where}.args")})
+            args=Frozen(
+                {
+                    **profile.args,
+                    config.name: _read_plugin_args(profile, config, f"{config_path}.args"),
+                }
+            )
         )
     return profile
 
 
-def _args(profile: Profile, config: PluginConfig, path: str) -> Value:
+def _read_plugin_args(profile: Profile, config: PluginConfig, path: str) -> Value:
     """Return the arguments of a plugin, checked by the plugin itself."""
     plugin = profile.plugins[config.name]
     args = plugin.ARGS.of(config.args, path)

@@ -102,19 +102,21 @@ class Profile(NamedTuple):
     def without(self, *names: str) -> Profile:
         """Return a copy without these plugins."""
         for name in names:
-            self._known(name)
-        kept = Frozen({name: plugin for name, plugin in self.plugins.items() if name not in names})
+            self._require_plugin(name)
+        remaining = Frozen(
+            {name: plugin for name, plugin in self.plugins.items() if name not in names}
+        )
         only = Frozen(
             {
-                point: tuple(name for name in listed if name not in names)
-                for point, listed in self.only.items()
+                point: tuple(name for name in enabled if name not in names)
+                for point, enabled in self.only.items()
             }
         )
-        return self._replace(plugins=kept, only=only)
+        return self._replace(plugins=remaining, only=only)
 
     def with_weight(self, name: str, weight: int) -> Profile:
         """Return a copy with a different weight for a score plugin."""
-        self._known(name)
+        self._require_plugin(name)
         if not self.plugins[name].has("score"):
             raise ProfileError(
                 f"got a weight for {name}, which is not a score plugin; expected one of"
@@ -134,18 +136,18 @@ class Profile(NamedTuple):
         name = plugin.NAME
         if name in self.plugins:
             raise ProfileError(f"the profile already has a plugin named {name}")
-        counts = weight if weight is not None else getattr(plugin, "WEIGHT", 1)
-        added = self._replace(
+        effective_weight = weight if weight is not None else getattr(plugin, "WEIGHT", 1)
+        extended_profile = self._replace(
             plugins=Frozen({**self.plugins, name: plugin}),
-            weights=Frozen({**self.weights, name: counts}),
+            weights=Frozen({**self.weights, name: effective_weight}),
         )
         only = Frozen(
             {
-                point: (*listed, name) if plugin.has(point) else listed
-                for point, listed in self.only.items()
+                point: (*enabled, name) if plugin.has(point) else enabled
+                for point, enabled in self.only.items()
             }
         )
-        return added._replace(only=only).with_args(name, args)
+        return extended_profile._replace(only=only).with_args(name, args)
 
     def with_args(self, name: str, args: Mapping[str, Any]) -> Profile:
         """Return a copy with different arguments for a plugin, as in the configuration file:
@@ -154,13 +156,17 @@ class Profile(NamedTuple):
         Raises:
             FieldError: an unknown argument, or an invalid value.
         """
-        self._known(name)
-        read = self.plugins[name].ARGS.of(args)
-        if read.extra:
-            raise FieldError(min(read.extra), read.extra[min(read.extra)], f"an argument of {name}")
-        return self._replace(args=Frozen({**self.args, name: read}))
+        self._require_plugin(name)
+        parsed_args = self.plugins[name].ARGS.of(args)
+        if parsed_args.extra:
+            raise FieldError(
+                min(parsed_args.extra),
+                parsed_args.extra[min(parsed_args.extra)],
+                f"an argument of {name}",
+            )
+        return self._replace(args=Frozen({**self.args, name: parsed_args}))
 
-    def _known(self, name: str) -> None:
+    def _require_plugin(self, name: str) -> None:
         if name not in self.plugins:
             raise ProfileError(f"got the plugin {name!r}, {nearest(name, list(self.plugins))}")
 
@@ -199,13 +205,13 @@ def requested_to_capacity_ratio(
         release: the release of Kubernetes.
     """
     points = [{"utilization": x, "score": y} for x, y in shape]
-    counted = [
+    weighted_resources = [
         {"name": name, "weight": weight}
         for name, weight in (resources or {"cpu": 1, "memory": 1}).items()
     ]
     strategy = {
         "type": "RequestedToCapacityRatio",
-        "resources": counted,
+        "resources": weighted_resources,
         "requestedToCapacityRatio": {"shape": points},
     }
     return (

@@ -111,7 +111,7 @@ class Creation:
     """
 
     def __init__(self, there: Iterable[ApiObject], wanted: Iterable[ApiObject]) -> None:
-        self.there = [with_defaults(item) if _is_bare(item) else item for item in there]
+        self.there = [with_defaults(item) if _is_handwritten(item) else item for item in there]
         """The objects of the cluster that the new objects do not replace."""
         self.pods: list[Pod] = []
         """The Pods in `wanted`, and those created by controllers."""
@@ -120,20 +120,22 @@ class Creation:
         self.refused: list[Refusal] = []
         self.idle: list[Idle] = []
         """Workloads without Pods."""
-        asked = self._once_each(wanted)
-        check_replicas([*(item for item in self.there if isinstance(item, StatefulSet)), *asked])
+        to_create = self._deduplicate(wanted)
+        check_replicas(
+            [*(item for item in self.there if isinstance(item, StatefulSet)), *to_create]
+        )
         self.known = Objects(
             with_defaults(item) for item in self.there if isinstance(item, LOOKED_UP)
         )
         """The objects that admission and the volume controllers look up."""
-        self._nodes = tuple(item for item in (*self.there, *asked) if isinstance(item, Node))
-        self._dependents = Dependents([*self.there, *asked])
-        if remaining := self._without_orphans(asked):
-            asked = remaining
-            self._dependents = Dependents([*self.there, *asked])
-        self._stored_objects = [*self.there, *filter(is_stored, asked)]
+        self._nodes = tuple(item for item in (*self.there, *to_create) if isinstance(item, Node))
+        self._dependents = Dependents([*self.there, *to_create])
+        if remaining := self._drop_orphaned_pods(to_create):
+            to_create = remaining
+            self._dependents = Dependents([*self.there, *to_create])
+        self._stored_objects = [*self.there, *filter(is_stored, to_create)]
         self._existing_immutable = {
-            _key(item): item for item in self.there if isinstance(item, KEPT)
+            _object_key(item): item for item in self.there if isinstance(item, KEPT)
         }
         self._lists_namespaces = self.known.get(Namespace, "", "default") is not None
         self._reapplied_pods: set[Key] = set()
@@ -142,59 +144,65 @@ class Creation:
         """Old Pods that a rolling update deletes."""
         self._last_admission: tuple[Pod, Pod] | None = None
         """The last admitted Pod: as sent, and as stored."""
-        self._begin(item for item in (*self.there, *asked) if isinstance(item, StatefulSet))
+        self._bootstrap_cluster(
+            item for item in (*self.there, *to_create) if isinstance(item, StatefulSet)
+        )
         # The objects that admission reads come first.
-        for item in sorted(asked, key=lambda found: not isinstance(found, RULES)):
-            self._take(item)
+        for item in sorted(to_create, key=lambda item: not isinstance(item, RULES)):
+            self._create_object(item)
         self.there = [
             item
             for item in self.there
-            if _key(item) not in self._reapplied_pods | self._replaced_pods
+            if _object_key(item) not in self._reapplied_pods | self._replaced_pods
         ]
-        self.pods = [item for item in self.pods if _key(item) not in self._replaced_pods]
+        self.pods = [item for item in self.pods if _object_key(item) not in self._replaced_pods]
 
-    def _once_each(self, wanted: Iterable[ApiObject]) -> list[ApiObject]:
+    def _deduplicate(self, objects: Iterable[ApiObject]) -> list[ApiObject]:
         """Return the last version of each object, in the order in which the objects first appear.
         For a Pod, return the first version, since Pods are almost immutable.
         """
         by_key: dict[Key, ApiObject] = {}
-        for item in wanted:
-            before = by_key.get(_key(item))
-            if not isinstance(before, Pod):
-                by_key[_key(item)] = item
-            elif problems := problems_of_update(item, before):
-                self._refuse(item, InvalidError.of(Pod, item.name, problems))
+        for item in objects:
+            earlier = by_key.get(_object_key(item))
+            if not isinstance(earlier, Pod):
+                by_key[_object_key(item)] = item
+            elif problems := problems_of_update(item, earlier):
+                self._record_refusal(item, InvalidError.of(Pod, item.name, problems))
         return list(by_key.values())
 
-    def _without_orphans(self, asked: list[ApiObject]) -> list[ApiObject]:
+    def _drop_orphaned_pods(self, objects: list[ApiObject]) -> list[ApiObject]:
         """Return the objects without Pods whose nodes are missing here, since such Pods come from
         another cluster; empty if there is nothing to remove.
 
         The Pod garbage collector deletes such Pods, and their controllers replace them.
         """
-        nodes = {"", *(node.name for node in self._nodes)}
-        lost = {
-            _key(item)
-            for item in asked
+        node_names = {"", *(node.name for node in self._nodes)}
+        orphans = {
+            _object_key(item)
+            for item in objects
             if isinstance(item, Pod)
-            and item.spec.node_name not in nodes
+            and item.spec.node_name not in node_names
             and is_stored(item)
             and self._dependents.is_replaced(item)
         }
-        return [item for item in asked if _key(item) not in lost] if lost and self._nodes else []
+        return (
+            [item for item in objects if _object_key(item) not in orphans]
+            if orphans and self._nodes
+            else []
+        )
 
-    def _begin(self, sets: Iterable[StatefulSet]) -> None:
+    def _bootstrap_cluster(self, stateful_sets: Iterable[StatefulSet]) -> None:
         """Add the objects that every cluster has, and the values that its controllers compute."""
         for name, value in SYSTEM_CLASSES.items():
             if self.known.get(PriorityClass, "", name) is None:
                 self.known.put(PriorityClass.of({"metadata": {"name": name}, "value": value}))
         for quota in self.known.all(ResourceQuota):
-            self.known.put(self._counted(quota))
-        for stateful_set in sets:
+            self.known.put(self._fill_in_usage(quota))
+        for stateful_set in stateful_sets:
             for name in ordinal_names(stateful_set):
                 self._dependents.reserve(Pod, stateful_set.namespace, name)
 
-    def _counted(self, quota: ResourceQuota) -> ResourceQuota:
+    def _fill_in_usage(self, quota: ResourceQuota) -> ResourceQuota:
         if quota.status.hard:
             return quota
         namespace = quota.namespace or "default"
@@ -205,120 +213,138 @@ class Creation:
 
     # -- one object --------------------------------------------------------------------------------
 
-    def _take(self, found: ApiObject) -> None:
+    def _create_object(self, api_object: ApiObject) -> None:
         """Create an object and everything that controllers create for it, unless it exists."""
-        own = self._existing_immutable.get(_key(found))
-        if own is not None:
-            if isinstance(own, Pod):
-                self.pods.append(own)
-                self._reapplied_pods.add(_key(own))
+        existing = self._existing_immutable.get(_object_key(api_object))
+        if existing is not None:
+            if isinstance(existing, Pod):
+                self.pods.append(existing)
+                self._reapplied_pods.add(_object_key(existing))
             return
         try:
-            stored = found if is_stored(found) else self._admitted(found)
+            stored = api_object if is_stored(api_object) else self._run_admission(api_object)
         except ApiError as error:
-            self._refuse(found, error)
+            self._record_refusal(api_object, error)
             return
-        self._keep(stored)
+        self._store_object(stored)
         if not (isinstance(stored, ReplicaSet) and self._dependents.is_managed(stored)):
-            self._replaced_pods |= {_key(pod) for pod in leaving(stored, self._dependents)}
-            self._follow(stored)
+            self._replaced_pods |= {_object_key(pod) for pod in leaving(stored, self._dependents)}
+            self._create_dependents(stored)
 
-    def _refuse(self, found: ApiObject, error: ApiError) -> None:
-        made = (found, *made_of(found, self._nodes, self._dependents))
-        pods = sum(isinstance(item, Pod) for item in made)
+    def _record_refusal(self, api_object: ApiObject, error: ApiError) -> None:
+        not_created = (api_object, *made_of(api_object, self._nodes, self._dependents))
+        missing_pods = sum(isinstance(item, Pod) for item in not_created)
         self.refused.append(
-            Refusal(found, error.reason, str(error), pods, missing_kind=error.missing_kind)
+            Refusal(
+                api_object, error.reason, str(error), missing_pods, missing_kind=error.missing_kind
+            )
         )
 
-    def _keep(self, found: ApiObject) -> None:
-        if isinstance(found, LOOKED_UP):
-            self.known.put(self._counted(found) if isinstance(found, ResourceQuota) else found)
-        if not isinstance(found, Pod):
-            self.others.append(found)
+    def _store_object(self, api_object: ApiObject) -> None:
+        if isinstance(api_object, LOOKED_UP):
+            self.known.put(
+                self._fill_in_usage(api_object)
+                if isinstance(api_object, ResourceQuota)
+                else api_object
+            )
+        if not isinstance(api_object, Pod):
+            self.others.append(api_object)
             return
-        self.pods.append(found)
-        self._dependents.reserve(Pod, found.namespace, found.name)
-        for claim in ephemeral_claims(found):
+        self.pods.append(api_object)
+        self._dependents.reserve(Pod, api_object.namespace, api_object.name)
+        for claim in ephemeral_claims(api_object):
             if not self._dependents.has(PersistentVolumeClaim, claim.namespace, claim.name):
-                self._take(claim)
+                self._create_object(claim)
 
-    def _follow(self, owner: ApiObject) -> None:
+    def _create_dependents(self, owner: ApiObject) -> None:
         """Create the objects that controllers create for this one. Stop when one is rejected."""
-        made = made_of(owner, self._nodes, self._dependents)
-        maker = owner
+        dependents = made_of(owner, self._nodes, self._dependents)
+        controller = owner
         is_idle = True
-        for item in made:
+        for item in dependents:
             is_idle = is_idle and not isinstance(item, Pod)
-            is_there = isinstance(item, ReplicaSet) and self._dependents.has(
+            exists = isinstance(item, ReplicaSet) and self._dependents.has(
                 ReplicaSet, item.namespace, item.name
             )
             try:
-                if is_there:
-                    self._keep(item)
+                if exists:
+                    self._store_object(item)
                 else:
-                    self._keep(
-                        self._admitted(item, is_validated=not isinstance(owner, StatefulSet))
+                    self._store_object(
+                        self._run_admission(item, is_validated=not isinstance(owner, StatefulSet))
                     )
             except ApiError as error:
-                # `made` is an iterator, so it now holds only the objects after the rejected one.
-                missing = sum(isinstance(other, Pod) for other in (item, *made))
-                event = _event(maker, item, error)
+                # `dependents` is an iterator, so it now holds only the objects after the rejected one.
+                missing_pods = sum(isinstance(other, Pod) for other in (item, *dependents))
+                event = _format_failed_create(controller, item, error)
                 self.refused.append(
-                    Refusal(maker, "FailedCreate", event, missing, missing_kind=error.missing_kind)
+                    Refusal(
+                        controller,
+                        "FailedCreate",
+                        event,
+                        missing_pods,
+                        missing_kind=error.missing_kind,
+                    )
                 )
                 return
             if isinstance(item, ReplicaSet):
-                maker = item
+                controller = item
         if is_idle and (why := why_idle(owner, self._dependents)):
             self.idle.append(Idle(owner, why))
 
     # -- admission ---------------------------------------------------------------------------------
 
-    def _admitted(self, found: ApiObject, *, is_validated: bool = True) -> ApiObject:
+    def _run_admission(self, api_object: ApiObject, *, is_validated: bool = True) -> ApiObject:
         """Return the object as the API server stores it. Pods from the same template are identical,
         so the later ones are only checked against quotas.
 
         Args:
-            found: the object.
+            api_object: the object.
             is_validated: whether the object or its template is already validated. It is then
                 validated again only if admission changes it.
 
         Raises:
             ApiError: the object is rejected.
         """
-        if not found.KIND or isinstance(found, Node):
-            return found
-        new: ApiObject | None = self._as_last(found) if isinstance(found, Pod) else None
-        if new is None:
-            self._open(found.namespace)
-            new = admission.mutate(self.known, found)
-            problems = [] if is_validated and not _is_changed(found, new) else _problems(new)
+        if not api_object.KIND or isinstance(api_object, Node):
+            return api_object
+        admitted: ApiObject | None = (
+            self._reuse_last_admission(api_object) if isinstance(api_object, Pod) else None
+        )
+        if admitted is None:
+            self._ensure_namespace(api_object.namespace)
+            admitted = admission.mutate(self.known, api_object)
+            problems = (
+                []
+                if is_validated and not _is_changed(api_object, admitted)
+                else _find_problems(admitted)
+            )
             if problems:
-                raise InvalidError.of(type(new), new.name, problems)
-        elif not self.known.all(ResourceQuota, found.namespace):
-            return new
-        for quota in admission.validate(self.known, new):
+                raise InvalidError.of(type(admitted), admitted.name, problems)
+        elif not self.known.all(ResourceQuota, api_object.namespace):
+            return admitted
+        for quota in admission.validate(self.known, admitted):
             self.known.put(quota)
-        if isinstance(found, Pod) and isinstance(new, Pod):
-            self._last_admission = found, new
-        return new
+        if isinstance(api_object, Pod) and isinstance(admitted, Pod):
+            self._last_admission = api_object, admitted
+        return admitted
 
-    def _as_last(self, pod: Pod) -> Pod | None:
+    def _reuse_last_admission(self, pod: Pod) -> Pod | None:
         """Return the Pod as admitted if it has the same template as the last one, else None."""
         if self._last_admission is None:
             return None
-        before, after = self._last_admission
-        same = (
-            pod.spec is before.spec
-            and pod.namespace == before.namespace
-            and pod.metadata.annotations is before.metadata.annotations
+        last_sent, last_stored = self._last_admission
+        has_same_template = (
+            pod.spec is last_sent.spec
+            and pod.namespace == last_sent.namespace
+            and pod.metadata.annotations is last_sent.metadata.annotations
         )
-        if not same:
+        if not has_same_template:
             return None
-        metadata = pod.metadata.evolve(annotations=after.metadata.annotations)
-        return pod.evolve(spec=after.spec, metadata=metadata)
+        metadata = pod.metadata.evolve(annotations=last_stored.metadata.annotations)
+        return pod.evolve(spec=last_stored.spec, metadata=metadata)
 
-    def _open(self, namespace: str) -> None:
+    def _ensure_namespace(self, namespace: str) -> None:
         """Treat every namespace as existing if the files list none."""
         if not self._lists_namespaces and self.known.get(Namespace, "", namespace) is None:
             self.known.put(Namespace.of({"metadata": {"name": namespace}}))
@@ -333,42 +359,46 @@ def is_stored(found: ApiObject) -> bool:
     )
 
 
-def _is_bare(found: ApiObject) -> bool:
+def _is_handwritten(api_object: ApiObject) -> bool:
     """Return whether the object was written by hand, such as a node with only a capacity, or a Pod
     without a namespace.
     """
-    if isinstance(found, Node):
-        return bool(found.status.capacity) and not found.status.allocatable
-    return isinstance(found, Pod) and not found.namespace
+    if isinstance(api_object, Node):
+        return bool(api_object.status.capacity) and not api_object.status.allocatable
+    return isinstance(api_object, Pod) and not api_object.namespace
 
 
-def _key(found: ApiObject) -> Key:
-    return type(found), found.namespace or "default", found.name or repr(found)
+def _object_key(api_object: ApiObject) -> Key:
+    return type(api_object), api_object.namespace or "default", api_object.name or repr(api_object)
 
 
-def _problems(found: ApiObject) -> list[Problem]:
+def _find_problems(api_object: ApiObject) -> list[Problem]:
     """Validate an object, except for its owner references: an owner in a file has no UID."""
-    return problems_of(found.evolve(metadata=found.metadata.without("owner_references")))
+    return problems_of(api_object.evolve(metadata=api_object.metadata.without("owner_references")))
 
 
-def _is_changed(found: ApiObject, new: ApiObject) -> bool:
+def _is_changed(original: ApiObject, mutated: ApiObject) -> bool:
     """Return whether admission has changed something that needs validation, such as container
     resources.
     """
-    if isinstance(found, Pod) and isinstance(new, Pod):
+    if isinstance(original, Pod) and isinstance(mutated, Pod):
         return (
-            new.spec.containers is not found.spec.containers
-            or new.spec.init_containers is not found.spec.init_containers
+            mutated.spec.containers is not original.spec.containers
+            or mutated.spec.init_containers is not original.spec.init_containers
         )
-    return new is not found
+    return mutated is not original
 
 
-def _event(maker: ApiObject, found: ApiObject, error: ApiError) -> str:
+def _format_failed_create(controller: ApiObject, rejected: ApiObject, error: ApiError) -> str:
     """Return the event that a controller records for a rejected object."""
-    if isinstance(maker, StatefulSet):
-        if isinstance(found, Pod):
-            return f"create Pod {found.name} in StatefulSet {maker.name} failed error: {error}"
-        return f"create Claim {found.name} in StatefulSet {maker.name} failed error: {error}"
-    if isinstance(found, ReplicaSet):
-        return f'Failed to create new replica set "{found.name}": {error}'
+    if isinstance(controller, StatefulSet):
+        if isinstance(rejected, Pod):
+            return (
+                f"create Pod {rejected.name} in StatefulSet {controller.name} failed error: {error}"
+            )
+        return (
+            f"create Claim {rejected.name} in StatefulSet {controller.name} failed error: {error}"
+        )
+    if isinstance(rejected, ReplicaSet):
+        return f'Failed to create new replica set "{rejected.name}": {error}'
     return f"Error creating: {error}"

@@ -75,17 +75,23 @@ def expanded(objects: Iterable[ApiObject], *, nodes: Iterable[Node] = ()) -> tup
         objects: manifests.
         nodes: the nodes for the Pods of DaemonSets.
     """
-    there = tuple(nodes)
-    given = tuple(objects)
-    check_replicas(given)
-    return tuple(made for item in given for made in (item, *made_of(item, there)))
+    all_nodes = tuple(nodes)
+    manifests = tuple(objects)
+    check_replicas(manifests)
+    return tuple(
+        api_object
+        for manifest in manifests
+        for api_object in (manifest, *made_of(manifest, all_nodes))
+    )
 
 
 def pods_of(found: ApiObject, *, nodes: Iterable[Node] = ()) -> tuple[Pod, ...]:
     """Return the Pods of a workload. For a Pod, return the Pod itself; for any other object,
     nothing.
     """
-    return tuple(made for made in expanded([found], nodes=nodes) if isinstance(made, Pod))
+    return tuple(
+        api_object for api_object in expanded([found], nodes=nodes) if isinstance(api_object, Pod)
+    )
 
 
 def with_priority(pod: Pod, classes: Mapping[str, PriorityClass]) -> Pod:
@@ -126,24 +132,26 @@ def made_of(
         there: the objects of the cluster.
     """
     if isinstance(found, Deployment):
-        replica_set = _replica_set(found, there)
+        replica_set = _resolve_replica_set(found, there)
         yield replica_set
         yield from made_of(replica_set, nodes, there)
     elif isinstance(found, StatefulSet):
-        yield from _of_stateful_set(found, there)
+        yield from _expand_stateful_set(found, there)
     elif isinstance(found, DaemonSet):
-        served = {node_of(pod) for pod in there.active_pods(found)}
-        yield from _daemons(found, (node for node in nodes if node.name not in served))
+        covered_nodes = {node_of(pod) for pod in there.active_pods(found)}
+        yield from _create_daemon_pods(
+            found, (node for node in nodes if node.name not in covered_nodes)
+        )
     elif isinstance(found, ReplicaSet | ReplicationController):
-        wanted = found.spec.replicas
-        yield from _numbered(
-            found, found.spec.template, wanted - len(there.active_pods(found)), there
+        replicas = found.spec.replicas
+        yield from _create_numbered_pods(
+            found, found.spec.template, replicas - len(there.active_pods(found)), there
         )
     elif isinstance(found, Job):
-        yield from _numbered(
+        yield from _create_numbered_pods(
             found,
             found.spec.template,
-            _parallel(found, there) - len(there.active_pods(found)),
+            _count_parallel_pods(found, there) - len(there.active_pods(found)),
             there,
         )
     elif isinstance(found, CronJob) and not found.spec.suspend and not there.of(found, Job):
@@ -153,15 +161,15 @@ def made_of(
         yield from made_of(job, nodes)
 
 
-def _replica_set(found: Deployment, there: Dependents) -> ReplicaSet:
+def _resolve_replica_set(deployment: Deployment, existing: Dependents) -> ReplicaSet:
     """Return the ReplicaSet for the Deployment's template: an existing one, or a new one."""
-    if not there.replica_sets(found):
-        return _new_replica_set(found, found.spec.replicas)
-    same, _, sizes = _update(found, there)
+    if not existing.replica_sets(deployment):
+        return _new_replica_set(deployment, deployment.spec.replicas)
+    current_set, _, sizes = _plan_first_wave(deployment, existing)
     return (
-        same.evolve(spec=same.spec.evolve(replicas=sizes.new))
-        if same
-        else _new_replica_set(found, sizes.new)
+        current_set.evolve(spec=current_set.spec.evolve(replicas=sizes.new))
+        if current_set
+        else _new_replica_set(deployment, sizes.new)
     )
 
 
@@ -169,101 +177,109 @@ def leaving(found: ApiObject, there: Dependents) -> tuple[Pod, ...]:
     """Return the old Pods that a rolling update deletes before any new Pod is ready."""
     if not isinstance(found, Deployment) or not there.replica_sets(found):
         return ()
-    _, old, sizes = _update(found, there)
-    pending_first = sorted(old, key=lambda pod: (bool(pod.spec.node_name), pod.name))
-    return tuple(pending_first[: len(old) - sizes.old])
+    _, old_pods, sizes = _plan_first_wave(found, there)
+    pending_first = sorted(old_pods, key=lambda pod: (bool(pod.spec.node_name), pod.name))
+    return tuple(pending_first[: len(old_pods) - sizes.old])
 
 
-def _update(
-    found: Deployment, there: Dependents
+def _plan_first_wave(
+    deployment: Deployment, existing: Dependents
 ) -> tuple[ReplicaSet | None, tuple[Pod, ...], Sizes]:
     """Return the ReplicaSet for the current template (None if there is none yet), the Pods of the
     older ReplicaSets, and the number of old and new Pods after the first step of the update.
     """
-    sets = there.replica_sets(found)
-    same = next(
-        (replica_set for replica_set in sets if has_template(replica_set, found.spec.template)),
+    replica_sets = existing.replica_sets(deployment)
+    current_set = next(
+        (
+            replica_set
+            for replica_set in replica_sets
+            if has_template(replica_set, deployment.spec.template)
+        ),
         None,
     )
-    old = tuple(
+    old_pods = tuple(
         pod
-        for replica_set in sets
-        if replica_set is not same
-        for pod in there.active_pods(replica_set)
+        for replica_set in replica_sets
+        if replica_set is not current_set
+        for pod in existing.active_pods(replica_set)
     )
-    pods = there.active_pods(same) if same else ()
-    now = Sizes(len(old), len(pods))
-    if same is None and found.spec.paused:
-        return same, old, now
+    new_pods = existing.active_pods(current_set) if current_set else ()
+    current_sizes = Sizes(len(old_pods), len(new_pods))
+    if current_set is None and deployment.spec.paused:
+        return current_set, old_pods, current_sizes
     return (
-        same,
-        old,
-        first_wave(found.spec, now, ready=sum(bool(pod.spec.node_name) for pod in pods)),
+        current_set,
+        old_pods,
+        first_wave(
+            deployment.spec, current_sizes, ready=sum(bool(pod.spec.node_name) for pod in new_pods)
+        ),
     )
 
 
-def _new_replica_set(found: Deployment, replicas: int) -> ReplicaSet:
-    text = json.dumps(plain(found.spec.template), sort_keys=True)
+def _new_replica_set(deployment: Deployment, replicas: int) -> ReplicaSet:
+    text = json.dumps(plain(deployment.spec.template), sort_keys=True)
     digest = hashlib.sha256(text.encode()).hexdigest()[:10]
-    template = found.spec.template
-    labelled = template.evolve(
+    template = deployment.spec.template
+    hashed_template = template.evolve(
         metadata=template.metadata.evolve(labels={**template.metadata.labels, HASH_LABEL: digest})
     )
-    selector = found.spec.selector or LabelSelector()
-    selecting = selector.evolve(match_labels={**selector.match_labels, HASH_LABEL: digest})
-    spec = ReplicaSetSpec(replicas=replicas, selector=selecting, template=labelled)
-    meta = found.metadata.evolve(name=f"{found.name}-{digest}", owner_references=(_owner(found),))
+    selector = deployment.spec.selector or LabelSelector()
+    hashed_selector = selector.evolve(match_labels={**selector.match_labels, HASH_LABEL: digest})
+    spec = ReplicaSetSpec(replicas=replicas, selector=hashed_selector, template=hashed_template)
+    meta = deployment.metadata.evolve(
+        name=f"{deployment.name}-{digest}", owner_references=(_make_owner_reference(deployment),)
+    )
     return ReplicaSet(metadata=meta, spec=spec)
 
 
-def _parallel(found: Job, there: Dependents) -> int:
+def _count_parallel_pods(job: Job, existing: Dependents) -> int:
     """Return how many Pods of a job run in parallel; 0 if it has finished or is suspended."""
-    if found.spec.suspend or any(
+    if job.spec.suspend or any(
         condition.type in {"Complete", "Failed"} and condition.status == "True"
-        for condition in found.status.conditions
+        for condition in job.status.conditions
     ):
         return 0
-    parallelism = found.spec.parallelism
-    done = max(
-        found.status.succeeded, sum(pod.status.phase == "Succeeded" for pod in there.of(found, Pod))
+    parallelism = job.spec.parallelism
+    succeeded = max(
+        job.status.succeeded, sum(pod.status.phase == "Succeeded" for pod in existing.of(job, Pod))
     )
-    if found.spec.completions is None:
-        return 0 if done else parallelism
-    return min(parallelism, found.spec.completions - done)
+    if job.spec.completions is None:
+        return 0 if succeeded else parallelism
+    return min(parallelism, job.spec.completions - succeeded)
 
 
-def _numbered(
-    found: ApiObject, template: PodTemplateSpec | None, count: int, there: Dependents
+def _create_numbered_pods(
+    workload: ApiObject, template: PodTemplateSpec | None, count: int, existing: Dependents
 ) -> Iterator[Pod]:
     """Yield the given number of Pods, each named after the workload with an unused number."""
-    owners = found.metadata.owner_references
-    name = owners[0].name if isinstance(found, ReplicaSet) and owners else found.name
-    free = (
+    owners = workload.metadata.owner_references
+    name = owners[0].name if isinstance(workload, ReplicaSet) and owners else workload.name
+    free_names = (
         f"{name}-{number}"
         for number in itertools.count()
-        if not there.has(Pod, found.namespace, f"{name}-{number}")
+        if not existing.has(Pod, workload.namespace, f"{name}-{number}")
     )
     if count <= 0:
         return iter(())
-    make = _maker(found, template or PodTemplateSpec())
-    return (make(pod_name) for pod_name in itertools.islice(free, count))
+    make_pod = _make_pod_factory(workload, template or PodTemplateSpec())
+    return (make_pod(pod_name) for pod_name in itertools.islice(free_names, count))
 
 
-def _of_stateful_set(found: StatefulSet, there: Dependents) -> Iterator[ApiObject]:
+def _expand_stateful_set(stateful_set: StatefulSet, existing: Dependents) -> Iterator[ApiObject]:
     """Yield the Pods of a StatefulSet, each preceded by its claims. A claim replaces the volume of
     the same name in the template.
     """
-    active = {pod.name for pod in there.active_pods(found)}
-    make = _maker(found, found.spec.template)
-    for name in ordinal_names(found):
+    active = {pod.name for pod in existing.active_pods(stateful_set)}
+    make_pod = _make_pod_factory(stateful_set, stateful_set.spec.template)
+    for name in ordinal_names(stateful_set):
         if name in active:
             continue
         volumes: list[Volume] = []
-        for claim in found.spec.volume_claim_templates:
+        for claim in stateful_set.spec.volume_claim_templates:
             meta = claim.metadata.evolve(
-                name=f"{claim.name}-{name}", namespace=found.namespace or "default"
+                name=f"{claim.name}-{name}", namespace=stateful_set.namespace or "default"
             )
-            if not there.has(PersistentVolumeClaim, meta.namespace, meta.name):
+            if not existing.has(PersistentVolumeClaim, meta.namespace, meta.name):
                 yield PersistentVolumeClaim(metadata=meta, spec=claim.spec)
             volumes.append(
                 Volume(
@@ -271,10 +287,12 @@ def _of_stateful_set(found: StatefulSet, there: Dependents) -> Iterator[ApiObjec
                     persistent_volume_claim=PersistentVolumeClaimSource(claim_name=meta.name),
                 )
             )
-        pod = make(name)
+        pod = make_pod(name)
         claimed = {volume.name for volume in volumes}
-        others = (volume for volume in pod.spec.volumes if volume.name not in claimed)
-        yield pod.evolve(spec=pod.spec.evolve(volumes=(*volumes, *others))) if volumes else pod
+        other_volumes = (volume for volume in pod.spec.volumes if volume.name not in claimed)
+        yield (
+            pod.evolve(spec=pod.spec.evolve(volumes=(*volumes, *other_volumes))) if volumes else pod
+        )
 
 
 def ordinal_names(found: StatefulSet) -> Iterator[str]:
@@ -283,30 +301,30 @@ def ordinal_names(found: StatefulSet) -> Iterator[str]:
     return (f"{found.name}-{number}" for number in range(start, start + found.spec.replicas))
 
 
-def _maker(found: ApiObject, template: PodTemplateSpec) -> Callable[[str], Pod]:
+def _make_pod_factory(workload: ApiObject, template: PodTemplateSpec) -> Callable[[str], Pod]:
     """Return a function that creates Pods from a template. They share one spec, and the UID of a
     Pod is its name, so runs are reproducible.
     """
-    namespace = found.namespace or "default"
+    namespace = workload.namespace or "default"
     meta = template.metadata.evolve(
-        name="", namespace=namespace, uid="", owner_references=(_owner(found),)
+        name="", namespace=namespace, uid="", owner_references=(_make_owner_reference(workload),)
     )
-    mold = with_defaults(Pod(metadata=meta, spec=template.spec))
-    return lambda name: mold.evolve(
-        metadata=mold.metadata.evolve(name=name, uid=f"{namespace}/{name}")
+    prototype = with_defaults(Pod(metadata=meta, spec=template.spec))
+    return lambda name: prototype.evolve(
+        metadata=prototype.metadata.evolve(name=name, uid=f"{namespace}/{name}")
     )
 
 
-def _pod(found: ApiObject, template: PodTemplateSpec, name: str) -> Pod:
-    return _maker(found, template)(name)
+def _create_pod(workload: ApiObject, template: PodTemplateSpec, name: str) -> Pod:
+    return _make_pod_factory(workload, template)(name)
 
 
-def _owner(found: ApiObject) -> OwnerReference:
+def _make_owner_reference(owner: ApiObject) -> OwnerReference:
     return OwnerReference(
-        api_version=found.api_version,
-        kind=found.kind,
-        name=found.name,
-        uid=found.metadata.uid,
+        api_version=owner.api_version,
+        kind=owner.kind,
+        name=owner.name,
+        uid=owner.metadata.uid,
         controller=True,
     )
 
@@ -314,12 +332,12 @@ def _owner(found: ApiObject) -> OwnerReference:
 # -- DaemonSets ------------------------------------------------------------------------------------
 
 
-def _daemons(found: DaemonSet, nodes: Iterable[Node]) -> Iterator[Pod]:
+def _create_daemon_pods(daemon_set: DaemonSet, nodes: Iterable[Node]) -> Iterator[Pod]:
     """Yield a Pod for each matching node."""
-    pattern = pattern_of(found)
-    make = _maker(found, found.spec.template)
+    pattern = pattern_of(daemon_set)
+    make_pod = _make_pod_factory(daemon_set, daemon_set.spec.template)
     for node in nodes:
         if fit(pattern, node).runs:
-            pod = make(f"{found.name}-{node.name}")
+            pod = make_pod(f"{daemon_set.name}-{node.name}")
             spec = pod.spec.evolve(tolerations=tolerations_of(pod.spec))
             yield pod.evolve(spec=pinned(spec, node.name))

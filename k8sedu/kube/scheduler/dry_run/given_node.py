@@ -64,8 +64,8 @@ def kubelet_refusal(table: NodeTable, pod: Pod) -> str:
     capacity: 1000"
     """
     row = table.row(pod.spec.node_name)
-    asked = {"pods": 1, **PodInfo(pod, table.release).requests}
-    for name, amount in asked.items():
+    requests = {"pods": 1, **PodInfo(pod, table.release).requests}
+    for name, amount in requests.items():
         used = int(table.pod_count[row]) if name == "pods" else int(table.requested(name)[row])
         capacity = int(table.allocatable(name)[row])
         if amount and used + amount > capacity:

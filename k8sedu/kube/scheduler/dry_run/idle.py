@@ -43,8 +43,8 @@ def why_idle(found: ApiObject, there: Dependents) -> Words | None:
     ... ).en
     'spec.replicas is 0'
     """
-    sets = there.replica_sets(found) if isinstance(found, Deployment) else ()
-    if any(there.active_pods(workload) for workload in (found, *sets)):
+    replica_sets = there.replica_sets(found) if isinstance(found, Deployment) else ()
+    if any(there.active_pods(owner) for owner in (found, *replica_sets)):
         return (
             None
             if found.metadata.creation_timestamp
@@ -53,13 +53,13 @@ def why_idle(found: ApiObject, there: Dependents) -> Words | None:
     if isinstance(found, DaemonSet):
         return NO_NODE
     if isinstance(found, Deployment | ReplicaSet | ReplicationController | StatefulSet):
-        return _is("replicas", "0")
+        return _describe_field("replicas", "0")
     if isinstance(found, Job | CronJob) and found.spec.suspend:
-        return _is("suspend", "true")
+        return _describe_field("suspend", "true")
     if isinstance(found, Job) and found.spec.parallelism == 0:
-        return _is("parallelism", "0")
+        return _describe_field("parallelism", "0")
     return Words("it has finished", "任务已完成") if isinstance(found, Job | CronJob) else None
 
 
-def _is(field: str, value: str) -> Words:
+def _describe_field(field: str, value: str) -> Words:
     return Words(f"spec.{field} is {value}", f"spec.{field} 为 {value}")

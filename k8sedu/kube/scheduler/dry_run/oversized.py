@@ -39,36 +39,36 @@ def remark_on_size(table: NodeTable, info: PodInfo, reasons: Container[str]) -> 
     """
     if len(table) and TOO_MANY_PODS in reasons and not table.allocatable("pods").any():
         return NO_PODS
-    for name, asked in info.requests.items():
-        most = int(table.allocatable(name).max(initial=0))
-        if asked > most and INSUFFICIENT.format(resource=name) in reasons:
-            return _words(name, asked, most)
+    for name, requested in info.requests.items():
+        max_allocatable = int(table.allocatable(name).max(initial=0))
+        if requested > max_allocatable and INSUFFICIENT.format(resource=name) in reasons:
+            return _describe_oversize(name, requested, max_allocatable)
     return None
 
 
-def _words(name: str, asked: int, most: int) -> Words:
-    amount = _told(name, asked)
-    largest = _told(name, most)
-    en = f"{amount} CPUs" if name == "cpu" else f"{amount} of {name}"
-    zh = f"{amount} 个 CPU" if name == "cpu" else f"{amount} 的 {name}"
-    if not most:
+def _describe_oversize(resource: str, requested: int, max_allocatable: int) -> Words:
+    amount = _format_amount(resource, requested)
+    largest = _format_amount(resource, max_allocatable)
+    en = f"{amount} CPUs" if resource == "cpu" else f"{amount} of {resource}"
+    zh = f"{amount} 个 CPU" if resource == "cpu" else f"{amount} 的 {resource}"
+    if not max_allocatable:
         return Words(
             f"the Pod requests {en}, but no node has any", f"该 Pod 请求 {zh}，但没有节点提供"
         )
-    is_slip = name == "cpu" and asked >= SUSPICIOUS * most
-    tip = Words("; half a CPU is 500m", "；半个 CPU 写作 500m") if is_slip else Words("", "")
+    is_likely_typo = resource == "cpu" and requested >= SUSPICIOUS * max_allocatable
+    tip = Words("; half a CPU is 500m", "；半个 CPU 写作 500m") if is_likely_typo else Words("", "")
     return Words(
         f"the Pod requests {en}, but no node has more than {largest}{tip.en}",
         f"该 Pod 请求 {zh}，而最大的节点只有 {largest}{tip.zh}",
     )
 
 
-def _told(name: str, amount: int) -> str:
+def _format_amount(resource: str, amount: int) -> str:
     """Return an amount as text: 1.5 CPUs, 16Gi of memory."""
-    if name == "cpu":
+    if resource == "cpu":
         return f"{amount / MILLI:,.3f}".rstrip("0").rstrip(".")
     return (
         str(Quantity(f"{amount >> 20}Mi"))
-        if name in {"memory", "ephemeral-storage"} and amount >= 1 << 20
+        if resource in {"memory", "ephemeral-storage"} and amount >= 1 << 20
         else str(amount)
     )

@@ -100,23 +100,25 @@ def stored(found: ApiObject) -> ApiObject:
     """
     if not found.KIND:
         return found  # a kind without a model
-    made = with_defaults(_named(found))
-    problems = problems_of(made)
+    defaulted = with_defaults(_generate_name(found))
+    problems = problems_of(defaulted)
     if problems:
-        raise InvalidError.of(type(made), made.name, problems)
-    return made
+        raise InvalidError.of(type(defaulted), defaulted.name, problems)
+    return defaulted
 
 
-def _named(found: ApiObject) -> ApiObject:
+def _generate_name(api_object: ApiObject) -> ApiObject:
     """Return an object with the name that the server generates from `generateName`. The five
     characters at the end depend only on the object.
     """
-    metadata = found.metadata
+    metadata = api_object.metadata
     if metadata.name or not metadata.generate_name:
-        return found
-    digest = hashlib.sha256(json.dumps(plain(found), sort_keys=True).encode()).digest()
+        return api_object
+    digest = hashlib.sha256(json.dumps(plain(api_object), sort_keys=True).encode()).digest()
     suffix = "".join(LETTERS[byte % len(LETTERS)] for byte in digest[:5])
-    return found.evolve(metadata=metadata.evolve(name=metadata.generate_name[:LONGEST] + suffix))
+    return api_object.evolve(
+        metadata=metadata.evolve(name=metadata.generate_name[:LONGEST] + suffix)
+    )
 
 
 class Plan:
@@ -164,22 +166,22 @@ class Plan:
         """The rejected objects; the plan does not include their Pods."""
         self.idle = tuple(created.idle)
         """Workloads without Pods, and the reasons."""
-        self.cluster, self._volumes = self._furnish(created, release)
-        mine = [item for item in created.pods if _waits(item)]
-        others = [item for item in created.there if _waits(item)]
-        self.ignored = 0 if pending else len(others)
+        self.cluster, self._volumes = self._build_cluster(created, release)
+        new_pending = [item for item in created.pods if _is_pending_pod(item)]
+        existing_pending = [item for item in created.there if _is_pending_pod(item)]
+        self.ignored = 0 if pending else len(existing_pending)
         """The number of pending Pods that the plan ignores."""
         classes = {
             priority_class.name: priority_class
             for priority_class in created.known.all(PriorityClass)
         }
-        asked = [*others, *mine] if pending else [*mine]
+        to_schedule = [*existing_pending, *new_pending] if pending else [*new_pending]
         self.pods = [
             with_priority(item, classes) if is_stored(item) else item
-            for item in asked
+            for item in to_schedule
             if isinstance(item, Pod)
         ]
-        self.pods.sort(key=lambda found: priority_sort(QueuedPod(found, now_ms=0)))
+        self.pods.sort(key=lambda pod: priority_sort(QueuedPod(pod, now_ms=0)))
         self.given = [
             pod for pod in created.pods if pod.spec.node_name and pod.status.phase not in FINISHED
         ]
@@ -191,7 +193,7 @@ class Plan:
         self._nominator = Nominator()
         self._rotation = Rotation()
 
-    def _furnish(self, created: Creation, release: str) -> tuple[Cluster, VolumeController]:
+    def _build_cluster(self, created: Creation, release: str) -> tuple[Cluster, VolumeController]:
         """Add the running Pods, and volumes for the claims that are bound before scheduling."""
         objects = [*created.there, *created.others]
         volumes = VolumeController(
@@ -216,7 +218,7 @@ class Plan:
         """Schedule the Pods one after another. Each costs O(nodes); with explanations, every
         filter runs on every node.
         """
-        yield from map(self._on_its_node, self.given)
+        yield from map(self._check_assigned_pod, self.given)
         order = visiting_order(self.cluster.table)
         for pod in self.pods:
             framework = self._frameworks.get(pod.spec.scheduler_name)
@@ -234,11 +236,11 @@ class Plan:
             if pod.spec.resource_claims:
                 yield Placement(pod, "", "", remark=CLAIMS_DEVICES)
             elif gate.is_success:
-                yield self._place(framework, info, order, explain=explain)
+                yield self._schedule_pod(framework, info, order, explain=explain)
             else:
                 yield Placement(pod, "", gate.message)
 
-    def _on_its_node(self, pod: Pod) -> Placement:
+    def _check_assigned_pod(self, pod: Pod) -> Placement:
         """Return the result for a Pod that was created with a node or is already running."""
         name = pod.spec.node_name
         table = self.cluster.table
@@ -247,11 +249,11 @@ class Plan:
         if is_stored(pod):
             return Placement(pod, name, "", remark=THERE)
         if problem := kubelet_refusal(table, pod) or lacking_volume(self.cluster, pod):
-            return Placement(pod, "", problem, remark=self._remark(pod) or CHOSEN)
+            return Placement(pod, "", problem, remark=self._find_hint(pod) or CHOSEN)
         self.cluster.add(pod)
         return Placement(pod, name, "", remark=CHOSEN)
 
-    def _place(
+    def _schedule_pod(
         self, framework: Framework, info: PodInfo, order: Rows, *, explain: bool
     ) -> Placement:
         pod = info.pod
@@ -259,16 +261,16 @@ class Plan:
             framework.profile.percentage_of_nodes_to_score
             or self.configuration.percentage_of_nodes_to_score
         )
-        nodes = len(order)
+        node_count = len(order)
         search = {
-            "start": self._rotation.begin(nodes),
-            "want": num_feasible_nodes_to_find(nodes, percentage),
+            "start": self._rotation.begin(node_count),
+            "want": num_feasible_nodes_to_find(node_count, percentage),
             "order": order,
             "nominated": self._nominator.for_pod(pod),
         }
         explanation = explain_with(framework, info, **search) if explain else None
         decision: Decision = framework.schedule(info, **search)  # type: ignore[arg-type]  # its own arguments
-        self._rotation.advance(decision.advance, nodes=nodes)
+        self._rotation.advance(decision.advance, nodes=node_count)
         if decision.node and (not pod.spec.volumes or self._bind_volumes(framework, decision)):
             self.cluster.place(info, decision.node)
             return Placement(
@@ -280,13 +282,17 @@ class Plan:
                 explanation=explanation,
             )
         if decision.node:
-            return Placement(pod, "", NOT_BOUND, explanation=explanation, remark=self._remark(pod))
+            return Placement(
+                pod, "", NOT_BOUND, explanation=explanation, remark=self._find_hint(pod)
+            )
         message = decision.message
-        made = decision.post_filtered
-        victims = tuple(victim.key for victim in made.victims) if made is not None else ()
-        node = made.nominated_node if made is not None else ""
+        preemption = decision.post_filtered
+        victims = (
+            tuple(victim.key for victim in preemption.victims) if preemption is not None else ()
+        )
+        node = preemption.nominated_node if preemption is not None else ""
         self._nominator.add(pod, node)
-        remark = self._remark(pod, decision.diagnosis.counts())
+        remark = self._find_hint(pod, decision.diagnosis.counts())
         return Placement(
             pod,
             "",
@@ -324,19 +330,19 @@ class Plan:
             self._events.pop(synced.claim.key, None)
         return True
 
-    def _remark(self, pod: Pod, reasons: Collection[str] = ()) -> Words | None:
+    def _find_hint(self, pod: Pod, reasons: Collection[str] = ()) -> Words | None:
         """Return a hint for a pending Pod: the event of a claim, a request larger than any node, or
         a kind missing from the dump. `reasons` contains the reasons of the filters, if they
         rejected the Pod.
         """
         info = PodInfo(pod, self.cluster.release)
         uses = tuple(uses_of(self.cluster, info)) if pod.spec.volumes else ()
-        missing: type[ApiObject] | None = None
+        missing_kind: type[ApiObject] | None = None
         if any(use.claim is None for use in uses):
-            missing = PersistentVolumeClaim
+            missing_kind = PersistentVolumeClaim
         elif VOLUME_GONE in reasons:
-            missing = PersistentVolume
-        remark = remark_on(missing, self._dumped_kinds) or remark_on_size(
+            missing_kind = PersistentVolume
+        remark = remark_on(missing_kind, self._dumped_kinds) or remark_on_size(
             self.cluster.table, info, reasons
         )
         if remark is not None:
@@ -347,13 +353,17 @@ class Plan:
     def _remark_on_claim(self, claim: PersistentVolumeClaim) -> Words | None:
         """Return why a claim is not bound: its event, and why the closest volume does not match."""
         event = self._events.get(claim.key)
-        unfit = remark_on_volumes(claim, self.cluster.all("PersistentVolume"))
-        if event is None or (unfit is not None and event.reason == "WaitForFirstConsumer"):
-            return unfit
-        if lacking := remark_on(event.missing_kind, self._dumped_kinds):
-            return lacking
-        told = f"persistentvolumeclaim {claim.key}: {event.message}"
-        return Words(f"{told}; {unfit.en}", f"{told}；{unfit.zh}") if unfit else Words(told, told)
+        mismatch = remark_on_volumes(claim, self.cluster.all("PersistentVolume"))
+        if event is None or (mismatch is not None and event.reason == "WaitForFirstConsumer"):
+            return mismatch
+        if missing_kind_hint := remark_on(event.missing_kind, self._dumped_kinds):
+            return missing_kind_hint
+        message = f"persistentvolumeclaim {claim.key}: {event.message}"
+        return (
+            Words(f"{message}; {mismatch.en}", f"{message}；{mismatch.zh}")
+            if mismatch
+            else Words(message, message)
+        )
 
 
 def contributors_of(decision: Decision, top: int = 3) -> tuple[Contribution, ...]:
@@ -374,8 +384,8 @@ def contributors_of(decision: Decision, top: int = 3) -> tuple[Contribution, ...
     return tuple(favorable[:top])
 
 
-def _waits(found: ApiObject) -> bool:
+def _is_pending_pod(api_object: ApiObject) -> bool:
     """Return whether the Pod is pending and not being deleted."""
-    if not isinstance(found, Pod) or found.metadata.deletion_timestamp:
+    if not isinstance(api_object, Pod) or api_object.metadata.deletion_timestamp:
         return False
-    return not found.spec.node_name and found.status.phase not in FINISHED
+    return not api_object.spec.node_name and api_object.status.phase not in FINISHED

@@ -43,38 +43,45 @@ def remark_on_volumes(
     """
     if len(volumes) > MANY:
         return None
-    candidates = [(volume, list(_lacks(claim, volume))) for volume in volumes]
-    volume, lacks = min(candidates, key=lambda each: len(each[1]), default=(None, []))
-    if volume is None or len(lacks) != 1:
+    candidates = [(volume, list(_describe_mismatches(claim, volume))) for volume in volumes]
+    volume, mismatches = min(
+        candidates, key=lambda candidate: len(candidate[1]), default=(None, [])
+    )
+    if volume is None or len(mismatches) != 1:
         return None
     return Words(
-        f"volume {volume.name} does not match: {lacks[0].en}",
-        f"卷 {volume.name} 不匹配：{lacks[0].zh}",
+        f"volume {volume.name} does not match: {mismatches[0].en}",
+        f"卷 {volume.name} 不匹配：{mismatches[0].zh}",
     )
 
 
-def _lacks(claim: PersistentVolumeClaim, volume: PersistentVolume) -> Iterator[Words]:
-    spec = volume.spec
-    wanted = claim.spec
-    taken = volume.spec.claim_ref
-    if taken is not None and not is_reserved_for(claim, volume):
-        owner = f"{taken.namespace or 'default'}/{taken.name}"
+def _describe_mismatches(claim: PersistentVolumeClaim, volume: PersistentVolume) -> Iterator[Words]:
+    volume_spec = volume.spec
+    claim_spec = claim.spec
+    claim_ref = volume.spec.claim_ref
+    if claim_ref is not None and not is_reserved_for(claim, volume):
+        owner = f"{claim_ref.namespace or 'default'}/{claim_ref.name}"
         yield Words(f"its claimRef names the claim {owner}", f"其 claimRef 指向申领 {owner}")
-    if spec.storage_class_name != class_name(claim):
+    if volume_spec.storage_class_name != class_name(claim):
         yield Words(
-            f'its storage class is "{spec.storage_class_name}", but the claim\'s is'
+            f'its storage class is "{volume_spec.storage_class_name}", but the claim\'s is'
             f' "{class_name(claim)}"',
-            f"其存储类为“{spec.storage_class_name}”，申领的为“{class_name(claim)}”",
+            f"其存储类为“{volume_spec.storage_class_name}”，申领的为“{class_name(claim)}”",
         )
-    if size_of(spec.capacity) < size_of(wanted.resources.requests):
-        has = spec.capacity.get("storage", 0)
-        asks = wanted.resources.requests["storage"]
+    if size_of(volume_spec.capacity) < size_of(claim_spec.resources.requests):
+        capacity = volume_spec.capacity.get("storage", 0)
+        request = claim_spec.resources.requests["storage"]
         yield Words(
-            f"it has {has}, but the claim requests {asks}", f"其容量为 {has}，申领请求 {asks}"
+            f"it has {capacity}, but the claim requests {request}",
+            f"其容量为 {capacity}，申领请求 {request}",
         )
-    if missing := ", ".join(mode for mode in wanted.access_modes if mode not in spec.access_modes):
+    if missing := ", ".join(
+        mode for mode in claim_spec.access_modes if mode not in volume_spec.access_modes
+    ):
         yield Words(f"it does not support {missing}", f"它不支持 {missing}")
-    if wanted.selector is not None and not selectors.of(wanted.selector).matches(volume.labels):
+    if claim_spec.selector is not None and not selectors.of(claim_spec.selector).matches(
+        volume.labels
+    ):
         yield Words("its labels do not match the claim's selector", "其标签与申领的选择算符不匹配")
     if not same_mode(claim, volume):
         yield Words("its volumeMode is different", "其 volumeMode 不同")

@@ -29,22 +29,22 @@ def annotations_of(found: Results) -> dict[str, str]:
     volume_binding = {"VolumeBinding": DONE} if found.node else {}
     binding = {"DefaultBinder": DONE} if found.node else {}
     parts: dict[str, Any] = {
-        "prefilter-result-status": _before(found),
-        "prefilter-result": _narrowed(found),
-        "filter-result": _filters(found),
-        "postfilter-result": _after(found),
-        "prescore-result": _before_scores(found),
-        "score-result": _by_node(found.raw, found),
-        "finalscore-result": _by_node(found.weighted, found),
+        "prefilter-result-status": _report_pre_filters(found),
+        "prefilter-result": _report_allowed_nodes(found),
+        "filter-result": _report_filters(found),
+        "postfilter-result": _report_post_filters(found),
+        "prescore-result": _report_pre_scores(found),
+        "score-result": _group_scores_by_node(found.raw, found),
+        "finalscore-result": _group_scores_by_node(found.weighted, found),
         "reserve-result": volume_binding,
         "permit-result": {},
         "permit-result-timeout": {},
         "prebind-result": volume_binding,
         "bind-result": binding,
     }
-    texts = {f"{PREFIX}{name}": _json(part) for name, part in sorted(parts.items())}
+    texts = {f"{PREFIX}{name}": _to_json(part) for name, part in sorted(parts.items())}
     texts[f"{PREFIX}selected-node"] = found.node
-    return {**texts, f"{PREFIX}result-history": _json([texts])}
+    return {**texts, f"{PREFIX}result-history": _to_json([texts])}
 
 
 def read(annotations: Mapping[str, str]) -> dict[str, Any]:
@@ -54,77 +54,84 @@ def read(annotations: Mapping[str, str]) -> dict[str, Any]:
     >>> read({"kube-scheduler-simulator.sigs.k8s.io/selected-node": "n1", "other": "x"})
     {'selected-node': 'n1'}
     """
-    known = {
+    by_short_name = {
         name.removeprefix(PREFIX): text
         for name, text in annotations.items()
         if name.startswith(PREFIX)
     }
     return {
-        name: text if name == "selected-node" else json.loads(text) for name, text in known.items()
+        name: text if name == "selected-node" else json.loads(text)
+        for name, text in by_short_name.items()
     }
 
 
-def _json(part: Any) -> str:
+def _to_json(part: Any) -> str:
     return json.dumps(part, sort_keys=True, separators=(",", ":"), ensure_ascii=False)
 
 
-def _before(found: Results) -> dict[str, str]:
+def _report_pre_filters(results: Results) -> dict[str, str]:
     """Return plugin → result of PreFilter, for all plugins that did not return Skip."""
-    results = {
-        plugin: "" if plugin in found.skipped_filters else DONE for plugin in found.pre_filters
+    by_plugin = {
+        plugin: "" if plugin in results.skipped_filters else DONE for plugin in results.pre_filters
     }
     return (
-        results
-        if found.pre_filter.is_success
-        else {**results, found.pre_filter.plugin: found.pre_filter.message}
+        by_plugin
+        if results.pre_filter.is_success
+        else {**by_plugin, results.pre_filter.plugin: results.pre_filter.message}
     )
 
 
-def _narrowed(found: Results) -> dict[str, list[str]]:
-    return {} if found.node_names is None else {"NodeAffinity": sorted(found.node_names)}
+def _report_allowed_nodes(results: Results) -> dict[str, list[str]]:
+    return {} if results.node_names is None else {"NodeAffinity": sorted(results.node_names)}
 
 
-def _filters(found: Results) -> dict[str, dict[str, str]]:
+def _report_filters(results: Results) -> dict[str, dict[str, str]]:
     """Return node → plugin → result, up to the first rejection."""
-    if not found.pre_filter.is_success:
+    if not results.pre_filter.is_success:
         return {}
-    asked = (
-        found.nodes
-        if found.node_names is None
-        else [node for node in found.nodes if node in found.node_names]
+    filtered_nodes = (
+        results.nodes
+        if results.node_names is None
+        else [node for node in results.nodes if node in results.node_names]
     )
-    return {node: _up_to_rejection(found, found.verdicts[node]) for node in asked}
-
-
-def _up_to_rejection(found: Results, verdict: Status) -> dict[str, str]:
-    results = {}
-    for plugin in found.filters:
-        results[plugin] = verdict.message if plugin == verdict.plugin else PASSED
-        if plugin == verdict.plugin:
-            break
-    return results
-
-
-def _after(found: Results) -> dict[str, dict[str, str]]:
-    """Return node → plugin → the node nominated at PostFilter."""
-    if found.node or not found.pre_filter.is_success:
-        return {}
     return {
-        node: {"DefaultPreemption": VICTIM} if node == found.nominated_node else {}
-        for node in found.nodes
+        node: _report_until_rejection(results, results.verdicts[node]) for node in filtered_nodes
     }
 
 
-def _before_scores(found: Results) -> dict[str, str]:
-    if not found.was_scored:
-        return {}
-    return {plugin: "" if plugin in found.skipped_scores else DONE for plugin in found.pre_scores}
+def _report_until_rejection(results: Results, verdict: Status) -> dict[str, str]:
+    by_plugin = {}
+    for plugin in results.filters:
+        by_plugin[plugin] = verdict.message if plugin == verdict.plugin else PASSED
+        if plugin == verdict.plugin:
+            break
+    return by_plugin
 
 
-def _by_node(scores: Mapping[str, Mapping[str, int]], found: Results) -> dict[str, dict[str, str]]:
-    if not found.was_scored:
+def _report_post_filters(results: Results) -> dict[str, dict[str, str]]:
+    """Return node → plugin → the node nominated at PostFilter."""
+    if results.node or not results.pre_filter.is_success:
         return {}
     return {
-        node: {plugin: str(numbers[node]) for plugin, numbers in scores.items()}
-        for node in found.feasible
+        node: {"DefaultPreemption": VICTIM} if node == results.nominated_node else {}
+        for node in results.nodes
+    }
+
+
+def _report_pre_scores(results: Results) -> dict[str, str]:
+    if not results.was_scored:
+        return {}
+    return {
+        plugin: "" if plugin in results.skipped_scores else DONE for plugin in results.pre_scores
+    }
+
+
+def _group_scores_by_node(
+    scores: Mapping[str, Mapping[str, int]], results: Results
+) -> dict[str, dict[str, str]]:
+    if not results.was_scored:
+        return {}
+    return {
+        node: {plugin: str(node_scores[node]) for plugin, node_scores in scores.items()}
+        for node in results.feasible
     }

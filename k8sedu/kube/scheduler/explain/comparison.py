@@ -70,7 +70,8 @@ class Side(NamedTuple):
     def imbalance(self) -> dict[str, Imbalance]:
         """Resource → how evenly it is used."""
         return {
-            resource: _imbalance(list(shares.values())) for resource, shares in self.taken.items()
+            resource: _measure_imbalance(list(shares.values()))
+            for resource, shares in self.taken.items()
         }
 
     @property
@@ -84,7 +85,7 @@ class Side(NamedTuple):
         return tuple(pod for pod, node in self.placements.items() if not node)
 
 
-def _imbalance(shares: list[float]) -> Imbalance:
+def _measure_imbalance(shares: list[float]) -> Imbalance:
     if not shares:
         return Imbalance(0.0, 0.0, 0.0, 0.0)
     mean = sum(shares) / len(shares)
@@ -135,31 +136,35 @@ class Comparison(NamedTuple):
 
     def text(self, language: str | None = None) -> str:
         """Return a table of the imbalance, and the Pods whose nodes differ."""
-        rows = [[head.in_(language) for head in HEAD], *map(_cells, self.imbalance())]
+        rows = [[heading.in_(language) for heading in HEAD], *map(_format_cells, self.imbalance())]
         widths = [max(map(wide, column)) for column in zip(*rows, strict=True)]
         lines = [
-            "  ".join(pad(row[place], widths[place], right=place > 1) for place in range(len(row)))
+            "  ".join(pad(row[index], widths[index], right=index > 1) for index in range(len(row)))
             for row in rows
         ]
-        return "\n".join([*lines, *self._elsewhere(language)])
+        return "\n".join([*lines, *self._describe_differences(language)])
 
-    def _elsewhere(self, language: str | None) -> Iterator[str]:
+    def _describe_differences(self, language: str | None) -> Iterator[str]:
         nowhere = NOWHERE.in_(language)
         examples = [
-            f"{pod} {node or nowhere} / {other or nowhere}"
-            for pod, (node, other) in self.differences.items()
+            f"{pod} {node or nowhere} / {other_node or nowhere}"
+            for pod, (node, other_node) in self.differences.items()
         ]
-        shown = ", ".join(examples[:3])
+        listing = ", ".join(examples[:3])
         if len(examples) > 3:
-            shown += ", …"
-        known = {"number": len(examples), "pods": len(self.one.placements), "shown": shown or "–"}
-        yield cut(ELSEWHERE.in_(language).format(**known))
+            listing += ", …"
+        fields = {
+            "number": len(examples),
+            "pods": len(self.one.placements),
+            "shown": listing or "–",
+        }
+        yield cut(ELSEWHERE.in_(language).format(**fields))
 
     def __repr__(self) -> str:
         return self.text()
 
 
-def _cells(row: Mapping[str, object]) -> list[str]:
+def _format_cells(row: Mapping[str, object]) -> list[str]:
     return [
         f"{value:.1f}" if isinstance(value, float) else cut(str(value), 28)
         for value in row.values()
@@ -200,11 +205,13 @@ def compare(
     """
     queue = list(pods)
     return Comparison(
-        _side(one, cluster, queue, tie_break), _side(other, cluster, queue, tie_break)
+        _run_profile(one, cluster, queue, tie_break), _run_profile(other, cluster, queue, tie_break)
     )
 
 
-def _side(profile: Profile, cluster: Cluster, pods: Iterable[Pod], tie_break: TieBreak) -> Side:
+def _run_profile(
+    profile: Profile, cluster: Cluster, pods: Iterable[Pod], tie_break: TieBreak
+) -> Side:
     framework = Framework(profile, cluster)
     placements = {}
     with cluster.table.trial() as trial:
@@ -218,17 +225,17 @@ def _side(profile: Profile, cluster: Cluster, pods: Iterable[Pod], tie_break: Ti
             if decision.node:
                 trial.add_pod(decision.cycle.pod, decision.node)
         nodes = Nodes(cluster.table)
-        taken = {resource: _shares(nodes, resource) for resource in RESOURCES}
+        utilization = {resource: _measure_utilization(nodes, resource) for resource in RESOURCES}
         return Side(
             profile.name,
             placements,
-            taken,
+            utilization,
             dict(zip(nodes.names, nodes.pod_count.tolist(), strict=True)),
         )
 
 
-def _shares(nodes: Nodes, resource: str) -> dict[str, float]:
+def _measure_utilization(nodes: Nodes, resource: str) -> dict[str, float]:
     """Return node → percent requested, for nodes that have the resource."""
-    taken = nodes.pod_count if resource == "pods" else nodes.requested(resource)
-    pairs = zip(nodes.names, taken.tolist(), nodes.allocatable(resource).tolist(), strict=True)
-    return {name: 100 * amount / there for name, amount, there in pairs if there}
+    requested = nodes.pod_count if resource == "pods" else nodes.requested(resource)
+    rows = zip(nodes.names, requested.tolist(), nodes.allocatable(resource).tolist(), strict=True)
+    return {name: 100 * amount / allocatable for name, amount, allocatable in rows if allocatable}

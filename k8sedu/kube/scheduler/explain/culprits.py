@@ -64,9 +64,11 @@ def list_culprits(attempt: ObservedAttempt, node: Node, pods: Sequence[Pod]) -> 
 
 def list_scarce(attempt: ObservedAttempt, node: str) -> list[str]:
     """Return the resources of which a node has too little for the Pod."""
-    why = attempt.explanation.verdicts[node].reasons
+    rejection_reasons = attempt.explanation.verdicts[node].reasons
     requests = attempt.explanation.pod.requests
-    return [name for name in requests if reasons.INSUFFICIENT.format(resource=name) in why]
+    return [
+        name for name in requests if reasons.INSUFFICIENT.format(resource=name) in rejection_reasons
+    ]
 
 
 def blame_labels(pod: Pod, node: Node) -> Iterator[Culprit]:
@@ -78,11 +80,13 @@ def blame_labels(pod: Pod, node: Node) -> Iterator[Culprit]:
     required = required_terms(pod.spec)
     if required is None or matches_node(pod.evolve(spec=pod.spec.evolve(node_selector={})), node):
         return
-    for number, term in enumerate(required.node_selector_terms):
-        path = f"spec.affinity.nodeAffinity.{REQUIRED}.nodeSelectorTerms[{number}]"
+    for term_index, term in enumerate(required.node_selector_terms):
+        path = f"spec.affinity.nodeAffinity.{REQUIRED}.nodeSelectorTerms[{term_index}]"
         for index, expression in enumerate(term.match_expressions):
-            wanted = selectors.Requirement(expression.key, expression.operator, expression.values)
-            if not wanted.matches(node.labels):
+            requirement = selectors.Requirement(
+                expression.key, expression.operator, expression.values
+            )
+            if not requirement.matches(node.labels):
                 part = "values[0]" if expression.values and expression.key in node.labels else "key"
                 yield Culprit(pod, f"{path}.matchExpressions[{index}].{part}")
                 yield Culprit(node, f"metadata.labels.{expression.key}")
@@ -105,32 +109,36 @@ def blame_taint(pod: Pod, node: Node) -> Iterator[Culprit]:
 
 def _blame_ports(pod: Pod, neighbors: Sequence[Pod]) -> Iterator[Culprit]:
     containers = (container for other in neighbors for container in other.spec.containers)
-    taken = {port.host_port for container in containers for port in container.ports}
+    used_ports = {port.host_port for container in containers for port in container.ports}
     for path, container in list_containers(pod):
         for index, port in enumerate(container.ports):
-            if port.host_port and port.host_port in taken:
+            if port.host_port and port.host_port in used_ports:
                 yield Culprit(pod, f"{path}.ports[{index}].hostPort", "spec.hostNetwork")
 
 
-def _blame_affinity(pod: Any, why: Sequence[str], pods: Sequence[Pod]) -> Iterator[Culprit]:
+def _blame_affinity(
+    pod: Any, rejection_reasons: Sequence[str], pods: Sequence[Pod]
+) -> Iterator[Culprit]:
     """Yield the selector field at fault in the Pod's required terms, or else a topology key."""
-    if reasons.ANTI_AFFINITY_OF_EXISTING_PODS in why:
+    if reasons.ANTI_AFFINITY_OF_EXISTING_PODS in rejection_reasons:
         return
-    is_anti = reasons.ANTI_AFFINITY in why
+    is_anti = reasons.ANTI_AFFINITY in rejection_reasons
     kind = "podAntiAffinity" if is_anti else "podAffinity"
     rules = pod.spec.affinity.pod_anti_affinity if is_anti else pod.spec.affinity.pod_affinity
-    labels = [other.labels for other in pods if other.spec.node_name] or [{}]
+    running_labels = [other.labels for other in pods if other.spec.node_name] or [{}]
     fields = []
-    domains = []
+    topology_keys = []
     for index, term in enumerate(rules.required_during_scheduling_ignored_during_execution):
         path = f"spec.affinity.{kind}.{REQUIRED}[{index}]"
         # Compare with the running Pod that comes closest to matching the selector.
-        unmet = min((find_unmet(term.label_selector, own) for own in labels), key=len)
+        unmet = min(
+            (find_unmet(term.label_selector, pod_labels) for pod_labels in running_labels), key=len
+        )
         if is_anti:  # here the fault is a selector that a Pod does meet
             unmet = {} if unmet else find_unmet(term.label_selector, {})
         fields += [f"{path}.labelSelector.{field}" for field in unmet]
-        domains.append(f"{path}.topologyKey")
-    yield Culprit(pod, (fields or domains)[0])
+        topology_keys.append(f"{path}.topologyKey")
+    yield Culprit(pod, (fields or topology_keys)[0])
 
 
 def _blame_spread(pod: Pod, node: Node) -> Iterator[Culprit]:
@@ -163,27 +171,33 @@ def find_unbound_claim(attempt: ObservedAttempt) -> UnboundClaim | None:
 
 def _explain_claim(attempt: ObservedAttempt, claim: Any) -> UnboundClaim:
     volumes = attempt.objects["PersistentVolume"]
-    named = claim.spec.volume_name
-    if named and named not in volumes:
-        missing = Missing("PersistentVolume", named)
+    volume_name = claim.spec.volume_name
+    if volume_name and volume_name not in volumes:
+        missing = Missing("PersistentVolume", volume_name)
         return UnboundClaim(claim.name, (Culprit(claim, "spec.volumeName"),), missing)
-    wanted = class_name(claim)
-    storage_class = attempt.objects["StorageClass"].get(wanted)
-    own = (Culprit(claim, "spec.storageClassName", "metadata.name"),)
+    storage_class_name = class_name(claim)
+    storage_class = attempt.objects["StorageClass"].get(storage_class_name)
+    class_culprits = (Culprit(claim, "spec.storageClassName", "metadata.name"),)
     if (
         storage_class
         and storage_class.provisioner != NO_PROVISIONER
-        and not (named or claim.spec.selector)
+        and not (volume_name or claim.spec.selector)
     ):
-        return UnboundClaim(claim.name, own, provisioner=storage_class.provisioner)
-    free = [volumes[named]] if named else [v for v in volumes.values() if v.status.phase != "Bound"]
+        return UnboundClaim(claim.name, class_culprits, provisioner=storage_class.provisioner)
+    free = (
+        [volumes[volume_name]]
+        if volume_name
+        else [volume for volume in volumes.values() if volume.status.phase != "Bound"]
+    )
     if free:
         volume = min(free, key=lambda volume: len(list(list_mismatches(claim, volume))))
-        asked, offered = next(list_mismatches(claim, volume), ("", "spec.nodeAffinity"))
-        culprits = Culprit(claim, asked), Culprit(volume, offered, "spec.claimRef")
+        claim_field, volume_field = next(list_mismatches(claim, volume), ("", "spec.nodeAffinity"))
+        culprits = Culprit(claim, claim_field), Culprit(volume, volume_field, "spec.claimRef")
         return UnboundClaim(claim.name, culprits, volume=volume.name)
     # A class that only links claims to hand-made volumes needs no object.
-    is_static = any(volume.spec.storage_class_name == wanted for volume in volumes.values())
-    if wanted and not storage_class and not is_static:
-        return UnboundClaim(claim.name, own, Missing("StorageClass", wanted))
-    return UnboundClaim(claim.name, own)
+    is_static = any(
+        volume.spec.storage_class_name == storage_class_name for volume in volumes.values()
+    )
+    if storage_class_name and not storage_class and not is_static:
+        return UnboundClaim(claim.name, class_culprits, Missing("StorageClass", storage_class_name))
+    return UnboundClaim(claim.name, class_culprits)

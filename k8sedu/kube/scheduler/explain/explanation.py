@@ -58,7 +58,7 @@ class Explanation(Results):
     def _score_rows(self) -> Iterator[dict[str, Any]]:
         for plugin, scores in self.raw.items():
             for node, raw in scores.items():
-                known = {
+                row = {
                     "node": node,
                     "point": "score",
                     "plugin": plugin,
@@ -66,7 +66,7 @@ class Explanation(Results):
                     "normalized": self.normalized[plugin][node],
                 }
                 yield {
-                    **known,
+                    **row,
                     "weight": self.weights[plugin],
                     "weighted": self.weighted[plugin][node],
                 }
@@ -92,10 +92,10 @@ class Explanation(Results):
             "feasible": list(self.feasible),
         }
         scoring = {
-            "raw": _plain(self.raw),
-            "normalized": _plain(self.normalized),
+            "raw": _scores_to_data(self.raw),
+            "normalized": _scores_to_data(self.normalized),
             "weights": dict(self.weights),
-            "weighted": _plain(self.weighted),
+            "weighted": _scores_to_data(self.weighted),
             "totals": dict(self.totals),
             "winners": list(self.winners),
             "scored": self.was_scored,
@@ -129,8 +129,8 @@ def _statuses_to_data(statuses: Mapping[str, Status]) -> dict[str, dict[str, obj
     return {node: status.document() for node, status in statuses.items()}
 
 
-def _plain(found: PerNode) -> dict[str, dict[str, int]]:
-    return {plugin: dict(scores) for plugin, scores in found.items()}
+def _scores_to_data(by_plugin: PerNode) -> dict[str, dict[str, int]]:
+    return {plugin: dict(scores) for plugin, scores in by_plugin.items()}
 
 
 @suggests_keywords
@@ -193,35 +193,35 @@ def explain_with(framework: Framework, pod: Pod | PodInfo, **search: Any) -> Exp
 
 def explain_decision(framework: Framework, decision: Decision) -> Explanation:
     """Explain a decision that has just been made, without breaking its ties again."""
-    gates = framework.pre_enqueue(decision.cycle.pod)
-    scores = _scores(framework, decision)
+    gate_status = framework.pre_enqueue(decision.cycle.pod)
+    scores = _collect_scores(framework, decision)
     cycle = decision.cycle
     diagnosis = decision.diagnosis
     profile = framework.profile
     nodes = cycle.everyone
     # Reading the message runs preemption, which sets `post_filtered`.
-    message = decision.message if gates.is_success else gates.message
+    message = decision.message if gate_status.is_success else gate_status.message
     nominated_node = decision.post_filtered.nominated_node if decision.post_filtered else ""
     skipped_filters = tuple(name for name in profile.filters if name in cycle.skipped_filters)
     return Explanation(
         pod=cycle.pod,
-        node=decision.node if gates.is_success else "",
+        node=decision.node if gate_status.is_success else "",
         message=message,
-        pre_enqueue=gates,
+        pre_enqueue=gate_status,
         profile_name=profile.name,
         release=cycle.release,
         nodes=nodes.names,
-        verdicts=_verdicts(decision),
-        filters=_alone(framework, decision),
+        verdicts=_collect_verdicts(decision),
+        filters=_run_filters_separately(framework, decision),
         skipped_filters=skipped_filters,
         pre_filter=diagnosis.pre_filter,
         node_names=diagnosis.names,
         feasible=decision.feasible,
         was_scored=decision.scored,
-        usage=_usage(nodes, cycle.pod),
+        usage=_collect_usage(nodes, cycle.pod),
         residents={name: framework.table.infos_on(name) for name in nodes.names},
-        strategy=_strategy(framework),
-        zones=_zones(nodes),
+        strategy=_read_scoring_strategy(framework),
+        zones=_read_zones(nodes),
         taints={node.name: node.spec.taints for node in nodes.objects if node.spec.taints},
         node_objects=dict(zip(nodes.names, nodes.objects, strict=True)),
         pre_filters=profile.at("pre_filter"),
@@ -231,36 +231,40 @@ def explain_decision(framework: Framework, decision: Decision) -> Explanation:
     )
 
 
-def _verdicts(decision: Decision) -> dict[str, Status]:
+def _collect_verdicts(decision: Decision) -> dict[str, Status]:
     rejected = decision.diagnosis.rejected
     return {name: rejected.get(name, SUCCESS) for name in decision.cycle.everyone.names}
 
 
-def _alone(framework: Framework, decision: Decision) -> dict[str, dict[str, Status]]:
+def _run_filters_separately(
+    framework: Framework, decision: Decision
+) -> dict[str, dict[str, Status]]:
     """Return plugin → node → the result of this plugin alone. A plugin that rejects the Pod at
     PreFilter rejects all nodes.
     """
     cycle = framework.cycle(decision.cycle.pod)
-    everyone = decision.cycle.everyone
+    all_nodes = decision.cycle.everyone
     by_plugin: dict[str, dict[str, Status]] = {}
     for plugin in framework.at("filter"):
-        before = plugin.pre_filter(cycle).status if type(plugin).has("pre_filter") else SUCCESS
-        if before.is_skip:
+        pre_filter_status = (
+            plugin.pre_filter(cycle).status if type(plugin).has("pre_filter") else SUCCESS
+        )
+        if pre_filter_status.is_skip:
             continue
-        if before.is_success:
+        if pre_filter_status.is_success:
             filtered = Filtered(
-                everyone, [(plugin.name, framework.rejections(plugin, cycle, everyone))]
+                all_nodes, [(plugin.name, framework.rejections(plugin, cycle, all_nodes))]
             )
             by_plugin[plugin.name] = {
-                **dict.fromkeys(everyone.names, SUCCESS),
+                **dict.fromkeys(all_nodes.names, SUCCESS),
                 **filtered.statuses(),
             }
         else:
-            by_plugin[plugin.name] = dict.fromkeys(everyone.names, before)
+            by_plugin[plugin.name] = dict.fromkeys(all_nodes.names, pre_filter_status)
     return by_plugin
 
 
-def _scores(framework: Framework, decision: Decision) -> dict[str, Any]:
+def _collect_scores(framework: Framework, decision: Decision) -> dict[str, Any]:
     """Return the scores of the feasible nodes, even if there is only one."""
     empty: dict[str, Any] = {
         "raw": {},
@@ -277,7 +281,7 @@ def _scores(framework: Framework, decision: Decision) -> dict[str, Any]:
     )
     names = decision.feasible
 
-    def named(columns: Mapping[str, Ints]) -> dict[str, dict[str, int]]:
+    def key_by_node(columns: Mapping[str, Ints]) -> dict[str, dict[str, int]]:
         return {
             plugin: dict(zip(names, column.tolist(), strict=True))
             for plugin, column in columns.items()
@@ -287,16 +291,16 @@ def _scores(framework: Framework, decision: Decision) -> dict[str, Any]:
         plugin: column * scored.weights[plugin] for plugin, column in scored.normalized.items()
     }
     return {
-        "raw": named(scored.raw),
-        "normalized": named(scored.normalized),
-        "weighted": named(weighted),
+        "raw": key_by_node(scored.raw),
+        "normalized": key_by_node(scored.normalized),
+        "weighted": key_by_node(weighted),
         "weights": scored.weights,
         "skipped_scores": scored.skipped,
         "totals": dict(zip(names, scored.total.tolist(), strict=True)),
     }
 
 
-def _usage(nodes: Nodes, pod: PodInfo) -> dict[str, dict[str, tuple[int, int]]]:
+def _collect_usage(nodes: Nodes, pod: PodInfo) -> dict[str, dict[str, tuple[int, int]]]:
     columns = {
         name: (nodes.requested(name).tolist(), nodes.allocatable(name).tolist())
         for name in dict.fromkeys(("cpu", "memory", *pod.requests))
@@ -304,18 +308,19 @@ def _usage(nodes: Nodes, pod: PodInfo) -> dict[str, dict[str, tuple[int, int]]]:
     columns["pods"] = (nodes.pod_count.tolist(), nodes.allocatable("pods").tolist())
     return {
         node: {
-            resource: (taken[place], there[place]) for resource, (taken, there) in columns.items()
+            resource: (requested[index], allocatable[index])
+            for resource, (requested, allocatable) in columns.items()
         }
-        for place, node in enumerate(nodes.names)
+        for index, node in enumerate(nodes.names)
     }
 
 
-def _strategy(framework: Framework) -> str:
+def _read_scoring_strategy(framework: Framework) -> str:
     plugin = framework.plugins.get(NodeResourcesFit.NAME)
     return plugin.args.scoring_strategy.type if isinstance(plugin, NodeResourcesFit) else ""
 
 
-def _zones(nodes: Nodes) -> dict[str, str]:
+def _read_zones(nodes: Nodes) -> dict[str, str]:
     return {
         node.name: next((node.labels[key] for key in ZONES if key in node.labels), "")
         for node in nodes.objects

@@ -87,8 +87,8 @@ class Results(NamedTuple):
     @property
     def winners(self) -> tuple[str, ...]:
         """The nodes with the highest total, sorted."""
-        most = max(self.totals.values(), default=0)
-        return tuple(sorted(name for name, total in self.totals.items() if total == most))
+        highest = max(self.totals.values(), default=0)
+        return tuple(sorted(name for name, total in self.totals.items() if total == highest))
 
     @property
     def ranked(self) -> tuple[str, ...]:
@@ -106,9 +106,11 @@ class Results(NamedTuple):
             top: the number of plugins.
         """
         name = node or self.node
-        there = {plugin: scores for plugin, scores in self.weighted.items() if name in scores}
+        scores_by_plugin = {
+            plugin: scores for plugin, scores in self.weighted.items() if name in scores
+        }
         contributions = [
             Contribution(plugin, scores[name], sum(scores.values()) / len(scores))
-            for plugin, scores in there.items()
+            for plugin, scores in scores_by_plugin.items()
         ]
-        return tuple(sorted(contributions, key=lambda each: -each.difference)[:top])
+        return tuple(sorted(contributions, key=lambda contribution: -contribution.difference)[:top])

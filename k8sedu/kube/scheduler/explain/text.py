@@ -39,77 +39,92 @@ def text_of(found: Results, language: str | None = None, *, nodes: int = 6) -> s
     """Return the explanation as text."""
     return "\n".join(
         [
-            _head(found, language),
-            *_rejected(found, language),
-            *_scores(found, language, nodes),
-            *_foot(found, language),
+            _format_heading(found, language),
+            *_format_rejections(found, language),
+            *_format_scores(found, language, nodes),
+            *_format_footer(found, language),
         ]
     )
 
 
-def _head(found: Results, language: str | None) -> str:
-    if not found.pre_enqueue.is_success:
-        return cut(GATED.in_(language).format(pod=found.pod.key, reason=found.pre_enqueue.message))
-    words = GOES if found.node else PENDING
-    known = {
-        "pod": found.pod.key,
-        "node": found.node,
-        "profile": found.profile_name,
-        "release": found.release,
+def _format_heading(results: Results, language: str | None) -> str:
+    if not results.pre_enqueue.is_success:
+        return cut(
+            GATED.in_(language).format(pod=results.pod.key, reason=results.pre_enqueue.message)
+        )
+    template = GOES if results.node else PENDING
+    fields = {
+        "pod": results.pod.key,
+        "node": results.node,
+        "profile": results.profile_name,
+        "release": results.release,
     }
-    return words.in_(language).format(**known, feasible=len(found.feasible), nodes=len(found.nodes))
+    return template.in_(language).format(
+        **fields, feasible=len(results.feasible), nodes=len(results.nodes)
+    )
 
 
-def _rejected(found: Results, language: str | None) -> Iterator[str]:
-    out = [(node, status) for node, status in found.verdicts.items() if not status.is_success]
-    if not found.pre_filter.is_success:
-        yield f"  ✗ {found.pre_filter.plugin or 'PreFilter'}: {found.pre_filter.message}"
+def _format_rejections(results: Results, language: str | None) -> Iterator[str]:
+    rejections = [
+        (node, status) for node, status in results.verdicts.items() if not status.is_success
+    ]
+    if not results.pre_filter.is_success:
+        yield f"  ✗ {results.pre_filter.plugin or 'PreFilter'}: {results.pre_filter.message}"
         return
-    width = max((wide(node) for node, _ in out[:REJECTED]), default=0)
-    for node, status in out[:REJECTED]:
+    width = max((wide(node) for node, _ in rejections[:REJECTED]), default=0)
+    for node, status in rejections[:REJECTED]:
         yield cut(f"  ✗ {pad(node, width)}  {status.plugin or 'PreFilter'}: {status.message}")
-    if len(out) > REJECTED:
-        yield f"  {MORE.in_(language).format(number=len(out) - REJECTED)}"
+    if len(rejections) > REJECTED:
+        yield f"  {MORE.in_(language).format(number=len(rejections) - REJECTED)}"
 
 
-def _scores(found: Results, language: str | None, max_nodes: int) -> Iterator[str]:
+def _format_scores(results: Results, language: str | None, max_nodes: int) -> Iterator[str]:
     """Return the table of scores: a row per plugin, a column per node, the best node first."""
-    shown = found.ranked[:max_nodes]
-    if not found.was_scored:
-        if found.node:
+    top_nodes = results.ranked[:max_nodes]
+    if not results.was_scored:
+        if results.node:
             yield ALONE.in_(language)
         return
-    names = [f"{plugin} ×{found.weights[plugin]}" for plugin in found.weighted]
-    first = max(map(wide, [*names, SCORES.in_(language)]))
-    column = max(5, *map(wide, shown))
+    names = [f"{plugin} ×{results.weights[plugin]}" for plugin in results.weighted]
+    label_width = max(map(wide, [*names, SCORES.in_(language)]))
+    column_width = max(5, *map(wide, top_nodes))
     # Names that are cut would look alike, so long names get fewer columns.
-    shown = shown[: max((WIDTH - first) // (column + 2), 2)]
-    yield _line(SCORES.in_(language), shown, first, column)
-    for name, scores in zip(names, found.weighted.values(), strict=True):
-        yield _line(name, [str(scores[node]) for node in shown], first, column)
-    yield _line(TOTAL.in_(language), [str(found.totals[node]) for node in shown], first, column)
-    if rest := [found.totals[node] for node in found.ranked[len(shown) :]]:
-        totals = "–".join(map(str, sorted({min(rest), max(rest)})))
-        yield f"{MORE.in_(language).format(number=len(rest))} ({TOTAL.in_(language)} {totals})"
+    top_nodes = top_nodes[: max((WIDTH - label_width) // (column_width + 2), 2)]
+    yield _format_row(SCORES.in_(language), top_nodes, label_width, column_width)
+    for name, scores in zip(names, results.weighted.values(), strict=True):
+        yield _format_row(
+            name, [str(scores[node]) for node in top_nodes], label_width, column_width
+        )
+    yield _format_row(
+        TOTAL.in_(language),
+        [str(results.totals[node]) for node in top_nodes],
+        label_width,
+        column_width,
+    )
+    if hidden_totals := [results.totals[node] for node in results.ranked[len(top_nodes) :]]:
+        totals = "–".join(map(str, sorted({min(hidden_totals), max(hidden_totals)})))
+        yield f"{MORE.in_(language).format(number=len(hidden_totals))} ({TOTAL.in_(language)} {totals})"
 
 
-def _line(name: str, cells: Sequence[str], first: int, column: int) -> str:
-    return pad(name, first) + "".join(f"  {pad(cell, column, right=True)}" for cell in cells)
+def _format_row(name: str, cells: Sequence[str], label_width: int, column_width: int) -> str:
+    return pad(name, label_width) + "".join(
+        f"  {pad(cell, column_width, right=True)}" for cell in cells
+    )
 
 
-def _foot(found: Results, language: str | None) -> Iterator[str]:
-    if found.was_scored and found.node:
+def _format_footer(results: Results, language: str | None) -> Iterator[str]:
+    if results.was_scored and results.node:
         parts = [
             f"{contribution.plugin} {contribution.difference:+.1f}"
-            for contribution in found.contributors()
+            for contribution in results.contributors()
         ]
         yield from wrap(
-            WHY.in_(language).format(node=found.node, parts=", ".join(parts)),
+            WHY.in_(language).format(node=results.node, parts=", ".join(parts)),
             WIDTH - 4,
             subsequent_indent="  ",
         )
-    if found.message and found.pre_enqueue.is_success:
-        yield found.message
+    if results.message and results.pre_enqueue.is_success:
+        yield results.message
 
 
 def wide(text: str) -> int:

@@ -197,13 +197,13 @@ class Framework:
         others = [pod for pod in pods if info_of(pod, cycle.release).key != cycle.pod.key]
         if not others or name not in self.table:
             return
-        for place in np.flatnonzero(filtered.nodes.rows == self.table.row(name)):
+        for index in np.flatnonzero(filtered.nodes.rows == self.table.row(name)):
             with self.table.trial() as trial:
                 for pod in others:
                     trial.add_pod(pod, name)
                 status = self.passes(cycle, name)
             if not status.is_success:
-                filtered.override(int(place), status)
+                filtered.override(int(index), status)
 
     def passes(self, cycle: Cycle, node_name: str) -> Status:
         """Run the filters on one node, with the Pods that the current trial has added or
@@ -254,7 +254,7 @@ class Framework:
         filtered = self.filter(cycle, nodes, nominated)
         diagnosis.filtered = filtered
         if diagnosis.names is None and (order is not None or start):
-            visited = _rotate(self.table.rows if order is None else order, start)
+            visited = _rotate_rows(self.table.rows if order is None else order, start)
             passes = np.zeros(self.table.size, dtype=bool)
             passes[nodes.rows] = filtered.passes
             feasible = np.flatnonzero(passes[visited])
@@ -378,9 +378,9 @@ def schedule(pod: Pod | PodInfo, cluster: Cluster, profile: Profile | None = Non
     return Framework(profile, cluster).schedule(pod)
 
 
-def _rotate(rows: Rows, start: int) -> Rows:
-    at = start % len(rows) if len(rows) else 0
-    return np.concatenate((rows[at:], rows[:at])) if at else rows
+def _rotate_rows(rows: Rows, start: int) -> Rows:
+    offset = start % len(rows) if len(rows) else 0
+    return np.concatenate((rows[offset:], rows[:offset])) if offset else rows
 
 
 def _no_nodes_left_status(narrowed_by: Sequence[str]) -> Status:

@@ -43,7 +43,7 @@ def smallest_name(names: Sequence[str], totals: Sequence[int]) -> int:
     1
     """
     highest = max(totals)
-    return min((name, place) for place, name in enumerate(names) if totals[place] == highest)[1]
+    return min((name, index) for index, name in enumerate(names) if totals[index] == highest)[1]
 
 
 def at_random(rng: Random) -> TieBreak:
@@ -55,7 +55,7 @@ def at_random(rng: Random) -> TieBreak:
 
     def choose(names: Sequence[str], totals: Sequence[int]) -> int:  # noqa: ARG001 (all tie-breaks are called alike)
         highest = max(totals)
-        best = [place for place, total in enumerate(totals) if total == highest]
+        best = [index for index, total in enumerate(totals) if total == highest]
         return best[0] if len(best) == 1 else best[rng.randrange(len(best))]
 
     return choose
@@ -77,8 +77,8 @@ def top_of_heap(totals: Ints) -> int:
     """Return the result of `heap_order` for an array. It needs no names, which take longer to look
     up than the choice takes.
     """
-    places = _depth_first_order(len(totals))
-    return int(places[totals[places].argmax()])
+    positions = _depth_first_order(len(totals))
+    return int(positions[totals[positions].argmax()])
 
 
 def of_release(release: str, rng: Random) -> TieBreak:
@@ -93,10 +93,10 @@ def of_release(release: str, rng: Random) -> TieBreak:
 @lru_cache(maxsize=16)
 def _depth_first_order(size: int) -> NDArray[np.intp]:
     """Return the positions of a heap: each parent, then its left side, then its right side."""
-    places = []
+    positions = []
     stack = [0]
     while stack:
-        if (place := stack.pop()) < size:
-            places.append(place)
-            stack += (2 * place + 2, 2 * place + 1)
-    return np.array(places, dtype=np.intp)
+        if (position := stack.pop()) < size:
+            positions.append(position)
+            stack += (2 * position + 2, 2 * position + 1)
+    return np.array(positions, dtype=np.intp)

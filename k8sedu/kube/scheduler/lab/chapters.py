@@ -35,7 +35,7 @@ EVICTING = Words("evict the victims", "驱逐牺牲者")
 EVICT = Button("evict", EVICTING)
 OPEN = "node-open"
 CLOSED = "node-closed"
-_MORE = (
+_COMMON_ACTIONS = (
     Action("NoSchedule", Words("add taint: NoSchedule", "加污点：NoSchedule")),
     Action("PreferNoSchedule", Words("add taint: PreferNoSchedule", "加污点：PreferNoSchedule")),
     Action("untaint", Words("remove my taint", "去掉我加的污点")),
@@ -43,8 +43,8 @@ _MORE = (
     Action("remove", Words("delete the node", "删除这个节点")),
 )
 MENUS: Mapping[str, tuple[Action, ...]] = {
-    OPEN: (Action("cordon", Words("cordon it", "标记为不可调度（cordon）")), *_MORE),
-    CLOSED: (Action("uncordon", Words("uncordon it", "恢复可调度（uncordon）")), *_MORE),
+    OPEN: (Action("cordon", Words("cordon it", "标记为不可调度（cordon）")), *_COMMON_ACTIONS),
+    CLOSED: (Action("uncordon", Words("uncordon it", "恢复可调度（uncordon）")), *_COMMON_ACTIONS),
 }
 """The actions in the menu of a node."""
 
@@ -93,7 +93,7 @@ def _summarize_node(node: Node, state: LabState) -> dict[str, object]:
     }
 
 
-def _instant_us(kind: str, step_index: int) -> int:
+def _offset_in_chapter_us(kind: str, step_index: int) -> int:
     return OUTCOME_US + OUTCOMES[kind] * STEP_US if kind in OUTCOMES else step_index * STEP_US
 
 
@@ -107,21 +107,23 @@ def film(
     by step.
     """
     last = len(chapters) - 1
-    shown = [
+    moments = [
         moment
-        for place, chapter in enumerate(chapters)
-        for moment in _moments(chapter, place, is_last=place == last)
+        for index, chapter in enumerate(chapters)
+        for moment in _draw_moments(chapter, index, is_last=index == last)
     ]
-    outcomes = tuple(place for place, moment in enumerate(shown) if OUTCOMES.get(moment.kind) == 0)
+    outcomes = tuple(
+        index for index, moment in enumerate(moments) if OUTCOMES.get(moment.kind) == 0
+    )
     jump_to_outcome = Jump(Words("outcome", "结果"), outcomes)
     return live_film(
-        shown,
+        moments,
         title=TITLE,
-        bands=tuple(_bands(chapters)),
+        bands=tuple(_build_bands(chapters)),
         jumps=(jump_to_outcome,),
         menus=MENUS,
         controls=tuple(controls),
-        source=_source(chapters[-1].state),
+        source=_export_manifests(chapters[-1].state),
         end_us=len(chapters) * CHAPTER_US,
         language=language,
     )
@@ -134,27 +136,27 @@ def outcome_step(document: Document) -> int:
 
 def draw_chapters(chapters: Sequence[Chapter], start_us: int) -> Document:
     """Return the last decision for slides, after the outcomes of the others since `start_us`."""
-    shown = [
+    moments = [
         moment
-        for place in range(start_us // CHAPTER_US, len(chapters))
-        for moment in _moments(chapters[place], place, is_last=place == len(chapters) - 1)
+        for index in range(start_us // CHAPTER_US, len(chapters))
+        for moment in _draw_moments(chapters[index], index, is_last=index == len(chapters) - 1)
     ]
-    return join_cycles(shown, title=TITLE)
+    return join_cycles(moments, title=TITLE)
 
 
-def _moments(chapter: Chapter, chapter_index: int, *, is_last: bool) -> Iterator[Shown]:
+def _draw_moments(chapter: Chapter, chapter_index: int, *, is_last: bool) -> Iterator[Shown]:
     menus = {node.name: CLOSED if node.spec.unschedulable else OPEN for node in chapter.state.nodes}
     boards = CycleBoards(chapter.explanation, chapter.preemption, menus=menus)
-    for number, moment in enumerate(cycle_moments(boards)):
+    for step_index, moment in enumerate(cycle_moments(boards)):
         if is_last or moment.kind in OUTCOMES:
             is_waiting = is_last and moment.kind == "nominate" and chapter.has_victims
             yield moment._replace(
-                time_us=chapter_index * CHAPTER_US + _instant_us(moment.kind, number),
-                caption=_with_next_action(moment.caption) if is_waiting else moment.caption,
+                time_us=chapter_index * CHAPTER_US + _offset_in_chapter_us(moment.kind, step_index),
+                caption=_append_next_action(moment.caption) if is_waiting else moment.caption,
             )
 
 
-def _with_next_action(caption: Words) -> Words:
+def _append_next_action(caption: Words) -> Words:
     """Return the caption of a nomination, followed by the button that leads on to the binding."""
     return Words(
         f"{caption.en} **Press “{EVICTING.en}” to continue.**",
@@ -162,21 +164,21 @@ def _with_next_action(caption: Words) -> Words:
     )
 
 
-def _bands(chapters: Sequence[Chapter]) -> Iterator[Band]:
+def _build_bands(chapters: Sequence[Chapter]) -> Iterator[Band]:
     """Yield a section of the time slider for each Pod."""
-    for place, chapter in enumerate(chapters):
+    for index, chapter in enumerate(chapters):
         name = chapter.explanation.pod.name
         node = chapter.explanation.node
         text = f"{name} → {node}" if node else Words(f"{name}: no node", f"{name}：没有节点")
         yield Band(
-            place * CHAPTER_US,
-            (place + 1) * CHAPTER_US,
+            index * CHAPTER_US,
+            (index + 1) * CHAPTER_US,
             text,
             "green" if node else "vermillion",
-            faint=place < len(chapters) - 1,
+            faint=index < len(chapters) - 1,
         )
 
 
-def _source(state: LabState) -> str:
+def _export_manifests(state: LabState) -> str:
     """Return the state as manifests, for use outside the laboratory."""
     return "---\n".join(manifest.to_yaml(item) for item in (*state.objects, state.pod))

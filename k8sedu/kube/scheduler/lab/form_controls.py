@@ -34,10 +34,12 @@ class Pick(NamedTuple):
 
     def chosen(self, state: LabState) -> str:
         """Return the option that matches the Pod's spec."""
-        now = self._now(state)
-        return next((name for name, (_, part) in self.options.items() if part == now), WRITTEN)
+        current_fields = self._read_fields(state)
+        return next(
+            (name for name, (_, part) in self.options.items() if part == current_fields), WRITTEN
+        )
 
-    def _now(self, state: LabState) -> Part:
+    def _read_fields(self, state: LabState) -> Part:
         spec: Any = state.pod.document().get("spec", {})
         for step in self.holder:
             spec = spec.get(step, {})
@@ -61,11 +63,11 @@ class Pick(NamedTuple):
 
     def control(self, state: LabState) -> Choice:
         """Return the control for this list."""
-        now = self.chosen(state)
-        lines = [(name, words) for name, (words, _) in self.options.items()]
-        if now == WRITTEN:
-            lines.append((WRITTEN, Words("as written below", "如下所写")))
-        return Choice(self.id, self.label, tuple(lines), now)
+        selected = self.chosen(state)
+        entries = [(name, label) for name, (label, _) in self.options.items()]
+        if selected == WRITTEN:
+            entries.append((WRITTEN, Words("as written below", "如下所写")))
+        return Choice(self.id, self.label, tuple(entries), selected)
 
 
 NOTHING: tuple[Words, Part] = (Words("none", "无"), {})
@@ -78,33 +80,33 @@ def picks(state: LabState) -> tuple[Pick, ...]:
         label=Words("tolerates", "容忍"),
         holder=(),
         fields=("tolerations",),
-        options=dict(_tolerations(state)),
+        options=dict(_list_toleration_options(state)),
     )
     node_affinity = Pick(
         id="node_affinity",
         label=Words("node affinity", "节点亲和性"),
         holder=("affinity",),
         fields=("nodeAffinity",),
-        options=dict(_node_affinity(state)),
+        options=dict(_list_node_affinity_options(state)),
     )
     pod_affinity = Pick(
         id="pod_affinity",
         label=Words("other Pods", "其他 Pod"),
         holder=("affinity",),
         fields=("podAffinity", "podAntiAffinity"),
-        options=dict(_pod_affinity(state)),
+        options=dict(_list_pod_affinity_options(state)),
     )
     spread = Pick(
         id="spread",
         label=Words("spread", "分布"),
         holder=(),
         fields=("topologySpreadConstraints",),
-        options=dict(_spread(state)),
+        options=dict(_list_spread_options(state)),
     )
     return tolerations, node_affinity, pod_affinity, spread
 
 
-def _tolerations(state: LabState) -> Iterator[_NamedOption]:
+def _list_toleration_options(state: LabState) -> Iterator[_NamedOption]:
     yield "none", NOTHING
     for key in sorted({taint.key for node in state.nodes for taint in node.spec.taints}):
         label = Words(f"taint {key}", f"污点 {key}")
@@ -113,7 +115,7 @@ def _tolerations(state: LabState) -> Iterator[_NamedOption]:
     yield "everything", (label, {"tolerations": [{"operator": "Exists"}]})
 
 
-def _labels(state: LabState) -> Iterator[tuple[str, str]]:
+def _list_node_labels(state: LabState) -> Iterator[tuple[str, str]]:
     """Yield up to eight labels of the nodes, except the host name."""
     labels = {
         (key, value)
@@ -124,30 +126,30 @@ def _labels(state: LabState) -> Iterator[tuple[str, str]]:
     yield from sorted(labels)[:8]
 
 
-def _node_affinity(state: LabState) -> Iterator[_NamedOption]:
+def _list_node_affinity_options(state: LabState) -> Iterator[_NamedOption]:
     yield "none", NOTHING
-    for key, value in _labels(state):
-        shown = f"{key.rpartition('/')[2]}={value}"
+    for key, value in _list_node_labels(state):
+        selector = f"{key.rpartition('/')[2]}={value}"
         term = {"matchExpressions": [{"key": key, "operator": "In", "values": [value]}]}
-        must = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}}
-        rather = {
+        required = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}}
+        preferred = {
             "preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "preference": term}]
         }
-        label = Words(f"required: {shown}", f"必须：{shown}")
-        yield f"must {shown}", (label, {"nodeAffinity": must})
-        label = Words(f"preferred: {shown}", f"偏好：{shown}")
-        yield f"rather {shown}", (label, {"nodeAffinity": rather})
+        label = Words(f"required: {selector}", f"必须：{selector}")
+        yield f"must {selector}", (label, {"nodeAffinity": required})
+        label = Words(f"preferred: {selector}", f"偏好：{selector}")
+        yield f"rather {selector}", (label, {"nodeAffinity": preferred})
 
 
-def _term(labels: Mapping[str, str], topology_key: str) -> dict[str, Any]:
+def _build_affinity_term(labels: Mapping[str, str], topology_key: str) -> dict[str, Any]:
     return {"labelSelector": {"matchLabels": dict(labels)}, "topologyKey": topology_key}
 
 
-def _must(terms: dict[str, Any]) -> dict[str, Any]:
-    return {"requiredDuringSchedulingIgnoredDuringExecution": [terms]}
+def _require_term(term: dict[str, Any]) -> dict[str, Any]:
+    return {"requiredDuringSchedulingIgnoredDuringExecution": [term]}
 
 
-def _rather(term: dict[str, Any]) -> dict[str, Any]:
+def _prefer_term(term: dict[str, Any]) -> dict[str, Any]:
     return {
         "preferredDuringSchedulingIgnoredDuringExecution": [
             {"weight": 100, "podAffinityTerm": term}
@@ -155,44 +157,45 @@ def _rather(term: dict[str, Any]) -> dict[str, Any]:
     }
 
 
-def _pod_affinity(state: LabState) -> Iterator[_NamedOption]:
+def _list_pod_affinity_options(state: LabState) -> Iterator[_NamedOption]:
     yield "none", NOTHING
-    own = dict(state.pod.labels)
-    if own:
-        alone = _term(own, HOSTNAME)
-        apart = _term(own, ZONE)
+    pod_labels = dict(state.pod.labels)
+    if pod_labels:
+        same_node = _build_affinity_term(pod_labels, HOSTNAME)
+        same_zone = _build_affinity_term(pod_labels, ZONE)
         label = Words("required: one replica per node", "必须：每节点一个副本")
-        yield "apart", (label, {"podAntiAffinity": _must(alone)})
+        yield "apart", (label, {"podAntiAffinity": _require_term(same_node)})
         label = Words("preferred: one replica per node", "偏好：每节点一个副本")
-        yield "rather apart", (label, {"podAntiAffinity": _rather(alone)})
+        yield "rather apart", (label, {"podAntiAffinity": _prefer_term(same_node)})
         label = Words("required: one replica per zone", "必须：每区一个副本")
-        yield "zone apart", (label, {"podAntiAffinity": _must(apart)})
+        yield "zone apart", (label, {"podAntiAffinity": _require_term(same_zone)})
     for app in sorted({pod.labels["app"] for pod in state.running if "app" in pod.labels})[:4]:
-        near = _term({"app": app}, ZONE)
+        zone_with_app = _build_affinity_term({"app": app}, ZONE)
         label = Words(f"required: a zone with {app}", f"必须：区内有 {app}")
-        yield f"near {app}", (label, {"podAffinity": _must(near)})
+        yield f"near {app}", (label, {"podAffinity": _require_term(zone_with_app)})
         label = Words(f"preferred: a zone with {app}", f"偏好：区内有 {app}")
-        yield f"preferred: near {app}", (label, {"podAffinity": _rather(near)})
+        yield f"preferred: near {app}", (label, {"podAffinity": _prefer_term(zone_with_app)})
 
 
-def _spread(state: LabState) -> Iterator[_NamedOption]:
+def _list_spread_options(state: LabState) -> Iterator[_NamedOption]:
     yield "none", NOTHING
     labels = dict(state.pod.labels)
-    for name, key, words in (
+    for name, key, domains in (
         ("zone", ZONE, Words("zones", "可用区")),
         ("node", HOSTNAME, Words("nodes", "节点")),
     ):
-        for when, must in (
+        for policy, strictness in (
             ("DoNotSchedule", Words("required", "必须")),
             ("ScheduleAnyway", Words("preferred", "偏好")),
         ):
             constraint = {
                 "maxSkew": 1,
                 "topologyKey": key,
-                "whenUnsatisfiable": when,
+                "whenUnsatisfiable": policy,
                 "labelSelector": {"matchLabels": labels},
             }
-            shown = Words(
-                f"{must.en}: across {words.en}, maxSkew 1", f"{must.zh}：跨{words.zh}，maxSkew 1"
+            label = Words(
+                f"{strictness.en}: across {domains.en}, maxSkew 1",
+                f"{strictness.zh}：跨{domains.zh}，maxSkew 1",
             )
-            yield f"{name} {when}", (shown, {"topologySpreadConstraints": [constraint]})
+            yield f"{name} {policy}", (label, {"topologySpreadConstraints": [constraint]})
