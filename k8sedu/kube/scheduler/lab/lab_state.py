@@ -170,22 +170,22 @@ class LabState(NamedTuple):
 
     def cordoned(self, name: str, *, is_on: bool) -> LabState:
         """Return the state with a node cordoned or uncordoned."""
-        return self._with_node(
-            name,
-            lambda spec: (
-                spec.update(unschedulable=True) if is_on else spec.pop("unschedulable", None)
-            ),
-        )
+
+        def change(spec: dict[str, Any]) -> None:
+            if is_on:
+                spec["unschedulable"] = True
+            else:
+                spec.pop("unschedulable", None)
+
+        return self._with_node(name, change)
 
     def tainted(self, name: str, effect: str) -> LabState:
         """Return the state with your taint on a node; an empty effect removes it."""
 
         def change(spec: dict[str, Any]) -> None:
-            others = [taint for taint in spec.get("taints", ()) if taint["key"] != TAINT]
-            spec["taints"] = [
-                *others,
-                *([{"key": TAINT, "value": "yes", "effect": effect}] if effect else []),
-            ]
+            spec["taints"] = [taint for taint in spec.get("taints", ()) if taint["key"] != TAINT]
+            if effect:
+                spec["taints"].append({"key": TAINT, "value": "yes", "effect": effect})
 
         return self._with_node(name, change)
 
@@ -265,6 +265,7 @@ def example() -> tuple[tuple[ApiObject, ...], Pod]:
         for name, zone in zone_of.items()
     ]
     running = [
+        # name, node, cpu, memory, app, priority
         ("web-0", "n1", "1", "2Gi", "web", 0),
         ("db-0", "n1", "1500m", "4Gi", "db", 500),
         ("train-0", "n2", "1", "1Gi", "train", 0),

@@ -27,7 +27,7 @@ from k8sedu.kube.scheduler.lab.chapters import (
     outcome_step,
 )
 from k8sedu.kube.scheduler.lab.form_controls import picks
-from k8sedu.kube.scheduler.lab.lab_state import PROFILES, LabError, LabState, example
+from k8sedu.kube.scheduler.lab.lab_state import NEWCOMER, PROFILES, LabError, LabState, example
 from k8sedu.kube.scheduler.state.pods import PodInfo
 from k8sedu.language import Words
 from k8sedu.loading.suggestions import suggests_keywords
@@ -109,10 +109,11 @@ class Laboratory(Explorer):
         return recorder.trace()
 
     def on_screen(self, step: int | None = None) -> Any:
-        """Return the lab as the reader sees it: also its cluster and Pod are those on screen."""
+        """Return the lab as the reader sees it, with the cluster and the Pod that are on screen."""
         seen = super().on_screen(step)
         chapter = self.chapters[len(seen.trace) - 1]
-        seen.state, seen.explanation = chapter.state, chapter.explanation
+        seen.state = chapter.state
+        seen.explanation = chapter.explanation
         seen.preemption = chapter.preemption
         return seen
 
@@ -189,16 +190,14 @@ def lab(
     """
     objects = manifest.load(objects) if isinstance(objects, str) else objects
     pod = _pod_in(pod) if isinstance(pod, str) else pod
-    items, newcomer = example() if objects is None else (tuple(objects), None)
-    waiting = next(
-        (item for item in items if isinstance(item, Pod) and not item.spec.node_name), None
-    )
-    return Laboratory(
-        LabState.of(
-            items, pod or newcomer or waiting or example()[1], release=release, own=profiles
-        ),
-        language=language,
-    )
+    if objects is None:
+        items, default_pod = example()
+    else:
+        items = tuple(objects)
+        pending = (item for item in items if isinstance(item, Pod) and not item.spec.node_name)
+        default_pod = next(pending, None) or Pod.of(NEWCOMER)
+    state = LabState.of(items, pod or default_pod, release=release, own=profiles)
+    return Laboratory(state, language=language)
 
 
 # -- controls --------------------------------------------------------------------------------------

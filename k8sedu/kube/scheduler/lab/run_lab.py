@@ -78,7 +78,8 @@ class RunLab(Explorer):
         film = film_of(
             shown, is_live=True, language=self.language, menus=MENUS, controls=(SCRIPT, UNDO)
         )
-        return replace(film, start=max(sum(each.time_us <= now_us for each in shown) - 1, 0))
+        past_count = sum(moment.time_us <= now_us for moment in shown)
+        return replace(film, start=max(past_count - 1, 0))
 
     def _menus_at(self, step: int) -> dict[str, str]:
         menus = {}

@@ -101,27 +101,29 @@ def weighted_mean(shares: Sequence[Share], formula: Formula) -> Ints:
     """Return the weighted mean of the resources' scores. Resources that a node does not have are
     ignored for that node.
     """
-    total, weights = _weighted_sums(shares, formula, counts=lambda allocatable, _: allocatable > 0)
+    total, weights = _weighted_sums(
+        shares, formula, is_counted=lambda allocatable, _: allocatable > 0
+    )
     return np.where(weights > 0, total // np.maximum(weights, 1), 0)
 
 
 def rounded_mean(shares: Sequence[Share], formula: Formula) -> Ints:
     """Return the rounded weighted mean for a shape. Resources with a score of 0 are ignored."""
     total, weights = _weighted_sums(
-        shares, formula, counts=lambda allocatable, scores: (allocatable > 0) & (scores > 0)
+        shares, formula, is_counted=lambda allocatable, scores: (allocatable > 0) & (scores > 0)
     )
     mean = total / np.maximum(weights, 1)
     return np.where(weights > 0, np.floor(mean + 0.5), 0).astype(np.int64)
 
 
 def _weighted_sums(
-    shares: Sequence[Share], formula: Formula, counts: Callable[[Ints, Ints], Truth]
+    shares: Sequence[Share], formula: Formula, is_counted: Callable[[Ints, Ints], Truth]
 ) -> tuple[Ints, Ints]:
     """Return the weighted sum of scores, and the sum of the weights that count, per node."""
     allocatable, requested = _stack_shares(shares)
     scores = formula(np.maximum(allocatable, 1), requested)
     weights = np.where(
-        counts(allocatable, scores), np.array([[share.weight] for share in shares]), 0
+        is_counted(allocatable, scores), np.array([[share.weight] for share in shares]), 0
     )
     return (scores * weights).sum(axis=0), weights.sum(axis=0)
 

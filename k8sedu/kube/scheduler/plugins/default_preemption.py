@@ -66,14 +66,17 @@ class DefaultPreemption(Plugin):
         cycle, under the plugin's name.
         """
         pod = cycle.pod.pod
+        statuses = decision.diagnosis.statuses()
+        budgets = cycle.cluster.all("PodDisruptionBudget")
+        offset = cycle.state.get(f"{self.NAME}.offset", 0)
         result = preempt(
             cycle.table,
             pod,
-            decision.diagnosis.statuses(),
-            cycle.cluster.all("PodDisruptionBudget"),
+            statuses,
+            budgets,
             lambda node: self._fits(cycle, decision, node),
             wanted=self._wanted,
-            offset=cycle.state.get(f"{self.NAME}.offset", 0),
+            offset=offset,
             eligible=lambda victim: self.is_eligible(victim, pod),
             fits_all=self._fits_all(cycle, decision),
         )

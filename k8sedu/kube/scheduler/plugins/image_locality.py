@@ -50,4 +50,5 @@ def locality(table: NodeTable, images: tuple[str, ...]) -> Ints:
             share_of_nodes = len(image.rows) / len(table)
             sizes[list(image.rows)] += int(image.size * share_of_nodes)
     most = MOST_PER_CONTAINER * len(images)
-    return MAX_SCORE * (np.clip(sizes, LEAST, max(most, LEAST)) - LEAST) // max(most - LEAST, 1)
+    clamped = np.clip(sizes, LEAST, max(most, LEAST))
+    return MAX_SCORE * (clamped - LEAST) // max(most - LEAST, 1)

@@ -123,9 +123,8 @@ class PodTopologySpread(Plugin):
         """
         # Each node is its own domain, so there is nothing to add up.
         if constraint.topology_key == HOSTNAME:
-            return count_matching_pods(cycle, constraint, nodes), len(nodes) - int(
-                soft.ignored.sum()
-            )
+            scored_node_count = len(nodes) - int(soft.ignored.sum())
+            return count_matching_pods(cycle, constraint, nodes), scored_node_count
         everyone = cycle.everyone
         counts = included_nodes(cycle, constraint, everyone)
         if soft.needs_all:
@@ -137,7 +136,9 @@ class PodTopologySpread(Plugin):
             number,
         )
         domains = nodes.domain(constraint.topology_key)
-        return sums[domains], int(np.count_nonzero(np.bincount(domains[~soft.ignored] + 1)))
+        # `bincount` takes no negative numbers, so the code -1 of a missing label is shifted to 0.
+        nodes_per_domain = np.bincount(domains[~soft.ignored] + 1)
+        return sums[domains], int(np.count_nonzero(nodes_per_domain))
 
     def normalize(self, cycle: Cycle, nodes: Nodes, scores: Ints) -> Ints:  # noqa: ARG002 (all normalizers are called alike)
         """Normalize the scores: the emptiest domain gets the highest score; ignored nodes get 0."""

@@ -42,11 +42,13 @@ plugin does not score.
 BEFORE = {"TaintToleration": 1, "NodeAffinity": 1, "InterPodAffinity": 1}
 """Weights in Kubernetes 1.22 that differ from later releases."""
 SINCE = {"SchedulingGates": "scheduling_gates", "DynamicResources": "dynamic_resources"}
+"""Plugin → the change in `releases.CHANGES` that added it."""
 UNTIL = {
     "EBSLimits": "one_volume_limit",
     "GCEPDLimits": "one_volume_limit",
     "AzureDiskLimits": "one_volume_limit",
 }
+"""Plugin → the change that removed it."""
 
 
 def default_plugins(release: str) -> dict[str, int]:
@@ -59,9 +61,14 @@ def default_plugins(release: str) -> dict[str, int]:
     return {
         name: weights.get(name, weight)
         for name, (_, weight) in DEFAULT.items()
-        if (name not in SINCE or has(release, SINCE[name]))
-        and not (name in UNTIL and has(release, UNTIL[name]))
+        if _exists_in_release(name, release)
     }
+
+
+def _exists_in_release(name: str, release: str) -> bool:
+    was_added = name not in SINCE or has(release, SINCE[name])
+    was_removed = name in UNTIL and has(release, UNTIL[name])
+    return was_added and not was_removed
 
 
 def plugin_class(name: str) -> type[Plugin]:

@@ -112,18 +112,17 @@ class VolumeBinding(Plugin):
     def reserve(self, cycle: Cycle, node_name: str) -> Status:
         """Assign a volume to each claim, so that the next Pod cannot use it."""
         claims: Claims | None = cycle.state.get(self.name)
-        chosen = (
-            bindings(
-                cycle, claims.to_bind, cycle.table.row(node_name), candidates(cycle, claims.to_bind)
+        to_bind = claims.to_bind if claims else ()
+        chosen: Mapping[str, str] | None = {}
+        if claims:
+            chosen = bindings(
+                cycle, to_bind, cycle.table.row(node_name), candidates(cycle, to_bind)
             )
-            if claims
-            else {}
-        )
         if chosen is None:
             return Status(Code.UNSCHEDULABLE, (NOTHING_TO_BIND,), self.name)
         before: list[tuple[PersistentVolumeClaim, PersistentVolume | None]] = []
         cycle.state[f"{self.name}/before"] = before
-        for claim in claims.to_bind if claims else ():
+        for claim in to_bind:
             volume = cycle.cluster.get("PersistentVolume", chosen[claim.name])
             before.append((claim, volume))
             cycle.cluster.update(
@@ -282,16 +281,13 @@ def provisionable_rows(cycle: Cycle, claim: PersistentVolumeClaim) -> Truth:
 
 def topologies(allowed: Sequence[Mapping[str, Any]]) -> NodeSelector:
     """Return the `allowedTopologies` of a storage class as a node selector."""
-    return NodeSelector(
-        node_selector_terms=tuple(
-            NodeSelectorTerm(
-                match_expressions=tuple(
-                    NodeSelectorRequirement(
-                        key=expression["key"], operator="In", values=tuple(expression["values"])
-                    )
-                    for expression in term.get("matchLabelExpressions", ())
-                )
+    terms = []
+    for term in allowed:
+        requirements = tuple(
+            NodeSelectorRequirement(
+                key=expression["key"], operator="In", values=tuple(expression["values"])
             )
-            for term in allowed
+            for expression in term.get("matchLabelExpressions", ())
         )
-    )
+        terms.append(NodeSelectorTerm(match_expressions=requirements))
+    return NodeSelector(node_selector_terms=tuple(terms))

@@ -81,7 +81,9 @@ def places_of(cycle: Cycle) -> Iterator[tuple[str, tuple[str, ...]]]:
     them joined by `__`.
     """
     for use in uses_of(cycle.cluster, cycle.pod):
-        volume = use.claim and volume_of(cycle.cluster, use.claim)
-        for key in TODAY if volume else ():
-            if volume and key in volume.labels:
+        volume = volume_of(cycle.cluster, use.claim) if use.claim else None
+        if not volume:
+            continue
+        for key in TODAY:
+            if key in volume.labels:
                 yield key, tuple(volume.labels[key].split("__"))

@@ -159,9 +159,9 @@ def dry_run(
     """
     candidate_list: list[Candidate] = []
     in_order = [nodes[(offset + step) % len(nodes)] for step in range(len(nodes))]
-    step = max(wanted, 1) if fits_all is not None else 1
-    for start in range(0, len(in_order), step):
-        names = in_order[start : start + step]
+    batch_size = max(wanted, 1) if fits_all is not None else 1
+    for start in range(0, len(in_order), batch_size):
+        names = in_order[start : start + batch_size]
         if fits_all is not None:
             searches = select_together(table, pod, names, budgets, fits_all, eligible=eligible)
         else:

@@ -81,15 +81,16 @@ class Nominator:
         """Return node → the nominated Pods that count when this Pod is scheduled: all others of at
         least its priority.
         """
-        by_node = {
-            node: tuple(
+        by_node = {}
+        for node, pods in self._pods_by_node.items():
+            competitors = tuple(
                 nominated
                 for nominated in pods.values()
                 if priority_of(nominated) >= priority_of(pod) and nominated.key != pod.key
             )
-            for node, pods in self._pods_by_node.items()
-        }
-        return {node: pods for node, pods in by_node.items() if pods}
+            if competitors:
+                by_node[node] = competitors
+        return by_node
 
     def check(self) -> None:
         """Assert that both indexes agree; O(nominated Pods)."""

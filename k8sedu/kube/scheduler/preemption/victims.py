@@ -80,7 +80,7 @@ def started_ns(pod: Pod) -> int:
         return NOT_YET_NS
     seconds = times.to_ms(text) // 1_000
     match = times.TIME.fullmatch(text)
-    fraction = (match and match[7]) or "0"
+    fraction = (match and match[7]) or "0"  # the digits after the decimal point
     return seconds * 10**9 + int(fraction.ljust(9, "0"))
 
 

@@ -68,7 +68,10 @@ SETTINGS = frozenset(Settings._fields) - {"duration_ms", "faults", "changes"}
 
 
 def _outlasts_toleration(run: Trace, given: Mapping[str, Any]) -> bool:
-    """A run also shows the effect if it ends after the default toleration, but before this one."""
+    """Return whether the run lasts until the given or the default toleration of a lost node ends.
+
+    A longer toleration has an effect as soon as the default one would have evicted the Pods.
+    """
     wait_us = min(given["toleration_s"], Settings().toleration_s) * 1_000_000
     return any(step.time_us + wait_us <= run.duration_us for step in run.where("machine_down"))
 
@@ -162,6 +165,7 @@ def simulate(
     Raises:
         RunError, OrderError, FaultError: a setting, a change or a fault is not valid.
     """
+    # This must be the first statement, while `locals()` holds only the arguments.
     settings = {name: value for name, value in locals().items() if name in SETTINGS}
     cell, lines = split_arguments(workload, script)
     plan = read_script(lines)

@@ -131,14 +131,9 @@ class ScheduleCluster(Cluster):
             self.kubelets.on[name].renew()  # set the Ready condition, which most manifests lack
             return made
         if document["kind"] == "Pod" and not has(self.given.release, "scheduling_gates"):
-            document = {
-                **document,
-                "spec": {
-                    name: value
-                    for name, value in document.get("spec", {}).items()
-                    if name != "schedulingGates"
-                },
-            }
+            spec = dict(document.get("spec", {}))
+            spec.pop("schedulingGates", None)
+            document = {**document, "spec": spec}
         if document.get("metadata", {}).get("ownerReferences"):
             owners = [*self._owners(document)]
             document = {**document, "metadata": {**document["metadata"], "ownerReferences": owners}}
@@ -153,10 +148,8 @@ class ScheduleCluster(Cluster):
                 f"the API server rejects the {document.get('kind', 'object')}"
                 f" {meta.get('name', '')}: {error}"
             ) from error
-        if document.get("status") and made.KIND in {
-            "PersistentVolumeClaim",
-            "PersistentVolume",
-        }:  # set the status, as their controllers would
+        if document.get("status") and made.KIND in {"PersistentVolumeClaim", "PersistentVolume"}:
+            # Set the status, as their controllers would.
             made = connection.update_status(made.evolve(status=type(made).of(document).status))
         return made
 
@@ -186,11 +179,9 @@ class ScheduleCluster(Cluster):
             self.later(AGAIN_US, partial(self._enter, entrance))
             return
         if entrance.job is not None:
-            late = (
-                {"arrived_us": entrance.at_ms * 1_000}
-                if self.now_us - entrance.at_ms * 1_000 > AGAIN_US
-                else {}
-            )
+            arrived_us = entrance.at_ms * 1_000
+            is_late = self.now_us - arrived_us > AGAIN_US
+            late = {"arrived_us": arrived_us} if is_late else {}
             self.recording.submit(entrance.job, **late)
         for document in entrance.objects:
             self._create(document)
@@ -220,7 +211,9 @@ class ScheduleCluster(Cluster):
 
     def _create_pod(self, document: Document) -> Pod:
         metadata = document["metadata"]
-        spec = _pulling(document["spec"], ends=RUNS_MS in metadata.get("annotations", {}))
+        spec = _pulling(
+            document["spec"], runs_to_completion=RUNS_MS in metadata.get("annotations", {})
+        )
         made: Pod = self._create({**document, "spec": spec})
         return made
 
@@ -263,13 +256,14 @@ class StandaloneDisruptionController(DisruptionController):
         count = 0
         for task, key in self._task_pods:
             labels = self._task_pods.parts[task].document["metadata"].get("labels", {})
-            count += key.startswith(f"{budget.namespace}/") and selector.matches(labels)
+            if key.startswith(f"{budget.namespace}/") and selector.matches(labels):
+                count += 1
         return count
 
 
-def _pulling(spec: Document, *, ends: bool) -> Document:
+def _pulling(spec: Document, *, runs_to_completion: bool) -> Document:
     """Return the spec of a Pod that pulls its images at every start, so that each start takes the
-    same time. With `ends`, containers that succeed are not restarted.
+    same time. With `runs_to_completion`, containers that succeed are not restarted.
     """
     containers = [
         {**container, "imagePullPolicy": "Always"} for container in spec.get("containers", ())
@@ -277,5 +271,5 @@ def _pulling(spec: Document, *, ends: bool) -> Document:
     return {
         **spec,
         **({"containers": containers} if containers else {}),
-        **({"restartPolicy": "OnFailure"} if ends else {}),
+        **({"restartPolicy": "OnFailure"} if runs_to_completion else {}),
     }

@@ -46,7 +46,8 @@ class Faults:
     """Runs faults and commands."""
 
     def __init__(self, cluster: ScheduleCluster) -> None:
-        self.cluster, self.connection = cluster, cluster.connect("kubectl")
+        self.cluster = cluster
+        self.connection = cluster.connect("kubectl")
 
     @cached_property
     def kubectl(self) -> Kubectl:
@@ -67,7 +68,7 @@ class Faults:
     def _happen(self, kind: str, fault: Fault) -> None:
         name: str = fault.arguments.node
         if name in SERVERS:
-            self._switch_server(name, works=kind == "restart")
+            self._switch_server(name, should_run=kind == "restart")
         else:
             self._switch_node(name, kind)
         until_us = fault.arguments.get("until_us")
@@ -76,15 +77,15 @@ class Faults:
                 until_us - self.cluster.now_us, partial(self._happen, "resume", fault)
             )
 
-    def _switch_server(self, name: str, *, works: bool) -> None:
+    def _switch_server(self, name: str, *, should_run: bool) -> None:
         note = self.cluster.recording.note
-        if works and not self._works(name):
+        if should_run and not self._works(name):
             note(f"{name}_up", name)
-        if works != self._works(name):
-            FAULTS["start" if works else "stop"].do(self.cluster, target=SERVERS[name])
+        if should_run != self._works(name):
+            FAULTS["start" if should_run else "stop"].do(self.cluster, target=SERVERS[name])
             for kubelet in self.cluster.kubelets.on.values():
                 kubelet.renew()  # nodes do not count as lost because of an outage of the API server
-        if not works:
+        if not should_run:
             note(f"{name}_down", name)
 
     def _works(self, name: str) -> bool:
@@ -97,7 +98,7 @@ class Faults:
     def _switch_node(self, name: str, kind: str) -> None:
         kubelet = self.cluster.kubelets.on[name]
         recording = self.cluster.recording
-        if kubelet.has_power == (kind == "restart") and kind in {"crash", "restart"}:
+        if kind == ("restart" if kubelet.has_power else "crash"):
             return  # nothing changes
         lost: dict[str, Any] = {"pods": kubelet.runs} if kind == "crash" else {}
         if kind in {"crash", "pause"}:

@@ -25,6 +25,7 @@ from k8sedu.kube.sim.scheduler_loop import SchedulerLoop
 from k8sedu.trace import Frozen
 
 Keep: TypeAlias = Callable[[str, Any, Callable[[], Frozen]], Frozen]
+"""The type of `Frames.keep`, which reuses a part of the frame while its state is unchanged."""
 
 
 class Observed(ProxyJournal, Protocol):
@@ -52,7 +53,7 @@ class Frames:
     """Creates the frames. A part that has not changed is reused."""
 
     def __init__(self) -> None:
-        self._drawn: dict[str, tuple[Any, Frozen]] = {}
+        self._cached_parts: dict[str, tuple[Any, Frozen]] = {}
         self._pods: dict[str, Frozen] = {}
         self._rows: dict[tuple[Entry, str], Frozen] = {}
         self._budgets: dict[str, Frozen] = {}
@@ -62,10 +63,13 @@ class Frames:
         """Return the frame of a part. The frame is created again only if the state of the part has
         changed.
         """
-        known = self._drawn.get(name)
-        if known is None or known[0] != state:
-            known = self._drawn[name] = (state, draw())
-        return known[1]
+        if name in self._cached_parts:
+            cached_state, frame = self._cached_parts[name]
+            if cached_state == state:
+                return frame
+        frame = draw()
+        self._cached_parts[name] = (state, frame)
+        return frame
 
     def update_pod(self, pod: Pod, task: str, *, is_gone: bool) -> None:
         """Note a write to a Pod. Reading all Pods for each step would take quadratic time."""
@@ -130,18 +134,21 @@ def _picture(cluster: FrameContext, keep: Keep, pods: dict[str, Frozen], **parts
         if key in pods
     }
     preemption = loop.decision.cycle.state.get(DefaultPreemption.NAME) if loop.decision else None
+    assumed = Frozen({pod.key: pod.spec.node_name for pod in loop.cache.assumed()})
+    obstacles = keep("obstacles", preemption, lambda: _list_obstacles(preemption))
+    apiserver = Frozen(works=bool(cluster.api_servers.running))
     return Frozen(
         **parts,
         thinking=loop.thinking,
-        assumed=Frozen({pod.key: pod.spec.node_name for pod in loop.cache.assumed()}),
+        assumed=assumed,
         nominated=Frozen(nominated),
         pods=Frozen(pods | nominees),
         nodes=_nodes(cluster, keep),
         scores=_scores(loop, keep),
         preemption=_name_criterion(preemption),
-        obstacles=keep("obstacles", preemption, lambda: _list_obstacles(preemption)),
+        obstacles=obstacles,
         scheduler=Frozen(works=loop.works),
-        apiserver=Frozen(works=bool(cluster.api_servers.running)),
+        apiserver=apiserver,
     )
 
 

@@ -91,9 +91,7 @@ class Inputs(NamedTuple):
 def of_workload(workload: Workload, settings: Settings) -> Inputs:
     """Return the inputs of a workload."""
     classes = {
-        job.priority: f"priority-{job.priority}".replace("--", "-minus-")
-        for job in workload.jobs
-        if job.priority
+        job.priority: _name_priority_class(job.priority) for job in workload.jobs if job.priority
     }
     nodes = [_node(machine, settings) for machine in workload.machines]
     entrances = []
@@ -131,11 +129,7 @@ def of_objects(
         for expanded_item in expanded([item], nodes=nodes)
     ]
     pods = [item for _, item in made if isinstance(item, Pod)]
-    classes = {
-        value: f"priority-{value}".replace("--", "-minus-")
-        for pod in pods
-        if (value := _bare_priority(pod))
-    }
+    classes = {value: _name_priority_class(value) for pod in pods if (value := _bare_priority(pod))}
     machines = [
         _machine(node) for node in (*nodes, *(item for _, item in made if isinstance(item, Node)))
     ]
@@ -189,7 +183,12 @@ def document_of(found: ApiObject) -> Document:
 
 
 def _bare_priority(pod: Pod) -> int:
+    """Return the priority that a Pod sets without naming a PriorityClass; 0 if it names one."""
     return 0 if pod.spec.priority_class_name else pod.spec.priority or 0
+
+
+def _name_priority_class(priority: int) -> str:
+    return f"priority-{priority}".replace("--", "-minus-")
 
 
 def _class(found: tuple[int, str]) -> Document:
@@ -219,8 +218,11 @@ def _node(machine: Machine, settings: Settings) -> Document:
 
 def _amounts(found: Resources) -> dict[str, str]:
     named = {"cpu": f"{found.cpu_millicores}m", "memory": str(found.memory_bytes)}
-    named |= {"ephemeral-storage": str(found.disk_bytes)} if found.disk_bytes else {}
-    return {**named, **({GPU: str(-(-found.gpu_milli // 1_000))} if found.gpu_milli else {})}
+    if found.disk_bytes:
+        named["ephemeral-storage"] = str(found.disk_bytes)
+    if found.gpu_milli:
+        named[GPU] = str(-(-found.gpu_milli // 1_000))  # rounded up to whole devices
+    return named
 
 
 def _owner(job: Job) -> Document:
@@ -255,18 +257,18 @@ def _parts(job: Job, settings: Settings, classes: Mapping[int, str]) -> Iterable
         }
         amounts = _amounts(job.request)
         devices = {name: amount for name, amount in amounts.items() if name == GPU}
+        container = {
+            "name": "main",
+            "image": IMAGE,
+            "resources": {"requests": amounts, "limits": devices},
+        }
         spec: Document = {
-            "containers": [
-                {
-                    "name": "main",
-                    "image": IMAGE,
-                    "resources": {"requests": amounts, "limits": devices},
-                }
-            ],
+            "containers": [container],
             "tolerations": _patience(settings),
             **_wanted(job),
-            **({"priorityClassName": classes[job.priority]} if job.priority else {}),
         }
+        if job.priority:
+            spec["priorityClassName"] = classes[job.priority]
         meta = {
             "name": f"{job.name}-{number}",
             "namespace": "default",

@@ -48,6 +48,7 @@ def read_inputs(
     Raises:
         RunError, ManifestError: a file or a manifest cannot be read.
     """
+    # The time None stands for the objects that exist before the run begins.
     sources: list[tuple[int | None, list[object]]] = [(None, list_sources(objects))]
     for time, later in map(_read_pair, arrivals):
         time_ms = time if type(time) in (int, float) else read_time_us("an arrival", time) // 1000
@@ -67,8 +68,10 @@ def read_inputs(
 
 
 def _read_applied(sources: list[object]) -> list[ApiObject]:
-    """A dump of only nodes and Pods is a cluster whose Pods already run. With their workloads, each
-    Pod would exist twice.
+    """Read objects. If they are a dump with workloads, keep only what its owner applied.
+
+    Otherwise each Pod would exist twice: once from the dump, and once from its workload. A dump of
+    only nodes and Pods stays as it is, and its Pods are already running.
     """
     objects = read_objects(sources)
     if not any(is_exported(item) and isinstance(item, WITH_TEMPLATE) for item in objects):

@@ -71,7 +71,9 @@ class Order(NamedTuple):
     @property
     def node(self) -> str:
         """The node in the order; "" if there is none."""
-        return self.argument if self.verb == "bind" else "" if self.verb in OF_PODS else self.name
+        if self.verb == "bind":
+            return self.argument
+        return "" if self.verb in OF_PODS else self.name
 
     def as_fault(self) -> Fault:
         """Return the order as a `request`."""

@@ -1,4 +1,4 @@
-"""The scribe of a run of kube-scheduler, whose steps name Pods.
+"""Write the steps of a kube-scheduler run, which name Pods as well as tasks.
 
 The frames that all cluster managers share have one entry for each task, which here stands for its
 newest Pod. An older Pod holds its resources until it is gone, in an entry named `job/pod`.
@@ -31,7 +31,9 @@ class PodScribe(Scribe):
         task = self._task_pods.task_of(key)
         if self._task_pods.pod_of.get(task) == key:
             return task
-        return f"{task.rpartition('/')[0]}/{key.partition('/')[2]}"
+        job_name = task.rpartition("/")[0]
+        pod_name = key.partition("/")[2]
+        return f"{job_name}/{pod_name}"
 
     def pod_of(self, entry: str) -> str:
         """Return the key of an entry's Pod."""

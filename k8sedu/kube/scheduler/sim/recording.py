@@ -28,7 +28,7 @@ from k8sedu.kube.sim.nodes import is_node_ready
 from k8sedu.kube.sim.recording import Recording as ClusterRecording
 from k8sedu.sim.recorder import Recorder
 from k8sedu.trace import Frozen
-from k8sedu.workload.cluster import Cluster as Books
+from k8sedu.workload.cluster import Cluster as WorkloadCluster
 from k8sedu.workload.jobs import Job
 
 WHO = {"kube-scheduler": (SCHEDULER, "preempt"), "taint-eviction-controller": (CONTROLLER, "taint")}
@@ -56,7 +56,7 @@ class Recording(ClusterRecording):
         super().__init__(cluster, recorder)
         self.task_pods = TaskPods(cluster.inputs.parts)
         self.frames = Frames()
-        books = Books(cluster.inputs.workload.machines, overcommit=True)
+        books = WorkloadCluster(cluster.inputs.workload.machines, overcommit=True)
         self.scribe = PodScribe(recorder, books, self.task_pods)
         self.pods: dict[str, Pod] = {}
         self.nodes: dict[str, Node] = {}
@@ -67,13 +67,13 @@ class Recording(ClusterRecording):
         """UID of a victim → the Pod for which the victim is deleted."""
         self.failed_us: dict[str, int] = {}
         """Node → the time of its failure; removed when the node is reachable again."""
-        self._why: dict[str, str] = {}
+        self._deletion_reasons: dict[str, str] = {}
         """UID of a Pod that is being deleted → why: "preempt", "taint", "drain", "delete"."""
-        self._bound: dict[str, str] = {}
-        self._started: dict[str, None] = {}
+        self._bound_nodes: dict[str, str] = {}
+        self._nodes_to_check: dict[str, None] = {}
         """Nodes on which a Pod has started since the last check."""
         self._joining: set[str] = set()
-        self._checked = -1
+        self._checked_table_version = -1
         self._unchecked_steps = 0
 
     def begin(self) -> None:
@@ -125,12 +125,12 @@ class Recording(ClusterRecording):
         elif verb in {"bind", "create"} and pod.spec.node_name and who != "kube-scheduler":
             self.place(pod, pod.spec.node_name, by="somebody else")
         elif _runs(pod) and not _runs(before):
-            self._started[pod.spec.node_name] = None
+            self._nodes_to_check[pod.spec.node_name] = None
             self.note("start", pod.spec.node_name, pod=pod.key)
 
     def _terminate(self, who: str, verb: Verb, pod: Pod) -> None:
         actor, why = WHO.get(who, (USER, "drain" if verb == "evict" else "delete"))
-        self._why[pod.metadata.uid] = why
+        self._deletion_reasons[pod.metadata.uid] = why
         grace_s = pod.metadata.deletion_grace_period_seconds or 0
         by = self.preempting.get(pod.metadata.uid, "")
         self.note(
@@ -144,7 +144,7 @@ class Recording(ClusterRecording):
         )
 
     def _gone(self, task: str, pod: Pod) -> None:
-        why = self._why.pop(pod.metadata.uid, "delete")
+        why = self._deletion_reasons.pop(pod.metadata.uid, "delete")
         by = self.preempting.pop(pod.metadata.uid, "")
         entry = self.scribe.entry_of(pod.key)
         if entry in self.scribe.cluster:
@@ -159,9 +159,8 @@ class Recording(ClusterRecording):
 
     def _ended(self, task: str, pod: Pod) -> None:
         """Record that a Pod has succeeded or failed. A Pod also fails if its kubelet rejects it."""
-        if task in self.scribe.queue and self.scribe.cluster.is_up(
-            pod.spec.node_name
-        ):  # it was running on an unreachable node
+        if task in self.scribe.queue and self.scribe.cluster.is_up(pod.spec.node_name):
+            # The Pod was running on an unreachable node.
             self.place(pod, pod.spec.node_name)
         if task not in self.scribe.cluster:
             return
@@ -199,7 +198,8 @@ class Recording(ClusterRecording):
                 self._joining.remove(name)
                 self.note("node_join", name)
             return
-        if is_ready == (name not in self.silent) or name not in self.scribe.cluster.machines:
+        was_ready = name not in self.silent
+        if is_ready == was_ready or name not in self.scribe.cluster.machines:
             return
         self.redraw()
         if not is_ready:
@@ -211,14 +211,14 @@ class Recording(ClusterRecording):
         del self.silent[name]
         self.failed_us.pop(name, None)
         self.scribe.machine_up(self.now_us, name)
-        for pod in [
+        surviving_pods = [
             pod
             for pod in self.pods.values()
             if pod.spec.node_name == name and not pod.metadata.deletion_timestamp
-        ]:
-            self.place(
-                pod, name, again=True
-            )  # the Pod is still running there, or has finished in the meantime
+        ]
+        for pod in surviving_pods:
+            # The Pod is still running there, or has finished in the meantime.
+            self.place(pod, name, again=True)
             if pod.status.phase in FINISHED:
                 self._ended(self.task_pods.current_task(pod), pod)
 
@@ -237,7 +237,7 @@ class Recording(ClusterRecording):
 
     def place(self, pod: Pod, node: str, **more: Any) -> None:
         """Record that a Pod was bound to a node."""
-        before = self._bound.setdefault(pod.metadata.uid, node)
+        before = self._bound_nodes.setdefault(pod.metadata.uid, node)
         assert before == node, f"{pod.key} is bound to {node}, but was already bound to {before}"
         task = self.task_pods.current_task(pod)
         if task and task in self.scribe.queue and self.scribe.cluster.is_up(node):
@@ -306,15 +306,15 @@ class Recording(ClusterRecording):
         loop = self.cluster.scheduler.loop
         for part in (loop.queue, loop.nominator, loop.tree, self.scribe.cluster):
             part.check()
-        if loop.cluster.table.version != self._checked:
-            self._checked = loop.cluster.table.version
+        if loop.cluster.table.version != self._checked_table_version:
+            self._checked_table_version = loop.cluster.table.version
             loop.cache.check()
         running = {
             name: {pod.key: pod for pod in self.cluster.kubelets.on[name].running}
-            for name in self._started
+            for name in self._nodes_to_check
         }
         invariants.check_running(running, self.nodes)
-        self._started.clear()
+        self._nodes_to_check.clear()
         for placed in self.scribe.cluster.placed():
             pod = self.pods.get(self.scribe.pod_of(placed.task))
             if pod is not None and pod.spec.node_name:

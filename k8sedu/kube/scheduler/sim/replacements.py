@@ -50,7 +50,7 @@ class OwnerContext(Protocol):
 
 
 class Replacements:
-    """Follows the writes to the API server, and replaces the Pods that their owners miss."""
+    """Follows the writes to the API server, and replaces lost Pods when their owners would."""
 
     def __init__(
         self, cluster: OwnerContext, pods: Mapping[str, Pod], nodes: Mapping[str, Node]
@@ -59,7 +59,7 @@ class Replacements:
         self._pods = pods
         self._nodes = nodes
         self._owners: dict[tuple[str, str], ApiObject] = {}
-        self._missed: dict[str, Pod] = {}
+        self._awaiting_replacement: dict[str, Pod] = {}
         """Task → its last Pod, which is no longer active."""
         self._counted: set[str] = set()
         """The UIDs of the Pods whose end a Job has counted."""
@@ -73,7 +73,7 @@ class Replacements:
         if isinstance(written, Job | StatefulSet):
             self._owners[written.KIND, written.key] = written
         elif isinstance(written, Pod | Node):
-            for task, pod in self._missed.items():
+            for task, pod in self._awaiting_replacement.items():
                 if owner_kind(pod) in {StatefulSet.KIND, DaemonSet.KIND}:
                     self._sync_later(task, self._cluster.given.watch_ms)
 
@@ -84,20 +84,20 @@ class Replacements:
         if owner_kind(pod) == Job.KIND:
             self._count_end(task, pod, is_gone=is_gone)
         if pod.status.phase != "Succeeded" or pod.metadata.deletion_timestamp:
-            self._missed[task] = pod
+            self._awaiting_replacement[task] = pod
             self._sync_later(task, self._cluster.given.watch_ms)
 
     def _sync_later(self, task: str, delay_ms: int) -> None:
         self._cluster.later(delay_ms * 1_000, lambda: self._sync(task))
 
     def _sync(self, task: str) -> None:
-        pod = self._missed.get(task)
+        pod = self._awaiting_replacement.get(task)
         if pod is None or (delay_ms := self._find_delay_ms(task, pod)) is None:
             return
         if delay_ms:
             self._sync_later(task, delay_ms)
         elif self._cluster.replace_pod(pod):
-            del self._missed[task]
+            del self._awaiting_replacement[task]
         else:
             self._sync_later(task, RETRY_MS)
 
@@ -151,7 +151,8 @@ class Replacements:
             return
         self._backoffs[scope] = with_ended(backoff, [], [pod])
         verdict = judged(job.spec.pod_failure_policy, pod)
-        self._failures[scope] += verdict.counts
+        if verdict.counts:
+            self._failures[scope] += 1
         limit = job.spec.backoff_limit_per_index if has_own_limits(job) else job.spec.backoff_limit
         if verdict.message or verdict.gives_up or self._failures[scope] > (limit or 0):
             self._closed.add(scope)

@@ -82,39 +82,24 @@ def given_by(scenario: Scenario) -> Given:
             )
         return Given(seed, parameters)
     if not nodes:
-        return Given(
-            seed,
-            {
-                "workload": make(
-                    stream(seed, "workload"),
-                    Mix(**{"machines": 6, "jobs": 18, "users": 3, **sizes}),
-                ),
-                **parameters,
-            },
-        )
-    made = [(name, words(f"pod.{name}", text, OF_POD)) for name, text in pods.items()]
-    later = [
-        (int(settings.pop("at_ms")), name, settings)
-        for name, settings in made
-        if "at_ms" in settings
+        rng = stream(seed, "workload")
+        mix = Mix(**{"machines": 6, "jobs": 18, "users": 3, **sizes})
+        return Given(seed, {"workload": make(rng, mix), **parameters})
+    return Given(seed, {**_build_objects(nodes, pods), **parameters})
+
+
+def _build_objects(nodes: Mapping[str, object], pods: Mapping[str, object]) -> dict[str, Any]:
+    """Return the arguments `objects` and `arrivals` for the lines that describe nodes and Pods."""
+    pod_fields = {name: words(f"pod.{name}", text, OF_POD) for name, text in pods.items()}
+    arrival_ms = {
+        name: int(fields.pop("at_ms")) for name, fields in pod_fields.items() if "at_ms" in fields
+    }
+    initial_pods = [
+        _pod(name, fields) for name, fields in pod_fields.items() if name not in arrival_ms
     ]
-    there = [
-        _pod(name, settings)
-        for name, settings in made
-        if name not in {other for _, other, _ in later}
-    ]
-    objects = [
-        *(_node(name, words(f"node.{name}", text, OF_NODE)) for name, text in nodes.items()),
-        *there,
-    ]
-    return Given(
-        seed,
-        {
-            "objects": objects,
-            "arrivals": [(at_ms, _pod(name, settings)) for at_ms, name, settings in later],
-            **parameters,
-        },
-    )
+    all_nodes = [_node(name, words(f"node.{name}", text, OF_NODE)) for name, text in nodes.items()]
+    arrivals = [(at_ms, _pod(name, pod_fields[name])) for name, at_ms in arrival_ms.items()]
+    return {"objects": [*all_nodes, *initial_pods], "arrivals": arrivals}
 
 
 def words(where: str, text: object, known: tuple[str, ...]) -> dict[str, str]:
@@ -126,7 +111,8 @@ def words(where: str, text: object, known: tuple[str, ...]) -> dict[str, str]:
     Raises:
         RunError: a field is unknown or has no value.
     """
-    options = dict(part.partition("=")[::2] for part in str(text).split())
+    assignments = (part.partition("=") for part in str(text).split())
+    options = {name: value for name, _, value in assignments}
     for name, value in options.items():
         if re.search(r"\d{19}", value):  # the scheduler computes with 64 bits
             raise RunError(f"{where} has {name}={value[:30]}, expected at most 18 digits")
@@ -136,9 +122,14 @@ def words(where: str, text: object, known: tuple[str, ...]) -> dict[str, str]:
 
 
 def _node(name: str, found: dict[str, str]) -> Node:
-    label = dict([found.pop("label").partition("=")[::2]]) if "label" in found else {}
+    label = {}
+    if "label" in found:
+        key, _, value = found.pop("label").partition("=")
+        label[key] = value
     taints = found.pop("taints").split("/") if "taints" in found else ()
-    sizes: dict[str, Any] = {**found, **({"pods": int(found["pods"])} if "pods" in found else {})}
+    sizes: dict[str, Any] = dict(found)
+    if "pods" in found:
+        sizes["pods"] = int(found["pods"])
     return builders.node(name, labels=label, taints=taints, **sizes)
 
 

@@ -143,7 +143,7 @@ class Settings(NamedTuple):
                 f'release must be a string such as "1.30", got the number {self.release} (as a'
                 " number, 1.30 equals 1.3)"
             )
-        minor(self.release)
+        minor(self.release)  # raises for an unsupported release
         READER.read_group(self)
         _check_faults(list(nodes), self)
         return self
@@ -204,8 +204,8 @@ def _check_faults(nodes: list[str], settings: Settings) -> None:
                 f"the command {order.text!r} names an unknown node; the nodes include"
                 f" {', '.join(nodes[:5])}"
             )
-    for at_us, text in [(fault.at_us, fault.format()) for fault in settings.faults] + [
-        (change.at_us, change.text) for change in settings.changes
-    ]:
+    timed_lines = [(fault.at_us, fault.format()) for fault in settings.faults]
+    timed_lines += [(change.at_us, change.text) for change in settings.changes]
+    for at_us, text in timed_lines:
         if at_us > settings.duration_ms * 1_000:
             raise RunError(f"{text!r} is after the end of the run at {settings.duration_ms} ms")

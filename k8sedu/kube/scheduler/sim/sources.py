@@ -24,11 +24,10 @@ from k8sedu.workload.sim.reruns import Call, rebuild_workload
 def write_source(call: Call) -> str:
     """Return the arguments of `simulate` that the parameters lack or round."""
     given = call.keywords
-    source: dict[str, Any] = {
-        "faults": [fault.format() for fault in call.faults],
-        "objects": [document_of(item) for item in given["objects"]],
-        "arrivals": [(at_ms, document_of(item)) for at_ms, item in given["arrivals"]],
-    }
+    faults = [fault.format() for fault in call.faults]
+    objects = [document_of(item) for item in given["objects"]]
+    arrivals = [(at_ms, document_of(item)) for at_ms, item in given["arrivals"]]
+    source: dict[str, Any] = {"faults": faults, "objects": objects, "arrivals": arrivals}
     if profile := given["profile"]:
         args = {name: plain(value) for name, value in profile.args.items()}
         source["profile"] = profile._replace(plugins=list(profile.plugins), args=args)._asdict()

@@ -23,20 +23,20 @@ class TaskPods:
         self.pod_of: dict[str, str] = {}
         """Task → the key of its newest Pod."""
         self._task_of: dict[str, str] = {}
-        self._times: dict[str, int] = {}
+        self._pod_counts: dict[str, int] = {}
 
     def next_pod(self, part: Part, *, keeps_name: bool = False) -> Document:
         """Return the manifest of the next Pod for a task. Without `keeps_name`, a replacement gets
         a new name, since the old Pod may still exist.
         """
-        times = self._times[part.task] = self._times.get(part.task, 0) + 1
+        times = self._pod_counts[part.task] = self._pod_counts.get(part.task, 0) + 1
         self.parts[part.task] = part
         meta = part.document["metadata"]
         key = key_of(part.document)
         if times > 1 and not keeps_name:
             key = f"{key}-{times}"
             if key in self._reserved:
-                return self.next_pod(part)
+                return self.next_pod(part)  # try the next number
         name = key.partition("/")[2]
         self.pod_of[part.task] = key
         self._task_of[key] = part.task

@@ -25,7 +25,7 @@ class Journal:
 
     def __init__(self) -> None:
         self._entries: list[Entry] = []
-        self._first = 0
+        self._first_position = 0
         self._followers: dict[int, tuple[weakref.ref[Any], int]] = {}
         self._last_number = 0
         self.is_paused = False
@@ -44,15 +44,15 @@ class Journal:
         # A weak reference, so that an abandoned snapshot does not make the journal grow forever.
         self._followers[self._last_number] = (
             weakref.ref(follower),
-            self._first + len(self._entries),
+            self._first_position + len(self._entries),
         )
         return self._last_number
 
     def read_changes(self, number: int) -> list[Entry]:
         """Return the changes that this follower has not read. O(these changes + followers)"""
         reference, position = self._followers[number]
-        entries = self._entries[position - self._first :]
-        self._followers[number] = (reference, self._first + len(self._entries))
+        entries = self._entries[position - self._first_position :]
+        self._followers[number] = (reference, self._first_position + len(self._entries))
         self._drop_read_entries()
         return entries
 
@@ -64,10 +64,10 @@ class Journal:
         }
         oldest = min(
             (position for _, position in self._followers.values()),
-            default=self._first + len(self._entries),
+            default=self._first_position + len(self._entries),
         )
-        del self._entries[: oldest - self._first]
-        self._first = oldest
+        del self._entries[: oldest - self._first_position]
+        self._first_position = oldest
 
 
 class PodTable(Protocol):

@@ -85,9 +85,8 @@ def _matches_expression(table: NodeTable, condition: NodeSelectorRequirement) ->
     if requirement.operator == "In":
         return table.labels.one_of(requirement.key, requirement.values)[: table.size]
     test = selectors.TESTS[requirement.operator]
-    return table.labels.where(requirement.key, lambda value: test(value, requirement.values))[
-        : table.size
-    ]
+    is_matching = table.labels.where(requirement.key, lambda value: test(value, requirement.values))
+    return is_matching[: table.size]
 
 
 def _matches_field(table: NodeTable, condition: NodeSelectorRequirement) -> Truth:
