@@ -82,13 +82,17 @@ class LabState(NamedTuple):
         """
         profiles = tuple(own)
         names = [*PROFILES, *(profile.name for profile in profiles)]
-        double = next((name for name in names if names.count(name) > 1), None)
-        if double is not None:
-            raise LabError(f"two profiles are named {double!r}; rename one with .named('mine')")
-        kept = tuple(item for item in objects if not isinstance(item, Pod) or item.spec.node_name)
-        if not any(isinstance(item, Node) for item in kept):
+        duplicate = next((name for name in names if names.count(name) > 1), None)
+        if duplicate is not None:
+            raise LabError(f"two profiles are named {duplicate!r}; rename one with .named('mine')")
+        without_pending = tuple(
+            item for item in objects if not isinstance(item, Pod) or item.spec.node_name
+        )
+        if not any(isinstance(item, Node) for item in without_pending):
             raise LabError("the objects include no node; at least one is needed")
-        return cls(kept, pod, profiles[0].name if profiles else "least", release, profiles)
+        return cls(
+            without_pending, pod, profiles[0].name if profiles else "least", release, profiles
+        )
 
     @property
     def nodes(self) -> tuple[Node, ...]:
@@ -110,10 +114,10 @@ class LabState(NamedTuple):
 
     def decides(self) -> Profile:
         """Return the active profile. Your own profiles are adapted to the release."""
-        mine = next((profile for profile in self.own if profile.name == self.profile), None)
+        custom = next((profile for profile in self.own if profile.name == self.profile), None)
         return (
-            mine._replace(release=self.release)
-            if mine is not None
+            custom._replace(release=self.release)
+            if custom is not None
             else PROFILES[self.profile](self.release)
         )
 
@@ -158,15 +162,15 @@ class LabState(NamedTuple):
 
     # -- nodes -------------------------------------------------------------------------------------
 
-    def _with_node(self, name: str, change: Callable[[dict[str, Any]], None]) -> LabState:
-        def changed(found: ApiObject) -> ApiObject:
-            if not isinstance(found, Node) or found.name != name:
-                return found
-            document = found.document()
+    def _edit_node_spec(self, name: str, change: Callable[[dict[str, Any]], None]) -> LabState:
+        def apply_change(item: ApiObject) -> ApiObject:
+            if not isinstance(item, Node) or item.name != name:
+                return item
+            document = item.document()
             change(document.setdefault("spec", {}))
             return Node.of(document)
 
-        return self._replace(objects=tuple(changed(item) for item in self.objects))
+        return self._replace(objects=tuple(apply_change(item) for item in self.objects))
 
     def cordoned(self, name: str, *, is_on: bool) -> LabState:
         """Return the state with a node cordoned or uncordoned."""
@@ -177,7 +181,7 @@ class LabState(NamedTuple):
             else:
                 spec.pop("unschedulable", None)
 
-        return self._with_node(name, change)
+        return self._edit_node_spec(name, change)
 
     def tainted(self, name: str, effect: str) -> LabState:
         """Return the state with your taint on a node; an empty effect removes it."""
@@ -187,7 +191,7 @@ class LabState(NamedTuple):
             if effect:
                 spec["taints"].append({"key": TAINT, "value": "yes", "effect": effect})
 
-        return self._with_node(name, change)
+        return self._edit_node_spec(name, change)
 
     def emptied(self, name: str) -> LabState:
         """Return the state without the Pods of a node."""
@@ -211,38 +215,38 @@ class LabState(NamedTuple):
                     f"cannot delete {name}: it is the last node", f"{name} 是最后一个节点，不能删除"
                 ).in_()
             )
-        kept = tuple(
+        remaining = tuple(
             item
             for item in self.emptied(name).objects
             if not isinstance(item, Node) or item.name != name
         )
-        return self._replace(objects=kept)
+        return self._replace(objects=remaining)
 
     # -- after the decision ------------------------------------------------------------------------
 
     def placed(self, node: str) -> LabState:
         """Return the state with the Pod running on a node, and a similar Pod to schedule next."""
-        document = self.candidate().document()
-        document["spec"]["nodeName"] = node
-        document.setdefault("status", {}).update(phase="Running")
-        document["status"].pop("nominatedNodeName", None)
-        again = self.pod.document()
-        again["metadata"] = {**again.get("metadata", {}), "name": following(self.pod.name)}
-        again["metadata"].pop("uid", None)
-        again.get("status", {}).pop("nominatedNodeName", None)
-        return self._replace(objects=(*self.objects, Pod.of(document)), pod=Pod.of(again))
+        running_pod = self.candidate().document()
+        running_pod["spec"]["nodeName"] = node
+        running_pod.setdefault("status", {}).update(phase="Running")
+        running_pod["status"].pop("nominatedNodeName", None)
+        next_pod = self.pod.document()
+        next_pod["metadata"] = {**next_pod.get("metadata", {}), "name": following(self.pod.name)}
+        next_pod["metadata"].pop("uid", None)
+        next_pod.get("status", {}).pop("nominatedNodeName", None)
+        return self._replace(objects=(*self.objects, Pod.of(running_pod)), pod=Pod.of(next_pod))
 
     def evicted(self, victims: Iterable[Pod], node: str) -> LabState:
         """Return the state with the victims deleted and the Pod nominated to the node."""
-        gone = {(pod.namespace, pod.name) for pod in victims}
-        kept = tuple(
+        victim_keys = {(pod.namespace, pod.name) for pod in victims}
+        remaining = tuple(
             item
             for item in self.objects
-            if not isinstance(item, Pod) or (item.namespace, item.name) not in gone
+            if not isinstance(item, Pod) or (item.namespace, item.name) not in victim_keys
         )
         document = self.pod.document()
         document.setdefault("status", {})["nominatedNodeName"] = node
-        return self._replace(objects=kept, pod=Pod.of(document))
+        return self._replace(objects=remaining, pod=Pod.of(document))
 
 
 def following(name: str) -> str:
@@ -284,9 +288,9 @@ def example() -> tuple[tuple[ApiObject, ...], Pod]:
             memory=memory,
             labels={"app": app},
             priority=priority,
-            started_ms=1_000 * place,
+            started_ms=1_000 * index,
         )
-        for place, (name, node, cpu, memory, app, priority) in enumerate(running)
+        for index, (name, node, cpu, memory, app, priority) in enumerate(running)
     ]
     return (*nodes, *pods, builders.budget("keep-db", {"app": "db"}, allowed=0)), Pod.of(NEWCOMER)
 

@@ -67,11 +67,11 @@ class Laboratory(Explorer):
     def __init__(self, bench: LabState, *, language: str | None = None) -> None:
         """Open the laboratory with a state."""
         self.language = language
-        self.history = History[tuple[Chapter, ...], Document]((Chapter.of(bench),), self._film)
+        self.history = History[tuple[Chapter, ...], Document]((Chapter.of(bench),), self._draw_film)
         film = self.history.run
         # The lab opens before the binding, because the reader may still change the choice.
         start = outcome_step(film) if self.explanation.node else len(film.frames) - 1
-        super().__init__(replace(film, start=start), self._happen)
+        super().__init__(replace(film, start=start), self._apply_event)
 
     @property
     def chapters(self) -> tuple[Chapter, ...]:
@@ -104,43 +104,45 @@ class Laboratory(Explorer):
         fits.
         """
         recorder = Recorder("kube.scheduler.lab", seed=0, parameters={})
-        for place, chapter in enumerate(self.chapters):
-            recorder.record(place * CHAPTER_US, *chapter.recorded())
+        for index, chapter in enumerate(self.chapters):
+            recorder.record(index * CHAPTER_US, *chapter.recorded())
         return recorder.trace()
 
     def on_screen(self, step: int | None = None) -> Any:
         """Return the lab as the reader sees it, with the cluster and the Pod that are on screen."""
-        seen = super().on_screen(step)
-        chapter = self.chapters[len(seen.trace) - 1]
-        seen.state = chapter.state
-        seen.explanation = chapter.explanation
-        seen.preemption = chapter.preemption
-        return seen
+        view = super().on_screen(step)
+        chapter = self.chapters[len(view.trace) - 1]
+        view.state = chapter.state
+        view.explanation = chapter.explanation
+        view.preemption = chapter.preemption
+        return view
 
     def draw_slides(self, start_us: int, end_us: int) -> Document:
         """Return the decisions of a period, with their version for slides."""
         return draw_chapters(self.chapters[: end_us // CHAPTER_US + 1], start_us)
 
-    def _happen(self, event: Event) -> None:
+    def _apply_event(self, event: Event) -> None:
         """Apply or undo an action, and show its outcome."""
-        later = 0
+        dropped_count = 0
         if event.control == UNDO.id:
             if not self.history.undo():
                 return
         else:
-            place = min(max(0, event.time_us) // CHAPTER_US, len(self.chapters) - 1)
-            later = len(self.chapters) - place - 1
-            action = ACTIONS.get(event.action or event.control or "") or _pick
-            self.history.change(action(self.chapters[: place + 1], event))
+            chapter_index = min(max(0, event.time_us) // CHAPTER_US, len(self.chapters) - 1)
+            dropped_count = len(self.chapters) - chapter_index - 1
+            action = ACTIONS.get(event.action or event.control or "") or _apply_dropdown
+            self.history.change(action(self.chapters[: chapter_index + 1], event))
         film = self.history.run
         start = outcome_step(film)
         until = len(film.frames) - 1
         self.show(
-            replace(film, start=start, until=until, plays=until > start, notice=dropped(later))
+            replace(
+                film, start=start, until=until, plays=until > start, notice=dropped(dropped_count)
+            )
         )
 
-    def _film(self, chapters: tuple[Chapter, ...]) -> Document:
-        return film(chapters, tuple(_controls(chapters[-1])), language=self.language)
+    def _draw_film(self, chapters: tuple[Chapter, ...]) -> Document:
+        return film(chapters, tuple(_build_controls(chapters[-1])), language=self.language)
 
 
 def _as_manifest(argument: object) -> object:
@@ -153,7 +155,7 @@ def _as_manifest(argument: object) -> object:
     )
 
 
-def _pod_in(text: str) -> Pod:
+def _parse_pod(text: str) -> Pod:
     items = manifest.load(text)
     if len(items) != 1 or not isinstance(items[0], Pod):
         raise LabError(
@@ -189,7 +191,7 @@ def lab(
         LabError: there is no node among the objects, or two profiles have the same name.
     """
     objects = manifest.load(objects) if isinstance(objects, str) else objects
-    pod = _pod_in(pod) if isinstance(pod, str) else pod
+    pod = _parse_pod(pod) if isinstance(pod, str) else pod
     if objects is None:
         items, default_pod = example()
     else:
@@ -203,18 +205,18 @@ def lab(
 # -- controls --------------------------------------------------------------------------------------
 
 
-def _controls(chapter: Chapter) -> Iterator[Control]:
+def _build_controls(chapter: Chapter) -> Iterator[Control]:
     state = chapter.state
     info = PodInfo(state.candidate(), state.release)
-    cores = info.requests.get("cpu", 0)
+    millicores = info.requests.get("cpu", 0)
     mebibytes = info.requests.get("memory", 0) // MEBIBYTE
     yield Slider(
         id="cpu",
         label=Words("cpu", "cpu"),
         low=0,
-        high=max(4_000, cores),
+        high=max(4_000, millicores),
         step=100,
-        value=cores,
+        value=millicores,
         form="{}m",
     )
     yield Slider(
@@ -239,8 +241,10 @@ def _controls(chapter: Chapter) -> Iterator[Control]:
     elif chapter.has_victims:
         yield EVICT
     yield UNDO
-    yield from (pick.control(state) for pick in picks(state))
-    yield Choice("profile", Words("profile", "配置（profile）"), _profiles(state), state.profile)
+    yield from (dropdown.control(state) for dropdown in picks(state))
+    yield Choice(
+        "profile", Words("profile", "配置（profile）"), _list_profile_options(state), state.profile
+    )
     releases = sorted({*RELEASES, state.release}, key=lambda text: tuple(map(int, text.split("."))))
     yield Choice(
         "release",
@@ -255,7 +259,7 @@ def _controls(chapter: Chapter) -> Iterator[Control]:
     )
 
 
-def _profiles(state: LabState) -> tuple[tuple[str, str | Words], ...]:
+def _list_profile_options(state: LabState) -> tuple[tuple[str, str | Words], ...]:
     """Return the built-in profiles and your own."""
     return (
         *((name, NAMED[name]) for name in PROFILES),
@@ -268,24 +272,26 @@ def _profiles(state: LabState) -> tuple[tuple[str, str | Words], ...]:
 Chapters = tuple[Chapter, ...]
 
 
-def _changed(
+def _make_action(
     change: Callable[[LabState, Event], LabState],
 ) -> Callable[[Chapters, Event], Chapters]:
     """Return an action that changes the state of the last chapter."""
-    return lambda kept, event: (*kept[:-1], Chapter.of(change(kept[-1].state, event)))
+    return lambda chapters, event: (*chapters[:-1], Chapter.of(change(chapters[-1].state, event)))
 
 
-def _pick(kept: Chapters, event: Event) -> Chapters:
+def _apply_dropdown(chapters: Chapters, event: Event) -> Chapters:
     """Change the Pod to match the option that was chosen in a list."""
-    state = kept[-1].state
-    chosen = next((pick for pick in picks(state) if pick.id == event.control), None)
-    if chosen is None:
+    state = chapters[-1].state
+    changed_dropdown = next(
+        (dropdown for dropdown in picks(state) if dropdown.id == event.control), None
+    )
+    if changed_dropdown is None:
         raise LabError(f"got the control {event.control!r}, expected one of the lab's controls")
-    return (*kept[:-1], Chapter.of(chosen.put(state, str(event.value))))
+    return (*chapters[:-1], Chapter.of(changed_dropdown.put(state, str(event.value))))
 
 
-def _place(kept: Chapters, _: Event) -> Chapters:
-    last = kept[-1]
+def _place_pod(chapters: Chapters, _: Event) -> Chapters:
+    last = chapters[-1]
     if not last.explanation.node:
         raise LabError(
             Words(
@@ -293,11 +299,11 @@ def _place(kept: Chapters, _: Event) -> Chapters:
                 f"没有节点放得下 {last.explanation.pod.name}，无法放置",
             ).in_()
         )
-    return (*kept, Chapter.of(last.state.placed(last.explanation.node)))
+    return (*chapters, Chapter.of(last.state.placed(last.explanation.node)))
 
 
-def _evict(kept: Chapters, _: Event) -> Chapters:
-    last = kept[-1]
+def _evict_victims(chapters: Chapters, _: Event) -> Chapters:
+    last = chapters[-1]
     if last.preemption is None or not last.preemption.victims:
         raise LabError(
             Words(
@@ -306,34 +312,40 @@ def _evict(kept: Chapters, _: Event) -> Chapters:
             ).in_()
         )
     return (
-        *kept,
+        *chapters,
         Chapter.of(last.state.evicted(last.preemption.victims, last.preemption.nominated_node)),
     )
 
 
-def _node(event: Event) -> str:
+def _clicked_node(event: Event) -> str:
     return (event.shape or "").partition("/")[2]
 
 
 ACTIONS: dict[str, Callable[[Chapters, Event], Chapters]] = {
-    "cpu": _changed(lambda state, event: state.with_request("cpu", f"{int(event.value or 0)}m")),
-    "memory": _changed(
+    "cpu": _make_action(
+        lambda state, event: state.with_request("cpu", f"{int(event.value or 0)}m")
+    ),
+    "memory": _make_action(
         lambda state, event: state.with_request("memory", f"{int(event.value or 0)}Mi")
     ),
-    "priority": _changed(lambda state, event: state.with_priority(int(event.value or 0))),
-    "profile": _changed(lambda state, event: state._replace(profile=str(event.value))),
-    "release": _changed(lambda state, event: state._replace(release=str(event.value))),
-    "manifest": _changed(lambda state, event: state.with_manifest(str(event.value))),
-    "cordon": _changed(lambda state, event: state.cordoned(_node(event), is_on=True)),
-    "uncordon": _changed(lambda state, event: state.cordoned(_node(event), is_on=False)),
-    "NoSchedule": _changed(lambda state, event: state.tainted(_node(event), "NoSchedule")),
-    "PreferNoSchedule": _changed(
-        lambda state, event: state.tainted(_node(event), "PreferNoSchedule")
+    "priority": _make_action(lambda state, event: state.with_priority(int(event.value or 0))),
+    "profile": _make_action(lambda state, event: state._replace(profile=str(event.value))),
+    "release": _make_action(lambda state, event: state._replace(release=str(event.value))),
+    "manifest": _make_action(lambda state, event: state.with_manifest(str(event.value))),
+    "cordon": _make_action(lambda state, event: state.cordoned(_clicked_node(event), is_on=True)),
+    "uncordon": _make_action(
+        lambda state, event: state.cordoned(_clicked_node(event), is_on=False)
     ),
-    "untaint": _changed(lambda state, event: state.tainted(_node(event), "")),
-    "empty": _changed(lambda state, event: state.emptied(_node(event))),
-    "remove": _changed(lambda state, event: state.without(_node(event))),
-    "place": _place,
-    "evict": _evict,
+    "NoSchedule": _make_action(
+        lambda state, event: state.tainted(_clicked_node(event), "NoSchedule")
+    ),
+    "PreferNoSchedule": _make_action(
+        lambda state, event: state.tainted(_clicked_node(event), "PreferNoSchedule")
+    ),
+    "untaint": _make_action(lambda state, event: state.tainted(_clicked_node(event), "")),
+    "empty": _make_action(lambda state, event: state.emptied(_clicked_node(event))),
+    "remove": _make_action(lambda state, event: state.without(_clicked_node(event))),
+    "place": _place_pod,
+    "evict": _evict_victims,
 }
 """Name of an action → a function that returns the chapters after it."""

@@ -17,13 +17,16 @@ from k8sedu.stage.widgets.history import UNDO, History, dropped, fork
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
-_MORE = (
+_COMMON_ACTIONS = (
     Action("drain", Words("drain it", "腾空（drain）")),
     Action("crash", Words("switch it off", "关机")),
 )
 MENUS = {
-    "open": (Action("cordon", Words("cordon it", "标记为不可调度（cordon）")), *_MORE),
-    "closed": (Action("uncordon", Words("uncordon it", "恢复可调度（uncordon）")), *_MORE),
+    "open": (Action("cordon", Words("cordon it", "标记为不可调度（cordon）")), *_COMMON_ACTIONS),
+    "closed": (
+        Action("uncordon", Words("uncordon it", "恢复可调度（uncordon）")),
+        *_COMMON_ACTIONS,
+    ),
     "off": (Action("restart", Words("switch it on", "开机")),),
 }
 SCRIPT = TextBox(
@@ -54,31 +57,35 @@ class RunLab(Explorer):
         node = (event.shape or "").partition("/")[2]
         script = f"{event.action} {node}" if event.action else str(event.value or "")
         call = self.history.done
-        added = call.read_script(script, start_us=event.time_us + 1)
-        if not added:
+        new_faults = call.read_script(script, start_us=event.time_us + 1)
+        if not new_faults:
             return None
         margin_ms = call.margin_ms
-        stored = self.trace.parameters
-        failing = (each.arguments.node for each in added if each.kind in {"crash", "pause"})
-        if any(name in stored.machines for name in failing):
+        parameters = self.trace.parameters
+        failing = (fault.arguments.node for fault in new_faults if fault.kind in {"crash", "pause"})
+        if any(name in parameters.machines for name in failing):
             # Pods leave a silent node only after its grace period and their toleration.
-            margin_ms += stored.node_grace_ms + 1000 * stored.toleration_s
-        end_us = max(call.duration_us, *(each.end_us + 1000 * margin_ms for each in added))
-        kept = fork(call.faults, event.time_us)
-        self.history.change(call._replace(faults=kept + added, duration_us=end_us))
-        notice = dropped(len(call.faults) - len(kept))
+            margin_ms += parameters.node_grace_ms + 1000 * parameters.toleration_s
+        end_us = max(call.duration_us, *(fault.end_us + 1000 * margin_ms for fault in new_faults))
+        earlier_faults = fork(call.faults, event.time_us)
+        self.history.change(call._replace(faults=earlier_faults + new_faults, duration_us=end_us))
+        notice = dropped(len(call.faults) - len(earlier_faults))
         return replace(self._draw_film(event.time_us + 1), plays=True, notice=notice)
 
     def _draw_film(self, now_us: int) -> Document:
-        shown = []
+        moments_with_menus = []
         for moment in moments(self.trace):
             menus = self._menus_at(moment.step)
             rows = tuple(row._replace(menu=menus.get(row.name)) for row in moment.board.rows)
-            shown.append(moment._replace(board=moment.board._replace(rows=rows)))
+            moments_with_menus.append(moment._replace(board=moment.board._replace(rows=rows)))
         film = film_of(
-            shown, is_live=True, language=self.language, menus=MENUS, controls=(SCRIPT, UNDO)
+            moments_with_menus,
+            is_live=True,
+            language=self.language,
+            menus=MENUS,
+            controls=(SCRIPT, UNDO),
         )
-        past_count = sum(moment.time_us <= now_us for moment in shown)
+        past_count = sum(moment.time_us <= now_us for moment in moments_with_menus)
         return replace(film, start=max(past_count - 1, 0))
 
     def _menus_at(self, step: int) -> dict[str, str]:

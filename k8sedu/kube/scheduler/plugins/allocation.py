@@ -86,13 +86,13 @@ def piecewise_linear(points: Sequence[Point]) -> Callable[[Ints], Ints]:
     [1, 1, 2, 9]
     """
 
-    def line(at: Ints) -> Ints:
-        scores = np.full(at.shape, points[-1].score, dtype=np.int64)
+    def line(x: Ints) -> Ints:
+        scores = np.full(x.shape, points[-1].score, dtype=np.int64)
         for (x0, y0), (x1, y1) in reversed(list(pairwise(points))):
-            rise = (y1 - y0) * (at - x0)
+            rise = (y1 - y0) * (x - x0)
             # Go's division truncates toward zero. Python's `//` would differ on a falling line.
-            scores = np.where(at <= x1, y0 + np.sign(rise) * (np.abs(rise) // (x1 - x0)), scores)
-        return np.where(at <= points[0].utilization, points[0].score, scores)
+            scores = np.where(x <= x1, y0 + np.sign(rise) * (np.abs(rise) // (x1 - x0)), scores)
+        return np.where(x <= points[0].utilization, points[0].score, scores)
 
     return line
 
@@ -145,10 +145,10 @@ def balance_score(shares: Sequence[Share]) -> Ints:
     """
     allocatable, requested = _stack_shares(shares)
     fractions = np.minimum(requested / np.maximum(allocatable, 1), 1.0)
-    return ((1.0 - _deviation(fractions, allocatable > 0)) * MAX_SCORE).astype(np.int64)
+    return ((1.0 - _standard_deviation(fractions, allocatable > 0)) * MAX_SCORE).astype(np.int64)
 
 
-def _deviation(
+def _standard_deviation(
     fractions: NDArray[np.float64], has_resource: NDArray[np.bool_]
 ) -> NDArray[np.float64]:
     """Return the standard deviation per node over the resources that it has. For two resources it
@@ -156,15 +156,15 @@ def _deviation(
     """
     if len(fractions) == 2:
         return np.where(has_resource.all(axis=0), np.abs((fractions[0] - fractions[1]) / 2), 0.0)
-    number = has_resource.sum(axis=0)
-    mean = _sum_in_order(np.where(has_resource, fractions, 0.0)) / np.maximum(number, 1)
+    resource_count = has_resource.sum(axis=0)
+    mean = _sum_in_order(np.where(has_resource, fractions, 0.0)) / np.maximum(resource_count, 1)
     squares = _sum_in_order(np.where(has_resource, (fractions - mean) * (fractions - mean), 0.0))
-    deviation = np.sqrt(squares / np.maximum(number, 1))
-    if (number == 2).any():
+    deviation = np.sqrt(squares / np.maximum(resource_count, 1))
+    if (resource_count == 2).any():
         highest = np.where(has_resource, fractions, -np.inf).max(axis=0)
         lowest = np.where(has_resource, fractions, np.inf).min(axis=0)
-        deviation = np.where(number == 2, np.abs((highest - lowest) / 2), deviation)
-    return np.where(number > 1, deviation, 0.0)
+        deviation = np.where(resource_count == 2, np.abs((highest - lowest) / 2), deviation)
+    return np.where(resource_count > 1, deviation, 0.0)
 
 
 def _sum_in_order(rows: NDArray[np.float64]) -> NDArray[np.float64]:

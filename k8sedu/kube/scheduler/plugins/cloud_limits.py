@@ -39,22 +39,27 @@ class _CloudLimits(Plugin):
 
     def pre_filter(self, cycle: Cycle) -> PreFiltered:
         """Skip Pods without disks from this provider."""
-        return PreFiltered() if self._disks(cycle.cluster, [cycle.pod]) else PreFiltered(SKIP)
+        return (
+            PreFiltered() if self._collect_disks(cycle.cluster, [cycle.pod]) else PreFiltered(SKIP)
+        )
 
     def filter(self, cycle: Cycle, nodes: Nodes) -> Sequence[Rejection]:
         """Reject nodes that would have too many disks. Disks that are already attached count
         once.
         """
-        new = self._disks(cycle.cluster, [cycle.pod])
-        stated = nodes.allocatable(self.RESOURCE)
-        limits = np.where(stated > 0, stated, self.LIMIT)
+        new_disks = self._collect_disks(cycle.cluster, [cycle.pod])
+        declared_limits = nodes.allocatable(self.RESOURCE)
+        limits = np.where(declared_limits > 0, declared_limits, self.LIMIT)
         full = np.zeros(len(nodes), dtype=bool)
-        for place, row in enumerate(nodes.rows.tolist()):
+        for index, row in enumerate(nodes.rows.tolist()):
             pods = cycle.table.occupancy.with_volumes.get(row, {})
-            full[place] = len({**self._disks(cycle.cluster, pods.values()), **new}) > limits[place]
+            full[index] = (
+                len({**self._collect_disks(cycle.cluster, pods.values()), **new_disks})
+                > limits[index]
+            )
         return [Rejection(full, Code.UNSCHEDULABLE, TOO_MANY_VOLUMES)]
 
-    def _disks(self, cluster: Cluster, pods: Iterable[PodInfo]) -> dict[str, None]:
+    def _collect_disks(self, cluster: Cluster, pods: Iterable[PodInfo]) -> dict[str, None]:
         return {disk: None for pod in pods for disk in self._disks_of(cluster, pod)}
 
     def _disks_of(self, cluster: Cluster, pod: PodInfo) -> Iterator[str]:

@@ -74,11 +74,11 @@ class DefaultPreemption(Plugin):
             pod,
             statuses,
             budgets,
-            lambda node: self._fits(cycle, decision, node),
-            wanted=self._wanted,
+            lambda node: self._filter_node(cycle, decision, node),
+            wanted=self._count_candidates_to_find,
             offset=offset,
             eligible=lambda victim: self.is_eligible(victim, pod),
-            fits_all=self._fits_all(cycle, decision),
+            fits_all=self._make_batch_filter(cycle, decision),
         )
         cycle.state[self.NAME] = result
         reasons = (result.message,) if result.message else ()
@@ -90,7 +90,7 @@ class DefaultPreemption(Plugin):
             result.victims,
         )
 
-    def _wanted(self, nodes: int) -> int:
+    def _count_candidates_to_find(self, nodes: int) -> int:
         args = self.args
         return candidates_wanted(
             nodes,
@@ -99,17 +99,17 @@ class DefaultPreemption(Plugin):
         )
 
     @staticmethod
-    def _fits_all(cycle: Cycle, decision: Any) -> FitsAll | None:
+    def _make_batch_filter(cycle: Cycle, decision: Any) -> FitsAll | None:
         """Return a function that runs the filters on many nodes in one pass; None if a filter may
         depend on Pods of other nodes.
         """
         framework = decision.framework
-        running = [
+        active_filters = [
             plugin.name
             for plugin in framework.at("filter")
             if plugin.name not in cycle.skipped_filters
         ]
-        if any(name not in NODE_BY_NODE for name in running):
+        if any(name not in NODE_BY_NODE for name in active_filters):
             return None
 
         def fits_all(names: Sequence[str]) -> list[Status]:
@@ -120,12 +120,12 @@ class DefaultPreemption(Plugin):
                 name: decision.nominated[name] for name in names if name in decision.nominated
             }
             filtered = framework.filter(cycle, Nodes(cycle.table, rows), nominated)
-            return [filtered.status(place) for place in range(len(names))]
+            return [filtered.status(index) for index in range(len(names))]
 
         return fits_all
 
     @staticmethod
-    def _fits(cycle: Cycle, decision: Any, node: str) -> Status:
+    def _filter_node(cycle: Cycle, decision: Any, node: str) -> Status:
         """Run the filters on a node, with and without the Pods nominated to it."""
         nominated = [
             pod for pod in decision.nominated.get(node, ()) if pod.key != cycle.pod.pod.key

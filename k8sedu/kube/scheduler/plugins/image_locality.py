@@ -49,6 +49,6 @@ def locality(table: NodeTable, images: tuple[str, ...]) -> Ints:
         if image is not None:
             share_of_nodes = len(image.rows) / len(table)
             sizes[list(image.rows)] += int(image.size * share_of_nodes)
-    most = MOST_PER_CONTAINER * len(images)
-    clamped = np.clip(sizes, LEAST, max(most, LEAST))
-    return MAX_SCORE * (clamped - LEAST) // max(most - LEAST, 1)
+    max_bytes = MOST_PER_CONTAINER * len(images)
+    clamped = np.clip(sizes, LEAST, max(max_bytes, LEAST))
+    return MAX_SCORE * (clamped - LEAST) // max(max_bytes - LEAST, 1)

@@ -140,12 +140,12 @@ def pods_by_domain(cycle: Cycle, query: PodQuery, key: str) -> Ints:
     """Return the number of matching Pods for each value of a label. The last element is for nodes
     without the label and is 0.
     """
-    everyone = cycle.all_nodes()
-    number = len(cycle.table.labels.values(key))
+    all_nodes = cycle.all_nodes()
+    domain_count = len(cycle.table.labels.values(key))
     counts = per_domain(
-        everyone.domain(key), everyone.pick(cycle.table.neighbours.count(query)), number
+        all_nodes.domain(key), all_nodes.pick(cycle.table.neighbours.count(query)), domain_count
     )
-    counts[number] = 0
+    counts[domain_count] = 0
     return counts
 
 
@@ -211,9 +211,9 @@ def forbidden_domains(cycle: Cycle) -> dict[str, Truth]:
     """Return topology key → the label values with Pods whose anti-affinity excludes this Pod."""
     by_topology: dict[str, Truth] = {}
     for existing in _existing_terms(cycle, ("required_anti_affinity",)):
-        counts = holders_by_domain(cycle, existing) > 0
+        has_holders = holders_by_domain(cycle, existing) > 0
         by_topology[existing.term.topology_key] = (
-            by_topology.get(existing.term.topology_key, False) | counts
+            by_topology.get(existing.term.topology_key, False) | has_holders
         )
     return by_topology
 
@@ -259,12 +259,14 @@ def holders_by_domain(cycle: Cycle, existing: ExistingTerm) -> Ints:
     """Return the number of Pods that have this term, for each value of its topology key. The last
     element is for nodes without the label and is 0.
     """
-    rows = cycle.table.neighbours.holders(existing)
+    count_by_row = cycle.table.neighbours.holders(existing)
     codes = cycle.table.labels.codes(existing.term.topology_key)
-    number = len(cycle.table.labels.values(existing.term.topology_key))
-    places = np.fromiter(rows, dtype=np.intp, count=len(rows))
+    domain_count = len(cycle.table.labels.values(existing.term.topology_key))
+    row_indices = np.fromiter(count_by_row, dtype=np.intp, count=len(count_by_row))
     counts = per_domain(
-        codes[places], np.fromiter(rows.values(), dtype=np.int64, count=len(rows)), number
+        codes[row_indices],
+        np.fromiter(count_by_row.values(), dtype=np.int64, count=len(count_by_row)),
+        domain_count,
     )
-    counts[number] = 0
+    counts[domain_count] = 0
     return counts

@@ -48,11 +48,15 @@ class NodeAffinity(Plugin):
     def pre_filter(self, cycle: Cycle) -> PreFiltered:
         """Restrict the search to the nodes that the terms name, if they name any."""
         spec = cycle.pod.spec
-        needed = required_terms(spec)
-        if needed is None and self._profile_selector() is None and not spec.gives("node_selector"):
+        required = required_terms(spec)
+        if (
+            required is None
+            and self._profile_selector() is None
+            and not spec.gives("node_selector")
+        ):
             return PreFiltered(SKIP)
         # A DaemonSet's Pod names its node in this way, so only that node has to be filtered.
-        names = None if needed is None else named_nodes(needed)
+        names = None if required is None else named_nodes(required)
         if names == ():
             return PreFiltered(
                 Status(Code.UNRESOLVABLE, ("pod affinity terms conflict",), self.name)
@@ -64,19 +68,19 @@ class NodeAffinity(Plugin):
         Pod's own.
         """
         table = cycle.table
-        wanted = nodes.pick(matches_required(table, cycle.pod.spec))
-        added = self._profile_selector()
-        if added is None:
-            return [Rejection(~wanted, Code.UNRESOLVABLE, OTHER_LABELS)]
-        enforced = nodes.pick(_matching_rows(table, added))
+        matches_pod = nodes.pick(matches_required(table, cycle.pod.spec))
+        profile_selector = self._profile_selector()
+        if profile_selector is None:
+            return [Rejection(~matches_pod, Code.UNRESOLVABLE, OTHER_LABELS)]
+        matches_profile = nodes.pick(_matching_rows(table, profile_selector))
         return [
             Rejection(
-                ~enforced,
+                ~matches_profile,
                 Code.UNRESOLVABLE,
                 OTHER_LABELS_OF_PROFILE,
             ),
             Rejection(
-                enforced & ~wanted,
+                matches_profile & ~matches_pod,
                 Code.UNRESOLVABLE,
                 OTHER_LABELS,
             ),
@@ -103,9 +107,9 @@ class NodeAffinity(Plugin):
         return added.required_during_scheduling_ignored_during_execution if added else None
 
     def _preferred_terms(self, cycle: Cycle) -> tuple[PreferredSchedulingTerm, ...]:
-        own = cycle.pod.spec.affinity and cycle.pod.spec.affinity.node_affinity
+        pod_affinity = cycle.pod.spec.affinity and cycle.pod.spec.affinity.node_affinity
         preferences: list[Any] = [
-            affinity for affinity in (own, self.args.added_affinity) if affinity
+            affinity for affinity in (pod_affinity, self.args.added_affinity) if affinity
         ]
         return tuple(
             term

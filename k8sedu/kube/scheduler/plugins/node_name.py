@@ -24,9 +24,9 @@ class NodeName(Plugin):
 
     def filter(self, cycle: Cycle, nodes: Nodes) -> Sequence[Rejection]:
         """Reject all nodes except `spec.nodeName`, if it is set."""
-        wanted = cycle.pod.spec.node_name
-        if not wanted:
+        node_name = cycle.pod.spec.node_name
+        if not node_name:
             return ()
-        row = nodes.table.row(wanted) if wanted in nodes.table else -1
+        row = nodes.table.row(node_name) if node_name in nodes.table else -1
         others = np.asarray(nodes.rows != row)
         return [Rejection(others, Code.UNRESOLVABLE, OTHER_NODE)]

@@ -30,12 +30,12 @@ class NodePorts(Plugin):
 
     def filter(self, cycle: Cycle, nodes: Nodes) -> Sequence[Rejection]:
         """Reject nodes where a port is in use."""
-        taken = np.zeros(cycle.table.size, dtype=bool)
+        has_conflict = np.zeros(cycle.table.size, dtype=bool)
         for port in cycle.pod.amounts.ports:
-            taken[list(cycle.table.occupancy.rows_with(port))] = True
+            has_conflict[list(cycle.table.occupancy.rows_with(port))] = True
         return [
             Rejection(
-                nodes.pick(taken),
+                nodes.pick(has_conflict),
                 Code.UNSCHEDULABLE,
                 PORT_TAKEN,
             )

@@ -99,10 +99,10 @@ class NodeResourcesFit(Plugin):
         for resource in (*NATIVE, *(name for name in requests if name not in NATIVE)):
             request = requests.get(resource, 0)
             # A Pod that requests none of a resource fits even where that resource is overcommitted.
-            if request > 0 and not self._ignores(resource):
+            if request > 0 and not self._is_ignored(resource):
                 yield resource, request
 
-    def _ignores(self, resource: str) -> bool:
+    def _is_ignored(self, resource: str) -> bool:
         """Return whether the filter ignores this resource, because another program manages it."""
         args = self.args
         if not args.ignored_resources and not args.ignored_resource_groups:
@@ -152,10 +152,10 @@ def check_weights(resources: Sequence[ResourceSpec], path: str, most: int = 100)
     Raises:
         FieldError: a weight is too small or too large.
     """
-    for place, spec in enumerate(resources):
+    for index, spec in enumerate(resources):
         if not 1 <= spec.weight <= most:
             raise FieldError(
-                f"{path}[{place}].weight",
+                f"{path}[{index}].weight",
                 spec.weight,
                 f"1 to {most}" if most > 1 else "1: this plugin does not use weights",
             )
@@ -183,8 +183,12 @@ def shares_of(
     for spec in resources:
         amount = request.get(spec.name, 0)
         if amount or spec.name in NATIVE:
-            taken = nodes.nonzero_requested(spec.name) if guesses else nodes.requested(spec.name)
-            shares.append(Share(nodes.allocatable(spec.name), taken + amount, spec.weight, amount))
+            requested = (
+                nodes.nonzero_requested(spec.name) if guesses else nodes.requested(spec.name)
+            )
+            shares.append(
+                Share(nodes.allocatable(spec.name), requested + amount, spec.weight, amount)
+            )
     return shares
 
 
@@ -199,11 +203,11 @@ def shape_of(strategy: ScoringStrategy) -> list[Point]:
     path = "scoringStrategy.requestedToCapacityRatio.shape"
     if not points:
         raise FieldError(path, [], "one or more points {utilization, score}")
-    for place, (x, y) in enumerate(points):
-        if not 0 <= x <= 100 or (place and x <= points[place - 1].utilization):
+    for index, (x, y) in enumerate(points):
+        if not 0 <= x <= 100 or (index and x <= points[index - 1].utilization):
             raise FieldError(
-                f"{path}[{place}].utilization", x, "0 to 100, increasing from point to point"
+                f"{path}[{index}].utilization", x, "0 to 100, increasing from point to point"
             )
         if not 0 <= y <= 10:
-            raise FieldError(f"{path}[{place}].score", y, "0 to 10")
+            raise FieldError(f"{path}[{index}].score", y, "0 to 10")
     return points

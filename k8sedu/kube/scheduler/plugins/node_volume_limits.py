@@ -39,13 +39,13 @@ class NodeVolumeLimits(Plugin):
     def filter(self, cycle: Cycle, nodes: Nodes) -> Sequence[Rejection]:
         """Reject nodes that would exceed a limit. Nodes without a limit pass."""
         full: Truth = np.zeros(len(nodes), dtype=bool)
-        new = attached_by(cycle.cluster, [cycle.pod])
-        if new:
-            for place, row in enumerate(nodes.rows.tolist()):
+        new_volumes = attached_by(cycle.cluster, [cycle.pod])
+        if new_volumes:
+            for index, row in enumerate(nodes.rows.tolist()):
                 limits = limits_of(cycle.cluster, cycle.table.name_of(row))
                 pods = cycle.table.occupancy.with_volumes.get(row, {})
-                full[place] = bool(limits) and exceeds(
-                    new, attached_by(cycle.cluster, pods.values()), limits
+                full[index] = bool(limits) and exceeds(
+                    new_volumes, attached_by(cycle.cluster, pods.values()), limits
                 )
         return [Rejection(full, Code.UNSCHEDULABLE, TOO_MANY_VOLUMES)]
 
@@ -86,9 +86,9 @@ def exceeds(new: Mapping[str, str], attached: Mapping[str, str], limits: Mapping
     """Return whether a driver would have too many volumes. Volumes that are already attached count
     once.
     """
-    before = Counter(attached.values())
-    more = Counter(driver for name, driver in new.items() if name not in attached)
+    attached_counts = Counter(attached.values())
+    added_counts = Counter(driver for name, driver in new.items() if name not in attached)
     return any(
-        driver in limits and before[driver] + count > limits[driver]
-        for driver, count in more.items()
+        driver in limits and attached_counts[driver] + count > limits[driver]
+        for driver, count in added_counts.items()
     )

@@ -192,16 +192,16 @@ def within_range(name: str, column: Ints, nodes: Nodes) -> Ints:
         PluginError: a score is out of range.
     """
     if len(column) and not (column.min() >= MIN_SCORE and column.max() <= MAX_SCORE):
-        place = int(np.flatnonzero((column < MIN_SCORE) | (column > MAX_SCORE))[0])
+        index = int(np.flatnonzero((column < MIN_SCORE) | (column > MAX_SCORE))[0])
         raise PluginError(
-            f"the score plugin {name} returned {column[place]} for the node {nodes.names[place]},"
+            f"the score plugin {name} returned {column[index]} for the node {nodes.names[index]},"
             f" expected {MIN_SCORE} to {MAX_SCORE}; score_plugin(normalize=…) scales the scores"
         )
     return column
 
 
-def _as_column(name: str, found: Any, nodes: Nodes) -> Any:
-    column = found if isinstance(found, np.ndarray) else np.asarray(found)
+def _as_column(name: str, result: Any, nodes: Nodes) -> Any:
+    column = result if isinstance(result, np.ndarray) else np.asarray(result)
     if column.shape != (len(nodes),):
         actual = "one value" if column.ndim == 0 else f"a column of shape {column.shape}"
         raise PluginError(
@@ -211,9 +211,9 @@ def _as_column(name: str, found: Any, nodes: Nodes) -> Any:
     return column
 
 
-def _describe_type(found: Any) -> str:
+def _describe_type(result: Any) -> str:
     return (
-        f"a column of {found.dtype}"
-        if isinstance(found, np.ndarray)
-        else f"a {type(found).__name__}"
+        f"a column of {result.dtype}"
+        if isinstance(result, np.ndarray)
+        else f"a {type(result).__name__}"
     )

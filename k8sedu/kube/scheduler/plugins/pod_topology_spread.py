@@ -69,15 +69,15 @@ class PodTopologySpread(Plugin):
         too full.
         """
         hard: tuple[Constraint, ...] = cycle.state[f"{self.name}/hard"]
-        everyone = cycle.all_nodes()
-        eligible = have_all_keys(everyone, hard)
+        all_nodes = cycle.all_nodes()
+        eligible = have_all_keys(all_nodes, hard)
         passing = np.ones(len(nodes), dtype=bool)
         rejections = []
         for constraint in hard:
             domains = nodes.domain(constraint.topology_key)
             unlabeled = passing & (domains < 0)
             uneven = passing & (domains >= 0)
-            uneven &= skew(cycle, constraint, everyone, eligible, domains) > constraint.max_skew
+            uneven &= skew(cycle, constraint, all_nodes, eligible, domains) > constraint.max_skew
             rejections += [
                 Rejection(unlabeled, Code.UNRESOLVABLE, LABEL_MISSING),
                 Rejection(uneven, Code.UNSCHEDULABLE, UNEVEN),
@@ -107,10 +107,10 @@ class PodTopologySpread(Plugin):
         soft: _ScoreState = cycle.state[self.name]
         total = np.zeros(len(nodes))
         for constraint in soft.constraints:
-            counts, size = self._count_pods_and_domains(cycle, constraint, nodes, soft)
+            counts, domain_count = self._count_pods_and_domains(cycle, constraint, nodes, soft)
             # Adding maxSkew - 1 to every node shrinks the relative differences, so a tolerant
             # constraint matters less after normalization.
-            cost = counts * math.log(size + 2) + float(constraint.max_skew - 1)
+            cost = counts * math.log(domain_count + 2) + float(constraint.max_skew - 1)
             total = np.where(nodes.has_label(constraint.topology_key), total + cost, total)
         total = np.floor(total + 0.5) if has(self.release, "rounded_spread") else total
         return np.where(soft.ignored, 0, total).astype(np.int64)
@@ -125,15 +125,15 @@ class PodTopologySpread(Plugin):
         if constraint.topology_key == HOSTNAME:
             scored_node_count = len(nodes) - int(soft.ignored.sum())
             return count_matching_pods(cycle, constraint, nodes), scored_node_count
-        everyone = cycle.everyone
-        counts = included_nodes(cycle, constraint, everyone)
+        all_nodes = cycle.everyone
+        is_included = included_nodes(cycle, constraint, all_nodes)
         if soft.needs_all:
-            counts &= have_all_keys(everyone, soft.constraints)
-        number = len(cycle.table.labels.values(constraint.topology_key))
+            is_included &= have_all_keys(all_nodes, soft.constraints)
+        domain_count = len(cycle.table.labels.values(constraint.topology_key))
         sums = per_domain(
-            everyone.domain(constraint.topology_key),
-            count_matching_pods(cycle, constraint, everyone) * counts,
-            number,
+            all_nodes.domain(constraint.topology_key),
+            count_matching_pods(cycle, constraint, all_nodes) * is_included,
+            domain_count,
         )
         domains = nodes.domain(constraint.topology_key)
         # `bincount` takes no negative numbers, so the code -1 of a missing label is shifted to 0.
@@ -143,14 +143,14 @@ class PodTopologySpread(Plugin):
     def normalize(self, cycle: Cycle, nodes: Nodes, scores: Ints) -> Ints:  # noqa: ARG002 (all normalizers are called alike)
         """Normalize the scores: the emptiest domain gets the highest score; ignored nodes get 0."""
         ignored: Truth = cycle.state[self.name].ignored
-        counted = scores[~ignored]
-        if not len(counted):
+        included_scores = scores[~ignored]
+        if not len(included_scores):
             return np.zeros_like(scores)
-        least = int(counted.min())
-        most = int(counted.max())
-        if most == 0:
+        lowest = int(included_scores.min())
+        highest = int(included_scores.max())
+        if highest == 0:
             return np.where(ignored, 0, MAX_SCORE)
-        return np.where(ignored, 0, MAX_SCORE * (most + least - scores) // most)
+        return np.where(ignored, 0, MAX_SCORE * (highest + lowest - scores) // highest)
 
 
 class _ScoreState(NamedTuple):

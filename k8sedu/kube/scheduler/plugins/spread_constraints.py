@@ -62,8 +62,8 @@ def check_defaults(args: PodTopologySpreadArgs) -> None:
         raise FieldError(
             "defaultConstraints", args.default_constraints, "none, or defaultingType: List"
         )
-    for place, constraint in enumerate(args.default_constraints):
-        path = f"defaultConstraints[{place}]"
+    for index, constraint in enumerate(args.default_constraints):
+        path = f"defaultConstraints[{index}]"
         if constraint.max_skew < 1:
             raise FieldError(f"{path}.maxSkew", constraint.max_skew, "1 or more")
         if not constraint.topology_key:
@@ -99,12 +99,12 @@ def constraints_of(
     """Return the constraints of a Pod for this action: `DoNotSchedule` or `ScheduleAnyway`."""
     pod = cycle.pod
     release = cycle.release
-    own = pod.spec.topology_spread_constraints
+    pod_constraints = pod.spec.topology_spread_constraints
     # Any constraint of the Pod replaces all defaults, including those for the other action.
-    if own:
+    if pod_constraints:
         return tuple(
             read_constraint(constraint, pod.labels, release)
-            for constraint in own
+            for constraint in pod_constraints
             if constraint.when_unsatisfiable == action
         )
     defaults = SYSTEM_DEFAULTS if args.defaulting_type == "System" else args.default_constraints
@@ -125,39 +125,39 @@ def read_constraint(
     selector = selector_of(spec.label_selector)
     if has(release, "spread_label_keys"):
         selector = narrow_selector(selector, spec.match_label_keys, labels)
-    inclusion = has(release, "node_inclusion")
-    domains = has(release, "min_domains")
+    has_inclusion_policies = has(release, "node_inclusion")
+    has_min_domains = has(release, "min_domains")
     return Constraint(
         topology_key=spec.topology_key,
         max_skew=spec.max_skew,
         selector=selector,
-        min_domains=(spec.min_domains or 1) if domains else 1,
+        min_domains=(spec.min_domains or 1) if has_min_domains else 1,
         # The defaults differ: node affinity is honored, but taints are ignored.
-        honors_affinity=not (inclusion and spec.node_affinity_policy == "Ignore"),
-        honors_taints=inclusion and spec.node_taints_policy == "Honor",
+        honors_affinity=not (has_inclusion_policies and spec.node_affinity_policy == "Ignore"),
+        honors_taints=has_inclusion_policies and spec.node_taints_policy == "Honor",
     )
 
 
 def default_selector(cluster: Cluster, pod: PodInfo) -> Selector:
     """Return the selector of a Pod's Services and its owner; empty if there are none."""
     owner = pod.pod.controller
-    answer: Selector = cluster.remember(
+    selector: Selector = cluster.remember(
         ("default selector", pod.namespace, pod.labels, owner),
-        lambda: _default_selector(cluster, pod),
+        lambda: _compute_default_selector(cluster, pod),
     )
-    return answer
+    return selector
 
 
-def _default_selector(cluster: Cluster, pod: PodInfo) -> Selector:
+def _compute_default_selector(cluster: Cluster, pod: PodInfo) -> Selector:
     labels: dict[str, str] = {}
     for service in cluster.all("Service"):
-        wanted = service.spec.selector
+        service_selector = service.spec.selector
         if (
             service.namespace == pod.namespace
-            and wanted
-            and selectors.of_labels(wanted).matches(pod.labels)
+            and service_selector
+            and selectors.of_labels(service_selector).matches(pod.labels)
         ):
-            labels.update(wanted)
+            labels.update(service_selector)
     owner = pod.pod.controller
     owner_object: Any = owner and cluster.get(owner.kind, f"{pod.namespace}/{owner.name}")
     if owner_object is None or owner is None:
@@ -166,11 +166,11 @@ def _default_selector(cluster: Cluster, pod: PodInfo) -> Selector:
         return _selector_from_labels({**labels, **owner_object.spec.selector})
     if owner.kind not in {"ReplicaSet", "StatefulSet"} or not owner.api_version.startswith("apps/"):
         return _selector_from_labels(labels)
-    other = selector_of(owner_object.spec.selector)
+    owner_selector = selector_of(owner_object.spec.selector)
     return (
         _selector_from_labels(labels)
-        if other.selects_nothing
-        else Selector((*_selector_from_labels(labels).requirements, *other.requirements))
+        if owner_selector.selects_nothing
+        else Selector((*_selector_from_labels(labels).requirements, *owner_selector.requirements))
     )
 
 

@@ -64,8 +64,10 @@ def untolerated_rows(
                 rejected.setdefault(reason, np.zeros(table.size, dtype=bool))[rows] = True
         return rejected
 
-    answer: dict[str, Truth] = table.remember(("untolerated", tolerations, release), compute)
-    return answer
+    rows_by_reason: dict[str, Truth] = table.remember(
+        ("untolerated", tolerations, release), compute
+    )
+    return rows_by_reason
 
 
 def reason_of(taint: Taint, release: str) -> str:
@@ -93,5 +95,5 @@ def soft_taints(table: NodeTable, tolerations: tuple[Toleration, ...]) -> Ints:
             )
         return counts
 
-    answer: Ints = table.remember(("soft taints", soft), compute)
-    return answer
+    taint_counts: Ints = table.remember(("soft taints", soft), compute)
+    return taint_counts

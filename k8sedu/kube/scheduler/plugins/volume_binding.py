@@ -113,18 +113,18 @@ class VolumeBinding(Plugin):
         """Assign a volume to each claim, so that the next Pod cannot use it."""
         claims: Claims | None = cycle.state.get(self.name)
         to_bind = claims.to_bind if claims else ()
-        chosen: Mapping[str, str] | None = {}
+        volume_by_claim: Mapping[str, str] | None = {}
         if claims:
-            chosen = bindings(
+            volume_by_claim = bindings(
                 cycle, to_bind, cycle.table.row(node_name), candidates(cycle, to_bind)
             )
-        if chosen is None:
+        if volume_by_claim is None:
             return Status(Code.UNSCHEDULABLE, (NOTHING_TO_BIND,), self.name)
-        before: list[tuple[PersistentVolumeClaim, PersistentVolume | None]] = []
-        cycle.state[f"{self.name}/before"] = before
+        originals: list[tuple[PersistentVolumeClaim, PersistentVolume | None]] = []
+        cycle.state[f"{self.name}/before"] = originals
         for claim in to_bind:
-            volume = cycle.cluster.get("PersistentVolume", chosen[claim.name])
-            before.append((claim, volume))
+            volume = cycle.cluster.get("PersistentVolume", volume_by_claim[claim.name])
+            originals.append((claim, volume))
             cycle.cluster.update(
                 with_selected_node(claim, node_name) if volume is None else promised(volume, claim)
             )
@@ -149,8 +149,10 @@ class VolumeBinding(Plugin):
         """Bind the claims and their volumes."""
         for claim, volume in self.reserved(cycle):
             if volume is not None:
-                kept = promised(volume, claim)
-                cycle.cluster.update(kept.evolve(status=kept.status.evolve(phase="Bound")))
+                reserved_volume = promised(volume, claim)
+                cycle.cluster.update(
+                    reserved_volume.evolve(status=reserved_volume.status.evolve(phase="Bound"))
+                )
                 cycle.cluster.update(bound_to(claim, volume.name))
         return SUCCESS
 
@@ -211,9 +213,9 @@ def verdict(cycle: Cycle, claims: Claims) -> Verdict:
 def accessible_rows(cycle: Cycle, volume: PersistentVolume) -> Truth:
     """Return the rows that can access a volume."""
     affinity = volume.spec.node_affinity
-    needed = affinity.required if affinity else None
+    required = affinity.required if affinity else None
     is_reachable: Truth = cycle.table.remember(
-        ("volume", needed), lambda: matches_selector(cycle.table, needed)
+        ("volume", required), lambda: matches_selector(cycle.table, required)
     )
     return is_reachable
 
@@ -238,23 +240,23 @@ def bindings(
     A volume that is reserved for the claim comes first, then the smallest matching one. Two claims
     never get the same volume.
     """
-    chosen: dict[str, str] = {}
+    volume_by_claim: dict[str, str] = {}
     accessible = [volume for volume in free if accessible_rows(cycle, volume)[row]]
     for claim in claims:
         fitting = [
             volume
             for volume in accessible
-            if volume.name not in chosen.values() and could_bind(claim, volume)
+            if volume.name not in volume_by_claim.values() and could_bind(claim, volume)
         ]
         volume = min(fitting, key=lambda volume: volume.spec.claim_ref is None, default=None)
         # A claim with a selected node is being provisioned, so it takes no existing volume.
         if volume is not None and SELECTED_NODE not in claim.metadata.annotations:
-            chosen[claim.name] = volume.name
+            volume_by_claim[claim.name] = volume.name
         elif provisionable_rows(cycle, claim)[row]:
-            chosen[claim.name] = ""
+            volume_by_claim[claim.name] = ""
         else:
             return None
-    return chosen
+    return volume_by_claim
 
 
 def provisionable_rows(cycle: Cycle, claim: PersistentVolumeClaim) -> Truth:

@@ -63,7 +63,7 @@ class VolumeRestrictions(Plugin):
         return is_conflicting
 
     def _is_claim_in_use(self, cycle: Cycle) -> bool:
-        taken = cycle.table.occupancy.claims
+        use_counts = cycle.table.occupancy.claims
         namespace = cycle.pod.namespace
         claims = [
             use.claim
@@ -71,7 +71,8 @@ class VolumeRestrictions(Plugin):
             if use.claim is not None and not use.is_ephemeral
         ]
         return any(
-            "ReadWriteOncePod" in claim.spec.access_modes and taken[f"{namespace}/{claim.name}"] > 0
+            "ReadWriteOncePod" in claim.spec.access_modes
+            and use_counts[f"{namespace}/{claim.name}"] > 0
             for claim in claims
         )
 
@@ -91,10 +92,10 @@ def conflicts(volume: Volume, other: Volume) -> bool:
 
 def _is_same_disk(kind: str, disk: Mapping[str, Any], other_disk: Mapping[str, Any]) -> bool:
     if kind == "rbd":
-        shares = any(
+        shares_monitor = any(
             monitor in other_disk.get("monitors", ()) for monitor in disk.get("monitors", ())
         )
-        return shares and all(
+        return shares_monitor and all(
             disk.get(name, default) == other_disk.get(name, default)
             for name, default in (("pool", "rbd"), ("image", ""))
         )

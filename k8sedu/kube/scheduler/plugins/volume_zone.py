@@ -53,9 +53,9 @@ class VolumeZone(Plugin):
                     else "PersistentVolumeClaim had no pv name and storageClass name"
                 )
                 return PreFiltered(Status(Code.UNRESOLVABLE, (reason,), self.name))
-        places = tuple(places_of(cycle))
-        cycle.state[self.name] = places
-        return PreFiltered() if places else PreFiltered(SKIP)
+        zones = tuple(places_of(cycle))
+        cycle.state[self.name] = zones
+        return PreFiltered() if zones else PreFiltered(SKIP)
 
     def filter(self, cycle: Cycle, nodes: Nodes) -> Sequence[Rejection]:
         """Reject nodes that are not in the zone of the volumes. Nodes without zone labels pass."""

@@ -50,9 +50,9 @@ class Round(NamedTuple):
 
 
 def _latest_start(candidate: Candidate) -> int:
-    top = max(map(priority_of, candidate.victims))
+    top_priority = max(map(priority_of, candidate.victims))
     # The victim that has run longest represents its node. A later start must cost less.
-    return -min(started_ns(pod) for pod in candidate.victims if priority_of(pod) == top)
+    return -min(started_ns(pod) for pod in candidate.victims if priority_of(pod) == top_priority)
 
 
 CRITERIA = (

@@ -107,17 +107,17 @@ def split_by_pdb_violation(
     protected: list[Pod] = []
     others: list[Pod] = []
     for pod in pods:
-        matching = [place for place, budget in enumerate(budgets) if _protects(budget, pod)]
-        for place in matching:
-            allowed[place] -= 1
-        if any(allowed[place] < 0 for place in matching):
+        matching = [index for index, budget in enumerate(budgets) if _is_protecting(budget, pod)]
+        for index in matching:
+            allowed[index] -= 1
+        if any(allowed[index] < 0 for index in matching):
             protected.append(pod)
         else:
             others.append(pod)
     return protected, others
 
 
-def _protects(budget: PodDisruptionBudget, pod: Pod) -> bool:
+def _is_protecting(budget: PodDisruptionBudget, pod: Pod) -> bool:
     """Return whether the budget protects this Pod. An empty selector protects none; a Pod in
     `disruptedPods` is already counted.
     """
@@ -157,9 +157,9 @@ def potential_victims(
     infos = [
         info for info in table.infos_on(node) if info.priority < priority and eligible(info.pod)
     ]
-    infos.sort(key=lambda each: importance(each.pod))
+    infos.sort(key=lambda info: importance(info.pod))
     violating, _ = split_by_pdb_violation([info.pod for info in infos], budgets)
-    keys = {each.key for each in violating}
+    keys = {protected_pod.key for protected_pod in violating}
     return PotentialVictims(
         protected=tuple(info for info in infos if info.pod.key in keys),
         others=tuple(info for info in infos if info.pod.key not in keys),
@@ -263,8 +263,8 @@ def _search_result(node: str, lower: PotentialVictims, spared: Sequence[bool]) -
     """Return the result of the search on one node."""
     pods = [info.pod for info in lower.reprieve_order]
     reprieves = tuple(
-        Reprieve(pod.key, spared=is_spared, protected=place < len(lower.protected))
-        for place, (pod, is_spared) in enumerate(zip(pods, spared, strict=True))
+        Reprieve(pod.key, spared=is_spared, protected=index < len(lower.protected))
+        for index, (pod, is_spared) in enumerate(zip(pods, spared, strict=True))
     )
     # Protected Pods were tried first, so the victims are not in order of importance yet.
     victims = sorted(

@@ -245,17 +245,19 @@ def _changes_spread(pod: Pod, old: Pod | None, new: Pod | None) -> bool:
 # -- registered events -----------------------------------------------------------------------------
 
 
-def _always(*_: Any) -> bool:
+def _always_helps(*_: Any) -> bool:
     return True
 
 
-def _never(*_: Any) -> bool:
+def _never_helps(*_: Any) -> bool:
     return False
 
 
-def _registrations() -> Iterator[tuple[str, dict[ClusterEvent, Hint]]]:
+def _list_registrations() -> Iterator[tuple[str, dict[ClusterEvent, Hint]]]:
     assigned = (on.ASSIGNED_POD_ADD, on.ASSIGNED_POD_LABEL, on.ASSIGNED_POD_DELETE)
-    claims = dict.fromkeys((on.CLAIM_ADD, on.CLAIM_UPDATE, on.NODE_ADD, on.NODE_LABEL), _always)
+    claims = dict.fromkeys(
+        (on.CLAIM_ADD, on.CLAIM_UPDATE, on.NODE_ADD, on.NODE_LABEL), _always_helps
+    )
     yield "SchedulingGates", {on.POD_GATES_ELIMINATED: _is_own_change}
     yield (
         "NodeUnschedulable",
@@ -275,7 +277,7 @@ def _registrations() -> Iterator[tuple[str, dict[ClusterEvent, Hint]]]:
         },
     )
     yield "NodeAffinity", {on.NODE_ADD: _matches_affinity_now, on.NODE_LABEL: _matches_affinity_now}
-    yield "NodePorts", {on.NODE_ADD: _always, on.ASSIGNED_POD_DELETE: _frees_ports}
+    yield "NodePorts", {on.NODE_ADD: _always_helps, on.ASSIGNED_POD_DELETE: _frees_ports}
     yield (
         "NodeResourcesFit",
         {
@@ -306,8 +308,8 @@ def _registrations() -> Iterator[tuple[str, dict[ClusterEvent, Hint]]]:
     )
     # The plugins that rejected the Pod know best when enough victims are gone, so preemption leaves
     # the retry to their hints.
-    yield "DefaultPreemption", {on.ASSIGNED_POD_DELETE: _never}
+    yield "DefaultPreemption", {on.ASSIGNED_POD_DELETE: _never_helps}
 
 
-REGISTERED: Mapping[str, Registered] = dict(_registrations())
+REGISTERED: Mapping[str, Registered] = dict(_list_registrations())
 """Plugin → the events that it registers."""

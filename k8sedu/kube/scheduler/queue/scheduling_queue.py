@@ -178,9 +178,9 @@ class SchedulingQueue:
         # The new timestamp puts the Pod behind the waiting Pods of its priority.
         queued.timestamp_ms = now_ms
         queued.backoff_until_ms = self.backoff.until_ms(self._failure_count(queued), now_ms)
-        to = self._requeue(queued, self._strategy_after_attempt(queued), now_ms=now_ms)
+        destination = self._requeue_pod(queued, self._strategy_after_attempt(queued), now_ms=now_ms)
         self.done(queued.pod.metadata.uid)
-        return to
+        return destination
 
     def done(self, uid: str) -> None:
         """Record that a Pod is no longer in flight, because it was bound or deleted."""
@@ -331,7 +331,8 @@ class SchedulingQueue:
             "the first Pod in flight is not the oldest"
         )
         assert all(
-            self._dropped_events <= seen <= self._event_count for seen in self._in_flight.values()
+            self._dropped_events <= events_at_pop <= self._event_count
+            for events_at_pop in self._in_flight.values()
         )
 
     # -- choosing the queue ------------------------------------------------------------------------
@@ -354,8 +355,8 @@ class SchedulingQueue:
         if queued.had_error:
             # No cluster event announces the end of an error, such as an API server outage.
             return _Strategy.AFTER_BACKOFF
-        seen = self._in_flight.get(queued.pod.metadata.uid, self._event_count)
-        missed = self._events[seen - self._dropped_events :]
+        events_at_pop = self._in_flight.get(queued.pod.metadata.uid, self._event_count)
+        missed = self._events[events_at_pop - self._dropped_events :]
         if not self.hints_look_at_objects:
             # Without hints, the real queue knows only that some event arrived, not which one.
             return _Strategy.AFTER_BACKOFF if missed else _Strategy.SKIP
@@ -395,7 +396,9 @@ class SchedulingQueue:
             if strategy is not _Strategy.SKIP:
                 del self._unschedulable[queued.key]
                 moves.append(
-                    Move(queued.key, event.label, self._requeue(queued, strategy, now_ms=now_ms))
+                    Move(
+                        queued.key, event.label, self._requeue_pod(queued, strategy, now_ms=now_ms)
+                    )
                 )
         # A Pod that is still gated is back where it was, which is not a move.
         return [move for move in moves if move.to != "unschedulable"]
@@ -404,7 +407,7 @@ class SchedulingQueue:
         registered = hints.events_of(queued.gating_plugin)
         return registered is None or event in registered
 
-    def _requeue(self, queued: QueuedPod, strategy: _Strategy, *, now_ms: int) -> QueueName:
+    def _requeue_pod(self, queued: QueuedPod, strategy: _Strategy, *, now_ms: int) -> QueueName:
         if strategy is _Strategy.SKIP:
             self._unschedulable[queued.key] = queued
             return "unschedulable"

@@ -67,24 +67,28 @@ __all__ = ["OrderError", "RunError", "Settings", "run_scenario", "simulate", "th
 SETTINGS = frozenset(Settings._fields) - {"duration_ms", "faults", "changes"}
 
 
-def _outlasts_toleration(run: Trace, given: Mapping[str, Any]) -> bool:
+def _outlasts_toleration(run: Trace, arguments: Mapping[str, Any]) -> bool:
     """Return whether the run lasts until the given or the default toleration of a lost node ends.
 
     A longer toleration has an effect as soon as the default one would have evicted the Pods.
     """
-    wait_us = min(given["toleration_s"], Settings().toleration_s) * 1_000_000
+    wait_us = min(arguments["toleration_s"], Settings().toleration_s) * 1_000_000
     return any(step.time_us + wait_us <= run.duration_us for step in run.where("machine_down"))
 
 
-def _finds_extras(run: Trace, given: Mapping[str, Any]) -> bool:
+def _are_extras_applied(run: Trace, arguments: Mapping[str, Any]) -> bool:
     names = {*run.parameters.jobs, *run.parameters.machines}
-    return not given["objects"] and not given["arrivals"] and names >= given["extras"].keys()
+    return (
+        not arguments["objects"]
+        and not arguments["arrivals"]
+        and names >= arguments["extras"].keys()
+    )
 
 
 @READER.serves(
     SETS_NODES,
     Need("strategy", lambda _, given: given["profile"] is None, "profile= has its own strategy"),
-    Need("extras", _finds_extras, "it can name only the jobs and machines of a workload"),
+    Need("extras", _are_extras_applied, "it can name only the jobs and machines of a workload"),
     Need(
         "percentage_of_nodes_to_score",
         lambda run, _: len(run.parameters.machines) > MIN_FEASIBLE_NODES_TO_FIND,
@@ -186,36 +190,38 @@ def simulate(
 
 def _choose_inputs(
     workload: Workload | None,
-    given: list[ApiObject],
-    later: list[Arrival],
-    chosen: Settings,
+    objects: list[ApiObject],
+    arrivals: list[Arrival],
+    settings: Settings,
     *,
     seed: int,
     nodes: int | None,
 ) -> Inputs:
-    if given or later:
+    if objects or arrivals:
         if workload is not None:
             raise RunError("give either a workload or objects, not both")
-        return of_objects(given, later, toleration_s=chosen.toleration_s)
+        return of_objects(objects, arrivals, toleration_s=settings.toleration_s)
     workload = workload or make_default(seed, nodes)
     # Here each machine is a node, and each task is a Pod.
     NODES.check("the number of machines", len(workload.machines))
     PODS.check("the number of tasks", sum(job.tasks for job in workload.jobs))
-    return of_workload(workload, chosen)
+    return of_workload(workload, settings)
 
 
-def _record_run(inputs: Inputs, chosen: Settings, call: Call, *, seed: int, frames: bool) -> Trace:
-    chosen.checked(machine.name for machine in inputs.workload.machines)
+def _record_run(
+    inputs: Inputs, settings: Settings, call: Call, *, seed: int, frames: bool
+) -> Trace:
+    settings.checked(machine.name for machine in inputs.workload.machines)
     recorder = Recorder(
         "kube.scheduler",
         seed=seed,
-        parameters=parameters_of(inputs.workload, **chosen.plain(), pods=inputs.describe_pods()),
+        parameters=parameters_of(inputs.workload, **settings.plain(), pods=inputs.describe_pods()),
         frames=frames,
     )
     with collector_asleep(), recorder.running(call.duration_us):
-        cluster = ScheduleCluster(inputs, chosen, recorder, seed=seed)
+        cluster = ScheduleCluster(inputs, settings, recorder, seed=seed)
         Faults(cluster).plan()
-        cluster.run(until_ms=chosen.duration_ms)
+        cluster.run(until_ms=settings.duration_ms)
         cluster.recording.frames.source = write_source(call) if frames else ""
         cluster.recording.note("end", "", waiting=len(cluster.scheduler.loop.queue))
     return recorder.trace()
@@ -229,10 +235,10 @@ def run_scenario(scenario: Scenario | str | Path, *, frames: bool = True) -> Tra
             scheduler.
     """
     plan = scenario if isinstance(scenario, Scenario) else read_scenario(scenario)
-    given = given_by(plan)
+    arguments = given_by(plan)
     if "objects" in plan.parameters:
-        given.settings["objects"] = locate_manifests(plan.parameters.objects, scenario)
-    return simulate(seed=given.seed, faults=plan.faults, frames=frames, **given.settings)
+        arguments.settings["objects"] = locate_manifests(plan.parameters.objects, scenario)
+    return simulate(seed=arguments.seed, faults=plan.faults, frames=frames, **arguments.settings)
 
 
 def fork(run: Trace, script: OneOrMoreFaults, **times: float | None) -> Trace:
@@ -268,7 +274,7 @@ def _has_replacement(run: Trace) -> bool:
 
 
 def _rebuild_call(run: Trace) -> Call:
-    given = read_source(run)
-    faults = read_script(given.pop("faults"))
-    duration_us = given.pop("duration_ms") * 1_000
-    return Call(partial(simulate, **given), faults, duration_us, read_script)
+    arguments = read_source(run)
+    faults = read_script(arguments.pop("faults"))
+    duration_us = arguments.pop("duration_ms") * 1_000
+    return Call(partial(simulate, **arguments), faults, duration_us, read_script)

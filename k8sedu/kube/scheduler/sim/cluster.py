@@ -75,7 +75,7 @@ class ScheduleCluster(Cluster):
         for part in inputs.running:
             self.recording.runs_already(part)
         for entrance in inputs.entrances:
-            self.later(entrance.at_ms * 1_000, partial(self._enter, entrance))
+            self.later(entrance.at_ms * 1_000, partial(self._submit_arrival, entrance))
 
     @property
     def scheduler(self) -> ShownScheduler:
@@ -101,10 +101,10 @@ class ScheduleCluster(Cluster):
 
     def kinds(self) -> tuple[type[ApiObject], ...]:
         """Return the kinds of all objects that exist at the start or are created later."""
-        later = (item for entrance in self.inputs.entrances for item in entrance.objects)
+        arriving = (item for entrance in self.inputs.entrances for item in entrance.objects)
         return tuple(
             KINDS[kind]
-            for kind in dict.fromkeys(item["kind"] for item in (*self.inputs.objects, *later))
+            for kind in dict.fromkeys(item["kind"] for item in (*self.inputs.objects, *arriving))
             if kind in KINDS
         )
 
@@ -113,33 +113,33 @@ class ScheduleCluster(Cluster):
     def create_initial_objects(self) -> None:
         """Create the nodes and the Pods that are already running."""
         for document in self.inputs.objects:
-            self._create(document)
+            self._create_from_document(document)
         for part in self.inputs.running:
-            self._adopt(part)
+            self._create_running_pod(part)
 
     def settle(self) -> None:
         """Deliver all watch events before the run begins."""
         while self.env.peek() <= self.env.now:
             self.env.step()
 
-    def _create(self, document: Document) -> Any:
+    def _create_from_document(self, document: Document) -> Any:
         if document["kind"] == "Node":
             name = document["metadata"]["name"]
-            made = self.kubelets.join(name, len(self.kubelets.on) + 1, document)
+            created = self.kubelets.join(name, len(self.kubelets.on) + 1, document)
             # Nothing reads these Events, and they would be two of every five writes.
             self.kubelets.on[name].writes_pod_events = False
             self.kubelets.on[name].renew()  # set the Ready condition, which most manifests lack
-            return made
+            return created
         if document["kind"] == "Pod" and not has(self.given.release, "scheduling_gates"):
             spec = dict(document.get("spec", {}))
             spec.pop("schedulingGates", None)
             document = {**document, "spec": spec}
         if document.get("metadata", {}).get("ownerReferences"):
-            owners = [*self._owners(document)]
+            owners = [*self._resolve_owners(document)]
             document = {**document, "metadata": {**document["metadata"], "ownerReferences": owners}}
         connection = self.connect("user")
         try:
-            made = connection.create(document, now_ms=self.now_ms)
+            created = connection.create(document, now_ms=self.now_ms)
         except ApiError as error:
             if error.code >= 500:
                 raise
@@ -148,12 +148,14 @@ class ScheduleCluster(Cluster):
                 f"the API server rejects the {document.get('kind', 'object')}"
                 f" {meta.get('name', '')}: {error}"
             ) from error
-        if document.get("status") and made.KIND in {"PersistentVolumeClaim", "PersistentVolume"}:
+        if document.get("status") and created.KIND in {"PersistentVolumeClaim", "PersistentVolume"}:
             # Set the status, as their controllers would.
-            made = connection.update_status(made.evolve(status=type(made).of(document).status))
-        return made
+            created = connection.update_status(
+                created.evolve(status=type(created).of(document).status)
+            )
+        return created
 
-    def _adopt(self, part: Part) -> None:
+    def _create_running_pod(self, part: Part) -> None:
         """Create a Pod that is running from the start."""
         document = self.recording.task_pods.next_pod(part)
         pod = self._create_pod(document)
@@ -173,19 +175,19 @@ class ScheduleCluster(Cluster):
         )
         self.kubelets.on[pod.spec.node_name].adopt(pod)
 
-    def _enter(self, entrance: Entrance) -> None:
+    def _submit_arrival(self, arrival: Entrance) -> None:
         """Create objects as a user does, and retry while the API server does not respond."""
         if not self.api_servers.running:
-            self.later(AGAIN_US, partial(self._enter, entrance))
+            self.later(AGAIN_US, partial(self._submit_arrival, arrival))
             return
-        if entrance.job is not None:
-            arrived_us = entrance.at_ms * 1_000
+        if arrival.job is not None:
+            arrived_us = arrival.at_ms * 1_000
             is_late = self.now_us - arrived_us > AGAIN_US
-            late = {"arrived_us": arrived_us} if is_late else {}
-            self.recording.submit(entrance.job, **late)
-        for document in entrance.objects:
-            self._create(document)
-        for part in entrance.parts:
+            detail = {"arrived_us": arrived_us} if is_late else {}
+            self.recording.submit(arrival.job, **detail)
+        for document in arrival.objects:
+            self._create_from_document(document)
+        for part in arrival.parts:
             self.create_pod(self.recording.task_pods.next_pod(part))
 
     def create_pod(self, document: Document) -> None:
@@ -211,13 +213,13 @@ class ScheduleCluster(Cluster):
 
     def _create_pod(self, document: Document) -> Pod:
         metadata = document["metadata"]
-        spec = _pulling(
+        spec = _force_image_pulls(
             document["spec"], runs_to_completion=RUNS_MS in metadata.get("annotations", {})
         )
-        made: Pod = self._create({**document, "spec": spec})
-        return made
+        pod: Pod = self._create_from_document({**document, "spec": spec})
+        return pod
 
-    def _owners(self, document: Document) -> Iterator[Document]:
+    def _resolve_owners(self, document: Document) -> Iterator[Document]:
         """Return the owner references with the UIDs that the API server has assigned. If an owner
         does not exist, its UID in the manifest or its name is used instead.
         """
@@ -261,7 +263,7 @@ class StandaloneDisruptionController(DisruptionController):
         return count
 
 
-def _pulling(spec: Document, *, runs_to_completion: bool) -> Document:
+def _force_image_pulls(spec: Document, *, runs_to_completion: bool) -> Document:
     """Return the spec of a Pod that pulls its images at every start, so that each start takes the
     same time. With `runs_to_completion`, containers that succeed are not restarted.
     """

@@ -91,20 +91,25 @@ def throughput(
             f"got {pods} Pods and clusters of {sizes} nodes, expected at least 1 of each"
         )
     results: list[Throughput] = []
-    chosen = profile or default_profile()
+    active_profile = profile or default_profile()
     with counting(SCHEDULING, len(sizes) * pods, UNIT) as advance:
-        counts = [_count(size, pods, percentage, chosen, clock, advance=advance) for size in sizes]
-    for counted in counts:
-        thinking_us = costs.cycle_us + costs.node_us * counted.visited
-        work = counted.visited + counted.scored
-        first = results[0].visited + results[0].scored if results else work
+        measurements = [
+            _measure_cluster(size, pods, percentage, active_profile, clock, advance=advance)
+            for size in sizes
+        ]
+    for measurement in measurements:
+        cycle_us = costs.cycle_us + costs.node_us * measurement.visited
+        work = measurement.visited + measurement.scored
+        baseline = results[0].visited + results[0].scored if results else work
         results.append(
-            counted._replace(pods_per_s=int(1_000_000 // thinking_us), ratio=round(work / first, 2))
+            measurement._replace(
+                pods_per_s=int(1_000_000 // cycle_us), ratio=round(work / baseline, 2)
+            )
         )
     return tuple(results)
 
 
-def _count(
+def _measure_cluster(
     size: int,
     pods: int,
     percentage: int,
@@ -116,20 +121,24 @@ def _count(
     cluster = Cluster(release=profile.release)
     tree = NodeTree()
     for number in range(size):
-        made = node(f"n{number}", zone=ZONES[number % len(ZONES)], cpu="16", memory="64Gi")
-        cluster.add(made)
-        tree.add(made)
+        new_node = node(f"n{number}", zone=ZONES[number % len(ZONES)], cpu="16", memory="64Gi")
+        cluster.add(new_node)
+        tree.add(new_node)
     framework = Framework(profile, cluster)
     rotation = Rotation()
     order = cluster.table.rows_of(tree.order())
-    wanted = num_feasible_nodes_to_find(size, percentage)
+    nodes_to_find = num_feasible_nodes_to_find(size, percentage)
     visited = 0
     scored = 0
-    began = clock() if clock is not None else None
+    start_s = clock() if clock is not None else None
     for number in range(pods):
         next_pod = pod(f"p{number}", cpu="250m", memory="512Mi")
         decision = framework.schedule(
-            next_pod, start=rotation.begin(size), want=wanted, order=order, tie_break=heap_order
+            next_pod,
+            start=rotation.begin(size),
+            want=nodes_to_find,
+            order=order,
+            tie_break=heap_order,
         )
         rotation.advance(decision.advance, nodes=size)
         visited = visited + decision.evaluated
@@ -137,10 +146,10 @@ def _count(
         if decision.node:
             cluster.table.add_pod(next_pod, decision.node)
         advance()
-    seconds = clock() - began if clock is not None and began is not None else None
+    seconds = clock() - start_s if clock is not None and start_s is not None else None
     return Throughput(
         nodes=size,
-        wanted=wanted,
+        wanted=nodes_to_find,
         visited=visited / pods,
         scored=scored / pods,
         pods_per_s=0,

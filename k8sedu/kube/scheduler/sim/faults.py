@@ -59,13 +59,13 @@ class Faults:
     def plan(self) -> None:
         """Schedule all faults and commands of the run."""
         for fault in self.cluster.given.faults:
-            self.cluster.later(fault.at_us, partial(self._happen, fault.kind, fault))
+            self.cluster.later(fault.at_us, partial(self._inject_fault, fault.kind, fault))
         for order in self.cluster.given.changes:
-            self.cluster.later(order.at_us, partial(self._obey, order))
+            self.cluster.later(order.at_us, partial(self._run_order, order))
 
     # -- faults ------------------------------------------------------------------------------------
 
-    def _happen(self, kind: str, fault: Fault) -> None:
+    def _inject_fault(self, kind: str, fault: Fault) -> None:
         name: str = fault.arguments.node
         if name in SERVERS:
             self._switch_server(name, should_run=kind == "restart")
@@ -74,21 +74,21 @@ class Faults:
         until_us = fault.arguments.get("until_us")
         if until_us is not None and kind == "pause":
             self.cluster.later(
-                until_us - self.cluster.now_us, partial(self._happen, "resume", fault)
+                until_us - self.cluster.now_us, partial(self._inject_fault, "resume", fault)
             )
 
     def _switch_server(self, name: str, *, should_run: bool) -> None:
         note = self.cluster.recording.note
-        if should_run and not self._works(name):
+        if should_run and not self._is_running(name):
             note(f"{name}_up", name)
-        if should_run != self._works(name):
+        if should_run != self._is_running(name):
             FAULTS["start" if should_run else "stop"].do(self.cluster, target=SERVERS[name])
             for kubelet in self.cluster.kubelets.on.values():
                 kubelet.renew()  # nodes do not count as lost because of an outage of the API server
         if not should_run:
             note(f"{name}_down", name)
 
-    def _works(self, name: str) -> bool:
+    def _is_running(self, name: str) -> bool:
         return (
             self.cluster.scheduler.works
             if name == SCHEDULER
@@ -100,31 +100,31 @@ class Faults:
         recording = self.cluster.recording
         if kind == ("restart" if kubelet.has_power else "crash"):
             return  # nothing changes
-        lost: dict[str, Any] = {"pods": kubelet.runs} if kind == "crash" else {}
+        detail: dict[str, Any] = {"pods": kubelet.runs} if kind == "crash" else {}
         if kind in {"crash", "pause"}:
             recording.failed_us.setdefault(name, self.cluster.now_us)
         FAULTS[kind].do(self.cluster, target=name)
         if kind in {"restart", "resume"} and name not in recording.silent:
             recording.failed_us.pop(name, None)  # the control plane has not noticed the failure
-        recording.note(STEPS[kind], name, **lost)
+        recording.note(STEPS[kind], name, **detail)
 
     # -- commands ----------------------------------------------------------------------------------
 
-    def _obey(self, order: Order) -> None:
-        problem = self._type(order) if order.verb in COMMANDS else self._ask(order)
+    def _run_order(self, order: Order) -> None:
+        problem = self._run_kubectl(order) if order.verb in COMMANDS else self._call_api(order)
         self.cluster.recording.note("order", USER, order=order.text, problem=problem)
 
-    def _pod(self, order: Order) -> tuple[str, str]:
+    def _resolve_pod(self, order: Order) -> tuple[str, str]:
         """Return the namespace and the name of the Pod in an order."""
         key = self.cluster.recording.task_pods.find(order.name)
         namespace, _, name = (key or f"default/{order.name}").partition("/")
         return namespace, name
 
-    def _ask(self, order: Order) -> str:
+    def _call_api(self, order: Order) -> str:
         """Run a command that kubectl does not have: bind a Pod, or remove its gates. Return
         the error message; "" if it succeeds.
         """
-        namespace, name = self._pod(order)
+        namespace, name = self._resolve_pod(order)
         try:
             if order.verb == "bind":
                 self.connection.bind(
@@ -137,22 +137,26 @@ class Faults:
             return str(error)
         return ""
 
-    def _type(self, order: Order) -> str:
+    def _run_kubectl(self, order: Order) -> str:
         """Run an order as a kubectl command. Return the error message; "" if it succeeds."""
-        namespace, name = self._pod(order) if order.verb == "delete" else ("", order.name)
-        text = COMMANDS[order.verb].format(name=name, namespace=namespace, argument=order.argument)
-        answer = self.kubectl.run(text, now_ms=self.cluster.now_ms)
-        self._wait(order, answer)
-        return "" if not answer.exit else answer.problem
+        namespace, name = self._resolve_pod(order) if order.verb == "delete" else ("", order.name)
+        command = COMMANDS[order.verb].format(
+            name=name, namespace=namespace, argument=order.argument
+        )
+        result = self.kubectl.run(command, now_ms=self.cluster.now_ms)
+        self._poll_until_done(order, result)
+        return "" if not result.exit else result.problem
 
-    def _wait(self, order: Order, answer: Result) -> None:
+    def _poll_until_done(self, order: Order, result: Result) -> None:
         """Check again every second until the command is finished. `drain` runs again after an
         outage of the API server.
         """
-        if answer.waits:
+        if result.waits:
             self.cluster.later(
                 LOOK_AGAIN_US,
-                lambda: self._wait(order, self.kubectl.go_on(answer, now_ms=self.cluster.now_ms)),
+                lambda: self._poll_until_done(
+                    order, self.kubectl.go_on(result, now_ms=self.cluster.now_ms)
+                ),
             )
         elif order.verb == "drain" and not self.cluster.api_servers.running:
-            self.cluster.later(DRAIN_AGAIN_US, partial(self._type, order))
+            self.cluster.later(DRAIN_AGAIN_US, partial(self._run_kubectl, order))

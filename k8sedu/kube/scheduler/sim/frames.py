@@ -97,35 +97,37 @@ class Frames:
 
     def of(self, cluster: FrameContext) -> Frozen:
         """Return the frame of the current cluster."""
-        return _picture(
+        return _build_frame(
             cluster,
             self.keep,
             self._pods,
-            queue=self._queue(cluster),
+            queue=self._build_queue_rows(cluster),
             budgets=tuple(self._budgets.values()),
             source=self.source,
         )
 
-    def _queue(self, cluster: FrameContext) -> tuple[Frozen, ...]:
+    def _build_queue_rows(self, cluster: FrameContext) -> tuple[Frozen, ...]:
         loop = cluster.scheduler.loop
         task_of = cluster.recording.task_pods.task_of
         rows = {}
         for entry in loop.queue.entries():
             message = loop.messages.get(entry.pod, "")
-            known = self._rows.get((entry, message))
-            rows[entry, message] = known or Frozen(
+            cached_row = self._rows.get((entry, message))
+            rows[entry, message] = cached_row or Frozen(
                 **entry._asdict(), task=task_of(entry.pod), message=message
             )
         self._rows = rows
         return tuple(rows.values())
 
 
-def _picture(cluster: FrameContext, keep: Keep, pods: dict[str, Frozen], **parts: object) -> Frozen:
+def _build_frame(
+    cluster: FrameContext, reuse: Keep, pods: dict[str, Frozen], **parts: object
+) -> Frozen:
     loop = cluster.scheduler.loop
     nominated = {
-        name: tuple(pod.key for pod in some)
+        name: tuple(pod.key for pod in nominated_pods)
         for name in cluster.kubelets.on
-        if (some := loop.nominator.on(name))
+        if (nominated_pods := loop.nominator.on(name))
     }
     nominees = {
         key: pods[key].evolve(nominated=name)
@@ -135,7 +137,7 @@ def _picture(cluster: FrameContext, keep: Keep, pods: dict[str, Frozen], **parts
     }
     preemption = loop.decision.cycle.state.get(DefaultPreemption.NAME) if loop.decision else None
     assumed = Frozen({pod.key: pod.spec.node_name for pod in loop.cache.assumed()})
-    obstacles = keep("obstacles", preemption, lambda: _list_obstacles(preemption))
+    obstacles = reuse("obstacles", preemption, lambda: _list_obstacles(preemption))
     apiserver = Frozen(works=bool(cluster.api_servers.running))
     return Frozen(
         **parts,
@@ -143,8 +145,8 @@ def _picture(cluster: FrameContext, keep: Keep, pods: dict[str, Frozen], **parts
         assumed=assumed,
         nominated=Frozen(nominated),
         pods=Frozen(pods | nominees),
-        nodes=_nodes(cluster, keep),
-        scores=_scores(loop, keep),
+        nodes=_build_node_frames(cluster, reuse),
+        scores=_build_score_frame(loop, reuse),
         preemption=_name_criterion(preemption),
         obstacles=obstacles,
         scheduler=Frozen(works=loop.works),
@@ -152,18 +154,20 @@ def _picture(cluster: FrameContext, keep: Keep, pods: dict[str, Frozen], **parts
     )
 
 
-def _nodes(cluster: FrameContext, keep: Keep) -> Frozen:
+def _build_node_frames(cluster: FrameContext, reuse: Keep) -> Frozen:
     nodes = cluster.recording.nodes
     power = [(kubelet.has_power, kubelet.is_reachable) for kubelet in cluster.kubelets.on.values()]
     state = list(nodes.values()), list(cluster.recording.silent), power
-    return keep(
+    return reuse(
         "nodes",
         state,
-        lambda: Frozen({name: _node(cluster, node, keep) for name, node in nodes.items()}),
+        lambda: Frozen(
+            {name: _build_node_frame(cluster, node, reuse) for name, node in nodes.items()}
+        ),
     )
 
 
-def _node(cluster: FrameContext, node: Node, keep: Keep) -> Frozen:
+def _build_node_frame(cluster: FrameContext, node: Node, reuse: Keep) -> Frozen:
     kubelet = cluster.kubelets.on[node.name]
     silent = node.name in cluster.recording.silent
     works = kubelet.has_power
@@ -180,7 +184,7 @@ def _node(cluster: FrameContext, node: Node, keep: Keep) -> Frozen:
             labels=Frozen(node.labels),
         )
 
-    return keep(
+    return reuse(
         f"node/{node.name}", (node.metadata.resource_version, works, reachable, silent), draw
     )
 
@@ -203,7 +207,7 @@ def _list_obstacles(preemption: Preemption | None) -> Frozen:
     return Frozen(obstacles)
 
 
-def _scores(loop: SchedulerLoop, keep: Keep) -> Frozen:
+def _build_score_frame(loop: SchedulerLoop, reuse: Keep) -> Frozen:
     decision = loop.decision
     if (
         decision is None
@@ -212,7 +216,7 @@ def _scores(loop: SchedulerLoop, keep: Keep) -> Frozen:
     ):
         return Frozen()
     # Each attempt has a cycle of its own, which is cheaper to compare than its scores.
-    return keep("scores", decision.cycle, lambda: _weigh_scores(decision))
+    return reuse("scores", decision.cycle, lambda: _weigh_scores(decision))
 
 
 def _weigh_scores(decision: Decision) -> Frozen:

@@ -93,15 +93,15 @@ def of_workload(workload: Workload, settings: Settings) -> Inputs:
     classes = {
         job.priority: _name_priority_class(job.priority) for job in workload.jobs if job.priority
     }
-    nodes = [_node(machine, settings) for machine in workload.machines]
+    nodes = [_build_node(machine, settings) for machine in workload.machines]
     entrances = []
     for job in workload.jobs:
-        owner = _owner(job)
-        parts = tuple(_parts(job, settings, classes))
+        owner = _build_owner(job)
+        parts = tuple(_plan_job_pods(job, settings, classes))
         entrances.append(Entrance(job.arrival_ms, job, parts, (owner,)))
     return Inputs(
         workload,
-        objects=(*map(_class, classes.items()), *nodes),
+        objects=(*map(_build_priority_class, classes.items()), *nodes),
         running=(),
         entrances=tuple(entrances),
         classes=classes,
@@ -116,29 +116,30 @@ def of_objects(
     Raises:
         RunError: there is no node, or two Pods have the same name.
     """
-    first = list(objects)
-    nodes = [with_hostname(item) for item in first if isinstance(item, Node)]
+    initial_objects = list(objects)
+    nodes = [with_hostname(item) for item in initial_objects if isinstance(item, Node)]
     if not nodes:
         raise RunError("the objects include no node; at least one is needed")
-    timed = [(0, item) for item in first if not isinstance(item, Node)] + list(arrivals)
+    timed = [(0, item) for item in initial_objects if not isinstance(item, Node)] + list(arrivals)
     timed = [(at_ms, item) for at_ms, item in timed if not _has_finished(item)]
     check_replicas(item for _, item in timed)
-    made = [
+    timed_expansion = [
         (at_ms, with_hostname(expanded_item) if isinstance(expanded_item, Node) else expanded_item)
         for at_ms, item in timed
         for expanded_item in expanded([item], nodes=nodes)
     ]
-    pods = [item for _, item in made if isinstance(item, Pod)]
+    pods = [item for _, item in timed_expansion if isinstance(item, Pod)]
     classes = {value: _name_priority_class(value) for pod in pods if (value := _bare_priority(pod))}
     machines = [
-        _machine(node) for node in (*nodes, *(item for _, item in made if isinstance(item, Node)))
+        _to_machine(node)
+        for node in (*nodes, *(item for _, item in timed_expansion if isinstance(item, Node)))
     ]
     running = []
     entrances = []
-    others: list[Document] = []
-    for at_ms, item in sorted(made, key=lambda pair: pair[0]):
+    other_documents: list[Document] = []
+    for at_ms, item in sorted(timed_expansion, key=lambda pair: pair[0]):
         if isinstance(item, Pod):
-            part = _part(_tolerate(item, toleration_s), at_ms, classes)
+            part = _plan_pod(_add_default_tolerations(item, toleration_s), at_ms, classes)
             if item.spec.node_name and not at_ms:
                 running.append(part)
             else:
@@ -147,15 +148,22 @@ def of_objects(
             entrances.append(Entrance(at_ms, None, (), (document_of(item),)))
         else:
             # A Namespace must exist before its objects, whatever the order of the files.
-            others.insert(0 if isinstance(item, Namespace) else len(others), document_of(item))
+            other_documents.insert(
+                0 if isinstance(item, Namespace) else len(other_documents), document_of(item)
+            )
     jobs = [part.job for part in running] + [
         entrance.job for entrance in entrances if entrance.job is not None
     ]
     workload = Workload.of(machines, jobs)
-    namespaces = _missing_namespaces([item for _, item in made])
+    namespaces = _missing_namespaces([item for _, item in timed_expansion])
     return Inputs(
         workload,
-        objects=(*map(_class, classes.items()), *map(document_of, nodes), *namespaces, *others),
+        objects=(
+            *map(_build_priority_class, classes.items()),
+            *map(document_of, nodes),
+            *namespaces,
+            *other_documents,
+        ),
         running=tuple(running),
         entrances=tuple(entrances),
         classes=classes,
@@ -170,8 +178,8 @@ def _has_finished(item: ApiObject) -> bool:
 def _missing_namespaces(objects: list[ApiObject]) -> list[Document]:
     """Return the Namespaces that the objects use but lack, as most manifests do."""
     used = {item.namespace for item in objects if item.namespace}
-    given = {item.name for item in objects if isinstance(item, Namespace)}
-    names = sorted(used.difference(given, NAMESPACES))
+    declared = {item.name for item in objects if isinstance(item, Namespace)}
+    names = sorted(used.difference(declared, NAMESPACES))
     return [document_of(Namespace.of({"metadata": {"name": name}})) for name in names]
 
 
@@ -191,41 +199,41 @@ def _name_priority_class(priority: int) -> str:
     return f"priority-{priority}".replace("--", "-minus-")
 
 
-def _class(found: tuple[int, str]) -> Document:
-    value, name = found
+def _build_priority_class(value_and_name: tuple[int, str]) -> Document:
+    value, name = value_and_name
     return plain(PriorityClass(metadata=PriorityClass().metadata.evolve(name=name), value=value))  # type: ignore[no-any-return]  # a document
 
 
 # -- from a workload -------------------------------------------------------------------------------
 
 
-def _node(machine: Machine, settings: Settings) -> Document:
+def _build_node(machine: Machine, settings: Settings) -> Document:
     zone = {ZONE: str(machine.attributes["zone"])} if "zone" in machine.attributes else {}
     labels = {
         "kubernetes.io/hostname": machine.name,
         **zone,
         **{key: str(value) for key, value in machine.attributes.items()},
     }
-    amounts = {**_amounts(machine.capacity), "pods": str(MAX_PODS)}
-    made = {
+    amounts = {**_format_quantities(machine.capacity), "pods": str(MAX_PODS)}
+    document = {
         "apiVersion": "v1",
         "kind": "Node",
         "metadata": {"name": machine.name, "labels": labels},
         "status": {"capacity": amounts, "allocatable": amounts},
     }
-    return merge(made, plain(settings.extras.get(machine.name, {})))  # type: ignore[no-any-return]  # still a document
+    return merge(document, plain(settings.extras.get(machine.name, {})))  # type: ignore[no-any-return]  # still a document
 
 
-def _amounts(found: Resources) -> dict[str, str]:
-    named = {"cpu": f"{found.cpu_millicores}m", "memory": str(found.memory_bytes)}
-    if found.disk_bytes:
-        named["ephemeral-storage"] = str(found.disk_bytes)
-    if found.gpu_milli:
-        named[GPU] = str(-(-found.gpu_milli // 1_000))  # rounded up to whole devices
-    return named
+def _format_quantities(resources: Resources) -> dict[str, str]:
+    quantities = {"cpu": f"{resources.cpu_millicores}m", "memory": str(resources.memory_bytes)}
+    if resources.disk_bytes:
+        quantities["ephemeral-storage"] = str(resources.disk_bytes)
+    if resources.gpu_milli:
+        quantities[GPU] = str(-(-resources.gpu_milli // 1_000))  # rounded up to whole devices
+    return quantities
 
 
-def _owner(job: Job) -> Document:
+def _build_owner(job: Job) -> Document:
     """Return the owner of the Pods: a ReplicaSet for a service, a Job for tasks that finish."""
     template: Document = {
         "metadata": {"labels": {"app": job.name}},
@@ -246,7 +254,7 @@ def _owner(job: Job) -> Document:
     return {"apiVersion": "batch/v1", "kind": "Job", "metadata": meta, "spec": spec}
 
 
-def _parts(job: Job, settings: Settings, classes: Mapping[int, str]) -> Iterable[Part]:
+def _plan_job_pods(job: Job, settings: Settings, classes: Mapping[int, str]) -> Iterable[Part]:
     for number, task in enumerate(job.task_names):
         kind = ReplicaSet if job.duration_ms is None else KubeJob
         owner = {
@@ -255,7 +263,7 @@ def _parts(job: Job, settings: Settings, classes: Mapping[int, str]) -> Iterable
             "name": job.name,
             "controller": True,
         }
-        amounts = _amounts(job.request)
+        amounts = _format_quantities(job.request)
         devices = {name: amount for name, amount in amounts.items() if name == GPU}
         container = {
             "name": "main",
@@ -264,8 +272,8 @@ def _parts(job: Job, settings: Settings, classes: Mapping[int, str]) -> Iterable
         }
         spec: Document = {
             "containers": [container],
-            "tolerations": _patience(settings),
-            **_wanted(job),
+            "tolerations": _build_tolerations(settings),
+            **_build_affinity(job),
         }
         if job.priority:
             spec["priorityClassName"] = classes[job.priority]
@@ -277,13 +285,13 @@ def _parts(job: Job, settings: Settings, classes: Mapping[int, str]) -> Iterable
         }
         if job.duration_ms is not None:
             meta["annotations"] = {RUNS_MS: str(math.ceil(job.duration_ms))}
-        made = {"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": spec}
+        document = {"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": spec}
         yield Part(
-            task, job, merge(made, plain(settings.extras.get(job.name, {}))), is_replaced=True
+            task, job, merge(document, plain(settings.extras.get(job.name, {}))), is_replaced=True
         )
 
 
-def _patience(settings: Settings) -> list[Document]:
+def _build_tolerations(settings: Settings) -> list[Document]:
     """Return the tolerations that define how long a Pod stays on a lost node. Without them,
     admission would add tolerations of five minutes.
     """
@@ -298,15 +306,17 @@ def _patience(settings: Settings) -> list[Document]:
     ]
 
 
-def _wanted(job: Job) -> Document:
+def _build_affinity(job: Job) -> Document:
     """Return required machine attributes as node affinity; `A|B` allows either value."""
     if not job.constraints:
         return {}
-    given = (
+    allowed_values = (
         (ZONE if key == "zone" else key, str(value).split("|"))
         for key, value in job.constraints.items()
     )
-    conditions = [{"key": key, "operator": "In", "values": values} for key, values in given]
+    conditions = [
+        {"key": key, "operator": "In", "values": values} for key, values in allowed_values
+    ]
     terms = {"nodeSelectorTerms": [{"matchExpressions": conditions}]}
     return {"affinity": {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": terms}}}
 
@@ -314,16 +324,16 @@ def _wanted(job: Job) -> Document:
 # -- from manifests --------------------------------------------------------------------------------
 
 
-def _machine(node: Node) -> Machine:
-    shown = {
+def _to_machine(node: Node) -> Machine:
+    attributes = {
         "zone" if key == ZONE else key: value
         for key, value in node.labels.items()
         if "kubernetes.io/" not in key or key == ZONE
     }
-    return Machine(node.name, _resources(whole(node.status.allocatable)), Frozen(shown))
+    return Machine(node.name, _to_resources(whole(node.status.allocatable)), Frozen(attributes))
 
 
-def _tolerate(pod: Pod, toleration_s: int) -> Pod:
+def _add_default_tolerations(pod: Pod, toleration_s: int) -> Pod:
     """Return a Pod as admission leaves it if the cluster's default toleration is this one."""
     if toleration_s == PATIENCE_S:
         return pod
@@ -335,32 +345,32 @@ def _tolerate(pod: Pod, toleration_s: int) -> Pod:
     return pod.evolve(spec=pod.spec.evolve(tolerations=tolerations))
 
 
-def _part(pod: Pod, at_ms: int, classes: Mapping[int, str]) -> Part:
+def _plan_pod(pod: Pod, at_ms: int, classes: Mapping[int, str]) -> Part:
     document = document_of(pod)
-    bare = _bare_priority(pod)
-    if bare:
-        document["spec"] |= {"priorityClassName": classes[bare]}
-    runs = pod.metadata.annotations.get(RUNS_MS, "")
-    if runs and not runs.isdecimal():
+    priority = _bare_priority(pod)
+    if priority:
+        document["spec"] |= {"priorityClassName": classes[priority]}
+    run_time = pod.metadata.annotations.get(RUNS_MS, "")
+    if run_time and not run_time.isdecimal():
         raise RunError(
-            f"the Pod {pod.name} has the annotation {RUNS_MS} {runs!r}, expected a number of"
+            f"the Pod {pod.name} has the annotation {RUNS_MS} {run_time!r}, expected a number of"
             " milliseconds"
         )
     namespace = pod.namespace or "default"
     name = pod.name if namespace == "default" else f"{namespace}.{pod.name}"
-    asked = _resources(amounts_of(pod.spec).requests)
+    request = _to_resources(amounts_of(pod.spec).requests)
     job = Job(
         name,
         namespace,
-        asked,
+        request,
         priority=pod.spec.priority or 0,
         arrival_ms=at_ms,
-        duration_ms=int(runs) if runs else None,
+        duration_ms=int(run_time) if run_time else None,
     )
     return Part(f"{name}/0", job, document, is_replaced=pod.controller is not None)
 
 
-def _resources(amounts: Mapping[str, int]) -> Resources:
+def _to_resources(amounts: Mapping[str, int]) -> Resources:
     return Resources(
         amounts.get("cpu", 0),
         amounts.get("memory", 0),

@@ -50,21 +50,21 @@ def read_inputs(
     """
     # The time None stands for the objects that exist before the run begins.
     sources: list[tuple[int | None, list[object]]] = [(None, list_sources(objects))]
-    for time, later in map(_read_pair, arrivals):
+    for time, arriving in map(_read_pair, arrivals):
         time_ms = time if type(time) in (int, float) else read_time_us("an arrival", time) // 1000
-        sources.append((time_ms, list_sources(later)))
+        sources.append((time_ms, list_sources(arriving)))
     timed = [(at_ms, item) for at_ms, source in sources for item in _read_applied(source)]
     if timed and not any(isinstance(item, Node) for _, item in timed):
         if nodes is None:
             warn(f"the objects include no Node, so this run assumes {describe_invented().en}")
         NODES.check("nodes", nodes or 0)
         timed += [(None, node) for node in invent_nodes(nodes or USUAL_NODES)]
-    has_text = not all(isinstance(each, ApiObject) for _, source in sources for each in source)
+    has_text = not all(isinstance(entry, ApiObject) for _, source in sources for entry in source)
     if resolves_classes or has_text:
         classes = [item for _, item in timed if isinstance(item, PriorityClass)]
-        timed = [(at_ms, _with_priority(item, classes)) for at_ms, item in timed]
-    first = [item for at_ms, item in timed if at_ms is None]
-    return first, [(at_ms, item) for at_ms, item in timed if at_ms is not None]
+        timed = [(at_ms, _fill_in_priority(item, classes)) for at_ms, item in timed]
+    initial_objects = [item for at_ms, item in timed if at_ms is None]
+    return initial_objects, [(at_ms, item) for at_ms, item in timed if at_ms is not None]
 
 
 def _read_applied(sources: list[object]) -> list[ApiObject]:
@@ -87,14 +87,18 @@ def _read_pair(arrival: object) -> tuple[Any, object]:
     raise RunError("arrivals must be a list of pairs, such as [('5s', manifest)]")
 
 
-def _with_priority(item: ApiObject, classes: list[PriorityClass]) -> ApiObject:
+def _fill_in_priority(item: ApiObject, classes: list[PriorityClass]) -> ApiObject:
     """Fill in the priority of a Pod or of a template, as admission does, so that views show it."""
     document = item.document()
     spec = document.get("spec", {})
     spec = spec.get("template", {}).get("spec", spec)
-    default = next((each.name for each in classes if each.global_default), "")
+    default = next(
+        (priority_class.name for priority_class in classes if priority_class.global_default), ""
+    )
     name = spec.get("priorityClassName", default)
-    values = SYSTEM_CLASSES | {each.name: each.value for each in classes}
+    values = SYSTEM_CLASSES | {
+        priority_class.name: priority_class.value for priority_class in classes
+    }
     if "containers" not in spec or "priority" in spec or not name:
         return item
     if name not in values:
@@ -110,16 +114,21 @@ def read_cell(
 
     A warning names the fields that get lost.
     """
-    first, later = read_inputs(objects, arrivals, nodes, resolves_classes=True)
-    if any(isinstance(item, Node) for _, item in later):
+    initial_objects, timed_objects = read_inputs(objects, arrivals, nodes, resolves_classes=True)
+    if any(isinstance(item, Node) for _, item in timed_objects):
         raise RunError("a node is among the arrivals, but Borg needs all machines at the start")
-    inputs = of_objects(first, later)
+    inputs = of_objects(initial_objects, timed_objects)
     parts = inputs.parts
-    specs = [each.get("spec", {}) for each in (*inputs.objects, *(p.document for p in parts))]
-    if lost := [field for field in NOT_IN_BORG if any(spec.get(field) for spec in specs)]:
-        warn_user(f"Borg ignores these fields: {', '.join(lost)}.")
-    labels = {item.name: Frozen(item.labels) for item in first if isinstance(item, Node)}
-    machines = (each._replace(attributes=labels[each.name]) for each in inputs.workload.machines)
+    specs = [
+        document.get("spec", {})
+        for document in (*inputs.objects, *(part.document for part in parts))
+    ]
+    if ignored_fields := [field for field in NOT_IN_BORG if any(spec.get(field) for spec in specs)]:
+        warn_user(f"Borg ignores these fields: {', '.join(ignored_fields)}.")
+    labels = {item.name: Frozen(item.labels) for item in initial_objects if isinstance(item, Node)}
+    machines = (
+        machine._replace(attributes=labels[machine.name]) for machine in inputs.workload.machines
+    )
     jobs = (
         part.job._replace(constraints=Frozen(part.document.get("spec", {}).get("nodeSelector", {})))
         for part in parts

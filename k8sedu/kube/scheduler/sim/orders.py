@@ -93,11 +93,11 @@ def read_script(script: OneOrMoreFaults, *, start_us: int = 0) -> tuple[Fault, .
     for line in script_lines(script):
         if isinstance(line, str):
             at_us, text = split_time(line) if has_time(line) else (start_us, line.strip())
-            of_line = read_faults(_read_phrase(text, at_us))
+            line_faults = read_faults(_read_phrase(text, at_us))
         else:
-            of_line = read_faults(line)
-        start_us = of_line[0].at_us
-        faults += of_line
+            line_faults = read_faults(line)
+        start_us = line_faults[0].at_us
+        faults += line_faults
     return tuple(faults)
 
 
@@ -106,8 +106,8 @@ class Lines(Shorthands[Fault]):
 
     def read(self, text: str, at_us: int) -> Fault:
         """Parse a line with one name."""
-        first, *more = self.read_each(text, at_us)
-        if more:
+        first, *extra_faults = self.read_each(text, at_us)
+        if extra_faults:
             raise FaultError(f"{text!r} has several names, expected one")
         return first
 
@@ -144,7 +144,7 @@ def _read_names(text: str, at_us: int) -> list[Fault]:
         suggestion = suggest_lines(verb, [*commands, *SHARED.list_lines(), *PHRASES])
         raise OrderError(f"got the line {text!r}, expected {suggestion}")
     texts = [f"{verb} {name}" for name in names if FORMS[verb] in {"NODE", "POD"}]
-    return [read(each, at_us).as_fault() for each in texts or [text]]
+    return [read(command, at_us).as_fault() for command in texts or [text]]
 
 
 def read_line(line: str) -> Order:
@@ -181,15 +181,15 @@ def read(text: str, at_us: int) -> Order:
     Raises:
         OrderError: the command does not exist, or its argument is not valid.
     """
-    verb, *rest = text.split()
+    verb, *arguments = text.split()
     if verb not in FORMS:
         raise OrderError(f"got the command {text!r}, expected one of {usage()}")
-    if len(rest) != len(FORMS[verb].split()):
+    if len(arguments) != len(FORMS[verb].split()):
         raise OrderError(f"got the command {text!r}, expected '{verb} {FORMS[verb]}'")
-    for kind, form in (("taint", TAINT), ("label", LABEL)):
-        if verb == kind and not form.fullmatch(rest[1]):
+    for kind, pattern in (("taint", TAINT), ("label", LABEL)):
+        if verb == kind and not pattern.fullmatch(arguments[1]):
             raise OrderError(f"got the command {text!r}, expected '{verb} {FORMS[verb]}'")
-    return Order(at_us, verb, *rest)
+    return Order(at_us, verb, *arguments)
 
 
 def usage() -> str:

@@ -56,8 +56,8 @@ class Recording(ClusterRecording):
         super().__init__(cluster, recorder)
         self.task_pods = TaskPods(cluster.inputs.parts)
         self.frames = Frames()
-        books = WorkloadCluster(cluster.inputs.workload.machines, overcommit=True)
-        self.scribe = PodScribe(recorder, books, self.task_pods)
+        placements = WorkloadCluster(cluster.inputs.workload.machines, overcommit=True)
+        self.scribe = PodScribe(recorder, placements, self.task_pods)
         self.pods: dict[str, Pod] = {}
         self.nodes: dict[str, Node] = {}
         self.replacements = Replacements(cluster, self.pods, self.nodes)
@@ -90,7 +90,7 @@ class Recording(ClusterRecording):
                 self._joining.add(found.name)
             self.nodes[found.name] = found
             if self.has_begun:
-                self._hear_of(found)
+                self._record_node_change(found)
         elif isinstance(found, PodDisruptionBudget):
             self.frames.update_budget(found)
         elif isinstance(found, Pod):
@@ -100,7 +100,7 @@ class Recording(ClusterRecording):
                 del self.pods[found.key]
             self.frames.update_pod(found, self.task_pods.task_of(found.key), is_gone=is_gone)
             if self.has_begun:
-                self._see(connection.name, verb, before, found, is_gone=is_gone)
+                self._record_pod_change(connection.name, verb, before, found, is_gone=is_gone)
 
     def refused(self, connection: Connection, verb: Verb, error: ApiError) -> None:
         """Record nothing: the client whose request was rejected records it."""
@@ -108,56 +108,58 @@ class Recording(ClusterRecording):
     def fault(self, target: str, text: str) -> None:
         """Record nothing: `faults` records failures."""
 
-    def _see(self, who: str, verb: Verb, before: Pod, pod: Pod, *, is_gone: bool) -> None:
+    def _record_pod_change(
+        self, client: str, verb: Verb, before: Pod, pod: Pod, *, is_gone: bool
+    ) -> None:
         """Record a change to a Pod."""
         if verb in {"delete", "evict"} and is_active(before):
-            self._terminate(who, verb, pod)
+            self._record_termination(client, verb, pod)
         task = self.task_pods.current_task(pod)
         if task and self.task_pods.parts[task].is_replaced:
             self.replacements.notice_pod(task, pod, is_gone=is_gone)
         if is_gone:
-            self._gone(task, pod)
+            self._record_removal(task, pod)
         elif pod.metadata.deletion_timestamp:
             if pod.spec.node_name in self.silent:
                 self._drop_if_bare(task)  # an unreachable node cannot report the termination
         elif pod.status.phase in FINISHED and before.status.phase not in FINISHED:
-            self._ended(task, pod)
-        elif verb in {"bind", "create"} and pod.spec.node_name and who != "kube-scheduler":
+            self._record_pod_end(task, pod)
+        elif verb in {"bind", "create"} and pod.spec.node_name and client != "kube-scheduler":
             self.place(pod, pod.spec.node_name, by="somebody else")
-        elif _runs(pod) and not _runs(before):
+        elif _has_running_container(pod) and not _has_running_container(before):
             self._nodes_to_check[pod.spec.node_name] = None
             self.note("start", pod.spec.node_name, pod=pod.key)
 
-    def _terminate(self, who: str, verb: Verb, pod: Pod) -> None:
-        actor, why = WHO.get(who, (USER, "drain" if verb == "evict" else "delete"))
-        self._deletion_reasons[pod.metadata.uid] = why
+    def _record_termination(self, client: str, verb: Verb, pod: Pod) -> None:
+        actor, reason = WHO.get(client, (USER, "drain" if verb == "evict" else "delete"))
+        self._deletion_reasons[pod.metadata.uid] = reason
         grace_s = pod.metadata.deletion_grace_period_seconds or 0
-        by = self.preempting.get(pod.metadata.uid, "")
+        preemptor = self.preempting.get(pod.metadata.uid, "")
         self.note(
             "terminate",
             actor,
             pod=pod.key,
             node=pod.spec.node_name,
-            why=why,
-            by=by,
+            why=reason,
+            by=preemptor,
             grace_s=grace_s,
         )
 
-    def _gone(self, task: str, pod: Pod) -> None:
-        why = self._deletion_reasons.pop(pod.metadata.uid, "delete")
-        by = self.preempting.pop(pod.metadata.uid, "")
+    def _record_removal(self, task: str, pod: Pod) -> None:
+        reason = self._deletion_reasons.pop(pod.metadata.uid, "delete")
+        preemptor = self.preempting.pop(pod.metadata.uid, "")
         entry = self.scribe.entry_of(pod.key)
         if entry in self.scribe.cluster:
             self.redraw()
-            if why == "preempt":
-                self.scribe.preempt(self.now_us, entry, by=self.task_pods.task_of(by))
-            elif why == "delete" and pod.controller is None:
+            if reason == "preempt":
+                self.scribe.preempt(self.now_us, entry, by=self.task_pods.task_of(preemptor))
+            elif reason == "delete" and pod.controller is None:
                 self.scribe.delete(self.now_us, entry)
             else:
-                self.scribe.lose(self.now_us, entry, why=why)
+                self.scribe.lose(self.now_us, entry, why=reason)
         self._drop_if_bare(task)
 
-    def _ended(self, task: str, pod: Pod) -> None:
+    def _record_pod_end(self, task: str, pod: Pod) -> None:
         """Record that a Pod has succeeded or failed. A Pod also fails if its kubelet rejects it."""
         if task in self.scribe.queue and self.scribe.cluster.is_up(pod.spec.node_name):
             # The Pod was running on an unreachable node.
@@ -188,7 +190,7 @@ class Recording(ClusterRecording):
 
     # -- nodes -------------------------------------------------------------------------------------
 
-    def _hear_of(self, node: Node) -> None:
+    def _record_node_change(self, node: Node) -> None:
         """Record that a node has joined, was marked as unreachable, or is reachable again."""
         name = node.name
         is_ready = is_node_ready(node) == "True"
@@ -220,7 +222,7 @@ class Recording(ClusterRecording):
             # The Pod is still running there, or has finished in the meantime.
             self.place(pod, name, again=True)
             if pod.status.phase in FINISHED:
-                self._ended(self.task_pods.current_task(pod), pod)
+                self._record_pod_end(self.task_pods.current_task(pod), pod)
 
     # -- the scheduler's decisions -----------------------------------------------------------------
 
@@ -237,8 +239,10 @@ class Recording(ClusterRecording):
 
     def place(self, pod: Pod, node: str, **more: Any) -> None:
         """Record that a Pod was bound to a node."""
-        before = self._bound_nodes.setdefault(pod.metadata.uid, node)
-        assert before == node, f"{pod.key} is bound to {node}, but was already bound to {before}"
+        earlier_node = self._bound_nodes.setdefault(pod.metadata.uid, node)
+        assert earlier_node == node, (
+            f"{pod.key} is bound to {node}, but was already bound to {earlier_node}"
+        )
         task = self.task_pods.current_task(pod)
         if task and task in self.scribe.queue and self.scribe.cluster.is_up(node):
             self.redraw()
@@ -295,11 +299,11 @@ class Recording(ClusterRecording):
         if self._unchecked_steps * CHECKED_PODS >= len(self.pods):
             self._unchecked_steps = 0
             self.check()
-        more = self.scribe.more = self.frames.of(self.cluster)
-        places = {row["pod"]: place for place, row in enumerate(more["queue"])}
+        kube_parts = self.scribe.more = self.frames.of(self.cluster)
+        positions = {row["pod"]: position for position, row in enumerate(kube_parts["queue"])}
         pod_of = self.task_pods.pod_of
         # The Pod in the scheduling cycle comes first.
-        self.scribe.queue.sort(key=lambda task: places.get(pod_of.get(task, ""), -1))
+        self.scribe.queue.sort(key=lambda task: positions.get(pod_of.get(task, ""), -1))
 
     def check(self) -> None:
         """Check every invariant."""
@@ -318,13 +322,13 @@ class Recording(ClusterRecording):
         for placed in self.scribe.cluster.placed():
             pod = self.pods.get(self.scribe.pod_of(placed.task))
             if pod is not None and pod.spec.node_name:
-                told = (
+                message = (
                     f"{placed.task} is booked on {placed.machine}, its Pod is on"
                     f" {pod.spec.node_name}"
                 )
-                assert pod.spec.node_name == placed.machine, told
+                assert pod.spec.node_name == placed.machine, message
 
 
-def _runs(pod: Pod) -> bool:
+def _has_running_container(pod: Pod) -> bool:
     """Return whether a container of the Pod is running, according to the API server."""
     return any(status.state.running is not None for status in pod.status.container_statuses)

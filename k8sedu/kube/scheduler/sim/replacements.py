@@ -88,9 +88,9 @@ class Replacements:
             self._sync_later(task, self._cluster.given.watch_ms)
 
     def _sync_later(self, task: str, delay_ms: int) -> None:
-        self._cluster.later(delay_ms * 1_000, lambda: self._sync(task))
+        self._cluster.later(delay_ms * 1_000, lambda: self._replace_when_due(task))
 
-    def _sync(self, task: str) -> None:
+    def _replace_when_due(self, task: str) -> None:
         pod = self._awaiting_replacement.get(task)
         if pod is None or (delay_ms := self._find_delay_ms(task, pod)) is None:
             return

@@ -95,10 +95,12 @@ def _build_objects(nodes: Mapping[str, object], pods: Mapping[str, object]) -> d
         name: int(fields.pop("at_ms")) for name, fields in pod_fields.items() if "at_ms" in fields
     }
     initial_pods = [
-        _pod(name, fields) for name, fields in pod_fields.items() if name not in arrival_ms
+        _build_pod(name, fields) for name, fields in pod_fields.items() if name not in arrival_ms
     ]
-    all_nodes = [_node(name, words(f"node.{name}", text, OF_NODE)) for name, text in nodes.items()]
-    arrivals = [(at_ms, _pod(name, pod_fields[name])) for name, at_ms in arrival_ms.items()]
+    all_nodes = [
+        _build_node(name, words(f"node.{name}", text, OF_NODE)) for name, text in nodes.items()
+    ]
+    arrivals = [(at_ms, _build_pod(name, pod_fields[name])) for name, at_ms in arrival_ms.items()]
     return {"objects": [*all_nodes, *initial_pods], "arrivals": arrivals}
 
 
@@ -121,16 +123,16 @@ def words(where: str, text: object, known: tuple[str, ...]) -> dict[str, str]:
     return options
 
 
-def _node(name: str, found: dict[str, str]) -> Node:
-    label = {}
-    if "label" in found:
-        key, _, value = found.pop("label").partition("=")
-        label[key] = value
-    taints = found.pop("taints").split("/") if "taints" in found else ()
-    sizes: dict[str, Any] = dict(found)
-    if "pods" in found:
-        sizes["pods"] = int(found["pods"])
-    return builders.node(name, labels=label, taints=taints, **sizes)
+def _build_node(name: str, fields: dict[str, str]) -> Node:
+    labels = {}
+    if "label" in fields:
+        key, _, value = fields.pop("label").partition("=")
+        labels[key] = value
+    taints = fields.pop("taints").split("/") if "taints" in fields else ()
+    options: dict[str, Any] = dict(fields)
+    if "pods" in fields:
+        options["pods"] = int(fields["pods"])
+    return builders.node(name, labels=labels, taints=taints, **options)
 
 
 SPEC: Mapping[str, Callable[[str], dict[str, Any]]] = {
@@ -142,21 +144,21 @@ SPEC: Mapping[str, Callable[[str], dict[str, Any]]] = {
 """Field of a Pod's line → a function that returns the corresponding part of the spec."""
 
 
-def _pod(name: str, found: Mapping[str, str]) -> Pod:
+def _build_pod(name: str, fields: Mapping[str, str]) -> Pod:
     spec = {
         key: value
-        for word, say in SPEC.items()
-        if word in found
-        for key, value in say(found[word]).items()
+        for field, to_spec in SPEC.items()
+        if field in fields
+        for key, value in to_spec(fields[field]).items()
     }
-    labels = {"app": found["app"]} if "app" in found else {}
-    tolerations = found["tolerations"].split("/") if "tolerations" in found else ()
-    where: dict[str, Any] = {word: found.get(word, "") for word in ("cpu", "memory", "node")}
-    made = builders.pod(name, labels=labels, tolerations=tolerations, **where, **spec)
-    meta = made.metadata.evolve(
-        annotations={RUNS_MS: found["runs_ms"]} if "runs_ms" in found else {}
+    labels = {"app": fields["app"]} if "app" in fields else {}
+    tolerations = fields["tolerations"].split("/") if "tolerations" in fields else ()
+    options: dict[str, Any] = {field: fields.get(field, "") for field in ("cpu", "memory", "node")}
+    pod = builders.pod(name, labels=labels, tolerations=tolerations, **options, **spec)
+    meta = pod.metadata.evolve(
+        annotations={RUNS_MS: fields["runs_ms"]} if "runs_ms" in fields else {}
     )
-    if found.get("owned"):
+    if fields.get("owned"):
         owner = {
             "apiVersion": "apps/v1",
             "kind": "ReplicaSet",
@@ -165,4 +167,4 @@ def _pod(name: str, found: Mapping[str, str]) -> Pod:
             "controller": True,
         }
         meta = Pod.of({"metadata": {**meta.document(), "ownerReferences": [owner]}}).metadata
-    return made.evolve(metadata=meta)
+    return pod.evolve(metadata=meta)

@@ -129,8 +129,8 @@ class Settings(NamedTuple):
     @property
     def of_scheduler(self) -> SchedulerSettings:
         """The settings for the scheduler itself."""
-        given = {name: getattr(self, name) for name in SchedulerSettings._fields}
-        return SchedulerSettings(**{**given, "profile": self.chosen_profile})
+        fields = {name: getattr(self, name) for name in SchedulerSettings._fields}
+        return SchedulerSettings(**{**fields, "profile": self.chosen_profile})
 
     def checked(self, nodes: Iterable[str]) -> Settings:
         """Return the settings after checking them against the nodes of the cluster.
@@ -151,7 +151,7 @@ class Settings(NamedTuple):
     def plain(self) -> dict[str, Any]:
         """Return the settings as plain data, for the trace."""
         profile = self.chosen_profile
-        data = {
+        profile_data = {
             "name": profile.name,
             "plugins": list(profile.plugins),
             "weights": dict(profile.weights),
@@ -162,7 +162,7 @@ class Settings(NamedTuple):
             **self._asdict(),
             "faults": faults,
             "changes": changes,
-            "profile": data,
+            "profile": profile_data,
             "node_grace_ms": self.node_grace_ms,
         }
 
@@ -175,31 +175,31 @@ def planned(
     Raises:
         FaultError, OrderError: a fault or a command is not valid.
     """
-    read = read_faults(faults)
+    all_faults = read_faults(faults)
     orders = [
         *map(read_line, [changes] if isinstance(changes, str) else changes),
-        *(read_fault(fault) for fault in read if fault.kind == "request"),
+        *(read_fault(fault) for fault in all_faults if fault.kind == "request"),
     ]
-    kept = sorted(
-        (fault for fault in read if fault.kind != "request"), key=lambda fault: fault.at_us
+    failures = sorted(
+        (fault for fault in all_faults if fault.kind != "request"), key=lambda fault: fault.at_us
     )
-    return tuple(kept), tuple(sorted(orders, key=lambda order: order.at_us))
+    return tuple(failures), tuple(sorted(orders, key=lambda order: order.at_us))
 
 
 def _check_faults(nodes: list[str], settings: Settings) -> None:
-    known = set(nodes)
+    node_names = set(nodes)
     for fault in settings.faults:
         names = fault.names()
-        of_node = fault.kind in OF_NODES and set(names) <= known
-        of_server = fault.kind in OF_SERVERS and set(names) <= {SCHEDULER, APISERVER}
-        if not (of_node or of_server):
+        is_node_fault = fault.kind in OF_NODES and set(names) <= node_names
+        is_server_fault = fault.kind in OF_SERVERS and set(names) <= {SCHEDULER, APISERVER}
+        if not (is_node_fault or is_server_fault):
             raise RunError(
                 f"got the fault {fault.format()!r}, expected 'crash', 'restart', 'pause' or"
                 f" 'resume' for a node ({', '.join(nodes[:5])} …), or 'crash' or 'restart' for"
                 f" {SCHEDULER} or {APISERVER}"
             )
     for order in settings.changes:
-        if order.node and order.node not in known:
+        if order.node and order.node not in node_names:
             raise RunError(
                 f"the command {order.text!r} names an unknown node; the nodes include"
                 f" {', '.join(nodes[:5])}"

@@ -23,12 +23,12 @@ from k8sedu.workload.sim.reruns import Call, rebuild_workload
 
 def write_source(call: Call) -> str:
     """Return the arguments of `simulate` that the parameters lack or round."""
-    given = call.keywords
+    arguments = call.keywords
     faults = [fault.format() for fault in call.faults]
-    objects = [document_of(item) for item in given["objects"]]
-    arrivals = [(at_ms, document_of(item)) for at_ms, item in given["arrivals"]]
+    objects = [document_of(item) for item in arguments["objects"]]
+    arrivals = [(at_ms, document_of(item)) for at_ms, item in arguments["arrivals"]]
     source: dict[str, Any] = {"faults": faults, "objects": objects, "arrivals": arrivals}
-    if profile := given["profile"]:
+    if profile := arguments["profile"]:
         args = {name: plain(value) for name, value in profile.args.items()}
         source["profile"] = profile._replace(plugins=list(profile.plugins), args=args)._asdict()
     return json.dumps(source, default=dict)
@@ -36,18 +36,20 @@ def write_source(call: Call) -> str:
 
 def read_source(run: Trace) -> dict[str, Any]:
     """Return the arguments of `simulate` for a saved run, as far as it has them."""
-    stored = run.parameters
+    parameters = run.parameters
     frame = run[-1].frame
     source = json.loads((frame and frame.more.get("source")) or "{}")
-    given = {name: stored[name] for name in Settings._fields if name in stored}
-    changes = given.pop("changes")
-    given["faults"] = source.get("faults", (*stored.faults, *changes))
-    given["profile"] = _rebuild_profile(source["profile"]) if "profile" in source else None
+    arguments = {name: parameters[name] for name in Settings._fields if name in parameters}
+    changes = arguments.pop("changes")
+    arguments["faults"] = source.get("faults", (*parameters.faults, *changes))
+    arguments["profile"] = _rebuild_profile(source["profile"]) if "profile" in source else None
     if not source.get("objects"):
-        return {**given, "workload": rebuild_workload(stored)}
-    objects = [manifest.load(json.dumps(each))[0] for each in source["objects"]]
-    arrivals = [(at_ms, manifest.load(json.dumps(each))) for at_ms, each in source["arrivals"]]
-    return {**given, "objects": objects, "arrivals": arrivals}
+        return {**arguments, "workload": rebuild_workload(parameters)}
+    objects = [manifest.load(json.dumps(document))[0] for document in source["objects"]]
+    arrivals = [
+        (at_ms, manifest.load(json.dumps(document))) for at_ms, document in source["arrivals"]
+    ]
+    return {**arguments, "objects": objects, "arrivals": arrivals}
 
 
 def _rebuild_profile(fields: Mapping[str, Any]) -> Profile:

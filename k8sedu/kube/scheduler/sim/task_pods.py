@@ -29,19 +29,19 @@ class TaskPods:
         """Return the manifest of the next Pod for a task. Without `keeps_name`, a replacement gets
         a new name, since the old Pod may still exist.
         """
-        times = self._pod_counts[part.task] = self._pod_counts.get(part.task, 0) + 1
+        pod_number = self._pod_counts[part.task] = self._pod_counts.get(part.task, 0) + 1
         self.parts[part.task] = part
         meta = part.document["metadata"]
         key = key_of(part.document)
-        if times > 1 and not keeps_name:
-            key = f"{key}-{times}"
+        if pod_number > 1 and not keeps_name:
+            key = f"{key}-{pod_number}"
             if key in self._reserved:
                 return self.next_pod(part)  # try the next number
         name = key.partition("/")[2]
         self.pod_of[part.task] = key
         self._task_of[key] = part.task
         spec = dict(part.document.get("spec", {}))
-        if times > 1:
+        if pod_number > 1:
             spec.pop("nodeName", None)  # the scheduler chooses a node for the replacement
         return {**part.document, "metadata": {**meta, "name": name}, "spec": spec}
 

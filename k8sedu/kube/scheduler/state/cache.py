@@ -102,7 +102,7 @@ class SchedulerCache:
         self._check_transition(pod, "assume")
         placed = pod.evolve(spec=pod.spec.evolve(node_name=node))
         self._assumed[pod.key] = Assumed(placed)
-        self._put(placed)
+        self._store_pod(placed)
 
     def finish_binding(self, pod: Pod, *, now_ms: int) -> None:
         """Record that the binding has succeeded. The Pod stays assumed until the watch reports
@@ -120,7 +120,7 @@ class SchedulerCache:
             CacheError: the Pod is not assumed.
         """
         self._check_transition(pod, "forget")
-        self._drop(pod)
+        self._drop_pod(pod)
 
     def expire(self, *, now_ms: int) -> list[Pod]:
         """Remove and return the assumed Pods that have expired."""
@@ -131,7 +131,7 @@ class SchedulerCache:
         ]
         for pod in expired:
             self._check_transition(pod, "expire")
-            self._drop(pod)
+            self._drop_pod(pod)
         return expired
 
     def assumed(self) -> tuple[Pod, ...]:
@@ -147,12 +147,12 @@ class SchedulerCache:
             return
         self._check_transition(pod, "add")
         self._assumed.pop(pod.key, None)
-        self._put(pod)
+        self._store_pod(pod)
 
     def update_pod(self, pod: Pod) -> None:
         """Update a bound Pod."""
         self._check_transition(pod, "update")
-        self._put(pod)
+        self._store_pod(pod)
 
     def remove_pod(self, pod: Pod) -> None:
         """Remove a bound Pod that was deleted or has finished. If the Pod is still assumed, it was
@@ -162,7 +162,7 @@ class SchedulerCache:
             return
         self._assumed.pop(pod.key, None)
         self._check_transition(pod, "remove")
-        self._drop(pod)
+        self._drop_pod(pod)
 
     def add_node(self, node: Node) -> None:
         """Add or update a node, and add the Pods that were reported before it."""
@@ -204,11 +204,11 @@ class SchedulerCache:
                 f"cannot {action} the Pod {pod.key}, which is {state}; possible actions: {possible}"
             )
 
-    def _put(self, pod: Pod) -> None:
+    def _store_pod(self, pod: Pod) -> None:
         self._pods[pod.key] = pod
         self.cluster.add(pod)
 
-    def _drop(self, pod: Pod) -> None:
+    def _drop_pod(self, pod: Pod) -> None:
         self._assumed.pop(pod.key, None)
-        known = self._pods.pop(pod.key)
-        self.cluster.remove(known)
+        cached = self._pods.pop(pod.key)
+        self.cluster.remove(cached)

@@ -43,7 +43,7 @@ class Cluster:
         self._kinds: dict[str, dict[str, Any]] = {}
         self._cache: dict[Any, Any] = {}
         # Pods come last, because a Pod is not stored unless its node is known.
-        for item in sorted(objects, key=lambda each: isinstance(each, Pod)):
+        for item in sorted(objects, key=lambda item: isinstance(item, Pod)):
             self.add(item)
 
     def __repr__(self) -> str:
@@ -65,7 +65,7 @@ class Cluster:
             else:
                 self.table.add_node(found)
             return True
-        self._kinds.setdefault(_kind(found), {})[_key(found)] = found
+        self._kinds.setdefault(_kind_of(found), {})[_key_of(found)] = found
         self._invalidate_cache()
         return True
 
@@ -86,7 +86,7 @@ class Cluster:
         elif isinstance(found, Node):
             if found.name in self.table:
                 self.table.remove_node(found.name)
-        elif self._kinds.get(_kind(found), {}).pop(_key(found), None) is not None:
+        elif self._kinds.get(_kind_of(found), {}).pop(_key_of(found), None) is not None:
             self._invalidate_cache()
 
     def _add_pod(self, pod: Pod) -> bool:
@@ -140,13 +140,13 @@ class Cluster:
         return cached
 
 
-def _kind(found: ApiObject) -> str:
-    return type(found).KIND or found.kind
+def _kind_of(api_object: ApiObject) -> str:
+    return type(api_object).KIND or api_object.kind
 
 
-def _key(found: ApiObject) -> str:
+def _key_of(api_object: ApiObject) -> str:
     return (
-        f"{found.namespace or 'default'}/{found.name}"
-        if found.NAMESPACED and found.KIND
-        else found.key
+        f"{api_object.namespace or 'default'}/{api_object.name}"
+        if api_object.NAMESPACED and api_object.KIND
+        else api_object.key
     )

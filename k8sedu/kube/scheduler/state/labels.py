@@ -88,7 +88,11 @@ class Labels:
     def one_of(self, key: str, values: tuple[str, ...]) -> Truth:
         """Return the rows whose label has one of these values. O(rows) per value."""
         codes = self.codes(key)
-        known = self.values(key)
-        wanted = [known[value] for value in values if value in known]
-        is_one: Truth = np.isin(codes, wanted) if len(wanted) != 1 else codes == wanted[0]
-        return is_one
+        code_by_value = self.values(key)
+        matching_codes = [code_by_value[value] for value in values if value in code_by_value]
+        is_matching: Truth = (
+            np.isin(codes, matching_codes)
+            if len(matching_codes) != 1
+            else codes == matching_codes[0]
+        )
+        return is_matching

@@ -140,7 +140,7 @@ class Neighbours:
     def remove(self, info: PodInfo, row: int) -> None:
         """Remove a Pod. O(queries that match it + its affinity terms)."""
         counts = self._groups[info.group]
-        _decrement(counts.rows, row)
+        _decrement_count(counts.rows, row)
         for query in counts.queries:
             self._columns[query][row] -= 1
         if not counts.rows:
@@ -161,7 +161,7 @@ class Neighbours:
 
     def _remove_term(self, existing: ExistingTerm, row: int) -> None:
         rows = self._term_counts[existing]
-        _decrement(rows, row)
+        _decrement_count(rows, row)
         if not rows:
             del self._term_counts[existing]
             self._terms_by_selector.remove(existing.term.selector, existing)
@@ -247,7 +247,7 @@ def _flatten_terms(terms: Terms) -> Iterator[ExistingTerm]:
             yield ExistingTerm(kind, term)
 
 
-def _decrement(counts: dict[int, int], row: int) -> None:
+def _decrement_count(counts: dict[int, int], row: int) -> None:
     counts[row] -= 1
     if not counts[row]:
         del counts[row]

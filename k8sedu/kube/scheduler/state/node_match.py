@@ -122,8 +122,8 @@ def tainted_rows(table: NodeTable) -> dict[tuple[Taint, ...], list[int]]:
                 rows_by_taints.setdefault(taints, []).append(row)
         return rows_by_taints
 
-    answer: dict[tuple[Taint, ...], list[int]] = table.remember("taints", compute)
-    return answer
+    cached: dict[tuple[Taint, ...], list[int]] = table.remember("taints", compute)
+    return cached
 
 
 def tolerated_rows(table: NodeTable, tolerations: tuple[Toleration, ...]) -> Truth:
@@ -136,5 +136,5 @@ def tolerated_rows(table: NodeTable, tolerations: tuple[Toleration, ...]) -> Tru
                 is_tolerated[rows] = False
         return is_tolerated
 
-    answer: Truth = table.remember(("bears", tolerations), compute)
-    return answer
+    cached: Truth = table.remember(("bears", tolerations), compute)
+    return cached
