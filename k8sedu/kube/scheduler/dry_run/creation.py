@@ -300,8 +300,8 @@ class Creation:
 
         Args:
             api_object: the object.
-            is_validated: whether the object or its template is already validated. It is then
-                validated again only if admission changes it.
+            is_validated: whether the object or its template is already validated. It is
+                then validated again only if admission changes it.
 
         Raises:
             ApiError: the object is rejected.

@@ -1,6 +1,9 @@
 """The fields that cause a filter to reject a node.
 
 Filters check all nodes at once and keep no paths, so this module looks at one node afterward.
+
+A status has no other code for its cause than Kubernetes' message. So whole messages are compared
+with the constants in `reasons`, which the plugins use, too.
 """
 
 from __future__ import annotations

@@ -87,7 +87,11 @@ def _are_extras_applied(run: Trace, arguments: Mapping[str, Any]) -> bool:
 
 @READER.serves(
     SETS_NODES,
-    Need("strategy", lambda _, given: given["profile"] is None, "profile= has its own strategy"),
+    Need(
+        "strategy",
+        lambda _, arguments: arguments["profile"] is None,
+        "profile= has its own strategy",
+    ),
     Need("extras", _are_extras_applied, "it can name only the jobs and machines of a workload"),
     Need(
         "percentage_of_nodes_to_score",
@@ -95,7 +99,9 @@ def _are_extras_applied(run: Trace, arguments: Mapping[str, Any]) -> bool:
         f"kube-scheduler looks for at least {MIN_FEASIBLE_NODES_TO_FIND} nodes; use a larger cluster",
     ),
     Need("stop_ms", lambda run, _: run.where("terminate"), "no running Pod is terminated"),
-    Need("client_burst", lambda _, given: given["client_qps"], "client_qps=0 lifts the limit"),
+    Need(
+        "client_burst", lambda _, arguments: arguments["client_qps"], "client_qps=0 lifts the limit"
+    ),
     Need(
         "initial_backoff_ms max_backoff_ms",
         lambda run, _: run.where("refuse") or run.where("bind_failed"),
@@ -176,15 +182,17 @@ def simulate(
     duration_ms = choose_duration_ms(plan, duration, duration_ms)
     check_run(cell, duration_ms=duration_ms)
     NODES.check("nodes", nodes or 0)
-    broken, orders = planned(plan + read_faults(faults), changes)
-    chosen = Settings(duration_ms=duration_ms, faults=broken, changes=orders, **settings)
-    given, later = read_inputs(objects, arrivals, nodes)
-    inputs = _choose_inputs(cell, given, later, chosen, seed=seed, nodes=nodes)
-    again = partial(simulate, workload=cell, objects=given, arrivals=later, nodes=nodes, **settings)
-    plan = (*broken, *(order.as_fault() for order in orders))
-    call = Call(again, plan, duration_ms * 1_000, read_script)
-    run = _record_run(inputs, chosen, call, seed=seed, frames=frames)
-    has_secret = any(item.KIND == "Secret" for item in (*given, *(item for _, item in later)))
+    failures, orders = planned(plan + read_faults(faults), changes)
+    run_settings = Settings(duration_ms=duration_ms, faults=failures, changes=orders, **settings)
+    initial, arriving = read_inputs(objects, arrivals, nodes)
+    inputs = _choose_inputs(cell, initial, arriving, run_settings, seed=seed, nodes=nodes)
+    rerun = partial(
+        simulate, workload=cell, objects=initial, arrivals=arriving, nodes=nodes, **settings
+    )
+    plan = (*failures, *(order.as_fault() for order in orders))
+    call = Call(rerun, plan, duration_ms * 1_000, read_script)
+    run = _record_run(inputs, run_settings, call, seed=seed, frames=frames)
+    has_secret = any(item.KIND == "Secret" for item in (*initial, *(item for _, item in arriving)))
     return call.attach_to(replace(run, is_private=has_secret))
 
 

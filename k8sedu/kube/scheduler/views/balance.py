@@ -27,6 +27,23 @@ SHOWN = (
     ("cpu", Words("cpu", "cpu"), "blue", -0.19),
     ("memory", Words("memory", "内存"), "orange", 0.19),
 )
+"""Each resource with its label, its color, and the offset of its bar from the middle of a row."""
+
+# The size of the figure, in inches.
+_WIDTH = 7.6
+_CURVES_HEIGHT = 4.0
+_ROW_HEIGHT = 0.32
+_HEIGHT_WITHOUT_ROWS = 1.7
+_HEADING_HEIGHT = 0.7
+_LEGEND_DROP = 0.75
+
+# Positions in the bar chart: x is in percent, and y is in rows, with the headings above row 0.
+_BAR_HEIGHT = 0.34
+_X_LIMIT = 104
+_HEADING_X = _X_LIMIT // 2
+_TOP_Y = -1.7
+_PROFILE_NAME_Y = -1.3
+_COUNTS_Y = -0.72
 
 
 def imbalance_table(comparison: Comparison) -> pd.DataFrame:
@@ -58,7 +75,8 @@ def imbalance_chart(
         theme: the color theme.
     """
     nodes = list(comparison.one.pods)
-    size = (7.6, 4.0 if len(nodes) > MANY else 1.7 + 0.32 * len(nodes))
+    bars_height = _HEIGHT_WITHOUT_ROWS + _ROW_HEIGHT * len(nodes)
+    size = (_WIDTH, _CURVES_HEIGHT if len(nodes) > MANY else bars_height)
     ax = charts.axes(ax, title=_title(comparison).in_(language), theme=theme, size=size)
     with charts.style(theme):
         if len(nodes) > MANY:
@@ -89,12 +107,15 @@ def _title(comparison: Comparison) -> Words:
     left, other = (side.imbalance["cpu"].deviation for side in comparison.sides)
     moved = len(comparison.differences)
     pods = len(comparison.one.placements)
-    return Words(
+    english = (
         f"{moved} of {plural(pods, 'Pod is', 'Pods are')} on a different node; standard deviation"
-        f" of cpu: {left:.0f} % and {other:.0f} %",
-        f"{pods} 个 Pod 中 {moved} 个所在节点不同；节点间 CPU 的标准差为 {left:.0f}% 与"
-        f" {other:.0f}%",
+        f" of cpu: {left:.0f} % and {other:.0f} %"
     )
+    chinese = (
+        f"{pods} 个 Pod 中 {moved} 个所在节点不同；节点间 CPU 的标准差为 {left:.0f}% 与"
+        f" {other:.0f}%"
+    )
+    return Words(english, chinese)
 
 
 def _wings(
@@ -106,38 +127,40 @@ def _wings(
             ax.barh(
                 [row + offset for row in range(len(nodes))],
                 widths,
-                height=0.34,
+                height=_BAR_HEIGHT,
                 color=colour(role, theme),
                 linewidth=0,
             )
         _head(ax, side, sign, language, theme)
+    # These empty bars only provide the entries of the legend.
     for _, words, role, _ in SHOWN:
         ax.barh(0, 0, color=colour(role, theme), label=words.in_(language))
     ax.axvline(0, color=colour("muted", theme), linewidth=1)
     ax.set_yticks(range(len(nodes)), nodes)
-    ax.set_ylim(len(nodes) - 0.4, -1.7)
-    ax.set_xlim(-104, 104)
+    ax.set_ylim(len(nodes) - 0.4, _TOP_Y)
+    ax.set_xlim(-_X_LIMIT, _X_LIMIT)
     ax.xaxis.set_major_formatter(FuncFormatter(_format_distance))
     ax.set_xlabel(Words("% allocated", "已分配（%）").in_(language))
     ax.grid(axis="x", color=colour("line", theme))
-    ax.legend(
-        loc="lower right",
-        ncols=2,
-        fontsize=9,
-        bbox_to_anchor=(1, -0.02 - 0.75 / (0.7 + 0.32 * len(nodes))),
-    )
+    # The anchor is a fraction of the axes' height, but its distance in inches must stay the same.
+    axes_height = _HEADING_HEIGHT + _ROW_HEIGHT * len(nodes)
+    legend_y = -0.02 - _LEGEND_DROP / axes_height
+    ax.legend(loc="lower right", ncols=2, fontsize=9, bbox_to_anchor=(1, legend_y))
 
 
 def _head(ax: Axes, side: Side, sign: int, language: str | None, theme: Theme) -> None:
     """Draw the name of a profile, and its numbers of empty nodes and pending Pods."""
-    ax.text(52 * sign, -1.3, side.profile, ha="center", va="center", fontsize=10.5, weight="bold")
+    x = _HEADING_X * sign
+    ax.text(
+        x, _PROFILE_NAME_Y, side.profile, ha="center", va="center", fontsize=10.5, weight="bold"
+    )
     left = Words(
         f"{side.empty_nodes} empty, {len(side.pending)} pending",
         f"空节点 {side.empty_nodes}，未调度 {len(side.pending)}",
     )
     ax.text(
-        52 * sign,
-        -0.72,
+        x,
+        _COUNTS_Y,
         left.in_(language),
         ha="center",
         va="center",
@@ -160,7 +183,7 @@ def _curves(ax: Axes, comparison: Comparison, language: str | None, theme: Theme
     ax.set_ylabel(
         Words("% of the node's allocatable resources", "占节点可分配量（%）").in_(language)
     )
-    ax.set_ylim(0, 128)
+    ax.set_ylim(0, 128)  # leaves room for the legend above 100 %
     ax.set_yticks(range(0, 101, 20))
     ax.legend(fontsize=9, ncols=2, loc="upper right")
 

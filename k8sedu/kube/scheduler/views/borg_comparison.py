@@ -51,42 +51,60 @@ STAGES = (
     Words("2 choose", "2 选择"),
     Words("3 outcome", "3 结果"),
 )
+_STAGE_KINDS = ("start", "check", "choose", "outcome")
 CARD_TOP = 36.0
 NODE_GAP = 3.0
 SLIDE_LINE = 420.0
 """The room in one line of a slide's caption, measured in letters of 13 px."""
+_MARGIN = 1
+_CARD_GAP = 8
+"""The gap between the two cards on a phone, where one is below the other."""
+_PADDING = 10
+_SCORES_WIDTH = 76
+_SCORES_GAP = 14
+_FOOTER_HEIGHT = 30
+_TEXT_INSET = 16
+"""The distance of a card's first and last lines from its edges."""
+_NOTE_OFFSET = 10
+"""The distance of a heading above the rows, or of a note below them."""
+_RULE_X = 20
+_REQUEST_Y = 14
+_REQUEST_MARGINS = 26
+_MAX_REQUEST_WIDTH = 560
+_MIN_CONNECTOR_LENGTH = 24
 
 
 class Card(NamedTuple):
-    """The measures of one scheduler's half; `rules` has the heights of its first two rules."""
+    """The dimensions of one scheduler's half; `rules` has the y of its first two rules."""
 
     width: float
     height: float
     rules: tuple[float, float]
     rows_top: float
     most: int
+    """The maximum number of machines."""
 
     @property
     def area(self) -> Area:
         """The part that the machines fill."""
-        right = self.width - 10
-        bars = self.width - 76
+        right = self.width - _PADDING
+        bars = self.width - _SCORES_WIDTH
         return Area(
-            left=10,
+            left=_PADDING,
             right=right,
             top=self.rows_top,
-            bottom=self.height - 30,
+            bottom=self.height - _FOOTER_HEIGHT,
             bars=bars,
             narrow=bars,
-            scores=bars + 14,
+            scores=bars + _SCORES_GAP,
             most=self.most,
         )
 
 
 CARDS = {
-    "page": Card(349, 407, (40, 63), 98, 5),
-    "slide": Card(322, 265, (38, 60), 93, 2),
-    "phone": Card(364, 310, (38, 60), 93, 3),
+    "page": Card(width=349, height=407, rules=(40, 63), rows_top=98, most=5),
+    "slide": Card(width=322, height=265, rules=(38, 60), rows_top=93, most=2),
+    "phone": Card(width=364, height=310, rules=(38, 60), rows_top=93, most=3),
 }
 
 
@@ -127,7 +145,7 @@ beside_borg = player_of(beside_borg_film, "beside_borg")
 
 def _frames(pair: Pair, labels: Labels, form: Form) -> Iterator[Frame]:
     if form.name == "phone":
-        form = form._replace(height=CARD_TOP + 2 * CARDS["phone"].height + 9)
+        form = form._replace(height=CARD_TOP + 2 * CARDS["phone"].height + _CARD_GAP + _MARGIN)
     for stage, (title, caption) in enumerate(sentences(pair)):
         fields: dict[str, Any] = {
             "title": fit_headline(title, frozenset(labels)),
@@ -139,7 +157,7 @@ def _frames(pair: Pair, labels: Labels, form: Form) -> Iterator[Frame]:
             line = fit_sentence(title, labels, SLIDE_LINE)
             fields = {"caption": Words(f"**{line.en}**", f"**{line.zh}**")}
         scene = replace(_draw_stage(pair, stage, form, labels), **fields)
-        yield Frame(stage * 1_000_000, STAGES[stage].en.split()[-1], pair.task, scene, is_key=True)
+        yield Frame(stage * 1_000_000, _STAGE_KINDS[stage], pair.task, scene, is_key=True)
 
 
 def _draw_stage(pair: Pair, stage: int, form: Form, labels: Labels) -> Scene:
@@ -150,11 +168,11 @@ def _draw_stage(pair: Pair, stage: int, form: Form, labels: Labels) -> Scene:
     layout = layout_in(card.area, borg, borg.rows, len(names))
     machines = draw_machines(borg, borg.rows, borg.hidden, layout)
     nodes = _draw_kubernetes(kube_boards, stage, layout)
-    second = form.width - card.width - 1, CARD_TOP
+    second = form.width - card.width - _MARGIN, CARD_TOP
     if form.name == "phone":
-        second = 1, CARD_TOP + card.height + 8
+        second = _MARGIN, CARD_TOP + card.height + _CARD_GAP
     halves = (
-        ("Borg", (1.0, CARD_TOP), borg, machines, borg_rules(pair)[:stage]),
+        ("Borg", (float(_MARGIN), CARD_TOP), borg, machines, borg_rules(pair)[:stage]),
         (
             "kube-scheduler",
             second,
@@ -182,15 +200,17 @@ def _draw_kubernetes(boards: Sequence[Board], stage: int, layout: Layout) -> Ite
     slots = plan_node(states, area.right - area.left, layout.pitch - NODE_GAP, layout.labels)
     board = boards[stage]._replace(labels=layout.labels)
     if any(pod.tag for row in board.rows for pod in row.tasks):
-        yield muted_text("color", area.left, area.top - 10, Words("Pod · priority", "Pod · 优先级"))
+        yield muted_text(
+            "color", area.left, area.top - _NOTE_OFFSET, Words("Pod · priority", "Pod · 优先级")
+        )
     yield from draw_nodes(board, slots, area.left, area.top, layout.pitch)
     if board.hidden.machines:
-        y = layout.top(len(board.rows)) + 10
+        y = layout.top(len(board.rows)) + _NOTE_OFFSET
         yield muted_text("rest", area.left, y, count_hidden(board.hidden, board.terms.machine))
 
 
 def _spell_priorities(board: Board) -> Board:
-    """A chip has a bare number, which only the key above the nodes explains."""
+    """Write "priority 5" instead of "5" in each Pod's tag, since a description has no legend."""
 
     def spell(pod: Task) -> Task:
         return pod._replace(tag=pod.tag and Words(f"priority {pod.tag}", f"优先级 {pod.tag}"))
@@ -222,20 +242,24 @@ def _word_request(pair: Pair) -> Words:
 
 
 def _request(pair: Pair, form: Form, labels: Labels) -> Iterator[Shape]:
-    """Yield the task once, with a way to each scheduler."""
+    """Yield the task, with a connector to each scheduler."""
     whole = _word_request(pair)
-    room = min(form.width - 26, 560) / BOLD
+    room = min(form.width - _REQUEST_MARGINS, _MAX_REQUEST_WIDTH) / BOLD
     text = fit(fit_sentence(whole, labels, room), room)
     middle = form.width / 2
-    yield pill("pill", (middle, 14), text, label=whole, layer=2)
-    for system, way in (("Borg", -1), ("kube-scheduler", 1)) if form.name != "phone" else ():
-        x = middle + way * max(pill_width(text) / 2 + 24, form.width / 4)
-        yield thread(f"thread/{system}", [(middle, 14), (x, 14), (x, CARD_TOP + 2)], layer=1)
+    yield pill("pill", (middle, _REQUEST_Y), text, label=whole, layer=2)
+    if form.name == "phone":
+        return
+    for system, way in (("Borg", -1), ("kube-scheduler", 1)):
+        x = middle + way * max(pill_width(text) / 2 + _MIN_CONNECTOR_LENGTH, form.width / 4)
+        points = [(middle, _REQUEST_Y), (x, _REQUEST_Y), (x, CARD_TOP + 2)]
+        yield thread(f"thread/{system}", points, layer=1)
 
 
 def _likeness(pair: Pair, names: Sequence[str], layout: Layout, x: float) -> Iterator[Shape]:
     """Yield the column between the halves: does a machine run the same jobs in both?"""
-    yield Label("jobs", x, CARD_TOP + layout.area.top - 10, Words("jobs", "作业"), fill="muted")
+    heading_y = CARD_TOP + layout.area.top - _NOTE_OFFSET
+    yield Label("jobs", x, heading_y, Words("jobs", "作业"), fill="muted")
     for number, name in enumerate(names):
         y = CARD_TOP + layout.top(number) + layout.bar_y + layout.bar_h / 2
         if name in pair.unlike:
@@ -250,15 +274,15 @@ def _half(
     """Draw one scheduler, with the rules of the stages so far."""
     parts: list[Shape] = [
         Rect("box", 0, 0, card.width, card.height, r=10, stroke="line", width=1),
-        body_text("name", 10, 16, system, size=16, weight=700),
+        body_text("name", _PADDING, _TEXT_INSET, system, size=16, weight=700),
         *contents,
     ]
-    heights = (*card.rules, card.height - 16)
+    heights = (*card.rules, card.height - _TEXT_INSET)
     for number, (y, rule) in enumerate(zip(heights, rules, strict=False), start=1):
         weight = 600 if number == OUTCOME else 400
-        room = (card.width - 40) / (BOLD if number == OUTCOME else 1)
+        room = (card.width - 2 * _RULE_X) / (BOLD if number == OUTCOME else 1)
         text = fit(fit_sentence(rule, labels, room), room)
-        parts.append(numbered(f"stage/{number}", (20, y), number, text, weight=weight))
+        parts.append(numbered(f"stage/{number}", (_RULE_X, y), number, text, weight=weight))
     return tuple(_renamed(part, system) for part in parts)
 
 

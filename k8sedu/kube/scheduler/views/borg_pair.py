@@ -40,7 +40,8 @@ class Pair(NamedTuple):
     """Two decisions about one task.
 
     Args:
-        machines: the names of all machines, and `first`, those that explain most, in this order.
+        machines: the names of all machines.
+        first: the machines to draw if not all fit, the most informative first.
         unlike: the machines that did not run the same jobs in both runs, before the decision.
         may_preempt: whether preemption is switched on in Borg.
     """
@@ -153,24 +154,28 @@ def _job(task: str) -> str:
 def _telling(borg: VerdictsFrame, kube: runs.Verdicts, node: str) -> tuple[str, ...]:
     """Return the machines that get a row: the chosen ones, then those with different verdicts."""
     ranked = dict.fromkeys([*runs.telling(borg.machines), *runs.telling(kube)])
-    disputed = [
-        name
-        for name in ranked
-        if name in kube and bool(kube[name][0]) != bool(borg.machines[name][0])
-    ]
+    disputed = []
+    for name in ranked:
+        if name in kube:
+            kube_rejection, _ = kube[name]
+            borg_rejection, _ = borg.machines[name]
+            if bool(kube_rejection) != bool(borg_rejection):
+                disputed.append(name)
     names = dict.fromkeys(filter(None, (borg.chosen, node, *disputed[:2], *ranked)))
     return tuple(names)[:MOST_MACHINES]
 
 
-def _in_borg(trace: Trace, steps: Sequence[Step], cells: CellBoards, first: Sequence[str]) -> Side:
-    decision = decision_at(trace, steps, cells, first)
+def _in_borg(
+    trace: Trace, steps: Sequence[Step], cells: CellBoards, featured: Sequence[str]
+) -> Side:
+    decision = decision_at(trace, steps, cells, featured)
     boards = _by_stage(list(decision.moments()), cells, {})
     victims = tuple(cells.job(task).priority for task in decision.victims)
     return Side(boards, frozenset(decision.feasible), decision.chosen, victims)
 
 
-def _in_kubernetes(trace: Trace, pop: Step, cells: CellBoards, first: Sequence[str]) -> Side:
-    cycle = cycle_at(trace, pop, RunBoards.of(trace), first)
+def _in_kubernetes(trace: Trace, pop: Step, cells: CellBoards, featured: Sequence[str]) -> Side:
+    cycle = cycle_at(trace, pop, RunBoards.of(trace), featured)
     assert cycle is not None, "the cycle has an outcome"
     moments = list(cycle.begin())
     if cycle.victims:
@@ -221,6 +226,7 @@ def _by_job(
     """Return a machine with its tasks in Borg's colors, and in an order that only jobs decide."""
 
     def drawn(task: Task) -> tuple[tuple[bool, int, str], Task]:
+        """Return the sort key of a task, and the task as it is drawn."""
         name = tasks.get(task.name, task.name)
         if "/" not in name:
             return (False, 0, name), task  # a Pod that the API server has already forgotten

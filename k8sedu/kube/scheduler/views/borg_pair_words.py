@@ -74,7 +74,7 @@ def sentences(pair: Pair) -> tuple[tuple[Words, Words], ...]:
 
 
 def _named(machines: Collection[str]) -> Words:
-    """Return up to three machines by name, and more without a number."""
+    """Return the names of up to three machines, followed by "and others" if there are more."""
     if len(machines) == 2:
         return separated(machines, Words(" and ", " 和 "))
     names = separated(list(machines)[:3], Words(", ", "、"))

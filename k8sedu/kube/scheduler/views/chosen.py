@@ -25,9 +25,11 @@ def shown_nodes(explanation: Explanation, limit: int, always: Iterable[str] = ()
     if len(names) <= limit:
         return names
     best = sorted(explanation.totals, key=lambda name: -explanation.totals[name])
-    # The lowest score shows what the best nodes have in common.
-    best[2:] = [*best[2:][-1:], *best[2:-1]]
-    first = [*always, *([explanation.node] if explanation.node else []), *best[: limit // 2 + 1]]
+    if len(best) > 2:
+        # The lowest score comes third, because it shows what the best nodes have in common.
+        best.insert(2, best.pop())
+    selected = [explanation.node] if explanation.node else []
+    first = [*always, *selected, *best[: limit // 2 + 1]]
     wanted = [*first, *_in_turns(explanation.verdicts, names), *names]
     kept = set(list(dict.fromkeys(wanted))[:limit])
     return [name for name in names if name in kept]

@@ -46,6 +46,7 @@ class Told(NamedTuple):
 
     moment: Moment
     said: Words
+    """The caption."""
     title: Words = Words("", "")
     rank: int | None = None
     """Unused; older programs can still pass it."""
@@ -76,12 +77,9 @@ def cycle_film(
     """
     shown = cycle_moments(CycleBoards(explanation, preemption, limit=_read_limit(nodes)))
     name = explanation.pod.name
-    settings = {
-        "title": Words(f"Scheduling cycle for {name}", f"{name} 的一次调度"),
-        "jumps": tuple(jump for jump in jumps(shown, JUMPS) if jump.steps),
-        "end_us": len(shown) * STEP_US,
-        **more,
-    }
+    title = Words(f"Scheduling cycle for {name}", f"{name} 的一次调度")
+    used_jumps = tuple(jump for jump in jumps(shown, JUMPS) if jump.steps)
+    settings = {"title": title, "jumps": used_jumps, "end_us": len(shown) * STEP_US, **more}
     return draw_film(shown, language=language, theme=theme, **settings)
 
 
@@ -111,18 +109,20 @@ def join_cycles(shown: Sequence[Shown], *, title: Words) -> Document:
 
 def cycle_moments(boards: CycleBoards) -> list[Shown]:
     """Return the moments of a cycle with their boards, one `STEP_US` apart."""
-    return [
-        board.Moment(
+    moments = []
+    for number, told in enumerate(_told(boards)):
+        current_board = boards.board(told.moment)._replace(subjects=told.subjects)
+        moment = board.Moment(
             time_us=number * STEP_US,
             kind=told.moment.kind,
             actor=told.moment.active,
-            board=boards.board(told.moment)._replace(subjects=told.subjects),
+            board=current_board,
             title=told.title,
             caption=plain(told.said),
             role=told.role,
         )
-        for number, told in enumerate(_told(boards))
-    ]
+        moments.append(moment)
+    return moments
 
 
 def _told(boards: CycleBoards) -> Iterator[Told]:

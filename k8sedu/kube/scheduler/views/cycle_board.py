@@ -45,6 +45,7 @@ STAGES = {
 }
 NO_VICTIMS = Words("no Pod of lower priority", "没有优先级更低的 Pod")
 IN_VAIN = Words("evictions would not suffice", "驱逐也不够")
+_MAX_PLUGIN_NAME_LENGTH = 20
 
 
 class CycleBoards:
@@ -91,6 +92,7 @@ class CycleBoards:
         self._evidence = Evidence(explanation.pod, sites, SpreadCounter())
         owned = [(self._pods[info.key].owner, info) for info in infos]
         self._footnotes = tuple(note_selected_pods([explanation.pod], owned))
+        # These nodes get a row first, so the best choice of four must precede that of six.
         self.first = (*always, *shown_nodes(explanation, 4), *shown_nodes(explanation, 6))
         self.rows = list(self._rows(names, menus or {}))
         self._feasible = set(explanation.feasible)
@@ -112,20 +114,26 @@ class CycleBoards:
         is_stuck = not self.explanation.node
         rows = tuple(self._judged(row, moment) for row in self.rows)
         landing = moment.chosen if moment.kind == "bind" else ""
+        terms = nodes.PREEMPTING if is_stuck and self.preemption is not None else nodes.BINDING
+        queue_section = nodes.section(self._queue(moment), [self.pod._replace(state="acting")])
+        task = self.pod._replace(about=self.explanation.message or self.pod.about)
+        request_text = needs(self.resources, self.pod.request)
+        zone_counts = self._evidence.count_zones(self._labels, landing)
+        rules = tuple(self._rules(moment))
         board = Board(
-            nodes.PREEMPTING if is_stuck and self.preemption is not None else nodes.BINDING,
+            terms,
             self.resources,
             rows,
             self._hidden(moment),
             first=self.first,
-            queue=(nodes.section(self._queue(moment), [self.pod._replace(state="acting")]),),
-            rules=tuple(self._rules(moment)),
-            task=self.pod._replace(about=self.explanation.message or self.pod.about),
-            needs=needs(self.resources, self.pod.request),
+            queue=(queue_section,),
+            rules=rules,
+            task=task,
+            needs=request_text,
             stage=STAGES[moment.kind],
             chosen=moment.chosen or moment.nominated,
             demands=(self._demand,),
-            zone_counts=self._evidence.count_zones(self._labels, landing),
+            zone_counts=zone_counts,
             footnotes=self._footnotes,
         )
         return self._with_outcome(board, moment)
@@ -134,7 +142,8 @@ class CycleBoards:
         found = self.explanation
         for name in names:
             tasks = tuple(self._pods[info.key] for info in found.residents.get(name, ()))
-            capacity = tuple(found.usage[name][resource][1] for resource in self.resources)
+            usage = (found.usage[name][resource] for resource in self.resources)
+            capacity = tuple(allocatable for _, allocatable in usage)
             results = [
                 (plugin, statuses[name].message or Words("passes", "通过"))
                 for plugin, statuses in found.filters.items()
@@ -146,7 +155,9 @@ class CycleBoards:
             yield self._labels.describe(row, found.node_objects[name])
 
     def _is_rejected(self, name: str, moment: Moment) -> bool:
-        return moment.kind != "pop" and self._rejections.get(name, 10**6) <= moment.filters
+        if moment.kind == "pop" or name not in self._rejections:
+            return False
+        return self._rejections[name] <= moment.filters
 
     def _is_filtered(self, moment: Moment) -> bool:
         """Return whether the feasible nodes are known."""
@@ -205,28 +216,27 @@ class CycleBoards:
 
     def _rules(self, moment: Moment) -> Iterator[Rule]:
         """Yield the plugin that acts, and those that have made a difference so far."""
-        counts = Counter(self._rejections.values())
-        acting = moment.active if moment.kind == "filter" else ""
-        filters = [
-            Rule(plugin, str(counts[place]), "acting" if plugin == acting else "done")
-            for place, plugin in enumerate(self.filters[: moment.filters], start=1)
-            if counts[place] or plugin == acting
-        ]
-        if filters:
+        if filters := list(self._list_filter_rules(moment)):
             yield Rule(Words("Filter", "过滤"), Words("nodes rejected", "排除节点数"), "heading")
             yield from filters
-        scorers = [
-            Rule(
-                short_name(plugin) if len(plugin) > 20 else plugin,
-                f"×{self.explanation.weights[plugin]}",
-                "acting" if plugin == moment.active else "done",
-            )
-            for plugin in self.scorers[: moment.scorers]
-            if plugin == moment.active or len(set(self.explanation.weighted[plugin].values())) > 1
-        ]
-        if scorers:
+        if scorers := list(self._list_score_rules(moment)):
             yield Rule(Words("Score", "打分"), Words("weight", "权重"), "heading")
             yield from scorers
+
+    def _list_filter_rules(self, moment: Moment) -> Iterator[Rule]:
+        counts = Counter(self._rejections.values())
+        acting = moment.active if moment.kind == "filter" else ""
+        for position, plugin in enumerate(self.filters[: moment.filters], start=1):
+            if counts[position] or plugin == acting:
+                yield Rule(plugin, str(counts[position]), "acting" if plugin == acting else "done")
+
+    def _list_score_rules(self, moment: Moment) -> Iterator[Rule]:
+        for plugin in self.scorers[: moment.scorers]:
+            is_acting = plugin == moment.active
+            if is_acting or len(set(self.explanation.weighted[plugin].values())) > 1:
+                name = short_name(plugin) if len(plugin) > _MAX_PLUGIN_NAME_LENGTH else plugin
+                weight = self.explanation.weights[plugin]
+                yield Rule(name, f"×{weight}", "acting" if is_acting else "done")
 
     def _with_outcome(self, board: Board, moment: Moment) -> Board:
         name = self.pod.name

@@ -28,16 +28,16 @@ def listed(names: Iterable[str], *, language: str = "en") -> str:
     ('n1 and n2', 'n1, n2, n3 and 3 more', 'n1、n2')
     """
     name_list = list(names)
-    shown, rest = (
-        (name_list, 0)
-        if len(name_list) <= MANY
-        else (name_list[: MANY - 1], len(name_list) - MANY + 1)
-    )
+    shown = name_list if len(name_list) <= MANY else name_list[: MANY - 1]
+    rest = len(name_list) - len(shown)
     if language == "zh":
         return "、".join(shown) + (f" 等 {len(name_list)} 个" if rest else "")
     if rest:
         return f"{', '.join(shown)} and {rest} more"
-    return " and ".join(filter(None, (", ".join(shown[:-1]), shown[-1]))) if shown else "none"
+    if not shown:
+        return "none"
+    all_but_last = ", ".join(shown[:-1])
+    return " and ".join(filter(None, (all_but_last, shown[-1])))
 
 
 def popped(explanation: Explanation) -> Words:
@@ -88,12 +88,12 @@ def filtered(plugin: str, refused: list[str], explanation: Explanation) -> Words
     quoted_en = ", ".join(f"“{reason}”" for reason in reasons[:2])
     quoted_zh = "、".join(f"“{reason}”" for reason in reasons[:2])
     final = all(status.code is Code.UNRESOLVABLE for status in statuses)
-    return Words(
-        f"**{plugin} rejects {listed(refused)}:** {quoted_en}."
-        + (" No eviction would change that." if final else ""),
-        f"**{plugin} 拒绝 {listed(refused, language='zh')}：** {quoted_zh}。"
-        + ("驱逐 Pod 也没有帮助。" if final else ""),
-    )
+    en = f"**{plugin} rejects {listed(refused)}:** {quoted_en}."
+    zh = f"**{plugin} 拒绝 {listed(refused, language='zh')}：** {quoted_zh}。"
+    if final:
+        en += " No eviction would change that."
+        zh += "驱逐 Pod 也没有帮助。"
+    return Words(en, zh)
 
 
 def nobody(explanation: Explanation) -> Words:
@@ -151,12 +151,15 @@ def scored(plugin: str, explanation: Explanation) -> Words:
         )
     winners = [name for name, score in column.items() if score == best]
     losers = [name for name, score in column.items() if score == least]
-    return Words(
+    en = (
         f"**{plugin}, weight {weight}:** {best} of 100 for {listed(winners)}, {least} for"
-        f" {listed(losers)}.",
-        f"**{plugin}，权重 {weight}：** {listed(winners, language='zh')} 得"
-        f" {best}，{listed(losers, language='zh')} 得 {least}。",
+        f" {listed(losers)}."
     )
+    zh = (
+        f"**{plugin}，权重 {weight}：** {listed(winners, language='zh')} 得"
+        f" {best}，{listed(losers, language='zh')} 得 {least}。"
+    )
+    return Words(en, zh)
 
 
 def selected(explanation: Explanation) -> Words:

@@ -64,8 +64,9 @@ def preemption_film(
             f"got a preemption for {found.pod.name} that searched no nodes, expected at least one"
         )
     boards = PreemptionBoards(found, cluster)
-    shown = [
-        Moment(
+    shown = []
+    for number, (stand, title, said, role) in enumerate(_stands(boards)):
+        moment = Moment(
             time_us=number * STEP_US,
             kind=stand.kind,
             actor=stand.node,
@@ -74,12 +75,12 @@ def preemption_film(
             caption=plain(said),
             role=role,
         )
-        for number, (stand, title, said, role) in enumerate(_stands(boards))
-    ]
+        shown.append(moment)
     name = found.pod.name
+    used_jumps = tuple(jump for jump in jumps(shown, JUMPS) if jump.steps)
     settings = {
         "title": Words(f"Which Pods are evicted for {name}?", f"为 {name} 驱逐哪些 Pod？"),
-        "jumps": tuple(jump for jump in jumps(shown, JUMPS) if jump.steps),
+        "jumps": used_jumps,
         "legend": LEGEND,
         "end_us": len(shown) * STEP_US,
         **more,

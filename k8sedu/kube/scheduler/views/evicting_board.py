@@ -46,12 +46,17 @@ class Stand(NamedTuple):
 
     kind: str
     lifted: bool = False
+    """Whether the dry run has removed the Pods of lower priority."""
     trials: int = 0
+    """How many Pods it has tried to put back on each node."""
     left: tuple[str, ...] = ()
+    """The remaining candidates."""
     rounds: int = 0
+    """How many criteria have been applied."""
     node: str = ""
     evicted: bool = False
     settled: bool = False
+    """Whether the victims have terminated."""
 
 
 class PreemptionBoards:
@@ -64,6 +69,7 @@ class PreemptionBoards:
         self.searches = {search.node: search for search in found.searches}
         self.trials = sum(len(search.reprieves) for search in found.searches)
         self.longest = max(len(search.reprieves) for search in found.searches)
+        """The most Pods that the dry run tries to put back on one node."""
         finalists = (node for asked in reversed(found.rounds) for node, _ in asked.costs)
         self.first = tuple(dict.fromkeys((found.nominated_node, *finalists, *self.searches)))
         names = kept(cluster.table.names, self.first, nodes.MOST_NODES)
@@ -88,16 +94,19 @@ class PreemptionBoards:
         """Return the board of a moment."""
         rows = tuple(self._tried(row, stand) for row in self.rows)
         queue = "unschedulable" if stand.evicted and not stand.settled else "active"
+        queue_section = nodes.section(queue, [self.pod._replace(state="acting")])
+        rules = tuple(self._rules(stand))
+        request_text = needs(self.resources, self.pod.request)
         board = Board(
             nodes.PREEMPTING,
             self.resources,
             rows,
             self.hidden,
             first=self.first,
-            queue=(nodes.section(queue, [self.pod._replace(state="acting")]),),
-            rules=tuple(self._rules(stand)),
+            queue=(queue_section,),
+            rules=rules,
             task=self.pod,
-            needs=needs(self.resources, self.pod.request),
+            needs=request_text,
             stage=SCORE if stand.lifted else FILTER,
             chosen=stand.node,
             demands=(self._demand,),
@@ -117,7 +126,7 @@ class PreemptionBoards:
         return board._replace(outcome=note)
 
     def _row(self, name: str, table: Any) -> Row:
-        """Return a node as the filter saw it. Its Pods stand in the order of the dry run."""
+        """Return a node as the filter saw it, with its Pods in the order of the dry run."""
         reprieves = self.searches[name].reprieves if name in self.searches else ()
         order = {each.pod: place for place, each in enumerate(reprieves)}
         protected = {each.pod for each in reprieves if each.protected}
@@ -156,36 +165,37 @@ class PreemptionBoards:
     def _compared(self, row: Row, stand: Stand) -> Row:
         """Return a candidate with its value for the current criterion, or with why it has lost."""
         for place, asked in enumerate(self.found.rounds[: stand.rounds], start=1):
-            name, values = self._values(asked)
+            criterion, values = self._values(asked)
             if place == stand.rounds:
-                row = row._replace(score=Score(values[row.name], name=name))
+                row = row._replace(score=Score(values[row.name], name=NAMES[criterion]))
             if row.name not in asked.left:
                 # A node that loses a later round would be a confusing rival.
                 rival = stand.node or self.found.rounds[stand.rounds - 1].left[0]
-                why = _lost(name, values[row.name], rival, values[rival])
+                why = _lost(criterion, values[row.name], rival, values[rival])
                 tasks = with_state(row.tasks, (task.name for task in row.tasks), "")
                 return row._replace(tasks=tasks, verdict=Verdict("dot", (why,)))
         return row
 
-    def _values(self, asked: Any) -> tuple[Words, dict[str, str]]:
-        """Return what a criterion compares, and the value of each node."""
+    def _values(self, asked: Any) -> tuple[str, dict[str, str]]:
+        """Return the criterion to show for a round, and the value of each node."""
         costs = dict(asked.costs)
         if asked.criterion == "latest_start":
+            # The cost is the negated start time in nanoseconds.
             times = {
-                node: "–" if -at >= NOT_YET_NS else f"{-at / 1e9:.4g} s"
-                for node, at in costs.items()
+                node: "–" if -cost >= NOT_YET_NS else f"{-cost / 1e9:.4g} s"
+                for node, cost in costs.items()
             }
-            return NAMES["latest_start"], times
+            return "latest_start", times
         if asked.criterion == "sum_of_priorities":
             candidates = (self.searches[node].candidate for node in costs)
             counts = {each.node: len(each.victims) for each in candidates if each is not None}
             fewest = [node for node in costs if counts[node] == min(counts.values())]
             # Each victim adds 2³¹ to the sum, so usually their number alone decides.
             if len(fewest) < len(costs) and set(fewest) == set(asked.left):
-                return NAMES["victims"], {node: str(count) for node, count in counts.items()}
+                return "victims", {node: str(count) for node, count in counts.items()}
             least = min(counts.values())
             costs = {node: cost - least * SHIFT for node, cost in costs.items()}
-        return NAMES[asked.criterion], {node: _brief(cost) for node, cost in costs.items()}
+        return asked.criterion, {node: _brief(cost) for node, cost in costs.items()}
 
     def _rules(self, stand: Stand) -> Iterator[Rule]:
         yield Rule(Words("Criteria, in order", "依次比较"), state="heading")
@@ -199,9 +209,10 @@ class PreemptionBoards:
             yield rule
 
 
-def _lost(name: Words, value: str, winner: str, theirs: str) -> Words:
+def _lost(criterion: str, value: str, winner: str, theirs: str) -> Words:
     """Return why a candidate is ruled out, compared with a node that is still in the race."""
-    is_count = name in {NAMES["victims"], NAMES["pdb_violations"]}
+    name = NAMES[criterion]
+    is_count = criterion in {"victims", "pdb_violations"}
     mine = plural(int(value), name.en.removesuffix("s")) if is_count else f"{name.en} {value}"
     return Words(f"{mine}; {winner} has {theirs}", f"{name.zh}为 {value}，而 {winner} 为 {theirs}")
 

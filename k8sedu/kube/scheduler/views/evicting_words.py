@@ -75,28 +75,37 @@ def criterion(found: Round) -> Words:
     """Return the title for the result of one criterion."""
     title = TITLES[found.criterion]
     count = len(found.left)
+    total = len(found.costs)
     return Words(
-        f"{title.en[0].upper()}{title.en[1:]}: {count} of {plural(len(found.costs), 'node')} left",
-        f"{title.zh}：{len(found.costs)} 个节点中剩下 {count} 个",
+        f"{_capitalize_first(title.en)}: {count} of {plural(total, 'node')} left",
+        f"{title.zh}：{total} 个节点中剩下 {count} 个",
     )
+
+
+def _capitalize_first(text: str) -> str:
+    """Capitalize the first letter. Unlike `str.capitalize`, keep "PDB" in upper case."""
+    return text[0].upper() + text[1:]
 
 
 def asked(found: Round) -> Words:
     """Return the caption for the result of one criterion."""
     title = TITLES[found.criterion]
     out = [node for node, _ in found.costs if node not in found.left]
+    question = _capitalize_first(title.en)
     if not out:
         return Words(
-            f"**{title.en[0].upper()}{title.en[1:]}?** All are equal, so the next criterion"
-            " applies.",
+            f"**{question}?** All are equal, so the next criterion applies.",
             f"**{title.zh}？** 都一样，看下一个条件。",
         )
-    return Words(
-        f"**{title.en[0].upper()}{title.en[1:]}?** {listed(found.left)}; so {listed(out)}"
-        f" {inflected(len(out), 'is', 'are')} ruled out.",
-        f"**{title.zh}？** {listed(found.left, language='zh')}；于是排除"
-        f" {listed(out, language='zh')}。",
+    en = (
+        f"**{question}?** {listed(found.left)}; so {listed(out)}"
+        f" {inflected(len(out), 'is', 'are')} ruled out."
     )
+    zh = (
+        f"**{title.zh}？** {listed(found.left, language='zh')}；于是排除"
+        f" {listed(out, language='zh')}。"
+    )
+    return Words(en, zh)
 
 
 def chosen(found: Preemption) -> Words:

@@ -3,7 +3,7 @@
 The verdict is the scheduler's, unless a cordon or a taint has come since the last try.
 
 The scheduler's message names no count, taint or Pod, so these are read from the nodes in the
-picture. Where they do not bear the verdict out, as when the cache lags, the message stands alone.
+picture. If they contradict the verdict, as when the cache lags, only the message is shown.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from k8sedu.kube.scheduler.plugins.spread_constraints import ZONE, Constraint
 from k8sedu.kube.scheduler.state.pods import PodInfo
 from k8sedu.kube.scheduler.state.terms import Term
 from k8sedu.kube.scheduler.views import pod_rules
-from k8sedu.kube.scheduler.views.plugin_colors import TAINT, brief
+from k8sedu.kube.scheduler.views.plugin_colors import is_taint_message
 from k8sedu.kube.scheduler.views.pod_rules import format_selector, name_domain, shorten_key
 from k8sedu.kube.scheduler.views.spread_counts import Site, SpreadCounter, SpreadCounts
 from k8sedu.kube.views.looks import NODE_LOOKS
@@ -31,7 +31,7 @@ NOT_COUNTED = Words("not counted", "不计入")
 
 
 class LabelsInUse:
-    """The labels of nodes that some Pods' rules test. `zone_key` makes the zones."""
+    """The node labels that some Pods' rules test. The label `zone_key` groups nodes into zones."""
 
     def __init__(self, pods: Sequence[PodInfo], neighbors: Sequence[PodInfo] = ()) -> None:
         """Of the `neighbors`, which are already placed, only a required anti-affinity counts."""
@@ -39,7 +39,7 @@ class LabelsInUse:
         topology = pod_rules.list_topology_keys([*pods, *repelling])
         keys = dict.fromkeys([*topology, *pod_rules.list_selected_keys(pods)])
         self.zone_key = next(iter(topology), ZONE if ZONE in keys else "")
-        self._others = [key for key in keys if key != self.zone_key]
+        self._other_keys = [key for key in keys if key != self.zone_key]
 
     def name_zone(self, value: str | None) -> str:
         """Return the title of the nodes with this value of the zone's label."""
@@ -56,18 +56,16 @@ class LabelsInUse:
                 notes.append(say("taint {x}", "污点 {x}", x=taint.key))
         labels = [
             both(f"{key}={node.labels[key]}".removesuffix("="))
-            for key in self._others
+            for key in self._other_keys
             if key in node.labels
         ]
-        return row._replace(
-            notes=tuple(dict.fromkeys((*row.notes, *notes, *labels))),
-            zone=self.name_zone(node.labels.get(self.zone_key)) if self.zone_key else "",
-            is_tainted=bool(notes),
-        )
+        all_notes = tuple(dict.fromkeys((*row.notes, *notes, *labels)))
+        zone = self.name_zone(node.labels.get(self.zone_key)) if self.zone_key else ""
+        return row._replace(notes=all_notes, zone=zone, is_tainted=bool(notes))
 
 
 class Evidence:
-    """The rules of one Pod, held against all nodes."""
+    """The rules of one Pod, checked against all nodes."""
 
     def __init__(self, pod: PodInfo, sites: Mapping[str, Site], counter: SpreadCounter) -> None:
         self._counter = counter
@@ -85,6 +83,7 @@ class Evidence:
             return ()
         selector, counts = rule
         text = format_selector(selector)
+        # A selector with a single condition, such as app=web, is shown as just its value.
         name = text.partition("=")[2] if text.count("=") == 1 and "," not in text else text
         values = (node.labels[key] for node, _ in self.sites.values() if key in node.labels)
         numbers: dict[str, str | Words] = dict.fromkeys(values, NOT_COUNTED)
@@ -151,10 +150,13 @@ class Evidence:
             reasons.ANTI_AFFINITY_OF_EXISTING_PODS: self._explain_repulsion,
         }
         # The message about taints differs between releases.
-        is_taint = brief(tuple(messages)) == TAINT
+        is_taint = is_taint_message(messages[0])
         explainer = self._explain_taint if is_taint else explainers.get(messages[0])
         wordings = next(explainer(self.sites[name].node), None) if explainer else None
-        return verdict._replace(reasons=wordings[:-1], brief=wordings[-1]) if wordings else verdict
+        if not wordings:
+            return verdict
+        *clauses, summary = wordings
+        return verdict._replace(reasons=tuple(clauses), brief=summary)
 
     @cached_property
     def _spans_namespaces(self) -> bool:
@@ -237,7 +239,7 @@ def _explain_minimum(domains: int, min_domains: int) -> Words:
 
 
 def _is_decidable(term: Term) -> bool:
-    """A picture does not know the labels of namespaces."""
+    """Return whether a term can be evaluated without namespace labels, which a picture lacks."""
     return term.namespace_selector is None or not term.namespace_selector.requirements
 
 

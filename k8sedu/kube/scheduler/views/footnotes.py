@@ -1,4 +1,4 @@
-"""The facts that belong to no node: the script so far, the budgets, and whom a selector matches.
+"""Footnotes for facts about no single node: the script so far, budgets, and selected Pods.
 
 Each has several wordings. The shorter ones group its entries, but drop none.
 """
@@ -97,8 +97,9 @@ def note_budgets(budgets: tuple[BudgetFrame, ...]) -> Footnote:
 def note_selected_pods(
     selecting: Iterable[PodInfo], pods: Sequence[tuple[str, PodInfo]]
 ) -> Iterator[Footnote]:
-    """Yield which `pods` have the labels that the rules of the `selecting` Pods test. They are
-    given with their owners. That `app=web` matches the chips named web goes without saying.
+    """Yield a footnote that says which Pods the rules of the `selecting` Pods match.
+
+    `pods` has pairs of owner and Pod. Obvious matches, such as `app=web` for web, are left out.
     """
     selectors = []
     for pod in selecting:

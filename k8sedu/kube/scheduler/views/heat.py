@@ -35,6 +35,18 @@ NARROW = 0.5
 """The width of a filter's column, relative to the column of a score plugin."""
 LEAST = 3
 """Minimum width for the reason of a rejection, in columns of score plugins."""
+_COLUMN_GAP = 0.2
+"""The gap between the filters and the scores, and the indent of a reason."""
+_CELL_INSET = 0.03
+_CELL_HEIGHT = 0.9
+_MIN_ALPHA = 0.06
+_ALPHA_RANGE = 0.5
+_REASON_ALPHA = 0.14
+
+# The size of the figure, in inches.
+_WIDTH = 8.4
+_ROW_HEIGHT = 0.3
+_HEIGHT_WITHOUT_ROWS = 1.6
 
 
 def heat_map(
@@ -62,23 +74,23 @@ def heat_map(
         ax,
         title=_title(explanation, NAMED[values]).in_(language),
         theme=theme,
-        size=(8.4, 1.6 + 0.3 * len(names)),
+        size=(_WIDTH, _HEIGHT_WITHOUT_ROWS + _ROW_HEIGHT * len(names)),
     )
     sheet = _Sheet(
         ax,
         explanation,
-        start=NARROW * len(explanation.filters) + 0.2,
+        start=NARROW * len(explanation.filters) + _COLUMN_GAP,
         language=language,
         theme=theme,
     )
     with charts.style(theme):
         for row, name in enumerate(names):
-            sheet.verdicts(row, name)
+            sheet.draw_verdicts(row, name)
             if name in explanation.totals:
-                sheet.scores(row, name, getattr(explanation, values))
+                sheet.draw_scores(row, name, getattr(explanation, values))
             else:
-                sheet.reason(row, name)
-    sheet.label(names)
+                sheet.draw_reason(row, name)
+    sheet.label_axes(names)
     rows = (StateRow(name, tuple(_describe_node(explanation, name, values))) for name in names)
     describe_axes(ax, tuple(rows), language)
     return ax
@@ -118,7 +130,7 @@ class _Sheet(NamedTuple):
     language: str | None
     theme: Theme
 
-    def verdicts(self, row: int, name: str) -> None:
+    def draw_verdicts(self, row: int, name: str) -> None:
         """Draw a dot for each filter that accepts the node and a cross for each that rejects it.
         The filter that rejects the node first gets a larger cross.
         """
@@ -142,12 +154,12 @@ class _Sheet(NamedTuple):
                     color=colour("vermillion", self.theme),
                 )
 
-    def scores(self, row: int, name: str, numbers: Any) -> None:
+    def draw_scores(self, row: int, name: str, numbers: Any) -> None:
         """Draw a cell per score plugin, and the total. The chosen node has a border."""
         is_chosen = name == self.explanation.node
         for place, plugin in enumerate(self.explanation.weighted):
             share = self.explanation.normalized[plugin].get(name, 0) / 100
-            self._cell(self.start + place, row, 1.0, "blue", 0.06 + 0.5 * share)
+            self._cell(self.start + place, row, 1.0, "blue", _MIN_ALPHA + _ALPHA_RANGE * share)
             self.ax.text(
                 self.start + place + 0.5,
                 row,
@@ -176,15 +188,16 @@ class _Sheet(NamedTuple):
             }
             self.ax.add_patch(Rectangle((self.start, row - 0.5), end - self.start + 1, 1, **rim))
 
-    def reason(self, row: int, name: str) -> None:
+    def draw_reason(self, row: int, name: str) -> None:
         """Draw why a node has no scores."""
         status = self.explanation.verdicts.get(name)
         if status is not None and status.is_success:
             return
         text = Words("not checked", "未检查") if status is None else said(status.reasons)
-        self._cell(self.start, row, max(len(self.explanation.weighted), LEAST), "grey", 0.14)
+        width = max(len(self.explanation.weighted), LEAST)
+        self._cell(self.start, row, width, "grey", _REASON_ALPHA)
         self.ax.text(
-            self.start + 0.2,
+            self.start + _COLUMN_GAP,
             row,
             text.in_(self.language),
             ha="left",
@@ -196,16 +209,16 @@ class _Sheet(NamedTuple):
     def _cell(self, x: float, row: int, w: float, role: str, alpha: float) -> None:
         self.ax.add_patch(
             Rectangle(
-                (x + 0.03, row - 0.45),
-                w - 0.06,
-                0.9,
+                (x + _CELL_INSET, row - _CELL_HEIGHT / 2),
+                w - 2 * _CELL_INSET,
+                _CELL_HEIGHT,
                 facecolor=colour(role, self.theme),
                 alpha=alpha,
                 linewidth=0,
             )
         )
 
-    def label(self, names: Sequence[str]) -> None:
+    def label_axes(self, names: Sequence[str]) -> None:
         """Draw the names of the nodes and plugins."""
         scorers = list(self.explanation.weighted)
         ticks = [NARROW * (place + 0.5) for place in range(len(self.explanation.filters))]
@@ -220,7 +233,8 @@ class _Sheet(NamedTuple):
             ticks, labels, rotation=38, ha="right", rotation_mode="anchor", fontsize=9.5
         )
         self.ax.set_yticks(range(len(names)), names)
-        self.ax.set_xlim(0, self.start + max(len(scorers), LEAST) + bool(scorers))
+        total_column_width = 1 if scorers else 0
+        self.ax.set_xlim(0, self.start + max(len(scorers), LEAST) + total_column_width)
         self.ax.set_ylim(len(names) - 0.4, -0.6)
         self.ax.tick_params(length=0)
         for side in ("left", "bottom"):
@@ -283,11 +297,7 @@ def filter_table(explanation: Explanation) -> pd.DataFrame:
 def _reasons(column: Any, nodes: Sequence[str]) -> Iterator[tuple[str, str]]:
     for name in nodes:
         status = column.get(name)
-        yield (
-            name,
-            (
-                ""
-                if status is None or status.is_success
-                else ", ".join(status.reasons) or str(Code.UNSCHEDULABLE)
-            ),
-        )
+        if status is None or status.is_success:
+            yield name, ""
+        else:
+            yield name, ", ".join(status.reasons) or str(Code.UNSCHEDULABLE)

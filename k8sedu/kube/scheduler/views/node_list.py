@@ -14,7 +14,7 @@ from k8sedu.workload.views.decision.board import Board, Row
 
 
 def plan_node(rows: Collection[Row], width: float, height: float, labels: Labels) -> layout.Slots:
-    """Return a card that suits all these rows. Without the height or any bars, it is a line."""
+    """Lay out a card that suits all these rows, or a single line if no card fits or has bars."""
     area = layout.Area(0, 0, width, height)
     has_bars = any(row.capacity for row in rows)
     if has_bars and (cards := layout.plan_cards({"": ["node"]}, rows, area, labels)):

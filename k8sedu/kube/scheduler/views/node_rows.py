@@ -73,6 +73,8 @@ IN_RUNS = {"ephemeral-storage": "disk", "nvidia.com/gpu": "gpu"}
 MOST_BARS = 4
 MOST_NODES = 60
 """The nodes of a larger cluster are only counted."""
+_MAX_BRIEF_LENGTH = 36
+_MAX_VICTIM_LIST_LENGTH = 20
 
 
 def section(queue: str, tasks: Iterable[Task]) -> Section:
@@ -87,7 +89,8 @@ def resources_for(pod: Any, residents: Iterable[Iterable[Any]]) -> tuple[str, ..
     """
     has_memory = any(info.requests.get("memory") for infos in (*residents, [pod]) for info in infos)
     asked = (name for name, value in pod.requests.items() if value and name != "pods")
-    return tuple(dict.fromkeys(("cpu", *(["memory"] if has_memory else []), *asked)))[:MOST_BARS]
+    basic = ("cpu", "memory") if has_memory else ("cpu",)
+    return tuple(dict.fromkeys((*basic, *asked)))[:MOST_BARS]
 
 
 def pod_task(
@@ -146,7 +149,7 @@ def passed(row: Row, request: Amounts) -> Verdict:
 
 
 def short_of(row: Row, request: Amounts) -> dict[int, int]:
-    """Return the amount in use of each resource of which a node has too little, by its number."""
+    """Return resource index → amount in use, for the resources of which a node has too little."""
     return {
         place: row.used(place)
         for place, asked in enumerate(request)
@@ -236,7 +239,7 @@ def nominee(victims: Sequence[str], harm: Words) -> Verdict:
     verdict = without(victims, is_chosen=True)
     fits = verdict.reasons[0]
     whole = Words(f"{fits.en} ({harm.en})", f"{fits.zh}（{harm.zh}）")
-    is_short = len(victims) == 1 or len(fits.en) <= 36
+    is_short = len(victims) == 1 or len(fits.en) <= _MAX_BRIEF_LENGTH
     return verdict._replace(reasons=(whole,), brief=fits if is_short else verdict.brief)
 
 
@@ -244,9 +247,9 @@ def passing(count: int, nodes: int, pod: str) -> Words:
     """Return the title for the end of filtering."""
     if not count:
         return Words(f"No node passes the filter for {pod}", f"没有节点通过 {pod} 的过滤")
+    verb = inflected(count, "passes", "pass")
     return Words(
-        f"{count} of {plural(nodes, 'node')} {inflected(count, 'passes', 'pass')} the filter"
-        f" for {pod}",
+        f"{count} of {plural(nodes, 'node')} {verb} the filter for {pod}",
         f"{nodes} 个节点中有 {count} 个通过 {pod} 的过滤",
     )
 
@@ -254,7 +257,7 @@ def passing(count: int, nodes: int, pod: str) -> Words:
 def nominating(pod: str, node: str, victims: Sequence[str]) -> Words:
     """Return the title for a preemption."""
     who = Words(listed(victims), listed(victims, language="zh"))
-    if len(victims) > 1 and len(who.en) > 20:
+    if len(victims) > 1 and len(who.en) > _MAX_VICTIM_LIST_LENGTH:
         who = Words(plural(len(victims), "Pod"), f"{len(victims)} 个 Pod")
     return Words(
         f"{who.en} must go, and {pod} is nominated for {node}",

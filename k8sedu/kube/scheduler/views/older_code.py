@@ -35,7 +35,9 @@ def colors(rows: Iterable[Row], priority: int) -> tuple[tuple[str, Words], ...]:
         "purple": Words(f"priority < {priority}", f"优先级 < {priority}"),
         "blue": Words(f"priority ≥ {priority}", f"优先级 ≥ {priority}"),
     }
-    return tuple(each for each in meanings.items() if each[0] in roles and "purple" in roles)
+    if "purple" not in roles:
+        return ()
+    return tuple((role, meaning) for role, meaning in meanings.items() if role in roles)
 
 
 def task_of(info: Any, resources: Sequence[str], *, below: int) -> Task:

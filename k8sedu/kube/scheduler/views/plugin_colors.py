@@ -165,6 +165,12 @@ def brief(messages: tuple[str, ...]) -> Words:
     return in_words(messages[0], ONE) or Words(messages[0], messages[0])
 
 
+def is_taint_message(message: str) -> bool:
+    """Return whether this is the message of any release for an untolerated taint."""
+    templates = reasons.TAINTED, reasons.HAS_TAINT, reasons.HAD_TAINT
+    return any(values_of(template, message) is not None for template in templates)
+
+
 def amount(resource: str, value: int) -> str:
     """Return an amount of a resource in the form of a manifest.
 

@@ -18,7 +18,7 @@ from k8sedu.kube.scheduler.state.terms import Term
 from k8sedu.language import Words, both, say, separated
 
 AUTOMATIC = "node.kubernetes.io/"
-"""How the taints and tolerations begin that Kubernetes adds by itself."""
+"""The prefix of the taints and tolerations that Kubernetes adds by itself."""
 NEVER_PREEMPTS = Words("may not preempt", "不能抢占")
 AFFINITIES = {
     "required_affinity": ("must share a {domain} with {pods}", "必须与 {pods} 在同一 {domain}"),
@@ -72,7 +72,7 @@ def spans_namespaces(pods: Iterable[PodInfo]) -> bool:
 
 
 def describe_selection(term: Term, pod: PodInfo, *, names_namespace: bool) -> Words:
-    """Return whom a Pod's term selects. A namespace other than its own is always named."""
+    """Describe the Pods that a term selects. A namespace other than the Pod's is always named."""
     pods = both(format_selector(term.selector))
     if term.selector == Selector():
         pods = Words("Pods of any kind", "任何 Pod")
@@ -139,7 +139,7 @@ def _describe_constraint(constraint: Constraint, pods: Words, *, is_hard: bool) 
         "nodeAffinityPolicy Ignore": not constraint.honors_affinity,
     }
     rule = say(*forms, pods=pods, domain=name_domain(constraint.topology_key))
-    return separated([rule, *filter(settings.get, settings)])
+    return separated([rule, *(text for text, applies in settings.items() if applies)])
 
 
 def _is_pinned(pod: PodInfo) -> bool:
@@ -151,11 +151,11 @@ def _is_pinned(pod: PodInfo) -> bool:
 
 
 def format_required_labels(pod: PodInfo, *, with_affinity: bool = True) -> str:
-    """Return the node selector and the required node affinity; `|` stands between alternatives."""
+    """Return the node selector and the required node affinity; `|` separates alternatives."""
     labels = [f"{key}={value}" for key, value in pod.spec.node_selector.items()]
     if with_affinity and (terms := _list_required_terms(pod)):
         either = " | ".join(map(_format_term, terms))
-        labels.append(f"({either})" if labels and terms[1:] else either)
+        labels.append(f"({either})" if labels and len(terms) > 1 else either)
     return ", ".join(labels)
 
 

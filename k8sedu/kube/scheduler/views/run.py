@@ -104,12 +104,12 @@ def film(
 
 def film_of(shown: Sequence[Moment], **more: Any) -> Document:
     """Return the film of moments of a run; `more` has arguments for `draw_film`."""
+    marks = tuple(Mark(each.time_us, *MARKS[each.kind]) for each in shown if each.kind in MARKS)
+    used_jumps = tuple(jump for jump in jumps(shown, JUMPS) if jump.steps)
     settings = {
         "title": Words("Kubernetes: the scheduler at work", "Kubernetes：调度器在工作"),
-        "marks": tuple(
-            Mark(each.time_us, *MARKS[each.kind]) for each in shown if each.kind in MARKS
-        ),
-        "jumps": tuple(jump for jump in jumps(shown, JUMPS) if jump.steps),
+        "marks": marks,
+        "jumps": used_jumps,
         "end_us": shown[-1].time_us + 1_000_000,
         **more,
     }
@@ -157,7 +157,7 @@ def _show_steps(trace: Trace, steps: Sequence[Step], boards: RunBoards) -> Itera
                 refusals[cycle.key] = cycle
         *stages, last = _show_step(step, cycle, boards, created)
         stays = following is None or following.time_us - step.time_us >= LONG_US
-        # The end of a long wait is news, from which the reasons of another Pod would distract.
+        # When a long wait ends, the reasons why another Pod is pending would distract from it.
         is_news = _is_binding(step) and step.time_us - created.get(last.actor, 0) >= LONG_US
         if stays:
             board = _show_rest(last.board, step, {} if is_news else refusals, boards)
@@ -181,13 +181,14 @@ def _announce_waiting(binding: Moment, pod: str) -> Moment:
 def _show_rest(
     board: Board, step: Step, refusals: Mapping[str, RunCycle], boards: RunBoards
 ) -> Board:
-    """Return a board that stays for a while: it says why a Pod waits, and has everyone's rules."""
+    """Return the board for a pause in the run, with why a Pod waits and the rules of all Pods."""
     # The scheduler moves a Pod out of this queue as soon as a change may help it.
     stuck = {entry.pod for entry in frame_of(step).more.queue if entry.queue == "unschedulable"}
     cycles = [cycle for key, cycle in refusals.items() if key in stuck]
     if board.task is None and cycles and not board.is_failing:
         board = cycles[-1].review(step, board.subjects)
     own = {(pod.owner, rule) for pod, clauses in board.demands for rule in clauses}
+    # A demand's first clause is its request; the others are its rules.
     others = (
         demand
         for demand in boards.list_demands(step.time_us)
@@ -244,7 +245,8 @@ def cycle_at(
 def _find_seen_cordons(trace: Trace, pop: Step) -> set[str]:
     """Return the cordons that the watch has surely reported. Any Pod may pass a newer one."""
     seen_us = pop.time_us - 1000 * trace.parameters.get("watch_ms", 0)
-    earlier = trace[max(bisect_left(trace.steps, seen_us, key=lambda step: step.time_us) - 1, 0)]
+    last_seen = bisect_left(trace.steps, seen_us, key=lambda step: step.time_us) - 1
+    earlier = trace[max(last_seen, 0)]
     then, now = (
         {name for name, node in frame_of(step).more.nodes.items() if node.unschedulable}
         for step in (earlier, pop)
@@ -272,7 +274,11 @@ def _show_step(
 
 
 def _is_binding(step: Step) -> bool:
-    return step.kind == "place" and not {"by", "again"} & step.detail.keys()
+    """Return whether the scheduler binds a Pod in this step.
+
+    A `place` step has "by" if another client bound the Pod, and "again" if its node has returned.
+    """
+    return step.kind == "place" and "by" not in step.detail and "again" not in step.detail
 
 
 def _bound(step: Step, boards: RunBoards, created: dict[str, int]) -> Moment:
@@ -329,7 +335,7 @@ def _between(step: Step, boards: RunBoards) -> Moment:
 
 
 def _role_on_silent_node(step: Step) -> Role | None:
-    """On an unreachable node, the outcome is the eviction. Until then, nothing happens to a Pod."""
+    """Return the role of a step on an unreachable node, where only the eviction is an outcome."""
     if is_stranding(step):
         return "detail"
     node = frame_of(step).more.nodes.get(step.detail.get("node", ""))
@@ -337,7 +343,7 @@ def _role_on_silent_node(step: Step) -> Role | None:
 
 
 def _assign_roles(shown: Sequence[Moment]) -> Iterator[Moment]:
-    """Make details of the first cycle's stages, and of evictions, which a nomination has named."""
+    """Mark the first cycle's stages as details, and evictions, since a nomination names them."""
     first = next((each.step for each in shown if each.kind == "filter"), None)
     for each in shown:
         is_stage = each.step == first and each.kind in {"filter", "score"}
@@ -352,18 +358,13 @@ def table(trace: Trace) -> pd.DataFrame:
     in the chosen language), owner str.
     """
     pods = RunPods(trace)
-    rows = [
-        (
-            step.time_us / 1000,
-            step.kind,
-            step.actor,
-            _pod_of(step.detail),
-            _place_of(step.detail),
-            caption(step).in_().replace("**", ""),
-            pods.owner_of(step.detail.get("pod", "")),
-        )
-        for step in merge_joins(pods.run.steps)
-    ]
+    rows = []
+    for step in merge_joins(pods.run.steps):
+        pod = _pod_of(step.detail)
+        node = _place_of(step.detail)
+        text = caption(step).in_().replace("**", "")
+        owner = pods.owner_of(step.detail.get("pod", ""))
+        rows.append((step.time_us / 1000, step.kind, step.actor, pod, node, text, owner))
     return pd.DataFrame(rows, columns=["time_ms", "kind", "actor", "pod", "node", "says", "owner"])
 
 

@@ -57,7 +57,7 @@ DEPARTURES = {
 
 
 class RunBoards:
-    """Turns the frames of one run into boards. With its `steps`, nodes say who had to leave."""
+    """Turns the frames of one run into boards. Given its `steps`, nodes list their evicted Pods."""
 
     def __init__(
         self, parameters: Frozen, *, colour: Meaning = "priority", steps: Sequence[Step] = ()
@@ -86,7 +86,7 @@ class RunBoards:
         self._counter = SpreadCounter()
         owned = dict.fromkeys((self._owners[task], info) for task, info in self.infos.items())
         self._selections = tuple(note_selected_pods((info for _, info in owned), list(owned)))
-        self._spreader = next(
+        self._pod_with_topology_rule = next(
             (pod for pod in self.infos.values() if list_topology_keys([pod])), None
         )
 
@@ -145,6 +145,7 @@ class RunBoards:
             demands.append((demand, since_us[owner, clauses]))
         # The Pods that come last are usually what a run is about.
         demands.reverse()
+        # A demand with a single clause has a request, but no rules.
         return sorted(demands, key=lambda dated: len(dated[0].clauses) == 1)
 
     def job(self, task: str) -> Frozen:
@@ -181,7 +182,7 @@ class RunBoards:
         )
 
     def gather_evidence(self, info: PodInfo, frame: RunFrame) -> Evidence:
-        """Hold a Pod's rules against the nodes of a frame, with their bound and assumed Pods."""
+        """Check a Pod's rules against the nodes of a frame, with their bound and assumed Pods."""
         more = frame.more
         pods: dict[str, dict[str, PodInfo]] = {}
         for key, pod in more.pods.items():
@@ -219,13 +220,16 @@ class RunBoards:
         there = [name for name in frame.machines if name in more.nodes or name in pods]
         names = kept(there, important, nodes.MOST_NODES)
         status = _status(more)
+        rows = tuple(self._row(frame, time_us, name, tuple(pods.get(name, ()))) for name in names)
+        hidden = Hidden(len(there) - len(names))
+        queue = tuple(self._queue(more, lit))
         return Board(
             nodes.BINDING,
             self.resources,
-            tuple(self._row(frame, time_us, name, tuple(pods.get(name, ()))) for name in names),
-            Hidden(len(there) - len(names)),
+            rows,
+            hidden,
             first=important,
-            queue=tuple(self._queue(more, lit)),
+            queue=queue,
             clock_us=time_us,
             status=status,
             is_failing=bool(status),
@@ -234,9 +238,9 @@ class RunBoards:
         )
 
     def _count_zones(self, frame: RunFrame) -> tuple[ZoneCount, ...]:
-        if self._spreader is None:
+        if self._pod_with_topology_rule is None:
             return ()
-        return self.gather_evidence(self._spreader, frame).count_zones(self.labels)
+        return self.gather_evidence(self._pod_with_topology_rule, frame).count_zones(self.labels)
 
     def _sort_pods(self, more: KubeParts, lit: set[str]) -> dict[str, list[Task]]:
         """Return the Pods of each node."""
@@ -257,12 +261,14 @@ class RunBoards:
         if state not in self._rows:
             machine = frame.machines[name]
             trouble = _find_trouble(node)
+            capacity = runs.vector(machine.capacity, self.resources)
+            details = tuple((key, str(value)) for key, value in machine.attributes.items())
             row = Row(
                 name,
-                runs.vector(machine.capacity, self.resources),
+                capacity,
                 pods,
                 is_down=bool(trouble),
-                details=tuple((key, str(value)) for key, value in machine.attributes.items()),
+                details=details,
                 notes=trouble,
                 pod_limit=self.source.pod_limits.get(name),
             )
@@ -271,7 +277,7 @@ class RunBoards:
         return self._rows[state]
 
     def recall_departures(self, frame: RunFrame, time_us: int, node: str) -> tuple[Words, ...]:
-        """Return who has had to leave a node so far and why, and what keeps others there."""
+        """Return notes on the Pods evicted from a node so far, and on what blocks its drain."""
         if node not in self._departures and node not in self._drains:
             return ()
         leavers: dict[str, list[Step]] = {}
@@ -299,7 +305,10 @@ class RunBoards:
         return say(*DEPARTURES[steps[0].detail.why], pods=_list_pods(pods), by=by)
 
     def _find_blocking_budget(self, frame: RunFrame, time_us: int, node: str) -> str:
-        """A drain asks for all evictions at once, so a budget has saved the Pods that stay."""
+        """Return the budget that blocks the drain of a node; "" if there is none.
+
+        A drain requests all evictions at once, so a Pod that still runs was protected by a budget.
+        """
         drain = self._drains.get(node)
         if drain is None or time_us < drain.time_us:
             return ""
@@ -363,7 +372,7 @@ def _list_pods(pods: Sequence[Task]) -> str:
         groups.setdefault((pod.owner, pod.tag), []).append(pod.name)
     texts = []
     for (owner, priority), names in groups.items():
-        text = f"{owner} ×{len(names)}" if names[1:] else names[0]
+        text = f"{owner} ×{len(names)}" if len(names) > 1 else names[0]
         texts.append(f"{text} · {priority}" if priority else text)
     return ", ".join(texts)
 
@@ -383,12 +392,14 @@ def _find_trouble(node: NodeFrame | None) -> tuple[Words, ...]:
 
 
 def _describe_changes(row: Row, departures: tuple[Words, ...]) -> Verdict | None:
-    """Return who is coming to a node, and who is leaving or has left."""
+    """Return a note on the Pods that are nominated for a node, are leaving it, or have left."""
     reserved = list(reservations(row))
     notes = [*reserved, *departures]
     if leaving := sum(task.state == "victim" for task in row.tasks):
         notes.append(Words(f"{plural(leaving, 'Pod')} terminating", f"{leaving} 个 Pod 正在终止"))
-    return Verdict("flag" if reserved else "dot", tuple(notes)) if notes else None
+    if not notes:
+        return None
+    return Verdict("flag" if reserved else "dot", tuple(notes))
 
 
 def reservations(row: Row) -> Iterator[Words]:

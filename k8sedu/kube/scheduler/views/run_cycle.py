@@ -14,7 +14,7 @@ from k8sedu.kube.scheduler.preemption.evaluator import NEVER
 from k8sedu.kube.scheduler.views import node_rows as nodes
 from k8sedu.kube.scheduler.views.cycle_board import landed
 from k8sedu.kube.scheduler.views.evidence import Evidence
-from k8sedu.kube.scheduler.views.plugin_colors import TAINT, brief, said
+from k8sedu.kube.scheduler.views.plugin_colors import is_taint_message, said
 from k8sedu.kube.scheduler.views.pod_rules import NEVER_PREEMPTS
 from k8sedu.kube.scheduler.views.run_board import RunBoards, reservations
 from k8sedu.kube.scheduler.views.run_preemption import explain_choice, explain_failure
@@ -207,7 +207,10 @@ class RunCycle:
         )
 
     def _judge_again(self, row: Row, step: Step, evidence: Evidence) -> Row:
-        """A change that cannot help the Pod causes no new try, so a verdict may be stale."""
+        """Return a row with this cycle's verdict, unless its node has changed in a relevant way.
+
+        A change that cannot help the Pod causes no new attempt, so the verdict may be stale.
+        """
         then = frame_of(self.pop).more.nodes.get(row.name)
         now = frame_of(step).more.nodes.get(row.name)
         if then == now:
@@ -215,7 +218,7 @@ class RunCycle:
         if now and (barrier := evidence.find_barrier(row.name)):
             return self._judged(row, step, evidence, barrier)
         reason, _ = self.verdicts.get(row.name, ("", None))
-        is_lifted = reason == reasons.CORDONED or brief((reason,)) == TAINT
+        is_lifted = reason == reasons.CORDONED or is_taint_message(reason)
         if then and now and then.labels == now.labels and not is_lifted:
             return self._judged(row, step, evidence)
         return row
@@ -247,6 +250,7 @@ class RunCycle:
         )
 
     def _judged(self, row: Row, step: Step, evidence: Evidence, barrier: str = "") -> Row:
+        """Return a row with its recorded verdict, or with the rejection message `barrier`."""
         if row.name not in self.verdicts and not barrier:
             return row
         # A nomination holds room only against Pods whose priority is not higher.
@@ -272,7 +276,7 @@ class RunCycle:
                     reasons=(Words("cordon is tolerated", "容忍了不可调度标记"),)
                 )
         notes = list(reservations(row)) if reason else []
-        # Who had to leave explains why a replacement waits, or why a nominated node has room.
+        # Evictions explain why a replacement waits, or why a nominated node has room.
         if reason or self.key in keys:
             notes += self.boards.recall_departures(frame_of(step), step.time_us, row.name)
         return row._replace(verdict=verdict._replace(reasons=(*verdict.reasons, *notes)))
@@ -293,16 +297,17 @@ class RunCycle:
             separated((said((reason,)), f"({count})"), Words(" ", " "))
             for reason, count in counts[:2]
         ]
-        why = separated([*parts, *([Words("and others", "等")] if counts[2:] else [])])
+        if len(counts) > len(parts):
+            parts.append(Words("and others", "等"))
+        why = separated(parts)
         return Words(f"Reasons, by number of nodes: {why.en}.", f"各节点的原因：{why.zh}。")
 
     def _scored(self) -> Moment:
         weighted = frame_of(self.outcome).more.scores
         scores = Scores(weighted, self.node, self.boards.source.strategy)
+        scored_nodes = {name for name, (_, score) in self.verdicts.items() if score is not None}
         rows = tuple(
-            nodes.add_score(row, scores)
-            if self.verdicts.get(row.name, ("", None))[1] is not None
-            else row
+            nodes.add_score(row, scores) if row.name in scored_nodes else row
             for row in self.board.rows
         )
         self.board = self.board._replace(rows=rows, chosen=self.node, stage=SCORE)

@@ -8,6 +8,7 @@ from k8sedu.kube.scheduler.frames import frame_of
 from k8sedu.kube.scheduler.views.footnotes import (
     read_event,
 )
+from k8sedu.kube.scheduler.views.node_rows import QUEUES
 from k8sedu.kube.scheduler.views.plugin_colors import word_reason
 from k8sedu.kube.scheduler.views.run_preemption import explain_choice, has_failed_to_preempt
 from k8sedu.kube.scheduler.views.run_source import RunSource
@@ -19,7 +20,7 @@ from k8sedu.workload.views.decision.board import Board, Moment
 from k8sedu.workload.views.points import PAGE_LETTERS, describe_ending
 
 LONGEST = 80
-"""The letters that a slide has for the caption, after the title."""
+"""The number of characters that fit into a slide's caption, after the title."""
 
 
 def explain_end(trace: Trace, shown: Sequence[Moment], noun: Words) -> Moment:
@@ -39,7 +40,7 @@ def explain_end(trace: Trace, shown: Sequence[Moment], noun: Words) -> Moment:
     if last is None:
         return end
     end = end._replace(caption=_describe_last_change(trace, last))
-    # The last decision stays, unless it would hide who had to leave a node.
+    # Keep showing the last decision, unless it would hide the notes about evicted Pods.
     has_notes = any(row.verdict for row in end.board.rows)
     if has_notes or not _has_same_nodes(trace[last.step], trace[-1]):
         return end
@@ -62,7 +63,8 @@ def _describe_last_change(trace: Trace, last: Moment) -> Words:
 
 def _explain_waiting(trace: Trace, board: Board) -> Iterator[Words]:
     """Yield what matters more than the reasons of the last try, the most important first."""
-    if any(part.title.en == "gated" for part in board.queue):
+    gated_title, _ = QUEUES["gated"]
+    if any(part.title == gated_title for part in board.queue):
         yield Words("A scheduling gate is still set.", "调度门控尚未移除。")
     yield from _explain_missing_replicas(trace)
     pending = [board.task] if board.task else [pod for part in board.queue for pod in part.tasks]
@@ -79,7 +81,7 @@ def _explain_waiting(trace: Trace, board: Board) -> Iterator[Words]:
             "The last try was at {time} s, before {nodes} changed.",
             "最近一次尝试在 {time} 秒，此后 {nodes} 有了变化。",
             time=f"{refusal.time_us / 1e6:.1f}",
-            nodes=several if changed[1:] else changed[0],
+            nodes=several if len(changed) > 1 else changed[0],
         )
     if has_failed_to_preempt(refusal):
         yield Words(
@@ -123,7 +125,7 @@ def _explain_missing_replicas(trace: Trace) -> Iterator[Words]:
         unready = [key for key in keys if key not in pods or pods[key].phase != "Running"]
         missing = [key for key in unready if key not in pods]
         if missing and unready[0] in pods:
-            others = f" (+{len(missing) - 1})" if missing[1:] else ""
+            others = f" (+{len(missing) - 1})" if len(missing) > 1 else ""
             yield say(
                 "The StatefulSet creates {x} only after {y} is ready.",
                 "StatefulSet 要等 {y} 就绪后才创建 {x}。",

@@ -44,7 +44,7 @@ def caption(step: Step) -> Words:
 
 
 def _name_pod(detail: Frozen) -> str:
-    """Some steps of older runs name only the task."""
+    """Return the name of a step's Pod. Some steps of older runs name only the task."""
     return short(detail.get("pod") or detail.task.removesuffix("/0"))
 
 
@@ -87,11 +87,8 @@ def _end(detail: Frozen, _: str) -> Words:
 def _pop(detail: Frozen, _: str) -> Words:
     pod = short(detail.pod)
     number = detail.attempts
-    times_en, times_zh = (
-        ("for the first time", "第一次")
-        if number == 1
-        else (f"for the {_ordinal(number)} time", f"第 {number} 次")
-    )
+    times_en = "for the first time" if number == 1 else f"for the {_ordinal(number)} time"
+    times_zh = "第一次" if number == 1 else f"第 {number} 次"
     return Words(
         f"**The scheduler takes {pod} from the queue** {times_en}; its priority is"
         f" {detail.priority}.",
@@ -141,28 +138,34 @@ def _place(detail: Frozen, _: str) -> Words:
 
 def _refuse(detail: Frozen, _: str) -> Words:
     to = QUEUES.get(detail.get("to", ""), Words("the queue", "队列"))
+    pod = short(detail.pod)
     return Words(
-        f"**{short(detail.pod)} must wait:** FailedScheduling, {detail.message} It joins {to.en}.",
-        f"**{short(detail.pod)} 只能等：** FailedScheduling，{detail.message} 它进入{to.zh}。",
+        f"**{pod} must wait:** FailedScheduling, {detail.message} It joins {to.en}.",
+        f"**{pod} 只能等：** FailedScheduling，{detail.message} 它进入{to.zh}。",
     )
 
 
 def _move(detail: Frozen, _: str) -> Words:
     to = QUEUES[detail.to]
+    pod = short(detail.pod)
     return Words(
-        f"**{detail.event} may help {short(detail.pod)}:** it moves to {to.en}.",
-        f"**{detail.event} 也许能帮到 {short(detail.pod)}：** 它转到{to.zh}。",
+        f"**{detail.event} may help {pod}:** it moves to {to.en}.",
+        f"**{detail.event} 也许能帮到 {pod}：** 它转到{to.zh}。",
     )
 
 
 def _nominate(detail: Frozen, _: str) -> Words:
     victims = [short(victim) for victim in detail.victims]
-    return Words(
-        f"**{short(detail.pod)} preempts {listed(victims)}:** it is nominated for {detail.node}, but"
-        " not bound yet. The victims must terminate first.",
-        f"**{short(detail.pod)} 抢占（preempt）{listed(victims, language='zh')}：** 它被提名到"
-        f" {detail.node}，还没有绑定。牺牲者必须先终止。",
+    pod = short(detail.pod)
+    english = (
+        f"**{pod} preempts {listed(victims)}:** it is nominated for {detail.node}, but"
+        " not bound yet. The victims must terminate first."
     )
+    chinese = (
+        f"**{pod} 抢占（preempt）{listed(victims, language='zh')}：** 它被提名到"
+        f" {detail.node}，还没有绑定。牺牲者必须先终止。"
+    )
+    return Words(english, chinese)
 
 
 WHY = {
@@ -182,12 +185,16 @@ def _terminate(detail: Frozen, _: str) -> Words:
             f"**NoExecute 污点把 {short(detail.pod)} 从 {detail.node} 驱逐：** 在 kubelet"
             " 确认之前，该 Pod 处于“正在终止”状态。",
         )
-    return Words(
-        f"**{short(detail.pod)} is terminating on {detail.node},** {why.en}; it has"
-        f" {detail.grace_s} s. Until then it keeps its resources.",
-        f"**通知 {detail.node} 上的 {short(detail.pod)} 结束，** {why.zh}；它有 {detail.grace_s}"
-        " 秒。在此之前它仍占用资源。",
+    pod = short(detail.pod)
+    english = (
+        f"**{pod} is terminating on {detail.node},** {why.en}; it has"
+        f" {detail.grace_s} s. Until then it keeps its resources."
     )
+    chinese = (
+        f"**通知 {detail.node} 上的 {pod} 结束，** {why.zh}；它有 {detail.grace_s}"
+        " 秒。在此之前它仍占用资源。"
+    )
+    return Words(english, chinese)
 
 
 def _describe_stranded_pod(detail: Frozen) -> Words:

@@ -27,8 +27,18 @@ from k8sedu.stage.scenes.theme import Theme, colour
 ZONE = "topology.kubernetes.io/zone"
 MANY = 40
 """With more nodes than this, a zone is drawn as one block, since columns would be too thin."""
+
+# In the chart's coordinates, a node is 1 wide and a Pod is 1 high.
 BLOCK = 3.0
 SPACE = 0.7
+_TILE_INSET_X = 0.07
+_TILE_INSET_Y = 0.05
+_COUNT_GAP = 0.15
+_NODE_NAME_Y = -0.12
+_LEFT_MARGIN = 0.3
+_BOTTOM_MARGIN = 0.9
+_TOP_MARGIN = 0.55
+_MAX_UPRIGHT_NAME_LENGTH = 4
 
 
 class Spread(NamedTuple):
@@ -120,8 +130,8 @@ def spread_chart(
     x = 0.0
     with charts.style(theme):
         for number, domain in enumerate(spread.domains):
-            x += picture.domain(x, domain, "blue" if number % 2 == 0 else "sky") + SPACE
-        picture.limits(x, max_skew)
+            x += picture.draw_domain(x, domain, "blue" if number % 2 == 0 else "sky") + SPACE
+        picture.finish_axes(x, max_skew)
     remarks = map(StateRow, _remarks(spread, max_skew))
     describe_axes(ax, (*map(picture.describe_domain, spread.domains), *remarks), language)
     return ax
@@ -131,11 +141,10 @@ def _title(spread: Spread, key: str) -> Words:
     pods = sum(spread.counts.values())
     number = len(spread.domains)
     name = key.rpartition("/")[2]
-    subject = (
-        Words(plural(number, "zone"), f"{number} 个区")
-        if key == ZONE
-        else Words(f"{plural(number, 'value')} of {name}", f"{number} 个 {name}")
-    )
+    if key == ZONE:
+        subject = Words(plural(number, "zone"), f"{number} 个区")
+    else:
+        subject = Words(f"{plural(number, 'value')} of {name}", f"{number} 个 {name}")
     return Words(
         f"{plural(pods, 'Pod')} over {subject.en}: skew {spread.skew}",
         f"{pods} 个 Pod 分布在 {subject.zh}：偏差（skew）{spread.skew}",
@@ -155,7 +164,7 @@ class _Picture(NamedTuple):
         """Whether there are too many nodes for a column each, so that a zone is one block."""
         return sum(map(len, self.spread.domains.values())) > MANY
 
-    def domain(self, x: float, domain: str, role: str) -> float:
+    def draw_domain(self, x: float, domain: str, role: str) -> float:
         """Draw one zone: a column of tiles for each of its nodes, or one block. Return its
         width.
         """
@@ -163,28 +172,19 @@ class _Picture(NamedTuple):
         heights = self.heights(domain)
         wide = BLOCK if self.is_dense else 1.0
         for place, height in enumerate(heights):
-            for bottom, tall in (
-                [(0.0, float(height))]
-                if self.is_dense
-                else [(float(row), 1.0) for row in range(height)]
-            ):
-                corner = (x + place * wide + 0.07, bottom + 0.05)
-                self.ax.add_patch(
-                    Rectangle(
-                        corner,
-                        wide - 0.14,
-                        tall - 0.1,
-                        facecolor=colour(role, self.theme),
-                        linewidth=0,
-                    )
-                )
+            left = x + place * wide
+            if self.is_dense:
+                self._draw_tile(left, 0, wide, height, role)
+            else:
+                for row in range(height):
+                    self._draw_tile(left, row, wide, 1, role)
         if not self.is_dense:
             self._names(x, list(nodes))
         w = wide * max(1, len(heights))
         above = f"{domain}: {self.spread.counts[domain]}"
         self.ax.text(
             x + w / 2,
-            max([0, *heights]) + 0.15,
+            max(heights, default=0) + _COUNT_GAP,
             above,
             ha="center",
             va="bottom",
@@ -199,6 +199,16 @@ class _Picture(NamedTuple):
             solid_capstyle="butt",
         )
         return w
+
+    def _draw_tile(self, x: float, y: float, width: float, height: float, role: str) -> None:
+        tile = Rectangle(
+            (x + _TILE_INSET_X, y + _TILE_INSET_Y),
+            width - 2 * _TILE_INSET_X,
+            height - 2 * _TILE_INSET_Y,
+            facecolor=colour(role, self.theme),
+            linewidth=0,
+        )
+        self.ax.add_patch(tile)
 
     def describe_domain(self, domain: str) -> StateRow:
         """Return the number of Pods in a zone, and in each of its columns."""
@@ -219,8 +229,9 @@ class _Picture(NamedTuple):
 
     def _names(self, x: float, nodes: list[str]) -> None:
         for place, name in enumerate(nodes):
+            is_long = len(name) > _MAX_UPRIGHT_NAME_LENGTH
             slanted: dict[str, Any] = (
-                {"rotation": 38, "ha": "right"} if len(name) > 4 else {"ha": "center"}
+                {"rotation": 38, "ha": "right"} if is_long else {"ha": "center"}
             )
             more: dict[str, Any] = {
                 "fontsize": 9,
@@ -228,15 +239,16 @@ class _Picture(NamedTuple):
                 "rotation_mode": "anchor",
                 **slanted,
             }
-            self.ax.text(x + place + 0.5, -0.12, name, va="top", **more)
+            self.ax.text(x + place + 0.5, _NODE_NAME_Y, name, va="top", **more)
 
-    def limits(self, end: float, max_skew: int | None) -> None:
+    def finish_axes(self, end: float, max_skew: int | None) -> None:
         """Set the limits of the axes, and add a line about the next Pod."""
         tallest = max(
             [1, *(height for domain in self.spread.domains for height in self.heights(domain))]
         )
-        self.ax.set_xlim(-0.3, max(end, 1.0))
-        self.ax.set_ylim(-0.9 - 0.05 * tallest, tallest * 1.06 + 0.55)
+        self.ax.set_xlim(-_LEFT_MARGIN, max(end, 1.0))
+        # Taller columns shrink the scale, so the margins for the text grow with them.
+        self.ax.set_ylim(-_BOTTOM_MARGIN - 0.05 * tallest, tallest * 1.06 + _TOP_MARGIN)
         self.ax.set_xticks([])
         self.ax.set_yticks([])
         for side in self.ax.spines.values():
@@ -282,12 +294,13 @@ def spread_table(
         if isinstance(cluster, Spread)
         else spread_of(cluster, selector, namespace=namespace, topology_key=topology_key)
     )
-    least = min(spread.counts.values(), default=0)
-    rows = [
-        (name, domain, len(pods), spread.counts[domain], spread.counts[domain] - least)
-        for domain, nodes in spread.domains.items()
-        for name, pods in nodes.items()
-    ]
+    counts = spread.counts
+    least = min(counts.values(), default=0)
+    rows = []
+    for domain, nodes in spread.domains.items():
+        skew = counts[domain] - least
+        for name, pods in nodes.items():
+            rows.append((name, domain, len(pods), counts[domain], skew))
     return pd.DataFrame(rows, columns=["node", "domain", "pods", "domain_pods", "skew"]).set_index(
         "node"
     )

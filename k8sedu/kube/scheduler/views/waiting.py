@@ -61,6 +61,11 @@ STATES = {
 LABELED_SHARE = 0.06
 """A backoff that takes more than this share of the axis has room for its duration."""
 
+# The size of the figure, in inches.
+_WIDTH = 7.6
+_LANE_HEIGHT = 0.25
+_HEIGHT_WITHOUT_LANES = 2.8
+
 
 def spans(trace: Trace) -> list[Span]:
     """Return the path of every Pod through the queues, in the order in which the Pods were created.
@@ -81,12 +86,16 @@ def spans(trace: Trace) -> list[Span]:
             continue
         now = dict(_states(frame_of(step).more))
         order += [pod for pod in now if pod not in open_ and pod not in order]
-        changed = [pod for pod, span in open_.items() if now.get(pod, ("", 0))[0] != span.state]
+        states = {pod: state for pod, (state, _) in now.items()}
+        changed = [pod for pod, span in open_.items() if states.get(pod) != span.state]
         span_list += [open_.pop(pod)._replace(end_us=step.time_us) for pod in changed]
         for pod, (state, attempts) in now.items():
-            open_[pod] = open_.get(
-                pod, Span(pod, state, start_us=step.time_us, end_us=step.time_us, attempts=attempts)
-            )._replace(attempts=attempts)
+            if pod in open_:
+                open_[pod] = open_[pod]._replace(attempts=attempts)
+            else:
+                open_[pod] = Span(
+                    pod, state, start_us=step.time_us, end_us=step.time_us, attempts=attempts
+                )
     span_list += [span._replace(end_us=trace.duration_us) for span in open_.values()]
     place = {pod: number for number, pod in enumerate(order)}
     return sorted(
@@ -160,22 +169,18 @@ def _draw_queues(
 ) -> Axes:
     span_list = spans(trace)
     lanes = _lanes(span_list, pods)
-    title = _title(trace, [span for span in span_list if span.pod in lanes])
-    ax = charts.axes(
-        ax, title=title.in_(language), theme=theme, size=(7.6, 2.8 + 0.25 * len(lanes))
-    )
+    visible_spans = [span for span in span_list if span.pod in lanes]
+    title = _title(trace, visible_spans)
+    size = (_WIDTH, _HEIGHT_WITHOUT_LANES + _LANE_HEIGHT * len(lanes))
+    ax = charts.axes(ax, title=title.in_(language), theme=theme, size=size)
     with charts.style(theme):
-        for span in span_list:
-            if span.pod in lanes:
-                _draw_bar(ax, scale, span, lanes.index(span.pod), theme)
+        for span in visible_spans:
+            _draw_bar(ax, scale, span, lanes.index(span.pod), theme)
         _draw_attempts(ax, scale, trace, lanes, language=language, theme=theme)
-        for state in [
-            state
-            for state in STATES
-            if any(span.state == state for span in span_list if span.pod in lanes)
-        ]:
-            words, role, thick = STATES[state]
-            ax.barh(0, 0, height=thick, color=colour(role, theme), label=words.in_(language))
+        # These empty bars only provide the entries of the legend.
+        for state, (words, role, thick) in STATES.items():
+            if any(span.state == state for span in visible_spans):
+                ax.barh(0, 0, height=thick, color=colour(role, theme), label=words.in_(language))
         draw_legend_below(ax, markerscale=0.6)
         ax.set_yticks(range(len(lanes)), [pod.removeprefix("default/") for pod in lanes])
         ax.set_ylim(len(lanes) - 0.4, -0.6)
@@ -200,7 +205,7 @@ def _describe_queues(
             end_s = min(span.end_us, scale.end_us) / 1e6
             if span.pod == pod and start_s < end_s:
                 forms = "{x} from {a:g} to {b:g} s", "{a:g} 到 {b:g} 秒{x}"
-                state = STATES[span.state][0]
+                state, _, _ = STATES[span.state]
                 facts.append(Fact(say(*forms, x=state, a=round(start_s, 3), b=round(end_s, 3))))
         yield StateRow(pod.removeprefix("default/"), tuple(facts))
 
@@ -214,8 +219,9 @@ def _title(trace: Trace, shown: list[Span]) -> Words:
     name = pod.removeprefix("default/")
     waited = duration(sum(span.end_us - span.start_us for span in waits if span.pod == pod))
     tries = len(trace.where("pop", pod=pod))
+    how_often = "once" if tries == 1 else f"{tries} times"
     return Words(
-        f"{name} waits {waited} and is tried {'once' if tries == 1 else f'{tries} times'}",
+        f"{name} waits {waited} and is tried {how_often}",
         f"{name} 等待了 {waited}，被尝试 {tries} 次",
     )
 
@@ -288,16 +294,11 @@ def backoff_table(trace: Trace) -> pd.DataFrame:
     """
     waits = spans(trace)
     pods = RunPods(trace)
-    rows = [
-        (
-            span.pod.removeprefix("default/"),
-            span.state,
-            span.start_us / 1e6,
-            (span.end_us - span.start_us) / 1e6,
-            span.attempts,
-            pods.owner_of(span.pod) or None,
-        )
-        for span in waits
-        if span.state not in {"bound", "leaving"}
-    ]
+    rows = []
+    for span in waits:
+        if span.state not in {"bound", "leaving"}:
+            name = span.pod.removeprefix("default/")
+            seconds = (span.end_us - span.start_us) / 1e6
+            owner = pods.owner_of(span.pod) or None
+            rows.append((name, span.state, span.start_us / 1e6, seconds, span.attempts, owner))
     return pd.DataFrame(rows, columns=["pod", "queue", "from_s", "seconds", "attempts", "owner"])

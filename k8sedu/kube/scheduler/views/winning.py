@@ -18,6 +18,7 @@ from k8sedu.language import Words, both, plural, say, separated
 Weighted = Mapping[str, Mapping[str, int]]
 """Plugin → node → its weighted score."""
 OTHERS = Words("others", "其他插件")
+_MAX_PLUGIN_NAME_LENGTH = 20
 
 
 class Merit(NamedTuple):
@@ -100,35 +101,36 @@ class Scores:
         if not rival:
             return Words(f"Only {node} has a score.", f"只有 {node} 有得分。")
         if not plugin:
-            total = self.totals[self.node]
-            tied = list(self.totals.values()).count(total)
-            last = min(reversed(self.totals), key=self.totals.__getitem__)
-            if tied > 2 and (weakness := self.deciding(last)):
-                points = self.gain(weakness, last)
-                name = short_name(weakness) if len(weakness) > 20 else weakness
-                return Words(
-                    f"{tied} nodes score {total}, so a tie-break decides. {last} loses {points} in {name}.",
-                    f"{tied} 个节点都得 {total} 分，平局时任取其一。{last} 的 {name} 少 {points} 分。",
-                )
-            if tied > 2:
-                return Words(
-                    f"{tied} nodes score {total}, so a tie-break decides.",
-                    f"{tied} 个节点都得 {total} 分，平局时任取其一。",
-                )
-            return Words(
-                f"{node} and {rival} both score {total}, so a tie-break decides.",
-                f"{node} 和 {rival} 都得 {total} 分，平局时任取其一。",
-            )
+            return self._explain_tie()
         lead = self.totals[self.node] - self.totals[self.runner_up]
         is_part = self.gain(plugin, self.runner_up) < lead
         mainly = Words("mainly ", "主要") if is_part else Words("", "")
-        name = short_name(plugin) if len(plugin) > 20 else plugin
+        name = _shorten_if_long(plugin)
         because = say("because {merit}", "因为 {merit}", merit=self._merit(plugin).better)
         terms = separated(separated(term, both(" ")) for term in self.terms(self.runner_up, name))
-        return Words(
-            f"{node} beats {rival} by {lead}, {mainly.en}{because.en} ({rival}: {terms.en}).",
-            f"{node} 比 {rival} 多 {lead} 分，{mainly.zh}{because.zh}（{rival}：{terms.zh}）。",
+        english = f"{node} beats {rival} by {lead}, {mainly.en}{because.en} ({rival}: {terms.en})."
+        chinese = (
+            f"{node} 比 {rival} 多 {lead} 分，{mainly.zh}{because.zh}（{rival}：{terms.zh}）。"
         )
+        return Words(english, chinese)
+
+    def _explain_tie(self) -> Words:
+        total = self.totals[self.node]
+        tied = list(self.totals.values()).count(total)
+        if tied <= 2:
+            return Words(
+                f"{self.node} and {self.runner_up} both score {total}, so a tie-break decides.",
+                f"{self.node} 和 {self.runner_up} 都得 {total} 分，平局时任取其一。",
+            )
+        english = f"{tied} nodes score {total}, so a tie-break decides."
+        chinese = f"{tied} 个节点都得 {total} 分，平局时任取其一。"
+        lowest = min(reversed(self.totals), key=lambda node: self.totals[node])
+        if weakness := self.deciding(lowest):
+            points = self.gain(weakness, lowest)
+            name = _shorten_if_long(weakness)
+            english += f" {lowest} loses {points} in {name}."
+            chinese += f"{lowest} 的 {name} 少 {points} 分。"
+        return Words(english, chinese)
 
     def terms(self, rival: str, name: str) -> tuple[tuple[str | Words, str], ...]:
         """Return the terms that lead from the winner's total to that of a rival that is behind:
@@ -163,6 +165,10 @@ class Scores:
             Words(f"scores lower in {plugin}", f"在 {plugin} 上得分较低"),
         )
         return MERITS.get(self.strategy if plugin == "NodeResourcesFit" else plugin, unknown)
+
+
+def _shorten_if_long(plugin: str) -> str:
+    return short_name(plugin) if len(plugin) > _MAX_PLUGIN_NAME_LENGTH else plugin
 
 
 # -- preemption ------------------------------------------------------------------------------------
@@ -219,7 +225,9 @@ def _harm(found: Preemption, rival: str) -> Merit:
             Words("they are equal, and it was found first", "两者代价相同，它先被找到"),
             Words("loses the tie-break", "平局时未被选中"),
         )
-    mine, theirs = (dict(lost.costs)[name] for name in (found.nominated_node, rival))
+    costs = dict(lost.costs)
+    mine = costs[found.nominated_node]
+    theirs = costs[rival]
     if lost.criterion == "pdb_violations":
         worse = Words("violates a disruption budget", "会违反干扰预算")
         if mine:
@@ -252,18 +260,20 @@ def _victims(mine: Any, theirs: Any) -> Merit:
     """Compare two sets of victims. Each adds 2³¹ to the sum of priorities, so their number counts
     before their priorities.
     """
-    if len(mine) < len(theirs):
-        return Merit(
-            Words(
-                f"it needs {plural(len(mine), 'victim')}, not {len(theirs)}",
-                f"它只需 {len(mine)} 个牺牲者，而不是 {len(theirs)} 个",
-            ),
-            Words(
-                f"needs {plural(len(theirs), 'victim')}, not {len(mine)}",
-                f"需要 {len(theirs)} 个牺牲者，而不是 {len(mine)} 个",
-            ),
+    count = len(mine)
+    rival_count = len(theirs)
+    if count < rival_count:
+        better = Words(
+            f"it needs {plural(count, 'victim')}, not {rival_count}",
+            f"它只需 {count} 个牺牲者，而不是 {rival_count} 个",
         )
-    low, high = (sum(map(priority_of, victims)) for victims in (mine, theirs))
+        worse = Words(
+            f"needs {plural(rival_count, 'victim')}, not {count}",
+            f"需要 {rival_count} 个牺牲者，而不是 {count} 个",
+        )
+        return Merit(better, worse)
+    low = sum(map(priority_of, mine))
+    high = sum(map(priority_of, theirs))
     return Merit(
         Words(
             f"its victims' priorities sum to {low}, not {high}",
