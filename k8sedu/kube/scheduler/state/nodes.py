@@ -55,8 +55,8 @@ class Nodes:
         return len(self.rows)
 
     def __repr__(self) -> str:
-        shown = ", ".join(self.names[:6])
-        return f"Nodes({shown}{', …' if len(self) > 6 else ''})"
+        first_names = ", ".join(self.names[:6])
+        return f"Nodes({first_names}{', …' if len(self) > 6 else ''})"
 
     def pick(self, column: NDArray[Any]) -> NDArray[Any]:
         """Return the values for these nodes from a column with all rows of the table."""

@@ -45,10 +45,10 @@ class Occupancy:
     def remove(self, info: PodInfo, row: int) -> None:
         """Remove a Pod. O(its ports and volumes)."""
         for ip, protocol, number in info.amounts.ports:
-            taken = self._ports[protocol, number][ip]
-            taken[row] -= 1
-            if not taken[row]:
-                del taken[row]
+            count_by_row = self._ports[protocol, number][ip]
+            count_by_row[row] -= 1
+            if not count_by_row[row]:
+                del count_by_row[row]
         if info.spec.volumes:
             del self.with_volumes[row][info.key]
             if not self.with_volumes[row]:
@@ -65,7 +65,7 @@ class Occupancy:
             if port.ip == ANY_IP
             else [by_ip[ip] for ip in (ANY_IP, port.ip) if ip in by_ip]
         )
-        return {row: None for taken in holders for row in taken}
+        return {row: None for count_by_row in holders for row in count_by_row}
 
     # -- images ------------------------------------------------------------------------------------
 
@@ -79,10 +79,10 @@ class Occupancy:
         """Remove the images of a node. O(their names)."""
         for image in node.status.images:
             for name in image.names:
-                known = self._images.get(name)
-                if known is not None:
-                    known.rows.pop(row, None)
-                    if not known.rows:
+                entry = self._images.get(name)
+                if entry is not None:
+                    entry.rows.pop(row, None)
+                    if not entry.rows:
                         del self._images[name]
 
     def image(self, name: str) -> Image | None:

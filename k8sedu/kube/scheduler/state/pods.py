@@ -192,12 +192,12 @@ def _template_amounts(spec: PodSpec, release: str) -> Amounts:
         nonzero=Frozen(nonzero),
         scored=Frozen(scored),
         ports=tuple(_host_ports(spec)),
-        images=tuple(_images(spec, release)),
+        images=tuple(_list_images(spec, release)),
     )
 
 
 def _nonzero_requests(spec: PodSpec, requests: Mapping[str, int]) -> dict[str, int]:
-    defaulted = whole(pod_requests(_with_default_requests(spec)))
+    defaulted = whole(pod_requests(_add_default_requests(spec)))
     return {**requests, "cpu": defaulted.get("cpu", 0), "memory": defaulted.get("memory", 0)}
 
 
@@ -211,7 +211,7 @@ def _default_requests_to_limits(spec: PodSpec) -> PodSpec:
     return with_defaults(Pod(spec=spec)).spec if is_lacking or is_limited else spec
 
 
-def _with_default_requests(spec: PodSpec) -> PodSpec:
+def _add_default_requests(spec: PodSpec) -> PodSpec:
     changed = {
         "containers": tuple(map(_fill_missing_requests, spec.containers)),
         "init_containers": tuple(map(_fill_missing_requests, spec.init_containers)),
@@ -240,9 +240,9 @@ def _host_ports(spec: PodSpec) -> Iterator[HostPort]:
                 yield HostPort(port.host_ip or ANY_IP, port.protocol, number)
 
 
-def _images(spec: PodSpec, release: str) -> Iterator[str]:
-    first = spec.init_containers if has(release, "images_of_init_containers") else ()
-    return (normalized_image(container.image) for container in (*first, *spec.containers))
+def _list_images(spec: PodSpec, release: str) -> Iterator[str]:
+    init_containers = spec.init_containers if has(release, "images_of_init_containers") else ()
+    return (normalized_image(container.image) for container in (*init_containers, *spec.containers))
 
 
 def normalized_image(name: str) -> str:

@@ -152,13 +152,13 @@ class NodeTable:
             self._nodes.append(None)
             self._pods_by_row.append({})
             if row >= self._node_columns.length:
-                self._grow(2 * self._node_columns.length)
+                self._grow_columns(2 * self._node_columns.length)
         self._names[row] = name
         self._row[name] = row
         self._rows = None
         return row
 
-    def _grow(self, length: int) -> None:
+    def _grow_columns(self, length: int) -> None:
         for columns in (*self._amounts.values(), self._node_columns):
             columns.resize(length)
         self.labels.resize(length)

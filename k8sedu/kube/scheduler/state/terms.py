@@ -113,23 +113,29 @@ def terms_of(
 
 
 def _read_term(
-    found: PodAffinityTerm,
+    term: PodAffinityTerm,
     namespace: str,
     labels: Mapping[str, str],
     weight: int,
     *,
     with_label_keys: bool,
 ) -> Term:
-    named = tuple(sorted({name or "default" for name in found.namespaces}))
-    if not named and found.namespace_selector is None:
-        named = (namespace,)
-    selector = selector_of(found.label_selector)
+    namespaces = tuple(sorted({name or "default" for name in term.namespaces}))
+    if not namespaces and term.namespace_selector is None:
+        namespaces = (namespace,)
+    selector = selector_of(term.label_selector)
     if with_label_keys:
-        selector = narrow_selector(selector, found.match_label_keys, labels)
-        selector = narrow_selector(selector, found.mismatch_label_keys, labels, operator="NotIn")
-    others = None if found.namespace_selector is None else selector_of(found.namespace_selector)
+        selector = narrow_selector(selector, term.match_label_keys, labels)
+        selector = narrow_selector(selector, term.mismatch_label_keys, labels, operator="NotIn")
+    namespace_selector = (
+        None if term.namespace_selector is None else selector_of(term.namespace_selector)
+    )
     return Term(
-        found.topology_key, selector, namespaces=named, namespace_selector=others, weight=weight
+        term.topology_key,
+        selector,
+        namespaces=namespaces,
+        namespace_selector=namespace_selector,
+        weight=weight,
     )
 
 
@@ -148,5 +154,5 @@ def narrow_selector(
     """Return the selector, restricted to the Pod's own values of these labels
     (`matchLabelKeys`).
     """
-    more = tuple(Requirement(key, operator, (labels[key],)) for key in keys if key in labels)
-    return selector._replace(requirements=(*selector.requirements, *more)) if more else selector
+    added = tuple(Requirement(key, operator, (labels[key],)) for key in keys if key in labels)
+    return selector._replace(requirements=(*selector.requirements, *added)) if added else selector

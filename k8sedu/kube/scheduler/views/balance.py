@@ -77,12 +77,12 @@ def imbalance_chart(
     nodes = list(comparison.one.pods)
     bars_height = _HEIGHT_WITHOUT_ROWS + _ROW_HEIGHT * len(nodes)
     size = (_WIDTH, _CURVES_HEIGHT if len(nodes) > MANY else bars_height)
-    ax = charts.axes(ax, title=_title(comparison).in_(language), theme=theme, size=size)
+    ax = charts.axes(ax, title=_format_title(comparison).in_(language), theme=theme, size=size)
     with charts.style(theme):
         if len(nodes) > MANY:
-            _curves(ax, comparison, language, theme)
+            _draw_curves(ax, comparison, language, theme)
         else:
-            _wings(ax, comparison, nodes, language, theme)
+            _draw_mirrored_bars(ax, comparison, nodes, language, theme)
     rows = (row for side in comparison.sides for row in _describe_side(side))
     describe_axes(ax, tuple(rows), language)
     return ax
@@ -92,33 +92,36 @@ def _describe_side(side: Side) -> Iterator[StateRow]:
     empty = Words(plural(side.empty_nodes, "empty node"), f"{side.empty_nodes} 个空节点")
     pending = Words(plural(len(side.pending), "pending Pod"), f"{len(side.pending)} 个 Pod 未调度")
     yield StateRow(side.profile, (Fact(empty), Fact(pending)))
-    for resource, words, _, _ in SHOWN:
+    for resource, resource_label, _, _ in SHOWN:
         shares = side.taken[resource]
         facts = [Fact(f"{node} {share:.0f}%") for node, share in shares.items()]
         if len(shares) > MANY:
             ranked = sorted(shares.values())
-            forms = "{a:.0f}% to {b:.0f}%, median {m:.0f}%", "{a:.0f}% 到 {b:.0f}%，中位数 {m:.0f}%"
-            facts = [Fact(say(*forms, a=ranked[0], b=ranked[-1], m=median(ranked)))]
-        subject = say("{x} allocated by {y}", "{y} 已分配的 {x}", x=words, y=side.profile)
+            templates = (
+                "{a:.0f}% to {b:.0f}%, median {m:.0f}%",
+                "{a:.0f}% 到 {b:.0f}%，中位数 {m:.0f}%",
+            )
+            facts = [Fact(say(*templates, a=ranked[0], b=ranked[-1], m=median(ranked)))]
+        subject = say("{x} allocated by {y}", "{y} 已分配的 {x}", x=resource_label, y=side.profile)
         yield StateRow(subject, tuple(facts))
 
 
-def _title(comparison: Comparison) -> Words:
-    left, other = (side.imbalance["cpu"].deviation for side in comparison.sides)
+def _format_title(comparison: Comparison) -> Words:
+    left, right = (side.imbalance["cpu"].deviation for side in comparison.sides)
     moved = len(comparison.differences)
     pods = len(comparison.one.placements)
     english = (
         f"{moved} of {plural(pods, 'Pod is', 'Pods are')} on a different node; standard deviation"
-        f" of cpu: {left:.0f} % and {other:.0f} %"
+        f" of cpu: {left:.0f} % and {right:.0f} %"
     )
     chinese = (
         f"{pods} 个 Pod 中 {moved} 个所在节点不同；节点间 CPU 的标准差为 {left:.0f}% 与"
-        f" {other:.0f}%"
+        f" {right:.0f}%"
     )
     return Words(english, chinese)
 
 
-def _wings(
+def _draw_mirrored_bars(
     ax: Axes, comparison: Comparison, nodes: list[str], language: str | None, theme: Theme
 ) -> None:
     for side, sign in zip(comparison.sides, (-1, 1), strict=True):
@@ -131,10 +134,10 @@ def _wings(
                 color=colour(role, theme),
                 linewidth=0,
             )
-        _head(ax, side, sign, language, theme)
+        _draw_profile_heading(ax, side, sign, language, theme)
     # These empty bars only provide the entries of the legend.
-    for _, words, role, _ in SHOWN:
-        ax.barh(0, 0, color=colour(role, theme), label=words.in_(language))
+    for _, label, role, _ in SHOWN:
+        ax.barh(0, 0, color=colour(role, theme), label=label.in_(language))
     ax.axvline(0, color=colour("muted", theme), linewidth=1)
     ax.set_yticks(range(len(nodes)), nodes)
     ax.set_ylim(len(nodes) - 0.4, _TOP_Y)
@@ -148,20 +151,22 @@ def _wings(
     ax.legend(loc="lower right", ncols=2, fontsize=9, bbox_to_anchor=(1, legend_y))
 
 
-def _head(ax: Axes, side: Side, sign: int, language: str | None, theme: Theme) -> None:
+def _draw_profile_heading(
+    ax: Axes, side: Side, sign: int, language: str | None, theme: Theme
+) -> None:
     """Draw the name of a profile, and its numbers of empty nodes and pending Pods."""
     x = _HEADING_X * sign
     ax.text(
         x, _PROFILE_NAME_Y, side.profile, ha="center", va="center", fontsize=10.5, weight="bold"
     )
-    left = Words(
+    counts = Words(
         f"{side.empty_nodes} empty, {len(side.pending)} pending",
         f"空节点 {side.empty_nodes}，未调度 {len(side.pending)}",
     )
     ax.text(
         x,
         _COUNTS_Y,
-        left.in_(language),
+        counts.in_(language),
         ha="center",
         va="center",
         fontsize=9,
@@ -169,11 +174,11 @@ def _head(ax: Axes, side: Side, sign: int, language: str | None, theme: Theme) -
     )
 
 
-def _curves(ax: Axes, comparison: Comparison, language: str | None, theme: Theme) -> None:
+def _draw_curves(ax: Axes, comparison: Comparison, language: str | None, theme: Theme) -> None:
     for side, is_dashed in zip(comparison.sides, (False, True), strict=True):
-        for resource, words, role, _ in SHOWN:
+        for resource, resource_label, role, _ in SHOWN:
             shares = sorted(side.taken[resource].values(), reverse=True)
-            label = f"{side.profile}, {words.in_(language)}"
+            label = f"{side.profile}, {resource_label.in_(language)}"
             (line,) = ax.plot(
                 range(1, len(shares) + 1), shares, color=colour(role, theme), label=label
             )

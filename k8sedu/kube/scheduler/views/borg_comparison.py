@@ -129,7 +129,7 @@ def beside_borg_film(
     labels = Labels(label_names(owners, NARROWEST) | labels)
     name = pair.task
     title = Words(f"{name} in Borg and in Kubernetes", f"Borg 与 Kubernetes 中的 {name}")
-    draw = partial(_frames, pair, labels)
+    draw = partial(_draw_frames, pair, labels)
     settings = {
         "title": title,
         "legend": LEGEND,
@@ -143,7 +143,7 @@ def beside_borg_film(
 beside_borg = player_of(beside_borg_film, "beside_borg")
 
 
-def _frames(pair: Pair, labels: Labels, form: Form) -> Iterator[Frame]:
+def _draw_frames(pair: Pair, labels: Labels, form: Form) -> Iterator[Frame]:
     if form.name == "phone":
         form = form._replace(height=CARD_TOP + 2 * CARDS["phone"].height + _CARD_GAP + _MARGIN)
     for stage, (title, caption) in enumerate(sentences(pair)):
@@ -163,34 +163,34 @@ def _frames(pair: Pair, labels: Labels, form: Form) -> Iterator[Frame]:
 def _draw_stage(pair: Pair, stage: int, form: Form, labels: Labels) -> Scene:
     card = CARDS[form.name]
     names = kept(pair.machines, pair.first, card.most)
-    borg = _only(pair.borg.boards[stage], names, pair)._replace(labels=labels)
-    kube_boards = [_only(board, names, pair) for board in pair.kube.boards]
+    borg = _keep_machines(pair.borg.boards[stage], names, pair)._replace(labels=labels)
+    kube_boards = [_keep_machines(board, names, pair) for board in pair.kube.boards]
     layout = layout_in(card.area, borg, borg.rows, len(names))
     machines = draw_machines(borg, borg.rows, borg.hidden, layout)
     nodes = _draw_kubernetes(kube_boards, stage, layout)
-    second = form.width - card.width - _MARGIN, CARD_TOP
+    kube_corner = form.width - card.width - _MARGIN, CARD_TOP
     if form.name == "phone":
-        second = _MARGIN, CARD_TOP + card.height + _CARD_GAP
+        kube_corner = _MARGIN, CARD_TOP + card.height + _CARD_GAP
     halves = (
         ("Borg", (float(_MARGIN), CARD_TOP), borg, machines, borg_rules(pair)[:stage]),
         (
             "kube-scheduler",
-            second,
+            kube_corner,
             _spell_priorities(kube_boards[stage]),
             nodes,
             kube_rules(pair)[:stage],
         ),
     )
-    shapes = list(_request(pair, form, labels))
-    description = [StateRow(_word_request(pair))]
+    shapes = list(_draw_request(pair, form, labels))
+    description = [StateRow(_describe_request(pair))]
     for system, corner, board, contents, rules in halves:
-        shapes.append(Group(system, *corner, _half(system, contents, rules, card, labels)))
+        shapes.append(Group(system, *corner, _draw_card(system, contents, rules, card, labels)))
         description += _describe_half(system, board, rules)
     if form.name != "phone":
-        shapes += _likeness(pair, names, layout, form.width / 2)
-    unlike = joined(pair.unlike) if pair.unlike else Words("none", "无")
+        shapes += _draw_comparison_column(pair, names, layout, form.width / 2)
+    differing = joined(pair.unlike) if pair.unlike else Words("none", "无")
     subject = Words("Machines that start with different jobs", "起点上作业不同的机器")
-    return form.scene(shapes, description=(*description, StateRow(subject, (Fact(unlike),))))
+    return form.scene(shapes, description=(*description, StateRow(subject, (Fact(differing),))))
 
 
 def _draw_kubernetes(boards: Sequence[Board], stage: int, layout: Layout) -> Iterator[Shape]:
@@ -227,36 +227,38 @@ def _describe_half(system: str, board: Board, rules: Sequence[Words]) -> Iterato
         yield StateRow(separated((system, row.subject)), row.facts)
 
 
-def _only(board: Board, names: Sequence[str], pair: Pair) -> Board:
+def _keep_machines(board: Board, names: Sequence[str], pair: Pair) -> Board:
     """Return a board with these machines. A line has no room for labels, or for gauges."""
     rows = [row._replace(notes=(), reserved=()) for row in board.rows if row.name in names]
     hidden = Hidden(len(pair.machines) - len(rows))
     return board._replace(rows=tuple(settle_rows(board, rows)), hidden=hidden, key=board.key[:1])
 
 
-def _word_request(pair: Pair) -> Words:
+def _describe_request(pair: Pair) -> Words:
     board = pair.borg.boards[0]
     assert board.task is not None
     name = separated((pair.task, board.task.tag), both(" · "))
     return separated((name, board.needs), Words(": ", "："))
 
 
-def _request(pair: Pair, form: Form, labels: Labels) -> Iterator[Shape]:
+def _draw_request(pair: Pair, form: Form, labels: Labels) -> Iterator[Shape]:
     """Yield the task, with a connector to each scheduler."""
-    whole = _word_request(pair)
-    room = min(form.width - _REQUEST_MARGINS, _MAX_REQUEST_WIDTH) / BOLD
-    text = fit(fit_sentence(whole, labels, room), room)
+    full_text = _describe_request(pair)
+    max_width = min(form.width - _REQUEST_MARGINS, _MAX_REQUEST_WIDTH) / BOLD
+    text = fit(fit_sentence(full_text, labels, max_width), max_width)
     middle = form.width / 2
-    yield pill("pill", (middle, _REQUEST_Y), text, label=whole, layer=2)
+    yield pill("pill", (middle, _REQUEST_Y), text, label=full_text, layer=2)
     if form.name == "phone":
         return
-    for system, way in (("Borg", -1), ("kube-scheduler", 1)):
-        x = middle + way * max(pill_width(text) / 2 + _MIN_CONNECTOR_LENGTH, form.width / 4)
+    for system, direction in (("Borg", -1), ("kube-scheduler", 1)):
+        x = middle + direction * max(pill_width(text) / 2 + _MIN_CONNECTOR_LENGTH, form.width / 4)
         points = [(middle, _REQUEST_Y), (x, _REQUEST_Y), (x, CARD_TOP + 2)]
         yield thread(f"thread/{system}", points, layer=1)
 
 
-def _likeness(pair: Pair, names: Sequence[str], layout: Layout, x: float) -> Iterator[Shape]:
+def _draw_comparison_column(
+    pair: Pair, names: Sequence[str], layout: Layout, x: float
+) -> Iterator[Shape]:
     """Yield the column between the halves: does a machine run the same jobs in both?"""
     heading_y = CARD_TOP + layout.area.top - _NOTE_OFFSET
     yield Label("jobs", x, heading_y, Words("jobs", "作业"), fill="muted")
@@ -268,7 +270,7 @@ def _likeness(pair: Pair, names: Sequence[str], layout: Layout, x: float) -> Ite
             yield Label(f"jobs/{name}", x, y, Words("same", "相同"), fill="muted")
 
 
-def _half(
+def _draw_card(
     system: str, contents: Iterable[Shape], rules: Sequence[Words], card: Card, labels: Labels
 ) -> tuple[Shape, ...]:
     """Draw one scheduler, with the rules of the stages so far."""
@@ -277,16 +279,16 @@ def _half(
         body_text("name", _PADDING, _TEXT_INSET, system, size=16, weight=700),
         *contents,
     ]
-    heights = (*card.rules, card.height - _TEXT_INSET)
-    for number, (y, rule) in enumerate(zip(heights, rules, strict=False), start=1):
+    rule_ys = (*card.rules, card.height - _TEXT_INSET)
+    for number, (y, rule) in enumerate(zip(rule_ys, rules, strict=False), start=1):
         weight = 600 if number == OUTCOME else 400
-        room = (card.width - 2 * _RULE_X) / (BOLD if number == OUTCOME else 1)
-        text = fit(fit_sentence(rule, labels, room), room)
+        max_width = (card.width - 2 * _RULE_X) / (BOLD if number == OUTCOME else 1)
+        text = fit(fit_sentence(rule, labels, max_width), max_width)
         parts.append(numbered(f"stage/{number}", (_RULE_X, y), number, text, weight=weight))
-    return tuple(_renamed(part, system) for part in parts)
+    return tuple(_prefix_ids(part, system) for part in parts)
 
 
-def _renamed(shape: Shape, prefix: str) -> Shape:
+def _prefix_ids(shape: Shape, prefix: str) -> Shape:
     if isinstance(shape, Group):
-        shape = replace(shape, shapes=tuple(_renamed(part, prefix) for part in shape.shapes))
+        shape = replace(shape, shapes=tuple(_prefix_ids(part, prefix) for part in shape.shapes))
     return replace(shape, id=f"{prefix}/{shape.id}")

@@ -66,55 +66,57 @@ def pair_of(borg_run: Trace, kube_run: Trace, task: str | None) -> Pair:
     runs.expect_frames(kube_run, "kube.scheduler")
     if any(borg_run.parameters[part] != kube_run.parameters[part] for part in ("machines", "jobs")):
         raise ScheduleError("got runs of two different workloads, expected the same one in both")
-    in_borg = _outcomes(borg_run, "place")
-    in_kube = _outcomes(kube_run, "assume")
-    task = _task(borg_run, [name for name in in_borg if name in in_kube], task)
-    steps = _borg_steps(borg_run, in_borg[task])
-    pop = _pop(kube_run, in_kube[task])
+    borg_outcomes = _find_first_outcomes(borg_run, "place")
+    kube_outcomes = _find_first_outcomes(kube_run, "assume")
+    task = _choose_task(borg_run, [name for name in borg_outcomes if name in kube_outcomes], task)
+    steps = _borg_steps(borg_run, borg_outcomes[task])
+    pop = _find_pop_step(kube_run, kube_outcomes[task])
     before = cell_frame_of(borg_run[steps[0].index - 1])
     cells = CellBoards(borg_run.parameters)
     nodes = RunBoards.of(kube_run)
-    unlike = _unlike(before, frame_of(pop))
+    differing = _find_differing_machines(before, frame_of(pop))
     cycle = cycle_at(kube_run, pop, nodes)
     assert cycle is not None, "the cycle has an outcome"
-    verdicts = cell_frame_of(in_borg[task]).verdicts
+    verdicts = cell_frame_of(borg_outcomes[task]).verdicts
     assert verdicts is not None, "`_outcomes` returns only steps with verdicts"
-    first = _telling(verdicts, cycle.verdicts, cycle.node)
+    featured = _choose_featured_machines(verdicts, cycle.verdicts, cycle.node)
     return Pair(
         task,
         cells.job(task).priority,
-        borg=_in_borg(borg_run, steps, cells, first),
-        kube=_in_kubernetes(kube_run, pop, cells, first),
+        borg=_build_borg_side(borg_run, steps, cells, featured),
+        kube=_build_kube_side(kube_run, pop, cells, featured),
         machines=tuple(before.machines),
-        first=first,
-        unlike=unlike,
+        first=featured,
+        unlike=differing,
         may_preempt=borg_run.parameters.preemption,
     )
 
 
-def _outcomes(trace: Trace, success: str) -> dict[str, Step]:
+def _find_first_outcomes(trace: Trace, success_kind: str) -> dict[str, Step]:
     """Return task → the step that ends its first decision."""
-    found: dict[str, Step] = {}
+    outcomes: dict[str, Step] = {}
     for step in trace:
-        if step.kind in {success, "refuse"} and (verdicts := frame_of(step).verdicts):
-            found.setdefault(verdicts.task, step)
-    return found
+        if step.kind in {success_kind, "refuse"} and (verdicts := frame_of(step).verdicts):
+            outcomes.setdefault(verdicts.task, step)
+    return outcomes
 
 
-def _task(borg_run: Trace, shared: Sequence[str], wanted: str | None) -> str:
-    known = set(shared)
-    if wanted is None:
+def _choose_task(borg_run: Trace, shared: Sequence[str], choice: str | None) -> str:
+    shared_set = set(shared)
+    if choice is None:
         preempting = [step.detail.by for step in borg_run.where("preempt")]
-        last = [task for task in reversed(shared) if task.endswith("/0")]
-        wanted = next((task for task in (*preempting, *last, *shared) if task in known), None)
-    if wanted is None:
+        newest_first = [task for task in reversed(shared) if task.endswith("/0")]
+        choice = next(
+            (task for task in (*preempting, *newest_first, *shared) if task in shared_set), None
+        )
+    if choice is None:
         raise ScheduleError("got runs without a task that both schedulers consider, expected one")
-    if wanted not in known:
+    if choice not in shared_set:
         raise ScheduleError(
-            f"got the task {wanted!r}, expected one that both schedulers consider, such as"
+            f"got the task {choice!r}, expected one that both schedulers consider, such as"
             f" {', '.join(shared[:3]) or 'none in these runs'}"
         )
-    return wanted
+    return choice
 
 
 def _borg_steps(trace: Trace, outcome: Step) -> list[Step]:
@@ -125,33 +127,36 @@ def _borg_steps(trace: Trace, outcome: Step) -> list[Step]:
     return list(trace[start : outcome.index + 1])
 
 
-def _pop(trace: Trace, outcome: Step) -> Step:
+def _find_pop_step(trace: Trace, outcome: Step) -> Step:
     pops = (step for step in trace.where("pop") if step.detail.pod == outcome.detail.pod)
     return [step for step in pops if step.index < outcome.index][-1]
 
 
-def _unlike(borg: ScheduleFrame, kube: RunFrame) -> tuple[str, ...]:
+def _find_differing_machines(borg: ScheduleFrame, kube: RunFrame) -> tuple[str, ...]:
     """Return the machines whose jobs differ. As in its filter, kube-scheduler's side includes the
     Pods that are only assumed or nominated.
     """
-    more = kube.more
-    held = {name: set(machine.tasks) for name, machine in kube.machines.items()}
-    nominated = [(key, node) for node, keys in more.nominated.items() for key in keys]
-    for key, node in (*more.assumed.items(), *nominated):
-        if key in more.pods and more.pods[key].task:
-            held.setdefault(node, set()).add(more.pods[key].task)
+    kube_parts = kube.more
+    tasks_by_node = {name: set(machine.tasks) for name, machine in kube.machines.items()}
+    nominated = [(key, node) for node, keys in kube_parts.nominated.items() for key in keys]
+    for key, node in (*kube_parts.assumed.items(), *nominated):
+        if key in kube_parts.pods and kube_parts.pods[key].task:
+            tasks_by_node.setdefault(node, set()).add(kube_parts.pods[key].task)
     return tuple(
         name
         for name, machine in borg.machines.items()
-        if Counter(map(_job, machine.tasks)) != Counter(map(_job, held.get(name, ())))
+        if Counter(map(_job_of, machine.tasks))
+        != Counter(map(_job_of, tasks_by_node.get(name, ())))
     )
 
 
-def _job(task: str) -> str:
+def _job_of(task: str) -> str:
     return task.rpartition("/")[0]
 
 
-def _telling(borg: VerdictsFrame, kube: runs.Verdicts, node: str) -> tuple[str, ...]:
+def _choose_featured_machines(
+    borg: VerdictsFrame, kube: runs.Verdicts, node: str
+) -> tuple[str, ...]:
     """Return the machines that get a row: the chosen ones, then those with different verdicts."""
     ranked = dict.fromkeys([*runs.telling(borg.machines), *runs.telling(kube)])
     disputed = []
@@ -165,23 +170,25 @@ def _telling(borg: VerdictsFrame, kube: runs.Verdicts, node: str) -> tuple[str, 
     return tuple(names)[:MOST_MACHINES]
 
 
-def _in_borg(
+def _build_borg_side(
     trace: Trace, steps: Sequence[Step], cells: CellBoards, featured: Sequence[str]
 ) -> Side:
     decision = decision_at(trace, steps, cells, featured)
-    boards = _by_stage(list(decision.moments()), cells, {})
+    boards = _pick_stage_boards(list(decision.moments()), cells, {})
     victims = tuple(cells.job(task).priority for task in decision.victims)
     return Side(boards, frozenset(decision.feasible), decision.chosen, victims)
 
 
-def _in_kubernetes(trace: Trace, pop: Step, cells: CellBoards, featured: Sequence[str]) -> Side:
+def _build_kube_side(trace: Trace, pop: Step, cells: CellBoards, featured: Sequence[str]) -> Side:
     cycle = cycle_at(trace, pop, RunBoards.of(trace), featured)
     assert cycle is not None, "the cycle has an outcome"
     moments = list(cycle.begin())
     if cycle.victims:
-        moments.append(_nominated(cycle.nominated(cycle.outcome), moments[-1], len(cycle.victims)))
-    end = cycle.assumed if cycle.outcome.kind == "assume" else cycle.refused
-    last = end(cycle.outcome)
+        moments.append(
+            _mark_nominated_node(cycle.nominated(cycle.outcome), moments[-1], len(cycle.victims))
+        )
+    build_last_moment = cycle.assumed if cycle.outcome.kind == "assume" else cycle.refused
+    last = build_last_moment(cycle.outcome)
     # The nodes keep their verdicts, and only their Pods change.
     pods = {row.name: row.tasks for row in last.board.rows}
     rows = tuple(row._replace(tasks=pods[row.name]) for row in moments[-1].board.rows)
@@ -190,11 +197,13 @@ def _in_kubernetes(trace: Trace, pop: Step, cells: CellBoards, featured: Sequenc
     feasible = frozenset(name for name, (reason, _) in cycle.verdicts.items() if not reason)
     victims = tuple(cells.job(tasks[name]).priority for name in cycle.victims if name in tasks)
     # A node is drawn once, and keeps its victims until they have ended.
-    boards = tuple(board._replace(landing=None) for board in _by_stage(moments, cells, tasks))
+    boards = tuple(
+        board._replace(landing=None) for board in _pick_stage_boards(moments, cells, tasks)
+    )
     return Side(boards, feasible, cycle.node, victims)
 
 
-def _nominated(moment: Moment, filtered: Moment, victims: int) -> Moment:
+def _mark_nominated_node(moment: Moment, filtered: Moment, victims: int) -> Moment:
     """Return the moment of PostFilter, in which the chosen node still shows that it has failed."""
     fits = Words(f"fits without {plural(victims, 'Pod')}", f"驱逐 {victims} 个 Pod 即可")
     verdict = Verdict("flag", (Words("rejected", "未通过过滤"), fits), fits)
@@ -205,7 +214,7 @@ def _nominated(moment: Moment, filtered: Moment, victims: int) -> Moment:
     return moment._replace(board=moment.board._replace(rows=rows))
 
 
-def _by_stage(
+def _pick_stage_boards(
     moments: Sequence[Moment], cells: CellBoards, tasks: Mapping[str, str]
 ) -> tuple[Board, ...]:
     """Return a board for each stage; a decision that ends early keeps its last one. `tasks` maps
@@ -213,34 +222,34 @@ def _by_stage(
     """
     boards = []
     for stage in range(OUTCOME + 1):
-        board = [each.board for each in moments if (each.board.stage or 0) <= stage][-1]
-        rows = tuple(_by_job(row, cells, tasks) for row in board.rows)
-        landing = board.landing and _by_job(board.landing, cells, tasks, is_landing=True)
+        board = [moment.board for moment in moments if (moment.board.stage or 0) <= stage][-1]
+        rows = tuple(_arrange_by_job(row, cells, tasks) for row in board.rows)
+        landing = board.landing and _arrange_by_job(board.landing, cells, tasks, is_landing=True)
         boards.append(board._replace(rows=rows, landing=landing))
     return tuple(boards)
 
 
-def _by_job(
+def _arrange_by_job(
     row: Row, cells: CellBoards, tasks: Mapping[str, str], *, is_landing: bool = False
 ) -> Row:
     """Return a machine with its tasks in Borg's colors, and in an order that only jobs decide."""
 
-    def drawn(task: Task) -> tuple[tuple[bool, int, str], Task]:
+    def restyle(task: Task) -> tuple[tuple[bool, int, str], Task]:
         """Return the sort key of a task, and the task as it is drawn."""
         name = tasks.get(task.name, task.name)
         if "/" not in name:
             return (False, 0, name), task  # a Pod that the API server has already forgotten
         is_new = task.state in {"acting", "planned"}
-        own = cells.task(name)
-        shown_as = name if is_new and is_landing else _job(name)
+        borg_task = cells.task(name)
+        shown_as = name if is_new and is_landing else _job_of(name)
         tag = "" if both(task.tag).en == shown_as else task.tag
         order = is_new, -cells.job(name).priority, shown_as
-        return order, task._replace(role=own.role, tag=tag, shown_as=shown_as)
+        return order, task._replace(role=borg_task.role, tag=tag, shown_as=shown_as)
 
-    ordered = sorted(map(drawn, row.tasks), key=lambda each: each[0])
+    ordered = sorted(map(restyle, row.tasks), key=lambda keyed_task: keyed_task[0])
     row = row._replace(tasks=tuple(task for _, task in ordered))
-    promised = [task.shown_as for task in row.tasks if task.state == "planned"]
-    if promised and row.verdict and row.verdict.asks and row.verdict.sign == "cross":
-        why = Words(f"no room: reserved for {promised[0]}", f"资源不足：已留给 {promised[0]}")
+    planned = [task.shown_as for task in row.tasks if task.state == "planned"]
+    if planned and row.verdict and row.verdict.asks and row.verdict.sign == "cross":
+        why = Words(f"no room: reserved for {planned[0]}", f"资源不足：已留给 {planned[0]}")
         return row._replace(verdict=row.verdict._replace(reasons=(why,), brief=None, asks=()))
     return row

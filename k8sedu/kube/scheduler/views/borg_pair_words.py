@@ -66,14 +66,14 @@ def sentences(pair: Pair) -> tuple[tuple[Words, Words], ...]:
         f"同一份负载，两个调度器：{task} 去哪里？",
     )
     return (
-        (start, _state(pair.unlike)),
-        (_feasible(pair), _why_feasible(pair)),
-        (_chosen(pair), _why_chosen(pair)),
-        (_outcome(pair), _why_outcome(pair)),
+        (start, _describe_start(pair.unlike)),
+        (_summarize_feasibility(pair), _explain_feasibility(pair)),
+        (_summarize_choice(pair), _explain_choice(pair)),
+        (_summarize_outcome(pair), _explain_outcome(pair)),
     )
 
 
-def _named(machines: Collection[str]) -> Words:
+def _name_machines(machines: Collection[str]) -> Words:
     """Return the names of up to three machines, followed by "and others" if there are more."""
     if len(machines) == 2:
         return separated(machines, Words(" and ", " 和 "))
@@ -81,42 +81,42 @@ def _named(machines: Collection[str]) -> Words:
     return Words(f"{names.en} and others", f"{names.zh} 等机器") if len(machines) > 3 else names
 
 
-def _state(unlike: Collection[str]) -> Words:
-    if not unlike:
+def _describe_start(differing: Collection[str]) -> Words:
+    if not differing:
         return Words(
             "Both start from the same machines, with the same jobs on each.",
             "两边的起点相同：机器相同，每台机器上的作业也相同。",
         )
-    names = _named(unlike)
+    names = _name_machines(differing)
     return Words(
         f"Each has placed the earlier tasks itself, so the jobs on {names.en} differ.",
         f"之前的任务由两边各自放置，所以 {names.zh} 上的作业不同。",
     )
 
 
-def _earlier(unlike: Collection[str]) -> Words:
-    names = _named(unlike)
+def _blame_earlier_decisions(differing: Collection[str]) -> Words:
+    names = _name_machines(differing)
     return Words(
         f"The cause lies earlier: the two had already put different jobs on {names.en}.",
         f"原因在更早的决策：两边已经在 {names.zh} 上放了不同的作业。",
     )
 
 
-def _tied(pair: Pair) -> Words | None:
+def _name_tied_machines(pair: Pair) -> Words | None:
     """Return the two chosen machines if they differ, but have the same score in Borg."""
-    chosen = [
+    chosen_rows = [
         row for row in pair.borg.boards[-1].rows if row.name in {pair.borg.chosen, pair.kube.chosen}
     ]
-    totals = [row.score.total for row in chosen if row.score and row.name not in pair.unlike]
+    totals = [row.score.total for row in chosen_rows if row.score and row.name not in pair.unlike]
     is_tie = len(totals) == 2 and totals[0] == totals[1]
-    return _named([row.name for row in chosen]) if is_tie else None
+    return _name_machines([row.name for row in chosen_rows]) if is_tie else None
 
 
-def _disputed(pair: Pair) -> list[str]:
+def _list_disputed_machines(pair: Pair) -> list[str]:
     return [name for name in pair.machines if name in pair.borg.feasible ^ pair.kube.feasible]
 
 
-def _feasible(pair: Pair) -> Words:
+def _summarize_feasibility(pair: Pair) -> Words:
     borg = len(pair.borg.feasible)
     kube = len(pair.kube.feasible)
     return Words(
@@ -125,8 +125,8 @@ def _feasible(pair: Pair) -> Words:
     )
 
 
-def _why_feasible(pair: Pair) -> Words:
-    disputed = _disputed(pair)
+def _explain_feasibility(pair: Pair) -> Words:
+    disputed = _list_disputed_machines(pair)
     if not disputed:
         return Words("They agree about every machine.", "两边对每台机器的结论都相同。")
     rows = (row for row in pair.borg.boards[1].rows if row.name in disputed)
@@ -135,13 +135,13 @@ def _why_feasible(pair: Pair) -> Words:
             "Borg counts the room of tasks that it may preempt as free; the filter does not.",
             "Borg 把可抢占的任务所占的资源算作空闲，kube-scheduler 过滤时则不算。",
         )
-    if unlike := [name for name in disputed if name in pair.unlike]:
-        return _earlier(unlike)
-    names = _named(disputed)
+    if differing := [name for name in disputed if name in pair.unlike]:
+        return _blame_earlier_decisions(differing)
+    names = _name_machines(disputed)
     return Words(f"They disagree about {names.en}.", f"两边对 {names.zh} 的结论不同。")
 
 
-def _chosen(pair: Pair) -> Words:
+def _summarize_choice(pair: Pair) -> Words:
     borg = pair.borg.chosen
     kube = pair.kube.chosen
     if borg == kube == "":
@@ -154,7 +154,7 @@ def _chosen(pair: Pair) -> Words:
     )
 
 
-def _why_chosen(pair: Pair) -> Words:
+def _explain_choice(pair: Pair) -> Words:
     borg = pair.borg
     kube = pair.kube
     decisive = [name for name in pair.unlike if name in {borg.chosen, kube.chosen}]
@@ -165,8 +165,8 @@ def _why_chosen(pair: Pair) -> Words:
             f"之前的决策不同：只有在 Borg 中，{name} 上才有可以让位的任务。",
         )
     if decisive and (borg.chosen, len(borg.victims)) != (kube.chosen, len(kube.victims)):
-        return _earlier(decisive)
-    if tied := _tied(pair):
+        return _blame_earlier_decisions(decisive)
+    if tied := _name_tied_machines(pair):
         return Words(
             f"{tied.en} have the same score in Borg, so it could have chosen either.",
             f"{tied.zh} 在 Borg 中得分相同，选哪一台都可以。",
@@ -176,7 +176,7 @@ def _why_chosen(pair: Pair) -> Words:
             "Each row says why its machine is rejected.", "每一行都写明了机器被排除的原因。"
         )
     if not borg.chosen and kube.victims:
-        return _why_borg_waits(pair)
+        return _explain_why_borg_waits(pair)
     if borg.victims and kube.victims:
         return Words(
             "Borg weighs victims in its score; kube-scheduler seeks them after every node has failed.",
@@ -188,7 +188,7 @@ def _why_chosen(pair: Pair) -> Words:
             "Borg 把抢占当作打分的一部分；只要有节点通过过滤，kube-scheduler 就不抢占。",
         )
     if not (borg.chosen and kube.feasible):
-        return _why_feasible(pair)
+        return _explain_feasibility(pair)
     if borg.chosen == kube.chosen:
         return Words("It has room, so neither needs a victim.", "它的资源足够，两边都无需抢占。")
     return Words(
@@ -197,23 +197,23 @@ def _why_chosen(pair: Pair) -> Words:
     )
 
 
-def _why_borg_waits(pair: Pair) -> Words:
+def _explain_why_borg_waits(pair: Pair) -> Words:
     if not pair.may_preempt:
         return Words(
             "Preemption is switched off in this run of Borg.", "Borg 的这次运行关闭了抢占。"
         )
     if all(may_preempt(pair.priority, victim) for victim in pair.kube.victims):
-        return _why_feasible(pair)
+        return _explain_feasibility(pair)
     return Words(
         "Borg never preempts within the production band; Kubernetes may preempt any lower priority.",
         "Borg 的生产任务互不抢占；Kubernetes 可以抢占任何优先级更低的 Pod。",
     )
 
 
-def _outcome(pair: Pair) -> Words:
+def _summarize_outcome(pair: Pair) -> Words:
     task = pair.task
-    borg = _deed(pair.borg)
-    kube = _deed(pair.kube)
+    borg = _describe_action(pair.borg)
+    kube = _describe_action(pair.kube)
     if borg == kube and not pair.borg.chosen:
         return Words(f"{task} stays pending in both", f"{task} 在两边都继续等待")
     if borg == kube and not pair.borg.victims:
@@ -229,7 +229,7 @@ def _outcome(pair: Pair) -> Words:
     )
 
 
-def _deed(side: Side) -> Words:
+def _describe_action(side: Side) -> Words:
     machine = side.chosen
     if not machine:
         return Words("finds no machine", "找不到机器")
@@ -238,10 +238,10 @@ def _deed(side: Side) -> Words:
     return Words(f"picks {machine}", f"选择 {machine}")
 
 
-def _why_outcome(pair: Pair) -> Words:
+def _explain_outcome(pair: Pair) -> Words:
     if not (pair.borg.victims and pair.kube.victims):
-        return _why_chosen(pair)
-    if tied := _tied(pair):
+        return _explain_choice(pair)
+    if tied := _name_tied_machines(pair):
         return Words(
             f"In Kubernetes, the Pod waits until its victims have ended. In Borg, {tied.en} tie.",
             f"在 Kubernetes 中，Pod 要等牺牲者终止。{tied.zh} 在 Borg 中得分相同。",

@@ -29,13 +29,13 @@ def shown_nodes(explanation: Explanation, limit: int, always: Iterable[str] = ()
         # The lowest score comes third, because it shows what the best nodes have in common.
         best.insert(2, best.pop())
     selected = [explanation.node] if explanation.node else []
-    first = [*always, *selected, *best[: limit // 2 + 1]]
-    wanted = [*first, *_in_turns(explanation.verdicts, names), *names]
-    kept = set(list(dict.fromkeys(wanted))[:limit])
-    return [name for name in names if name in kept]
+    essential = [*always, *selected, *best[: limit // 2 + 1]]
+    by_preference = [*essential, *_interleave_by_reason(explanation.verdicts, names), *names]
+    visible = set(list(dict.fromkeys(by_preference))[:limit])
+    return [name for name in names if name in visible]
 
 
-def _in_turns(verdicts: Mapping[str, Any], names: Sequence[str]) -> list[str]:
+def _interleave_by_reason(verdicts: Mapping[str, Any], names: Sequence[str]) -> list[str]:
     """Return the rejected nodes: the first for each reason, then the second for each, and so on."""
     groups: dict[tuple[str, ...], list[str]] = {}
     for name in names:

@@ -75,12 +75,12 @@ def cycle_film(
         theme: the color theme.
         more: additional arguments for the document.
     """
-    shown = cycle_moments(CycleBoards(explanation, preemption, limit=_read_limit(nodes)))
+    moments = cycle_moments(CycleBoards(explanation, preemption, limit=_read_limit(nodes)))
     name = explanation.pod.name
     title = Words(f"Scheduling cycle for {name}", f"{name} 的一次调度")
-    used_jumps = tuple(jump for jump in jumps(shown, JUMPS) if jump.steps)
-    settings = {"title": title, "jumps": used_jumps, "end_us": len(shown) * STEP_US, **more}
-    return draw_film(shown, language=language, theme=theme, **settings)
+    used_jumps = tuple(jump for jump in jumps(moments, JUMPS) if jump.steps)
+    settings = {"title": title, "jumps": used_jumps, "end_us": len(moments) * STEP_US, **more}
+    return draw_film(moments, language=language, theme=theme, **settings)
 
 
 cycle = player_of(cycle_film, "cycle")
@@ -88,8 +88,8 @@ cycle = player_of(cycle_film, "cycle")
 
 def cycle_scene(explanation: Explanation, *, nodes: int = ROWS) -> Scene:
     """Return the final state of the cycle as one picture, with every filter result and score."""
-    shown = cycle_moments(CycleBoards(explanation, limit=_read_limit(nodes)))
-    last = next(moment for moment in shown if moment.kind in ENDS)
+    moments = cycle_moments(CycleBoards(explanation, limit=_read_limit(nodes)))
+    last = next(moment for moment in moments if moment.kind in ENDS)
     return Picture([last.board]).draw(last.board, title=last.title, caption=last.caption)
 
 
@@ -110,90 +110,102 @@ def join_cycles(shown: Sequence[Shown], *, title: Words) -> Document:
 def cycle_moments(boards: CycleBoards) -> list[Shown]:
     """Return the moments of a cycle with their boards, one `STEP_US` apart."""
     moments = []
-    for number, told in enumerate(_told(boards)):
-        current_board = boards.board(told.moment)._replace(subjects=told.subjects)
+    for number, captioned in enumerate(_narrate_cycle(boards)):
+        current_board = boards.board(captioned.moment)._replace(subjects=captioned.subjects)
         moment = board.Moment(
             time_us=number * STEP_US,
-            kind=told.moment.kind,
-            actor=told.moment.active,
+            kind=captioned.moment.kind,
+            actor=captioned.moment.active,
             board=current_board,
-            title=told.title,
-            caption=plain(told.said),
-            role=told.role,
+            title=captioned.title,
+            caption=plain(captioned.said),
+            role=captioned.role,
         )
         moments.append(moment)
     return moments
 
 
-def _told(boards: CycleBoards) -> Iterator[Told]:
-    found = boards.explanation
+def _narrate_cycle(boards: CycleBoards) -> Iterator[Told]:
+    explanation = boards.explanation
     pod = boards.pod.name
     yield Told(
-        Moment("pop"), words.popped(found), Words(f"{pod} needs a node", f"{pod} 需要一个节点")
+        Moment("pop"),
+        words.popped(explanation),
+        Words(f"{pod} needs a node", f"{pod} 需要一个节点"),
     )
-    if not found.pre_enqueue.is_success:
+    if not explanation.pre_enqueue.is_success:
         title = Words(f"{pod} is gated, so no node is checked", f"{pod} 被门控，不检查任何节点")
-        yield Told(Moment("fit_error", -1), words.gated(found), title, role="outcome")
+        yield Told(Moment("fit_error", -1), words.gated(explanation), title, role="outcome")
         return
     title = Words(f"PreFilter prepares the filters for {pod}", f"PreFilter 为 {pod} 做准备")
-    yield Told(Moment("pre_filter"), words.prefiltered(found), title)
-    whole = len(boards.filters) if found.pre_filter.is_success else 0
-    for place, plugin in enumerate(boards.filters[:whole], start=1):
-        refused = boards.rejected_by(place)
-        said = words.filtered(plugin, refused, found)
-        role: Role | None = "outcome" if refused else None
-        subjects = tuple(refused) if _are_named(refused) else ()
-        moment = Moment("filter", place, active=plugin)
-        yield Told(moment, said, _rejecting(plugin, refused), role=role, subjects=subjects)
-    if found.node:
-        yield from _choosing(boards, whole)
+    yield Told(Moment("pre_filter"), words.prefiltered(explanation), title)
+    filter_count = len(boards.filters) if explanation.pre_filter.is_success else 0
+    for position, plugin in enumerate(boards.filters[:filter_count], start=1):
+        rejected = boards.rejected_by(position)
+        caption = words.filtered(plugin, rejected, explanation)
+        role: Role | None = "outcome" if rejected else None
+        subjects = tuple(rejected) if _fits_in_title(rejected) else ()
+        moment = Moment("filter", position, active=plugin)
+        yield Told(
+            moment, caption, _format_filter_title(plugin, rejected), role=role, subjects=subjects
+        )
+    if explanation.node:
+        yield from _narrate_choice(boards, filter_count)
         return
     title = Words(
         f"{pod} stays Pending: no node passes the filter", f"{pod} 保持 Pending：没有节点通过过滤"
     )
-    yield Told(Moment("fit_error", whole), words.nobody(found), title, role="outcome")
+    yield Told(Moment("fit_error", filter_count), words.nobody(explanation), title, role="outcome")
     if boards.preemption is not None:
-        yield from _preempting(boards, pod, whole)
+        yield from _narrate_preemption(boards, pod, filter_count)
 
 
-def _are_named(nodes: list[str]) -> bool:
+def _fits_in_title(nodes: list[str]) -> bool:
     return len(nodes) <= 1 or (
         len(nodes) <= MOST_NAMED and len(words.listed(nodes)) <= LONGEST_LIST
     )
 
 
-def _rejecting(plugin: str, refused: list[str]) -> Words:
-    if not refused:
+def _format_filter_title(plugin: str, rejected: list[str]) -> Words:
+    if not rejected:
         return Words(f"{plugin} rejects no node", f"{plugin} 没有排除任何节点")
-    who = Words(words.listed(refused), words.listed(refused, language="zh"))
-    if not _are_named(refused):
-        who = Words(plural(len(refused), "node"), f"{len(refused)} 个节点")
-    return Words(f"{plugin} rejects {who.en}", f"{plugin} 排除 {who.zh}")
+    nodes = Words(words.listed(rejected), words.listed(rejected, language="zh"))
+    if not _fits_in_title(rejected):
+        nodes = Words(plural(len(rejected), "node"), f"{len(rejected)} 个节点")
+    return Words(f"{plugin} rejects {nodes.en}", f"{plugin} 排除 {nodes.zh}")
 
 
-def _choosing(boards: CycleBoards, whole: int) -> Iterator[Told]:
+def _narrate_choice(boards: CycleBoards, filter_count: int) -> Iterator[Told]:
     """Yield the moments from the end of filtering to the binding."""
-    found = boards.explanation
-    scorers = len(boards.scorers)
+    explanation = boards.explanation
+    scorer_count = len(boards.scorers)
     pod = boards.pod.name
-    node = found.node
-    if found.was_scored:
-        title = node_rows.passing(len(found.feasible), len(found.nodes), pod)
-        yield Told(Moment("pre_score", whole), words.prescored(found), title, role="outcome")
-        for place, plugin in enumerate(boards.scorers, start=1):
-            yield _describe_scores(Moment("score", whole, place, plugin), found)
-        total = found.totals[found.node]
+    node = explanation.node
+    if explanation.was_scored:
+        title = node_rows.passing(len(explanation.feasible), len(explanation.nodes), pod)
+        yield Told(
+            Moment("pre_score", filter_count), words.prescored(explanation), title, role="outcome"
+        )
+        for position, plugin in enumerate(boards.scorers, start=1):
+            yield _describe_scores(Moment("score", filter_count, position, plugin), explanation)
+        total = explanation.totals[explanation.node]
         title = Words(f"{node} wins with a score of {total}", f"{node} 以 {total} 分胜出")
-        chosen = Moment("select_host", whole, scorers, chosen=found.node)
-        yield Told(chosen, words.selected(found), title, role="outcome")
+        selection = Moment("select_host", filter_count, scorer_count, chosen=explanation.node)
+        yield Told(selection, words.selected(explanation), title, role="outcome")
     else:
         title = Words(f"{node} is chosen without scoring", f"不经打分，直接选中 {node}")
         yield Told(
-            Moment("only", whole, chosen=found.node), words.selected(found), title, role="outcome"
+            Moment("only", filter_count, chosen=explanation.node),
+            words.selected(explanation),
+            title,
+            role="outcome",
         )
     title = Words(f"{pod} is bound to {node}", f"{pod} 绑定到 {node}")
     yield Told(
-        Moment("bind", whole, scorers, chosen=found.node), words.bound(found), title, role="outcome"
+        Moment("bind", filter_count, scorer_count, chosen=explanation.node),
+        words.bound(explanation),
+        title,
+        role="outcome",
     )
 
 
@@ -212,10 +224,10 @@ def _describe_scores(moment: Moment, explanation: Explanation) -> Told:
     return Told(moment, caption, title, role="detail")
 
 
-def _preempting(boards: CycleBoards, pod: str, whole: int) -> Iterator[Told]:
+def _narrate_preemption(boards: CycleBoards, pod: str, filter_count: int) -> Iterator[Told]:
     """Yield the moments of a preemption."""
-    found = boards.preemption
-    count = len(found.candidates)
+    preemption = boards.preemption
+    count = len(preemption.candidates)
     title = Words(
         f"Preemption would help on {plural(count, 'node')}", f"抢占在 {count} 个节点上可行"
     )
@@ -224,11 +236,11 @@ def _preempting(boards: CycleBoards, pod: str, whole: int) -> Iterator[Told]:
             f"{pod} stays Pending: it fits nowhere and evicts no Pod",
             f"{pod} 保持 Pending：无处可放，也不驱逐任何 Pod",
         )
-    priorities = (info.priority for each in boards.explanation.residents.values() for info in each)
-    said = words.searched(found, min(priorities, default=None))
-    yield Told(Moment("post_filter", whole), said, title, role="outcome")
-    if found.nominated_node:
-        victims = [short(victim.key) for victim in found.victims]
-        title = node_rows.nominating(pod, found.nominated_node, victims)
-        moment = Moment("nominate", whole, nominated=found.nominated_node)
-        yield Told(moment, why_nominated(found), title, role="outcome")
+    priorities = (info.priority for pods in boards.explanation.residents.values() for info in pods)
+    caption = words.searched(preemption, min(priorities, default=None))
+    yield Told(Moment("post_filter", filter_count), caption, title, role="outcome")
+    if preemption.nominated_node:
+        victims = [short(victim.key) for victim in preemption.victims]
+        title = node_rows.nominating(pod, preemption.nominated_node, victims)
+        moment = Moment("nominate", filter_count, nominated=preemption.nominated_node)
+        yield Told(moment, why_nominated(preemption), title, role="outcome")

@@ -94,7 +94,7 @@ class CycleBoards:
         self._footnotes = tuple(note_selected_pods([explanation.pod], owned))
         # These nodes get a row first, so the best choice of four must precede that of six.
         self.first = (*always, *shown_nodes(explanation, 4), *shown_nodes(explanation, 6))
-        self.rows = list(self._rows(names, menus or {}))
+        self.rows = list(self._build_rows(names, menus or {}))
         self._feasible = set(explanation.feasible)
         self._rejections = {
             name: self.filters.index(status.plugin) + 1 if status.plugin in self.filters else 0
@@ -107,24 +107,24 @@ class CycleBoards:
 
     def rejected_by(self, place: int) -> list[str]:
         """Return the nodes that the filter with this position rejects, from 1."""
-        return [name for name, first in self._rejections.items() if first == place]
+        return [name for name, position in self._rejections.items() if position == place]
 
     def board(self, moment: Moment) -> Board:
         """Return the board of a moment."""
         is_stuck = not self.explanation.node
-        rows = tuple(self._judged(row, moment) for row in self.rows)
+        rows = tuple(self._add_verdict(row, moment) for row in self.rows)
         landing = moment.chosen if moment.kind == "bind" else ""
         terms = nodes.PREEMPTING if is_stuck and self.preemption is not None else nodes.BINDING
-        queue_section = nodes.section(self._queue(moment), [self.pod._replace(state="acting")])
+        queue_section = nodes.section(self._name_queue(moment), [self.pod._replace(state="acting")])
         task = self.pod._replace(about=self.explanation.message or self.pod.about)
         request_text = needs(self.resources, self.pod.request)
         zone_counts = self._evidence.count_zones(self._labels, landing)
-        rules = tuple(self._rules(moment))
+        rules = tuple(self._list_rules(moment))
         board = Board(
             terms,
             self.resources,
             rows,
-            self._hidden(moment),
+            self._count_hidden(moment),
             first=self.first,
             queue=(queue_section,),
             rules=rules,
@@ -136,23 +136,27 @@ class CycleBoards:
             zone_counts=zone_counts,
             footnotes=self._footnotes,
         )
-        return self._with_outcome(board, moment)
+        return self._add_outcome(board, moment)
 
-    def _rows(self, names: list[str], menus: Mapping[str, str]) -> Iterator[Row]:
-        found = self.explanation
+    def _build_rows(self, names: list[str], menus: Mapping[str, str]) -> Iterator[Row]:
+        explanation = self.explanation
         for name in names:
-            tasks = tuple(self._pods[info.key] for info in found.residents.get(name, ()))
-            usage = (found.usage[name][resource] for resource in self.resources)
+            tasks = tuple(self._pods[info.key] for info in explanation.residents.get(name, ()))
+            usage = (explanation.usage[name][resource] for resource in self.resources)
             capacity = tuple(allocatable for _, allocatable in usage)
             results = [
                 (plugin, statuses[name].message or Words("passes", "通过"))
-                for plugin, statuses in found.filters.items()
+                for plugin, statuses in explanation.filters.items()
             ]
-            zone = [(Words("zone", "可用区"), found.zones[name])] if found.zones[name] else []
+            zone = (
+                [(Words("zone", "可用区"), explanation.zones[name])]
+                if explanation.zones[name]
+                else []
+            )
             details: tuple[tuple[str | Words, str | Words], ...] = (*zone, *results)
-            _, limit = found.usage[name]["pods"]
+            _, limit = explanation.usage[name]["pods"]
             row = Row(name, capacity, tasks, details=details, menu=menus.get(name), pod_limit=limit)
-            yield self._labels.describe(row, found.node_objects[name])
+            yield self._labels.describe(row, explanation.node_objects[name])
 
     def _is_rejected(self, name: str, moment: Moment) -> bool:
         if moment.kind == "pop" or name not in self._rejections:
@@ -163,12 +167,12 @@ class CycleBoards:
         """Return whether the feasible nodes are known."""
         return moment.kind not in {"pop", "pre_filter", "filter"} and bool(self.explanation.node)
 
-    def _judged(self, row: Row, moment: Moment) -> Row:
+    def _add_verdict(self, row: Row, moment: Moment) -> Row:
         if self._is_rejected(row.name, moment):
             messages = self.explanation.verdicts[row.name].reasons
             verdict = nodes.rejected(row, messages, self.resources, self.pod.request)
             verdict = self._evidence.explain(verdict, row.name, messages)
-            return self._searched(row, verdict, moment)
+            return self._add_preemption_result(row, verdict, moment)
         if not self._is_filtered(moment):
             return row
         if row.name not in self._feasible:
@@ -185,10 +189,10 @@ class CycleBoards:
             )
         return nodes.add_score(row._replace(verdict=verdict), self.scores)
 
-    def _searched(self, row: Row, verdict: Verdict, moment: Moment) -> Row:
+    def _add_preemption_result(self, row: Row, verdict: Verdict, moment: Moment) -> Row:
         """Return a rejected node, with what PostFilter has found on it by now."""
         searches = self.preemption.searches if moment.kind in {"post_filter", "nominate"} else ()
-        search = next((each for each in searches if each.node == row.name), None)
+        search = next((search for search in searches if search.node == row.name), None)
         if search is None:
             return row._replace(verdict=verdict)
         if search.candidate is None:
@@ -203,18 +207,20 @@ class CycleBoards:
             return row._replace(verdict=nodes.outdone(victims, why))
         return row._replace(verdict=verdict, tasks=with_state(row.tasks, victims, "exposed"))
 
-    def _hidden(self, moment: Moment) -> Hidden:
-        shown = {row.name for row in self.rows}
-        rest = [name for name in self.explanation.nodes if name not in shown]
-        feasible = len(self._feasible - shown) if self._is_filtered(moment) else 0
-        return Hidden(len(rest), feasible, sum(self._is_rejected(name, moment) for name in rest))
+    def _count_hidden(self, moment: Moment) -> Hidden:
+        visible = {row.name for row in self.rows}
+        hidden = [name for name in self.explanation.nodes if name not in visible]
+        feasible = len(self._feasible - visible) if self._is_filtered(moment) else 0
+        return Hidden(
+            len(hidden), feasible, sum(self._is_rejected(name, moment) for name in hidden)
+        )
 
-    def _queue(self, moment: Moment) -> str:
+    def _name_queue(self, moment: Moment) -> str:
         if not self.explanation.pre_enqueue.is_success:
             return "gated"
         return "unschedulable" if moment.kind in {"post_filter", "nominate"} else "active"
 
-    def _rules(self, moment: Moment) -> Iterator[Rule]:
+    def _list_rules(self, moment: Moment) -> Iterator[Rule]:
         """Yield the plugin that acts, and those that have made a difference so far."""
         if filters := list(self._list_filter_rules(moment)):
             yield Rule(Words("Filter", "过滤"), Words("nodes rejected", "排除节点数"), "heading")
@@ -238,7 +244,7 @@ class CycleBoards:
                 weight = self.explanation.weights[plugin]
                 yield Rule(name, f"×{weight}", "acting" if is_acting else "done")
 
-    def _with_outcome(self, board: Board, moment: Moment) -> Board:
+    def _add_outcome(self, board: Board, moment: Moment) -> Board:
         name = self.pod.name
         node = board.chosen
         if not board.chosen:

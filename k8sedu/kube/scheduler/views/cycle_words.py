@@ -28,34 +28,34 @@ def listed(names: Iterable[str], *, language: str = "en") -> str:
     ('n1 and n2', 'n1, n2, n3 and 3 more', 'n1、n2')
     """
     name_list = list(names)
-    shown = name_list if len(name_list) <= MANY else name_list[: MANY - 1]
-    rest = len(name_list) - len(shown)
+    visible = name_list if len(name_list) <= MANY else name_list[: MANY - 1]
+    hidden_count = len(name_list) - len(visible)
     if language == "zh":
-        return "、".join(shown) + (f" 等 {len(name_list)} 个" if rest else "")
-    if rest:
-        return f"{', '.join(shown)} and {rest} more"
-    if not shown:
+        return "、".join(visible) + (f" 等 {len(name_list)} 个" if hidden_count else "")
+    if hidden_count:
+        return f"{', '.join(visible)} and {hidden_count} more"
+    if not visible:
         return "none"
-    all_but_last = ", ".join(shown[:-1])
-    return " and ".join(filter(None, (all_but_last, shown[-1])))
+    all_but_last = ", ".join(visible[:-1])
+    return " and ".join(filter(None, (all_but_last, visible[-1])))
 
 
 def popped(explanation: Explanation) -> Words:
     """Return the caption for a Pod that leaves the queue."""
     pod = explanation.pod
-    number = len(explanation.nodes)
+    node_count = len(explanation.nodes)
     requests = ", ".join(asked(pod.requests))
-    nodes = "one node" if number == 1 else f"{number} nodes"
+    nodes = "one node" if node_count == 1 else f"{node_count} nodes"
     return Words(
         f"**{pod.name} is next.** It requests {requests or 'nothing'}; the cluster has {nodes}.",
-        f"**轮到 {pod.name}。** 它请求 {requests or '零资源'}；已知 {number} 个节点。",
+        f"**轮到 {pod.name}。** 它请求 {requests or '零资源'}；已知 {node_count} 个节点。",
     )
 
 
 def prefiltered(explanation: Explanation) -> Words:
     """Return the caption for PreFilter."""
     skipped = list(explanation.skipped_filters)
-    narrowed = explanation.node_names
+    allowed_nodes = explanation.node_names
     status = explanation.pre_filter
     if not status.is_success:
         plugin = status.plugin or "PreFilter"
@@ -70,9 +70,9 @@ def prefiltered(explanation: Explanation) -> Words:
         are = inflected(len(skipped), "is", "are")
         en += f" {len(skipped)} of them {do} not apply to it and {are} skipped."
         zh += f"其中 {len(skipped)} 个与它无关，直接跳过。"
-    if narrowed is not None:
-        en += f" Only {listed(sorted(narrowed))} can match."
-        zh += f"只有 {listed(sorted(narrowed), language='zh')} 可能匹配。"
+    if allowed_nodes is not None:
+        en += f" Only {listed(sorted(allowed_nodes))} can match."
+        zh += f"只有 {listed(sorted(allowed_nodes), language='zh')} 可能匹配。"
     return Words(en, zh)
 
 
@@ -87,10 +87,10 @@ def filtered(plugin: str, refused: list[str], explanation: Explanation) -> Words
     reasons = list(dict.fromkeys(reason for status in statuses for reason in status.reasons))
     quoted_en = ", ".join(f"“{reason}”" for reason in reasons[:2])
     quoted_zh = "、".join(f"“{reason}”" for reason in reasons[:2])
-    final = all(status.code is Code.UNRESOLVABLE for status in statuses)
+    is_unresolvable = all(status.code is Code.UNRESOLVABLE for status in statuses)
     en = f"**{plugin} rejects {listed(refused)}:** {quoted_en}."
     zh = f"**{plugin} 拒绝 {listed(refused, language='zh')}：** {quoted_zh}。"
-    if final:
+    if is_unresolvable:
         en += " No eviction would change that."
         zh += "驱逐 Pod 也没有帮助。"
     return Words(en, zh)
@@ -98,18 +98,21 @@ def filtered(plugin: str, refused: list[str], explanation: Explanation) -> Words
 
 def nobody(explanation: Explanation) -> Words:
     """Return the caption for a Pod that fits on no node."""
-    counts = Counter(reason for each in explanation.verdicts.values() for reason in each.reasons)
+    counts = Counter(
+        reason for status in explanation.verdicts.values() for reason in status.reasons
+    )
     if not counts:
         return Words(
             f"**No node is left:** {explanation.message}.",
             f"**没有可用的节点：** {explanation.message}。",
         )
-    named = [(said((reason,)), count) for reason, count in counts.most_common(3)]
-    english = ", ".join(f"{reason.en} ({count})" for reason, count in named)
-    chinese = "，".join(f"{reason.zh}（{count} 个）" for reason, count in named)
-    more = Words(", and others", "等") if len(counts) > len(named) else Words("", "")
+    top_reasons = [(said((reason,)), count) for reason, count in counts.most_common(3)]
+    english = ", ".join(f"{reason.en} ({count})" for reason, count in top_reasons)
+    chinese = "，".join(f"{reason.zh}（{count} 个）" for reason, count in top_reasons)
+    suffix = Words(", and others", "等") if len(counts) > len(top_reasons) else Words("", "")
     return Words(
-        f"**No node is left:** {english}{more.en}.", f"**没有可用的节点：** {chinese}{more.zh}。"
+        f"**No node is left:** {english}{suffix.en}.",
+        f"**没有可用的节点：** {chinese}{suffix.zh}。",
     )
 
 
@@ -131,9 +134,10 @@ def only(name: str) -> Words:
 
 def prescored(explanation: Explanation) -> Words:
     """Return the caption for the end of filtering."""
-    left = len(explanation.feasible)
+    count = len(explanation.feasible)
     return Words(
-        f"**{left} nodes are left.** Now they are scored.", f"**还剩 {left} 个节点。** 接下来打分。"
+        f"**{count} nodes are left.** Now they are scored.",
+        f"**还剩 {count} 个节点。** 接下来打分。",
     )
 
 
@@ -142,22 +146,22 @@ def scored(plugin: str, explanation: Explanation) -> Words:
     column = explanation.normalized[plugin]
     weight = explanation.weights.get(plugin, 1)
     best = max(column.values())
-    least = min(column.values())
-    if best == least:
+    lowest = min(column.values())
+    if best == lowest:
         return Words(
             f"**{plugin} scores all nodes equally:** {best} each. So its weight, {weight}, makes no"
             " difference.",
             f"**{plugin} 打分相同：** 每个节点都是 {best} 分，权重为 {weight} 也不影响结果。",
         )
     winners = [name for name, score in column.items() if score == best]
-    losers = [name for name, score in column.items() if score == least]
+    losers = [name for name, score in column.items() if score == lowest]
     en = (
-        f"**{plugin}, weight {weight}:** {best} of 100 for {listed(winners)}, {least} for"
+        f"**{plugin}, weight {weight}:** {best} of 100 for {listed(winners)}, {lowest} for"
         f" {listed(losers)}."
     )
     zh = (
         f"**{plugin}，权重 {weight}：** {listed(winners, language='zh')} 得"
-        f" {best}，{listed(losers, language='zh')} 得 {least}。"
+        f" {best}，{listed(losers, language='zh')} 得 {lowest}。"
     )
     return Words(en, zh)
 
@@ -172,7 +176,7 @@ def selected(explanation: Explanation) -> Words:
             f"Preemption has nominated {node}, so it is tried first, and it passes every filter.",
             f"抢占已经提名 {node}，所以先尝试它，而它通过了所有过滤插件。",
         )
-    rejected = sum(not each.is_success for each in explanation.verdicts.values())
+    rejected = sum(not status.is_success for status in explanation.verdicts.values())
     if rejected + 1 < len(explanation.nodes):
         return Words(
             f"{node} is the first node that passes the filter, and the search stops there.",
@@ -193,44 +197,44 @@ def searched(found: Preemption, lowest: int | None = None) -> Words:
     """Return the caption for the nodes on which an eviction would help. `lowest` is the lowest
     priority in the cluster, if it is known.
     """
-    number = sum(search.candidate is not None for search in found.searches)
+    candidate_count = sum(search.candidate is not None for search in found.searches)
     if not found.was_eligible:
         return Words(
             f"**The Pod may not preempt:** {found.status.message}",
             f"**这个 Pod 不能抢占：** {found.status.message}",
         )
-    if not number:
-        return _in_vain(found, lowest)
-    nodes = "one node" if number == 1 else f"{number} nodes"
+    if not candidate_count:
+        return _explain_no_candidate(found, lowest)
+    nodes = "one node" if candidate_count == 1 else f"{candidate_count} nodes"
     return Words(
         f"**Would it fit without lower-priority Pods?** On {nodes} it would, so preemption picks"
         " the least disruptive.",
-        f"**去掉低优先级的 Pod，放得下吗？** 有 {number} 个节点可以，抢占（preemption）找代价最小"
+        f"**去掉低优先级的 Pod，放得下吗？** 有 {candidate_count} 个节点可以，抢占（preemption）找代价最小"
         "的那个。",
     )
 
 
-def _in_vain(found: Preemption, lowest: int | None) -> Words:
+def _explain_no_candidate(preemption: Preemption, lowest: int | None) -> Words:
     """Return why preemption has found no candidate."""
-    mine = priority_of(found.pod)
-    if not found.searches:
+    priority = priority_of(preemption.pod)
+    if not preemption.searches:
         return Words(
             "Every node is rejected for a reason that no eviction would change.",
             "每个节点被排除的原因，都不是驱逐 Pod 能改变的。",
         )
-    if lowest is not None and lowest >= mine:
+    if lowest is not None and lowest >= priority:
         return Words(
-            f"It may evict only Pods with a priority below its own, {mine}, and there are none.",
-            f"它只能驱逐优先级低于自己（{mine}）的 Pod，而这样的 Pod 一个也没有。",
+            f"It may evict only Pods with a priority below its own, {priority}, and there are none.",
+            f"它只能驱逐优先级低于自己（{priority}）的 Pod，而这样的 Pod 一个也没有。",
         )
-    if all(search.status.reasons == NO_VICTIMS_STATUS.reasons for search in found.searches):
+    if all(search.status.reasons == NO_VICTIMS_STATUS.reasons for search in preemption.searches):
         return Words(
-            f"Where an eviction could help, no Pod has a priority below its own, {mine}.",
-            f"在驱逐可能有用的节点上，没有 Pod 的优先级低于它（{mine}）。",
+            f"Where an eviction could help, no Pod has a priority below its own, {priority}.",
+            f"在驱逐可能有用的节点上，没有 Pod 的优先级低于它（{priority}）。",
         )
     return Words(
-        f"Even without the Pods that have a priority below its own, {mine}, it would fit nowhere.",
-        f"即使去掉优先级低于它（{mine}）的 Pod，也没有节点放得下它。",
+        f"Even without the Pods that have a priority below its own, {priority}, it would fit nowhere.",
+        f"即使去掉优先级低于它（{priority}）的 Pod，也没有节点放得下它。",
     )
 
 

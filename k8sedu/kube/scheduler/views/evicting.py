@@ -64,28 +64,28 @@ def preemption_film(
             f"got a preemption for {found.pod.name} that searched no nodes, expected at least one"
         )
     boards = PreemptionBoards(found, cluster)
-    shown = []
-    for number, (stand, title, said, role) in enumerate(_stands(boards)):
+    moments = []
+    for number, (progress, title, caption, role) in enumerate(_narrate_dry_run(boards)):
         moment = Moment(
             time_us=number * STEP_US,
-            kind=stand.kind,
-            actor=stand.node,
-            board=boards.board(stand),
+            kind=progress.kind,
+            actor=progress.node,
+            board=boards.board(progress),
             title=title,
-            caption=plain(said),
+            caption=plain(caption),
             role=role,
         )
-        shown.append(moment)
+        moments.append(moment)
     name = found.pod.name
-    used_jumps = tuple(jump for jump in jumps(shown, JUMPS) if jump.steps)
+    used_jumps = tuple(jump for jump in jumps(moments, JUMPS) if jump.steps)
     settings = {
         "title": Words(f"Which Pods are evicted for {name}?", f"为 {name} 驱逐哪些 Pod？"),
         "jumps": used_jumps,
         "legend": LEGEND,
-        "end_us": len(shown) * STEP_US,
+        "end_us": len(moments) * STEP_US,
         **more,
     }
-    return film.draw_film(shown, language=language, theme=theme, **settings)
+    return film.draw_film(moments, language=language, theme=theme, **settings)
 
 
 preemption = player_of(preemption_film, "preemption")
@@ -94,13 +94,13 @@ Step = tuple[Stand, Words, Words, Role | Literal["routine"]]
 """The progress of the preemption, with its title, its caption and its role in the short version."""
 
 
-def _stands(boards: PreemptionBoards) -> Iterator[Step]:
-    found = boards.found
+def _narrate_dry_run(boards: PreemptionBoards) -> Iterator[Step]:
+    result = boards.found
     pod = boards.pod.name
     title = Words(f"No node passes the filter for {pod}", f"没有节点通过 {pod} 的过滤")
-    yield Stand("before"), title, words.before(found), "opening"
+    yield Stand("before"), title, words.before(result), "opening"
     title = Words("A dry run removes the Pods of lower priority", "试算：移走优先级更低的 Pod")
-    yield Stand("lift", lifted=True), title, words.lift(found, boards.trials), "detail"
+    yield Stand("lift", lifted=True), title, words.lift(result, boards.trials), "detail"
     for trial in range(1, boards.longest + 1):
         title = Words(
             f"Pods are put back if they fit: round {trial}", f"放得下的 Pod 被放回：第 {trial} 轮"
@@ -108,51 +108,52 @@ def _stands(boards: PreemptionBoards) -> Iterator[Step]:
         yield (
             Stand("reprieve", lifted=True, trials=trial),
             title,
-            words.reprieve(found, trial),
+            words.reprieve(result, trial),
             "routine",
         )
-    whole = Stand("nobody", lifted=True, trials=boards.longest)
-    if found.candidate is None:
+    finished = Stand("nobody", lifted=True, trials=boards.longest)
+    if result.candidate is None:
         title = Words(
             f"{pod} stays Pending, and no Pod is evicted", f"{pod} 保持 Pending，不驱逐任何 Pod"
         )
-        yield whole, title, words.nobody(found), "ending"
+        yield finished, title, words.nobody(result), "ending"
     else:
-        yield from _choosing(found, pod, whole._replace(kind="dry_run"))
+        yield from _narrate_choice(result, pod, finished._replace(kind="dry_run"))
 
 
-def _choosing(found: Preemption, pod: str, whole: Stand) -> Iterator[Step]:
+def _narrate_choice(result: Preemption, pod: str, finished: Stand) -> Iterator[Step]:
     """Yield the moments from the candidates to the nomination."""
-    left = tuple(search.node for search in found.searches if search.candidate is not None)
+    candidates = tuple(search.node for search in result.searches if search.candidate is not None)
     title = Words(
-        f"Preemption would help on {plural(len(left), 'node')}", f"抢占在 {len(left)} 个节点上可行"
+        f"Preemption would help on {plural(len(candidates), 'node')}",
+        f"抢占在 {len(candidates)} 个节点上可行",
     )
-    yield whole._replace(left=left), title, words.candidates(left), "outcome"
-    for place, asked in enumerate(found.rounds, start=1):
-        stand = whole._replace(kind="choose", rounds=place, left=asked.left)
-        rules_out = len(asked.left) < len(asked.costs)
+    yield finished._replace(left=candidates), title, words.candidates(candidates), "outcome"
+    for number, comparison in enumerate(result.rounds, start=1):
+        progress = finished._replace(kind="choose", rounds=number, left=comparison.left)
+        rules_out = len(comparison.left) < len(comparison.costs)
         yield (
-            stand,
-            words.criterion(asked),
-            words.asked(asked),
+            progress,
+            words.criterion(comparison),
+            words.asked(comparison),
             "outcome" if rules_out else "routine",
         )
-    assert found.candidate is not None, "the preemption has chosen a node"
-    node = found.candidate.node
-    chosen = whole._replace(kind="choose", rounds=len(found.rounds), left=(node,), node=node)
+    assert result.candidate is not None, "the preemption has chosen a node"
+    node = result.candidate.node
+    decided = finished._replace(kind="choose", rounds=len(result.rounds), left=(node,), node=node)
     yield (
-        chosen,
+        decided,
         Words(f"{node} is chosen", f"选中 {node}"),
-        words.chosen(found),
+        words.chosen(result),
         "detail",
     )
-    title = nominating(pod, node, [short(victim.key) for victim in found.victims])
-    yield chosen._replace(kind="nominate", evicted=True), title, nominated(found), "ending"
+    title = nominating(pod, node, [short(victim.key) for victim in result.victims])
+    yield decided._replace(kind="nominate", evicted=True), title, nominated(result), "ending"
     title = Words(f"{pod} gets another scheduling cycle", f"{pod} 再次参加调度")
     yield (
-        chosen._replace(kind="after", evicted=True, settled=True),
+        decided._replace(kind="after", evicted=True, settled=True),
         title,
-        words.after(found),
+        words.after(result),
         "routine",
     )
 

@@ -70,11 +70,11 @@ class PreemptionBoards:
         self.trials = sum(len(search.reprieves) for search in found.searches)
         self.longest = max(len(search.reprieves) for search in found.searches)
         """The most Pods that the dry run tries to put back on one node."""
-        finalists = (node for asked in reversed(found.rounds) for node, _ in asked.costs)
+        finalists = (node for comparison in reversed(found.rounds) for node, _ in comparison.costs)
         self.first = tuple(dict.fromkeys((found.nominated_node, *finalists, *self.searches)))
         names = kept(cluster.table.names, self.first, nodes.MOST_NODES)
-        others = len(cluster.table.names) - len(names)
-        self.hidden = Hidden(others, rejected=others)
+        hidden_count = len(cluster.table.names) - len(names)
+        self.hidden = Hidden(hidden_count, rejected=hidden_count)
         table = cluster.table
         # The dry run has shuffled the Pods of a node, and their order chooses their colors.
         residents = [
@@ -88,14 +88,16 @@ class PreemptionBoards:
             self.pod, info, self.resources, names_namespace=spans_namespaces([*residents, info])
         )
         labels = LabelsInUse([info], residents)
-        self.rows = [labels.describe(self._row(name, table), table.node(name)) for name in names]
+        self.rows = [
+            labels.describe(self._build_row(name, table), table.node(name)) for name in names
+        ]
 
     def board(self, stand: Stand) -> Board:
         """Return the board of a moment."""
-        rows = tuple(self._tried(row, stand) for row in self.rows)
+        rows = tuple(self._apply_dry_run(row, stand) for row in self.rows)
         queue = "unschedulable" if stand.evicted and not stand.settled else "active"
         queue_section = nodes.section(queue, [self.pod._replace(state="acting")])
-        rules = tuple(self._rules(stand))
+        rules = tuple(self._list_rules(stand))
         request_text = needs(self.resources, self.pod.request)
         board = Board(
             nodes.PREEMPTING,
@@ -125,11 +127,11 @@ class PreemptionBoards:
         note = Words(f"the room is reserved for {name}", f"腾出的资源留给 {name}")
         return board._replace(outcome=note)
 
-    def _row(self, name: str, table: Any) -> Row:
+    def _build_row(self, name: str, table: Any) -> Row:
         """Return a node as the filter saw it, with its Pods in the order of the dry run."""
         reprieves = self.searches[name].reprieves if name in self.searches else ()
-        order = {each.pod: place for place, each in enumerate(reprieves)}
-        protected = {each.pod for each in reprieves if each.protected}
+        order = {reprieve.pod: position for position, reprieve in enumerate(reprieves)}
+        protected = {reprieve.pod for reprieve in reprieves if reprieve.protected}
         infos = sorted(table.infos_on(name), key=lambda info: order.get(info.key, -1))
         tasks = [
             self._pods[info.key]._replace(is_protected=info.key in protected) for info in infos
@@ -137,87 +139,101 @@ class PreemptionBoards:
         node = Nodes(table, table.rows_of([name]))
         capacity = tuple(int(node.allocatable(resource)[0]) for resource in self.resources)
         row = Row(name, capacity, tuple(tasks))
-        if taken := nodes.short_of(row, self.pod.request):
-            return row._replace(verdict=shortage(self.resources, self.pod.request, capacity, taken))
+        if in_use := nodes.short_of(row, self.pod.request):
+            return row._replace(
+                verdict=shortage(self.resources, self.pod.request, capacity, in_use)
+            )
         return row._replace(
             verdict=Verdict("cross", (Words("rejected by a filter", "被过滤插件排除"),))
         )
 
-    def _tried(self, row: Row, stand: Stand) -> Row:
+    def _apply_dry_run(self, row: Row, progress: Stand) -> Row:
         """Return a node during or after the dry run."""
         search = self.searches.get(row.name)
-        if not stand.lifted or search is None:
+        if not progress.lifted or search is None:
             return row
         if search.candidate is None:
             return row._replace(
                 verdict=Verdict("cross", (Words("no eviction helps", "驱逐也无济于事"),))
             )
-        done = search.reprieves[: stand.trials]
-        ahead = search.reprieves[stand.trials :]
-        victims = [short(each.pod) for each in done if not each.spared]
-        tasks = with_state(row.tasks, (short(each.pod) for each in ahead), "lifted")
+        tried = search.reprieves[: progress.trials]
+        untried = search.reprieves[progress.trials :]
+        victims = [short(reprieve.pod) for reprieve in tried if not reprieve.spared]
+        tasks = with_state(row.tasks, (short(reprieve.pod) for reprieve in untried), "lifted")
         row = row._replace(tasks=with_state(tasks, victims, "exposed"))
-        if ahead:
+        if untried:
             return row._replace(verdict=Verdict("dot", (Words("dry run", "试算中"),)))
-        verdict = nodes.without(victims, is_chosen=row.name == stand.node)
-        return self._compared(row._replace(verdict=verdict), stand)
+        verdict = nodes.without(victims, is_chosen=row.name == progress.node)
+        return self._apply_criteria(row._replace(verdict=verdict), progress)
 
-    def _compared(self, row: Row, stand: Stand) -> Row:
+    def _apply_criteria(self, row: Row, progress: Stand) -> Row:
         """Return a candidate with its value for the current criterion, or with why it has lost."""
-        for place, asked in enumerate(self.found.rounds[: stand.rounds], start=1):
-            criterion, values = self._values(asked)
-            if place == stand.rounds:
+        for number, comparison in enumerate(self.found.rounds[: progress.rounds], start=1):
+            criterion, values = self._format_costs(comparison)
+            if number == progress.rounds:
                 row = row._replace(score=Score(values[row.name], name=NAMES[criterion]))
-            if row.name not in asked.left:
+            if row.name not in comparison.left:
                 # A node that loses a later round would be a confusing rival.
-                rival = stand.node or self.found.rounds[stand.rounds - 1].left[0]
-                why = _lost(criterion, values[row.name], rival, values[rival])
+                rival = progress.node or self.found.rounds[progress.rounds - 1].left[0]
+                why = _explain_loss(criterion, values[row.name], rival, values[rival])
                 tasks = with_state(row.tasks, (task.name for task in row.tasks), "")
                 return row._replace(tasks=tasks, verdict=Verdict("dot", (why,)))
         return row
 
-    def _values(self, asked: Any) -> tuple[str, dict[str, str]]:
+    def _format_costs(self, comparison: Any) -> tuple[str, dict[str, str]]:
         """Return the criterion to show for a round, and the value of each node."""
-        costs = dict(asked.costs)
-        if asked.criterion == "latest_start":
+        costs = dict(comparison.costs)
+        if comparison.criterion == "latest_start":
             # The cost is the negated start time in nanoseconds.
             times = {
                 node: "–" if -cost >= NOT_YET_NS else f"{-cost / 1e9:.4g} s"
                 for node, cost in costs.items()
             }
             return "latest_start", times
-        if asked.criterion == "sum_of_priorities":
+        if comparison.criterion == "sum_of_priorities":
             candidates = (self.searches[node].candidate for node in costs)
-            counts = {each.node: len(each.victims) for each in candidates if each is not None}
+            counts = {
+                candidate.node: len(candidate.victims)
+                for candidate in candidates
+                if candidate is not None
+            }
             fewest = [node for node in costs if counts[node] == min(counts.values())]
             # Each victim adds 2³¹ to the sum, so usually their number alone decides.
-            if len(fewest) < len(costs) and set(fewest) == set(asked.left):
+            if len(fewest) < len(costs) and set(fewest) == set(comparison.left):
                 return "victims", {node: str(count) for node, count in counts.items()}
-            least = min(counts.values())
-            costs = {node: cost - least * SHIFT for node, cost in costs.items()}
-        return asked.criterion, {node: _brief(cost) for node, cost in costs.items()}
+            min_victims = min(counts.values())
+            costs = {node: cost - min_victims * SHIFT for node, cost in costs.items()}
+        return comparison.criterion, {
+            node: _abbreviate_number(cost) for node, cost in costs.items()
+        }
 
-    def _rules(self, stand: Stand) -> Iterator[Rule]:
+    def _list_rules(self, progress: Stand) -> Iterator[Rule]:
         yield Rule(Words("Criteria, in order", "依次比较"), state="heading")
-        for place, criterion in enumerate(CRITERIA, start=1):
+        for number, criterion in enumerate(CRITERIA, start=1):
             rule = Rule(NAMES[criterion.name])
-            if place <= stand.rounds:
-                asked = self.found.rounds[place - 1]
-                out = len(asked.costs) - len(asked.left)
-                is_acting = place == stand.rounds and not stand.node
-                rule = Rule(rule.text, f"−{out}" if out else "", "acting" if is_acting else "done")
+            if number <= progress.rounds:
+                comparison = self.found.rounds[number - 1]
+                ruled_out = len(comparison.costs) - len(comparison.left)
+                is_acting = number == progress.rounds and not progress.node
+                rule = Rule(
+                    rule.text,
+                    f"−{ruled_out}" if ruled_out else "",
+                    "acting" if is_acting else "done",
+                )
             yield rule
 
 
-def _lost(criterion: str, value: str, winner: str, theirs: str) -> Words:
+def _explain_loss(criterion: str, value: str, rival: str, rival_value: str) -> Words:
     """Return why a candidate is ruled out, compared with a node that is still in the race."""
     name = NAMES[criterion]
     is_count = criterion in {"victims", "pdb_violations"}
-    mine = plural(int(value), name.en.removesuffix("s")) if is_count else f"{name.en} {value}"
-    return Words(f"{mine}; {winner} has {theirs}", f"{name.zh}为 {value}，而 {winner} 为 {theirs}")
+    cost = plural(int(value), name.en.removesuffix("s")) if is_count else f"{name.en} {value}"
+    return Words(
+        f"{cost}; {rival} has {rival_value}", f"{name.zh}为 {value}，而 {rival} 为 {rival_value}"
+    )
 
 
-def _brief(value: int) -> str:
+def _abbreviate_number(value: int) -> str:
     return (
         str(value) if abs(value) < 100_000 else f"{value:.1e}".replace("e+0", "e").replace("+", "")
     )

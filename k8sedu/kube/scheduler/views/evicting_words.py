@@ -90,20 +90,20 @@ def _capitalize_first(text: str) -> str:
 def asked(found: Round) -> Words:
     """Return the caption for the result of one criterion."""
     title = TITLES[found.criterion]
-    out = [node for node, _ in found.costs if node not in found.left]
+    ruled_out = [node for node, _ in found.costs if node not in found.left]
     question = _capitalize_first(title.en)
-    if not out:
+    if not ruled_out:
         return Words(
             f"**{question}?** All are equal, so the next criterion applies.",
             f"**{title.zh}？** 都一样，看下一个条件。",
         )
     en = (
-        f"**{question}?** {listed(found.left)}; so {listed(out)}"
-        f" {inflected(len(out), 'is', 'are')} ruled out."
+        f"**{question}?** {listed(found.left)}; so {listed(ruled_out)}"
+        f" {inflected(len(ruled_out), 'is', 'are')} ruled out."
     )
     zh = (
         f"**{title.zh}？** {listed(found.left, language='zh')}；于是排除"
-        f" {listed(out, language='zh')}。"
+        f" {listed(ruled_out, language='zh')}。"
     )
     return Words(en, zh)
 
@@ -113,15 +113,17 @@ def chosen(found: Preemption) -> Words:
     assert found.candidate is not None, "the preemption has chosen a node"
     candidate = found.candidate
     victims = [pod.name for pod in candidate.victims]
-    broken = (
+    violation_en = (
         f" {candidate.pdb_violations} of these evictions violate a PDB."
         if candidate.pdb_violations
         else ""
     )
-    broken_zh = f"其中 {candidate.pdb_violations} 个违反预算。" if candidate.pdb_violations else ""
+    violation_zh = (
+        f"其中 {candidate.pdb_violations} 个违反预算。" if candidate.pdb_violations else ""
+    )
     return Words(
-        f"**{candidate.node} is chosen:** {listed(victims)} must terminate.{broken}",
-        f"**选中 {candidate.node}：** {listed(victims, language='zh')} 必须终止。{broken_zh}",
+        f"**{candidate.node} is chosen:** {listed(victims)} must terminate.{violation_en}",
+        f"**选中 {candidate.node}：** {listed(victims, language='zh')} 必须终止。{violation_zh}",
     )
 
 

@@ -114,7 +114,7 @@ class Evidence:
             for node, pods in self.sites.values():
                 if term.topology_key in node.labels:
                     names = domains.setdefault(node.labels[term.topology_key], [])
-                    names += [name for name, pod in pods.items() if _selects(term, pod)]
+                    names += [name for name, pod in pods.items() if _is_selecting(term, pod)]
         return matches
 
     @cached_property
@@ -124,7 +124,7 @@ class Evidence:
         for node, pods in self.sites.values():
             for name, pod in pods.items():
                 for term in pod.terms.required_anti_affinity:
-                    if term.topology_key in node.labels and _selects(term, self.pod):
+                    if term.topology_key in node.labels and _is_selecting(term, self.pod):
                         repellers[term.topology_key, node.labels[term.topology_key]] = name
         return repellers
 
@@ -173,62 +173,62 @@ class Evidence:
         for constraint in hard:
             counts = self._spread_counts[constraint]
             value = node.labels.get(constraint.topology_key, "")
-            here = counts.pods.get(value, 0) + counts.self_match
-            skew = here - counts.minimum
+            pod_count = counts.pods.get(value, 0) + counts.self_match
+            skew = pod_count - counts.minimum
             if skew <= constraint.max_skew:
                 continue
-            whole = say(
-                "skew would be {x}", "偏差将是 {x}", x=f"{here} − {counts.minimum} = {skew}"
+            full_text = say(
+                "skew would be {x}", "偏差将是 {x}", x=f"{pod_count} − {counts.minimum} = {skew}"
             )
             if len(hard) > 1:
-                whole = separated((name_domain(constraint.topology_key), whole), both(" "))
+                full_text = separated((name_domain(constraint.topology_key), full_text), both(" "))
             if counts.has_enough_domains:
-                yield whole, say("skew would be {x}", "偏差将是 {x}", x=skew)
+                yield full_text, say("skew would be {x}", "偏差将是 {x}", x=skew)
             else:
                 why = _explain_minimum(len(counts.pods), constraint.min_domains)
-                yield whole, why, say("skew {x} (minDomains)", "偏差 {x}（minDomains）", x=skew)
+                yield full_text, why, say("skew {x} (minDomains)", "偏差 {x}（minDomains）", x=skew)
 
     def _explain_missing_key(self, node: Node) -> Iterator[tuple[Words, Words]]:
         for constraint, is_hard in self._constraints:
             if is_hard and constraint.topology_key not in node.labels:
-                whole = say("has no label {x}", "没有标签 {x}", x=constraint.topology_key)
+                full_text = say("has no label {x}", "没有标签 {x}", x=constraint.topology_key)
                 yield (
-                    whole,
+                    full_text,
                     say("no {x} label", "没有 {x} 标签", x=shorten_key(constraint.topology_key)),
                 )
 
     def _explain_labels(self, node: Node) -> Iterator[tuple[Words, Words]]:
         if not matches_node(self.pod.pod, node):
             labels = pod_rules.format_required_labels(self.pod)
-            whole = say("does not match {x}", "不符合 {x}", x=labels)
-            yield whole, Words("labels do not match", "标签不符")
+            full_text = say("does not match {x}", "不符合 {x}", x=labels)
+            yield full_text, Words("labels do not match", "标签不符")
 
     def _explain_taint(self, node: Node) -> Iterator[tuple[Words, Words]]:
         if taint := first_untolerated(self.pod.spec.tolerations, node.spec.taints):
-            whole = say("taint {x} is not tolerated", "未容忍污点 {x}", x=taint.key)
-            yield whole, Words("taint not tolerated", "未容忍污点")
+            full_text = say("taint {x} is not tolerated", "未容忍污点 {x}", x=taint.key)
+            yield full_text, Words("taint not tolerated", "未容忍污点")
 
     def _explain_affinity(self, node: Node) -> Iterator[tuple[Words, Words]]:
         for term in filter(_is_decidable, self.pod.terms.required_affinity):
             if not self._matches[term].get(node.labels.get(term.topology_key, "")):
                 pods = self._describe_selection(term)
                 domain = name_domain(term.topology_key)
-                whole = say("this {y} has no {x}", "该 {y} 没有 {x}", x=pods, y=domain)
-                yield whole, say("no {x}", "没有 {x}", x=pods)
+                full_text = say("this {y} has no {x}", "该 {y} 没有 {x}", x=pods, y=domain)
+                yield full_text, say("no {x}", "没有 {x}", x=pods)
 
     def _explain_anti_affinity(self, node: Node) -> Iterator[tuple[Words, Words]]:
         for term in filter(_is_decidable, self.pod.terms.required_anti_affinity):
             if self._matches[term].get(node.labels.get(term.topology_key, "")):
                 pods = self._describe_selection(term)
                 domain = name_domain(term.topology_key)
-                whole = say("this {y} already has {x}", "该 {y} 已有 {x}", x=pods, y=domain)
-                yield whole, say("already has {x}", "已有 {x}", x=pods)
+                full_text = say("this {y} already has {x}", "该 {y} 已有 {x}", x=pods, y=domain)
+                yield full_text, say("already has {x}", "已有 {x}", x=pods)
 
     def _explain_repulsion(self, node: Node) -> Iterator[tuple[Words, Words]]:
         for label in node.labels.items():
             if pod := self._repellers.get(label):
-                whole = say("anti-affinity of {x} keeps it out", "被 {x} 的反亲和性排斥", x=pod)
-                yield whole, say("{x} repels it", "被 {x} 排斥", x=pod)
+                full_text = say("anti-affinity of {x} keeps it out", "被 {x} 的反亲和性排斥", x=pod)
+                yield full_text, say("{x} repels it", "被 {x} 排斥", x=pod)
 
 
 def _explain_minimum(domains: int, min_domains: int) -> Words:
@@ -243,5 +243,5 @@ def _is_decidable(term: Term) -> bool:
     return term.namespace_selector is None or not term.namespace_selector.requirements
 
 
-def _selects(term: Term, pod: PodInfo) -> bool:
+def _is_selecting(term: Term, pod: PodInfo) -> bool:
     return _is_decidable(term) and term.matches(pod.namespace, pod.labels, {})

@@ -55,24 +55,26 @@ def read_event(step: Step) -> ScriptEvent | None:
 def note_events(events: Sequence[ScriptEvent]) -> Footnote:
     """Return the events with their times, by verb with their targets, and counted by verb."""
     targets: dict[Words, list[str]] = {}
-    timed = []
+    with_times = []
     for event in events:
         targets.setdefault(event.verb, []).append(event.arguments[0])
-        timed.append(say("{x} at {t:g} s", "{t:g} 秒时 {x}", x=event.text, t=event.time_us / 1e6))
-    named = []
-    counted = []
+        with_times.append(
+            say("{x} at {t:g} s", "{t:g} 秒时 {x}", x=event.text, t=event.time_us / 1e6)
+        )
+    with_targets = []
+    with_counts = []
     for verb, names in targets.items():
         repeats = (f"{name} ×{count}".removesuffix(" ×1") for name, count in Counter(names).items())
-        named.append(separated((verb, joined(repeats)), both(" ")))
-        counted.append(separated((verb, f"×{len(names)}"), both(" ")))
-    wordings = tuple(timed), tuple(named), tuple(counted)
+        with_targets.append(separated((verb, joined(repeats)), both(" ")))
+        with_counts.append(separated((verb, f"×{len(names)}"), both(" ")))
+    wordings = tuple(with_times), tuple(with_targets), tuple(with_counts)
     return Footnote("script", Words("So far", "已发生"), wordings)
 
 
 @lru_cache(maxsize=64)
 def note_budgets(budgets: tuple[BudgetFrame, ...]) -> Footnote:
     """Return the status of each PodDisruptionBudget, and how many of them are not met."""
-    whole = []
+    detailed = []
     brief = []
     for budget in budgets:
         verdict = Words("is met", "已满足")
@@ -87,10 +89,10 @@ def note_budgets(budgets: tuple[BudgetFrame, ...]) -> Footnote:
             healthy=budget.healthy,
             desired=budget.desired,
         )
-        whole.append(status)
+        detailed.append(status)
     unmet = sum(budget.healthy < budget.desired for budget in budgets)
-    counted = say("{n} of {all} not met", "{all} 个中有 {n} 个未满足", n=unmet, all=len(budgets))
-    wordings = tuple(whole), tuple(brief), (counted,)
+    summary = say("{n} of {all} not met", "{all} 个中有 {n} 个未满足", n=unmet, all=len(budgets))
+    wordings = tuple(detailed), tuple(brief), (summary,)
     return Footnote("budgets", Words("PDB", "干扰预算"), wordings, is_alarming=bool(unmet))
 
 
@@ -105,15 +107,17 @@ def note_selected_pods(
     for pod in selecting:
         selectors += [constraint.selector for constraint, _ in list_constraints(pod)]
         selectors += [term.selector for terms in pod.terms for term in terms]
-    named = []
-    counted = []
+    with_names = []
+    with_counts = []
     for selector in dict.fromkeys(selectors):
         owners = {owner for owner, pod in pods if selector.matches(pod.labels)}
-        values = {value for part in selector.requirements for value in part.values}
+        values = {value for requirement in selector.requirements for value in requirement.values}
         if selector.requirements and not owners <= values:
             labels = format_selector(selector)
-            several = Words(plural(len(owners), "owner"), f"{len(owners)} 个属主")
-            named.append(say("{x} on {y}", "{y} 有 {x}", x=labels, y=joined(sorted(owners))))
-            counted.append(say("{x} on {y}", "{y} 有 {x}", x=labels, y=several))
-    if named:
-        yield Footnote("labels", Words("Pod labels", "Pod 标签"), (tuple(named), tuple(counted)))
+            owner_count = Words(plural(len(owners), "owner"), f"{len(owners)} 个属主")
+            with_names.append(say("{x} on {y}", "{y} 有 {x}", x=labels, y=joined(sorted(owners))))
+            with_counts.append(say("{x} on {y}", "{y} 有 {x}", x=labels, y=owner_count))
+    if with_names:
+        yield Footnote(
+            "labels", Words("Pod labels", "Pod 标签"), (tuple(with_names), tuple(with_counts))
+        )

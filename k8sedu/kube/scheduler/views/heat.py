@@ -72,7 +72,7 @@ def heat_map(
     names = shown_nodes(explanation, nodes)
     ax = charts.axes(
         ax,
-        title=_title(explanation, NAMED[values]).in_(language),
+        title=_format_title(explanation, NAMED[values]).in_(language),
         theme=theme,
         size=(_WIDTH, _HEIGHT_WITHOUT_ROWS + _ROW_HEIGHT * len(names)),
     )
@@ -113,12 +113,12 @@ def _describe_node(explanation: Explanation, name: str, values: Values) -> Itera
         yield Fact(Words("chosen", "被选中"))
 
 
-def _title(explanation: Explanation, which: Words) -> Words:
+def _format_title(explanation: Explanation, values_title: Words) -> Words:
     pod = explanation.pod.name
     node = explanation.node
     if not node:
         return Words(f"{pod}: no node passes", f"{pod}：没有节点通过")
-    return Words(f"{pod} → {node}: {which.en}", f"{pod} → {node}：{which.zh}")
+    return Words(f"{pod} → {node}: {values_title.en}", f"{pod} → {node}：{values_title.zh}")
 
 
 class _Sheet(NamedTuple):
@@ -135,16 +135,16 @@ class _Sheet(NamedTuple):
         The filter that rejects the node first gets a larger cross.
         """
         verdicts = self.explanation.verdicts
-        first = verdicts[name].plugin if name in verdicts else ""
-        for place, (plugin, column) in enumerate(self.explanation.filters.items()):
-            x = NARROW * (place + 0.5)
+        first_rejector = verdicts[name].plugin if name in verdicts else ""
+        for index, (plugin, column) in enumerate(self.explanation.filters.items()):
+            x = NARROW * (index + 0.5)
             status = column.get(name)
             if status is None:
                 continue
             if status.is_success:
                 self.ax.plot(x, row, marker="o", markersize=4, color=colour("green", self.theme))
             else:
-                size, width = (8, 2.4) if plugin == first else (6, 1)
+                size, width = (8, 2.4) if plugin == first_rejector else (6, 1)
                 self.ax.plot(
                     x,
                     row,
@@ -157,11 +157,11 @@ class _Sheet(NamedTuple):
     def draw_scores(self, row: int, name: str, numbers: Any) -> None:
         """Draw a cell per score plugin, and the total. The chosen node has a border."""
         is_chosen = name == self.explanation.node
-        for place, plugin in enumerate(self.explanation.weighted):
+        for index, plugin in enumerate(self.explanation.weighted):
             share = self.explanation.normalized[plugin].get(name, 0) / 100
-            self._cell(self.start + place, row, 1.0, "blue", _MIN_ALPHA + _ALPHA_RANGE * share)
+            self._draw_cell(self.start + index, row, 1.0, "blue", _MIN_ALPHA + _ALPHA_RANGE * share)
             self.ax.text(
-                self.start + place + 0.5,
+                self.start + index + 0.5,
                 row,
                 str(numbers[plugin].get(name, 0)),
                 ha="center",
@@ -180,13 +180,13 @@ class _Sheet(NamedTuple):
             weight=weight,
         )
         if is_chosen:
-            rim: dict[str, Any] = {
+            border: dict[str, Any] = {
                 "fill": False,
                 "edgecolor": colour("ink", self.theme),
                 "linewidth": 2,
                 "clip_on": False,
             }
-            self.ax.add_patch(Rectangle((self.start, row - 0.5), end - self.start + 1, 1, **rim))
+            self.ax.add_patch(Rectangle((self.start, row - 0.5), end - self.start + 1, 1, **border))
 
     def draw_reason(self, row: int, name: str) -> None:
         """Draw why a node has no scores."""
@@ -195,7 +195,7 @@ class _Sheet(NamedTuple):
             return
         text = Words("not checked", "未检查") if status is None else said(status.reasons)
         width = max(len(self.explanation.weighted), LEAST)
-        self._cell(self.start, row, width, "grey", _REASON_ALPHA)
+        self._draw_cell(self.start, row, width, "grey", _REASON_ALPHA)
         self.ax.text(
             self.start + _COLUMN_GAP,
             row,
@@ -206,11 +206,11 @@ class _Sheet(NamedTuple):
             color=colour("muted", self.theme),
         )
 
-    def _cell(self, x: float, row: int, w: float, role: str, alpha: float) -> None:
+    def _draw_cell(self, x: float, row: int, width: float, role: str, alpha: float) -> None:
         self.ax.add_patch(
             Rectangle(
                 (x + _CELL_INSET, row - _CELL_HEIGHT / 2),
-                w - 2 * _CELL_INSET,
+                width - 2 * _CELL_INSET,
                 _CELL_HEIGHT,
                 facecolor=colour(role, self.theme),
                 alpha=alpha,
@@ -221,10 +221,10 @@ class _Sheet(NamedTuple):
     def label_axes(self, names: Sequence[str]) -> None:
         """Draw the names of the nodes and plugins."""
         scorers = list(self.explanation.weighted)
-        ticks = [NARROW * (place + 0.5) for place in range(len(self.explanation.filters))]
+        ticks = [NARROW * (index + 0.5) for index in range(len(self.explanation.filters))]
         labels = [short_name(plugin) for plugin in self.explanation.filters]
         if scorers:
-            ticks += [self.start + place + 0.5 for place in range(len(scorers) + 1)]
+            ticks += [self.start + index + 0.5 for index in range(len(scorers) + 1)]
             labels += [
                 *(short_name(plugin) for plugin in scorers),
                 Words("total", "总分").in_(self.language),
@@ -287,14 +287,14 @@ def filter_table(explanation: Explanation) -> pd.DataFrame:
     the node passes.
     """
     columns = {
-        plugin: dict(_reasons(column, explanation.nodes))
+        plugin: dict(_list_reasons(column, explanation.nodes))
         for plugin, column in explanation.filters.items()
     }
     frame = pd.DataFrame(columns, index=pd.Index(explanation.nodes, name="node"))
     return frame.fillna("")
 
 
-def _reasons(column: Any, nodes: Sequence[str]) -> Iterator[tuple[str, str]]:
+def _list_reasons(column: Any, nodes: Sequence[str]) -> Iterator[tuple[str, str]]:
     for name in nodes:
         status = column.get(name)
         if status is None or status.is_success:

@@ -37,8 +37,8 @@ def draw_nodes(
     style = Style(slots, board.resources, board.labels, board.labels)
     for number, row in enumerate(board.rows):
         corner = left, top + pitch * number + (pitch - slots.h) / 2
-        is_short = row.verdict and row.verdict.sign == "cross"
-        request = board.task.request if board.task and is_short else ()
+        is_rejected = row.verdict and row.verdict.sign == "cross"
+        request = board.task.request if board.task and is_rejected else ()
         yield from draw_node(row, (row.name,), corner, style, request)
         if row.name == board.chosen:
             yield Rect("chosen", *corner, slots.w, slots.h, r=7, stroke="orange", width=2.5)

@@ -88,17 +88,17 @@ def resources_for(pod: Any, residents: Iterable[Iterable[Any]]) -> tuple[str, ..
     given as `PodInfo`.
     """
     has_memory = any(info.requests.get("memory") for infos in (*residents, [pod]) for info in infos)
-    asked = (name for name, value in pod.requests.items() if value and name != "pods")
+    requested = (name for name, value in pod.requests.items() if value and name != "pods")
     basic = ("cpu", "memory") if has_memory else ("cpu",)
-    return tuple(dict.fromkeys((*basic, *asked)))[:MOST_BARS]
+    return tuple(dict.fromkeys((*basic, *requested)))[:MOST_BARS]
 
 
 def pod_task(
     name: str, priority: int, resources: Sequence[str], request: Amounts, *, role: str
 ) -> Task:
     """Return a Pod as it is drawn, with its priority beside its name."""
-    whose = Words(f"priority {priority}", f"优先级 {priority}")
-    about = separated((name, whose, needs(resources, request)))
+    priority_text = Words(f"priority {priority}", f"优先级 {priority}")
+    about = separated((name, priority_text, needs(resources, request)))
     return Task(name, request, role, str(priority), about=about)
 
 
@@ -144,16 +144,16 @@ def _find_owner(info: PodInfo) -> str:
 
 def passed(row: Row, request: Amounts) -> Verdict:
     """Return the verdict on a feasible node, with the request drawn into its free room."""
-    asks = tuple((place, row.used(place)) for place, asked in enumerate(request) if asked)
-    return Verdict("check", (Words("passes every filter", "通过所有过滤插件"),), None, asks)
+    usage = tuple((index, row.used(index)) for index, requested in enumerate(request) if requested)
+    return Verdict("check", (Words("passes every filter", "通过所有过滤插件"),), None, usage)
 
 
 def short_of(row: Row, request: Amounts) -> dict[int, int]:
     """Return resource index → amount in use, for the resources of which a node has too little."""
     return {
-        place: row.used(place)
-        for place, asked in enumerate(request)
-        if asked and row.used(place) + asked > row.capacity[place]
+        index: row.used(index)
+        for index, requested in enumerate(request)
+        if requested and row.used(index) + requested > row.capacity[index]
     }
 
 
@@ -161,28 +161,30 @@ def rejected(
     row: Row, messages: Sequence[str], resources: Sequence[str], request: Amounts
 ) -> Verdict:
     """Return the verdict on a rejected node. A shortage is given in numbers if the row shows it."""
-    short = {resources[place]: place for place in short_of(row, request)}
-    taken = {}
-    others = []
+    scarce = {resources[index]: index for index in short_of(row, request)}
+    in_use = {}
+    other_messages = []
     for message in messages:
         name = (values_of(reasons.INSUFFICIENT, message) or {}).get("resource", "")
-        place = short.get(name, short.get(IN_RUNS.get(name, "")))
-        if place is None:
-            others.append(message)
+        index = scarce.get(name, scarce.get(IN_RUNS.get(name, "")))
+        if index is None:
+            other_messages.append(message)
         else:
-            taken[place] = row.used(place)
-    more = list(_word_messages(row, others))
-    if not taken:
-        return Verdict("cross", (separated(more),), brief(tuple(messages)) if messages else None)
-    verdict = shortage(resources, request, row.capacity, taken)
-    return verdict._replace(reasons=(*verdict.reasons, *more))
+            in_use[index] = row.used(index)
+    other_reasons = list(_describe_messages(row, other_messages))
+    if not in_use:
+        return Verdict(
+            "cross", (separated(other_reasons),), brief(tuple(messages)) if messages else None
+        )
+    verdict = shortage(resources, request, row.capacity, in_use)
+    return verdict._replace(reasons=(*verdict.reasons, *other_reasons))
 
 
-def _word_messages(row: Row, messages: Sequence[str]) -> Iterator[Words]:
+def _describe_messages(row: Row, messages: Sequence[str]) -> Iterator[Words]:
     count = len(row.tasks)
     if reasons.TOO_MANY_PODS in messages and row.pod_limit is not None and count >= row.pod_limit:
-        forms = "too many Pods: {n} of {limit}", "Pod 数已满：{n} / {limit}"
-        yield say(*forms, n=count, limit=row.pod_limit)
+        templates = "too many Pods: {n} of {limit}", "Pod 数已满：{n} / {limit}"
+        yield say(*templates, n=count, limit=row.pod_limit)
         messages = [message for message in messages if message != reasons.TOO_MANY_PODS]
     if messages:
         yield said(tuple(messages))
@@ -190,26 +192,30 @@ def _word_messages(row: Row, messages: Sequence[str]) -> Iterator[Words]:
 
 def without(victims: Sequence[str], *, is_chosen: bool = False) -> Verdict:
     """Return the verdict of PostFilter on a node where the Pod would fit without these victims."""
-    whole = Words(
+    full_text = Words(
         f"fits without {listed(victims)}", f"驱逐 {listed(victims, language='zh')} 即可放下"
     )
-    few = Words(f"fits without {plural(len(victims), 'Pod')}", f"驱逐 {len(victims)} 个 Pod 即可")
-    return Verdict("flag" if is_chosen else "swap", (whole,), few)
+    summary = Words(
+        f"fits without {plural(len(victims), 'Pod')}", f"驱逐 {len(victims)} 个 Pod 即可"
+    )
+    return Verdict("flag" if is_chosen else "swap", (full_text,), summary)
 
 
 def outdone(victims: Sequence[str], why: Words) -> Verdict:
     """Return the verdict on a candidate that preemption has not chosen; `why` follows "but"."""
     fits = without(victims).reasons[0]
-    whole = say("{fits}, but {why}", "{fits}，但 {why}", fits=fits, why=why)
-    return Verdict("swap", (whole,), why)
+    full_text = say("{fits}, but {why}", "{fits}，但 {why}", fits=fits, why=why)
+    return Verdict("swap", (full_text,), why)
 
 
 def scored(node: str, weighted: Mapping[str, Mapping[str, int]], plugin: str) -> Score:
     """Return the sum of a node's weighted scores, with the points of the latest `plugin`."""
-    mine = {name: scores[node] for name, scores in weighted.items() if node in scores}
-    total = sum(mine.values())
-    about = " + ".join(f"{short_name(name)} {value}" for name, value in mine.items())
-    terms = [(SHORT.get(plugin, plugin), f"+{mine[plugin]}")] if plugin in mine else []
+    node_scores = {name: scores[node] for name, scores in weighted.items() if node in scores}
+    total = sum(node_scores.values())
+    about = " + ".join(f"{short_name(name)} {value}" for name, value in node_scores.items())
+    terms = (
+        [(SHORT.get(plugin, plugin), f"+{node_scores[plugin]}")] if plugin in node_scores else []
+    )
     return Score(str(total), tuple(terms), f"{about} = {total}")
 
 
@@ -238,9 +244,9 @@ def nominee(victims: Sequence[str], harm: Words) -> Verdict:
     """Return the verdict on the nominated node, with the values that its rivals are measured by."""
     verdict = without(victims, is_chosen=True)
     fits = verdict.reasons[0]
-    whole = Words(f"{fits.en} ({harm.en})", f"{fits.zh}（{harm.zh}）")
+    full_text = Words(f"{fits.en} ({harm.en})", f"{fits.zh}（{harm.zh}）")
     is_short = len(victims) == 1 or len(fits.en) <= _MAX_BRIEF_LENGTH
-    return verdict._replace(reasons=(whole,), brief=fits if is_short else verdict.brief)
+    return verdict._replace(reasons=(full_text,), brief=fits if is_short else verdict.brief)
 
 
 def passing(count: int, nodes: int, pod: str) -> Words:
@@ -256,12 +262,12 @@ def passing(count: int, nodes: int, pod: str) -> Words:
 
 def nominating(pod: str, node: str, victims: Sequence[str]) -> Words:
     """Return the title for a preemption."""
-    who = Words(listed(victims), listed(victims, language="zh"))
-    if len(victims) > 1 and len(who.en) > _MAX_VICTIM_LIST_LENGTH:
-        who = Words(plural(len(victims), "Pod"), f"{len(victims)} 个 Pod")
+    names = Words(listed(victims), listed(victims, language="zh"))
+    if len(victims) > 1 and len(names.en) > _MAX_VICTIM_LIST_LENGTH:
+        names = Words(plural(len(victims), "Pod"), f"{len(victims)} 个 Pod")
     return Words(
-        f"{who.en} must go, and {pod} is nominated for {node}",
-        f"驱逐 {who.zh}，{pod} 被提名到 {node}",
+        f"{names.en} must go, and {pod} is nominated for {node}",
+        f"驱逐 {names.zh}，{pod} 被提名到 {node}",
     )
 
 

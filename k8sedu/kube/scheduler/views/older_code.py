@@ -51,8 +51,8 @@ def node_row(name: str, capacity: Amounts, tasks: Sequence[Task], *, has_priorit
     """Return a node with its Pods. Those without requests take no room, so they are counted."""
     idle = sum(not any(task.request) for task in tasks)
     aside = Words(f"{plural(idle, 'Pod')}, no requests", f"{idle} 个 Pod 无请求") if idle else ""
-    drawn = (task if has_priorities else task._replace(tag="") for task in tasks)
-    return Row(name, capacity, tuple(drawn), aside=aside)
+    chips = (task if has_priorities else task._replace(tag="") for task in tasks)
+    return Row(name, capacity, tuple(chips), aside=aside)
 
 
 def baseline(winner: str) -> Words:
@@ -63,10 +63,10 @@ def baseline(winner: str) -> Words:
 def reach(rows: list[Row], request: Amounts) -> Amounts:
     """Return the amounts that the bars need room for, so that a request can stick out of a node."""
     amounts = []
-    for place, asked in enumerate(request):
-        largest = max((row.capacity[place] for row in rows), default=0)
-        ends = max((row.used(place) + asked for row in rows), default=0)
-        amounts.append(min(ends, round(OVERHANG * largest)) if largest else asked)
+    for index, requested in enumerate(request):
+        largest = max((row.capacity[index] for row in rows), default=0)
+        ends = max((row.used(index) + requested for row in rows), default=0)
+        amounts.append(min(ends, round(OVERHANG * largest)) if largest else requested)
     return tuple(amounts)
 
 

@@ -143,8 +143,8 @@ def said(messages: tuple[str, ...]) -> Words:
     >>> said(("Insufficient cpu", "Insufficient memory"))
     Words(en='not enough cpu, memory', zh='CPU、内存不足')
     """
-    lacking = [values_of(reasons.INSUFFICIENT, message) for message in messages]
-    names = [values["resource"] for values in lacking if values]
+    shortages = [values_of(reasons.INSUFFICIENT, message) for message in messages]
+    names = [values["resource"] for values in shortages if values]
     if names and len(names) == len(messages):
         return Words(f"not enough {', '.join(names)}", shortage_in_chinese(names))
     parts = [in_words(message, FEW) or Words(message, message) for message in messages]
@@ -180,7 +180,7 @@ def amount(resource: str, value: int) -> str:
     if resource == "cpu":
         return f"{value}m" if 0 < value < 1000 or value % 100 else f"{value / 1000:g}"
     if resource == "memory" or resource.startswith(("ephemeral", "hugepages")):
-        return _bytes(value)
+        return _format_bytes(value)
     return str(value)
 
 
@@ -190,12 +190,12 @@ def asked(requests: Mapping[str, int]) -> list[str]:
     >>> asked({"memory": 1024**3, "cpu": 250, "pods": 0})
     ['cpu 250m', 'memory 1Gi']
     """
-    first = {"cpu": 0, "memory": 1}
-    names = sorted(requests, key=lambda name: (first.get(name, 2), name))
+    rank = {"cpu": 0, "memory": 1}
+    names = sorted(requests, key=lambda name: (rank.get(name, 2), name))
     return [f"{name} {amount(name, requests[name])}" for name in names if requests[name]]
 
 
-def _bytes(value: int) -> str:
+def _format_bytes(value: int) -> str:
     for name, unit in (("Ti", 1024**4), ("Gi", 1024**3), ("Mi", 1024**2), ("Ki", 1024)):
         if value >= unit:
             return f"{value / unit:.3g}{name}"

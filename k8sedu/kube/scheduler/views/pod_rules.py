@@ -76,15 +76,17 @@ def describe_selection(term: Term, pod: PodInfo, *, names_namespace: bool) -> Wo
     pods = both(format_selector(term.selector))
     if term.selector == Selector():
         pods = Words("Pods of any kind", "任何 Pod")
-    others = term.namespace_selector
-    if others == Selector():
+    namespace_selector = term.namespace_selector
+    if namespace_selector == Selector():
         return say("{pods} in any namespace", "任意命名空间中的 {pods}", pods=pods)
-    if others is None and term.namespaces == (pod.namespace,) and not names_namespace:
+    if namespace_selector is None and term.namespaces == (pod.namespace,) and not names_namespace:
         return pods
-    places = [say("namespace {x}", "命名空间 {x}", x=name) for name in term.namespaces]
-    if others is not None:
-        places.append(say("namespaces with {x}", "带 {x} 的命名空间", x=format_selector(others)))
-    where = separated(places, Words(" or ", " 或"))
+    namespaces = [say("namespace {x}", "命名空间 {x}", x=name) for name in term.namespaces]
+    if namespace_selector is not None:
+        namespaces.append(
+            say("namespaces with {x}", "带 {x} 的命名空间", x=format_selector(namespace_selector))
+        )
+    where = separated(namespaces, Words(" or ", " 或"))
     return say("{pods} in {where}", "{where} 中的 {pods}", pods=pods, where=where)
 
 
@@ -96,16 +98,16 @@ def describe_rules(pod: PodInfo, *, names_namespace: bool) -> Iterator[Words]:
     if labels := format_required_labels(pod, with_affinity=not _is_pinned(pod)):
         yield say("needs a node with {x}", "要求节点有 {x}", x=labels)
     for constraint, is_hard in list_constraints(pod):
-        counted = Term(constraint.topology_key, constraint.selector, (pod.namespace,))
-        pods = describe_selection(counted, pod, names_namespace=names_namespace)
+        spread_term = Term(constraint.topology_key, constraint.selector, (pod.namespace,))
+        pods = describe_selection(spread_term, pod, names_namespace=names_namespace)
         yield _describe_constraint(constraint, pods, is_hard=is_hard)
     for kind, terms in pod.terms._asdict().items():
         for term in terms:
             pods = describe_selection(term, pod, names_namespace=names_namespace)
             yield say(*AFFINITIES[kind], domain=name_domain(term.topology_key), pods=pods)
-    for wish in _list_preferences(pod):
-        labels = _format_term(wish.preference)
-        yield say("prefers {x} (weight {n})", "偏好 {x}（权重 {n}）", x=labels, n=wish.weight)
+    for preferred in _list_preferences(pod):
+        labels = _format_term(preferred.preference)
+        yield say("prefers {x} (weight {n})", "偏好 {x}（权重 {n}）", x=labels, n=preferred.weight)
     for toleration in pod.spec.tolerations:
         if not toleration.key.startswith(AUTOMATIC):
             yield _describe_toleration(toleration)
@@ -129,16 +131,16 @@ def _describe_toleration(toleration: Toleration) -> Words:
 
 
 def _describe_constraint(constraint: Constraint, pods: Words, *, is_hard: bool) -> Words:
-    forms = "spreads {pods} by {domain}", "按 {domain} 分布 {pods}"
+    templates = "spreads {pods} by {domain}", "按 {domain} 分布 {pods}"
     if not is_hard:
-        forms = "prefers to spread {pods} by {domain}", "尽量按 {domain} 分布 {pods}"
+        templates = "prefers to spread {pods} by {domain}", "尽量按 {domain} 分布 {pods}"
     settings = {
         f"maxSkew {constraint.max_skew}": is_hard,
         f"minDomains {constraint.min_domains}": constraint.min_domains > 1,
         "nodeTaintsPolicy Honor": constraint.honors_taints,
         "nodeAffinityPolicy Ignore": not constraint.honors_affinity,
     }
-    rule = say(*forms, pods=pods, domain=name_domain(constraint.topology_key))
+    rule = say(*templates, pods=pods, domain=name_domain(constraint.topology_key))
     return separated([rule, *(text for text, applies in settings.items() if applies)])
 
 
@@ -154,8 +156,8 @@ def format_required_labels(pod: PodInfo, *, with_affinity: bool = True) -> str:
     """Return the node selector and the required node affinity; `|` separates alternatives."""
     labels = [f"{key}={value}" for key, value in pod.spec.node_selector.items()]
     if with_affinity and (terms := _list_required_terms(pod)):
-        either = " | ".join(map(_format_term, terms))
-        labels.append(f"({either})" if labels and len(terms) > 1 else either)
+        alternatives = " | ".join(map(_format_term, terms))
+        labels.append(f"({alternatives})" if labels and len(terms) > 1 else alternatives)
     return ", ".join(labels)
 
 
@@ -188,7 +190,10 @@ def list_selected_keys(pods: Iterable[PodInfo]) -> list[str]:
     """Return the labels by which these Pods' rules select nodes."""
     keys: list[str] = []
     for pod in pods:
-        terms = *_list_required_terms(pod), *(wish.preference for wish in _list_preferences(pod))
+        terms = (
+            *_list_required_terms(pod),
+            *(preferred.preference for preferred in _list_preferences(pod)),
+        )
         keys += pod.spec.node_selector
-        keys += [part.key for term in terms for part in term.match_expressions]
+        keys += [expression.key for term in terms for expression in term.match_expressions]
     return [key for key in dict.fromkeys(keys) if key != HOSTNAME]

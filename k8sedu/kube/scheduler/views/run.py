@@ -94,17 +94,19 @@ def film(
     """
     runs.expect_frames(trace, "kube.scheduler")
     with collector_asleep():
-        shown = runs.select_moments(trace, moments(trace, colour=colour), only)
-    shown = list(_assign_roles(shown))
-    if shown[-1].kind == "end":
-        shown[-1] = explain_end(trace, shown, POD)
-    whole = film_of(shown, language=language, theme=theme, **more)
-    return cut_film(whole, start_ms=start_ms, end_ms=end_ms)
+        selected = runs.select_moments(trace, moments(trace, colour=colour), only)
+    selected = list(_assign_roles(selected))
+    if selected[-1].kind == "end":
+        selected[-1] = explain_end(trace, selected, POD)
+    full_film = film_of(selected, language=language, theme=theme, **more)
+    return cut_film(full_film, start_ms=start_ms, end_ms=end_ms)
 
 
 def film_of(shown: Sequence[Moment], **more: Any) -> Document:
     """Return the film of moments of a run; `more` has arguments for `draw_film`."""
-    marks = tuple(Mark(each.time_us, *MARKS[each.kind]) for each in shown if each.kind in MARKS)
+    marks = tuple(
+        Mark(moment.time_us, *MARKS[moment.kind]) for moment in shown if moment.kind in MARKS
+    )
     used_jumps = tuple(jump for jump in jumps(shown, JUMPS) if jump.steps)
     settings = {
         "title": Words("Kubernetes: the scheduler at work", "Kubernetes：调度器在工作"),
@@ -114,7 +116,7 @@ def film_of(shown: Sequence[Moment], **more: Any) -> Document:
         **more,
     }
     if more.get("start") is not None:
-        first = bisect_left(shown, more["start"], key=lambda each: each.step)
+        first = bisect_left(shown, more["start"], key=lambda moment: moment.step)
         settings["start"] = min(first, len(shown) - 1)
     return draw_film(shown, **settings)
 
@@ -125,10 +127,10 @@ play = player_of(film, "play")
 def moments(trace: Trace, *, colour: Meaning = "priority") -> Iterator[Moment]:
     """Yield the moments of a run. The Pods that run from the start share the first one."""
     boards = RunBoards.of(trace, colour=colour)
-    given = _last_given(trace)
-    if given >= 0:
-        yield _beginning(trace[given], boards)
-    steps = put_commands_first(add_new_pods(steps_with_lines(trace)))[given + 1 :]
+    last_initial = _find_last_initial_step(trace)
+    if last_initial >= 0:
+        yield _show_beginning(trace[last_initial], boards)
+    steps = put_commands_first(add_new_pods(steps_with_lines(trace)))[last_initial + 1 :]
     # When the kubelet starts the containers, nothing changes for the scheduler.
     steps = [step for step in merge_joins(steps) if step.kind != "start"]
     events: list[ScriptEvent] = []
@@ -146,24 +148,26 @@ def _show_steps(trace: Trace, steps: Sequence[Step], boards: RunBoards) -> Itera
     """Yield the moments of each step."""
     cycle: RunCycle | None = None
     refusals: dict[str, RunCycle] = {}
-    created: dict[str, int] = {}
+    created_us: dict[str, int] = {}
     for step, following in zip_longest(steps, steps[1:]):
         # A StatefulSet reuses a name, so a Pod that is gone must be forgotten.
-        created = {key: created.get(key, step.time_us) for key in frame_of(step).more.pods}
+        created_us = {key: created_us.get(key, step.time_us) for key in frame_of(step).more.pods}
         if step.kind == "pop":
             cycle = cycle_at(trace, step, boards)
             refusals.pop(step.detail.pod, None)
             if cycle and not cycle.node:
                 refusals[cycle.key] = cycle
-        *stages, last = _show_step(step, cycle, boards, created)
-        stays = following is None or following.time_us - step.time_us >= LONG_US
+        *stages, last = _show_step(step, cycle, boards, created_us)
+        is_before_pause = following is None or following.time_us - step.time_us >= LONG_US
         # When a long wait ends, the reasons why another Pod is pending would distract from it.
-        is_news = _is_binding(step) and step.time_us - created.get(last.actor, 0) >= LONG_US
-        if stays:
-            board = _show_rest(last.board, step, {} if is_news else refusals, boards)
+        ends_long_wait = (
+            _is_binding(step) and step.time_us - created_us.get(last.actor, 0) >= LONG_US
+        )
+        if is_before_pause:
+            board = _build_idle_board(last.board, step, {} if ends_long_wait else refusals, boards)
             if _is_binding(step) and last.board.task is None and board.task is not None:
                 # A binding keeps its own picture, so the Pod that waits gets the next one.
-                stages.append(last._replace(board=_show_rest(last.board, step, {}, boards)))
+                stages.append(last._replace(board=_build_idle_board(last.board, step, {}, boards)))
                 last = _announce_waiting(last, board.task.name)
             last = last._replace(board=board)
         yield [*stages, last]
@@ -178,26 +182,28 @@ def _announce_waiting(binding: Moment, pod: str) -> Moment:
     return binding._replace(kind="waiting", actor=pod, title=title, caption=why, role="routine")
 
 
-def _show_rest(
+def _build_idle_board(
     board: Board, step: Step, refusals: Mapping[str, RunCycle], boards: RunBoards
 ) -> Board:
     """Return the board for a pause in the run, with why a Pod waits and the rules of all Pods."""
     # The scheduler moves a Pod out of this queue as soon as a change may help it.
-    stuck = {entry.pod for entry in frame_of(step).more.queue if entry.queue == "unschedulable"}
-    cycles = [cycle for key, cycle in refusals.items() if key in stuck]
+    unschedulable = {
+        entry.pod for entry in frame_of(step).more.queue if entry.queue == "unschedulable"
+    }
+    cycles = [cycle for key, cycle in refusals.items() if key in unschedulable]
     if board.task is None and cycles and not board.is_failing:
         board = cycles[-1].review(step, board.subjects)
-    own = {(pod.owner, rule) for pod, clauses in board.demands for rule in clauses}
+    listed_rules = {(pod.owner, rule) for pod, clauses in board.demands for rule in clauses}
     # A demand's first clause is its request; the others are its rules.
-    others = (
+    other_demands = (
         demand
         for demand in boards.list_demands(step.time_us)
-        if any((demand.task.owner, rule) not in own for rule in demand.clauses[1:])
+        if any((demand.task.owner, rule) not in listed_rules for rule in demand.clauses[1:])
     )
-    return board._replace(demands=(*board.demands, *others))
+    return board._replace(demands=(*board.demands, *other_demands))
 
 
-def _beginning(step: Step, boards: RunBoards) -> Moment:
+def _show_beginning(step: Step, boards: RunBoards) -> Moment:
     frame = frame_of(step)
     title = Words("The cluster at the start", "集群的初始状态")
     board = boards.board(frame, 0)._replace(footnotes=boards.list_footnotes(step))
@@ -212,7 +218,7 @@ def _beginning(step: Step, boards: RunBoards) -> Moment:
     )
 
 
-def _last_given(trace: Trace) -> int:
+def _find_last_initial_step(trace: Trace) -> int:
     """Return the number of the last step that records a Pod as running from the start, or -1."""
     last = -1
     for step in trace:
@@ -255,10 +261,14 @@ def _find_seen_cordons(trace: Trace, pop: Step) -> set[str]:
 
 
 def _show_step(
-    step: Step, cycle: RunCycle | None, boards: RunBoards, created: dict[str, int]
+    step: Step, cycle: RunCycle | None, boards: RunBoards, created_us: dict[str, int]
 ) -> Iterator[Moment]:
     if cycle is None or cycle.key != step.detail.get("pod"):
-        yield _bound(step, boards, created) if _is_binding(step) else _between(step, boards)
+        yield (
+            _show_binding(step, boards, created_us)
+            if _is_binding(step)
+            else _show_step_outside_cycle(step, boards)
+        )
     elif step.kind == "pop":
         yield from cycle.begin()
     elif step.kind == "nominate":
@@ -267,10 +277,10 @@ def _show_step(
         yield cycle.assumed(step) if step.kind == "assume" else cycle.refused(step)
     elif _is_binding(step):
         cycle.catch_up(step)
-        moment = _bound(step, boards, created)
+        moment = _show_binding(step, boards, created_us)
         yield moment._replace(board=cycle.bound(), caption=cycle.why_chosen or moment.caption)
     else:
-        yield _between(step, boards)
+        yield _show_step_outside_cycle(step, boards)
 
 
 def _is_binding(step: Step) -> bool:
@@ -281,17 +291,19 @@ def _is_binding(step: Step) -> bool:
     return step.kind == "place" and "by" not in step.detail and "again" not in step.detail
 
 
-def _bound(step: Step, boards: RunBoards, created: dict[str, int]) -> Moment:
+def _show_binding(step: Step, boards: RunBoards, created_us: dict[str, int]) -> Moment:
     """Return the moment of a binding, with the time that the Pod has waited for it."""
     key = step.detail.pod
     pod = short(key)
     node = step.detail.machine
-    moment = _between(step, boards)._replace(
+    moment = _show_step_outside_cycle(step, boards)._replace(
         actor=key, title=Words(f"{pod} is bound to {node}", f"{pod} 绑定到 {node}")
     )
-    here = Verdict("check", (Words(f"{pod} is bound here", f"{pod} 绑定到这里"),))
+    bound_verdict = Verdict("check", (Words(f"{pod} is bound here", f"{pod} 绑定到这里"),))
     rows = tuple(
-        row._replace(verdict=row.verdict or here) if row.name == step.detail.machine else row
+        row._replace(verdict=row.verdict or bound_verdict)
+        if row.name == step.detail.machine
+        else row
         for row in moment.board.rows
     )
     moment = moment._replace(
@@ -299,7 +311,7 @@ def _bound(step: Step, boards: RunBoards, created: dict[str, int]) -> Moment:
             rows=rows, chosen=node, demands=(boards.demand(key, step.detail.task),)
         )
     )
-    waited_us = step.time_us - created.get(key, step.time_us)
+    waited_us = step.time_us - created_us.get(key, step.time_us)
     if waited_us < LONG_US:
         return moment
     seconds = round(waited_us / 1e6)
@@ -309,16 +321,16 @@ def _bound(step: Step, boards: RunBoards, created: dict[str, int]) -> Moment:
     return moment._replace(title=title)
 
 
-def _between(step: Step, boards: RunBoards) -> Moment:
+def _show_step_outside_cycle(step: Step, boards: RunBoards) -> Moment:
     """Return a step that is not part of a cycle. The Pods that it is about stand out."""
     frame = frame_of(step)
     detail = step.detail
     acting = [detail.get("pod", "")]
     if step.kind == "submit":
-        mine = f"{detail.job}/"
-        acting = [key for key, pod in frame.more.pods.items() if pod.task.startswith(mine)]
+        task_prefix = f"{detail.job}/"
+        acting = [key for key, pod in frame.more.pods.items() if pod.task.startswith(task_prefix)]
     event = read_event(step)
-    names = event.arguments if event else (step.actor, _place_of(detail))
+    names = event.arguments if event else (step.actor, _node_of(detail))
     subjects = tuple(name for name in names if name in frame.machines)
     board = boards.board(frame, step.time_us, subjects, acting=acting)._replace(subjects=subjects)
     title, sentence = runs.headed(caption(step), runs.census(frame, POD))
@@ -342,13 +354,13 @@ def _role_on_silent_node(step: Step) -> Role | None:
     return "outcome" if step.kind == "terminate" and node and node.silent else None
 
 
-def _assign_roles(shown: Sequence[Moment]) -> Iterator[Moment]:
+def _assign_roles(selected: Sequence[Moment]) -> Iterator[Moment]:
     """Mark the first cycle's stages as details, and evictions, since a nomination names them."""
-    first = next((each.step for each in shown if each.kind == "filter"), None)
-    for each in shown:
-        is_stage = each.step == first and each.kind in {"filter", "score"}
-        is_detail = (is_stage or each.kind == "preempt") and each is not shown[-1]
-        yield each._replace(role="detail") if is_detail else each
+    first_cycle_step = next((moment.step for moment in selected if moment.kind == "filter"), None)
+    for moment in selected:
+        is_stage = moment.step == first_cycle_step and moment.kind in {"filter", "score"}
+        is_detail = (is_stage or moment.kind == "preempt") and moment is not selected[-1]
+        yield moment._replace(role="detail") if is_detail else moment
 
 
 def table(trace: Trace) -> pd.DataFrame:
@@ -361,7 +373,7 @@ def table(trace: Trace) -> pd.DataFrame:
     rows = []
     for step in merge_joins(pods.run.steps):
         pod = _pod_of(step.detail)
-        node = _place_of(step.detail)
+        node = _node_of(step.detail)
         text = caption(step).in_().replace("**", "")
         owner = pods.owner_of(step.detail.get("pod", ""))
         rows.append((step.time_us / 1000, step.kind, step.actor, pod, node, text, owner))
@@ -372,7 +384,7 @@ def _pod_of(detail: Frozen) -> str:
     return short(str(detail.get("pod", detail.get("task", ""))))
 
 
-def _place_of(detail: Frozen) -> str:
+def _node_of(detail: Frozen) -> str:
     return str(detail.get("node", detail.get("machine", "")))
 
 

@@ -82,7 +82,7 @@ class RunBoards:
         self._has_priorities = len(set(self._priorities.values())) > 1
         self._pods: dict[tuple[str, str, State], Task] = {}
         self._rows: dict[tuple[object, ...], Row] = {}
-        self._demands = self._date_demands()
+        self._demands = self._collect_timed_demands()
         self._counter = SpreadCounter()
         owned = dict.fromkeys((self._owners[task], info) for task, info in self.infos.items())
         self._selections = tuple(note_selected_pods((info for _, info in owned), list(owned)))
@@ -122,7 +122,7 @@ class RunBoards:
         """Return the demands of the Pods that have arrived by this time."""
         return tuple(demand for demand, since_us in self._demands if since_us <= time_us)
 
-    def _date_demands(self) -> list[tuple[Demand, float]]:
+    def _collect_timed_demands(self) -> list[tuple[Demand, float]]:
         """Return what the Pods of each owner demand, and since when; those with rules first."""
         since_us: dict[tuple[str, tuple[Words, ...]], float] = {}
         kinds: dict[tuple[str, tuple[Words, ...]], list[Task]] = {}
@@ -183,16 +183,16 @@ class RunBoards:
 
     def gather_evidence(self, info: PodInfo, frame: RunFrame) -> Evidence:
         """Check a Pod's rules against the nodes of a frame, with their bound and assumed Pods."""
-        more = frame.more
+        kube = frame.more
         pods: dict[str, dict[str, PodInfo]] = {}
-        for key, pod in more.pods.items():
+        for key, pod in kube.pods.items():
             resident = self.infos[pod.task]
             if pod.phase == "Terminating":
                 resident = self._read_task(pod.task, is_terminating=True)
-            pods.setdefault(pod.node or more.assumed.get(key, ""), {})[short(key)] = resident
+            pods.setdefault(pod.node or kube.assumed.get(key, ""), {})[short(key)] = resident
         sites = {
             name: Site(_read_node(name, node), pods.get(name, {}))
-            for name, node in more.nodes.items()
+            for name, node in kube.nodes.items()
         }
         return Evidence(info, sites, self._counter)
 
@@ -212,17 +212,19 @@ class RunBoards:
         """Return the cluster. The nodes in `first` are sure to get a row, and the Pods whose keys
         are in `acting` stand out.
         """
-        more = frame.more
-        lit = set(acting)
-        pods = self._sort_pods(more, lit)
-        silent = [name for name, node in more.nodes.items() if not (node.works and node.reachable)]
-        important = tuple(dict.fromkeys([*first, *more.nominated, *silent]))
-        there = [name for name in frame.machines if name in more.nodes or name in pods]
-        names = kept(there, important, nodes.MOST_NODES)
-        status = _status(more)
-        rows = tuple(self._row(frame, time_us, name, tuple(pods.get(name, ()))) for name in names)
-        hidden = Hidden(len(there) - len(names))
-        queue = tuple(self._queue(more, lit))
+        kube = frame.more
+        highlighted = set(acting)
+        pods = self._group_pods_by_node(kube, highlighted)
+        silent = [name for name, node in kube.nodes.items() if not (node.works and node.reachable)]
+        important = tuple(dict.fromkeys([*first, *kube.nominated, *silent]))
+        existing = [name for name in frame.machines if name in kube.nodes or name in pods]
+        names = kept(existing, important, nodes.MOST_NODES)
+        status = _describe_outage(kube)
+        rows = tuple(
+            self._build_row(frame, time_us, name, tuple(pods.get(name, ()))) for name in names
+        )
+        hidden = Hidden(len(existing) - len(names))
+        queue = tuple(self._build_queue_sections(kube, highlighted))
         return Board(
             nodes.BINDING,
             self.resources,
@@ -242,23 +244,23 @@ class RunBoards:
             return ()
         return self.gather_evidence(self._pod_with_topology_rule, frame).count_zones(self.labels)
 
-    def _sort_pods(self, more: KubeParts, lit: set[str]) -> dict[str, list[Task]]:
+    def _group_pods_by_node(self, kube: KubeParts, highlighted: set[str]) -> dict[str, list[Task]]:
         """Return the Pods of each node."""
         pods: dict[str, list[Task]] = {}
-        for key, pod in more.pods.items():
-            state: State = "acting" if key in lit else ""
-            if node := pod.node or more.assumed.get(key):
+        for key, pod in kube.pods.items():
+            state: State = "acting" if key in highlighted else ""
+            if node := pod.node or kube.assumed.get(key):
                 state = "victim" if pod.phase == "Terminating" else state
                 pods.setdefault(node, []).append(self.pod(key, pod.task, state))
             elif pod.nominated:
                 pods.setdefault(pod.nominated, []).append(self.pod(key, pod.task, "planned"))
         return pods
 
-    def _row(self, frame: RunFrame, time_us: int, name: str, pods: tuple[Task, ...]) -> Row:
+    def _build_row(self, frame: RunFrame, time_us: int, name: str, pods: tuple[Task, ...]) -> Row:
         node = frame.more.nodes.get(name)
         departures = self.recall_departures(frame, time_us, name)
-        state = name, node, pods, departures
-        if state not in self._rows:
+        cache_key = name, node, pods, departures
+        if cache_key not in self._rows:
             machine = frame.machines[name]
             trouble = _find_trouble(node)
             capacity = runs.vector(machine.capacity, self.resources)
@@ -273,28 +275,30 @@ class RunBoards:
                 pod_limit=self.source.pod_limits.get(name),
             )
             row = row._replace(verdict=_describe_changes(row, departures))
-            self._rows[state] = self.labels.describe(row, _read_node(name, node)) if node else row
-        return self._rows[state]
+            self._rows[cache_key] = (
+                self.labels.describe(row, _read_node(name, node)) if node else row
+            )
+        return self._rows[cache_key]
 
     def recall_departures(self, frame: RunFrame, time_us: int, node: str) -> tuple[Words, ...]:
         """Return notes on the Pods evicted from a node so far, and on what blocks its drain."""
         if node not in self._departures and node not in self._drains:
             return ()
-        leavers: dict[str, list[Step]] = {}
+        steps_by_reason: dict[str, list[Step]] = {}
         for step in self._departures.get(node, ()):
             key = step.detail.pod
             pod = frame.more.pods.get(key)
             # Several steps have the same time, so there the frame decides.
             is_leaving = pod is None or pod.phase == "Terminating"
             if step.time_us < time_us or (step.time_us == time_us and is_leaving):
-                leavers.setdefault(step.detail.why, []).append(step)
-        notes = list(map(self._word_departures, leavers.values()))
+                steps_by_reason.setdefault(step.detail.why, []).append(step)
+        notes = list(map(self._describe_departures, steps_by_reason.values()))
         if budget := self._find_blocking_budget(frame, time_us, node):
-            forms = "PodDisruptionBudget {x} blocks the drain", "干扰预算 {x} 阻止腾空"
-            notes.insert(0, say(*forms, x=budget))
+            templates = "PodDisruptionBudget {x} blocks the drain", "干扰预算 {x} 阻止腾空"
+            notes.insert(0, say(*templates, x=budget))
         return tuple(notes)
 
-    def _word_departures(self, steps: Sequence[Step]) -> Words:
+    def _describe_departures(self, steps: Sequence[Step]) -> Words:
         """Name the Pods that have left a node for one reason, and those that preempted them."""
         pods = [self.pod(step.detail.pod, self._tasks[step.detail.pod]) for step in steps]
         keys = dict.fromkeys(step.detail.get("by", "") for step in steps)
@@ -320,14 +324,14 @@ class RunBoards:
                 return budget
         return ""
 
-    def _queue(self, more: KubeParts, lit: set[str]) -> Iterator[Section]:
-        entries = {entry.pod: entry for entry in more.queue}
+    def _build_queue_sections(self, kube: KubeParts, highlighted: set[str]) -> Iterator[Section]:
+        entries = {entry.pod: entry for entry in kube.queue}
         parts: dict[str, list[Task]] = {queue: [] for queue in nodes.QUEUES}
         # A Pod without an entry is in its cycle, or has not reached the scheduler yet.
-        for key in (*(key for key in more.pods if key not in entries), *entries):
-            if key not in more.pods or more.pods[key].node or key in more.assumed:
+        for key in (*(key for key in kube.pods if key not in entries), *entries):
+            if key not in kube.pods or kube.pods[key].node or key in kube.assumed:
                 continue
-            pod = self.pod(key, more.pods[key].task, "acting" if key in lit else "")
+            pod = self.pod(key, kube.pods[key].task, "acting" if key in highlighted else "")
             entry = entries.get(key)
             queue = entry.queue if entry else "active"
             if entry and entry.message:
@@ -377,10 +381,10 @@ def _list_pods(pods: Sequence[Task]) -> str:
     return ", ".join(texts)
 
 
-def _status(more: KubeParts) -> str | Words:
-    if not more.scheduler.works:
+def _describe_outage(kube: KubeParts) -> str | Words:
+    if not kube.scheduler.works:
         return Words("scheduler is down", "调度器已停止")
-    return "" if more.apiserver.works else Words("API server is down", "API 服务器已停止")
+    return "" if kube.apiserver.works else Words("API server is down", "API 服务器已停止")
 
 
 def _find_trouble(node: NodeFrame | None) -> tuple[Words, ...]:

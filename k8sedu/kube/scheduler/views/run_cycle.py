@@ -92,15 +92,15 @@ class RunCycle:
     def begin(self) -> Iterator[Moment]:
         """Yield the moments at the Pod's turn: queue, Filter and, if a node is left, Score."""
         title = Words(f"{self.name} needs a node", f"{self.name} 需要一个节点")
-        yield self._moment(self.pop, "pop", title, runs.plain(caption(self.pop)))
-        rows = tuple(self._judged(row, self.pop, self._evidence) for row in self.board.rows)
+        yield self._build_moment(self.pop, "pop", title, runs.plain(caption(self.pop)))
+        rows = tuple(self._add_verdict(row, self.pop, self._evidence) for row in self.board.rows)
         hidden = runs.judged(self.board.hidden, self.verdicts, (row.name for row in rows))
         self.board = self.board._replace(rows=rows, hidden=hidden, stage=FILTER)
         feasible = sum(not reason for reason, _ in self.verdicts.values())
         title = nodes.passing(feasible, len(self.verdicts), self.name)
-        yield self._moment(self.pop, "filter", title, self._filtered())
+        yield self._build_moment(self.pop, "filter", title, self._describe_filtering())
         if self.outcome.kind == "assume" and self.outcome.detail.score is not None:
-            yield self._scored()
+            yield self._show_scores()
 
     def nominated(self, step: Step) -> Moment:
         """Return the moment in which PostFilter has chosen a node and its victims."""
@@ -122,18 +122,18 @@ class RunCycle:
                 "没有节点通过过滤，于是 PostFilter 选一个节点来抢占（{x}）。",
                 x=choice,
             )
-        return self._moment(
+        return self._build_moment(
             step, "nominate", nodes.nominating(self.name, self.node, self.victims), why
         )
 
     def refused(self, step: Step) -> Moment:
         """Return the moment in which the Pod goes back to the queue."""
-        about = self.pod._replace(about=step.detail.message)
-        self.board = self.board._replace(task=about)
-        to = QUEUES.get(step.detail.get("to", ""), Words("the queue", "队列"))
+        pod_with_message = self.pod._replace(about=step.detail.message)
+        self.board = self.board._replace(task=pod_with_message)
+        destination = QUEUES.get(step.detail.get("to", ""), Words("the queue", "队列"))
         if self.victims:
             note = Words("victims still hold their room", "牺牲者终止之前仍占用资源")
-            self._land(self.pod._replace(state="planned"), note)
+            self._show_pod_on_node(self.pod._replace(state="planned"), note)
             self.board = self.board._replace(is_harmful=True)
             title = Words(
                 f"{self.name} waits for its victims to end", f"{self.name} 等待牺牲者终止"
@@ -147,17 +147,17 @@ class RunCycle:
                 f"{self.name} 保持 Pending：没有节点通过过滤",
             )
         why = Words(
-            f"It is not bound in this cycle, and joins {to.en}.",
-            f"它在本轮没有被绑定，进入{to.zh}。",
+            f"It is not bound in this cycle, and joins {destination.en}.",
+            f"它在本轮没有被绑定，进入{destination.zh}。",
         )
         self.catch_up(step)
-        return self._moment(step, "refuse", title, why)
+        return self._build_moment(step, "refuse", title, why)
 
     def assumed(self, step: Step) -> Moment:
         """Return the moment in which the scheduler counts the Pod on its node."""
         counts = self._evidence.count_zones(self.boards.labels, self.node)
         self.board = self.board._replace(zone_counts=counts, chosen=self.node)
-        self._land(
+        self._show_pod_on_node(
             self.pod._replace(state="acting"), Words("sent to the API server", "已发给 API 服务器")
         )
         node = self.node
@@ -167,7 +167,7 @@ class RunCycle:
             "绑定还没有保存，但调度下一个 Pod 时已经把它算在内。",
         )
         self.catch_up(step)
-        return self._moment(step, "assume", title, why)
+        return self._build_moment(step, "assume", title, why)
 
     def bound(self) -> Board:
         """Return the board after the API server has stored the binding."""
@@ -175,19 +175,21 @@ class RunCycle:
 
     def catch_up(self, step: Step) -> None:
         """Show the queue and the nodes as they are after a step, with this cycle's verdicts."""
-        now = self.boards.board(frame_of(step), step.time_us, self.board.first, acting=[self.key])
-        judged = {row.name: row for row in self.board.rows if row.name in self.verdicts}
+        current = self.boards.board(
+            frame_of(step), step.time_us, self.board.first, acting=[self.key]
+        )
+        rows_with_verdict = {row.name: row for row in self.board.rows if row.name in self.verdicts}
         rows = []
-        for row in now.rows:
-            earlier = judged.get(row.name, row)
+        for row in current.rows:
+            earlier = rows_with_verdict.get(row.name, row)
             tasks = with_state(row.tasks, self.victims, "victim")
             rows.append(row._replace(tasks=tasks, verdict=earlier.verdict, score=earlier.score))
         self.board = self.board._replace(
             rows=tuple(rows),
-            queue=now.queue,
+            queue=current.queue,
             clock_us=step.time_us,
-            status=now.status,
-            is_failing=now.is_failing,
+            status=current.status,
+            is_failing=current.is_failing,
         )
 
     def review(self, step: Step, subjects: tuple[str, ...] = ()) -> Board:
@@ -197,7 +199,7 @@ class RunCycle:
         pod, (request, *rules) = self._state_demand()
         request = Words(f"still pending, {request.en}", f"仍在等待，{request.zh}")
         evidence = self.boards.gather_evidence(self._evidence.pod, frame_of(step))
-        rows = (self._judge_again(row, step, evidence) for row in board.rows)
+        rows = (self._refresh_verdict(row, step, evidence) for row in board.rows)
         return board._replace(
             rows=tuple(self._add_obstacles(rows)),
             task=self.board.task,
@@ -206,21 +208,21 @@ class RunCycle:
             zone_counts=evidence.count_zones(self.boards.labels),
         )
 
-    def _judge_again(self, row: Row, step: Step, evidence: Evidence) -> Row:
+    def _refresh_verdict(self, row: Row, step: Step, evidence: Evidence) -> Row:
         """Return a row with this cycle's verdict, unless its node has changed in a relevant way.
 
         A change that cannot help the Pod causes no new attempt, so the verdict may be stale.
         """
-        then = frame_of(self.pop).more.nodes.get(row.name)
-        now = frame_of(step).more.nodes.get(row.name)
-        if then == now:
-            return self._judged(row, step, evidence)
-        if now and (barrier := evidence.find_barrier(row.name)):
-            return self._judged(row, step, evidence, barrier)
+        old_node = frame_of(self.pop).more.nodes.get(row.name)
+        node = frame_of(step).more.nodes.get(row.name)
+        if old_node == node:
+            return self._add_verdict(row, step, evidence)
+        if node and (barrier := evidence.find_barrier(row.name)):
+            return self._add_verdict(row, step, evidence, barrier)
         reason, _ = self.verdicts.get(row.name, ("", None))
         is_lifted = reason == reasons.CORDONED or is_taint_message(reason)
-        if then and now and then.labels == now.labels and not is_lifted:
-            return self._judged(row, step, evidence)
+        if old_node and node and old_node.labels == node.labels and not is_lifted:
+            return self._add_verdict(row, step, evidence)
         return row
 
     def _add_obstacles(self, rows: Iterable[Row]) -> Iterator[Row]:
@@ -231,13 +233,13 @@ class RunCycle:
                 verdict = verdict._replace(reasons=(*verdict.reasons, obstacles[row.name]))
             yield row._replace(verdict=verdict)
 
-    def _land(self, pod: Task, note: Words) -> None:
+    def _show_pod_on_node(self, pod: Task, note: Words) -> None:
         row = next((row for row in self.board.rows if row.name == self.node), None)
         self.board = self.board._replace(
             landing=row and landed(row, pod, self.victims), outcome=note, stage=OUTCOME
         )
 
-    def _moment(self, step: Step, kind: str, title: Words, why: Words) -> Moment:
+    def _build_moment(self, step: Step, kind: str, title: Words, why: Words) -> Moment:
         board = self.board._replace(clock_us=step.time_us)
         return Moment(
             step.time_us,
@@ -249,26 +251,26 @@ class RunCycle:
             step=step.index,
         )
 
-    def _judged(self, row: Row, step: Step, evidence: Evidence, barrier: str = "") -> Row:
+    def _add_verdict(self, row: Row, step: Step, evidence: Evidence, barrier: str = "") -> Row:
         """Return a row with its recorded verdict, or with the rejection message `barrier`."""
         if row.name not in self.verdicts and not barrier:
             return row
         # A nomination holds room only against Pods whose priority is not higher.
         pods = frame_of(step).more.pods
-        mine = pods[self.key].priority if self.key in pods else 0
-        keys = frame_of(step).more.nominated.get(row.name, ())
+        priority = pods[self.key].priority if self.key in pods else 0
+        nominated_keys = frame_of(step).more.nominated.get(row.name, ())
         ignored = {
             short(key)
-            for key in keys
-            if key == self.key or (key in pods and pods[key].priority < mine)
+            for key in nominated_keys
+            if key == self.key or (key in pods and pods[key].priority < priority)
         }
         row = row._replace(tasks=tuple(task for task in row.tasks if task.name not in ignored))
         reason = barrier or self.verdicts[row.name][0]
         if reason:
             verdict = nodes.rejected(
-                row, _messages(reason), self.boards.resources, self.pod.request
+                row, _split_messages(reason), self.boards.resources, self.pod.request
             )
-            verdict = evidence.explain(verdict, row.name, _messages(reason))
+            verdict = evidence.explain(verdict, row.name, _split_messages(reason))
         else:
             verdict = nodes.passed(row, self.pod.request)
             if row.name in self._cordoned:
@@ -277,11 +279,11 @@ class RunCycle:
                 )
         notes = list(reservations(row)) if reason else []
         # Evictions explain why a replacement waits, or why a nominated node has room.
-        if reason or self.key in keys:
+        if reason or self.key in nominated_keys:
             notes += self.boards.recall_departures(frame_of(step), step.time_us, row.name)
         return row._replace(verdict=verdict._replace(reasons=(*verdict.reasons, *notes)))
 
-    def _filtered(self) -> Words:
+    def _describe_filtering(self) -> Words:
         if len(self.verdicts) < len(frame_of(self.pop).more.nodes):
             return Words(
                 "The scheduler tries a nominated node first, and stops when enough nodes pass.",
@@ -302,7 +304,7 @@ class RunCycle:
         why = separated(parts)
         return Words(f"Reasons, by number of nodes: {why.en}.", f"各节点的原因：{why.zh}。")
 
-    def _scored(self) -> Moment:
+    def _show_scores(self) -> Moment:
         weighted = frame_of(self.outcome).more.scores
         scores = Scores(weighted, self.node, self.boards.source.strategy)
         scored_nodes = {name for name, (_, score) in self.verdicts.items() if score is not None}
@@ -315,9 +317,9 @@ class RunCycle:
         total = self.outcome.detail.score
         title = Words(f"{node} wins with a score of {total}", f"{node} 以 {total} 分胜出")
         self.why_chosen = scores.why()
-        return self._moment(self.pop, "score", title, self.why_chosen)
+        return self._build_moment(self.pop, "score", title, self.why_chosen)
 
 
-def _messages(reason: str) -> list[str]:
+def _split_messages(reason: str) -> list[str]:
     """Split the reasons of a node. One message of older releases has a comma of its own."""
     return [reason] if values_of(reasons.HAD_TAINT, reason) else reason.split(", ")

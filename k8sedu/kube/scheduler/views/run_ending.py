@@ -64,24 +64,26 @@ def _describe_last_change(trace: Trace, last: Moment) -> Words:
 def _explain_waiting(trace: Trace, board: Board) -> Iterator[Words]:
     """Yield what matters more than the reasons of the last try, the most important first."""
     gated_title, _ = QUEUES["gated"]
-    if any(part.title == gated_title for part in board.queue):
+    if any(section.title == gated_title for section in board.queue):
         yield Words("A scheduling gate is still set.", "调度门控尚未移除。")
     yield from _explain_missing_replicas(trace)
-    pending = [board.task] if board.task else [pod for part in board.queue for pod in part.tasks]
+    pending = (
+        [board.task] if board.task else [pod for section in board.queue for pod in section.tasks]
+    )
     names = {pod.name for pod in pending}
     refusals = [step for step in trace.where("refuse") if short(step.detail.pod) in names]
     if not refusals:
         return
     refusal = refusals[-1]
-    then = frame_of(refusal).more.nodes
-    now = frame_of(trace[-1]).more.nodes
-    if changed := [name for name in now if now[name] != then.get(name)]:
-        several = Words(plural(len(changed), "node"), f"{len(changed)} 个节点")
+    old_nodes = frame_of(refusal).more.nodes
+    nodes = frame_of(trace[-1]).more.nodes
+    if changed := [name for name in nodes if nodes[name] != old_nodes.get(name)]:
+        node_count = Words(plural(len(changed), "node"), f"{len(changed)} 个节点")
         yield say(
             "The last try was at {time} s, before {nodes} changed.",
             "最近一次尝试在 {time} 秒，此后 {nodes} 有了变化。",
             time=f"{refusal.time_us / 1e6:.1f}",
-            nodes=several if len(changed) > 1 else changed[0],
+            nodes=node_count if len(changed) > 1 else changed[0],
         )
     if has_failed_to_preempt(refusal):
         yield Words(
@@ -92,13 +94,13 @@ def _explain_waiting(trace: Trace, board: Board) -> Iterator[Words]:
 
 def _explain_losses(trace: Trace) -> Iterator[Words]:
     """Yield why Pods are missing although none is pending, the most important first."""
-    more = frame_of(trace[-1]).more
-    bound = {pod.node for pod in more.pods.values() if pod.phase != "Terminating"}
-    if any(node.silent and name in bound for name, node in more.nodes.items()):
+    kube = frame_of(trace[-1]).more
+    occupied_nodes = {pod.node for pod in kube.pods.values() if pod.phase != "Terminating"}
+    if any(node.silent and name in occupied_nodes for name, node in kube.nodes.items()):
         yield Words("Pods of a lost node are not replaced yet.", "失联节点上的 Pod 尚未被替换。")
     yield from _explain_missing_replicas(trace)
     for step in reversed(trace.where("nominate")):
-        pod = more.pods.get(step.detail.pod)
+        pod = kube.pods.get(step.detail.pod)
         if pod and pod.node == step.detail.node and (why := explain_choice(step)):
             yield _describe_preemption(step, why)
 
@@ -106,7 +108,7 @@ def _explain_losses(trace: Trace) -> Iterator[Words]:
 def _describe_preemption(nomination: Step, why: Words) -> Words:
     detail = nomination.detail
     count = len(detail.victims)
-    whole = say(
+    full_text = say(
         "{pod} preempted {victims} on {node} ({why}).",
         "{pod} 在 {node} 上抢占了 {victims}（{why}）。",
         pod=short(detail.pod),
@@ -114,8 +116,8 @@ def _describe_preemption(nomination: Step, why: Words) -> Words:
         node=detail.node,
         why=why,
     )
-    if len(whole.en) <= LONGEST:
-        return whole
+    if len(full_text.en) <= LONGEST:
+        return full_text
     return say("Preemption chose {x} ({why}).", "抢占选中了 {x}（{why}）。", x=detail.node, why=why)
 
 

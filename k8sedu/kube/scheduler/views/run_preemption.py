@@ -39,8 +39,8 @@ def explain_failure(refusal: Step) -> dict[str, Words]:
     useless = Words("no eviction helps", "驱逐也无济于事")
     notes = dict.fromkeys(_find_nodes_of_lower_pods(refusal), useless)
     for node, messages in frame_of(refusal).more.obstacles.items():
-        forms = "with all lower-priority Pods gone, {x}", "移走所有低优先级 Pod 后，{x}"
-        notes[node] = say(*forms, x=said(messages))
+        templates = "with all lower-priority Pods gone, {x}", "移走所有低优先级 Pod 后，{x}"
+        notes[node] = say(*templates, x=said(messages))
     return notes
 
 

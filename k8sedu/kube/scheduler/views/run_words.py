@@ -36,11 +36,11 @@ def caption(step: Step) -> Words:
     '**web-0 runs on n1:** its kubelet has started the containers.'
     """
     if step.kind == "lost" and step.detail.get("why") in WHY:
-        return _removed(step.detail)  # its node has not failed
+        return _describe_removal(step.detail)  # its node has not failed
     if step.kind == "lost":
         return _describe_stranded_pod(step.detail)
-    say = SENTENCES.get(step.kind)
-    return say(step.detail, step.actor) if say else common(step)
+    describe = SENTENCES.get(step.kind)
+    return describe(step.detail, step.actor) if describe else common(step)
 
 
 def _name_pod(detail: Frozen) -> str:
@@ -48,7 +48,7 @@ def _name_pod(detail: Frozen) -> str:
     return short(detail.get("pod") or detail.task.removesuffix("/0"))
 
 
-def _create(detail: Frozen, _: str) -> Words:
+def _describe_replacement(detail: Frozen, _: str) -> Words:
     pod = short(detail.pod)
     old = short(detail.replaces)
     if pod == old:
@@ -62,7 +62,7 @@ def _create(detail: Frozen, _: str) -> Words:
     )
 
 
-def _submit(detail: Frozen, _: str) -> Words:
+def _describe_submission(detail: Frozen, _: str) -> Words:
     if detail.tasks == 1:
         return Words(
             f"**The Pod {detail.job} is created,** with priority {detail.priority} and without a"
@@ -76,7 +76,7 @@ def _submit(detail: Frozen, _: str) -> Words:
     )
 
 
-def _end(detail: Frozen, _: str) -> Words:
+def _describe_end(detail: Frozen, _: str) -> Words:
     pods = "1 Pod is" if detail.waiting == 1 else f"{detail.waiting} Pods are"
     return Words(
         f"**The end of the run:** {pods} pending.",
@@ -84,10 +84,10 @@ def _end(detail: Frozen, _: str) -> Words:
     )
 
 
-def _pop(detail: Frozen, _: str) -> Words:
+def _describe_pop(detail: Frozen, _: str) -> Words:
     pod = short(detail.pod)
     number = detail.attempts
-    times_en = "for the first time" if number == 1 else f"for the {_ordinal(number)} time"
+    times_en = "for the first time" if number == 1 else f"for the {_format_ordinal(number)} time"
     times_zh = "第一次" if number == 1 else f"第 {number} 次"
     return Words(
         f"**The scheduler takes {pod} from the queue** {times_en}; its priority is"
@@ -96,14 +96,14 @@ def _pop(detail: Frozen, _: str) -> Words:
     )
 
 
-def _ordinal(number: int) -> str:
+def _format_ordinal(number: int) -> str:
     ending = (
         "th" if 10 <= number % 100 <= 20 else {1: "st", 2: "nd", 3: "rd"}.get(number % 10, "th")
     )
     return f"{number}{ending}"
 
 
-def _assume(detail: Frozen, _: str) -> Words:
+def _describe_assumption(detail: Frozen, _: str) -> Words:
     pod = short(detail.pod)
     score = detail.score
     why = (
@@ -119,7 +119,7 @@ def _assume(detail: Frozen, _: str) -> Words:
     )
 
 
-def _place(detail: Frozen, _: str) -> Words:
+def _describe_binding(detail: Frozen, _: str) -> Words:
     if detail.get("again"):
         return Words(
             f"**{short(detail.pod)} is still on {detail.machine}.**",
@@ -136,25 +136,25 @@ def _place(detail: Frozen, _: str) -> Words:
     )
 
 
-def _refuse(detail: Frozen, _: str) -> Words:
-    to = QUEUES.get(detail.get("to", ""), Words("the queue", "队列"))
+def _describe_refusal(detail: Frozen, _: str) -> Words:
+    queue = QUEUES.get(detail.get("to", ""), Words("the queue", "队列"))
     pod = short(detail.pod)
     return Words(
-        f"**{pod} must wait:** FailedScheduling, {detail.message} It joins {to.en}.",
-        f"**{pod} 只能等：** FailedScheduling，{detail.message} 它进入{to.zh}。",
+        f"**{pod} must wait:** FailedScheduling, {detail.message} It joins {queue.en}.",
+        f"**{pod} 只能等：** FailedScheduling，{detail.message} 它进入{queue.zh}。",
     )
 
 
-def _move(detail: Frozen, _: str) -> Words:
-    to = QUEUES[detail.to]
+def _describe_move(detail: Frozen, _: str) -> Words:
+    queue = QUEUES[detail.to]
     pod = short(detail.pod)
     return Words(
-        f"**{detail.event} may help {pod}:** it moves to {to.en}.",
-        f"**{detail.event} 也许能帮到 {pod}：** 它转到{to.zh}。",
+        f"**{detail.event} may help {pod}:** it moves to {queue.en}.",
+        f"**{detail.event} 也许能帮到 {pod}：** 它转到{queue.zh}。",
     )
 
 
-def _nominate(detail: Frozen, _: str) -> Words:
+def _describe_nomination(detail: Frozen, _: str) -> Words:
     victims = [short(victim) for victim in detail.victims]
     pod = short(detail.pod)
     english = (
@@ -176,7 +176,7 @@ WHY = {
 }
 
 
-def _terminate(detail: Frozen, _: str) -> Words:
+def _describe_termination(detail: Frozen, _: str) -> Words:
     why = WHY.get(detail.why, Words("", ""))
     if detail.why == "taint":
         return Words(
@@ -205,8 +205,8 @@ def _describe_stranded_pod(detail: Frozen) -> Words:
     )
 
 
-def _removed(detail: Frozen) -> Words:
-    task = _name_pod(detail)
+def _describe_removal(detail: Frozen) -> Words:
+    pod = _name_pod(detail)
     why = WHY[detail.why]
     if detail.why in {"taint", "drain"}:
         cause = (
@@ -215,40 +215,40 @@ def _removed(detail: Frozen) -> Words:
             else Words("a drain", "腾空操作")
         )
         return Words(
-            f"**{task} is evicted from {detail.machine} by {cause.en}.**",
-            f"**{task} 因 {cause.zh}被从 {detail.machine} 驱逐。**",
+            f"**{pod} is evicted from {detail.machine} by {cause.en}.**",
+            f"**{pod} 因 {cause.zh}被从 {detail.machine} 驱逐。**",
         )
     return Words(
-        f"**{task} is gone from {detail.machine},** {why.en}.",
-        f"**{task} 从 {detail.machine} 上消失，** {why.zh}。",
+        f"**{pod} is gone from {detail.machine},** {why.en}.",
+        f"**{pod} 从 {detail.machine} 上消失，** {why.zh}。",
     )
 
 
-def _preempt(detail: Frozen, _: str) -> Words:
-    task = _name_pod(detail)
-    by = detail.by.removesuffix("/0")
+def _describe_preemption(detail: Frozen, _: str) -> Words:
+    pod = _name_pod(detail)
+    preemptor = detail.by.removesuffix("/0")
     return Words(
-        f"**{task} was evicted from {detail.machine}** to make room for"
-        f" {by or 'a higher-priority Pod'}.",
-        f"**{task} 被从 {detail.machine} 驱逐，** 给 {by or '优先级更高的 Pod'} 让位。",
+        f"**{pod} was evicted from {detail.machine}** to make room for"
+        f" {preemptor or 'a higher-priority Pod'}.",
+        f"**{pod} 被从 {detail.machine} 驱逐，** 给 {preemptor or '优先级更高的 Pod'} 让位。",
     )
 
 
-def _delete(detail: Frozen, _: str) -> Words:
-    task = _name_pod(detail)
+def _describe_deletion(detail: Frozen, _: str) -> Words:
+    pod = _name_pod(detail)
     machine = detail.get("machine", "")
     if machine:
         return Words(
-            f"**{task} is gone from {machine}:** a user deleted it.",
-            f"**{task} 从 {machine} 上消失：** 用户删除了它。",
+            f"**{pod} is gone from {machine}:** a user deleted it.",
+            f"**{pod} 从 {machine} 上消失：** 用户删除了它。",
         )
     return Words(
-        f"**{task} is not replaced: no controller owns it.**",
-        f"**{task} 不会被替换：它没有属主控制器。**",
+        f"**{pod} is not replaced: no controller owns it.**",
+        f"**{pod} 不会被替换：它没有属主控制器。**",
     )
 
 
-def _order(detail: Frozen, _: str) -> Words:
+def _describe_command(detail: Frozen, _: str) -> Words:
     if detail.problem:
         return Words(
             f"**{detail.order}** is rejected: {detail.problem}",
@@ -257,19 +257,19 @@ def _order(detail: Frozen, _: str) -> Words:
     return Words(f"**An administrator runs {detail.order}.**", f"**有人操作：{detail.order}。**")
 
 
-def _crash(detail: Frozen, actor: str) -> Words:
-    lost = len(detail.pods)
+def _describe_crash(detail: Frozen, actor: str) -> Words:
+    pod_count = len(detail.pods)
     return Words(
-        f"**{actor} fails** with {plural(lost, 'Pod')}. The control plane notices only after its"
+        f"**{actor} fails** with {plural(pod_count, 'Pod')}. The control plane notices only after its"
         " heartbeats have been missing for a while.",
-        f"**{actor} 失效，** 上面有 {lost} 个 Pod。控制平面要等心跳缺失一段时间后才会发现。",
+        f"**{actor} 失效，** 上面有 {pod_count} 个 Pod。控制平面要等心跳缺失一段时间后才会发现。",
     )
 
 
-def _plain(english: str, chinese: str) -> Say:
+def _make_describer(english: str, chinese: str) -> Say:
     """Return a function that fills the actor and a few details into a sentence."""
 
-    def say(detail: Frozen, actor: str) -> Words:
+    def describe(detail: Frozen, actor: str) -> Words:
         values = {
             **detail,
             "actor": actor,
@@ -278,71 +278,71 @@ def _plain(english: str, chinese: str) -> Say:
         }
         return Words(english.format(**values), chinese.format(**values))
 
-    return say
+    return describe
 
 
 SENTENCES: dict[str, Say] = {
-    "submit": _submit,
-    "create": _create,
-    "pop": _pop,
-    "assume": _assume,
-    "place": _place,
-    "start": _plain(
+    "submit": _describe_submission,
+    "create": _describe_replacement,
+    "pop": _describe_pop,
+    "assume": _describe_assumption,
+    "place": _describe_binding,
+    "start": _make_describer(
         "**{pod} runs on {actor}:** its kubelet has started the containers.",
         "**{pod} 在 {actor} 上运行：** kubelet 已启动容器。",
     ),
-    "refuse": _refuse,
-    "move": _move,
-    "nominate": _nominate,
-    "denominate": _plain(
+    "refuse": _describe_refusal,
+    "move": _describe_move,
+    "nominate": _describe_nomination,
+    "denominate": _make_describer(
         "**{pod} loses its nomination for {node}:** {by} has a higher priority.",
         "**{pod} 失去对 {node} 的提名：** {by} 的优先级更高。",
     ),
-    "terminate": _terminate,
-    "preempt": _preempt,
-    "permit_wait": _plain(
+    "terminate": _describe_termination,
+    "preempt": _describe_preemption,
+    "permit_wait": _make_describer(
         "**{plugin} makes {pod} wait;** its resources on {node} stay reserved.",
         "**{plugin} 让 {pod} 等待，** 在 {node} 上的资源保留。",
     ),
-    "bind_failed": _plain(
+    "bind_failed": _make_describer(
         "**{pod} is not bound to {node}:** {why}. Its resources are free again.",
         "**{pod} 最终没有绑定到 {node}：** {why}。资源又空了出来。",
     ),
-    "gate": _plain(
+    "gate": _make_describer(
         "**{plugin} gates {pod}:** the scheduler does not consider it.",
         "**{pod} 被 {plugin} 门控：** 调度器暂不处理它。",
     ),
-    "order": _order,
-    "node_crash": _crash,
-    "node_join": _plain("**{actor} joins the cluster.**", "**{actor} 加入集群。**"),
-    "node_restart": _plain("**{actor} is powered on again.**", "**{actor} 重新开机。**"),
-    "node_cut_off": _plain(
+    "order": _describe_command,
+    "node_crash": _describe_crash,
+    "node_join": _make_describer("**{actor} joins the cluster.**", "**{actor} 加入集群。**"),
+    "node_restart": _make_describer("**{actor} is powered on again.**", "**{actor} 重新开机。**"),
+    "node_cut_off": _make_describer(
         "**{actor} is unreachable.** Its Pods keep running.",
         "**{actor} 联系不上。** 上面的 Pod 照常运行。",
     ),
-    "node_back": _plain("**{actor} is reachable again.**", "**{actor} 又联系上了。**"),
-    "machine_down": _plain(
+    "node_back": _make_describer("**{actor} is reachable again.**", "**{actor} 又联系上了。**"),
+    "machine_down": _make_describer(
         "**{actor} has sent no heartbeat for too long:** it is tainted as unreachable, and its"
         " Pods stay until their toleration ends.",
         "**{actor} 太久没有心跳：** 打上 unreachable 污点，上面的 Pod 保留到容忍时间结束。",
     ),
-    "machine_up": _plain(
+    "machine_up": _make_describer(
         "**{actor} sends heartbeats again,** so its taint is removed.",
         "**{actor} 又有了心跳，** 污点去掉。",
     ),
-    "scheduler_down": _plain(
+    "scheduler_down": _make_describer(
         "**The scheduler fails.** Running Pods keep running; new Pods stay pending.",
         "**调度器失效。** 已有的 Pod 继续运行，新的 Pod 一直等待。",
     ),
-    "scheduler_up": _plain(
+    "scheduler_up": _make_describer(
         "**The scheduler is back** and rebuilds its cache.", "**调度器恢复，** 重建缓存。"
     ),
-    "apiserver_down": _plain(
+    "apiserver_down": _make_describer(
         "**The API server fails.** No component receives any changes.",
         "**API 服务器失效。** 所有组件都收不到变更。",
     ),
-    "apiserver_up": _plain("**The API server is back.**", "**API 服务器恢复。**"),
-    "delete": _delete,
-    "end": _end,
+    "apiserver_up": _make_describer("**The API server is back.**", "**API 服务器恢复。**"),
+    "delete": _describe_deletion,
+    "end": _describe_end,
 }
 """Kind of step → the function for its caption."""

@@ -70,7 +70,7 @@ def spread_of(
         namespace: the namespace of the Pods.
         topology_key: the label whose values are the domains.
     """
-    wanted = _selector(selector)
+    pod_selector = _read_selector(selector)
     table = cluster.table
     domains: dict[str, dict[str, tuple[str, ...]]] = {}
     outside = []
@@ -85,13 +85,13 @@ def spread_of(
         names = tuple(
             pod.name
             for pod in pods
-            if wanted.matches(pod.labels) and not pod.metadata.deletion_timestamp
+            if pod_selector.matches(pod.labels) and not pod.metadata.deletion_timestamp
         )
         domains.setdefault(domain, {})[name] = names
     return Spread({domain: domains[domain] for domain in sorted(domains)}, tuple(outside))
 
 
-def _selector(selector: Any) -> selectors.Selector:
+def _read_selector(selector: Any) -> selectors.Selector:
     if selector is None:
         return selectors.Selector()
     if isinstance(selector, str):
@@ -125,19 +125,19 @@ def spread_chart(
     """
     keys: dict[str, Any] = {"namespace": namespace, "topology_key": topology_key}
     spread = cluster if isinstance(cluster, Spread) else spread_of(cluster, selector, **keys)
-    ax = charts.axes(ax, title=_title(spread, topology_key).in_(language), theme=theme)
+    ax = charts.axes(ax, title=_format_title(spread, topology_key).in_(language), theme=theme)
     picture = _Picture(ax, spread, language, theme)
     x = 0.0
     with charts.style(theme):
         for number, domain in enumerate(spread.domains):
             x += picture.draw_domain(x, domain, "blue" if number % 2 == 0 else "sky") + SPACE
         picture.finish_axes(x, max_skew)
-    remarks = map(StateRow, _remarks(spread, max_skew))
+    remarks = map(StateRow, _list_remarks(spread, max_skew))
     describe_axes(ax, (*map(picture.describe_domain, spread.domains), *remarks), language)
     return ax
 
 
-def _title(spread: Spread, key: str) -> Words:
+def _format_title(spread: Spread, key: str) -> Words:
     pods = sum(spread.counts.values())
     number = len(spread.domains)
     name = key.rpartition("/")[2]
@@ -170,35 +170,35 @@ class _Picture(NamedTuple):
         """
         nodes = self.spread.domains[domain]
         heights = self.heights(domain)
-        wide = BLOCK if self.is_dense else 1.0
-        for place, height in enumerate(heights):
-            left = x + place * wide
+        column_width = BLOCK if self.is_dense else 1.0
+        for index, height in enumerate(heights):
+            left = x + index * column_width
             if self.is_dense:
-                self._draw_tile(left, 0, wide, height, role)
+                self._draw_tile(left, 0, column_width, height, role)
             else:
                 for row in range(height):
-                    self._draw_tile(left, row, wide, 1, role)
+                    self._draw_tile(left, row, column_width, 1, role)
         if not self.is_dense:
-            self._names(x, list(nodes))
-        w = wide * max(1, len(heights))
-        above = f"{domain}: {self.spread.counts[domain]}"
+            self._draw_node_names(x, list(nodes))
+        width = column_width * max(1, len(heights))
+        heading = f"{domain}: {self.spread.counts[domain]}"
         self.ax.text(
-            x + w / 2,
+            x + width / 2,
             max(heights, default=0) + _COUNT_GAP,
-            above,
+            heading,
             ha="center",
             va="bottom",
             fontsize=10.5,
             weight="bold",
         )
         self.ax.plot(
-            [x, x + w],
+            [x, x + width],
             [0, 0],
             color=colour("muted", self.theme),
             linewidth=1.5,
             solid_capstyle="butt",
         )
-        return w
+        return width
 
     def _draw_tile(self, x: float, y: float, width: float, height: float, role: str) -> None:
         tile = Rectangle(
@@ -227,19 +227,19 @@ class _Picture(NamedTuple):
             else [len(pods) for pods in self.spread.domains[domain].values()]
         )
 
-    def _names(self, x: float, nodes: list[str]) -> None:
-        for place, name in enumerate(nodes):
+    def _draw_node_names(self, x: float, nodes: list[str]) -> None:
+        for index, name in enumerate(nodes):
             is_long = len(name) > _MAX_UPRIGHT_NAME_LENGTH
-            slanted: dict[str, Any] = (
+            alignment: dict[str, Any] = (
                 {"rotation": 38, "ha": "right"} if is_long else {"ha": "center"}
             )
-            more: dict[str, Any] = {
+            style: dict[str, Any] = {
                 "fontsize": 9,
                 "color": colour("muted", self.theme),
                 "rotation_mode": "anchor",
-                **slanted,
+                **alignment,
             }
-            self.ax.text(x + place + 0.5, _NODE_NAME_Y, name, va="top", **more)
+            self.ax.text(x + index + 0.5, _NODE_NAME_Y, name, va="top", **style)
 
     def finish_axes(self, end: float, max_skew: int | None) -> None:
         """Set the limits of the axes, and add a line about the next Pod."""
@@ -253,7 +253,7 @@ class _Picture(NamedTuple):
         self.ax.set_yticks([])
         for side in self.ax.spines.values():
             side.set_visible(False)
-        text = "    ".join(line.in_(self.language) for line in _remarks(self.spread, max_skew))
+        text = "    ".join(line.in_(self.language) for line in _list_remarks(self.spread, max_skew))
         self.ax.text(
             0,
             -0.02,
@@ -265,11 +265,13 @@ class _Picture(NamedTuple):
         )
 
 
-def _remarks(spread: Spread, max_skew: int | None) -> Iterator[Words]:
+def _list_remarks(spread: Spread, max_skew: int | None) -> Iterator[Words]:
     """Yield the domains for the next Pod, and the nodes without the label."""
     if max_skew is not None and spread.domains:
-        least = min(spread.counts.values())
-        names = [domain for domain, count in spread.counts.items() if count + 1 - least <= max_skew]
+        min_count = min(spread.counts.values())
+        names = [
+            domain for domain, count in spread.counts.items() if count + 1 - min_count <= max_skew
+        ]
         yield Words(
             f"maxSkew {max_skew}: the next Pod may go to {', '.join(names)}",
             f"maxSkew {max_skew}：下一个 Pod 可以去 {'、'.join(names)}",
@@ -295,10 +297,10 @@ def spread_table(
         else spread_of(cluster, selector, namespace=namespace, topology_key=topology_key)
     )
     counts = spread.counts
-    least = min(counts.values(), default=0)
+    min_count = min(counts.values(), default=0)
     rows = []
     for domain, nodes in spread.domains.items():
-        skew = counts[domain] - least
+        skew = counts[domain] - min_count
         for name, pods in nodes.items():
             rows.append((name, domain, len(pods), counts[domain], skew))
     return pd.DataFrame(rows, columns=["node", "domain", "pods", "domain_pods", "skew"]).set_index(

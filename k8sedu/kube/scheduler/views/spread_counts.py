@@ -46,7 +46,7 @@ class SpreadCounter:
         constraints = list_constraints(pod)
         spreads = {}
         for constraint, is_hard in constraints:
-            siblings = (other for other, kind in constraints if kind == is_hard)
+            siblings = (other for other, is_other_hard in constraints if is_other_hard == is_hard)
             eligible = have_all_keys(cycle.everyone, siblings)
             counts = count_domains(cycle, constraint, cycle.everyone, eligible)
             codes = cycle.table.labels.values(constraint.topology_key).items()

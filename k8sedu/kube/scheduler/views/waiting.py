@@ -78,42 +78,42 @@ def spans(trace: Trace) -> list[Span]:
             f"got a trace of {trace.system!r}, expected a trace from kube.scheduler.simulate with"
             " frames"
         )
-    open_: dict[str, Span] = {}
+    open_spans: dict[str, Span] = {}
     order: list[str] = []
     span_list: list[Span] = []
     for step in trace:
         if step.frame is None:
             continue
-        now = dict(_states(frame_of(step).more))
-        order += [pod for pod in now if pod not in open_ and pod not in order]
-        states = {pod: state for pod, (state, _) in now.items()}
-        changed = [pod for pod, span in open_.items() if states.get(pod) != span.state]
-        span_list += [open_.pop(pod)._replace(end_us=step.time_us) for pod in changed]
-        for pod, (state, attempts) in now.items():
-            if pod in open_:
-                open_[pod] = open_[pod]._replace(attempts=attempts)
+        current = dict(_list_pod_states(frame_of(step).more))
+        order += [pod for pod in current if pod not in open_spans and pod not in order]
+        states = {pod: state for pod, (state, _) in current.items()}
+        changed = [pod for pod, span in open_spans.items() if states.get(pod) != span.state]
+        span_list += [open_spans.pop(pod)._replace(end_us=step.time_us) for pod in changed]
+        for pod, (state, attempts) in current.items():
+            if pod in open_spans:
+                open_spans[pod] = open_spans[pod]._replace(attempts=attempts)
             else:
-                open_[pod] = Span(
+                open_spans[pod] = Span(
                     pod, state, start_us=step.time_us, end_us=step.time_us, attempts=attempts
                 )
-    span_list += [span._replace(end_us=trace.duration_us) for span in open_.values()]
-    place = {pod: number for number, pod in enumerate(order)}
+    span_list += [span._replace(end_us=trace.duration_us) for span in open_spans.values()]
+    rank = {pod: number for number, pod in enumerate(order)}
     return sorted(
         (span for span in span_list if span.end_us > span.start_us),
-        key=lambda span: (place[span.pod], span.start_us),
+        key=lambda span: (rank[span.pod], span.start_us),
     )
 
 
-def _states(more: KubeParts) -> Iterator[tuple[str, tuple[str, int]]]:
+def _list_pod_states(kube: KubeParts) -> Iterator[tuple[str, tuple[str, int]]]:
     """Return Pod → its current queue, and the number of attempts."""
-    waiting = {entry.pod: entry for entry in more.queue}
+    waiting = {entry.pod: entry for entry in kube.queue}
     for pod, entry in waiting.items():
         yield pod, ("gated" if entry.gated_by else entry.queue, entry.attempts)
-    for pod, pod_state in more.pods.items():
+    for pod, pod_state in kube.pods.items():
         if pod not in waiting and pod_state.node:
             yield pod, ("leaving" if pod_state.phase == "Terminating" else "bound", 0)
         elif pod not in waiting:
-            yield pod, ("bound" if pod in more.assumed else "active", 0)
+            yield pod, ("bound" if pod in kube.assumed else "active", 0)
 
 
 @chart
@@ -168,9 +168,9 @@ def _draw_queues(
     theme: Theme,
 ) -> Axes:
     span_list = spans(trace)
-    lanes = _lanes(span_list, pods)
+    lanes = _choose_lanes(span_list, pods)
     visible_spans = [span for span in span_list if span.pod in lanes]
-    title = _title(trace, visible_spans)
+    title = _format_title(trace, visible_spans)
     size = (_WIDTH, _HEIGHT_WITHOUT_LANES + _LANE_HEIGHT * len(lanes))
     ax = charts.axes(ax, title=title.in_(language), theme=theme, size=size)
     with charts.style(theme):
@@ -178,15 +178,17 @@ def _draw_queues(
             _draw_bar(ax, scale, span, lanes.index(span.pod), theme)
         _draw_attempts(ax, scale, trace, lanes, language=language, theme=theme)
         # These empty bars only provide the entries of the legend.
-        for state, (words, role, thick) in STATES.items():
+        for state, (label, role, thickness) in STATES.items():
             if any(span.state == state for span in visible_spans):
-                ax.barh(0, 0, height=thick, color=colour(role, theme), label=words.in_(language))
+                ax.barh(
+                    0, 0, height=thickness, color=colour(role, theme), label=label.in_(language)
+                )
         draw_legend_below(ax, markerscale=0.6)
         ax.set_yticks(range(len(lanes)), [pod.removeprefix("default/") for pod in lanes])
         ax.set_ylim(len(lanes) - 0.4, -0.6)
     scale.draw_axis(ax, language)
     orders = [
-        quote_line(each.time_us, "command", each.detail.order) for each in trace.where("order")
+        quote_line(step.time_us, "command", step.detail.order) for step in trace.where("order")
     ]
     mark(ax, [*incidents_of(trace), *orders], theme=theme, language=language, unit_us=scale.unit_us)
     describe_axes(ax, tuple(_describe_queues(trace, scale, span_list, lanes)), language)
@@ -204,18 +206,18 @@ def _describe_queues(
             start_s = max(span.start_us, scale.start_us) / 1e6
             end_s = min(span.end_us, scale.end_us) / 1e6
             if span.pod == pod and start_s < end_s:
-                forms = "{x} from {a:g} to {b:g} s", "{a:g} 到 {b:g} 秒{x}"
+                templates = "{x} from {a:g} to {b:g} s", "{a:g} 到 {b:g} 秒{x}"
                 state, _, _ = STATES[span.state]
-                facts.append(Fact(say(*forms, x=state, a=round(start_s, 3), b=round(end_s, 3))))
+                facts.append(Fact(say(*templates, x=state, a=round(start_s, 3), b=round(end_s, 3))))
         yield StateRow(pod.removeprefix("default/"), tuple(facts))
 
 
-def _title(trace: Trace, shown: list[Span]) -> Words:
+def _format_title(trace: Trace, visible_spans: list[Span]) -> Words:
     """Return a title about the Pod that has waited longest."""
-    waits = [span for span in shown if span.state not in {"bound", "leaving"}]
+    waits = [span for span in visible_spans if span.state not in {"bound", "leaving"}]
     if not waits:
         return Words("No Pod waits in the queue", "没有 Pod 在队列中等待")
-    (pod,) = _lanes(waits, 1)
+    (pod,) = _choose_lanes(waits, 1)
     name = pod.removeprefix("default/")
     waited = duration(sum(span.end_us - span.start_us for span in waits if span.pod == pod))
     tries = len(trace.where("pop", pod=pod))
@@ -236,17 +238,17 @@ def _draw_attempts(
     theme: Theme,
 ) -> None:
     """Draw a tick for each attempt to schedule the Pod."""
-    taken = [
+    points = [
         (scale.x(step.time_us), lanes.index(step.detail.pod))
         for step in trace.where("pop")
         if step.detail.pod in lanes
     ]
-    if taken:
-        times, places = zip(*taken, strict=True)
+    if points:
+        times, rows = zip(*points, strict=True)
         attempt = Words("an attempt", "一次尝试").in_(language)
         ax.scatter(
             times,
-            places,
+            rows,
             marker="|",
             s=600 if len(lanes) < 3 else 150,
             linewidths=2,
@@ -256,25 +258,25 @@ def _draw_attempts(
         )
 
 
-def _lanes(found: list[Span], limit: int) -> list[str]:
+def _choose_lanes(span_list: list[Span], limit: int) -> list[str]:
     """Return the Pods that waited longest, in the order in which they were created."""
-    waited: dict[str, int] = {}
-    for span in found:
-        waits = span.end_us - span.start_us if span.state not in {"bound", "leaving"} else 0
-        waited[span.pod] = waited.get(span.pod, 0) + waits
-    kept = set(sorted(waited, key=lambda pod: -waited[pod])[:limit])
-    return [pod for pod in waited if pod in kept]
+    waited_us: dict[str, int] = {}
+    for span in span_list:
+        wait_us = span.end_us - span.start_us if span.state not in {"bound", "leaving"} else 0
+        waited_us[span.pod] = waited_us.get(span.pod, 0) + wait_us
+    longest = set(sorted(waited_us, key=lambda pod: -waited_us[pod])[:limit])
+    return [pod for pod in waited_us if pod in longest]
 
 
 def _draw_bar(ax: Axes, scale: TimeScale, span: Span, lane: int, theme: Theme) -> None:
-    _, role, thick = STATES[span.state]
+    _, role, thickness = STATES[span.state]
     length_us = span.end_us - span.start_us
     left = scale.x(span.start_us)
     width = scale.x(length_us)
-    ax.barh(lane, width, left=left, height=thick, color=colour(role, theme), linewidth=0)
-    is_whole = scale.start_us <= span.start_us and span.end_us < scale.end_us
+    ax.barh(lane, width, left=left, height=thickness, color=colour(role, theme), linewidth=0)
+    is_fully_visible = scale.start_us <= span.start_us and span.end_us < scale.end_us
     has_room = length_us > LABELED_SHARE * (scale.end_us - scale.start_us)
-    if span.state == "backoff" and is_whole and has_room:
+    if span.state == "backoff" and is_fully_visible and has_room:
         ax.text(
             left + width / 2,
             lane,

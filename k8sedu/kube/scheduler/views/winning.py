@@ -106,7 +106,7 @@ class Scores:
         is_part = self.gain(plugin, self.runner_up) < lead
         mainly = Words("mainly ", "主要") if is_part else Words("", "")
         name = _shorten_if_long(plugin)
-        because = say("because {merit}", "因为 {merit}", merit=self._merit(plugin).better)
+        because = say("because {merit}", "因为 {merit}", merit=self._describe_merit(plugin).better)
         terms = separated(separated(term, both(" ")) for term in self.terms(self.runner_up, name))
         english = f"{node} beats {rival} by {lead}, {mainly.en}{because.en} ({rival}: {terms.en})."
         chinese = (
@@ -139,10 +139,10 @@ class Scores:
         >>> Scores({"A": {"x": 9, "y": 2}, "B": {"x": 1, "y": 4}}, "x").terms("y", "A")[1][1]
         '+3'
         """
-        lost = self.gain(self.deciding(rival), rival)
-        rest = self.totals[rival] - self.totals[self.node] + lost
-        others = [(OTHERS, f"{rest:+}".replace("-", "−"))] if rest else []
-        return ((name, f"−{lost}"), *others)
+        deficit = self.gain(self.deciding(rival), rival)
+        remainder = self.totals[rival] - self.totals[self.node] + deficit
+        others = [(OTHERS, f"{remainder:+}".replace("-", "−"))] if remainder else []
+        return ((name, f"−{deficit}"), *others)
 
     def why_not(self, rival: str) -> Words:
         """Return the verdict on a feasible node that is not chosen."""
@@ -152,14 +152,16 @@ class Scores:
         """Return why a feasible node is not chosen, as the words after "but"."""
         plugin = self.deciding(rival)
         return (
-            self._merit(plugin).worse if plugin else Words("loses the tie-break", "平局时未被选中")
+            self._describe_merit(plugin).worse
+            if plugin
+            else Words("loses the tie-break", "平局时未被选中")
         )
 
     def gain(self, plugin: str, rival: str) -> int:
         """Return how many more points a plugin gives to the chosen node than to a rival."""
         return self.weighted[plugin].get(self.node, 0) - self.weighted[plugin].get(rival, 0)
 
-    def _merit(self, plugin: str) -> Merit:
+    def _describe_merit(self, plugin: str) -> Merit:
         unknown = Merit(
             Words("it gets more points", "它的这一项得分更高"),
             Words(f"scores lower in {plugin}", f"在 {plugin} 上得分较低"),
@@ -182,8 +184,10 @@ def why_nominated(found: Preemption) -> Words:
             f"{node} is the only node on which evicting Pods of lower priority makes room.",
             f"只有在 {node} 上，驱逐低优先级的 Pod 才能腾出位置。",
         )
-    runner_up, _ = choose([each for each in found.candidates if each.node != found.nominated_node])
-    merit = _harm(found, runner_up.node).better
+    runner_up, _ = choose(
+        [candidate for candidate in found.candidates if candidate.node != found.nominated_node]
+    )
+    merit = _compare_with_rival(found, runner_up.node).better
     rival = runner_up.node
     return Words(
         f"Preemption picks the least harm, and {node} beats {rival}: {merit.en}.",
@@ -193,7 +197,7 @@ def why_nominated(found: Preemption) -> Words:
 
 def why_not_nominated(found: Preemption, rival: str) -> Words:
     """Return why a candidate has lost, as the words after "but"."""
-    return _harm(found, rival).worse
+    return _compare_with_rival(found, rival).worse
 
 
 def harm_done(found: Preemption) -> Words:
@@ -204,64 +208,74 @@ def harm_done(found: Preemption) -> Words:
     if len(found.victims) > 1:
         en = f"top {en}"
         zh = f"最高{zh}"
-    starts = next((each for each in found.rounds if each.criterion == "latest_start"), None)
-    if starts is None:
+    start_round = next(
+        (round_ for round_ in found.rounds if round_.criterion == "latest_start"), None
+    )
+    if start_round is None:
         return Words(en, zh)
-    start_ns = -dict(starts.costs)[found.nominated_node]
+    start_ns = -dict(start_round.costs)[found.nominated_node]
     if start_ns >= NOT_YET_NS:
         return Words(f"{en}, not started yet", f"{zh}，尚未启动")
-    return Words(f"{en}, started at {_seconds(start_ns)}", f"{zh}，启动于 {_seconds(start_ns)}")
+    return Words(
+        f"{en}, started at {_format_seconds(start_ns)}", f"{zh}，启动于 {_format_seconds(start_ns)}"
+    )
 
 
-def _seconds(time_ns: int) -> str:
+def _format_seconds(time_ns: int) -> str:
     return f"{time_ns / 1e9:.13g} s"
 
 
-def _harm(found: Preemption, rival: str) -> Merit:
+def _compare_with_rival(preemption: Preemption, rival: str) -> Merit:
     """Compare the nominated node with a rival by the criterion that has ruled the rival out."""
-    lost = next((each for each in found.rounds if rival not in each.left), None)
-    if lost is None:
+    deciding_round = next(
+        (round_ for round_ in preemption.rounds if rival not in round_.left), None
+    )
+    if deciding_round is None:
         return Merit(
             Words("they are equal, and it was found first", "两者代价相同，它先被找到"),
             Words("loses the tie-break", "平局时未被选中"),
         )
-    costs = dict(lost.costs)
-    mine = costs[found.nominated_node]
-    theirs = costs[rival]
-    if lost.criterion == "pdb_violations":
+    costs = dict(deciding_round.costs)
+    cost = costs[preemption.nominated_node]
+    rival_cost = costs[rival]
+    if deciding_round.criterion == "pdb_violations":
         worse = Words("violates a disruption budget", "会违反干扰预算")
-        if mine:
+        if cost:
             worse = Words("has more PDB violations", "违反的干扰预算更多")
         return Merit(
-            Words(f"it has {plural(mine, 'PDB violation')}, not {theirs}", "它违反的干扰预算更少"),
+            Words(
+                f"it has {plural(cost, 'PDB violation')}, not {rival_cost}", "它违反的干扰预算更少"
+            ),
             worse,
         )
-    if lost.criterion == "highest_priority":
+    if deciding_round.criterion == "highest_priority":
         return Merit(
             Words(
-                f"its top victim has priority {mine}, not {theirs}",
-                f"它的牺牲者最高优先级是 {mine}，而不是 {theirs}",
+                f"its top victim has priority {cost}, not {rival_cost}",
+                f"它的牺牲者最高优先级是 {cost}，而不是 {rival_cost}",
             ),
-            Words(f"a victim has priority {theirs}", f"有优先级为 {theirs} 的牺牲者"),
+            Words(f"a victim has priority {rival_cost}", f"有优先级为 {rival_cost} 的牺牲者"),
         )
-    if lost.criterion == "latest_start":
+    if deciding_round.criterion == "latest_start":
         return Merit(
             Words("its top victim started later", "它最重要的牺牲者启动得更晚"),
             Words(
-                f"its top victim started earlier, at {_seconds(-theirs)}",
-                f"最重要的牺牲者启动更早（{_seconds(-theirs)}）",
+                f"its top victim started earlier, at {_format_seconds(-rival_cost)}",
+                f"最重要的牺牲者启动更早（{_format_seconds(-rival_cost)}）",
             ),
         )
-    other = next(each for each in found.candidates if each.node == rival)
-    return _victims(found.victims, other.victims)
+    rival_candidate = next(
+        candidate for candidate in preemption.candidates if candidate.node == rival
+    )
+    return _compare_victims(preemption.victims, rival_candidate.victims)
 
 
-def _victims(mine: Any, theirs: Any) -> Merit:
+def _compare_victims(victims: Any, rival_victims: Any) -> Merit:
     """Compare two sets of victims. Each adds 2³¹ to the sum of priorities, so their number counts
     before their priorities.
     """
-    count = len(mine)
-    rival_count = len(theirs)
+    count = len(victims)
+    rival_count = len(rival_victims)
     if count < rival_count:
         better = Words(
             f"it needs {plural(count, 'victim')}, not {rival_count}",
@@ -272,8 +286,8 @@ def _victims(mine: Any, theirs: Any) -> Merit:
             f"需要 {rival_count} 个牺牲者，而不是 {count} 个",
         )
         return Merit(better, worse)
-    low = sum(map(priority_of, mine))
-    high = sum(map(priority_of, theirs))
+    low = sum(map(priority_of, victims))
+    high = sum(map(priority_of, rival_victims))
     return Merit(
         Words(
             f"its victims' priorities sum to {low}, not {high}",
