@@ -274,7 +274,7 @@ class Creation:
                         self._run_admission(item, is_validated=not isinstance(owner, StatefulSet))
                     )
             except ApiError as error:
-                # `dependents` is an iterator, so it now holds only the objects after the rejected one.
+                # `dependents` is an iterator, so it yields only the objects after the rejected one.
                 missing_pods = sum(isinstance(other, Pod) for other in (item, *dependents))
                 event = _format_failed_create(controller, item, error)
                 self.refused.append(

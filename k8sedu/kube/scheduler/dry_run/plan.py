@@ -167,7 +167,7 @@ class Plan:
         self.idle = tuple(created.idle)
         """Workloads without Pods, and the reasons."""
         self.cluster, self._volumes = self._build_cluster(created, release)
-        new_pending = [item for item in created.pods if _is_pending_pod(item)]
+        new_pending: list[ApiObject] = [item for item in created.pods if _is_pending_pod(item)]
         existing_pending = [item for item in created.there if _is_pending_pod(item)]
         self.ignored = 0 if pending else len(existing_pending)
         """The number of pending Pods that the plan ignores."""
@@ -175,7 +175,7 @@ class Plan:
             priority_class.name: priority_class
             for priority_class in created.known.all(PriorityClass)
         }
-        to_schedule = [*existing_pending, *new_pending] if pending else [*new_pending]
+        to_schedule = [*existing_pending, *new_pending] if pending else new_pending
         self.pods = [
             with_priority(item, classes) if is_stored(item) else item
             for item in to_schedule

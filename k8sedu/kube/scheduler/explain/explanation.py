@@ -80,15 +80,15 @@ class Explanation(Results):
             "profile": self.profile_name,
             "release": self.release,
         }
+        filters = {plugin: _statuses_to_data(statuses) for plugin, statuses in self.filters.items()}
+        node_names = None if self.node_names is None else list(self.node_names)
         filtering = {
             "preFilter": self.pre_filter.document(),
-            "nodeNames": None if self.node_names is None else list(self.node_names),
+            "nodeNames": node_names,
             "skippedFilters": list(self.skipped_filters),
             "skippedScores": list(self.skipped_scores),
             "verdicts": _statuses_to_data(self.verdicts),
-            "filters": {
-                plugin: _statuses_to_data(statuses) for plugin, statuses in self.filters.items()
-            },
+            "filters": filters,
             "feasible": list(self.feasible),
         }
         scoring = {
@@ -203,6 +203,8 @@ def explain_decision(framework: Framework, decision: Decision) -> Explanation:
     message = decision.message if gate_status.is_success else gate_status.message
     nominated_node = decision.post_filtered.nominated_node if decision.post_filtered else ""
     skipped_filters = tuple(name for name in profile.filters if name in cycle.skipped_filters)
+    residents = {name: framework.table.infos_on(name) for name in nodes.names}
+    taints = {node.name: node.spec.taints for node in nodes.objects if node.spec.taints}
     return Explanation(
         pod=cycle.pod,
         node=decision.node if gate_status.is_success else "",
@@ -219,10 +221,10 @@ def explain_decision(framework: Framework, decision: Decision) -> Explanation:
         feasible=decision.feasible,
         was_scored=decision.scored,
         usage=_collect_usage(nodes, cycle.pod),
-        residents={name: framework.table.infos_on(name) for name in nodes.names},
+        residents=residents,
         strategy=_read_scoring_strategy(framework),
         zones=_read_zones(nodes),
-        taints={node.name: node.spec.taints for node in nodes.objects if node.spec.taints},
+        taints=taints,
         node_objects=dict(zip(nodes.names, nodes.objects, strict=True)),
         pre_filters=profile.at("pre_filter"),
         pre_scores=profile.at("pre_score"),
@@ -290,13 +292,14 @@ def _collect_scores(framework: Framework, decision: Decision) -> dict[str, Any]:
     weighted = {
         plugin: column * scored.weights[plugin] for plugin, column in scored.normalized.items()
     }
+    totals = dict(zip(names, scored.total.tolist(), strict=True))
     return {
         "raw": key_by_node(scored.raw),
         "normalized": key_by_node(scored.normalized),
         "weighted": key_by_node(weighted),
         "weights": scored.weights,
         "skipped_scores": scored.skipped,
-        "totals": dict(zip(names, scored.total.tolist(), strict=True)),
+        "totals": totals,
     }
 
 

@@ -86,11 +86,9 @@ class Chapter(NamedTuple):
 
 
 def _summarize_node(node: Node, state: LabState) -> dict[str, object]:
-    return {
-        "unschedulable": node.spec.unschedulable,
-        "taints": [f"{taint.key}:{taint.effect}" for taint in node.spec.taints],
-        "pods": [pod.name for pod in state.running if pod.spec.node_name == node.name],
-    }
+    taints = [f"{taint.key}:{taint.effect}" for taint in node.spec.taints]
+    pods = [pod.name for pod in state.running if pod.spec.node_name == node.name]
+    return {"unschedulable": node.spec.unschedulable, "taints": taints, "pods": pods}
 
 
 def _offset_in_chapter_us(kind: str, step_index: int) -> int:

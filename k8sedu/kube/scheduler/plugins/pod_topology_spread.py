@@ -132,7 +132,7 @@ class PodTopologySpread(Plugin):
         domain_count = len(cycle.table.labels.values(constraint.topology_key))
         sums = per_domain(
             all_nodes.domain(constraint.topology_key),
-            count_matching_pods(cycle, constraint, all_nodes) * is_included,
+            np.where(is_included, count_matching_pods(cycle, constraint, all_nodes), 0),
             domain_count,
         )
         domains = nodes.domain(constraint.topology_key)

@@ -138,6 +138,7 @@ def _build_frame(
     preemption = loop.decision.cycle.state.get(DefaultPreemption.NAME) if loop.decision else None
     assumed = Frozen({pod.key: pod.spec.node_name for pod in loop.cache.assumed()})
     obstacles = reuse("obstacles", preemption, lambda: _list_obstacles(preemption))
+    scheduler = Frozen(works=loop.works)
     apiserver = Frozen(works=bool(cluster.api_servers.running))
     return Frozen(
         **parts,
@@ -149,7 +150,7 @@ def _build_frame(
         scores=_build_score_frame(loop, reuse),
         preemption=_name_criterion(preemption),
         obstacles=obstacles,
-        scheduler=Frozen(works=loop.works),
+        scheduler=scheduler,
         apiserver=apiserver,
     )
 

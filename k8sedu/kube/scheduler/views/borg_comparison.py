@@ -168,11 +168,12 @@ def _draw_stage(pair: Pair, stage: int, form: Form, labels: Labels) -> Scene:
     layout = layout_in(card.area, borg, borg.rows, len(names))
     machines = draw_machines(borg, borg.rows, borg.hidden, layout)
     nodes = _draw_kubernetes(kube_boards, stage, layout)
+    borg_corner = float(_MARGIN), CARD_TOP
     kube_corner = form.width - card.width - _MARGIN, CARD_TOP
     if form.name == "phone":
         kube_corner = _MARGIN, CARD_TOP + card.height + _CARD_GAP
     halves = (
-        ("Borg", (float(_MARGIN), CARD_TOP), borg, machines, borg_rules(pair)[:stage]),
+        ("Borg", borg_corner, borg, machines, borg_rules(pair)[:stage]),
         (
             "kube-scheduler",
             kube_corner,

@@ -120,18 +120,20 @@ class CycleBoards:
         request_text = needs(self.resources, self.pod.request)
         zone_counts = self._evidence.count_zones(self._labels, landing)
         rules = tuple(self._list_rules(moment))
+        hidden = self._count_hidden(moment)
+        chosen_node = moment.chosen or moment.nominated
         board = Board(
             terms,
             self.resources,
             rows,
-            self._count_hidden(moment),
+            hidden,
             first=self.first,
             queue=(queue_section,),
             rules=rules,
             task=task,
             needs=request_text,
             stage=STAGES[moment.kind],
-            chosen=moment.chosen or moment.nominated,
+            chosen=chosen_node,
             demands=(self._demand,),
             zone_counts=zone_counts,
             footnotes=self._footnotes,
