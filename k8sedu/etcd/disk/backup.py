@@ -41,4 +41,5 @@ def read_saved(data: bytes, *, name: str = "snapshot.db") -> tuple[Bolt, str]:
         f"{name} is truncated: it has {plural(len(data), 'byte')}, expected whole pages of"
         f" {bolt.page_bytes} bytes and an optional SHA-256"
     )
-    return bolt, missing if rest or len(data) < bolt.meta.high_water * bolt.page_bytes else ""
+    is_truncated = rest != 0 or len(data) < bolt.meta.high_water * bolt.page_bytes
+    return bolt, missing if is_truncated else ""

@@ -136,6 +136,7 @@ class Bolt:
         """Return the valid meta pages. The position of the second one depends on the page size,
         which only a meta page contains.
         """
+        # Try the usual size first, then each power of two from 512 bytes to 64 KiB.
         for page_bytes in dict.fromkeys((4096, *(1 << shift for shift in range(9, 17)))):
             for number in (0, 1):
                 meta = self._meta_at(number, number * page_bytes)
@@ -151,8 +152,12 @@ class Bolt:
         magic, version, page_bytes, _, root, _, freelist, high_water, transaction, checksum = (
             META_FORM.unpack(form)
         )
-        is_sound = page_bytes >= PAGE_BYTES_MIN and not page_bytes & (page_bytes - 1)
-        if (magic, version) != (MAGIC, VERSION) or fnv1a(form[:-8]) != checksum or not is_sound:
+        is_power_of_two = not page_bytes & (page_bytes - 1)
+        has_valid_size = page_bytes >= PAGE_BYTES_MIN and is_power_of_two
+        if (magic, version) != (MAGIC, VERSION) or not has_valid_size:
+            return None
+        # The checksum, in the last eight bytes, covers all fields before it.
+        if fnv1a(form[:-8]) != checksum:
             return None
         return Meta(
             page=number,
@@ -289,7 +294,8 @@ class Bolt:
                 f"{self.name}, page {element.page}: the inline bucket is too short"
                 f" ({plural(len(inline), 'byte')})."
             )
-        yield from self._elements(inline, HEADER.unpack_from(inline)[2], element.page)
+        _, _, element_count, _ = HEADER.unpack_from(inline)
+        yield from self._elements(inline, element_count, element.page)
 
     def _root_of(self, bucket: Element) -> int:
         if len(bucket.value) < BUCKET.size:
@@ -303,7 +309,9 @@ class Bolt:
     def root_of(self, bucket: str) -> int | None:
         """Return the root page of a bucket; None if it is inline or does not exist."""
         element = self.buckets().get(bucket)
-        return (self._root_of(element) or None) if element is not None else None
+        if element is None:
+            return None
+        return self._root_of(element) or None
 
     def _leaves(self, root: int) -> Iterator[Element]:
         for _, elements, _ in self.tree(root):
@@ -326,8 +334,9 @@ class Bolt:
             self._note(uses, head, "")
         for name in self.buckets():
             root = self.root_of(name)
-            for head, _, _ in self.tree(root) if root else ():
-                self._note(uses, head, name)
+            if root:
+                for head, _, _ in self.tree(root):
+                    self._note(uses, head, name)
         return tuple(uses.get(number) or self._free(number) for number in range(self._pages()))
 
     def _note(self, uses: dict[int, PageUse], head: PageHead, owner: str) -> None:

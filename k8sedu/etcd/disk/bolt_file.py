@@ -30,6 +30,8 @@ from k8sedu.etcd.disk.bolt import (
 
 PAGE_BYTES = 4096
 MOST_ELEMENTS = 0xFFFF
+_CHILDREN_PER_BRANCH = 64
+_FREELIST_PAGE = 2
 Pair = tuple[bytes, bytes]
 
 
@@ -38,31 +40,38 @@ class BoltFile:
 
     >>> from k8sedu.etcd.disk.bolt import Bolt
     >>> data = write_database({b"key": [(b"a", b"1"), (b"b", b"2" * 9000)], b"meta": []})
-    >>> found = Bolt(data)
+    >>> bolt = Bolt(data)
     >>> (
-    ...     [(each.key, len(each.value)) for each in found.items("key")],
-    ...     list(found.items("meta")),
+    ...     [(element.key, len(element.value)) for element in bolt.items("key")],
+    ...     list(bolt.items("meta")),
     ...     len(data) % PAGE_BYTES,
     ... )
     ([(b'a', 1), (b'b', 9000)], [], 0)
     """
 
     def __init__(self) -> None:
-        self.pages: list[bytes] = [b"", b"", _page(2, FREELIST, 0, b"")]
+        self.pages: list[bytes] = [b"", b"", _page(_FREELIST_PAGE, FREELIST, 0, b"")]
         """The meta pages come first, and are written last."""
 
     def tree(self, pairs: Iterable[Pair], *, is_bucket: bool = False) -> int:
         """Write a tree, and return its root page."""
-        level = []
+        level = []  # the first key and the number of each page on one level of the tree
         for chunk in _chunks(pairs):
             number = self._add(LEAF, _leaf(chunk, is_bucket=is_bucket), len(chunk))
-            level.append((chunk[0][0] if chunk else b"", number))
+            first_key = chunk[0][0] if chunk else b""
+            level.append((first_key, number))
         while len(level) > 1:
-            groups = [level[start : start + 64] for start in range(0, len(level), 64)]
             level = [
-                (group[0][0], self._add(BRANCH, _branch(group), len(group))) for group in groups
+                self._add_branch(level[start : start + _CHILDREN_PER_BRANCH])
+                for start in range(0, len(level), _CHILDREN_PER_BRANCH)
             ]
-        return level[0][1]
+        _, root = level[0]
+        return root
+
+    def _add_branch(self, children: Sequence[tuple[bytes, int]]) -> tuple[bytes, int]:
+        """Write a branch page, and return its first key and its number."""
+        first_key, _ = children[0]
+        return first_key, self._add(BRANCH, _branch(children), len(children))
 
     def _add(self, kind: int, body: bytes, count: int) -> int:
         number = len(self.pages)
@@ -76,8 +85,9 @@ class BoltFile:
         """Return the whole file."""
         for number in (0, 1):
             form = META_FORM.pack(
-                MAGIC, VERSION, PAGE_BYTES, 0, root, 0, 2, len(self.pages), number, 0
+                MAGIC, VERSION, PAGE_BYTES, 0, root, 0, _FREELIST_PAGE, len(self.pages), number, 0
             )
+            # The checksum, in the last eight bytes, covers all fields before it.
             form = form[:-8] + fnv1a(form[:-8]).to_bytes(8, "little")
             self.pages[number] = _page(number, META, 0, form)
         return b"".join(self.pages)
@@ -108,9 +118,8 @@ def _leaf(pairs: Sequence[Pair], *, is_bucket: bool) -> bytes:
     elements = bytearray()
     data = bytearray()
     for place, (key, value) in enumerate(pairs):
-        position = (len(pairs) - place) * LEAF_ELEMENT.size + len(
-            data
-        )  # counted from the element itself
+        # The position of the key is counted from the element itself.
+        position = (len(pairs) - place) * LEAF_ELEMENT.size + len(data)
         elements += LEAF_ELEMENT.pack(int(is_bucket), position, len(key), len(value))
         data += key + value
     return bytes(elements + data)
@@ -120,9 +129,8 @@ def _branch(children: Sequence[tuple[bytes, int]]) -> bytes:
     elements = bytearray()
     data = bytearray()
     for place, (key, number) in enumerate(children):
-        elements += BRANCH_ELEMENT.pack(
-            (len(children) - place) * BRANCH_ELEMENT.size + len(data), len(key), number
-        )
+        position = (len(children) - place) * BRANCH_ELEMENT.size + len(data)
+        elements += BRANCH_ELEMENT.pack(position, len(key), number)
         data += key
     return bytes(elements + data)
 
@@ -130,6 +138,5 @@ def _branch(children: Sequence[tuple[bytes, int]]) -> bytes:
 def _page(number: int, kind: int, count: int, body: bytes) -> bytes:
     """Return a page, or several if the body is long, padded with zeros."""
     further = (HEADER.size + len(body) - 1) // PAGE_BYTES
-    return (HEADER.pack(number, kind, count, further) + body).ljust(
-        (further + 1) * PAGE_BYTES, b"\0"
-    )
+    header = HEADER.pack(number, kind, count, further)
+    return (header + body).ljust((further + 1) * PAGE_BYTES, b"\0")

@@ -129,6 +129,7 @@ OPERATION = Message(
         4: Field("request_txn", TXN),
     },
 )
+# An operation can be a transaction itself, so these fields can only be added now.
 _TXN_FIELDS |= {
     2: Field("success", OPERATION, repeated=True),
     3: Field("failure", OPERATION, repeated=True),
@@ -252,20 +253,18 @@ def decode_request(data: bytes) -> Any:
     try:
         request = decode(REQUEST, data)
     except ProtobufError:
-        decode(
-            V2_REQUEST, data
-        )  # up to 3.4, members publish their addresses with a v2 API request without an envelope
+        # Up to 3.4, members publish their addresses with a v2 API request without an envelope.
+        decode(V2_REQUEST, data)
         return None
     for slot in dict.fromkeys(_SLOTS.values()):
         item = getattr(request, slot)
-        if item is not None:
-            return (
-                txn_of(item)
-                if slot == "txn"
-                else _one_if_one(item)
-                if slot == "lease_checkpoint"
-                else item
-            )
+        if item is None:
+            continue
+        if slot == "txn":
+            return txn_of(item)
+        if slot == "lease_checkpoint":
+            return _one_if_one(item)
+        return item
     return None
 
 
@@ -315,6 +314,7 @@ def txn_of(form: TxnForm) -> api.TxnRequest:
 
 
 def _close(operations: tuple[OneOf, ...]) -> tuple[Any, ...]:
+    """Take each request out of its envelope; an empty envelope counts as an empty read."""
     requests = (
         next(item for item in (*operation, api.RangeRequest()) if item is not None)
         for operation in operations

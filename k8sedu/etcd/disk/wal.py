@@ -63,6 +63,14 @@ SECTOR_BYTES = 512
 """Size of a sector, which a disk writes completely or not at all."""
 SEGMENT_BYTES = 64_000_000
 
+# The low seven bytes of a frame's header hold the length. If the frame is padded, the top byte
+# holds a flag and the number of padding bytes.
+_LENGTH_BITS = 56
+_PADDED_FLAG = 0x80
+_PADDING_MASK = 0x07
+_RECORD_TAGS = (0x08, 0x10, 0x1A)
+"""The protobuf tags of a record's type, checksum and data."""
+
 
 class WalError(K8sEduError, ValueError):
     """The log is damaged; the message names the segment and the offset."""
@@ -188,7 +196,9 @@ def frame(payload: bytes) -> bytes:
     '05 00 00 00 00 00 00 83 61 62 63 64 65 00 00 00'
     """
     padding = -len(payload) % HEADER_BYTES
-    length = len(payload) | (0x80 | padding) << 56 if padding else len(payload)
+    length = len(payload)
+    if padding:
+        length |= (_PADDED_FLAG | padding) << _LENGTH_BITS
     return length.to_bytes(8, "little") + payload + b"\0" * padding
 
 
@@ -286,9 +296,9 @@ class _Reader:
         place = f"{record.segment}, offset {record.offset}"
         if form.type not in KINDS:
             raise WalError(f"{place}: found a record of type {form.type}, expected 1 to 5.")
-        if (self.metadata is None and form.type not in (CRC, METADATA)) or (
-            not self.records and form.type != CRC
-        ):
+        lacks_metadata = self.metadata is None and form.type not in (CRC, METADATA)
+        lacks_initial_crc = not self.records and form.type != CRC
+        if lacks_metadata or lacks_initial_crc:
             raise WalError(
                 f"{place}: found a record of kind {record.kind!r}, but a log must start with crc"
                 " and metadata."
@@ -342,7 +352,8 @@ class _Reader:
                 f"{place}: found an entry of term {entry.Term} after term {newest}, expected at"
                 f" least {newest}."
             )
-        self.last_index, self.highest_term = entry.Index, max(self.highest_term, entry.Term)
+        self.last_index = entry.Index
+        self.highest_term = max(self.highest_term, entry.Term)
         if entry.Index == self.after_index:
             self.term_before = entry.Term
         if entry.Index > self.after_index:
@@ -371,14 +382,11 @@ class _Reader:
                 f" {self.highest_term}, the term of the newest entries."
             )
         is_ours = self._term_at(marked.index) == marked.term
-        if marked.index > self.last_index or (
-            marked.index >= self.after_index and marked.index and not is_ours
-        ):
+        conflicts = marked.index >= self.after_index and marked.index != 0 and not is_ours
+        if marked.index > self.last_index or conflicts:
             self.entries.clear()
-            self.last_index, self.term_before = (
-                marked.index,
-                (marked.term if marked.index == self.after_index else 0),
-            )
+            self.last_index = marked.index
+            self.term_before = marked.term if marked.index == self.after_index else 0
 
     def _term_at(self, index: int) -> int:
         """Return the term of an entry; 0 if the log does not have it."""
@@ -405,23 +413,18 @@ def _frame_at(
     the log.
     """
     header = data[offset : offset + HEADER_BYTES]
-    if (
-        not any(header)
-        and not any(data[offset : _sector_end(offset)])
-        and (is_last or not any(data[offset:]))
-    ):
+    is_unwritten = not any(header) and not any(data[offset : _sector_end(offset)])
+    if is_unwritten and (is_last or not any(data[offset:])):
+        # Data after an unwritten sector comes from a write that reached the disk only in part.
         return Torn(name, offset) if any(data[offset:]) else None
     length = int.from_bytes(header, "little")
-    size = length & (1 << 56) - 1
-    top = length >> 56
-    padding = top & 7 if top & 0x80 else 0
+    size = length & ((1 << _LENGTH_BITS) - 1)
+    top = length >> _LENGTH_BITS
+    padding = top & _PADDING_MASK if top & _PADDED_FLAG else 0
     end = offset + HEADER_BYTES + size + padding
-    if (
-        len(header) == HEADER_BYTES
-        and (end - offset) % 8 == 0
-        and top == (0x80 | padding if padding else 0)
-        and size
-    ):
+    is_aligned = (end - offset) % 8 == 0
+    expected_top_byte = _PADDED_FLAG | padding if padding else 0
+    if len(header) == HEADER_BYTES and is_aligned and top == expected_top_byte and size:
         if end <= len(data) and not any(data[end - padding : end]):
             return data[offset + HEADER_BYTES : end - padding], end, padding
         if is_last and _is_beginning(data[offset + HEADER_BYTES :], size):
@@ -441,7 +444,7 @@ def _is_beginning(rest: bytes, size: int) -> bool:
     """
     numbers: list[int] = []
     offset = 0
-    for expected in (0x08, 0x10, 0x1A):
+    for expected in _RECORD_TAGS:
         if offset == len(rest):
             return True
         if rest[offset] != expected:
@@ -449,18 +452,20 @@ def _is_beginning(rest: bytes, size: int) -> bool:
         number = 0
         place = 0
         offset += 1
+        # Read a varint: seven bits per byte, until a byte whose top bit is clear.
         while True:
             if offset == len(rest):
                 return True
             number |= (rest[offset] & 0x7F) << 7 * place
-            offset = offset + 1
-            place = place + 1
+            offset += 1
+            place += 1
             if rest[offset - 1] < 0x80:
                 break
             if place > 9:
                 return False
         numbers.append(number)
-    return offset + numbers[2] == size and len(rest) < size + 8
+    _, _, data_bytes = numbers
+    return offset + data_bytes == size and len(rest) < size + 8
 
 
 def _sector_end(offset: int) -> int:

@@ -149,20 +149,19 @@ class WalFolder:
         if contents.torn is not None or last.path.stat().st_size != size:
             _cut_off(last.path, contents.torn or Torn(last.path.name, size))
         encoder = Encoder(contents.crc)
-        encoder.metadata, encoder.state = contents.metadata, contents.hard_state
+        encoder.metadata = contents.metadata
+        encoder.state = contents.hard_state
         last_index = contents.entries[-1].Index if contents.entries else after_index
         file = last.path.open("ab")
-        return (
-            cls(
-                folder,
-                encoder,
-                file,
-                sequence=last.sequence,
-                last_index=last_index,
-                segment_bytes=segment_bytes,
-            ),
-            contents,
+        wal = cls(
+            folder,
+            encoder,
+            file,
+            sequence=last.sequence,
+            last_index=last_index,
+            segment_bytes=segment_bytes,
         )
+        return wal, contents
 
     def save(self, entries: Sequence[LogEntry] = (), state: LogState | None = None) -> None:
         """Write the output of a Raft node; after this method returns, the data survives a crash.
@@ -208,9 +207,9 @@ class WalFolder:
             The names of the deleted segments.
         """
         parts = segments(self.folder)
-        old = [left for left, right in pairwise(parts) if right.first_index <= index][
-            : max(len(parts) - keep, 0)
-        ]
+        obsolete = [left for left, right in pairwise(parts) if right.first_index <= index]
+        surplus = max(len(parts) - keep, 0)
+        old = obsolete[:surplus]
         # If one segment must stay, the later ones stay too, or the log would have a gap.
         return tuple(path.name for path in takewhile(try_remove, (part.path for part in old)))
 

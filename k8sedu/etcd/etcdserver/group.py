@@ -55,6 +55,7 @@ LEASE_TICKS = 5
 a second.
 """
 OWN_KEPT = 1_000
+"""Maximum number of the leader's own unanswered requests that the group remembers."""
 AT_LEADER = (LeaseKeepAliveRequest, LeaseTimeToLiveRequest)
 """Requests that only the leader can answer, because only it tracks the remaining TTL of leases."""
 
@@ -158,18 +159,21 @@ class Group:
         """Whether `told` also gets the event `apply`, with a member's new committed entries."""
         self._followers_wait = followers_wait
         self._is_in_memory = all(type(disk) is MemoryDisk for disk in self.disks.values())
-        self._in_step: Replica | None = None
+        self._lockstep_leader: Replica | None = None
         """The leader, if all members certainly have the same log; None if that must be checked
         again.
         """
-        self._last_in_step = 0
+        self._lockstep_end_index = 0
         """The index of the entry at which the first member must write a snapshot."""
         self._new_entries: list[Entry] = []
         """Committed entries that the followers have not copied yet."""
-        self._wire: deque[Message] = deque()
-        self._errands: list[tuple[str, Ticket]] = []
-        self._moves: list[tuple[str, Ticket]] = []
-        self._own: list[Ticket] = []
+        self._in_flight: deque[Message] = deque()
+        self._lease_requests: list[tuple[str, Ticket]] = []
+        """Lease requests that wait for the leader, each with the member that received it."""
+        self._transfers: list[tuple[str, Ticket]] = []
+        """Leadership transfers in progress, each with the member that received the request."""
+        self._internal_tickets: list[Ticket] = []
+        """Requests that the leader made itself, such as revocations of expired leases."""
         try:
             for name in self.disks:
                 self._boot(name)
@@ -184,7 +188,7 @@ class Group:
     def running(self) -> dict[str, Replica]:
         """The running members by name."""
         self._catch_up()
-        self._in_step = None  # the caller may change a member
+        self._lockstep_leader = None  # the caller may change a member
         return self._running
 
     def state_of(self, name: str) -> Server | None:
@@ -192,7 +196,7 @@ class Group:
         replica = self._running.get(name)
         if replica is None:
             return None
-        if self._new_entries and replica is not self._in_step:
+        if self._new_entries and replica is not self._lockstep_leader:
             self._catch_up()
         return replica.etcd
 
@@ -228,11 +232,11 @@ class Group:
         if why:
             self.problems[name] = why
         replica.end()
-        for kept in (self._errands, self._moves):
+        for kept in (self._lease_requests, self._transfers):
             for asked, ticket in kept:
                 if asked == name:
                     ticket.response = StoppedError()
-            kept[:] = [pair for pair in kept if pair[0] != name]
+            kept[:] = [(member, ticket) for member, ticket in kept if member != name]
         self.disks[name].close()
         self._notify(name, "stop", why=why)
 
@@ -250,6 +254,7 @@ class Group:
     def _boot(self, name: str) -> None:
         self.starts += 1
         generator = Random(f"{self.seed}/{name}/{self.starts}")
+        # As in etcd, a request ID consists of the member, 40 bits of time, and a counter.
         moment_ms = (self.epoch_ms + self.now_ms + self.starts) % (1 << 40)
         self.problems.pop(name, None)
         storage = self.disks[name].load()
@@ -274,7 +279,7 @@ class Group:
         available.
         """
         replica = self._running.get(name)
-        if self._new_entries and replica is not self._in_step:
+        if self._new_entries and replica is not self._lockstep_leader:
             self._catch_up()
         if replica is None:
             ticket = Ticket(request)
@@ -287,7 +292,7 @@ class Group:
             self._move(replica, ticket)
         elif isinstance(request, AT_LEADER):
             ticket = Ticket(request)
-            self._errands.append((name, ticket))
+            self._lease_requests.append((name, ticket))
         else:
             ticket = replica.take(request, now_ms=self.now_ms)
             if self._commit_in_step(replica):
@@ -305,8 +310,8 @@ class Group:
             isinstance(ticket.request, AT_LEADER) or type(ticket.request) in WRITES
         )
         ticket.response = NoLeaderError() if never_asked else TimedOutError()
-        for kept in (self._errands, self._moves):
-            kept[:] = [pair for pair in kept if pair[1] is not ticket]
+        for kept in (self._lease_requests, self._transfers):
+            kept[:] = [(member, other) for member, other in kept if other is not ticket]
         if name in self.running:
             self.running[name].give_up(ticket)
 
@@ -327,7 +332,7 @@ class Group:
         elif target not in self.disks:
             ticket.response = BadTransfereeError()
         else:
-            self._moves.append((replica.name, ticket))
+            self._transfers.append((replica.name, ticket))
             self._carry_out(replica, replica.node.transfer_leadership(target))
 
     def _run_errands(self) -> None:
@@ -335,7 +340,7 @@ class Group:
         answer requests for a leadership transfer that is now complete.
         """
         open_errands = []
-        for name, ticket in self._errands:
+        for name, ticket in self._lease_requests:
             asked = self.running[name]
             leader = self.running.get(asked.node.leader or "")
             if leader is None or not leader.etcd.lessor.is_primary:
@@ -348,14 +353,16 @@ class Group:
                 )
             except EtcdError as refusal:
                 ticket.response = refusal
-        self._errands = open_errands
-        for name, ticket in self._moves:
+        self._lease_requests = open_errands
+        for name, ticket in self._transfers:
             replica = self.running[name]
             if replica.node.leader == f"n{ticket.request.targetID}":
                 ticket.response = replica.stamped(
                     MoveLeaderResponse(Header(replica.etcd.store.revision))
                 )
-        self._moves = [pair for pair in self._moves if pair[1].response is None]
+        self._transfers = [
+            (name, ticket) for name, ticket in self._transfers if ticket.response is None
+        ]
 
     # -- time --------------------------------------------------------------------------------------
 
@@ -373,28 +380,30 @@ class Group:
                 if replica.etcd.lessor.is_primary:
                     due = [Ticket(request) for request in replica.etcd.due(now_ms=now_ms)]
                     replica.unsent += due
-                    self._own += due
+                    self._internal_tickets += due
             self.settle()
 
     def own_answers(self) -> list[Ticket]:
         """Return the leader's own requests, such as revocations of leases, that were answered since
         the last call.
         """
-        answered = [ticket for ticket in self._own if ticket.response is not None]
-        self._own = [ticket for ticket in self._own if ticket.response is None][-OWN_KEPT:]
+        answered = [ticket for ticket in self._internal_tickets if ticket.response is not None]
+        self._internal_tickets = [
+            ticket for ticket in self._internal_tickets if ticket.response is None
+        ][-OWN_KEPT:]
         return answered
 
     def settle(self) -> None:
         """Deliver messages until none are left."""
         while True:
-            while self._wire:
-                self._deliver(self._wire.popleft())
+            while self._in_flight:
+                self._deliver(self._in_flight.popleft())
             for replica in [member for member in self.running.values() if member.unsent]:
                 for ready in replica.send(partial(self._reaches, replica.name)):
                     self._carry_out(replica, ready)
-            if not self._wire:
+            if not self._in_flight:
                 break
-        if self._errands or self._moves:
+        if self._lease_requests or self._transfers:
             self._run_errands()
 
     def _commit_in_step(self, asked: Replica) -> bool:
@@ -403,15 +412,21 @@ class Group:
 
         The members' folders record each write, so a group with folders sends every message.
         """
-        if len(asked.unsent) != 1 or self._wire or self._errands or self._moves or self.cut_off:
+        if (
+            len(asked.unsent) != 1
+            or self._in_flight
+            or self._lease_requests
+            or self._transfers
+            or self.cut_off
+        ):
             return False
-        leader = self._in_step or self._leader_in_step()
-        if leader is None or leader.node.log.last_index >= self._last_in_step:
+        leader = self._lockstep_leader or self._leader_in_step()
+        if leader is None or leader.node.log.last_index >= self._lockstep_end_index:
             return False
         proposal = asked.take_write()
         if proposal is None:
             return False
-        self._in_step = leader
+        self._lockstep_leader = leader
         self._new_entries.append(lockstep.commit(leader.node, proposal))
         self._save_and_apply(leader, leader.node.output())
         if asked is not leader or not self._followers_wait:
@@ -424,7 +439,7 @@ class Group:
         leader = next((replica for replica in replicas if replica.node.role == "leader"), None)
         if leader is None or not self._is_in_memory or len(replicas) != len(self.disks):
             return None
-        self._last_in_step = self.policy.snapshot_count + min(
+        self._lockstep_end_index = self.policy.snapshot_count + min(
             [replica.node.snapshot.index for replica in replicas]
         )
         followers = [replica.node for replica in replicas if replica is not leader]
@@ -432,7 +447,7 @@ class Group:
 
     def _catch_up(self) -> None:
         """Let the followers copy the new entries."""
-        leader = self._in_step
+        leader = self._lockstep_leader
         if self._new_entries and leader is not None:
             entries = self._new_entries
             self._new_entries = []
@@ -472,7 +487,7 @@ class Group:
         try:
             if ready.must_sync:
                 self.disks[replica.name].save(ready)
-            self._wire.extend(ready.messages)
+            self._in_flight.extend(ready.messages)
             replica.absorb(ready, now_ms=self.now_ms)
             if ready.committed and self.policy.is_due(
                 applied=replica.node.last_applied, last=replica.node.snapshot.index

@@ -104,7 +104,9 @@ class Replica:
         """
         self.proposed: dict[str, Ticket] = {}
         self.asked: dict[str, list[Ticket]] = {}
+        """Reads that wait for the leader's commit index, by the context of their request."""
         self.confirmed: list[tuple[int, Ticket]] = []
+        """Reads that wait until this member has applied the index that the leader confirmed."""
 
     @property
     def etcd(self) -> Server:
@@ -150,11 +152,16 @@ class Replica:
         writes: list[Ticket] = []
         reads: list[Ticket] = []
         for ticket in tickets:
-            (writes if self._etcd.is_write(ticket.request) else reads).append(ticket)
-        return (
-            *((self._propose(writes, target),) if writes else ()),
-            *((self._ask(reads),) if reads else ()),
-        )
+            if self._etcd.is_write(ticket.request):
+                writes.append(ticket)
+            else:
+                reads.append(ticket)
+        outputs = []
+        if writes:
+            outputs.append(self._propose(writes, target))
+        if reads:
+            outputs.append(self._ask(reads))
+        return tuple(outputs)
 
     def take_write(self) -> Proposal | None:
         """Return the only waiting request as a proposal, or None if it is a read."""
@@ -343,9 +350,9 @@ def due_reads(
     ([(7, 'old')], [(9, 'new')])
     """
     pairs = list(waiting)
-    return [pair for pair in pairs if pair[0] <= applied], [
-        pair for pair in pairs if pair[0] > applied
-    ]
+    answerable = [(index, read) for index, read in pairs if index <= applied]
+    still_waiting = [(index, read) for index, read in pairs if index > applied]
+    return answerable, still_waiting
 
 
 def write_state(etcd: Server) -> str:
@@ -368,11 +375,9 @@ def is_local(request: Any) -> bool:
             getattr(operation, "serializable", False)
             for operation in (*request.success, *request.failure)
         )
-    return (
-        request.serializable
-        if isinstance(request, RangeRequest)
-        else isinstance(request, StatusRequest | HashKVRequest)
-    )
+    if isinstance(request, RangeRequest):
+        return request.serializable
+    return isinstance(request, StatusRequest | HashKVRequest)
 
 
 def member_number(name: str | None) -> int:

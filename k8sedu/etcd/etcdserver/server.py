@@ -53,6 +53,8 @@ from k8sedu.etcd.store.request_validation import check
 from k8sedu.etcd.store.watch import WatchHub
 
 MAX_LEASE_ID = 2**63 - 1
+_HASH_MULTIPLIER = 0x9E3779B97F4A7C15
+"""2**64 divided by the golden ratio; multiplying by it scatters consecutive numbers."""
 
 
 class Server:
@@ -108,7 +110,7 @@ class Server:
             PutRequest: self._write,
             DeleteRangeRequest: self._write,
             TxnRequest: self._write,
-            CompactionRequest: lambda request, _: self.store.handle(request),
+            CompactionRequest: self._pass_to_store,
             LeaseGrantRequest: self._grant,
             LeaseRevokeRequest: self._revoke,
             LeaseCheckpointRequest: self._checkpoint,
@@ -116,9 +118,9 @@ class Server:
             AlarmRequest: self._alarm,
         }
         self._readers: dict[type, Callable[[Any, int], Any]] = {
-            RangeRequest: lambda request, _: self.store.handle(request),
-            TxnRequest: lambda request, _: self.store.handle(request),
-            HashKVRequest: lambda request, _: self.store.handle(request),
+            RangeRequest: self._pass_to_store,
+            TxnRequest: self._pass_to_store,
+            HashKVRequest: self._pass_to_store,
             LeaseKeepAliveRequest: self._keep_alive,
             LeaseTimeToLiveRequest: self._time_to_live,
             LeaseLeasesRequest: self._leases,
@@ -226,7 +228,11 @@ class Server:
             self.member_id,
             self.cluster_id,
         )
+        # The header is the first field of every response.
         return type(response)(header, *response[1:])
+
+    def _pass_to_store(self, request: Any, _now_ms: int) -> Any:
+        return self.store.handle(request)
 
     # -- requests in entries -----------------------------------------------------------------------
 
@@ -307,7 +313,7 @@ class Server:
         """Return an unused lease ID, derived from the consistent index, so that runs are
         reproducible.
         """
-        lease_id = (self.consistent_index + 1) * 0x9E3779B97F4A7C15 % MAX_LEASE_ID or 1
+        lease_id = (self.consistent_index + 1) * _HASH_MULTIPLIER % MAX_LEASE_ID or 1
         while lease_id in self.lessor:
             lease_id = lease_id % MAX_LEASE_ID + 1
         return lease_id
@@ -325,7 +331,8 @@ class Server:
 
     def restore(self, dump: dict[str, Any], *, now_ms: int) -> None:
         """Load the state from a dump: first the leases, then the records attached to them."""
-        self.consistent_index, self.term = dump["consistent_index"], dump["term"]
+        self.consistent_index = dump["consistent_index"]
+        self.term = dump["term"]
         self.lessor.restore(dump["lessor"], now_ms=now_ms)
         self.store.restore(dump["store"])
         self.quota.defragment()  # a snapshot contains no free pages

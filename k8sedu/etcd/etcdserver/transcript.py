@@ -64,6 +64,7 @@ class Step(NamedTuple):
     request: dict[str, Any]
     expected: dict[str, Any]
     met: dict[str, Any]
+    """The model's response."""
 
     @property
     def differs(self) -> bool:
@@ -176,6 +177,5 @@ def comparable(response: Any) -> Any:
         )
     if "keys" in kept and isinstance(kept["keys"], list):
         kept["keys"] = sorted(kept["keys"])
-    return {
-        name: item for name, item in kept.items() if item or name == "header"
-    }  # an absent field is the same as zero
+    # An absent field is the same as zero.
+    return {name: item for name, item in kept.items() if item or name == "header"}

@@ -12,7 +12,7 @@ Left out: ranges that need several permissions together, and the keys of a revok
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
 
 from k8sedu.etcd.api import (
@@ -121,11 +121,9 @@ def guards_of(bolt: Bolt) -> Guards:
     no keys depend on them.
     """
     state = {element.key: element.value for element in bolt.items("auth")}
-    users, roles = (
-        tuple(entry for element in bolt.items(bucket) for entry in _read(message, element.value))
-        for bucket, message in (("authUsers", USER), ("authRoles", ROLE))
-    )
-    alarms = tuple(entry for element in bolt.items("alarm") for entry in _read(ALARM, element.key))
+    users = _decode_intact(USER, (element.value for element in bolt.items("authUsers")))
+    roles = _decode_intact(ROLE, (element.value for element in bolt.items("authRoles")))
+    alarms = _decode_intact(ALARM, (element.key for element in bolt.items("alarm")))
     return Guards(
         is_authenticated=state.get(b"authEnabled") == b"\x01",
         revision=int.from_bytes(state.get(b"authRevision", b""), "big"),
@@ -160,8 +158,12 @@ def _needed(request: Any) -> Iterator[tuple[str, bytes, bytes | None]]:
         )
 
 
-def _read(message: Message, data: bytes) -> tuple:  # type: ignore[type-arg]  # the message's own type of value
-    try:
-        return (decode(message, data),)
-    except ProtobufError:
-        return ()
+def _decode_intact(message: Message, records: Iterable[bytes]) -> tuple[Any, ...]:
+    """Decode records, and skip the damaged ones."""
+    values = []
+    for record in records:
+        try:
+            values.append(decode(message, record))
+        except ProtobufError:
+            continue
+    return tuple(values)

@@ -31,8 +31,8 @@ def one_cluster(members: Sequence[Member]) -> str | None:
             continue  # a saved snapshot does not contain its owner
         if left_identity.cluster_id != other.cluster_id:
             return (
-                f"{left.name} belongs to cluster {left_identity.cluster_id:x}, but {right.name} to cluster"
-                f" {other.cluster_id:x}."
+                f"{left.name} belongs to cluster {left_identity.cluster_id:x}, but {right.name} to"
+                f" cluster {other.cluster_id:x}."
             )
         if left_identity.member_id == other.member_id:
             return (
@@ -46,7 +46,8 @@ def log_matching(members: Sequence[Member]) -> str | None:
     previous ones are identical.
     """
     for left, right in combinations(members, 2):
-        left_log, other = _by_index(left), _by_index(right)
+        left_log = _by_index(left)
+        other = _by_index(right)
         shared = sorted(left_log.keys() & other.keys())
         last = max(
             (index for index in shared if left_log[index].Term == other[index].Term), default=0
@@ -193,35 +194,34 @@ def term_chart(members: Sequence[Member], *, columns: int = 64) -> Iterator[str]
     rows = list(side_by_side(members))
     if not rows:
         return
-    first = rows[0][0]
-    last = rows[-1][0]
+    first, _ = rows[0]
+    last, _ = rows[-1]
     columns = min(columns, last - first + 1)
     cells: dict[tuple[int, int], str] = {}
     for index, terms in rows:
         column = (index - first) * columns // (last - first + 1)
         for term in sorted({term for term in terms if term is not None}):
             shade = FULL if set(terms) == {term} else SHADED
+            # Several indexes can share a cell, which is solid only if all of them are.
             cells[term, column] = shade if cells.get((term, column), shade) == shade else SHADED
     for term in sorted({term for term, _ in cells}, reverse=True):
-        yield (
-            f"{term:>6} "
-            + "".join(cells.get((term, column), " ") for column in range(columns)).rstrip()
-        )
+        bar = "".join(cells.get((term, column), " ") for column in range(columns))
+        yield f"{term:>6} {bar.rstrip()}"
     yield f"  term └{'─' * columns}"
-    yield f"       {first}{last:>{max(columns - len(str(first)), 0)}} index"
+    remaining_width = max(columns - len(str(first)), 0)
+    yield f"       {first}{last:>{remaining_width}} index"
 
 
 def comparison(members: Sequence[Member]) -> Frozen:
     """Return the data for a comparison: the members, their terms side by side, term and revision
     over indexes, and the results of the invariants.
     """
-    return Frozen(
-        names=tuple(member.name for member in members),
-        commits=tuple(member.log.hard_state.commit for member in members),
-        terms=tuple(side_by_side(members)),
-        points=tuple(tuple(map(tuple, member.points())) for member in members),
-        broken=tuple((name, sentence) for name, sentence in check(members).items() if sentence),
-    )
+    names = tuple(member.name for member in members)
+    commits = tuple(member.log.hard_state.commit for member in members)
+    terms = tuple(side_by_side(members))
+    points = tuple(tuple(map(tuple, member.points())) for member in members)
+    violations = tuple((name, sentence) for name, sentence in check(members).items() if sentence)
+    return Frozen(names=names, commits=commits, terms=terms, points=points, broken=violations)
 
 
 def _by_index(member: Member) -> dict[int, LogEntry]:

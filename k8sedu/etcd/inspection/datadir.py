@@ -40,7 +40,8 @@ from k8sedu.limits import FILE_SIZE, MIB
 
 MODEL_MEMBERS = range(1, 10)
 """The IDs of the model's members; those of a real etcd are hashes, which are much larger."""
-TAR_AT, TAR = 257, b"ustar"
+TAR_AT = 257
+TAR = b"ustar"
 """The position and value of the signature in tar archives."""
 PARTS = {
     ".wal": "a segment of a member's log",
@@ -135,9 +136,8 @@ def members_in(folder: Path) -> tuple[Path, ...]:
     """
     if folder.is_file() or (folder / "wal").is_dir() or (folder / "member").is_dir():
         return (folder,)
-    return tuple(path for path in sorted(folder.iterdir()) if (path / "member").is_dir()) or (
-        folder,
-    )
+    subfolders = tuple(path for path in sorted(folder.iterdir()) if (path / "member").is_dir())
+    return subfolders or (folder,)
 
 
 def _newest_database(database: Path, snapshots: Mapping[str, RaftSnapshot], log: Contents) -> Bolt:
@@ -163,4 +163,5 @@ def _newest_database(database: Path, snapshots: Mapping[str, RaftSnapshot], log:
 def _log_begins_after(folder: Path) -> int:
     """Return the index before the first entry of the oldest segment."""
     first = min((path.name for path in folder.glob("*.wal")), default="0-0000000000000000.wal")
-    return max(int(first.rpartition("-")[2].removesuffix(".wal"), 16) - 1, 0)
+    _, _, first_index_hex = first.removesuffix(".wal").rpartition("-")
+    return max(int(first_index_hex, 16) - 1, 0)

@@ -61,6 +61,7 @@ def pages_frame(bolt: Bolt) -> Frozen:
         for head, elements, _ in tree
         if head.kind == "leaf"
     }
+    # Go from the bottom up, because a branch's keys are the first keys of its children.
     for head, _, children in reversed(tree):
         if head.kind == "branch":
             names = tuple(map(str, children))
@@ -78,7 +79,7 @@ def _leaf(bolt: Bolt, elements: list[Element], follower: str | None) -> Frozen:
     rows = tuple(record_row(*record_of(bolt, element)) for element in elements)
     return Frozen(
         kind="leaf",
-        keys=tuple(row[0] for row in rows),
+        keys=tuple(revision for revision, *_ in rows),
         records=rows,
         holes=(),
         children=(),

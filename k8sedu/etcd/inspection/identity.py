@@ -85,11 +85,11 @@ def _peers(bolt: Bolt) -> Iterator[Peer]:
     for element in bolt.items("members"):
         try:
             form = json.loads(element.value)
-            urls = tuple(form.get("peerURLs") or ()), tuple(form.get("clientURLs") or ())
             yield Peer(
-                int(element.key, 16),
-                str(form.get("name", "")),
-                *urls,
+                member_id=int(element.key, 16),
+                name=str(form.get("name", "")),
+                peer_urls=tuple(form.get("peerURLs") or ()),
+                client_urls=tuple(form.get("clientURLs") or ()),
                 is_learner=bool(form.get("isLearner")),
             )
         except (ValueError, AttributeError, TypeError):

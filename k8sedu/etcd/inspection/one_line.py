@@ -52,6 +52,7 @@ def one_line(raw: bytes) -> str:
     >>> one_line(b"a\nb\x1b[31m"), one_line("键".encode())
     ('a\\nb\\x1b[31m', '键')
     """
+    # The repr of a control character is its escape sequence, in quotes.
     return CONTROL.sub(lambda found: repr(found[0])[1:-1], readable(raw))
 
 

@@ -87,7 +87,8 @@ class Member(NamedTuple):
         """Each term of the log with its first and last index."""
         spans: dict[int, tuple[int, int]] = {}
         for entry in self.log.entries:
-            spans[entry.Term] = spans.get(entry.Term, (entry.Index, 0))[0], entry.Index
+            first_index, _ = spans.get(entry.Term, (entry.Index, entry.Index))
+            spans[entry.Term] = first_index, entry.Index
         return spans
 
     def points(self) -> tuple[Point, ...]:
@@ -116,37 +117,57 @@ class Member(NamedTuple):
     def to_json(self) -> dict[str, Any]:
         """Return the member's data, with the field names of etcd's API."""
         store = self.server.store
-        lessor = self.server.lessor
         return {
-            "name": self.name,
-            "member_id": f"{self.identity.member_id:x}",
-            "cluster_id": f"{self.identity.cluster_id:x}",
-            "members": {f"{peer.member_id:x}": peer.name for peer in self.identity.peers},
-            "revision": store.revision,
-            "compacted_revision": max(store.compact_revision, 0),
-            "raft_term": self.raft_term,
-            "last_term": self.last_term,
-            "raft_index": (
-                self.log.entries[-1].Index if self.log.entries else self.server.consistent_index
-            ),
-            "committed_index": self.log.hard_state.commit,
-            "consistent_index": self.server.consistent_index,
-            "flushed_index": self.flushed_index,
-            "kvs": [to_json(kv) for kv in store.range(b"\0", b"\0").kvs],
-            "history": {
-                key.decode("latin-1"): list(filter(None, history.generation_texts()))
-                for key, history in store.index.items()
-            },
-            "leases": [lease.lease_id for lease in lessor.leases],
-            "lease_keys": {
-                str(lease.lease_id): [key.decode("latin-1") for key in lease.keys]
-                for lease in lessor.leases
-            },
-            "lease_ttls": {str(lease.lease_id): lease.ttl_s for lease in lessor.leases},
+            **self._identity_to_json(),
+            **self._progress_to_json(),
+            **_keys_to_json(self.server),
+            **_leases_to_json(self.server),
             "terms": {str(term): list(span) for term, span in self.terms().items()},
             "snapshots": list(self.snapshots),
             "hash_kv": store.hash_kv().hash,
         }
+
+    def _identity_to_json(self) -> dict[str, Any]:
+        identity = self.identity
+        return {
+            "name": self.name,
+            "member_id": f"{identity.member_id:x}",
+            "cluster_id": f"{identity.cluster_id:x}",
+            "members": {f"{peer.member_id:x}": peer.name for peer in identity.peers},
+        }
+
+    def _progress_to_json(self) -> dict[str, Any]:
+        server = self.server
+        last_index = self.log.entries[-1].Index if self.log.entries else server.consistent_index
+        return {
+            "revision": server.store.revision,
+            "compacted_revision": max(server.store.compact_revision, 0),
+            "raft_term": self.raft_term,
+            "last_term": self.last_term,
+            "raft_index": last_index,
+            "committed_index": self.log.hard_state.commit,
+            "consistent_index": server.consistent_index,
+            "flushed_index": self.flushed_index,
+        }
+
+
+def _keys_to_json(server: Server) -> dict[str, Any]:
+    kvs = [to_json(kv) for kv in server.store.range(b"\0", b"\0").kvs]
+    histories = {
+        key.decode("latin-1"): list(filter(None, history.generation_texts()))
+        for key, history in server.store.index.items()
+    }
+    return {"kvs": kvs, "history": histories}
+
+
+def _leases_to_json(server: Server) -> dict[str, Any]:
+    leases = server.lessor.leases
+    keys = {str(lease.lease_id): [key.decode("latin-1") for key in lease.keys] for lease in leases}
+    return {
+        "leases": [lease.lease_id for lease in leases],
+        "lease_keys": keys,
+        "lease_ttls": {str(lease.lease_id): lease.ttl_s for lease in leases},
+    }
 
 
 def assemble(
@@ -270,23 +291,18 @@ def read_backend(bolt: Bolt, *, release: str = "") -> Server:
     metas = {element.key: element.value for element in bolt.items("meta")}
     server = Server(release=release or _release(bolt))
     _fill(server, bolt)
-    server.consistent_index, server.term = (
-        int.from_bytes(metas.get(key, b""), "big") for key in (b"consistent_index", b"term")
-    )
+    server.consistent_index = int.from_bytes(metas.get(b"consistent_index", b""), "big")
+    server.term = int.from_bytes(metas.get(b"term", b""), "big")
     _resume_compaction(server, metas)
     return server
 
 
 def consistent_index(bolt: Bolt) -> int:
     """Return the index of the last entry that is in the backend."""
-    return next(
-        (
-            int.from_bytes(element.value, "big")
-            for element in bolt.items("meta")
-            if element.key == b"consistent_index"
-        ),
-        0,
-    )
+    for element in bolt.items("meta"):
+        if element.key == b"consistent_index":
+            return int.from_bytes(element.value, "big")
+    return 0
 
 
 def _release(bolt: Bolt) -> str:
@@ -324,9 +340,9 @@ def record_of(bolt: Bolt, element: Element) -> tuple[Revision, KeyValue]:
     except RevisionError as error:
         raise MemberError(f"{bolt.name}, page {element.page}: {error}") from None
     kv: KeyValue = _decoded(KEY_VALUE, element.value, bolt, element.page)
-    return revision, (
-        KeyValue(kv.key, mod_revision=revision.main) if is_tombstone(element.key) else kv
-    )
+    if is_tombstone(element.key):
+        return revision, KeyValue(kv.key, mod_revision=revision.main)
+    return revision, kv
 
 
 def _decoded(message: Any, data: bytes, bolt: Bolt, page: int) -> Any:
@@ -339,9 +355,8 @@ def _decoded(message: Any, data: bytes, bolt: Bolt, page: int) -> Any:
 def _resume_compaction(server: Server, metas: Mapping[bytes, bytes]) -> None:
     """Finish an interrupted compaction, as etcd does at startup."""
     store = server.store
-    finished, scheduled = (
-        metas.get(name) for name in (b"finishedCompactRev", b"scheduledCompactRev")
-    )
+    finished = metas.get(b"finishedCompactRev")
+    scheduled = metas.get(b"scheduledCompactRev")
     if finished:
         store.compact_revision = Revision.from_bytes(finished).main
         store.revision = max(store.revision, store.compact_revision)
@@ -369,11 +384,8 @@ def _apply(server: Server, entry: LogEntry, guards: Guards) -> Point:
     if entry.Type == "EntryNormal" and entry.Data:
         try:
             request = decode_request(entry.Data)
-            request = (
-                request
-                if request is None or guards.lets(request, proposer_of(entry.Data))
-                else None
-            )
+            if request is not None and not guards.lets(request, proposer_of(entry.Data)):
+                request = None
         except ProtobufError as error:
             raise MemberError(f"entry {entry.Index}: {error}") from None
     server.apply(entry.Index, entry.Term, request, now_ms=0)

@@ -34,7 +34,9 @@ Status: TypeAlias = Literal["counts", "overwritten", "torn"]
 PartName: TypeAlias = Literal["length", "type", "crc", "data", "padding"]
 
 PART_NAMES: tuple[PartName, ...] = ("length", "type", "crc", "data", "padding")
-_TAGS: dict[int, PartName] = {0x08: "type", 0x10: "crc", 0x1A: "data"}
+_TYPE_TAG = 0x08
+_TAGS: dict[int, PartName] = {_TYPE_TAG: "type", 0x10: "crc", 0x1A: "data"}
+"""Protobuf tag → the field of a record that it begins."""
 
 
 class Part(NamedTuple):
@@ -77,7 +79,7 @@ class Piece(NamedTuple):
     @property
     def padding_bytes(self) -> int:
         """Number of zeros that pad the frame to a multiple of eight."""
-        return self.raw[7] & 7 if len(self.raw) >= HEADER_BYTES and self.raw[7] & 0x80 else 0
+        return _read_padding(self.raw)
 
     def field(self, name: str) -> str:
         """Return one field of the data; empty if it does not exist."""
@@ -103,22 +105,22 @@ def take_apart(segments: Sequence[tuple[str, bytes]], *, last_index: int = 0) ->
     for number, record in enumerate(contents.records):
         raw = bytes_of[record.segment][record.offset : record.offset + record.size_bytes]
         by = replaced.get(number, -1)
-        pieces.append(
-            Piece(
-                number,
-                record.segment,
-                record.offset,
-                record.kind,
-                status="counts" if by < 0 else "overwritten",
-                raw=raw,
-                promised_bytes=len(raw),
-                crc_before=crc,
-                crc=record.crc,
-                data=record.data,
-                fields=fields_of(record.kind, record.data),
-                overwritten_by=by,
-            )
+        status: Status = "counts" if by < 0 else "overwritten"
+        piece = Piece(
+            number,
+            record.segment,
+            record.offset,
+            record.kind,
+            status=status,
+            raw=raw,
+            promised_bytes=len(raw),
+            crc_before=crc,
+            crc=record.crc,
+            data=record.data,
+            fields=fields_of(record.kind, record.data),
+            overwritten_by=by,
         )
+        pieces.append(piece)
         crc = record.crc
     if contents.torn is not None:
         pieces.append(_torn(len(pieces), contents.torn, bytes_of[contents.torn.segment], crc))
@@ -137,13 +139,21 @@ def parts_of(raw: bytes) -> tuple[Part, ...]:
         name = _TAGS.get(raw[offset])
         if name is None:
             break
-        stop = _number_end(raw, offset + 1, end)
-        stop = end if name == "data" else stop
+        stop = end if name == "data" else _number_end(raw, offset + 1, end)
         parts.append(Part(name, offset, stop))
         offset = stop
     if len(raw) > HEADER_BYTES + size:
         parts.append(Part("padding", HEADER_BYTES + size, len(raw)))
     return tuple(parts)
+
+
+def _read_padding(frame: bytes) -> int:
+    """Return the number of padding bytes according to a frame's header; 0 if it is incomplete."""
+    if len(frame) < HEADER_BYTES:
+        return 0
+    # The highest bit says whether the frame is padded, and the lowest three bits by how much.
+    top_byte = frame[HEADER_BYTES - 1]
+    return top_byte & 7 if top_byte & 0x80 else 0
 
 
 def _number_end(raw: bytes, offset: int, end: int) -> int:
@@ -170,6 +180,8 @@ def fields_of(kind: str, data: bytes) -> tuple[tuple[str, str], ...]:
 
 
 def _of(message: Message, *names: str) -> Callable[[bytes], Iterator[tuple[str, str]]]:
+    """Return a function that decodes a message, and yields these fields as name and text."""
+
     def rows(data: bytes) -> Iterator[tuple[str, str]]:
         value = decode(message, data)
         yield from ((name, number_text(getattr(value, name))) for name in names)
@@ -208,13 +220,14 @@ def _overwritten(contents: Contents) -> dict[int, int]:
     O(records).
     """
     overwritten: dict[int, int] = {}
-    alive: list[tuple[int, int]] = []
+    alive: list[tuple[int, int]] = []  # log index and record number of each entry so far
     for number, record in enumerate(contents.records):
         if record.kind != "entry":
             continue
         index = _index_of(record)
         while alive and alive[-1][0] >= index:
-            overwritten[alive.pop()[1]] = number
+            _, earlier_number = alive.pop()
+            overwritten[earlier_number] = number
         alive.append((index, number))
     return overwritten
 
@@ -228,16 +241,15 @@ def _torn(number: int, torn: Torn, data: bytes, crc: int) -> Piece:
     """Return the incomplete record at the end, with its existing bytes."""
     rest = data[torn.offset :]
     header = rest[:HEADER_BYTES]
-    size = int.from_bytes(header[:7], "little")
-    top = header[7] if len(header) == HEADER_BYTES else 0
-    padding = top & 7 if top & 0x80 else 0
-    promised = (
-        HEADER_BYTES + size + padding
-        if len(header) == HEADER_BYTES and size
-        else max(HEADER_BYTES, len(rest))
-    )
+    size = int.from_bytes(header[: HEADER_BYTES - 1], "little")
+    if len(header) == HEADER_BYTES and size:
+        promised = HEADER_BYTES + size + _read_padding(header)
+    else:
+        promised = max(HEADER_BYTES, len(rest))
     raw = rest[:promised]
-    kind = KINDS.get(raw[9], "") if len(raw) > HEADER_BYTES + 1 and raw[8] == 0x08 else ""
+    payload = raw[HEADER_BYTES:]
+    has_type = len(payload) > 1 and payload[0] == _TYPE_TAG
+    kind = KINDS.get(payload[1], "") if has_type else ""
     return Piece(
         number,
         torn.segment,

@@ -1,4 +1,4 @@
-"""What the buttons, menus and crosses of the lease lab add to the plan, and how far it then plays.
+"""The actions of the lease lab: the faults that each adds to the plan, and where playback pauses.
 
 One button can be several requests: a client that is granted a lease also attaches a key to it, and
 starts to renew it.
@@ -32,9 +32,11 @@ TOOTH_US = 3 * SECOND_US
 so a pause there would show no sawtooth, and the marks of the next action would cover it.
 """
 MOVE = "move/"
-"""The beginning of the control of a cross. The node and the number of its crash follow."""
+"""Prefix of the control ID of a crash marker. The node and the number of its crash follow."""
 MEMORY = 500
-"""The number of moments in which a restarted client's last lease is looked for."""
+"""How many moments to search back for a restarted client's last lease."""
+_MAX_DRAG_STOPS_S = 36
+"""A crash marker snaps to half seconds; the step grows with each such span of the time axis."""
 
 
 class LaboratoryError(K8sEduError, ValueError):
@@ -42,7 +44,7 @@ class LaboratoryError(K8sEduError, ValueError):
 
 
 class Wish(NamedTuple):
-    """An action of the reader: when, on which lease, client or member, and with which choices."""
+    """A user's action: its time, the clicked lease, client or member, and the selected options."""
 
     now_ms: float
     name: str
@@ -211,7 +213,7 @@ def _attach_key(wish: Wish) -> list[Fault]:
     held = wish.held()
     folder = held.keys[0].rpartition("/")[0] if held.keys else f"/lease-{held.lease}"
     keys = (f"{folder}/key-{number}" for number in count(len(held.keys) + 1))
-    existing = {row[0] for row in wish.now.frame["nodes"][wish.leader()]["kvs"]}
+    existing = {key for key, *_ in wish.now.frame["nodes"][wish.leader()]["kvs"]}
     key = next(key for key in keys if key not in existing)
     return wish.requests(wish.sender(held), [words_of("put", key, "up", "lease", held.lease)])
 
@@ -266,6 +268,7 @@ ACTIONS: dict[str, Callable[[Wish], list[Fault]]] = {
 """Button or menu item → the function that returns its faults."""
 
 ENDING = ("lease_revoke", "lessor_promoted")
+"""The kinds of steps that show the consequence of a member's crash."""
 CONSEQUENCES = {
     **dict.fromkeys(("stop_leader", "stop_member", "crash_leader", "crash", MOVE), ENDING),
     **dict.fromkeys(("kill_client", "stop_renewing", "leave"), ("lease_revoke",)),
@@ -292,7 +295,8 @@ def horizon_us(action: str, now: Moment) -> int:
         return 0
     ttl_s = max((held.ttl_s for held in now.leases.values() if held.ttl_s <= 60), default=0)
     # An election takes a second or two, and adds another one to every TTL.
-    return (ttl_s + (5 if CONSEQUENCES[action] == ENDING else 2)) * SECOND_US
+    margin_s = 5 if CONSEQUENCES[action] == ENDING else 2
+    return (ttl_s + margin_s) * SECOND_US
 
 
 def consequence(film: Document, action: str, time_us: int) -> int:
@@ -307,36 +311,33 @@ def consequence(film: Document, action: str, time_us: int) -> int:
 
 
 class Crosses:
-    """The crashes of a plan, which the reader can move along the time axis."""
+    """The crashes of a plan, drawn as crosses that the user can drag along the time axis."""
 
     def __init__(self, faults: Sequence[Fault]) -> None:
         """Number the crashes of each node, so that a cross keeps its name while it moves."""
         self.faults = faults
-        self._places: dict[str, list[int]] = {}
+        self._crash_indexes: dict[str, list[int]] = {}
         for place, fault in enumerate(faults):
             if fault.kind == "crash":
-                self._places.setdefault(fault.arguments["node"], []).append(place)
+                self._crash_indexes.setdefault(fault.arguments["node"], []).append(place)
 
     def handle(self, window: Window, m: Moment) -> Handle | None:
         """Return the handle of a moment, if it is a crash."""
         if m.kind not in ("crash", "client_crash"):
             return None
-        times = [self.faults[place].at_us for place in self._places.get(m.actor, ())]
+        times = [self.faults[place].at_us for place in self._crash_indexes.get(m.actor, ())]
         if m.time_us not in times:
             return None
         number = times.index(m.time_us)
         axis = window.axis
-        low_us, high_us = self._limits(self._places[m.actor][number])
-        step_us = SECOND_US // 2 * max((axis.end_us - axis.start_us) // (36 * SECOND_US), 1)
+        low_us, high_us = self._limits(self._crash_indexes[m.actor][number])
+        half_seconds = max((axis.end_us - axis.start_us) // (_MAX_DRAG_STOPS_S * SECOND_US), 1)
+        step_us = SECOND_US // 2 * half_seconds
         grid = range(axis.start_us + step_us, axis.end_us + 1, step_us)
         stops = sorted({m.time_us, *(each for each in grid if low_us < each < high_us)})
-        return Handle(
-            window.faults(m)[0],
-            f"{MOVE}{m.actor}/{number}",
-            tuple((axis.x(each), each / 1000) for each in stops),
-            m.time_us / 1000,
-            unit="ms",
-        )
+        cross = window.faults(m)[0]
+        positions = tuple((axis.x(each), each / 1000) for each in stops)
+        return Handle(cross, f"{MOVE}{m.actor}/{number}", positions, m.time_us / 1000, unit="ms")
 
     def moved(self, control: str, to_ms: float) -> tuple[int, list[Fault]]:
         """Return the time from which the plan changes when a cross moves, and its faults from then.
@@ -345,7 +346,7 @@ class Crosses:
             LaboratoryError: there is no such crash, or it would pass a restart of its node.
         """
         node, _, number = control.removeprefix(MOVE).partition("/")
-        places = self._places.get(node, [])
+        places = self._crash_indexes.get(node, [])
         if not number.isdecimal() or int(number) >= len(places):
             raise LaboratoryError(f"this run has no crash {control.removeprefix(MOVE)!r} to move.")
         place = places[int(number)]
@@ -372,6 +373,7 @@ class Crosses:
         return max(earlier, default=0), min(later, default=float("inf"))
 
     def _times_of(self, crash: Fault) -> Iterator[int]:
+        """Yield the times at which the node of a crash otherwise crashes or restarts."""
         for fault in self.faults:
             is_own = fault.kind in ("crash", "restart") and fault.names() == crash.names()
             if is_own and fault is not crash:

@@ -80,34 +80,44 @@ SCENES: dict[str, tuple[Words, tuple[str, ...]]] = {
 }
 """Predefined plans by name."""
 
+_MEMBER_BUTTONS = (
+    Button("stop_leader", Words("Stop the leader", "停止领导者"), is_harmful=True),
+    Button("restart_members", Words("Restart members", "重启成员")),
+)
+_CLIENT_BUTTONS = (
+    Button("kill_client", Words("Kill the client", "杀死客户端"), is_harmful=True),
+    Button("restart_client", Words("Restart the client", "重启客户端")),
+)
+_LEASE_BUTTONS = (
+    Button("grant_lease", Words("Grant a lease", "申请租约")),
+    Button("attach_key", Words("Attach a key", "绑定一个键")),
+    Button("revoke_lease", Words("Revoke the lease", "撤销租约")),
+)
+_HISTORY_BUTTONS = (
+    Button("longer", Words("Run 8 s longer", "再运行 8 秒")),
+    UNDO._replace(label=Words("Undo", "撤销操作")),  # 撤销 alone means to revoke a lease
+)
+
 
 def controls(picks: Mapping[str, Any]) -> tuple[Control, ...]:
     """Return the controls with the current selection."""
     clients = tuple((name, name) for name in picks.get("clients", CLIENTS))
     scenes = tuple((name, words) for name, (words, _) in SCENES.items())
-    of_clients = (
-        Choice("client", Words("Client", "客户端"), clients, picks["client"]),
-        Button("kill_client", Words("Kill the client", "杀死客户端"), is_harmful=True),
-        Button("restart_client", Words("Restart the client", "重启客户端")),
-        Slider(
-            id="ttl_s",
-            label=Words("TTL of a new lease", "新租约的 TTL"),
-            low=2,
-            high=15,
-            step=1,
-            value=picks["ttl_s"],
-            form="{} s",
-        ),
-        Button("grant_lease", Words("Grant a lease", "申请租约")),
-        Button("attach_key", Words("Attach a key", "绑定一个键")),
-        Button("revoke_lease", Words("Revoke the lease", "撤销租约")),
+    ttl_slider = Slider(
+        id="ttl_s",
+        label=Words("TTL of a new lease", "新租约的 TTL"),
+        low=2,
+        high=15,
+        step=1,
+        value=picks["ttl_s"],
+        form="{} s",
     )
+    client_choice = Choice("client", Words("Client", "客户端"), clients, picks["client"])
+    client_controls = (client_choice, *_CLIENT_BUTTONS, ttl_slider, *_LEASE_BUTTONS)
     return (
-        Button("stop_leader", Words("Stop the leader", "停止领导者"), is_harmful=True),
-        Button("restart_members", Words("Restart members", "重启成员")),
-        *(of_clients if clients else ()),
-        Button("longer", Words("Run 8 s longer", "再运行 8 秒")),
-        UNDO._replace(label=Words("Undo", "撤销操作")),  # 撤销 alone means to revoke a lease
+        *_MEMBER_BUTTONS,
+        *(client_controls if clients else ()),
+        *_HISTORY_BUTTONS,
         Choice("scene", Words("Scenario", "场景"), scenes, picks["scene"]),
     )
 
@@ -119,7 +129,7 @@ COMMANDS: dict[str, Callable[[str, dict[str, Any]], str]] = {
     "leave": lambda lease, _: words_of("leave", lease),
     "revoke": lambda lease, _: words_of("revoke", lease),
 }
-"""The actions that send a single command, as stored sessions have them → the command."""
+"""Action → the single command that it sends. Stored sessions still contain these actions."""
 
 MENUS = {
     "lease": (

@@ -6,9 +6,12 @@ not on the steps that the animation shows.
 
 from __future__ import annotations
 
+from typing import Any
+
 from k8sedu.trace import Step, Trace
 
-SECOND_US, APART_US = 1_000_000, 120_000
+SECOND_US = 1_000_000
+APART_US = 120_000
 """A whole second gets no step if another step is at most `APART_US` away."""
 REACH_US = 3 * SECOND_US
 """Two stops are always closer than this."""
@@ -58,19 +61,24 @@ def _near(trace: Trace, time_us: float) -> list[int]:
     times = [step.time_us for step in steps if _is_stop(trace, step)]
     first_us = max(low_us // SECOND_US + 1, 1) * SECOND_US
     seconds = range(first_us, min(high_us, trace.duration_us), SECOND_US)
-    return times + [each for each in seconds if all(abs(each - t) > APART_US for t in times)]
+    quiet_seconds = [each for each in seconds if all(abs(each - t) > APART_US for t in times)]
+    return times + quiet_seconds
+
+
+def _list_leased_keys(member: Any) -> list[Any]:
+    return [lease["keys"] for lease in member["leases"].values()]
 
 
 def _is_stop(trace: Trace, step: Step) -> bool:
     if step.kind in ENTRIES:
-        before, after = (each.expect_frame()["nodes"] for each in (trace[step.index - 1], step))
+        before = trace[step.index - 1].expect_frame()["nodes"]
+        after = step.expect_frame()["nodes"]
+        # Only the first member to apply an entry counts.
         if any(node["consistent_index"] >= step.detail["index"] for node in before.values()):
             return False
-        keys = [
-            [held["keys"] for held in nodes[step.actor]["leases"].values()]
-            for nodes in (before, after)
-        ]
-        return step.kind.startswith("lease_") or keys[0] != keys[1]
+        keys_before = _list_leased_keys(before[step.actor])
+        keys_after = _list_leased_keys(after[step.actor])
+        return step.kind.startswith("lease_") or keys_before != keys_after
     is_rejected = step.kind == "client_reply" and not step.detail["ok"]
     if is_rejected or step.kind in ("client_request", "client_gives_up"):
         command: str = step.detail.get("command", "")

@@ -1,4 +1,4 @@
-"""The live lease lab: kill a client, stop the leader, move their crosses, grant and revoke leases.
+"""The live lease lab: kill a client, stop the leader, drag a crash, grant and revoke leases.
 
 Every action adds lines to the run's plan. The seed is the same, so nothing changes up to the
 current moment; only the future is replaced. The animation then plays on to the consequence.
@@ -73,16 +73,16 @@ class LeaseLaboratory(Explorer):
     """
 
     def __init__(self, trace: Trace, *, scene: str = "own", is_example: bool = False) -> None:
-        """Open the laboratory on a run; `scene` is its predefined plan. An example gives way
-        to a script that grants a lease.
+        """Open the laboratory on a run; `scene` is its predefined plan. An example is replaced by
+        an empty cluster as soon as a script grants a lease.
         """
-        # This refuses a run that no action could continue.
+        # This raises an error for a run that cannot be forked.
         clients = tuple(RERUNS.parameters_of(trace).client_names)
         self.history = History(trace, _Projector().film)
-        self._here: tuple[int, int] | None = None
-        """A step, and the later time within it at which the lab stands."""
+        self._position: tuple[int, int] | None = None
+        """The current step and the exact time, which can be later than the start of that step."""
         self.has_new_start = is_example
-        self._example_us = trace.duration_us if is_example else None
+        self._example_end_us = trace.duration_us if is_example else None
         """The end of the opening example, as long as a script can still replace it."""
         self.picks: dict[str, Any] = {
             "clients": clients,
@@ -104,8 +104,10 @@ class LeaseLaboratory(Explorer):
     @property
     def now_us(self) -> int:
         """The currently shown time."""
-        if self._here is not None and self._here[0] == self.step:
-            return self._here[1]
+        if self._position is not None:
+            step, time_us = self._position
+            if step == self.step:
+                return time_us
         return self.film.frames[min(self.step, len(self.film.frames) - 1)].time_us
 
     @property
@@ -220,11 +222,11 @@ class LeaseLaboratory(Explorer):
     def _stay(self, here_us: int, notice: str | Words = "") -> None:
         film = self._film()
         self.show(replace(film, start=film.step_at(here_us), notice=notice))
-        self._here = self.step, here_us
+        self._position = self.step, here_us
 
     def _call(self, event: Event) -> Document | None:
         """Repeat a call at its time: the number of a step depends on the release."""
-        self._here = min(event.step, len(self.film.frames) - 1), event.time_us
+        self._position = min(event.step, len(self.film.frames) - 1), event.time_us
         return super()._call(event)
 
     @told
@@ -240,17 +242,18 @@ class LeaseLaboratory(Explorer):
         """Replace the opening example by an empty cluster, and repeat the calls so far there. A
         script that grants its own leases then has the whole picture and all revisions to itself.
         """
-        example_us = self._example_us
+        example_us = self._example_end_us
         here_us = self.now_us
         if example_us is None:
             return
-        self._example_us = None
+        self._example_end_us = None
         self.picks["scene"] = "own"
         empty = opened((), size=self.trace.parameters["size"], seed=self.trace.seed)
         self.history = History(empty, _Projector().film)
         self._stay(self.history.run.document.frames[_first_choice(self._film())].time_us)
         # Calls that began at the end of the example follow each other; others have their own times.
-        is_in_a_row = (self.events[0].time_us if self.events else here_us) == example_us
+        first_call_us = self.events[0].time_us if self.events else here_us
+        is_in_a_row = first_call_us == example_us
         for event in self.events:
             time_us = self.now_us if is_in_a_row else event.time_us
             handle = self._call if event.action == TOLD else self._react
@@ -276,8 +279,8 @@ class LeaseLaboratory(Explorer):
             return replace(self._film(), plays=True)
         if control.startswith(MOVE):
             return self._move(control, float(str(event.value)))
-        if control == "grant" and self._example_us is not None:
-            self._here = self.step, event.time_us
+        if control == "grant" and self._example_end_us is not None:
+            self._position = self.step, event.time_us
             self._leave_example()
             event = event._replace(time_us=self.now_us)
         return self._do(event)
@@ -286,7 +289,7 @@ class LeaseLaboratory(Explorer):
         notice = dropped(_added(self.trace))
         self.history.change(opened(_plan(scene), seed=self.trace.seed))
         self.picks |= {"scene": scene, "clients": CLIENTS}
-        self._example_us = self._here = None
+        self._example_end_us = self._position = None
         film = self._film()
         return replace(film, start=_first_choice(film), plays=True, notice=notice)
 
@@ -296,15 +299,16 @@ class LeaseLaboratory(Explorer):
         here_us = event.time_us
         notice = self._dropped_after(here_us)
         if action in ACTIONS:
-            name = "".join((event.shape or "").split("/")[1:2])
+            shape_parts = (event.shape or "").split("/")  # such as lease/7
+            name = shape_parts[1] if len(shape_parts) > 1 else ""
             wish = wish_at(here_us, self.history.run.reading.moments, name, self.picks)
             future_us = max(horizon_us(action, wish.now), FUTURE_MS * 1000)
             self.history.change(_until(self.trace, here_us, ACTIONS[action](wish), future_us))
-            self._example_us = None
+            self._example_end_us = None
         else:
             self.history.change(forked(self.trace, here_us, self._wished(event)))
         self.picks["scene"] = "own"  # so that the same plan can be selected again
-        self._here = self.step, here_us
+        self._position = self.step, here_us
         film = self._film()
         return replace(film, plays=True, until=consequence(film, action, here_us), notice=notice)
 
@@ -316,7 +320,7 @@ class LeaseLaboratory(Explorer):
         future_us = to_us - fork_us + horizon_us(MOVE, now)
         self.history.change(_until(self.trace, fork_us, faults, future_us))
         self.picks["scene"] = "own"
-        self._example_us = self._here = None
+        self._example_end_us = self._position = None
         film = self._film()
         until = consequence(film, MOVE, to_us)
         return replace(film, start=film.step_at(to_us), plays=True, until=until)
@@ -360,7 +364,8 @@ class _Projector:
         if self._last is None:
             film = LiveFilm.of(trace, handles)
         else:
-            film = self._last[1].forked(trace, _fork_us(self._last[0], trace), handles)
+            previous_trace, previous_film = self._last
+            film = previous_film.forked(trace, _fork_us(previous_trace, trace), handles)
         self._last = trace, film
         return film
 
@@ -406,7 +411,8 @@ def lease_lab(
 def _plan(scene: str) -> tuple[str, ...]:
     if scene not in SCENES:
         raise LaboratoryError(f"unknown plan {scene!r}, expected one of {', '.join(SCENES)}.")
-    return SCENES[scene][1]
+    _, plan = SCENES[scene]
+    return plan
 
 
 def _added(trace: Trace) -> int:
@@ -471,8 +477,10 @@ def stopped_at(trace: Trace, now_ms: float) -> tuple[str, ...]:
 def _keeping(trace: Trace, lease: str, now_ms: float) -> str:
     """Return the client that keeps a lease alive at a given time, if any."""
     frame = trace.at_ms(now_ms).frame or Frozen(clients=Frozen())
-    rows = ((name, row) for name, client in frame["clients"].items() for row in client["leases"])
-    return next((name for name, row in rows if str(row[0]) == lease), "")
+    for name, client in frame["clients"].items():
+        if any(str(lease_id) == lease for lease_id, *_ in client["leases"]):
+            return str(name)
+    return ""
 
 
 def _first_choice(film: Document) -> int:
