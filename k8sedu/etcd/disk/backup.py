@@ -26,20 +26,20 @@ def read_saved(data: bytes, *, name: str = "snapshot.db") -> tuple[Bolt, str]:
     Raises:
         BoltError: the file does not contain a database.
     """
-    rest = len(data) % SECTOR_BYTES
-    pages = data[: len(data) - HASH_BYTES] if rest == HASH_BYTES else data
+    extra_bytes = len(data) % SECTOR_BYTES
+    pages = data[: len(data) - HASH_BYTES] if extra_bytes == HASH_BYTES else data
     bolt = Bolt(pages, name=name)
-    if rest == HASH_BYTES:
-        met = sha256(pages).hexdigest()
+    if extra_bytes == HASH_BYTES:
+        actual = sha256(pages).hexdigest()
         expected = data[-HASH_BYTES:].hex()
-        changed = (
-            f"{name} has SHA-256 {met[:16]}…, expected {expected[:16]}…: it was modified or"
+        hash_error = (
+            f"{name} has SHA-256 {actual[:16]}…, expected {expected[:16]}…: it was modified or"
             " damaged after it was saved"
         )
-        return bolt, "" if met == expected else changed
-    missing = (
+        return bolt, "" if actual == expected else hash_error
+    truncation_error = (
         f"{name} is truncated: it has {plural(len(data), 'byte')}, expected whole pages of"
         f" {bolt.page_bytes} bytes and an optional SHA-256"
     )
-    is_truncated = rest != 0 or len(data) < bolt.meta.high_water * bolt.page_bytes
-    return bolt, missing if is_truncated else ""
+    is_truncated = extra_bytes != 0 or len(data) < bolt.meta.high_water * bolt.page_bytes
+    return bolt, truncation_error if is_truncated else ""

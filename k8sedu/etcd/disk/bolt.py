@@ -124,7 +124,7 @@ class Bolt:
     def __init__(self, data: bytes, *, name: str = "db") -> None:
         self.data = data
         self.name = name
-        self.metas = tuple(self._metas())
+        self.metas = tuple(self._read_metas())
         if not self.metas:
             raise BoltError(
                 f"{name}: not a bbolt database: no valid meta page in {plural(len(data), 'byte')}."
@@ -132,7 +132,7 @@ class Bolt:
         self.meta = max(self.metas, key=lambda meta: meta.transaction)
         self.page_bytes = self.meta.page_bytes
 
-    def _metas(self) -> Iterator[Meta]:
+    def _read_metas(self) -> Iterator[Meta]:
         """Return the valid meta pages. The position of the second one depends on the page size,
         which only a meta page contains.
         """
@@ -146,18 +146,18 @@ class Bolt:
                 return
 
     def _meta_at(self, number: int, offset: int) -> Meta | None:
-        form = self.data[offset + HEADER.size : offset + HEADER.size + META_FORM.size]
-        if len(form) < META_FORM.size:
+        packed = self.data[offset + HEADER.size : offset + HEADER.size + META_FORM.size]
+        if len(packed) < META_FORM.size:
             return None
         magic, version, page_bytes, _, root, _, freelist, high_water, transaction, checksum = (
-            META_FORM.unpack(form)
+            META_FORM.unpack(packed)
         )
         is_power_of_two = not page_bytes & (page_bytes - 1)
         has_valid_size = page_bytes >= PAGE_BYTES_MIN and is_power_of_two
         if (magic, version) != (MAGIC, VERSION) or not has_valid_size:
             return None
         # The checksum, in the last eight bytes, covers all fields before it.
-        if fnv1a(form[:-8]) != checksum:
+        if fnv1a(packed[:-8]) != checksum:
             return None
         return Meta(
             page=number,
@@ -179,17 +179,17 @@ class Bolt:
         offset = number * self.page_bytes
         if not 0 <= number < self.meta.high_water or offset + self.page_bytes > len(self.data):
             raise BoltError(
-                f"{self.name}: page {number} is out of range: the file has {self._pages()} pages."
+                f"{self.name}: page {number} is out of range: the file has {self._count_pages()} pages."
             )
-        stored, flags, count, overflow = HEADER.unpack_from(self.data, offset)
-        if stored != number or flags not in KINDS or overflow > self.meta.high_water:
+        stored_number, flags, count, overflow = HEADER.unpack_from(self.data, offset)
+        if stored_number != number or flags not in KINDS or overflow > self.meta.high_water:
             raise BoltError(
                 f"{self.name}, page {number}, offset {offset}: the page is corrupt: its header"
-                f" says page {stored}, flags {flags:#x}."
+                f" says page {stored_number}, flags {flags:#x}."
             )
         return PageHead(number, KINDS[flags], count, overflow)
 
-    def _pages(self) -> int:
+    def _count_pages(self) -> int:
         return min(self.meta.high_water, len(self.data) // self.page_bytes)
 
     def _bytes_of(self, head: PageHead) -> bytes:
@@ -204,30 +204,30 @@ class Bolt:
         Raises:
             BoltError: a page is damaged, or the tree contains a cycle.
         """
-        waiting = [root]
-        seen = set()
-        while waiting:
-            number = waiting.pop()
-            if number in seen:
+        stack = [root]
+        visited = set()
+        while stack:
+            number = stack.pop()
+            if number in visited:
                 raise BoltError(
                     f"{self.name}, page {number}: the page appears twice in the same tree."
                 )
-            seen.add(number)
+            visited.add(number)
             head = self.head(number)
             data = self._bytes_of(head)
             if head.kind == "leaf":
-                yield head, list(self._elements(data, head.count, number)), []
+                yield head, list(self._read_elements(data, head.count, number)), []
             elif head.kind == "branch":
-                children = self._children(data, head)
+                children = self._read_children(data, head)
                 yield head, [], children
-                waiting.extend(reversed(children))
+                stack.extend(reversed(children))
             else:
                 raise BoltError(
                     f"{self.name}, page {number}: got a {head.kind} page in a tree, expected a"
                     " branch or a leaf."
                 )
 
-    def _children(self, data: bytes, head: PageHead) -> list[int]:
+    def _read_children(self, data: bytes, head: PageHead) -> list[int]:
         end = HEADER.size + head.count * BRANCH_ELEMENT.size
         if not head.count or end > len(data):
             raise BoltError(
@@ -236,11 +236,11 @@ class Bolt:
             )
         return [child for _, _, child in BRANCH_ELEMENT.iter_unpack(data[HEADER.size : end])]
 
-    def _elements(self, data: bytes, count: int, number: int) -> Iterator[Element]:
+    def _read_elements(self, data: bytes, count: int, number: int) -> Iterator[Element]:
         """Return the elements of a leaf, which can be inline."""
-        room = len(data)
-        for place in range(count):
-            offset = HEADER.size + place * LEAF_ELEMENT.size
+        unused_bytes = len(data)
+        for index in range(count):
+            offset = HEADER.size + index * LEAF_ELEMENT.size
             if offset + LEAF_ELEMENT.size > len(data):
                 raise BoltError(
                     f"{self.name}, page {number}, offset {offset}: found {count} elements, which do"
@@ -249,8 +249,8 @@ class Bolt:
             flags, position, key_bytes, value_bytes = LEAF_ELEMENT.unpack_from(data, offset)
             start = offset + position
             end = start + key_bytes + value_bytes
-            room -= LEAF_ELEMENT.size + key_bytes + value_bytes
-            if end > len(data) or room < 0:
+            unused_bytes -= LEAF_ELEMENT.size + key_bytes + value_bytes
+            if end > len(data) or unused_bytes < 0:
                 raise BoltError(
                     f"{self.name}, page {number}, offset {offset}: an element does not fit into"
                     f" the page (it ends at byte {end} of {len(data)})."
@@ -270,7 +270,7 @@ class Bolt:
         """
         return {
             element.key.decode("utf-8", "backslashreplace"): element
-            for element in self._leaves(self.meta.root)
+            for element in self._walk_elements(self.meta.root)
             if element.is_bucket
         }
 
@@ -286,7 +286,7 @@ class Bolt:
             return
         root = self._root_of(element)
         if root:
-            yield from self._leaves(root)
+            yield from self._walk_elements(root)
             return
         inline = element.value[BUCKET.size :]
         if len(inline) < HEADER.size:
@@ -295,7 +295,7 @@ class Bolt:
                 f" ({plural(len(inline), 'byte')})."
             )
         _, _, element_count, _ = HEADER.unpack_from(inline)
-        yield from self._elements(inline, element_count, element.page)
+        yield from self._read_elements(inline, element_count, element.page)
 
     def _root_of(self, bucket: Element) -> int:
         if len(bucket.value) < BUCKET.size:
@@ -313,7 +313,7 @@ class Bolt:
             return None
         return self._root_of(element) or None
 
-    def _leaves(self, root: int) -> Iterator[Element]:
+    def _walk_elements(self, root: int) -> Iterator[Element]:
         for _, elements, _ in self.tree(root):
             yield from elements
 
@@ -329,28 +329,31 @@ class Bolt:
             number: PageUse(number, use="meta", owner="", elements=0, stale="") for number in (0, 1)
         }
         if self.meta.freelist != NO_FREELIST:
-            self._note(uses, self.head(self.meta.freelist), "")
+            self._record_page_use(uses, self.head(self.meta.freelist), "")
         for head, _, _ in self.tree(self.meta.root):
-            self._note(uses, head, "")
+            self._record_page_use(uses, head, "")
         for name in self.buckets():
             root = self.root_of(name)
             if root:
                 for head, _, _ in self.tree(root):
-                    self._note(uses, head, name)
-        return tuple(uses.get(number) or self._free(number) for number in range(self._pages()))
+                    self._record_page_use(uses, head, name)
+        return tuple(
+            uses.get(number) or self._describe_free_page(number)
+            for number in range(self._count_pages())
+        )
 
-    def _note(self, uses: dict[int, PageUse], head: PageHead, owner: str) -> None:
+    def _record_page_use(self, uses: dict[int, PageUse], head: PageHead, owner: str) -> None:
         uses[head.number] = PageUse(
             head.number, use=head.kind, owner=owner, elements=head.count, stale=""
         )
-        for further in range(head.number + 1, head.number + head.overflow + 1):
-            uses[further] = PageUse(
-                number=further, use="overflow", owner=owner, elements=0, stale=""
+        for overflow_page in range(head.number + 1, head.number + head.overflow + 1):
+            uses[overflow_page] = PageUse(
+                number=overflow_page, use="overflow", owner=owner, elements=0, stale=""
             )
 
-    def _free(self, number: int) -> PageUse:
-        stored, flags, count, _ = HEADER.unpack_from(self.data, number * self.page_bytes)
-        stale = KINDS.get(flags, "") if stored == number else ""
+    def _describe_free_page(self, number: int) -> PageUse:
+        stored_number, flags, count, _ = HEADER.unpack_from(self.data, number * self.page_bytes)
+        stale = KINDS.get(flags, "") if stored_number == number else ""
         return PageUse(number, use="free", owner="", elements=count if stale else 0, stale=stale)
 
 

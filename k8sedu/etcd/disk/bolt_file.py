@@ -50,14 +50,14 @@ class BoltFile:
     """
 
     def __init__(self) -> None:
-        self.pages: list[bytes] = [b"", b"", _page(_FREELIST_PAGE, FREELIST, 0, b"")]
+        self.pages: list[bytes] = [b"", b"", _encode_page(_FREELIST_PAGE, FREELIST, 0, b"")]
         """The meta pages come first, and are written last."""
 
     def tree(self, pairs: Iterable[Pair], *, is_bucket: bool = False) -> int:
         """Write a tree, and return its root page."""
         level = []  # the first key and the number of each page on one level of the tree
-        for chunk in _chunks(pairs):
-            number = self._add(LEAF, _leaf(chunk, is_bucket=is_bucket), len(chunk))
+        for chunk in _split_into_pages(pairs):
+            number = self._add_page(LEAF, _encode_leaf(chunk, is_bucket=is_bucket), len(chunk))
             first_key = chunk[0][0] if chunk else b""
             level.append((first_key, number))
         while len(level) > 1:
@@ -71,11 +71,11 @@ class BoltFile:
     def _add_branch(self, children: Sequence[tuple[bytes, int]]) -> tuple[bytes, int]:
         """Write a branch page, and return its first key and its number."""
         first_key, _ = children[0]
-        return first_key, self._add(BRANCH, _branch(children), len(children))
+        return first_key, self._add_page(BRANCH, _encode_branch(children), len(children))
 
-    def _add(self, kind: int, body: bytes, count: int) -> int:
+    def _add_page(self, kind: int, body: bytes, count: int) -> int:
         number = len(self.pages)
-        data = _page(number, kind, count, body)
+        data = _encode_page(number, kind, count, body)
         self.pages += [
             data[start : start + PAGE_BYTES] for start in range(0, len(data), PAGE_BYTES)
         ]
@@ -84,12 +84,12 @@ class BoltFile:
     def finish(self, root: int) -> bytes:
         """Return the whole file."""
         for number in (0, 1):
-            form = META_FORM.pack(
+            meta = META_FORM.pack(
                 MAGIC, VERSION, PAGE_BYTES, 0, root, 0, _FREELIST_PAGE, len(self.pages), number, 0
             )
             # The checksum, in the last eight bytes, covers all fields before it.
-            form = form[:-8] + fnv1a(form[:-8]).to_bytes(8, "little")
-            self.pages[number] = _page(number, META, 0, form)
+            meta = meta[:-8] + fnv1a(meta[:-8]).to_bytes(8, "little")
+            self.pages[number] = _encode_page(number, META, 0, meta)
         return b"".join(self.pages)
 
 
@@ -100,43 +100,43 @@ def write_database(buckets: dict[bytes, Iterable[Pair]]) -> bytes:
     return file.finish(file.tree(roots, is_bucket=True))
 
 
-def _chunks(pairs: Iterable[Pair]) -> list[list[Pair]]:
+def _split_into_pages(pairs: Iterable[Pair]) -> list[list[Pair]]:
     """Divide pairs into chunks that fill a page; a long value gets pages of its own."""
     chunks: list[list[Pair]] = [[]]
     size = HEADER.size
     for key, value in pairs:
-        needed = LEAF_ELEMENT.size + len(key) + len(value)
-        if chunks[-1] and (size + needed > PAGE_BYTES or len(chunks[-1]) == MOST_ELEMENTS):
+        needed_bytes = LEAF_ELEMENT.size + len(key) + len(value)
+        if chunks[-1] and (size + needed_bytes > PAGE_BYTES or len(chunks[-1]) == MOST_ELEMENTS):
             chunks.append([])
             size = HEADER.size
         chunks[-1].append((key, value))
-        size += needed
+        size += needed_bytes
     return chunks
 
 
-def _leaf(pairs: Sequence[Pair], *, is_bucket: bool) -> bytes:
+def _encode_leaf(pairs: Sequence[Pair], *, is_bucket: bool) -> bytes:
     elements = bytearray()
     data = bytearray()
-    for place, (key, value) in enumerate(pairs):
+    for index, (key, value) in enumerate(pairs):
         # The position of the key is counted from the element itself.
-        position = (len(pairs) - place) * LEAF_ELEMENT.size + len(data)
+        position = (len(pairs) - index) * LEAF_ELEMENT.size + len(data)
         elements += LEAF_ELEMENT.pack(int(is_bucket), position, len(key), len(value))
         data += key + value
     return bytes(elements + data)
 
 
-def _branch(children: Sequence[tuple[bytes, int]]) -> bytes:
+def _encode_branch(children: Sequence[tuple[bytes, int]]) -> bytes:
     elements = bytearray()
     data = bytearray()
-    for place, (key, number) in enumerate(children):
-        position = (len(children) - place) * BRANCH_ELEMENT.size + len(data)
+    for index, (key, number) in enumerate(children):
+        position = (len(children) - index) * BRANCH_ELEMENT.size + len(data)
         elements += BRANCH_ELEMENT.pack(position, len(key), number)
         data += key
     return bytes(elements + data)
 
 
-def _page(number: int, kind: int, count: int, body: bytes) -> bytes:
+def _encode_page(number: int, kind: int, count: int, body: bytes) -> bytes:
     """Return a page, or several if the body is long, padded with zeros."""
-    further = (HEADER.size + len(body) - 1) // PAGE_BYTES
-    header = HEADER.pack(number, kind, count, further)
-    return (header + body).ljust((further + 1) * PAGE_BYTES, b"\0")
+    overflow_pages = (HEADER.size + len(body) - 1) // PAGE_BYTES
+    header = HEADER.pack(number, kind, count, overflow_pages)
+    return (header + body).ljust((overflow_pages + 1) * PAGE_BYTES, b"\0")

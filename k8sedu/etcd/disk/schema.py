@@ -217,7 +217,7 @@ V2_REQUEST = Message(
     V2Request, {1: Field("ID", "int"), 2: Field("Method", "text"), 3: Field("Path", "text")}
 )
 
-_SLOTS = {
+_REQUEST_FIELDS = {
     api.RangeRequest: "range",
     api.PutRequest: "put",
     api.DeleteRangeRequest: "delete_range",
@@ -236,11 +236,11 @@ def encode_request(request: Any, *, request_id: int = 0) -> bytes:
     >>> decode_request(encode_request(api.PutRequest(b"a", b"1"), request_id=7))
     PutRequest(key=b'a', value=b'1', lease=0, prev_kv=False, ignore_value=False, ignore_lease=False)
     """
-    slot = _SLOTS[type(request)]
-    item: Any = _open_txn(request) if slot == "txn" else request
+    field = _REQUEST_FIELDS[type(request)]
+    body: Any = _wrap_txn(request) if field == "txn" else request
     if isinstance(request, api.LeaseCheckpointRequest):
-        item = Checkpoints((request,))
-    return encode(REQUEST, InternalRequest(RequestHeader(request_id), **{slot: item}))
+        body = Checkpoints((request,))
+    return encode(REQUEST, InternalRequest(RequestHeader(request_id), **{field: body}))
 
 
 def decode_request(data: bytes) -> Any:
@@ -251,20 +251,20 @@ def decode_request(data: bytes) -> Any:
         ProtobufError: the bytes are not a request.
     """
     try:
-        request = decode(REQUEST, data)
+        envelope = decode(REQUEST, data)
     except ProtobufError:
         # Up to 3.4, members publish their addresses with a v2 API request without an envelope.
         decode(V2_REQUEST, data)
         return None
-    for slot in dict.fromkeys(_SLOTS.values()):
-        item = getattr(request, slot)
-        if item is None:
+    for field in dict.fromkeys(_REQUEST_FIELDS.values()):
+        body = getattr(envelope, field)
+        if body is None:
             continue
-        if slot == "txn":
-            return txn_of(item)
-        if slot == "lease_checkpoint":
-            return _one_if_one(item)
-        return item
+        if field == "txn":
+            return txn_of(body)
+        if field == "lease_checkpoint":
+            return _unwrap_single_checkpoint(body)
+        return body
     return None
 
 
@@ -286,21 +286,23 @@ def request_id_of(data: bytes) -> int:
     return proposer_of(data).ID
 
 
-def _one_if_one(form: Checkpoints) -> Any:
+def _unwrap_single_checkpoint(batch: Checkpoints) -> Any:
     """Return the checkpoint itself if there is only one; an entry of a real etcd can contain
     several.
     """
-    return form.checkpoints[0] if len(form.checkpoints) == 1 else form
+    return batch.checkpoints[0] if len(batch.checkpoints) == 1 else batch
 
 
-def _open_txn(request: api.TxnRequest) -> TxnForm:
-    return TxnForm(request.compare, _open(request.success), _open(request.failure))
+def _wrap_txn(request: api.TxnRequest) -> TxnForm:
+    return TxnForm(
+        request.compare, _wrap_operations(request.success), _wrap_operations(request.failure)
+    )
 
 
-def _open(operations: tuple[Any, ...]) -> tuple[OneOf, ...]:
+def _wrap_operations(operations: tuple[Any, ...]) -> tuple[OneOf, ...]:
     return tuple(
         (
-            OneOf(request_txn=_open_txn(operation))
+            OneOf(request_txn=_wrap_txn(operation))
             if isinstance(operation, api.TxnRequest)
             else OneOf(**{_ENVELOPES[type(operation)]: operation})
         )
@@ -310,16 +312,20 @@ def _open(operations: tuple[Any, ...]) -> tuple[OneOf, ...]:
 
 def txn_of(form: TxnForm) -> api.TxnRequest:
     """Return the transaction in a message, with its operations taken out of their envelopes."""
-    return api.TxnRequest(form.compare, _close(form.success), _close(form.failure))
+    return api.TxnRequest(
+        form.compare, _unwrap_operations(form.success), _unwrap_operations(form.failure)
+    )
 
 
-def _close(operations: tuple[OneOf, ...]) -> tuple[Any, ...]:
+def _unwrap_operations(operations: tuple[OneOf, ...]) -> tuple[Any, ...]:
     """Take each request out of its envelope; an empty envelope counts as an empty read."""
     requests = (
-        next(item for item in (*operation, api.RangeRequest()) if item is not None)
+        next(request for request in (*operation, api.RangeRequest()) if request is not None)
         for operation in operations
     )
-    return tuple(txn_of(item) if isinstance(item, TxnForm) else item for item in requests)
+    return tuple(
+        txn_of(request) if isinstance(request, TxnForm) else request for request in requests
+    )
 
 
 # -- Raft ------------------------------------------------------------------------------------------

@@ -87,13 +87,13 @@ def read_snapshot(data: bytes, *, name: str = "snapshot") -> RaftSnapshot:
         SnapshotError: the snapshot is damaged; the message names the file.
     """
     try:
-        form = decode(FILE_SNAPSHOT, data)
-        if not form.data or crc32c(form.data) != form.crc:
+        envelope = decode(FILE_SNAPSHOT, data)
+        if not envelope.data or crc32c(envelope.data) != envelope.crc:
             raise SnapshotError(
-                f"{name}: found a snapshot with checksum {crc32c(form.data):08x}, expected"
-                f" {form.crc:08x}."
+                f"{name}: found a snapshot with checksum {crc32c(envelope.data):08x}, expected"
+                f" {envelope.crc:08x}."
             )
-        snapshot: RaftSnapshot = decode(SNAPSHOT, form.data)
+        snapshot: RaftSnapshot = decode(SNAPSHOT, envelope.data)
     except ProtobufError as error:
         raise SnapshotError(f"{name}: {error}") from None
     return snapshot

@@ -113,7 +113,7 @@ class Contents(NamedTuple):
     crc: int
 
 
-class _Form(NamedTuple):
+class _RecordMessage(NamedTuple):
     """A record as a message."""
 
     type: int = 0
@@ -122,7 +122,7 @@ class _Form(NamedTuple):
 
 
 RECORD = Message(
-    _Form,
+    _RecordMessage,
     {
         1: Field("type", "int", always=True),
         2: Field("crc", "int", always=True),
@@ -160,11 +160,11 @@ class Encoder:
 
     def save(self, entries: Sequence[LogEntry], state: LogState | None) -> bytes:
         """Encode the output of a Raft node: first the entries, then the state, if it changed."""
-        written = b"".join(self.record(ENTRY_TYPE, encode(ENTRY, entry)) for entry in entries)
+        frames = b"".join(self.record(ENTRY_TYPE, encode(ENTRY, entry)) for entry in entries)
         if state is not None:
             self.state = state
-            written += self.record(STATE, encode(HARD_STATE, state))
-        return written
+            frames += self.record(STATE, encode(HARD_STATE, state))
+        return frames
 
     def snapshot(self, marked: MarkedSnapshot) -> bytes:
         """Encode the record that confirms that a snapshot is on disk."""
@@ -183,10 +183,10 @@ class Encoder:
     def record(self, kind: int, data: bytes) -> bytes:
         """Encode one record in its frame."""
         self.crc = crc32c(data, self.crc)
-        return frame(encode(RECORD, _Form(kind, self.crc, data)))
+        return frame(encode(RECORD, _RecordMessage(kind, self.crc, data)))
 
     def _crc_record(self) -> bytes:
-        return frame(encode(RECORD, _Form(CRC, self.crc)))
+        return frame(encode(RECORD, _RecordMessage(CRC, self.crc)))
 
 
 def frame(payload: bytes) -> bytes:
@@ -261,13 +261,13 @@ class _Reader:
                 return frame
             payload, end, padding = frame
             try:
-                form = decode(RECORD, payload)
-                is_whole = encode(RECORD, form) == payload and (
-                    form.type == CRC or crc32c(form.data, self.crc) == form.crc
+                message = decode(RECORD, payload)
+                is_intact = encode(RECORD, message) == payload and (
+                    message.type == CRC or crc32c(message.data, self.crc) == message.crc
                 )
             except ProtobufError:
-                is_whole = False
-            if not is_whole:
+                is_intact = False
+            if not is_intact:
                 if is_last and _has_empty_sector(data, offset + HEADER_BYTES, end):
                     return Torn(name, offset)
                 raise WalError(
@@ -276,14 +276,14 @@ class _Reader:
             record = Record(
                 segment=name,
                 offset=offset,
-                kind=KINDS.get(form.type, ""),
-                crc=form.crc,
-                data=form.data,
+                kind=KINDS.get(message.type, ""),
+                crc=message.crc,
+                data=message.data,
                 size_bytes=end - offset,
                 padding_bytes=padding,
             )
             try:
-                self._take(form, record)
+                self._add_record(message, record)
             except ProtobufError as error:
                 raise WalError(
                     f"{name}, offset {offset}: the data of a record of kind {record.kind!r} is not"
@@ -292,117 +292,117 @@ class _Reader:
             offset = end
         return None
 
-    def _take(self, form: Any, record: Record) -> None:
-        place = f"{record.segment}, offset {record.offset}"
-        if form.type not in KINDS:
-            raise WalError(f"{place}: found a record of type {form.type}, expected 1 to 5.")
-        lacks_metadata = self.metadata is None and form.type not in (CRC, METADATA)
-        lacks_initial_crc = not self.records and form.type != CRC
+    def _add_record(self, message: Any, record: Record) -> None:
+        location = f"{record.segment}, offset {record.offset}"
+        if message.type not in KINDS:
+            raise WalError(f"{location}: found a record of type {message.type}, expected 1 to 5.")
+        lacks_metadata = self.metadata is None and message.type not in (CRC, METADATA)
+        lacks_initial_crc = not self.records and message.type != CRC
         if lacks_metadata or lacks_initial_crc:
             raise WalError(
-                f"{place}: found a record of kind {record.kind!r}, but a log must start with crc"
+                f"{location}: found a record of kind {record.kind!r}, but a log must start with crc"
                 " and metadata."
             )
-        if form.type == CRC:
-            if form.data or (self.records and form.crc != self.crc):
+        if message.type == CRC:
+            if message.data or (self.records and message.crc != self.crc):
                 raise WalError(
-                    f"{place}: found a segment that continues checksum {form.crc:08x}, expected"
+                    f"{location}: found a segment that continues checksum {message.crc:08x}, expected"
                     f" {self.crc:08x} and no data."
                 )
-            self.crc = form.crc
+            self.crc = message.crc
         else:
-            self.crc = form.crc
+            self.crc = message.crc
             readers = {
-                METADATA: self._metadata,
-                ENTRY_TYPE: self._entry,
-                STATE: self._state,
-                SNAPSHOT_TYPE: self._snapshot,
+                METADATA: self._read_metadata,
+                ENTRY_TYPE: self._read_entry,
+                STATE: self._read_state,
+                SNAPSHOT_TYPE: self._read_snapshot,
             }
-            readers[form.type](form.data, place)
+            readers[message.type](message.data, location)
         self.records.append(record)
 
-    def _metadata(self, data: bytes, place: str) -> None:
+    def _read_metadata(self, data: bytes, location: str) -> None:
         if self.metadata is not None and data != self.metadata:
             raise WalError(
-                f"{place}: the metadata belongs to a different member than in earlier segments."
+                f"{location}: the metadata belongs to a different member than in earlier segments."
             )
         self.metadata = data
 
-    def _entry(self, data: bytes, place: str) -> None:
+    def _read_entry(self, data: bytes, location: str) -> None:
         """Add an entry; it replaces an earlier one with the same index and all entries after that,
         which a new leader has overwritten.
         """
-        entry = _exact(ENTRY, data, place)
+        entry = _decode_strictly(ENTRY, data, location)
         if (
             entry.Index <= self.state.commit
             or entry.Index < 1
             or (self.last_index and entry.Index > self.last_index + 1)
         ):
             expected = f"an index from {self.state.commit + 1} to {self.last_index + 1}"
-            raise WalError(f"{place}: found entry {entry.Index}, expected {expected}.")
+            raise WalError(f"{location}: found entry {entry.Index}, expected {expected}.")
         # A new leader can send entries of older terms, so terms can decrease in the file, but not
         # in the log. Before that, the file must contain a state with a term that is at least as
         # high as all earlier ones.
-        newest = max(
+        min_term = max(
             self._term_at(entry.Index - 1),
             self.highest_term if self.state.term < self.highest_term else 0,
         )
-        if entry.Term < newest:
+        if entry.Term < min_term:
             raise WalError(
-                f"{place}: found an entry of term {entry.Term} after term {newest}, expected at"
-                f" least {newest}."
+                f"{location}: found an entry of term {entry.Term} after term {min_term}, expected at"
+                f" least {min_term}."
             )
         self.last_index = entry.Index
         self.highest_term = max(self.highest_term, entry.Term)
         if entry.Index == self.after_index:
             self.term_before = entry.Term
         if entry.Index > self.after_index:
-            first = self.entries[0].Index if self.entries else entry.Index
-            del self.entries[max(entry.Index - first, 0) :]
+            first_index = self.entries[0].Index if self.entries else entry.Index
+            del self.entries[max(entry.Index - first_index, 0) :]
             self.entries.append(entry)
 
-    def _state(self, data: bytes, place: str) -> None:
-        state = _exact(HARD_STATE, data, place)
+    def _read_state(self, data: bytes, location: str) -> None:
+        state = _decode_strictly(HARD_STATE, data, location)
         if state.term < max(self.state.term, self.highest_term) or state.commit < self.state.commit:
             raise WalError(
-                f"{place}: found term {state.term} and commit {state.commit}, but neither may"
+                f"{location}: found term {state.term} and commit {state.commit}, but neither may"
                 " decrease."
             )
         self.state = state
 
-    def _snapshot(self, data: bytes, place: str) -> None:
+    def _read_snapshot(self, data: bytes, location: str) -> None:
         """Handle a snapshot: a snapshot of the log's own entries changes nothing; a snapshot from a
         leader replaces the whole log.
         """
-        marked: MarkedSnapshot = _exact(MARKED_SNAPSHOT, data, place)
-        self.snapshots.append(marked)
+        snapshot: MarkedSnapshot = _decode_strictly(MARKED_SNAPSHOT, data, location)
+        self.snapshots.append(snapshot)
         if self.state.term < self.highest_term:
             raise WalError(
-                f"{place}: found a snapshot in term {self.state.term}, expected"
+                f"{location}: found a snapshot in term {self.state.term}, expected"
                 f" {self.highest_term}, the term of the newest entries."
             )
-        is_ours = self._term_at(marked.index) == marked.term
-        conflicts = marked.index >= self.after_index and marked.index != 0 and not is_ours
-        if marked.index > self.last_index or conflicts:
+        matches_log = self._term_at(snapshot.index) == snapshot.term
+        conflicts = snapshot.index >= self.after_index and snapshot.index != 0 and not matches_log
+        if snapshot.index > self.last_index or conflicts:
             self.entries.clear()
-            self.last_index = marked.index
-            self.term_before = marked.term if marked.index == self.after_index else 0
+            self.last_index = snapshot.index
+            self.term_before = snapshot.term if snapshot.index == self.after_index else 0
 
     def _term_at(self, index: int) -> int:
         """Return the term of an entry; 0 if the log does not have it."""
-        place = index - self.entries[0].Index if self.entries else -1
+        position = index - self.entries[0].Index if self.entries else -1
         if index == self.after_index:
             return self.term_before
-        return self.entries[place].Term if 0 <= place < len(self.entries) else 0
+        return self.entries[position].Term if 0 <= position < len(self.entries) else 0
 
 
-def _exact(message: Message, data: bytes, place: str) -> Any:
+def _decode_strictly(message: Message, data: bytes, location: str) -> Any:
     """Decode the data, and check that encoding it gives the same bytes, so that a record of one
     type is not mistaken for another.
     """
     value = decode(message, data)
     if encode(message, value) != data:
-        raise WalError(f"{place}: the record's data does not match its type.")
+        raise WalError(f"{location}: the record's data does not match its type.")
     return value
 
 
@@ -419,53 +419,53 @@ def _frame_at(
         return Torn(name, offset) if any(data[offset:]) else None
     length = int.from_bytes(header, "little")
     size = length & ((1 << _LENGTH_BITS) - 1)
-    top = length >> _LENGTH_BITS
-    padding = top & _PADDING_MASK if top & _PADDED_FLAG else 0
+    top_byte = length >> _LENGTH_BITS
+    padding = top_byte & _PADDING_MASK if top_byte & _PADDED_FLAG else 0
     end = offset + HEADER_BYTES + size + padding
     is_aligned = (end - offset) % 8 == 0
     expected_top_byte = _PADDED_FLAG | padding if padding else 0
-    if len(header) == HEADER_BYTES and is_aligned and top == expected_top_byte and size:
+    if len(header) == HEADER_BYTES and is_aligned and top_byte == expected_top_byte and size:
         if end <= len(data) and not any(data[end - padding : end]):
             return data[offset + HEADER_BYTES : end - padding], end, padding
-        if is_last and _is_beginning(data[offset + HEADER_BYTES :], size):
+        if is_last and _is_record_prefix(data[offset + HEADER_BYTES :], size):
             return Torn(name, offset)
     elif is_last and len(header) < HEADER_BYTES:
         return Torn(name, offset)
-    left = len(data) - offset
+    remaining_bytes = len(data) - offset
     raise WalError(
         f"{name}, offset {offset}: found a frame of {size} bytes, but the remaining"
-        f" {plural(left, 'byte does', 'bytes do')} not hold a complete record."
+        f" {plural(remaining_bytes, 'byte does', 'bytes do')} not hold a complete record."
     )
 
 
-def _is_beginning(rest: bytes, size: int) -> bool:
+def _is_record_prefix(tail: bytes, size: int) -> bool:
     """Return whether these bytes can be the beginning of a record of this size; the record also
     contains the length of its data.
     """
     numbers: list[int] = []
     offset = 0
-    for expected in _RECORD_TAGS:
-        if offset == len(rest):
+    for tag in _RECORD_TAGS:
+        if offset == len(tail):
             return True
-        if rest[offset] != expected:
+        if tail[offset] != tag:
             return False
         number = 0
-        place = 0
+        varint_bytes = 0
         offset += 1
         # Read a varint: seven bits per byte, until a byte whose top bit is clear.
         while True:
-            if offset == len(rest):
+            if offset == len(tail):
                 return True
-            number |= (rest[offset] & 0x7F) << 7 * place
+            number |= (tail[offset] & 0x7F) << 7 * varint_bytes
             offset += 1
-            place += 1
-            if rest[offset - 1] < 0x80:
+            varint_bytes += 1
+            if tail[offset - 1] < 0x80:
                 break
-            if place > 9:
+            if varint_bytes > 9:
                 return False
         numbers.append(number)
     _, _, data_bytes = numbers
-    return offset + data_bytes == size and len(rest) < size + 8
+    return offset + data_bytes == size and len(tail) < size + 8
 
 
 def _sector_end(offset: int) -> int:
@@ -476,10 +476,10 @@ def _has_empty_sector(data: bytes, start: int, end: int) -> bool:
     """Return whether a sector in this range contains only zeros, which means that the disk never
     wrote it.
     """
-    return any(not any(chunk) for chunk in _sectors(data, start, end))
+    return any(not any(chunk) for chunk in _split_into_sectors(data, start, end))
 
 
-def _sectors(data: bytes, start: int, end: int) -> Iterator[bytes]:
+def _split_into_sectors(data: bytes, start: int, end: int) -> Iterator[bytes]:
     while start < end:
         stop = min(_sector_end(start), end)
         yield data[start:stop]

@@ -32,7 +32,7 @@ from k8sedu.host.operating_system import (
 )
 from k8sedu.host.operating_system import sync_folder as sync_folder  # noqa: PLC0414 (a public name here)
 
-_NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.wal")
+_SEGMENT_NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.wal")
 
 
 class Segment(NamedTuple):
@@ -49,7 +49,7 @@ def segments(folder: Path) -> list[Segment]:
     Raises:
         WalError: the folder has no segments, or one is missing in the middle.
     """
-    matches = ((path, _NAME.fullmatch(path.name)) for path in sorted(folder.glob("*.wal")))
+    matches = ((path, _SEGMENT_NAME.fullmatch(path.name)) for path in sorted(folder.glob("*.wal")))
     files = [
         Segment(int(match[1], 16), int(match[2], 16), path) for path, match in matches if match
     ]
@@ -76,19 +76,21 @@ def read_folder(folder: Path, *, after_index: int = 0) -> Contents:
         WalError: the log is damaged or incomplete.
         OSError: the folder cannot be read.
     """
-    parts = segments(folder)
-    if parts[0].first_index > after_index + 1:
+    all_segments = segments(folder)
+    if all_segments[0].first_index > after_index + 1:
         raise WalError(
-            f"{folder}: the log begins at entry {parts[0].first_index}, expected {after_index + 1}"
+            f"{folder}: the log begins at entry {all_segments[0].first_index}, expected {after_index + 1}"
             " or earlier."
         )
     first = max(
-        place
-        for place, segment in enumerate(parts)
-        if place == 0 or segment.first_index <= after_index
+        position
+        for position, segment in enumerate(all_segments)
+        if position == 0 or segment.first_index <= after_index
     )
-    pieces = [(segment.path.name, segment.path.read_bytes()) for segment in parts[first:]]
-    return read(pieces, after_index=after_index, last_index=max(parts[first].first_index - 1, 0))
+    files = [(segment.path.name, segment.path.read_bytes()) for segment in all_segments[first:]]
+    return read(
+        files, after_index=after_index, last_index=max(all_segments[first].first_index - 1, 0)
+    )
 
 
 class WalFolder:
@@ -128,7 +130,7 @@ class WalFolder:
             raise WalError(f"{folder}: the folder already contains a log.")
         restrict_to_owner(folder)
         encoder = Encoder()
-        file = _begin(folder, sequence=0, first_index=0, data=encoder.start(metadata))
+        file = _create_segment(folder, sequence=0, first_index=0, data=encoder.start(metadata))
         return cls(folder, encoder, file, sequence=0, last_index=0, segment_bytes=segment_bytes)
 
     @classmethod
@@ -142,22 +144,26 @@ class WalFolder:
         """
         contents = read_folder(folder, after_index=after_index)
         restrict_to_owner(folder)
-        last = segments(folder)[-1]
-        size = sum(
-            record.size_bytes for record in contents.records if record.segment == last.path.name
+        last_segment = segments(folder)[-1]
+        intact_bytes = sum(
+            record.size_bytes
+            for record in contents.records
+            if record.segment == last_segment.path.name
         )
-        if contents.torn is not None or last.path.stat().st_size != size:
-            _cut_off(last.path, contents.torn or Torn(last.path.name, size))
+        if contents.torn is not None or last_segment.path.stat().st_size != intact_bytes:
+            _truncate_torn_tail(
+                last_segment.path, contents.torn or Torn(last_segment.path.name, intact_bytes)
+            )
         encoder = Encoder(contents.crc)
         encoder.metadata = contents.metadata
         encoder.state = contents.hard_state
         last_index = contents.entries[-1].Index if contents.entries else after_index
-        file = last.path.open("ab")
+        file = last_segment.path.open("ab")
         wal = cls(
             folder,
             encoder,
             file,
-            sequence=last.sequence,
+            sequence=last_segment.sequence,
             last_index=last_index,
             segment_bytes=segment_bytes,
         )
@@ -169,11 +175,11 @@ class WalFolder:
         Raises:
             OSError: the write failed, so nothing may be acknowledged.
         """
-        before = self.encoder.state
+        previous_state = self.encoder.state
         self._file.write(self.encoder.save(entries, state))
         if entries:
             self._last_index = entries[-1].Index
-        self._flush(sync=must_sync(before, self.encoder.state, entries=len(entries)))
+        self._flush_file(sync=must_sync(previous_state, self.encoder.state, entries=len(entries)))
         if self._file.tell() > self.segment_bytes:
             self.cut()
 
@@ -181,18 +187,18 @@ class WalFolder:
         """Record that a snapshot is on disk; a snapshot from a leader can be ahead of the log."""
         self._last_index = max(self._last_index, marked.index)
         self._file.write(self.encoder.snapshot(marked))
-        self._flush(sync=True)
+        self._flush_file(sync=True)
 
     def sync(self) -> None:
         """Flush data that was written without a flush, such as a commit index."""
-        self._flush(sync=True)
+        self._flush_file(sync=True)
 
     def cut(self) -> None:
         """Start a new segment."""
-        self._flush(sync=True)
+        self._flush_file(sync=True)
         self._file.close()
         self._sequence += 1
-        self._file = _begin(
+        self._file = _create_segment(
             self.folder,
             sequence=self._sequence,
             first_index=self._last_index + 1,
@@ -206,38 +212,44 @@ class WalFolder:
         Returns:
             The names of the deleted segments.
         """
-        parts = segments(self.folder)
-        obsolete = [left for left, right in pairwise(parts) if right.first_index <= index]
-        surplus = max(len(parts) - keep, 0)
-        old = obsolete[:surplus]
+        all_segments = segments(self.folder)
+        obsolete = [
+            segment
+            for segment, successor in pairwise(all_segments)
+            if successor.first_index <= index
+        ]
+        surplus = max(len(all_segments) - keep, 0)
+        removable = obsolete[:surplus]
         # If one segment must stay, the later ones stay too, or the log would have a gap.
-        return tuple(path.name for path in takewhile(try_remove, (part.path for part in old)))
+        return tuple(
+            path.name for path in takewhile(try_remove, (segment.path for segment in removable))
+        )
 
     def close(self) -> None:
         """Flush and close the file."""
-        self._flush(sync=True)
+        self._flush_file(sync=True)
         self._file.close()
 
-    def _flush(self, *, sync: bool) -> None:
+    def _flush_file(self, *, sync: bool) -> None:
         self._file.flush()
         if sync:
             os.fsync(self._file.fileno())
 
 
-def _begin(folder: Path, *, sequence: int, first_index: int, data: bytes) -> BinaryIO:
+def _create_segment(folder: Path, *, sequence: int, first_index: int, data: bytes) -> BinaryIO:
     """Write the beginning of a segment to a temporary file, flush it, and rename it."""
     path = folder / f"{sequence:016x}-{first_index:016x}.wal"
-    beside = path.with_suffix(".wal.tmp")
-    with open_private(beside) as file:
+    temporary_path = path.with_suffix(".wal.tmp")
+    with open_private(temporary_path) as file:
         file.write(data)
         file.flush()
         os.fsync(file.fileno())
-    replace_file(beside, path)
+    replace_file(temporary_path, path)
     sync_folder(folder)
     return path.open("ab")
 
 
-def _cut_off(path: Path, torn: Torn) -> None:
+def _truncate_torn_tail(path: Path, torn: Torn) -> None:
     with path.open("r+b") as file:
         file.truncate(torn.offset)
         file.flush()

@@ -45,7 +45,7 @@ KINDS: dict[str, type] = {
 }
 """Name → type of request in an entry; the steps of a trace have the same names."""
 
-_WORDS = {kind: word for word, kind in KINDS.items()}
+_NAMES_BY_TYPE = {kind: word for word, kind in KINDS.items()}
 
 
 class Proposal(NamedTuple):
@@ -61,7 +61,7 @@ def kind_of(request: Replicated) -> str:
     >>> kind_of(PutRequest("a"))
     'put'
     """
-    return _WORDS[type(request)]
+    return _NAMES_BY_TYPE[type(request)]
 
 
 def write_entry(request_id: str, request: Replicated) -> str:
@@ -88,5 +88,5 @@ def read_entry(text: str) -> Proposal:
         return Proposal("", None)
     data = json.loads(text)
     request_id = data.pop("id")
-    ((word, fields),) = data.items()
-    return Proposal(request_id, from_json(KINDS[word], fields))
+    ((kind, fields),) = data.items()
+    return Proposal(request_id, from_json(KINDS[kind], fields))

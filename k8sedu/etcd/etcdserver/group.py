@@ -176,7 +176,7 @@ class Group:
         """Requests that the leader made itself, such as revocations of expired leases."""
         try:
             for name in self.disks:
-                self._boot(name)
+                self._start_replica(name)
         except BaseException:
             for disk in self.disks.values():
                 disk.close()
@@ -204,8 +204,8 @@ class Group:
         """The running leader; if two members consider themselves leader, the one with the newer
         term.
         """
-        leading = [replica for replica in self.running.values() if replica.node.role == "leader"]
-        return max(leading, key=lambda replica: replica.node.term, default=None)
+        leaders = [replica for replica in self.running.values() if replica.node.role == "leader"]
+        return max(leaders, key=lambda replica: replica.node.term, default=None)
 
     def start(self, name: str) -> None:
         """Start a stopped member from its disk.
@@ -213,10 +213,10 @@ class Group:
         Raises:
             MemberNameError: the member does not exist, or is already running.
         """
-        self._named(name)
+        self._require_member(name)
         if name in self.running:
             raise MemberNameError(f"{name} is already running.")
-        self._boot(name)
+        self._start_replica(name)
         self.settle()
 
     def stop(self, name: str, *, why: str = "") -> None:
@@ -225,37 +225,37 @@ class Group:
         Raises:
             MemberNameError: the member does not exist, or is already stopped.
         """
-        self._named(name)
+        self._require_member(name)
         replica = self.running.pop(name, None)
         if replica is None:
             raise MemberNameError(f"{name} is already stopped.")
         if why:
             self.problems[name] = why
         replica.end()
-        for kept in (self._lease_requests, self._transfers):
-            for asked, ticket in kept:
-                if asked == name:
+        for queue in (self._lease_requests, self._transfers):
+            for receiver, ticket in queue:
+                if receiver == name:
                     ticket.response = StoppedError()
-            kept[:] = [(member, ticket) for member, ticket in kept if member != name]
+            queue[:] = [(member, ticket) for member, ticket in queue if member != name]
         self.disks[name].close()
-        self._notify(name, "stop", why=why)
+        self._notify_listener(name, "stop", why=why)
 
     def campaign(self, name: str) -> None:
         """Start an election on a member now."""
-        self._carry_out(self.running[name], self.running[name].node.campaign())
+        self._process_ready(self.running[name], self.running[name].node.campaign())
         self.settle()
 
-    def _named(self, name: str) -> None:
+    def _require_member(self, name: str) -> None:
         if name not in self.disks:
             raise MemberNameError(
                 f"unknown member {name!r}, expected one of {', '.join(self.disks)}."
             )
 
-    def _boot(self, name: str) -> None:
+    def _start_replica(self, name: str) -> None:
         self.starts += 1
         generator = Random(f"{self.seed}/{name}/{self.starts}")
         # As in etcd, a request ID consists of the member, 40 bits of time, and a counter.
-        moment_ms = (self.epoch_ms + self.now_ms + self.starts) % (1 << 40)
+        timestamp_ms = (self.epoch_ms + self.now_ms + self.starts) % (1 << 40)
         self.problems.pop(name, None)
         storage = self.disks[name].load()
         replica = Replica(
@@ -265,12 +265,14 @@ class Group:
             config=self.config,
             generator=generator,
             now_ms=self.now_ms,
-            first_request=(member_number(name) << 56) + (moment_ms << 16),
+            first_request=(member_number(name) << 56) + (timestamp_ms << 16),
             **self.options,
         )
         self.running[name] = replica
-        self._notify(name, "start")
-        self._carry_out(replica, replica.node.tick(0))  # apply known committed entries immediately
+        self._notify_listener(name, "start")
+        self._process_ready(
+            replica, replica.node.tick(0)
+        )  # apply known committed entries immediately
 
     # -- requests ----------------------------------------------------------------------------------
 
@@ -286,16 +288,16 @@ class Group:
             ticket.response = StoppedError()
         elif isinstance(request, MemberListRequest):
             ticket = Ticket(request)
-            ticket.response = self._member_list(replica)
+            ticket.response = self._list_members(replica)
         elif isinstance(request, MoveLeaderRequest):
             ticket = Ticket(request)
-            self._move(replica, ticket)
+            self._transfer_leadership(replica, ticket)
         elif isinstance(request, AT_LEADER):
             ticket = Ticket(request)
             self._lease_requests.append((name, ticket))
         else:
             ticket = replica.take(request, now_ms=self.now_ms)
-            if self._commit_in_step(replica):
+            if self._commit_in_lockstep(replica):
                 return ticket
         self.settle()
         return ticket
@@ -306,26 +308,27 @@ class Group:
 
         (etcd answers "context deadline exceeded" here, which is less informative.)
         """
-        never_asked = not ticket.is_proposed and (
+        was_never_proposed = not ticket.is_proposed and (
             isinstance(ticket.request, AT_LEADER) or type(ticket.request) in WRITES
         )
-        ticket.response = NoLeaderError() if never_asked else TimedOutError()
-        for kept in (self._lease_requests, self._transfers):
-            kept[:] = [(member, other) for member, other in kept if other is not ticket]
+        ticket.response = NoLeaderError() if was_never_proposed else TimedOutError()
+        for queue in (self._lease_requests, self._transfers):
+            queue[:] = [(member, other) for member, other in queue if other is not ticket]
         if name in self.running:
             self.running[name].give_up(ticket)
 
-    def _member_list(self, replica: Replica) -> MemberListResponse:
-        def url(name: str) -> tuple[str, ...]:
+    def _list_members(self, replica: Replica) -> MemberListResponse:
+        def client_urls(name: str) -> tuple[str, ...]:
             return (f"{self.client_url}/k8sedu/{name}",) if self.client_url else ()
 
         members = tuple(
-            MemberInfo(member_number(name), name, clientURLs=url(name)) for name in self.disks
+            MemberInfo(member_number(name), name, clientURLs=client_urls(name))
+            for name in self.disks
         )
         response: MemberListResponse = replica.stamped(MemberListResponse(Header(), members))
         return response
 
-    def _move(self, replica: Replica, ticket: Ticket) -> None:
+    def _transfer_leadership(self, replica: Replica, ticket: Ticket) -> None:
         target = f"n{ticket.request.targetID}"
         if replica.node.role != "leader":
             ticket.response = NotLeaderError()
@@ -333,27 +336,27 @@ class Group:
             ticket.response = BadTransfereeError()
         else:
             self._transfers.append((replica.name, ticket))
-            self._carry_out(replica, replica.node.transfer_leadership(target))
+            self._process_ready(replica, replica.node.transfer_leadership(target))
 
-    def _run_errands(self) -> None:
+    def _answer_leader_requests(self) -> None:
         """Forward lease requests to the leader on behalf of the members that received them, and
         answer requests for a leadership transfer that is now complete.
         """
-        open_errands = []
+        unanswered = []
         for name, ticket in self._lease_requests:
-            asked = self.running[name]
-            leader = self.running.get(asked.node.leader or "")
+            receiver = self.running[name]
+            leader = self.running.get(receiver.node.leader or "")
             if leader is None or not leader.etcd.lessor.is_primary:
-                open_errands.append((name, ticket))
+                unanswered.append((name, ticket))
                 continue
             try:
                 response = leader.etcd.read(ticket.request, now_ms=self.now_ms)
-                ticket.response = asked.stamped(
-                    response._replace(header=Header(asked.etcd.store.revision))
+                ticket.response = receiver.stamped(
+                    response._replace(header=Header(receiver.etcd.store.revision))
                 )
             except EtcdError as refusal:
                 ticket.response = refusal
-        self._lease_requests = open_errands
+        self._lease_requests = unanswered
         for name, ticket in self._transfers:
             replica = self.running[name]
             if replica.node.leader == f"n{ticket.request.targetID}":
@@ -372,7 +375,7 @@ class Group:
         self.now_ms = now_ms
         self.ticks += 1
         for replica in tuple(self.running.values()):
-            self._carry_out(replica, replica.node.tick(1))
+            self._process_ready(replica, replica.node.tick(1))
         self.settle()
         if self.ticks % LEASE_TICKS == 0:
             for replica in tuple(self.running.values()):
@@ -397,43 +400,43 @@ class Group:
         """Deliver messages until none are left."""
         while True:
             while self._in_flight:
-                self._deliver(self._in_flight.popleft())
+                self._deliver_message(self._in_flight.popleft())
             for replica in [member for member in self.running.values() if member.unsent]:
-                for ready in replica.send(partial(self._reaches, replica.name)):
-                    self._carry_out(replica, ready)
+                for ready in replica.send(partial(self._can_reach, replica.name)):
+                    self._process_ready(replica, ready)
             if not self._in_flight:
                 break
         if self._lease_requests or self._transfers:
-            self._run_errands()
+            self._answer_leader_requests()
 
-    def _commit_in_step(self, asked: Replica) -> bool:
+    def _commit_in_lockstep(self, proposer: Replica) -> bool:
         """Commit a member's only waiting request without messages, if all members have the same
         log. Return False if that is not possible.
 
         The members' folders record each write, so a group with folders sends every message.
         """
         if (
-            len(asked.unsent) != 1
+            len(proposer.unsent) != 1
             or self._in_flight
             or self._lease_requests
             or self._transfers
             or self.cut_off
         ):
             return False
-        leader = self._lockstep_leader or self._leader_in_step()
+        leader = self._lockstep_leader or self._find_lockstep_leader()
         if leader is None or leader.node.log.last_index >= self._lockstep_end_index:
             return False
-        proposal = asked.take_write()
+        proposal = proposer.take_write()
         if proposal is None:
             return False
         self._lockstep_leader = leader
         self._new_entries.append(lockstep.commit(leader.node, proposal))
         self._save_and_apply(leader, leader.node.output())
-        if asked is not leader or not self._followers_wait:
+        if proposer is not leader or not self._followers_wait:
             self._catch_up()
         return True
 
-    def _leader_in_step(self) -> Replica | None:
+    def _find_lockstep_leader(self) -> Replica | None:
         """Return the leader if all members are running and have the same log."""
         replicas = self._running.values()
         leader = next((replica for replica in replicas if replica.node.role == "leader"), None)
@@ -456,10 +459,10 @@ class Group:
                     lockstep.follow(replica.node, leader.node, entries)
                     self._save_and_apply(replica, replica.node.output())
 
-    def _reaches(self, sender: str, receiver: str) -> bool:
+    def _can_reach(self, sender: str, receiver: str) -> bool:
         return receiver in self.running and (sender in self.cut_off) == (receiver in self.cut_off)
 
-    def _deliver(self, message: Message) -> None:
+    def _deliver_message(self, message: Message) -> None:
         """Deliver a message. If it is for the leader but the receiver is not the leader, return it
         to the sender, which would otherwise wait in vain.
 
@@ -468,14 +471,14 @@ class Group:
         """
         receiver = self.running.get(message.receiver)
         sender = self.running.get(message.sender)
-        if not self._reaches(message.sender, message.receiver):
+        if not self._can_reach(message.sender, message.receiver):
             receiver = None
         if receiver is not None and receiver.accepts(message):
-            self._carry_out(receiver, receiver.receive(message))
+            self._process_ready(receiver, receiver.receive(message))
         elif message.kind == "propose" and sender is not None:
             sender.take_dropped_proposals(message)
 
-    def _carry_out(self, replica: Replica, ready: Ready) -> None:
+    def _process_ready(self, replica: Replica, ready: Ready) -> None:
         """Write first, then send, then apply: a member's promises must be on disk before others
         receive them.
         """
@@ -498,10 +501,10 @@ class Group:
         except OSError as error:
             self.stop(replica.name, why=f"its disk failed: {error.strerror or error}")
         for event in ready.events:
-            self._notify(replica.name, event.kind, **event.detail)
+            self._notify_listener(replica.name, event.kind, **event.detail)
         if self.reports_entries and ready.committed:
-            self._notify(replica.name, "apply", entries=ready.committed)
+            self._notify_listener(replica.name, "apply", entries=ready.committed)
 
-    def _notify(self, name: str, kind: str, **detail: Any) -> None:
+    def _notify_listener(self, name: str, kind: str, **detail: Any) -> None:
         if self.told is not None:
             self.told(name, kind, detail)

@@ -119,7 +119,7 @@ class Replica:
             committed = self._committed
             self._committed = []
             for entry, now_ms in committed:
-                self._apply(entry, now_ms)
+                self._apply_entry(entry, now_ms)
         return self._etcd
 
     # -- requests ----------------------------------------------------------------------------------
@@ -137,7 +137,7 @@ class Replica:
         if self._etcd.is_write(ticket.request) or not is_local(ticket.request):
             self.unsent.append(ticket)
         else:
-            self._read(ticket, now_ms)
+            self._answer_read(ticket, now_ms)
         return ticket
 
     def send(self, can_reach: Callable[[str], bool]) -> tuple[Ready, ...]:
@@ -158,9 +158,9 @@ class Replica:
                 reads.append(ticket)
         outputs = []
         if writes:
-            outputs.append(self._propose(writes, target))
+            outputs.append(self._propose_writes(writes, target))
         if reads:
-            outputs.append(self._ask(reads))
+            outputs.append(self._request_read_index(reads))
         return tuple(outputs)
 
     def take_write(self) -> Proposal | None:
@@ -169,16 +169,16 @@ class Replica:
         if not self._etcd.is_write(ticket.request):
             return None
         self.unsent = []
-        return self._proposal(ticket)
+        return self._register_proposal(ticket)
 
-    def _proposal(self, ticket: Ticket) -> Proposal:
+    def _register_proposal(self, ticket: Ticket) -> Proposal:
         request_id = str(self._next_number())
         ticket.is_proposed = True
         self.proposed[request_id] = ticket
         return Proposal(request_id, ticket.request)
 
-    def _propose(self, tickets: list[Ticket], target: str) -> Ready:
-        proposals = [self._proposal(ticket) for ticket in tickets]
+    def _propose_writes(self, tickets: list[Ticket], target: str) -> Ready:
+        proposals = [self._register_proposal(ticket) for ticket in tickets]
         if target == self.name:
             return self.node.propose(*proposals)
         term = self.node.term
@@ -189,7 +189,7 @@ class Replica:
             )
         )
 
-    def _ask(self, tickets: list[Ticket]) -> Ready:
+    def _request_read_index(self, tickets: list[Ticket]) -> Ready:
         context = f"{self.name} {self._next_number()}"
         self.asked[context] = tickets
         return self.node.read(context)
@@ -214,10 +214,10 @@ class Replica:
 
     def give_up(self, ticket: Ticket) -> None:
         """Drop a ticket whose caller is no longer waiting."""
-        for kept in (self.unsent, self.returned):
-            kept[:] = [other for other in kept if other is not ticket]
+        for queue in (self.unsent, self.returned):
+            queue[:] = [other for other in queue if other is not ticket]
         self.proposed = {
-            number: other for number, other in self.proposed.items() if other is not ticket
+            request_id: other for request_id, other in self.proposed.items() if other is not ticket
         }
 
     def _next_number(self) -> int:
@@ -257,16 +257,16 @@ class Replica:
         if self.confirmed:
             due, self.confirmed = due_reads(self.confirmed, self.etcd.consistent_index)
             for _, ticket in due:
-                self._read(ticket, now_ms)
+                self._answer_read(ticket, now_ms)
 
-    def _apply(self, entry: Entry, now_ms: int) -> None:
+    def _apply_entry(self, entry: Entry, now_ms: int) -> None:
         request_id, request = request_of(entry)
         response = self._etcd.apply(entry.index, entry.term, request, now_ms=now_ms)
         ticket = self.proposed.pop(request_id, None)
         if ticket is not None:
             ticket.response = self.stamped(response)
 
-    def _read(self, ticket: Ticket, now_ms: int) -> None:
+    def _answer_read(self, ticket: Ticket, now_ms: int) -> None:
         try:
             ticket.response = self.stamped(self.etcd.read(ticket.request, now_ms=now_ms))
         except EtcdError as refusal:
@@ -299,9 +299,15 @@ class Replica:
 
     def end(self) -> None:
         """Answer all waiting requests with an error when the member stops."""
-        asked = (ticket for tickets in self.asked.values() for ticket in tickets)
+        unconfirmed = (ticket for tickets in self.asked.values() for ticket in tickets)
         confirmed = (ticket for _, ticket in self.confirmed)
-        for ticket in (*self.unsent, *self.returned, *self.proposed.values(), *asked, *confirmed):
+        for ticket in (
+            *self.unsent,
+            *self.returned,
+            *self.proposed.values(),
+            *unconfirmed,
+            *confirmed,
+        ):
             ticket.response = StoppedError()
 
 
@@ -330,11 +336,11 @@ def follow_leadership(node: Node, lessor: Lessor, *, now_ms: int, election_ms: i
     """Start or stop the lessor's countdowns when this member becomes leader or stops being leader;
     return the change, if any.
     """
-    leads = node.role == "leader"
-    if leads and not lessor.is_primary:
+    is_leader = node.role == "leader"
+    if is_leader and not lessor.is_primary:
         lessor.promote(now_ms=now_ms, extend_ms=election_ms)
         return "lessor_promoted"
-    if lessor.is_primary and not leads:
+    if lessor.is_primary and not is_leader:
         lessor.demote()
         return "lessor_demoted"
     return ""

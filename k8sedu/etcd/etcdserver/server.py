@@ -107,15 +107,15 @@ class Server:
         self.term = 0
         """The term of the last applied entry, or of the current leader."""
         self._writers: dict[type, Callable[[Any, int], Any]] = {
-            PutRequest: self._write,
-            DeleteRangeRequest: self._write,
-            TxnRequest: self._write,
+            PutRequest: self._write_and_notify,
+            DeleteRangeRequest: self._write_and_notify,
+            TxnRequest: self._write_and_notify,
             CompactionRequest: self._pass_to_store,
-            LeaseGrantRequest: self._grant,
-            LeaseRevokeRequest: self._revoke,
-            LeaseCheckpointRequest: self._checkpoint,
-            Checkpoints: self._checkpoints,
-            AlarmRequest: self._alarm,
+            LeaseGrantRequest: self._grant_lease,
+            LeaseRevokeRequest: self._revoke_lease,
+            LeaseCheckpointRequest: self._checkpoint_lease,
+            Checkpoints: self._checkpoint_leases,
+            AlarmRequest: self._handle_alarm,
         }
         self._readers: dict[type, Callable[[Any, int], Any]] = {
             RangeRequest: self._pass_to_store,
@@ -123,9 +123,9 @@ class Server:
             HashKVRequest: self._pass_to_store,
             LeaseKeepAliveRequest: self._keep_alive,
             LeaseTimeToLiveRequest: self._time_to_live,
-            LeaseLeasesRequest: self._leases,
-            StatusRequest: self._status,
-            DefragmentRequest: self._defragment,
+            LeaseLeasesRequest: self._list_leases,
+            StatusRequest: self._report_status,
+            DefragmentRequest: self._defragment_database,
         }
 
     # -- the log -----------------------------------------------------------------------------------
@@ -145,7 +145,7 @@ class Server:
             return None
         try:
             self.quota.check(request)
-            return self._stamp(self._writers[type(request)](request, now_ms))
+            return self._add_header(self._writers[type(request)](request, now_ms))
         except EtcdError as refusal:
             return refusal
 
@@ -194,7 +194,7 @@ class Server:
         Raises:
             EtcdError: the request is rejected.
         """
-        return self._stamp(self._readers[type(request)](request, now_ms))
+        return self._add_header(self._readers[type(request)](request, now_ms))
 
     def due(self, *, now_ms: int) -> tuple[LeaseRevokeRequest | LeaseCheckpointRequest, ...]:
         """Return the requests that the leader must propose now because of expired leases and
@@ -204,23 +204,23 @@ class Server:
             LeaseRevokeRequest(lease_id) for lease_id in self.lessor.expired(now_ms=now_ms)
         )
         checkpoints = tuple(
-            LeaseCheckpointRequest(lease_id, rest_s)
-            for lease_id, rest_s in self.lessor.due_checkpoints(now_ms=now_ms)
+            LeaseCheckpointRequest(lease_id, remaining_s)
+            for lease_id, remaining_s in self.lessor.due_checkpoints(now_ms=now_ms)
         )
         return revokes + checkpoints
 
     def expire(self, *, now_ms: int) -> tuple[int, ...]:
         """Revoke the expired leases of a single-member etcd, and return their IDs."""
-        ended = tuple(
+        expired_ids = tuple(
             request.ID
             for request in self.due(now_ms=now_ms)
             if isinstance(request, LeaseRevokeRequest)
         )
-        for lease_id in ended:
+        for lease_id in expired_ids:
             self.do(LeaseRevokeRequest(lease_id), now_ms=now_ms)
-        return ended
+        return expired_ids
 
-    def _stamp(self, response: Any) -> Any:
+    def _add_header(self, response: Any) -> Any:
         """Add the header with the member and the term to a response."""
         header = Header(
             response.header.revision or self.store.revision,
@@ -236,35 +236,37 @@ class Server:
 
     # -- requests in entries -----------------------------------------------------------------------
 
-    def _write(self, request: Any, _now_ms: int) -> Any:
-        before = self.store.revision
+    def _write_and_notify(self, request: Any, _now_ms: int) -> Any:
+        previous_revision = self.store.revision
         response = self.store.carry_out(request)
-        if self.store.revision > before:
+        if self.store.revision > previous_revision:
             self.hub.notify(self.store.revision)
         return response
 
-    def _grant(self, request: LeaseGrantRequest, now_ms: int) -> LeaseGrantResponse:
+    def _grant_lease(self, request: LeaseGrantRequest, now_ms: int) -> LeaseGrantResponse:
         lease = self.lessor.grant(request.ID, request.TTL, now_ms=now_ms)
         return LeaseGrantResponse(Header(), lease.lease_id, lease.ttl_s)
 
-    def _revoke(self, request: LeaseRevokeRequest, _now_ms: int) -> LeaseRevokeResponse:
+    def _revoke_lease(self, request: LeaseRevokeRequest, _now_ms: int) -> LeaseRevokeResponse:
         """Delete all keys of the lease as one revision, in key order."""
         keys = self.lessor.revoke(request.ID)
         if self.store.delete_keys(keys):
             self.hub.notify(self.store.revision)
         return LeaseRevokeResponse()
 
-    def _checkpoint(self, request: LeaseCheckpointRequest, now_ms: int) -> LeaseCheckpointResponse:
+    def _checkpoint_lease(
+        self, request: LeaseCheckpointRequest, now_ms: int
+    ) -> LeaseCheckpointResponse:
         if request.ID in self.lessor:
             self.lessor.checkpoint(request.ID, request.remaining_TTL, now_ms=now_ms)
         return LeaseCheckpointResponse()
 
-    def _checkpoints(self, request: Checkpoints, now_ms: int) -> LeaseCheckpointResponse:
+    def _checkpoint_leases(self, request: Checkpoints, now_ms: int) -> LeaseCheckpointResponse:
         for checkpoint in request.checkpoints:
-            self._checkpoint(checkpoint, now_ms)
+            self._checkpoint_lease(checkpoint, now_ms)
         return LeaseCheckpointResponse()
 
-    def _alarm(self, request: AlarmRequest, _now_ms: int) -> AlarmResponse:
+    def _handle_alarm(self, request: AlarmRequest, _now_ms: int) -> AlarmResponse:
         return AlarmResponse(Header(), self.quota.handle(request))
 
     # -- requests without an entry -----------------------------------------------------------------
@@ -284,21 +286,21 @@ class Server:
             return LeaseTimeToLiveResponse(Header(), request.ID, TTL=-1)
         lease = self.lessor.get(request.ID)
         keys = lease.keys if request.keys else ()
-        rest_s = self.lessor.remaining_s(request.ID, now_ms=now_ms)
+        remaining_s = self.lessor.remaining_s(request.ID, now_ms=now_ms)
         return LeaseTimeToLiveResponse(
-            header=Header(), ID=request.ID, TTL=rest_s, grantedTTL=lease.ttl_s, keys=keys
+            header=Header(), ID=request.ID, TTL=remaining_s, grantedTTL=lease.ttl_s, keys=keys
         )
 
-    def _leases(self, _request: LeaseLeasesRequest, _now_ms: int) -> LeaseLeasesResponse:
+    def _list_leases(self, _request: LeaseLeasesRequest, _now_ms: int) -> LeaseLeasesResponse:
         return LeaseLeasesResponse(
             Header(), tuple(LeaseStatus(lease.lease_id) for lease in self.lessor.leases)
         )
 
-    def _defragment(self, _request: DefragmentRequest, _now_ms: int) -> DefragmentResponse:
+    def _defragment_database(self, _request: DefragmentRequest, _now_ms: int) -> DefragmentResponse:
         self.quota.defragment()
         return DefragmentResponse()
 
-    def _status(self, _request: StatusRequest, _now_ms: int) -> StatusResponse:
+    def _report_status(self, _request: StatusRequest, _now_ms: int) -> StatusResponse:
         index = self.consistent_index
         return StatusResponse(
             version=str(self.store.release),

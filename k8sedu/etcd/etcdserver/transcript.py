@@ -78,66 +78,70 @@ def replay(lines: Iterable[str], *, name: str = "transcript") -> Iterator[Step]:
     Raises:
         TranscriptError: a line is not valid; the message names the line.
     """
-    numbered = ((number, line) for number, line in enumerate(lines, start=1) if line.strip())
-    number, first = next(numbered, (1, ""))
-    server = Server(release=_release(first, f"{name}, line {number}"))
-    for number, line in numbered:
-        yield _step(server, number, line, f"{name}, line {number}")
+    numbered_lines = ((number, line) for number, line in enumerate(lines, start=1) if line.strip())
+    number, header_line = next(numbered_lines, (1, ""))
+    server = Server(release=_parse_release(header_line, f"{name}, line {number}"))
+    for number, line in numbered_lines:
+        yield _replay_line(server, number, line, f"{name}, line {number}")
 
 
-def _release(line: str, where: str) -> str:
-    header = _object(line, where)
-    check_format(where, header.get("format"), FORMAT, TranscriptError)
+def _parse_release(line: str, location: str) -> str:
+    header = _parse_object(line, location)
+    check_format(location, header.get("format"), FORMAT, TranscriptError)
     if header.get("format") != FORMAT:
-        raise TranscriptError(f"{where}: got format {header.get('format')!r}, expected {FORMAT!r}.")
+        raise TranscriptError(
+            f"{location}: got format {header.get('format')!r}, expected {FORMAT!r}."
+        )
     try:
         return str(Release.parse(str(header.get("etcd"))))
     except ReleaseError as error:
-        raise TranscriptError(f"{where}: {error}") from None
+        raise TranscriptError(f"{location}: {error}") from None
 
 
-def _object(line: str, where: str) -> dict[str, Any]:
+def _parse_object(line: str, location: str) -> dict[str, Any]:
     try:
         data = loads(line)
     except ValueError:
         data = None
     if not isinstance(data, dict):
-        raise TranscriptError(f"{where}: got {line[:40].strip()!r}, expected a JSON object.")
+        raise TranscriptError(f"{location}: got {line[:40].strip()!r}, expected a JSON object.")
     return data
 
 
-def _step(server: Server, number: int, line: str, where: str) -> Step:
-    data = _object(line, where)
+def _replay_line(server: Server, number: int, line: str, location: str) -> Step:
+    data = _parse_object(line, location)
     op = data.get("op")
     request = data.get("request", {})
     if op not in REQUESTS or not isinstance(request, dict):
         raise TranscriptError(
-            f"{where}: invalid operation {op!r}, expected one of {', '.join(REQUESTS)} with a"
+            f"{location}: invalid operation {op!r}, expected one of {', '.join(REQUESTS)} with a"
             " request object."
         )
     if not isinstance(data.get("response", data.get("error")), dict):
-        raise TranscriptError(f"{where}: the line needs a 'response' or an 'error' object.")
+        raise TranscriptError(f"{location}: the line needs a 'response' or an 'error' object.")
     try:
-        value = from_json(REQUESTS[op], request)
+        parsed_request = from_json(REQUESTS[op], request)
     except FormError as error:
-        raise TranscriptError(f"{where}: {error}") from None
+        raise TranscriptError(f"{location}: {error}") from None
     expected = (
         {"error": data["error"]} if "error" in data else {"response": comparable(data["response"])}
     )
-    return Step(line=number, op=op, request=request, expected=expected, met=answer(server, value))
+    return Step(
+        line=number, op=op, request=request, expected=expected, met=answer(server, parsed_request)
+    )
 
 
 def answer(server: Server, request: Any) -> dict[str, Any]:
     """Return the model's response in the format of a transcript."""
     try:
         if isinstance(request, WatchCreateRequest):
-            return {"response": comparable(_history(server, request))}
+            return {"response": comparable(_collect_watch_events(server, request))}
         return {"response": comparable(to_json(server.do(request, now_ms=0)))}
     except EtcdError as refusal:
         return {"error": {"code": refusal.code, "message": refusal.message}}
 
 
-def _history(server: Server, request: WatchCreateRequest) -> dict[str, Any]:
+def _collect_watch_events(server: Server, request: WatchCreateRequest) -> dict[str, Any]:
     """Return all events of a watch from its first revision to now, in one response."""
     hub = server.hub
     stream = -1
@@ -146,9 +150,9 @@ def _history(server: Server, request: WatchCreateRequest) -> dict[str, Any]:
     responses = [created, *hub.receive(stream)]
     hub.cancel(created.watch_id, stream=stream)
     hub.receive(stream)
-    whole = next((response for response in responses if response.canceled), created)
+    final_response = next((response for response in responses if response.canceled), created)
     events = tuple(event for response in responses for event in response.events)
-    data: dict[str, Any] = to_json(whole._replace(events=events))
+    data: dict[str, Any] = to_json(final_response._replace(events=events))
     return {
         name: value
         for name, value in data.items()
@@ -164,18 +168,18 @@ def comparable(response: Any) -> Any:
         return [comparable(item) for item in response]
     if not isinstance(response, dict):
         return response
-    kept = {
+    fields = {
         name: comparable(item)
         for name, item in response.items()
         if name not in ("cluster_id", "member_id", "raft_term")
     }
-    if "grantedTTL" in kept:
-        kept.pop("TTL", None)
-    if "leases" in kept:
-        kept["leases"] = sorted(
-            int(lease["ID"]) if isinstance(lease, dict) else lease for lease in kept["leases"]
+    if "grantedTTL" in fields:
+        fields.pop("TTL", None)
+    if "leases" in fields:
+        fields["leases"] = sorted(
+            int(lease["ID"]) if isinstance(lease, dict) else lease for lease in fields["leases"]
         )
-    if "keys" in kept and isinstance(kept["keys"], list):
-        kept["keys"] = sorted(kept["keys"])
+    if "keys" in fields and isinstance(fields["keys"], list):
+        fields["keys"] = sorted(fields["keys"])
     # An absent field is the same as zero.
-    return {name: item for name, item in kept.items() if item or name == "header"}
+    return {name: item for name, item in fields.items() if item or name == "header"}

@@ -47,9 +47,9 @@ class Permission(NamedTuple):
         """Return whether this permission allows an access, READ or WRITE, to the whole range from
         `first` to `end`.
         """
-        mine, last = bounds(self.key, self.range_end)
-        is_within = last is None or (end is not None and end <= last)
-        return self.permType in {act, "READWRITE"} and mine <= first and is_within
+        permitted_start, permitted_end = bounds(self.key, self.range_end)
+        is_within = permitted_end is None or (end is not None and end <= permitted_end)
+        return self.permType in {act, "READWRITE"} and permitted_start <= first and is_within
 
 
 class Role(NamedTuple):
@@ -75,23 +75,23 @@ class Guards(NamedTuple):
         """Return whether a request from the log takes effect. Rejected requests are in the log too,
         because etcd checks permissions and alarms only when it applies an entry.
         """
-        raised = {alarm.alarm for alarm in self.alarms}
-        if "CORRUPT" in raised or ("NOSPACE" in raised and _takes_space(request)):
+        active_alarms = {alarm.alarm for alarm in self.alarms}
+        if "CORRUPT" in active_alarms or ("NOSPACE" in active_alarms and _takes_space(request)):
             return False
-        needed = list(_needed(request))
-        if not self.is_authenticated or not needed:
+        accesses = list(_list_accesses(request))
+        if not self.is_authenticated or not accesses:
             return True
         user = next((user for user in self.users if user.name == proposer.username), None)
         if user is None or proposer.auth_revision < self.revision:
             return False
-        mine = [
+        permissions = [
             permission
             for role in self.roles
             if role.name in user.roles
             for permission in role.keyPermission
         ]
         return ROOT in user.roles or all(
-            any(permission.lets(*need) for permission in mine) for need in needed
+            any(permission.lets(*access) for permission in permissions) for access in accesses
         )
 
 
@@ -140,13 +140,13 @@ def _takes_space(request: Any) -> bool:
     return isinstance(request, PutRequest | LeaseGrantRequest)
 
 
-def _needed(request: Any) -> Iterator[tuple[str, bytes, bytes | None]]:
+def _list_accesses(request: Any) -> Iterator[tuple[str, bytes, bytes | None]]:
     """Return the permissions that a request needs, as rows of access, first key and end of the
     range; for a transaction, those of both branches.
     """
     if isinstance(request, TxnRequest):
-        for part in (*request.success, *request.failure):
-            yield from _needed(part)
+        for operation in (*request.success, *request.failure):
+            yield from _list_accesses(operation)
         for compare in request.compare:
             yield "READ", *bounds(compare.key, compare.range_end)
     elif isinstance(request, PutRequest):

@@ -26,15 +26,15 @@ def one_cluster(members: Sequence[Member]) -> str | None:
     """Check that all logs belong to the same cluster, but to different members."""
     for left, right in combinations(members, 2):
         left_identity = left.identity
-        other = right.identity
-        if not (left_identity.cluster_id and other.cluster_id):
+        right_identity = right.identity
+        if not (left_identity.cluster_id and right_identity.cluster_id):
             continue  # a saved snapshot does not contain its owner
-        if left_identity.cluster_id != other.cluster_id:
+        if left_identity.cluster_id != right_identity.cluster_id:
             return (
                 f"{left.name} belongs to cluster {left_identity.cluster_id:x}, but {right.name} to"
-                f" cluster {other.cluster_id:x}."
+                f" cluster {right_identity.cluster_id:x}."
             )
-        if left_identity.member_id == other.member_id:
+        if left_identity.member_id == right_identity.member_id:
             return (
                 f"{left.name} and {right.name} both belong to member {left_identity.member_id:x}."
             )
@@ -46,16 +46,17 @@ def log_matching(members: Sequence[Member]) -> str | None:
     previous ones are identical.
     """
     for left, right in combinations(members, 2):
-        left_log = _by_index(left)
-        other = _by_index(right)
-        shared = sorted(left_log.keys() & other.keys())
-        last = max(
-            (index for index in shared if left_log[index].Term == other[index].Term), default=0
+        left_log = _index_entries(left)
+        right_log = _index_entries(right)
+        common_indexes = sorted(left_log.keys() & right_log.keys())
+        last_match = max(
+            (index for index in common_indexes if left_log[index].Term == right_log[index].Term),
+            default=0,
         )
-        for index in shared:
-            if index <= last and left_log[index] != other[index]:
+        for index in common_indexes:
+            if index <= last_match and left_log[index] != right_log[index]:
                 return (
-                    f"{left.name} and {right.name} agree at index {last}, but differ before it, at"
+                    f"{left.name} and {right.name} agree at index {last_match}, but differ before it, at"
                     f" index {index}."
                 )
     return None
@@ -65,10 +66,10 @@ def committed_entries_agree(members: Sequence[Member]) -> str | None:
     """Check that no two members committed different entries at one index."""
     for left, right in combinations(members, 2):
         commit = min(left.log.hard_state.commit, right.log.hard_state.commit)
-        left_log = _by_index(left)
-        other = _by_index(right)
-        for index in sorted(left_log.keys() & other.keys()):
-            if index <= commit and left_log[index] != other[index]:
+        left_log = _index_entries(left)
+        right_log = _index_entries(right)
+        for index in sorted(left_log.keys() & right_log.keys()):
+            if index <= commit and left_log[index] != right_log[index]:
                 return (
                     f"{left.name} and {right.name} both committed index {index}, with different"
                     " entries."
@@ -79,11 +80,11 @@ def committed_entries_agree(members: Sequence[Member]) -> str | None:
 def terms_never_fall(members: Sequence[Member]) -> str | None:
     """Check that terms never decrease along each log."""
     for member in members:
-        for before, entry in pairwise(member.log.entries):
-            if entry.Term < before.Term or entry.Index != before.Index + 1:
+        for previous, entry in pairwise(member.log.entries):
+            if entry.Term < previous.Term or entry.Index != previous.Index + 1:
                 return (
                     f"{member.name} has entry {entry.Term}/{entry.Index} after"
-                    f" {before.Term}/{before.Index}."
+                    f" {previous.Term}/{previous.Index}."
                 )
     return None
 
@@ -92,10 +93,10 @@ def revision_only_grows(members: Sequence[Member]) -> str | None:
     """Check that the revision never decreases along a log, even if the term changes."""
     for member in members:
         points = member.points()
-        for before, point in pairwise(points):
-            if not before.revision <= point.revision <= before.revision + 1:
+        for previous, point in pairwise(points):
+            if not previous.revision <= point.revision <= previous.revision + 1:
                 return (
-                    f"{member.name} goes from revision {before.revision} to {point.revision} at"
+                    f"{member.name} goes from revision {previous.revision} to {point.revision} at"
                     f" index {point.index}."
                 )
     return None
@@ -109,23 +110,23 @@ def same_state_at_same_index(members: Sequence[Member]) -> str | None:
     """
     for left, right in combinations(members, 2):
         left_store = left.server.store
-        other = right.server.store
-        is_level = left.server.consistent_index == right.server.consistent_index
-        if is_level and (left_store.revision, left_store.hash_kv().hash) != (
-            other.revision,
-            other.hash_kv().hash,
+        right_store = right.server.store
+        has_same_index = left.server.consistent_index == right.server.consistent_index
+        if has_same_index and (left_store.revision, left_store.hash_kv().hash) != (
+            right_store.revision,
+            right_store.hash_kv().hash,
         ):
             return (
                 f"{left.name} and {right.name} have different data at index"
                 f" {left.server.consistent_index}."
             )
-        revision = min(left_store.revision, other.revision)
+        revision = min(left_store.revision, right_store.revision)
         if (
-            left_store.compact_revision != other.compact_revision
+            left_store.compact_revision != right_store.compact_revision
             or revision <= left_store.compact_revision
         ):
             continue
-        if left_store.hash_kv(revision).hash != other.hash_kv(revision).hash:
+        if left_store.hash_kv(revision).hash != right_store.hash_kv(revision).hash:
             return f"{left.name} and {right.name} have different data at revision {revision}."
     return None
 
@@ -165,7 +166,7 @@ def side_by_side(members: Sequence[Member]) -> Iterator[tuple[int, tuple[int | N
     """Return, for each index, the term of the entry in each member's log; None if a log has no
     entry there.
     """
-    logs = [_by_index(member) for member in members]
+    logs = [_index_entries(member) for member in members]
     for index in sorted({index for log in logs for index in log}):
         yield index, tuple(log[index].Term if index in log else None for log in logs)
 
@@ -175,16 +176,16 @@ def stretches(members: Sequence[Member]) -> Iterator[tuple[int, int, tuple[int |
     terms.
     """
     first = last = 0
-    before: tuple[int | None, ...] = ()
+    current_terms: tuple[int | None, ...] = ()
     for index, terms in side_by_side(members):
-        if terms != before or index != last + 1:
-            if before:
-                yield first, last, before
+        if terms != current_terms or index != last + 1:
+            if current_terms:
+                yield first, last, current_terms
             first = index
-            before = terms
+            current_terms = terms
         last = index
-    if before:
-        yield first, last, before
+    if current_terms:
+        yield first, last, current_terms
 
 
 def term_chart(members: Sequence[Member], *, columns: int = 64) -> Iterator[str]:
@@ -224,5 +225,5 @@ def comparison(members: Sequence[Member]) -> Frozen:
     return Frozen(names=names, commits=commits, terms=terms, points=points, broken=violations)
 
 
-def _by_index(member: Member) -> dict[int, LogEntry]:
+def _index_entries(member: Member) -> dict[int, LogEntry]:
     return {entry.Index: entry for entry in member.log.entries}

@@ -66,24 +66,24 @@ def load(folder: Path | str, *, release: str = "") -> Member:
     root = Path(folder)
     if root.is_file():
         return _load_file(root, release)
-    inner = root if (root / "wal").is_dir() else root / "member"
-    for needed in (inner / "wal", inner / "snap"):
-        if not needed.is_dir():
+    member_folder = root if (root / "wal").is_dir() else root / "member"
+    for subfolder in (member_folder / "wal", member_folder / "snap"):
+        if not subfolder.is_dir():
             files = [
                 *sorted(root.glob("*.db")),
-                *filter(Path.is_file, (inner / "snap" / "db", root / "db")),
+                *filter(Path.is_file, (member_folder / "snap" / "db", root / "db")),
             ]
-            saved = f"; {files[0]} may be a snapshot, which you can pass directly" if files else ""
+            hint = f"; {files[0]} may be a snapshot, which you can pass directly" if files else ""
             raise MemberError(
                 f"{root}: not the data directory of an etcd member: the folder"
-                f" {needed.relative_to(root)} is missing{saved}."
+                f" {subfolder.relative_to(root)} is missing{hint}."
             )
-    database = inner / "snap" / "db"
+    database = member_folder / "snap" / "db"
     snapshots = {
         path.name: read_snapshot(path.read_bytes(), name=str(path))
-        for path in sorted((inner / "snap").glob("*.snap"))
+        for path in sorted((member_folder / "snap").glob("*.snap"))
     }
-    log = read_folder(inner / "wal", after_index=_log_begins_after(inner / "wal"))
+    log = read_folder(member_folder / "wal", after_index=_log_begins_after(member_folder / "wal"))
     name = root.resolve().name
     if database.is_file():
         return assemble(
@@ -98,8 +98,8 @@ def load(folder: Path | str, *, release: str = "") -> Member:
 
 def _load_file(path: Path, release: str) -> Member:
     """Read a saved snapshot or a copy of a member's database, with or without gzip."""
-    for ending, description in PARTS.items():
-        if path.name.endswith(ending):
+    for extension, description in PARTS.items():
+        if path.name.endswith(extension):
             raise MemberError(
                 f"{path} is {description}; pass the member's whole directory, or a snapshot saved"
                 " by etcdctl."
@@ -119,15 +119,15 @@ def _load_file(path: Path, release: str) -> Member:
             f"{path} is a tar archive; extract it, and pass the member's directory or the snapshot."
         )
     try:
-        bolt, fault = read_saved(data, name=str(path))
+        bolt, damage = read_saved(data, name=str(path))
     except BoltError as error:
         raise MemberError(
             f"{str(error).removesuffix('.')}; pass a file written by “etcdctl snapshot save”."
         ) from None
     try:
-        return assemble_saved(path.name, bolt, fault=fault, release=release)
+        return assemble_saved(path.name, bolt, fault=damage, release=release)
     except (BoltError, MemberError) as error:
-        raise MemberError(f"{fault}: {error}" if fault else str(error)) from None
+        raise MemberError(f"{damage}: {error}" if damage else str(error)) from None
 
 
 def members_in(folder: Path) -> tuple[Path, ...]:
@@ -145,23 +145,25 @@ def _newest_database(database: Path, snapshots: Mapping[str, RaftSnapshot], log:
     member stopped before it could install it.
     """
     bolt = Bolt(database.read_bytes(), name=str(database))
-    marked = {note.index for note in log.snapshots}
-    newest = max(
+    confirmed_indexes = {marker.index for marker in log.snapshots}
+    newest_index = max(
         (
             snapshot.metadata.index
             for snapshot in snapshots.values()
-            if snapshot.metadata.index in marked
+            if snapshot.metadata.index in confirmed_indexes
         ),
         default=0,
     )
-    received = database.with_name(f"{newest:016x}.snap.db")
-    if newest > consistent_index(bolt) and received.is_file():
-        return Bolt(received.read_bytes(), name=str(received))
+    received_path = database.with_name(f"{newest_index:016x}.snap.db")
+    if newest_index > consistent_index(bolt) and received_path.is_file():
+        return Bolt(received_path.read_bytes(), name=str(received_path))
     return bolt
 
 
 def _log_begins_after(folder: Path) -> int:
     """Return the index before the first entry of the oldest segment."""
-    first = min((path.name for path in folder.glob("*.wal")), default="0-0000000000000000.wal")
-    _, _, first_index_hex = first.removesuffix(".wal").rpartition("-")
+    oldest_name = min(
+        (path.name for path in folder.glob("*.wal")), default="0-0000000000000000.wal"
+    )
+    _, _, first_index_hex = oldest_name.removesuffix(".wal").rpartition("-")
     return max(int(first_index_hex, 16) - 1, 0)

@@ -51,31 +51,33 @@ def pages_frame(bolt: Bolt) -> Frozen:
         return Frozen(
             root=number,
             first=number,
-            pages=Frozen({number: _leaf(bolt, list(bolt.items(BUCKET)), None)}),
+            pages=Frozen({number: _build_leaf_frame(bolt, list(bolt.items(BUCKET)), None)}),
         )
     tree = list(bolt.tree(root))
     leaves = [str(head.number) for head, _, _ in tree if head.kind == "leaf"]
-    follower: dict[str, str | None] = {**dict(pairwise(leaves)), leaves[-1]: None}
+    next_leaf: dict[str, str | None] = {**dict(pairwise(leaves)), leaves[-1]: None}
     pages = {
-        str(head.number): _leaf(bolt, elements, follower[str(head.number)])
+        str(head.number): _build_leaf_frame(bolt, elements, next_leaf[str(head.number)])
         for head, elements, _ in tree
         if head.kind == "leaf"
     }
     # Go from the bottom up, because a branch's keys are the first keys of its children.
     for head, _, children in reversed(tree):
         if head.kind == "branch":
-            names = tuple(map(str, children))
-            keys = tuple(pages[name]["keys"][0] for name in names)
+            child_ids = tuple(map(str, children))
+            keys = tuple(pages[page_id]["keys"][0] for page_id in child_ids)
             pages[str(head.number)] = Frozen(
-                kind="branch", keys=keys, records=(), holes=(), children=names, next=None
+                kind="branch", keys=keys, records=(), holes=(), children=child_ids, next=None
             )
-    ordered = [str(head.number) for head, _, _ in tree]
+    page_order = [str(head.number) for head, _, _ in tree]
     return Frozen(
-        root=str(root), first=leaves[0], pages=Frozen({name: pages[name] for name in ordered})
+        root=str(root),
+        first=leaves[0],
+        pages=Frozen({page_id: pages[page_id] for page_id in page_order}),
     )
 
 
-def _leaf(bolt: Bolt, elements: list[Element], follower: str | None) -> Frozen:
+def _build_leaf_frame(bolt: Bolt, elements: list[Element], next_leaf: str | None) -> Frozen:
     rows = tuple(record_row(*record_of(bolt, element)) for element in elements)
     return Frozen(
         kind="leaf",
@@ -83,5 +85,5 @@ def _leaf(bolt: Bolt, elements: list[Element], follower: str | None) -> Frozen:
         records=rows,
         holes=(),
         children=(),
-        next=follower,
+        next=next_leaf,
     )

@@ -66,31 +66,31 @@ def identify(bolt: Bolt, metadata: bytes, snapshots: Mapping[str, RaftSnapshot])
     owner: LogOwner = decode(LOG_OWNER, metadata)
     newest = max(
         (snapshot.metadata for snapshot in snapshots.values()),
-        key=lambda found: found.index,
+        key=lambda candidate: candidate.index,
         default=None,
     )
-    state = newest.conf_state if newest is not None else None
+    conf_state = newest.conf_state if newest is not None else None
     return Identity(
         owner.NodeID,
         owner.ClusterID,
-        tuple(sorted(_peers(bolt))),
-        state.voters if state is not None else (),
+        tuple(sorted(_read_peers(bolt))),
+        conf_state.voters if conf_state is not None else (),
     )
 
 
-def _peers(bolt: Bolt) -> Iterator[Peer]:
+def _read_peers(bolt: Bolt) -> Iterator[Peer]:
     """Return the members in the backend; invalid JSON is skipped, because up to etcd 3.5 the
     authoritative list is elsewhere.
     """
     for element in bolt.items("members"):
         try:
-            form = json.loads(element.value)
+            member = json.loads(element.value)
             yield Peer(
                 member_id=int(element.key, 16),
-                name=str(form.get("name", "")),
-                peer_urls=tuple(form.get("peerURLs") or ()),
-                client_urls=tuple(form.get("clientURLs") or ()),
-                is_learner=bool(form.get("isLearner")),
+                name=str(member.get("name", "")),
+                peer_urls=tuple(member.get("peerURLs") or ()),
+                client_urls=tuple(member.get("clientURLs") or ()),
+                is_learner=bool(member.get("isLearner")),
             )
         except (ValueError, AttributeError, TypeError):
             continue

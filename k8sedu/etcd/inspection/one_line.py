@@ -53,7 +53,7 @@ def one_line(raw: bytes) -> str:
     ('a\\nb\\x1b[31m', '键')
     """
     # The repr of a control character is its escape sequence, in quotes.
-    return CONTROL.sub(lambda found: repr(found[0])[1:-1], readable(raw))
+    return CONTROL.sub(lambda match: repr(match[0])[1:-1], readable(raw))
 
 
 def described(value: bytes) -> str:

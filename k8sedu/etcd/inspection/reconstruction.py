@@ -104,7 +104,7 @@ class Member(NamedTuple):
         server = Server(release=str(self.server.store.release))
         guards = guards_of(self.bolt)
         return tuple(
-            _apply(server, entry, guards if entry.Index > self.flushed_index else OPEN)
+            _apply_entry(server, entry, guards if entry.Index > self.flushed_index else OPEN)
             for entry in entries
         )
 
@@ -188,15 +188,15 @@ def assemble(
     """
     try:
         server = read_backend(bolt, release=release)
-        flushed = server.consistent_index
-        _replay(server, name, log, guards_of(bolt))
+        flushed_index = server.consistent_index
+        _replay_log(server, name, log, guards_of(bolt))
         return Member(
             name,
             server,
             bolt,
             log,
             snapshots,
-            flushed_index=flushed,
+            flushed_index=flushed_index,
             identity=identify(bolt, log.metadata, snapshots),
         )
     except (BoltError, MemberError):
@@ -242,8 +242,8 @@ def assemble_served(
         MemberError: the log and the snapshots do not fit together.
     """
     server = read_state(snapshots, log, release=release)
-    flushed = server.consistent_index
-    _replay(server, name, log)
+    flushed_index = server.consistent_index
+    _replay_log(server, name, log)
     identity = identify(NoDatabase(), log.metadata, snapshots)
     peers = tuple(Peer(number, f"n{number}") for number in identity.voters or (identity.member_id,))
     return Member(
@@ -252,7 +252,7 @@ def assemble_served(
         bolt=NoDatabase(name=name),
         log=log,
         snapshots=snapshots,
-        flushed_index=flushed,
+        flushed_index=flushed_index,
         identity=identity._replace(peers=peers),
     )
 
@@ -267,14 +267,16 @@ def read_state(
         MemberError: the snapshot does not contain the state of a model's member.
     """
     server = Server(release=release or "3.5.1")
-    marked = {note.index for note in log.snapshots if note.index <= log.hard_state.commit}
-    known = [
+    confirmed_indexes = {
+        marker.index for marker in log.snapshots if marker.index <= log.hard_state.commit
+    }
+    candidates = [
         (snapshot.metadata.index, name)
         for name, snapshot in snapshots.items()
-        if snapshot.metadata.index in marked
+        if snapshot.metadata.index in confirmed_indexes
     ]
-    if known:
-        _, newest = max(known)
+    if candidates:
+        _, newest = max(candidates)
         try:
             server.restore(json.loads(snapshots[newest].data), now_ms=0)
         except (ValueError, LookupError, TypeError, AttributeError):
@@ -289,8 +291,8 @@ def read_backend(bolt: Bolt, *, release: str = "") -> Server:
         BoltError, MemberError: the backend is damaged.
     """
     metas = {element.key: element.value for element in bolt.items("meta")}
-    server = Server(release=release or _release(bolt))
-    _fill(server, bolt)
+    server = Server(release=release or _read_cluster_version(bolt))
+    _load_leases_and_records(server, bolt)
     server.consistent_index = int.from_bytes(metas.get(b"consistent_index", b""), "big")
     server.term = int.from_bytes(metas.get(b"term", b""), "big")
     _resume_compaction(server, metas)
@@ -305,7 +307,7 @@ def consistent_index(bolt: Bolt) -> int:
     return 0
 
 
-def _release(bolt: Bolt) -> str:
+def _read_cluster_version(bolt: Bolt) -> str:
     """Return the cluster's version, which determines what a compaction keeps."""
     for element in bolt.items("cluster"):
         if element.key == b"clusterVersion":
@@ -313,11 +315,11 @@ def _release(bolt: Bolt) -> str:
     return "3.5.1"
 
 
-def _fill(server: Server, bolt: Bolt) -> None:
+def _load_leases_and_records(server: Server, bolt: Bolt) -> None:
     """Load the leases first, and then the records attached to them, in the order of revisions."""
     rows = []
     for element in bolt.items("lease"):
-        lease = _decoded(LEASE, element.value, bolt, element.page)
+        lease = _decode_on_page(LEASE, element.value, bolt, element.page)
         rows.append([lease.ID, lease.TTL, lease.RemainingTTL])
     server.lessor.restore(rows, now_ms=0)
     for element in bolt.items("key"):
@@ -339,13 +341,13 @@ def record_of(bolt: Bolt, element: Element) -> tuple[Revision, KeyValue]:
         revision = Revision.from_bytes(element.key)
     except RevisionError as error:
         raise MemberError(f"{bolt.name}, page {element.page}: {error}") from None
-    kv: KeyValue = _decoded(KEY_VALUE, element.value, bolt, element.page)
+    kv: KeyValue = _decode_on_page(KEY_VALUE, element.value, bolt, element.page)
     if is_tombstone(element.key):
         return revision, KeyValue(kv.key, mod_revision=revision.main)
     return revision, kv
 
 
-def _decoded(message: Any, data: bytes, bolt: Bolt, page: int) -> Any:
+def _decode_on_page(message: Any, data: bytes, bolt: Bolt, page: int) -> Any:
     try:
         return decode(message, data)
     except ProtobufError as error:
@@ -365,7 +367,7 @@ def _resume_compaction(server: Server, metas: Mapping[bytes, bytes]) -> None:
         store.compact(main)
 
 
-def _replay(server: Server, name: str, log: Contents, guards: Guards = OPEN) -> None:
+def _replay_log(server: Server, name: str, log: Contents, guards: Guards = OPEN) -> None:
     for entry in log.entries:
         if server.consistent_index < entry.Index <= log.hard_state.commit:
             if entry.Index != server.consistent_index + 1:
@@ -373,10 +375,10 @@ def _replay(server: Server, name: str, log: Contents, guards: Guards = OPEN) -> 
                     f"{name}: the log continues with entry {entry.Index}, expected entry"
                     f" {server.consistent_index + 1}."
                 )
-            _apply(server, entry, guards)
+            _apply_entry(server, entry, guards)
 
 
-def _apply(server: Server, entry: LogEntry, guards: Guards) -> Point:
+def _apply_entry(server: Server, entry: LogEntry, guards: Guards) -> Point:
     """Apply one entry as the member did; the time does not matter. Unauthorized requests change
     nothing.
     """
@@ -403,10 +405,10 @@ def describe(entry: LogEntry) -> str:
     if not entry.Data:
         return "no-op"
     request = decode_request(entry.Data)
-    return "v2" if request is None else " ".join(_words(request))
+    return "v2" if request is None else " ".join(_describe_request(request))
 
 
-def _words(request: Any) -> Iterator[str]:
+def _describe_request(request: Any) -> Iterator[str]:
     yield type(request).__name__.removesuffix("Request")
     for name, value in to_json(request).items():
         yield f"{name}={value if isinstance(value, (str, int)) else json.dumps(value)}"

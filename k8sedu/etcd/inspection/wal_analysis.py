@@ -83,7 +83,7 @@ class Piece(NamedTuple):
 
     def field(self, name: str) -> str:
         """Return one field of the data; empty if it does not exist."""
-        return next((text for known, text in self.fields if known == name), "")
+        return next((text for field_name, text in self.fields if field_name == name), "")
 
 
 def take_apart(segments: Sequence[tuple[str, bytes]], *, last_index: int = 0) -> tuple[Piece, ...]:
@@ -98,14 +98,14 @@ def take_apart(segments: Sequence[tuple[str, bytes]], *, last_index: int = 0) ->
         WalError: the log is damaged, and not just by an interrupted write.
     """
     contents = read(segments, after_index=last_index, last_index=last_index)
-    replaced = _overwritten(contents)
-    bytes_of = dict(segments)
+    replacements = _find_overwritten(contents)
+    segment_data = dict(segments)
     pieces: list[Piece] = []
     crc = 0
     for number, record in enumerate(contents.records):
-        raw = bytes_of[record.segment][record.offset : record.offset + record.size_bytes]
-        by = replaced.get(number, -1)
-        status: Status = "counts" if by < 0 else "overwritten"
+        raw = segment_data[record.segment][record.offset : record.offset + record.size_bytes]
+        overwritten_by = replacements.get(number, -1)
+        status: Status = "counts" if overwritten_by < 0 else "overwritten"
         piece = Piece(
             number,
             record.segment,
@@ -118,12 +118,14 @@ def take_apart(segments: Sequence[tuple[str, bytes]], *, last_index: int = 0) ->
             crc=record.crc,
             data=record.data,
             fields=fields_of(record.kind, record.data),
-            overwritten_by=by,
+            overwritten_by=overwritten_by,
         )
         pieces.append(piece)
         crc = record.crc
     if contents.torn is not None:
-        pieces.append(_torn(len(pieces), contents.torn, bytes_of[contents.torn.segment], crc))
+        pieces.append(
+            _build_torn_piece(len(pieces), contents.torn, segment_data[contents.torn.segment], crc)
+        )
     return tuple(pieces)
 
 
@@ -139,7 +141,7 @@ def parts_of(raw: bytes) -> tuple[Part, ...]:
         name = _TAGS.get(raw[offset])
         if name is None:
             break
-        stop = end if name == "data" else _number_end(raw, offset + 1, end)
+        stop = end if name == "data" else _skip_varint(raw, offset + 1, end)
         parts.append(Part(name, offset, stop))
         offset = stop
     if len(raw) > HEADER_BYTES + size:
@@ -156,7 +158,7 @@ def _read_padding(frame: bytes) -> int:
     return top_byte & 7 if top_byte & 0x80 else 0
 
 
-def _number_end(raw: bytes, offset: int, end: int) -> int:
+def _skip_varint(raw: bytes, offset: int, end: int) -> int:
     """Return the offset after a number, which ends with the first byte whose highest bit is not
     set.
     """
@@ -179,17 +181,19 @@ def fields_of(kind: str, data: bytes) -> tuple[tuple[str, str], ...]:
         return (("data", readable(data)),) if data else ()
 
 
-def _of(message: Message, *names: str) -> Callable[[bytes], Iterator[tuple[str, str]]]:
+def _make_field_reader(
+    message: Message, *names: str
+) -> Callable[[bytes], Iterator[tuple[str, str]]]:
     """Return a function that decodes a message, and yields these fields as name and text."""
 
-    def rows(data: bytes) -> Iterator[tuple[str, str]]:
+    def read_fields(data: bytes) -> Iterator[tuple[str, str]]:
         value = decode(message, data)
         yield from ((name, number_text(getattr(value, name))) for name in names)
 
-    return rows
+    return read_fields
 
 
-def _entry(data: bytes) -> Iterator[tuple[str, str]]:
+def _read_entry_fields(data: bytes) -> Iterator[tuple[str, str]]:
     entry: LogEntry = decode(ENTRY, data)
     yield from (("Term", str(entry.Term)), ("Index", str(entry.Index)), ("Type", entry.Type))
     try:
@@ -199,10 +203,10 @@ def _entry(data: bytes) -> Iterator[tuple[str, str]]:
 
 
 _READERS: dict[str, Callable[[bytes], Iterator[tuple[str, str]]]] = {
-    "metadata": _of(LOG_OWNER, "NodeID", "ClusterID"),
-    "entry": _entry,
-    "state": _of(HARD_STATE, "term", "vote", "commit"),
-    "snapshot": _of(MARKED_SNAPSHOT, "index", "term"),
+    "metadata": _make_field_reader(LOG_OWNER, "NodeID", "ClusterID"),
+    "entry": _read_entry_fields,
+    "state": _make_field_reader(HARD_STATE, "term", "vote", "commit"),
+    "snapshot": _make_field_reader(MARKED_SNAPSHOT, "index", "term"),
 }
 
 
@@ -215,20 +219,20 @@ def number_text(value: Any) -> str:
     return f"{value:x}" if isinstance(value, int) and value >= 1 << 32 else str(value)
 
 
-def _overwritten(contents: Contents) -> dict[int, int]:
+def _find_overwritten(contents: Contents) -> dict[int, int]:
     """Return the overwritten entries: number of the earlier record → number of the later one.
     O(records).
     """
     overwritten: dict[int, int] = {}
-    alive: list[tuple[int, int]] = []  # log index and record number of each entry so far
+    live_entries: list[tuple[int, int]] = []  # log index and record number of each entry so far
     for number, record in enumerate(contents.records):
         if record.kind != "entry":
             continue
         index = _index_of(record)
-        while alive and alive[-1][0] >= index:
-            _, earlier_number = alive.pop()
+        while live_entries and live_entries[-1][0] >= index:
+            _, earlier_number = live_entries.pop()
             overwritten[earlier_number] = number
-        alive.append((index, number))
+        live_entries.append((index, number))
     return overwritten
 
 
@@ -237,16 +241,16 @@ def _index_of(record: Record) -> int:
     return index
 
 
-def _torn(number: int, torn: Torn, data: bytes, crc: int) -> Piece:
+def _build_torn_piece(number: int, torn: Torn, data: bytes, crc: int) -> Piece:
     """Return the incomplete record at the end, with its existing bytes."""
-    rest = data[torn.offset :]
-    header = rest[:HEADER_BYTES]
+    tail = data[torn.offset :]
+    header = tail[:HEADER_BYTES]
     size = int.from_bytes(header[: HEADER_BYTES - 1], "little")
     if len(header) == HEADER_BYTES and size:
-        promised = HEADER_BYTES + size + _read_padding(header)
+        declared_bytes = HEADER_BYTES + size + _read_padding(header)
     else:
-        promised = max(HEADER_BYTES, len(rest))
-    raw = rest[:promised]
+        declared_bytes = max(HEADER_BYTES, len(tail))
+    raw = tail[:declared_bytes]
     payload = raw[HEADER_BYTES:]
     has_type = len(payload) > 1 and payload[0] == _TYPE_TAG
     kind = KINDS.get(payload[1], "") if has_type else ""
@@ -257,7 +261,7 @@ def _torn(number: int, torn: Torn, data: bytes, crc: int) -> Piece:
         kind,
         status="torn",
         raw=raw,
-        promised_bytes=promised,
+        promised_bytes=declared_bytes,
         crc_before=crc,
         crc=crc,
         data=b"",

@@ -35,7 +35,7 @@ MOVE = "move/"
 """Prefix of the control ID of a crash marker. The node and the number of its crash follow."""
 MEMORY = 500
 """How many moments to search back for a restarted client's last lease."""
-_MAX_DRAG_STOPS_S = 36
+_SNAP_SPAN_S = 36
 """A crash marker snaps to half seconds; the step grows with each such span of the time axis."""
 
 
@@ -80,19 +80,19 @@ class Wish(NamedTuple):
     def held(self) -> Held:
         """Return the lease that was clicked, or else the newest one of the chosen client."""
         if self.name:
-            found = [held for held in self.now.leases.values() if str(held.lease) == self.name]
+            matches = [lease for lease in self.now.leases.values() if str(lease.lease) == self.name]
         else:
-            found = [held for held in self.now.leases.values() if held.client == self.client]
-        if not found:
-            what = f"lease {self.name}" if self.name else f"lease of {self.client}"
-            lack = f"没有租约 {self.name}" if self.name else f" {self.client} 没有租约"
+            matches = [lease for lease in self.now.leases.values() if lease.client == self.client]
+        if not matches:
+            missing_en = f"lease {self.name}" if self.name else f"lease of {self.client}"
+            missing_zh = f"没有租约 {self.name}" if self.name else f" {self.client} 没有租约"
             raise LaboratoryError(
                 Words(
-                    f"there is no {what} at {self.now_ms:g} ms; grant one first.",
-                    f"{self.now_ms:g} ms 时{lack}，请先申请一个。",
+                    f"there is no {missing_en} at {self.now_ms:g} ms; grant one first.",
+                    f"{self.now_ms:g} ms 时{missing_zh}，请先申请一个。",
                 ).in_()
             )
-        return found[-1]
+        return matches[-1]
 
     def is_stopped(self, client: str) -> bool:
         """Return whether a client has crashed."""
@@ -128,38 +128,38 @@ class Wish(NamedTuple):
         return str(running[0])
 
 
-def _stop_leader(wish: Wish) -> list[Fault]:
-    return [make.crash(wish.leader(), at_ms=wish.now_ms)]
+def _stop_leader(action: Wish) -> list[Fault]:
+    return [make.crash(action.leader(), at_ms=action.now_ms)]
 
 
-def _stop_member(wish: Wish) -> list[Fault]:
-    return [make.crash(wish.name, at_ms=wish.now_ms)]
+def _stop_member(action: Wish) -> list[Fault]:
+    return [make.crash(action.name, at_ms=action.now_ms)]
 
 
-def _restart_members(wish: Wish) -> list[Fault]:
-    nodes = wish.now.frame["nodes"]
+def _restart_members(action: Wish) -> list[Fault]:
+    nodes = action.now.frame["nodes"]
     names = [
-        name for name in nodes if nodes[name]["status"] == "stopped" and wish.name in ("", name)
+        name for name in nodes if nodes[name]["status"] == "stopped" and action.name in ("", name)
     ]
     if not names:
         raise LaboratoryError(
             Words(
-                f"no member is stopped at {wish.now_ms:g} ms; stop one first.",
-                f"{wish.now_ms:g} ms 时没有已停止的成员，请先停止一个。",
+                f"no member is stopped at {action.now_ms:g} ms; stop one first.",
+                f"{action.now_ms:g} ms 时没有已停止的成员，请先停止一个。",
             ).in_()
         )
-    return [make.restart(name, at_ms=wish.now_ms) for name in names]
+    return [make.restart(name, at_ms=action.now_ms) for name in names]
 
 
-def _kill_client(wish: Wish) -> list[Fault]:
-    return [make.crash(wish.running(wish.client), at_ms=wish.now_ms)]
+def _kill_client(action: Wish) -> list[Fault]:
+    return [make.crash(action.running(action.client), at_ms=action.now_ms)]
 
 
-def _restart_client(wish: Wish) -> list[Fault]:
+def _restart_client(action: Wish) -> list[Fault]:
     """Restart a client. It renews its leases, or registers again if they have ended."""
-    client = wish.client
-    now_ms = wish.now_ms
-    if not wish.is_stopped(client):
+    client = action.client
+    now_ms = action.now_ms
+    if not action.is_stopped(client):
         raise LaboratoryError(
             Words(
                 f"{client} is running at {now_ms:g} ms; kill it first.",
@@ -167,28 +167,34 @@ def _restart_client(wish: Wish) -> list[Fault]:
             ).in_()
         )
     faults = [make.restart(client, at_ms=now_ms)]
-    living = [held for held in wish.now.leases.values() if held.client == client]
-    if living:
-        lines = [words_of("keep", held.lease) for held in living]
+    live_leases = [
+        lease_state for lease_state in action.now.leases.values() if lease_state.client == client
+    ]
+    if live_leases:
+        lines = [words_of("keep", lease_state.lease) for lease_state in live_leases]
         return faults + [make.request(line, node=client, at_ms=now_ms) for line in lines]
-    former = (held for m in reversed(wish.past) for held in m.leases.values())
-    held = next((held for held in former if held.client == client), None)
-    if held is None or not wish.now.leader or held.lease in wish.now.leases:
+    past_leases = (
+        lease_state for moment in reversed(action.past) for lease_state in moment.leases.values()
+    )
+    lease_state = next(
+        (lease_state for lease_state in past_leases if lease_state.client == client), None
+    )
+    if lease_state is None or not action.now.leader or lease_state.lease in action.now.leases:
         return faults
-    return faults + _registration(wish, held)
+    return faults + _register_client(action, lease_state)
 
 
-def _grant_lease(wish: Wish) -> list[Fault]:
-    client = wish.running(wish.client)
-    lease = 1 + max((lease for m in wish.past for lease in m.leases), default=0)
-    held = Held(
+def _grant_lease(action: Wish) -> list[Fault]:
+    client = action.running(action.client)
+    lease = 1 + max((lease for moment in action.past for lease in moment.leases), default=0)
+    lease_state = Held(
         lease,
-        ttl_s=wish.picks["ttl_s"],
+        ttl_s=action.picks["ttl_s"],
         expiry_us=None,
         keys=(f"/{client}/lease-{lease}",),
         client=client,
     )
-    return _registration(wish, held)
+    return _register_client(action, lease_state)
 
 
 def actions_in(faults: Iterable[Fault]) -> int:
@@ -200,56 +206,73 @@ def actions_in(faults: Iterable[Fault]) -> int:
     return len(starts)
 
 
-def _registration(wish: Wish, held: Held) -> list[Fault]:
+def _register_client(action: Wish, lease_state: Held) -> list[Fault]:
     """Return the requests with which a client gets a lease, attaches its keys and renews it."""
-    puts = (words_of("put", key, "up", "lease", held.lease) for key in held.keys)
-    keep = make.request(
-        words_of("keep", held.lease), node=held.client, at_ms=wish.now_ms + GRANT_MS
+    puts = (words_of("put", key, "up", "lease", lease_state.lease) for key in lease_state.keys)
+    keep_alive = make.request(
+        words_of("keep", lease_state.lease), node=lease_state.client, at_ms=action.now_ms + GRANT_MS
     )
-    return [*wish.requests(held.client, (words_of("grant", held.lease, held.ttl_s), *puts)), keep]
+    return [
+        *action.requests(
+            lease_state.client, (words_of("grant", lease_state.lease, lease_state.ttl_s), *puts)
+        ),
+        keep_alive,
+    ]
 
 
-def _attach_key(wish: Wish) -> list[Fault]:
-    held = wish.held()
-    folder = held.keys[0].rpartition("/")[0] if held.keys else f"/lease-{held.lease}"
-    keys = (f"{folder}/key-{number}" for number in count(len(held.keys) + 1))
-    existing = {key for key, *_ in wish.now.frame["nodes"][wish.leader()]["kvs"]}
+def _attach_key(action: Wish) -> list[Fault]:
+    lease_state = action.held()
+    folder = (
+        lease_state.keys[0].rpartition("/")[0]
+        if lease_state.keys
+        else f"/lease-{lease_state.lease}"
+    )
+    keys = (f"{folder}/key-{number}" for number in count(len(lease_state.keys) + 1))
+    existing = {key for key, *_ in action.now.frame["nodes"][action.leader()]["kvs"]}
     key = next(key for key in keys if key not in existing)
-    return wish.requests(wish.sender(held), [words_of("put", key, "up", "lease", held.lease)])
+    return action.requests(
+        action.sender(lease_state), [words_of("put", key, "up", "lease", lease_state.lease)]
+    )
 
 
-def _detach_key(wish: Wish) -> list[Fault]:
-    held = wish.held()
-    if not held.keys:
+def _detach_key(action: Wish) -> list[Fault]:
+    lease_state = action.held()
+    if not lease_state.keys:
         raise LaboratoryError(
             Words(
-                f"lease {held.lease} has no key to detach; attach one first.",
-                f"租约 {held.lease} 上没有可解绑的键，请先绑定一个。",
+                f"lease {lease_state.lease} has no key to detach; attach one first.",
+                f"租约 {lease_state.lease} 上没有可解绑的键，请先绑定一个。",
             ).in_()
         )
-    return wish.requests(wish.sender(held), [words_of("put", held.keys[-1], "up")])
+    return action.requests(
+        action.sender(lease_state), [words_of("put", lease_state.keys[-1], "up")]
+    )
 
 
-def _revoke_lease(wish: Wish) -> list[Fault]:
-    held = wish.held()
-    return wish.requests(wish.sender(held), [words_of("revoke", held.lease)])
+def _revoke_lease(action: Wish) -> list[Fault]:
+    lease_state = action.held()
+    return action.requests(action.sender(lease_state), [words_of("revoke", lease_state.lease)])
 
 
-def _start_renewing(wish: Wish) -> list[Fault]:
-    held = wish.held()
-    return wish.requests(wish.sender(held), [words_of("keep", held.lease)])
+def _start_renewing(action: Wish) -> list[Fault]:
+    lease_state = action.held()
+    return action.requests(action.sender(lease_state), [words_of("keep", lease_state.lease)])
 
 
-def _stop_renewing(wish: Wish) -> list[Fault]:
-    held = wish.held()
-    if held.renewal in ("unwanted", "stopped"):
+def _stop_renewing(action: Wish) -> list[Fault]:
+    lease_state = action.held()
+    if lease_state.renewal in ("unwanted", "stopped"):
         raise LaboratoryError(
             Words(
-                f"no client is renewing lease {held.lease} at {wish.now_ms:g} ms.",
-                f"{wish.now_ms:g} ms 时没有客户端在为租约 {held.lease} 续约。",
+                f"no client is renewing lease {lease_state.lease} at {action.now_ms:g} ms.",
+                f"{action.now_ms:g} ms 时没有客户端在为租约 {lease_state.lease} 续约。",
             ).in_()
         )
-    return [make.request(words_of("leave", held.lease), node=held.client, at_ms=wish.now_ms)]
+    return [
+        make.request(
+            words_of("leave", lease_state.lease), node=lease_state.client, at_ms=action.now_ms
+        )
+    ]
 
 
 ACTIONS: dict[str, Callable[[Wish], list[Fault]]] = {
@@ -293,7 +316,7 @@ def horizon_us(action: str, now: Moment) -> int:
     """Return how long a run must continue after an action for its leases to expire, if they do."""
     if "lease_revoke" not in CONSEQUENCES[action] or action == "revoke_lease":
         return 0
-    ttl_s = max((held.ttl_s for held in now.leases.values() if held.ttl_s <= 60), default=0)
+    ttl_s = max((lease.ttl_s for lease in now.leases.values() if lease.ttl_s <= 60), default=0)
     # An election takes a second or two, and adds another one to every TTL.
     margin_s = 5 if CONSEQUENCES[action] == ENDING else 2
     return (ttl_s + margin_s) * SECOND_US
@@ -306,8 +329,10 @@ def consequence(film: Document, action: str, time_us: int) -> int:
         "" if frame.kind == "keep_alive" and frame.time_us < time_us + TOOTH_US else frame.kind
         for frame in film.frames[first:]
     ]
-    found = (first + kinds.index(kind) for kind in CONSEQUENCES.get(action, ()) if kind in kinds)
-    return next(found, len(film.frames) - 1)
+    matching_steps = (
+        first + kinds.index(kind) for kind in CONSEQUENCES.get(action, ()) if kind in kinds
+    )
+    return next(matching_steps, len(film.frames) - 1)
 
 
 class Crosses:
@@ -317,26 +342,26 @@ class Crosses:
         """Number the crashes of each node, so that a cross keeps its name while it moves."""
         self.faults = faults
         self._crash_indexes: dict[str, list[int]] = {}
-        for place, fault in enumerate(faults):
+        for index, fault in enumerate(faults):
             if fault.kind == "crash":
-                self._crash_indexes.setdefault(fault.arguments["node"], []).append(place)
+                self._crash_indexes.setdefault(fault.arguments["node"], []).append(index)
 
     def handle(self, window: Window, m: Moment) -> Handle | None:
         """Return the handle of a moment, if it is a crash."""
         if m.kind not in ("crash", "client_crash"):
             return None
-        times = [self.faults[place].at_us for place in self._crash_indexes.get(m.actor, ())]
+        times = [self.faults[index].at_us for index in self._crash_indexes.get(m.actor, ())]
         if m.time_us not in times:
             return None
         number = times.index(m.time_us)
         axis = window.axis
-        low_us, high_us = self._limits(self._crash_indexes[m.actor][number])
-        half_seconds = max((axis.end_us - axis.start_us) // (_MAX_DRAG_STOPS_S * SECOND_US), 1)
+        low_us, high_us = self._find_drag_limits(self._crash_indexes[m.actor][number])
+        half_seconds = max((axis.end_us - axis.start_us) // (_SNAP_SPAN_S * SECOND_US), 1)
         step_us = SECOND_US // 2 * half_seconds
         grid = range(axis.start_us + step_us, axis.end_us + 1, step_us)
-        stops = sorted({m.time_us, *(each for each in grid if low_us < each < high_us)})
+        stops = sorted({m.time_us, *(stop_us for stop_us in grid if low_us < stop_us < high_us)})
         cross = window.faults(m)[0]
-        positions = tuple((axis.x(each), each / 1000) for each in stops)
+        positions = tuple((axis.x(stop_us), stop_us / 1000) for stop_us in stops)
         return Handle(cross, f"{MOVE}{m.actor}/{number}", positions, m.time_us / 1000, unit="ms")
 
     def moved(self, control: str, to_ms: float) -> tuple[int, list[Fault]]:
@@ -346,37 +371,37 @@ class Crosses:
             LaboratoryError: there is no such crash, or it would pass a restart of its node.
         """
         node, _, number = control.removeprefix(MOVE).partition("/")
-        places = self._crash_indexes.get(node, [])
-        if not number.isdecimal() or int(number) >= len(places):
+        indexes = self._crash_indexes.get(node, [])
+        if not number.isdecimal() or int(number) >= len(indexes):
             raise LaboratoryError(f"this run has no crash {control.removeprefix(MOVE)!r} to move.")
-        place = places[int(number)]
-        old = self.faults[place]
-        new = old._replace(at_us=make.crash(node, at_ms=to_ms).at_us)
-        low_us, high_us = self._limits(place)
-        if not low_us < new.at_us < high_us:
+        index = indexes[int(number)]
+        old_crash = self.faults[index]
+        new_crash = old_crash._replace(at_us=make.crash(node, at_ms=to_ms).at_us)
+        low_us, high_us = self._find_drag_limits(index)
+        if not low_us < new_crash.at_us < high_us:
             raise LaboratoryError(
                 Words(
                     f"{node} cannot crash at {to_ms:g} ms; keep its crash between its restarts.",
                     f"{node} 不能在 {to_ms:g} ms 崩溃，崩溃必须位于它的两次重启之间。",
                 ).in_()
             )
-        fork_us = min(old.at_us, new.at_us) - 1
-        plan = (new if fault is old else fault for fault in self.faults)
+        fork_us = min(old_crash.at_us, new_crash.at_us) - 1
+        plan = (new_crash if fault is old_crash else fault for fault in self.faults)
         return fork_us, [fault for fault in plan if fault.at_us > fork_us]
 
-    def _limits(self, place: int) -> tuple[int, float]:
+    def _find_drag_limits(self, index: int) -> tuple[int, float]:
         """Return the times of the crash or restart of the same node before and after a crash."""
-        crash = self.faults[place]
-        times = list(self._times_of(crash))
-        earlier = (each for each in times if each <= crash.at_us)
-        later = (each for each in times if each > crash.at_us)
+        crash = self.faults[index]
+        times = list(self._list_neighboring_times(crash))
+        earlier = (time_us for time_us in times if time_us <= crash.at_us)
+        later = (time_us for time_us in times if time_us > crash.at_us)
         return max(earlier, default=0), min(later, default=float("inf"))
 
-    def _times_of(self, crash: Fault) -> Iterator[int]:
+    def _list_neighboring_times(self, crash: Fault) -> Iterator[int]:
         """Yield the times at which the node of a crash otherwise crashes or restarts."""
         for fault in self.faults:
-            is_own = fault.kind in ("crash", "restart") and fault.names() == crash.names()
-            if is_own and fault is not crash:
+            is_same_node = fault.kind in ("crash", "restart") and fault.names() == crash.names()
+            if is_same_node and fault is not crash:
                 yield fault.at_us
-            if is_own and fault.end_us > fault.at_us:
+            if is_same_node and fault.end_us > fault.at_us:
                 yield fault.end_us

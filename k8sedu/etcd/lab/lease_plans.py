@@ -102,7 +102,7 @@ _HISTORY_BUTTONS = (
 def controls(picks: Mapping[str, Any]) -> tuple[Control, ...]:
     """Return the controls with the current selection."""
     clients = tuple((name, name) for name in picks.get("clients", CLIENTS))
-    scenes = tuple((name, words) for name, (words, _) in SCENES.items())
+    scenes = tuple((name, label) for name, (label, _) in SCENES.items())
     ttl_slider = Slider(
         id="ttl_s",
         label=Words("TTL of a new lease", "新租约的 TTL"),

@@ -44,24 +44,31 @@ ALWAYS = frozenset(
 def next_stop(trace: Trace, time_us: float) -> int:
     """Return the first stop at or after a time, or the end of the run."""
     return min(
-        (each for each in _near(trace, time_us) if each >= time_us), default=trace.duration_us
+        (stop_us for stop_us in _list_nearby_stops(trace, time_us) if stop_us >= time_us),
+        default=trace.duration_us,
     )
 
 
 def last_stop(trace: Trace, time_us: float) -> int:
     """Return the last stop at or before a time, or the start of the run."""
     time_us = min(time_us, trace.duration_us)
-    return max((each for each in _near(trace, time_us) if each <= time_us), default=0)
+    return max(
+        (stop_us for stop_us in _list_nearby_stops(trace, time_us) if stop_us <= time_us), default=0
+    )
 
 
-def _near(trace: Trace, time_us: float) -> list[int]:
+def _list_nearby_stops(trace: Trace, time_us: float) -> list[int]:
     low_us = int(time_us) - REACH_US
     high_us = int(time_us) + REACH_US
     steps = trace.between(low_us - APART_US, high_us + APART_US)
     times = [step.time_us for step in steps if _is_stop(trace, step)]
     first_us = max(low_us // SECOND_US + 1, 1) * SECOND_US
     seconds = range(first_us, min(high_us, trace.duration_us), SECOND_US)
-    quiet_seconds = [each for each in seconds if all(abs(each - t) > APART_US for t in times)]
+    quiet_seconds = [
+        second_us
+        for second_us in seconds
+        if all(abs(second_us - step_us) > APART_US for step_us in times)
+    ]
     return times + quiet_seconds
 
 

@@ -78,7 +78,7 @@ class LeaseLaboratory(Explorer):
         """
         # This raises an error for a run that cannot be forked.
         clients = tuple(RERUNS.parameters_of(trace).client_names)
-        self.history = History(trace, _Projector().film)
+        self.history = History(trace, _IncrementalRenderer().film)
         self._position: tuple[int, int] | None = None
         """The current step and the exact time, which can be later than the start of that step."""
         self.has_new_start = is_example
@@ -92,9 +92,9 @@ class LeaseLaboratory(Explorer):
             "key": KEYS[0],
             "scene": scene,
         }
-        film = self._film()
-        start = _first_choice(film) if scene == "own" else len(film.frames) - 1
-        super().__init__(replace(film, start=start), self._react)
+        film = self._build_film()
+        start = _find_start_step(film) if scene == "own" else len(film.frames) - 1
+        super().__init__(replace(film, start=start), self._handle_lab_event)
 
     @property
     def trace(self) -> Trace:
@@ -132,7 +132,7 @@ class LeaseLaboratory(Explorer):
         """
         if command.startswith("grant "):
             self._leave_example()
-        self._change([self._told(command, client, self.now_ms)])
+        self._fork_now([self._make_request(command, client, self.now_ms)])
 
     def grant(self, lease: int, *, ttl_s: int = 5, client: str = "c1") -> None:
         """Request a lease with this TTL."""
@@ -162,12 +162,12 @@ class LeaseLaboratory(Explorer):
             LaboratoryError: there is no leader.
             FaultError: the name does not exist.
         """
-        self._change([make.crash(name or self._leader(), at_ms=self.now_ms)])
+        self._fork_now([make.crash(name or self._find_leader(), at_ms=self.now_ms)])
 
     @told
     def restart(self, name: str) -> None:
         """Start a client or a member again."""
-        self._change([make.restart(name, at_ms=self.now_ms)])
+        self._fork_now([make.restart(name, at_ms=self.now_ms)])
 
     @told
     def wait(self, seconds: float) -> None:
@@ -175,11 +175,11 @@ class LeaseLaboratory(Explorer):
         goal_ms = self.now_ms + seconds * 1000
         if goal_ms + 1_000 > self.trace.parameters["duration_us"] / 1000:
             self.history.change(rerun(self.trace, duration_us=round((goal_ms + FUTURE_MS) * 1000)))
-        self._stay(next_stop(self.trace, goal_ms * 1000))
+        self._show_time(next_stop(self.trace, goal_ms * 1000))
 
     def stand_at(self, time_us: float) -> None:
         """Go to the last request, fault or whole second up to a time."""
-        self._stay(last_stop(self.trace, time_us))
+        self._show_time(last_stop(self.trace, time_us))
 
     def back(self, seconds: float) -> None:
         """Go back to an earlier time; actions at that time replace everything after it."""
@@ -188,16 +188,16 @@ class LeaseLaboratory(Explorer):
     @told
     def undo(self) -> None:
         """Undo the last change."""
-        here_us = self.now_us
+        now_us = self.now_us
         if self.history.undo():
-            self.stand_at(here_us)
+            self.stand_at(now_us)
 
     # -- implementation ----------------------------------------------------------------------------
 
-    def _leader(self) -> str:
+    def _find_leader(self) -> str:
         return leader_at(self.trace, self.now_ms)
 
-    def _told(self, command: str, client: str, now_ms: float) -> Fault:
+    def _make_request(self, command: str, client: str, now_ms: float) -> Fault:
         """Return the fault that lets a client run a command; the client must be running."""
         if client in stopped_at(self.trace, now_ms):
             raise LaboratoryError(
@@ -208,21 +208,21 @@ class LeaseLaboratory(Explorer):
             )
         return make.request(command, node=client, at_ms=now_ms)
 
-    def _change(self, faults: list[Fault]) -> None:
+    def _fork_now(self, faults: list[Fault]) -> None:
         """Fork the run with these faults now; the player stays at the current time."""
-        here_us = self.now_us
-        notice = self._dropped_after(here_us)
-        self.history.change(forked(self.trace, here_us, faults))
-        self._stay(here_us, notice)
+        now_us = self.now_us
+        notice = self._describe_dropped_actions(now_us)
+        self.history.change(forked(self.trace, now_us, faults))
+        self._show_time(now_us, notice)
 
-    def _dropped_after(self, time_us: int) -> str | Words:
+    def _describe_dropped_actions(self, time_us: int) -> str | Words:
         faults = RERUNS.parameters_of(self.trace).faults
         return dropped(actions_in(fault for fault in faults if fault.at_us > time_us))
 
-    def _stay(self, here_us: int, notice: str | Words = "") -> None:
-        film = self._film()
-        self.show(replace(film, start=film.step_at(here_us), notice=notice))
-        self._position = self.step, here_us
+    def _show_time(self, time_us: int, notice: str | Words = "") -> None:
+        film = self._build_film()
+        self.show(replace(film, start=film.step_at(time_us), notice=notice))
+        self._position = self.step, time_us
 
     def _call(self, event: Event) -> Document | None:
         """Repeat a call at its time: the number of a step depends on the release."""
@@ -243,89 +243,93 @@ class LeaseLaboratory(Explorer):
         script that grants its own leases then has the whole picture and all revisions to itself.
         """
         example_us = self._example_end_us
-        here_us = self.now_us
+        original_us = self.now_us
         if example_us is None:
             return
         self._example_end_us = None
         self.picks["scene"] = "own"
         empty = opened((), size=self.trace.parameters["size"], seed=self.trace.seed)
-        self.history = History(empty, _Projector().film)
-        self._stay(self.history.run.document.frames[_first_choice(self._film())].time_us)
+        self.history = History(empty, _IncrementalRenderer().film)
+        self._show_time(
+            self.history.run.document.frames[_find_start_step(self._build_film())].time_us
+        )
         # Calls that began at the end of the example follow each other; others have their own times.
-        first_call_us = self.events[0].time_us if self.events else here_us
-        is_in_a_row = first_call_us == example_us
+        first_call_us = self.events[0].time_us if self.events else original_us
+        is_consecutive = first_call_us == example_us
         for event in self.events:
-            time_us = self.now_us if is_in_a_row else event.time_us
-            handle = self._call if event.action == TOLD else self._react
+            time_us = self.now_us if is_consecutive else event.time_us
+            handle = self._call if event.action == TOLD else self._handle_lab_event
             with suppress(K8sEduError):  # such as the crash of a leader that is not elected yet
                 handle(event._replace(time_us=time_us, step=self.step))
-        self._stay(self.now_us if is_in_a_row else here_us)
+        self._show_time(self.now_us if is_consecutive else original_us)
 
-    def _react(self, event: Event) -> Document | None:
+    def _handle_lab_event(self, event: Event) -> Document | None:
         """Handle the user's event: a selection, an action, or a predefined plan."""
         control = event.control or ""
         if control in ("client", "lease", "key", "ttl_s"):
             value = str(event.value)
             self.picks[control] = int(float(value)) if control == "ttl_s" else value
-            return self._film()
+            return self._build_film()
         if control == UNDO.id:
             self.history.undo()
-            return self._film()
+            return self._build_film()
         if control == "scene":
-            return self._open(str(event.value))
+            return self._open_scene(str(event.value))
         if control == "longer":
             duration_us = self.trace.parameters["duration_us"] + FUTURE_MS * 1000
             self.history.change(rerun(self.trace, duration_us=duration_us))
-            return replace(self._film(), plays=True)
+            return replace(self._build_film(), plays=True)
         if control.startswith(MOVE):
-            return self._move(control, float(str(event.value)))
+            return self._drag_crash(control, float(str(event.value)))
         if control == "grant" and self._example_end_us is not None:
             self._position = self.step, event.time_us
             self._leave_example()
             event = event._replace(time_us=self.now_us)
-        return self._do(event)
+        return self._perform_action(event)
 
-    def _open(self, scene: str) -> Document:
-        notice = dropped(_added(self.trace))
-        self.history.change(opened(_plan(scene), seed=self.trace.seed))
+    def _open_scene(self, scene: str) -> Document:
+        notice = dropped(_count_user_actions(self.trace))
+        self.history.change(opened(_look_up_plan(scene), seed=self.trace.seed))
         self.picks |= {"scene": scene, "clients": CLIENTS}
         self._example_end_us = self._position = None
-        film = self._film()
-        return replace(film, start=_first_choice(film), plays=True, notice=notice)
+        film = self._build_film()
+        return replace(film, start=_find_start_step(film), plays=True, notice=notice)
 
-    def _do(self, event: Event) -> Document:
+    def _perform_action(self, event: Event) -> Document:
         """Fork the run with an action, and play on to its consequence."""
         action = event.action or event.control or ""
-        here_us = event.time_us
-        notice = self._dropped_after(here_us)
+        now_us = event.time_us
+        notice = self._describe_dropped_actions(now_us)
         if action in ACTIONS:
             shape_parts = (event.shape or "").split("/")  # such as lease/7
             name = shape_parts[1] if len(shape_parts) > 1 else ""
-            wish = wish_at(here_us, self.history.run.reading.moments, name, self.picks)
-            future_us = max(horizon_us(action, wish.now), FUTURE_MS * 1000)
-            self.history.change(_until(self.trace, here_us, ACTIONS[action](wish), future_us))
+            lease_action = wish_at(now_us, self.history.run.reading.moments, name, self.picks)
+            future_us = max(horizon_us(action, lease_action.now), FUTURE_MS * 1000)
+            self.history.change(
+                _fork_and_extend(self.trace, now_us, ACTIONS[action](lease_action), future_us)
+            )
             self._example_end_us = None
         else:
-            self.history.change(forked(self.trace, here_us, self._wished(event)))
+            self.history.change(forked(self.trace, now_us, self._faults_for_simple_action(event)))
         self.picks["scene"] = "own"  # so that the same plan can be selected again
-        self._position = self.step, here_us
-        film = self._film()
-        return replace(film, plays=True, until=consequence(film, action, here_us), notice=notice)
+        self._position = self.step, now_us
+        film = self._build_film()
+        return replace(film, plays=True, until=consequence(film, action, now_us), notice=notice)
 
-    def _move(self, control: str, to_ms: float) -> Document:
+    def _drag_crash(self, control: str, to_ms: float) -> Document:
         """Move a crash, keep all other faults, and play from the crash."""
         fork_us, faults = Crosses(RERUNS.parameters_of(self.trace).faults).moved(control, to_ms)
         to_us = round(to_ms * 1000)
         now = wish_at(to_us, self.history.run.reading.moments, "", self.picks).now
         future_us = to_us - fork_us + horizon_us(MOVE, now)
-        self.history.change(_until(self.trace, fork_us, faults, future_us))
+        self.history.change(_fork_and_extend(self.trace, fork_us, faults, future_us))
         self.picks["scene"] = "own"
         self._example_end_us = self._position = None
-        film = self._film()
+        film = self._build_film()
         until = consequence(film, MOVE, to_us)
         return replace(film, start=film.step_at(to_us), plays=True, until=until)
 
-    def _wished(self, event: Event) -> list[Fault]:
+    def _faults_for_simple_action(self, event: Event) -> list[Fault]:
         """Return the faults of an action that is a single command or fault."""
         action = event.action or event.control or ""
         now_ms = event.time_us / 1000
@@ -334,8 +338,8 @@ class LeaseLaboratory(Explorer):
             lease = name or self.picks["lease"]
             client = self.picks["client"]
             if action == "leave":
-                client = _keeping(self.trace, lease, now_ms) or client
-            return [self._told(COMMANDS[action](lease, self.picks), client, now_ms)]
+                client = _find_renewing_client(self.trace, lease, now_ms) or client
+            return [self._make_request(COMMANDS[action](lease, self.picks), client, now_ms)]
         if action == "crash_leader":
             return [make.crash(leader_at(self.trace, now_ms), at_ms=now_ms)]
         if action == "restart_all":
@@ -344,15 +348,15 @@ class LeaseLaboratory(Explorer):
             raise LaboratoryError(
                 f"unknown action {action!r}, expected one of {', '.join(ACTIONS)}."
             )
-        kind = make.crash if action == "crash" else make.restart
-        return [kind(name or self.picks["client"], at_ms=now_ms)]
+        make_fault = make.crash if action == "crash" else make.restart
+        return [make_fault(name or self.picks["client"], at_ms=now_ms)]
 
-    def _film(self) -> Document:
+    def _build_film(self) -> Document:
         film = self.history.run.document
         return replace(film, title=TITLE, menus=MENUS, controls=controls(self.picks))
 
 
-class _Projector:
+class _IncrementalRenderer:
     """Draws each run from the time at which it differs from the run that was drawn before."""
 
     def __init__(self) -> None:
@@ -365,23 +369,25 @@ class _Projector:
             film = LiveFilm.of(trace, handles)
         else:
             previous_trace, previous_film = self._last
-            film = previous_film.forked(trace, _fork_us(previous_trace, trace), handles)
+            film = previous_film.forked(trace, _find_divergence_us(previous_trace, trace), handles)
         self._last = trace, film
         return film
 
 
-def _fork_us(one: Trace, other: Trace) -> int:
+def _find_divergence_us(old_trace: Trace, new_trace: Trace) -> int:
     """Return a time before which two runs are the same."""
-    first = RERUNS.parameters_of(one)
-    second = RERUNS.parameters_of(other)
-    settings = [each._replace(faults=(), duration_us=0) for each in (first, second)]
-    if one.seed != other.seed or settings[0] != settings[1]:
+    old = RERUNS.parameters_of(old_trace)
+    new = RERUNS.parameters_of(new_trace)
+    settings = [parameters._replace(faults=(), duration_us=0) for parameters in (old, new)]
+    if old_trace.seed != new_trace.seed or settings[0] != settings[1]:
         return 0
-    pairs = enumerate(zip(first.faults, second.faults, strict=False))
-    shortest = min(len(first.faults), len(second.faults))
-    same = next((place for place, (mine, theirs) in pairs if mine != theirs), shortest)
-    times = (fault.at_us for fault in (*first.faults[same:], *second.faults[same:]))
-    return int(min(one.duration_us, other.duration_us, *times))
+    pairs = enumerate(zip(old.faults, new.faults, strict=False))
+    shortest = min(len(old.faults), len(new.faults))
+    common_count = next(
+        (index for index, (old_fault, new_fault) in pairs if old_fault != new_fault), shortest
+    )
+    times = (fault.at_us for fault in (*old.faults[common_count:], *new.faults[common_count:]))
+    return int(min(old_trace.duration_us, new_trace.duration_us, *times))
 
 
 @opens("etcd.lease_lab")
@@ -404,22 +410,22 @@ def lease_lab(
     if trace is not None:
         return LeaseLaboratory(trace)
     name = EXAMPLE if scene is None else scene
-    run = opened(_plan(name), size=size, seed=seed)
+    run = opened(_look_up_plan(name), size=size, seed=seed)
     return LeaseLaboratory(run, scene=name, is_example=scene is None)
 
 
-def _plan(scene: str) -> tuple[str, ...]:
+def _look_up_plan(scene: str) -> tuple[str, ...]:
     if scene not in SCENES:
         raise LaboratoryError(f"unknown plan {scene!r}, expected one of {', '.join(SCENES)}.")
     _, plan = SCENES[scene]
     return plan
 
 
-def _added(trace: Trace) -> int:
+def _count_user_actions(trace: Trace) -> int:
     """Return how many actions in a run come from no predefined plan."""
     lines = (ELECTION, *(line for _, plan in SCENES.values() for line in plan))
     planned = {Fault.parse(line, "etcd") for line in lines}
-    return actions_in(each for each in RERUNS.parameters_of(trace).faults if each not in planned)
+    return actions_in(fault for fault in RERUNS.parameters_of(trace).faults if fault not in planned)
 
 
 def opened(faults: tuple[str, ...], *, size: int = 3, seed: int = 0) -> Trace:
@@ -440,14 +446,14 @@ def opened(faults: tuple[str, ...], *, size: int = 3, seed: int = 0) -> Trace:
 
 def forked(trace: Trace, here_us: int, faults: list[Fault]) -> Trace:
     """Fork a run at the given time, and add these faults."""
-    return _until(trace, here_us, faults, FUTURE_MS * 1000)
+    return _fork_and_extend(trace, here_us, faults, FUTURE_MS * 1000)
 
 
-def _until(trace: Trace, here_us: int, faults: list[Fault], future_us: int) -> Trace:
+def _fork_and_extend(trace: Trace, fork_us: int, faults: list[Fault], future_us: int) -> Trace:
     """Fork a run, and let it continue for at least this long."""
-    here = trace.at(here_us)._replace(time_us=here_us)
-    duration_ms = max(trace.parameters["duration_us"], here_us + future_us) / 1000
-    return fork(trace, here, faults, duration_ms=duration_ms)
+    fork_step = trace.at(fork_us)._replace(time_us=fork_us)
+    duration_ms = max(trace.parameters["duration_us"], fork_us + future_us) / 1000
+    return fork(trace, fork_step, faults, duration_ms=duration_ms)
 
 
 def leader_at(trace: Trace, now_ms: float) -> str:
@@ -470,11 +476,11 @@ def leader_at(trace: Trace, now_ms: float) -> str:
 def stopped_at(trace: Trace, now_ms: float) -> tuple[str, ...]:
     """Return the members and clients that are stopped at a given time."""
     frame = trace.at_ms(now_ms).frame or Frozen(nodes=Frozen(), clients=Frozen())
-    everybody = (*frame["nodes"].items(), *frame["clients"].items())
-    return tuple(name for name, state in everybody if state["status"] == "stopped")
+    participants = (*frame["nodes"].items(), *frame["clients"].items())
+    return tuple(name for name, state in participants if state["status"] == "stopped")
 
 
-def _keeping(trace: Trace, lease: str, now_ms: float) -> str:
+def _find_renewing_client(trace: Trace, lease: str, now_ms: float) -> str:
     """Return the client that keeps a lease alive at a given time, if any."""
     frame = trace.at_ms(now_ms).frame or Frozen(clients=Frozen())
     for name, client in frame["clients"].items():
@@ -483,10 +489,10 @@ def _keeping(trace: Trace, lease: str, now_ms: float) -> str:
     return ""
 
 
-def _first_choice(film: Document) -> int:
+def _find_start_step(film: Document) -> int:
     """Return the step at which the laboratory starts: the first leader, because no requests are
     possible before there is a leader.
     """
     return next(
-        (place for place, frame in enumerate(film.frames) if frame.kind == "lessor_promoted"), 0
+        (index for index, frame in enumerate(film.frames) if frame.kind == "lessor_promoted"), 0
     )
