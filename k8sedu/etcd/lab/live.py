@@ -16,8 +16,8 @@ etcd. Then each *change* is a step, because a watch reports nothing else:
 
     etcd.follow("http://127.0.0.1:2379")
 
-Left out: the steps of a request. It is shown once, after it was answered, and only a write has a
-thread.
+Left out: the steps of a request. It is shown once, after it was answered, and only a write gets a
+line from the index to its records.
 """
 
 from __future__ import annotations
@@ -79,7 +79,7 @@ class Growing(Player):
         return cast("ReplayFrame", self._frame)
 
     def grow(self, kind: str, frame: Frozen, caption: Words, *, key: str = "") -> None:
-        """Add a step with the current store and a thread to its new records, if it has any."""
+        """Add a step with the current store, and a line to its new records, if it has any."""
         before = self._shown
         self._frame = frame
         self._add(kind, changed(before, self._shown, key), caption)
@@ -90,7 +90,10 @@ class Growing(Player):
         self.step = len(self._steps) - 1
 
     def _append(self, kind: str, moment: Moment, caption: Words) -> None:
-        time_us = self._steps[-1][1].time_us + STEP_US if self._steps else 0
+        time_us = 0
+        if self._steps:
+            _, last_frame = self._steps[-1]
+            time_us = last_frame.time_us + STEP_US
         frame = Frame(time_us, kind, "store", _scene(self._painter, moment, caption))
         self._steps = [*self._steps, (moment, frame)][-STEPS_KEPT:]
 
@@ -125,12 +128,10 @@ class Followed(Growing):
         with gateway.live.changed:
             frame = store_frame(gateway.live.server.store)
         super().__init__(frame, gateway.url)
-        self._told_before = gateway.live.group.told
-        gateway.live.journal, gateway.live.group.told, gateway.ended = (
-            self.told,
-            self.happened,
-            self.ended,
-        )
+        self._previous_listener = gateway.live.group.told
+        gateway.live.journal = self.told
+        gateway.live.group.told = self.happened
+        gateway.ended = self.ended
 
     def told(self, request: Any, response: Any) -> None:
         """Add a step after a request was answered."""
@@ -149,8 +150,8 @@ class Followed(Growing):
 
     def happened(self, name: str, kind: str, detail: dict[str, Any]) -> None:
         """Add a step for an event of a member, if it affects clients; the store does not change."""
-        if self._told_before is not None:
-            self._told_before(name, kind, detail)
+        if self._previous_listener is not None:
+            self._previous_listener(name, kind, detail)
         if self._is_group and kind in STATES:
             caption = Words(
                 *(text.format(name=name, term=detail.get("term", 0)) for text in STATES[kind])

@@ -119,7 +119,7 @@ class Laboratory(Explorer):
         self.sizes = {"order": order, "page_records": page_records}
         self._release = release
         self._replay = Replay(order=order, page_records=page_records, release=release)
-        self._undone: tuple[tuple[str, ...], Words] | None = None
+        self._last_undo: tuple[tuple[str, ...], Words] | None = None
         """The commands after the last undo, and what the prompt says about it."""
         self.history = History(tuple(lines), self._run_commands)
         self.picks: dict[str, str] = {
@@ -162,9 +162,9 @@ class Laboratory(Explorer):
 
     def draw_slides(self, start_us: int, end_us: int) -> Document:
         """Return the commands of a period, with their version for slides."""
-        earlier = (
-            sum(step.time_us <= start_us for step in self.trace.where("ask")) if start_us else 0
-        )
+        earlier = 0
+        if start_us:
+            earlier = sum(step.time_us <= start_us for step in self.trace.where("ask"))
         return self.trace.play("trees", after=earlier, end=end_us / 1000).film
 
     def _react(self, event: Event) -> Document | None:
@@ -188,10 +188,10 @@ class Laboratory(Explorer):
         return self._film()
 
     def _undo(self) -> Document:
-        """Undo the last change, and say so below the output that no longer holds."""
+        """Undo the last change, and report that below the command prompt."""
         before = self.lines
         if self.history.undo():
-            self._undone = self.lines, _undone(before, self.lines)
+            self._last_undo = self.lines, _undone(before, self.lines)
         return self._at_the_end()
 
     def _set(self, name: str, value: str) -> None:
@@ -208,16 +208,16 @@ class Laboratory(Explorer):
             self.picks[name] = value
 
     def _moment(self, event: Event) -> Moment:
-        """Return what the reader saw when acting."""
+        """Return the moment that was on screen when the user acted."""
         moments = self._story.moments
         return moments[-1] if event.is_playing else moments[min(event.step, len(moments) - 1)]
 
     def _get(self, key: str, revision: int, event: Event) -> Document:
         last = self._story.moments[-1]
-        command = words_of("get", key, *(("at", revision) if revision else ()))
+        command = words_of("get", key, "at", revision) if revision else words_of("get", key)
         film = self._added(command, event=event)
         if revision and last.verb == "get" and last.key == key:
-            # The reader has seen the path to this key, and wants the thread to follow the handle.
+            # The user has seen the path to this key, so jump to the answer while the slider moves.
             return replace(film, start=film.until, plays=False, until=None)
         return film
 
@@ -246,7 +246,7 @@ class Laboratory(Explorer):
         """Replace all commands by those of a scenario, and play what follows its last put."""
         count = len(self.lines)
         self.history.change(_commands_of(scene))
-        self._undone = None
+        self._last_undo = None
         self.picks["scene"] = scene
         film = self._film()
         asks = self.trace.where("ask")
@@ -263,7 +263,9 @@ class Laboratory(Explorer):
             return f"put {key} {value}"
         if verb == "compact":
             return f"compact {self.revision}"
-        return f"{verb} {key}" + (f" at {self.revision}" if verb == "get" and self.revision else "")
+        if verb == "get" and self.revision:
+            return f"get {key} at {self.revision}"
+        return f"{verb} {key}"
 
     def _at_the_end(self) -> Document:
         return replace(self._film(), start=len(self.trace) - 1)
@@ -276,17 +278,11 @@ class Laboratory(Explorer):
         last = self._story.moments[-1]
         key = words_of(last.key or KEYS[0])
         revision = last.frame["revision"]
-        known = (
-            f"put {key} new",
-            f"get {key} at {revision}",
-            f"delete {key}",
-            f"compact {revision}",
-            "get / prefix",
-            f"txn if version {key} > 0 then put {key} up and put /jobs up",
-        )
-        prompt = Prompt(COMMAND, Words("command", "命令"), known=known)
-        if self._undone is not None and self._undone[0] == self.lines:
-            return prompt._replace(printed=self._undone[1])
+        prompt = Prompt(COMMAND, Words("command", "命令"), known=_suggest_commands(key, revision))
+        if self._last_undo is not None:
+            lines_after_undo, message = self._last_undo
+            if lines_after_undo == self.lines:
+                return prompt._replace(printed=message)
         if last.kind == "refused":
             return prompt._replace(printed=last.detail["message"], failed=True)
         return prompt._replace(printed=told_of(last).title) if last.command else prompt
@@ -309,19 +305,29 @@ class Laboratory(Explorer):
             prompt,
             UNDO,
             Choice("scene", Words("scenario", "场景"), scenes, self.picks["scene"]),
-            *(
-                Slider(
-                    id=name,
-                    label=label,
-                    low=least,
-                    high=max(8, self.sizes[name]),
-                    step=1,
-                    value=self.sizes[name],
-                )
-                for name, (label, least) in SIZES.items()
-            ),
+            *self._build_size_sliders(),
             Button("clear", Words("empty the store", "清空存储")),
         )
+
+    def _build_size_sliders(self) -> list[Slider]:
+        sliders = []
+        for name, (label, minimum) in SIZES.items():
+            size = self.sizes[name]
+            sliders.append(
+                Slider(id=name, label=label, low=minimum, high=max(8, size), step=1, value=size)
+            )
+        return sliders
+
+
+def _suggest_commands(key: str, revision: int) -> tuple[str, ...]:
+    return (
+        f"put {key} new",
+        f"get {key} at {revision}",
+        f"delete {key}",
+        f"compact {revision}",
+        "get / prefix",
+        f"txn if version {key} > 0 then put {key} up and put /jobs up",
+    )
 
 
 def _undone(before: tuple[str, ...], after: tuple[str, ...]) -> Words:
@@ -337,7 +343,7 @@ def _undone(before: tuple[str, ...], after: tuple[str, ...]) -> Words:
 
 
 def _kept(count: int) -> str | Words:
-    """Return the notice for a command that was given while the reader looked back."""
+    """Return the notice for a command that was entered while an earlier step was on screen."""
     if not count:
         return ""
     later = plural(count, "later command")
@@ -350,7 +356,8 @@ def _kept(count: int) -> str | Words:
 def _commands_of(scene: str) -> tuple[str, ...]:
     if scene not in SCENES:
         raise K8sEduError(f"unknown scenario {scene!r}, expected one of {', '.join(SCENES)}.")
-    return SCENES[scene][1]
+    _, commands = SCENES[scene]
+    return commands
 
 
 @opens("etcd.lab")

@@ -43,26 +43,35 @@ WRITER = Clients(
     deletes_ratio=0.25,
 )
 """Unlike etcd's own client, this one retries, so that every write can be followed to its end."""
-START_US, OPENS_US, WINDOW_US = 300_000, 2_900_000, 7_500_000
-"""Where the time axis begins, where the reader begins, and the length of a window."""
-FUTURE_US, PATIENCE_US = 8_000_000, 4_000_000
-"""How far the run continues after an action, and how far it plays if nothing comes of it."""
+START_US = 300_000
+"""The beginning of the time axis."""
+OPENS_US = 2_900_000
+"""The position of the playhead when the lab opens."""
+WINDOW_US = 7_500_000
+"""The length of the visible period."""
+FUTURE_US = 8_000_000
+"""How long the run continues after an action."""
+PATIENCE_US = 4_000_000
+"""How long the animation plays after an action that has no visible consequence."""
 CONTROLS = (
     Button("stop_leader", Words("Stop the leader", "停止领导者"), is_harmful=True),
     Button("start_again", Words("Start it again", "重新启动它")),
     Button("longer", Words("Keep running", "继续运行")),
     UNDO,
 )
-STOP, START = Action("crash", Words("Stop", "停止")), Action("restart", Words("Start", "启动"))
+STOP = Action("crash", Words("Stop", "停止"))
+START = Action("restart", Words("Start", "启动"))
 POWER = {
     "up": (STOP,),
     "stopped": (START,),
     "paused": (Action("resume", Words("Resume", "恢复")), STOP),
 }
+"""A member's status → the actions that change it."""
 CABLE = {
     False: Action("isolate", Words("Isolate", "隔离")),
     True: Action("reconnect", Words("Reconnect", "重新连接")),
 }
+"""Whether a member is isolated → the action that changes that."""
 MENUS = {
     menu_of(status, is_cut=is_cut): (*actions, cable)
     for status, actions in POWER.items()
@@ -99,7 +108,7 @@ class TermLaboratory(Explorer):
 
     def __init__(self, trace: Trace, *, start_us: int = 0, opens_us: int = 0) -> None:
         """Show a run from `start_us` on, with the playhead at `opens_us`."""
-        RERUNS.parameters_of(trace)  # refuses a run that no action could continue
+        RERUNS.parameters_of(trace)  # raises an error for a run that cannot be forked
         drawn = LiveFilm.of(trace, start_us=start_us, span_us=WINDOW_US)
         self.history = History(Run(trace, drawn), _animation)
         film = self.history.run
@@ -188,9 +197,8 @@ class TermLaboratory(Explorer):
             return self._act("crash", self._leader(now_us), now_us)
         if event.control == "start_again":
             return self._act("restart", self._stopped_last(now_us), now_us)
-        return self._act(
-            event.action or event.control or "", (event.shape or "").partition("/")[2], now_us
-        )
+        _, _, member = (event.shape or "").partition("/")
+        return self._act(event.action or event.control or "", member, now_us)
 
     def _act(self, action: str, name: str, now_us: int) -> Document:
         """Fork the run with an action, and return the animation that plays to its consequence."""
@@ -199,7 +207,7 @@ class TermLaboratory(Explorer):
         faults = RERUNS.parameters_of(self.trace).faults
         added = _faults(action, _possible(action, name, members), members, faults, now_us)
         later = [each for each in faults if each.at_us > now_us]
-        # A scenario's writes go on; its later faults may no longer make sense.
+        # Keep a scenario's later writes, but not its later faults, which may no longer make sense.
         writes = [fault for fault in later if fault.kind == "request"]
         duration_us = max([now_us + FUTURE_US, *(fault.at_us for fault in writes)])
         here = self.trace.at(now_us)._replace(time_us=now_us)
@@ -323,11 +331,12 @@ def _faults(
 
 
 def _isolated(faults: Sequence[Fault]) -> set[str]:
-    """Return the members that a partition has singled out since the network was last healed."""
-    latest = sorted(faults, key=attrgetter("at_us"))[::-1]
-    since = takewhile(lambda fault: fault.kind != "heal", latest)
-    groups = (fault.arguments["groups"] for fault in since if fault.kind == "partition")
-    return {smallest[0] for each in groups if len(smallest := min(each, key=len)) == 1}
+    """Return the members that a partition has isolated since the network was last healed."""
+    timeline = sorted(faults, key=attrgetter("at_us"))
+    since = takewhile(lambda fault: fault.kind != "heal", reversed(timeline))
+    partitions = (fault.arguments["groups"] for fault in since if fault.kind == "partition")
+    smallest_groups = (min(groups, key=len) for groups in partitions)
+    return {group[0] for group in smallest_groups if len(group) == 1}
 
 
 def _isolation(member: Standing, members: tuple[Standing, ...]) -> str:
@@ -344,12 +353,18 @@ def _consequence_us(course: Course, action: str, name: str, now_us: int) -> int:
     reign = course.leaders.at(now_us - 1)
     if action in REPAIRS:
         back = [each for each in after if each.kind == "caught_up" and each.actor == name]
+        # If the cluster had no leader, also wait for the first write after the repair.
         is_enough = bool(back) and not reign.is_gap
         goals = back[:1] if is_enough else back[:1] + changes[:1]
     elif name == reign.leader:
+        # Wait for the first write under the next leader.
         goals = [each for each in changes if each.moment.entry.term > reign.term][:1]
     else:
+        # Wait for the second write without this member; the first if there was no leader.
         goals = changes[:1] if reign.is_gap else changes[1:2]
-    goals = goals or [each for each in after if each.kind.startswith("become_")][-1:]
-    goals = goals or [each for each in after if each.time_us >= now_us + LEAST_US][:1]
+    if not goals:
+        role_changes = [each for each in after if each.kind.startswith("become_")]
+        goals = role_changes[-1:]
+    if not goals:
+        goals = [each for each in after if each.time_us >= now_us + LEAST_US][:1]
     return max((each.time_us for each in goals), default=now_us + PATIENCE_US)

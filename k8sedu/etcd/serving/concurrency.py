@@ -86,7 +86,7 @@ class Concurrency:
         requires_leader: bool = False,
     ) -> None:
         self._live = live
-        self._is_there = is_there
+        self._is_client_connected = is_there
         self._member = member
         self._requires_leader = requires_leader
 
@@ -234,7 +234,7 @@ class Concurrency:
         try:
             self._live.watch(stream, watch)
             while (news := self._live.news(stream, timeout_s=NEWS_S)) is not None:
-                if not self._is_there():
+                if not self._is_client_connected():
                     raise ConcurrencyError("context canceled")
                 for response in news:
                     yield from response.events

@@ -214,7 +214,7 @@ class _Handler(Handler):
     def do_GET(self) -> None:  # noqa: N802 (the name that http.server calls)
         """Respond to requests for health, version, metrics and members."""
         live = self.server.live
-        (member, path) = self._place()
+        member, path = self._place()
         release = live.server.store.release
         if path == "/health":
             self._tell_health(member)
@@ -255,14 +255,11 @@ class _Handler(Handler):
     def _refuse_method(self) -> None:
         """Respond to a request with the wrong method, without reading its body."""
         self.close_connection = True
-        path = self._place()[1]
-        self._send(
-            *(
-                (404, NOT_FOUND)
-                if route(path) is None and path not in LOOKED_AT
-                else (405, NOT_ALLOWED)
-            )
-        )
+        _, path = self._place()
+        if route(path) is None and path not in LOOKED_AT:
+            self._send(404, NOT_FOUND)
+        else:
+            self._send(405, NOT_ALLOWED)
 
     do_PUT = do_DELETE = do_PATCH = do_HEAD = _refuse_method  # noqa: N815 (the names that http.server calls)
 
@@ -311,7 +308,10 @@ class _Handler(Handler):
     def _switch(self, member: str, path: str) -> None:
         live = self.server.live
         try:
-            (live.stop_member if path == "/stop" else live.start_member)(member)
+            if path == "/stop":
+                live.stop_member(member)
+            else:
+                live.start_member(member)
         except (K8sEduError, OSError) as error:
             self._send(409, {"error": str(error)})
         else:
@@ -356,11 +356,12 @@ class _Handler(Handler):
                     has_begun = True
                 self._line(line)
         except EtcdError as refusal:
+            status, error_line = write_stream_error(refusal)
             if not has_begun:
-                self.begin_stream(write_stream_error(refusal)[0])
+                self.begin_stream(status)
                 has_begun = True
-            if not isinstance(refusal, BadRequestError) or not has_begun:
-                self._line(write_stream_error(refusal)[1])
+            if not isinstance(refusal, BadRequestError):
+                self._line(error_line)
         if not has_begun:
             self.begin_stream()
         self.end_stream()
@@ -373,7 +374,8 @@ class _Handler(Handler):
             for response in self._services(member).observe(request):
                 self._line({"result": write(response)})
         except EtcdError as refusal:
-            self._line(write_stream_error(refusal)[1])
+            _, error_line = write_stream_error(refusal)
+            self._line(error_line)
         self.end_stream()
 
     def _watch(self, member: str, documents: Iterator[Any]) -> None:

@@ -207,11 +207,9 @@ def _object(data: Any) -> Mapping[str, Any]:
 
 def _snake(name: str) -> str:
     """Convert `rangeEnd` to `range_end`; ID and TTL stay unchanged."""
-    return (
-        name
-        if name.isupper()
-        else re.sub(r"(?<=[a-z])([A-Z])", lambda match: "_" + match[1].lower(), name)
-    )
+    if name.isupper():
+        return name
+    return re.sub(r"(?<=[a-z])([A-Z])", lambda match: "_" + match[1].lower(), name)
 
 
 def _read(kind: Any, data: Mapping[str, Any]) -> Any:
@@ -228,6 +226,7 @@ def _read(kind: Any, data: Mapping[str, Any]) -> Any:
 
 
 def _only_operand(values: dict[str, Any]) -> dict[str, Any]:
+    """Keep only the operand that a comparison's target selects, as in a protobuf `oneof`."""
     field = FIELDS[values.get("target", "VERSION")]
     return {
         name: value
@@ -267,6 +266,7 @@ def _list(item: Any) -> list[Any]:
 
 
 def _word(words: tuple[str, ...], item: Any) -> str:
+    """Parse the value of an enumeration, given by name or by number."""
     if isinstance(item, str) and item in words:
         return item
     if not str(item).isdecimal() or int(str(item)[:9]) >= len(words):

@@ -38,8 +38,10 @@ if TYPE_CHECKING:
 THREADS = 128
 """Maximum number of concurrent calls, including open watches and clients that wait for a lock."""
 PIECE_BYTES = 32 * 1024
-MOST_BYTES, MOST_RECEIVED = 3 * 2**19, 2**21
-"""Maximum size of a valid request, and of any message that the server reads."""
+MOST_BYTES = 3 * 2**19
+"""Maximum size of a valid request: 1.5 MiB."""
+MOST_RECEIVED = 2**21
+"""Maximum size of any message that the server reads: 2 MiB."""
 NEWS_S = 0.5
 MISSING = (
     'etcdctl speaks gRPC, which needs the package "grpcio"; `k8sedu doctor` says how to install it,'
@@ -68,7 +70,8 @@ class GrpcServer:
             import grpc
         except ImportError:
             raise GrpcMissingError(MISSING) from None
-        self.live, self._over = live, threading.Event()
+        self.live = live
+        self._stopped = threading.Event()
         self._server = grpc.server(
             ThreadPoolExecutor(THREADS, thread_name_prefix="k8sedu-etcd-grpc"),
             options=[("grpc.max_receive_message_length", MOST_RECEIVED)],
@@ -97,7 +100,7 @@ class GrpcServer:
 
     def stop(self) -> None:
         """End all calls."""
-        self._over.set()
+        self._stopped.set()
         self._server.stop(grace=0.2)
 
     def _handler(self, grpc: Any, call: str) -> Any:
@@ -137,6 +140,7 @@ class GrpcServer:
             yield self._answer(call, data, context)
 
     def _trying(self, context: grpc.ServicerContext, work: Callable[[], bytes]) -> bytes:
+        """Return the result of a function, or end the call with the gRPC status of its error."""
         import grpc
 
         codes = {code.value[0]: code for code in grpc.StatusCode}
@@ -156,7 +160,7 @@ class GrpcServer:
     def _services(self, context: grpc.ServicerContext) -> Concurrency:
         return Concurrency(
             self.live,
-            is_there=lambda: context.is_active() and not self._over.is_set(),
+            is_there=lambda: context.is_active() and not self._stopped.is_set(),
             requires_leader=dict(context.invocation_metadata()).get("hasleader") == "true",
         )
 
@@ -190,7 +194,8 @@ class GrpcServer:
                     request = rpc.read_watch(data)
                     first = self.live.watch(stream, request)
                     with self.live.changed:
-                        answers.extend([first] if first is not None else [])
+                        if first is not None:
+                            answers.append(first)
                         self.live.changed.notify_all()
             except Exception:
                 is_over.set()
@@ -198,7 +203,7 @@ class GrpcServer:
         context.add_callback(is_over.set)
         threading.Thread(target=listen, name="k8sedu-etcd-watch", daemon=True).start()
         try:
-            while not is_over.is_set() and not self._over.is_set():
+            while not is_over.is_set() and not self._stopped.is_set():
                 news = self.live.news(stream, timeout_s=NEWS_S) if not answers else []
                 while answers:
                     yield rpc.write(answers.pop(0))

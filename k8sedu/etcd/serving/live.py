@@ -32,7 +32,7 @@ from k8sedu.etcd.api import (
 from k8sedu.etcd.disk.snapshot import ETCD, SnapshotPolicy
 from k8sedu.etcd.errors import EtcdError, NoLeaderError, StoppedError
 from k8sedu.etcd.etcdserver.group import Disk, EventListener, Group, MemoryDisk
-from k8sedu.etcd.etcdserver.replica import Replica
+from k8sedu.etcd.etcdserver.replica import Replica, member_number
 from k8sedu.etcd.etcdserver.server import Server
 from k8sedu.etcd.inspection.identity import LogOwner
 from k8sedu.etcd.inspection.reconstruction import MemberError
@@ -103,7 +103,7 @@ class LiveGroup:
         self.changed = threading.Condition()
         """Held while the group is used; notified after every event."""
         self._stopped = threading.Event()
-        self._streams = 0
+        self._stream_count = 0
         self._started_s = time.monotonic()
         cluster_id = crc32c(",".join(names).encode())
         self.group = Group(
@@ -116,10 +116,9 @@ class LiveGroup:
             cluster_id=cluster_id,
             **sizes,
         )
-        self._last = next(iter(self.group.running.values()))
-        self.group.campaign(
-            names[0]
-        )  # a new group need not wait for the timeout; members with newer logs refuse their votes
+        self._default_replica = next(iter(self.group.running.values()))
+        # A new group need not wait for the timeout; members with newer logs refuse their votes.
+        self.group.campaign(names[0])
         self._clock = threading.Thread(target=self._tick, name="k8sedu-etcd-clock", daemon=True)
         self._clock.start()
 
@@ -139,8 +138,8 @@ class LiveGroup:
         """The state machine of the default member: the leader, another running member, or the last
         one that ran.
         """
-        self._last = self._answering() or self._last
-        return self._last.etcd
+        self._default_replica = self._answering() or self._default_replica
+        return self._default_replica.etcd
 
     def _answering(self) -> Replica | None:
         return self.group.leader() or next(iter(self.group.running.values()), None)
@@ -204,11 +203,9 @@ class LiveGroup:
                 replica = self._replica(member)
             except StoppedError:
                 return "STOPPED"
-            return (
-                ""
-                if serializable or replica.node.leader in self.group.running
-                else "RAFT NO LEADER"
-            )
+            if serializable or replica.node.leader in self.group.running:
+                return ""
+            return "RAFT NO LEADER"
 
     def metrics(self, *, member: str = "") -> str:
         """Return the metrics of a member for Prometheus.
@@ -257,16 +254,19 @@ class LiveGroup:
             return {"name": name, "status": "stopped", "why": self.group.problems.get(name, "")}
         node = replica.node
         store = replica.etcd.store
+        indexes = {
+            "last_index": node.last_index,
+            "commit_index": node.commit_index,
+            "last_applied": node.last_applied,
+            "snapshot_index": node.snapshot.index,
+        }
         return {
             "name": name,
             "status": "running",
             "role": node.role,
             "term": node.term,
             "leader": node.leader or "",
-            "last_index": node.last_index,
-            "commit_index": node.commit_index,
-            "last_applied": node.last_applied,
-            "snapshot_index": node.snapshot.index,
+            **indexes,
             "revision": store.revision,
         }
 
@@ -279,8 +279,8 @@ class LiveGroup:
             StoppedError: the member is not running.
         """
         with self.changed:
-            self._streams += 1
-            return Stream(self._replica(member), self._streams)
+            self._stream_count += 1
+            return Stream(self._replica(member), self._stream_count)
 
     def watch(self, stream: Stream, request: Any) -> WatchResponse | None:
         """Handle a request on a watch stream, and return its response, if any."""
@@ -379,6 +379,6 @@ def _disks(folder: Path | None, names: tuple[str, ...], cluster_id: int) -> dict
         )
     places = {name: folder / name if len(names) > 1 else folder for name in names}
     return {
-        name: MemberFolder(place, LogOwner(int(name[1:]), cluster_id), names)
+        name: MemberFolder(place, LogOwner(member_number(name), cluster_id), names)
         for name, place in places.items()
     }

@@ -82,7 +82,8 @@ class MemberFolder:
         self.owner = owner
         self.voters = voters
         self.segment_bytes = segment_bytes
-        self.wal_folder, self.snap_folder = folder / "member" / "wal", folder / "member" / "snap"
+        self.wal_folder = folder / "member" / "wal"
+        self.snap_folder = folder / "member" / "snap"
         self.log: WalFolder | None = None
         self._lock: IO[bytes] | None = None
 

@@ -115,7 +115,7 @@ class Remote:
         self.lock = threading.Condition()
         """Held while the copy changes, and notified afterwards."""
         self.changed: Changed | None = None
-        self._is_over = threading.Event()
+        self._stopped = threading.Event()
         now = self._looked_at()
         threading.Thread(target=self._follow, name="k8sedu-etcd-remote", daemon=True).start()
         with self.lock:
@@ -135,24 +135,21 @@ class Remote:
         if self._user:
             name, _, password = self._user.partition(":")
             self._token = ""
-            self._token = str(
-                self._post("auth/authenticate", {"name": name, "password": password}).get(
-                    "token", ""
-                )
-            )
+            response = self._post("auth/authenticate", {"name": name, "password": password})
+            self._token = str(response.get("token", ""))
 
     def stop(self) -> None:
         """Stop following."""
-        self._is_over.set()
+        self._stopped.set()
 
     # -- changes --------------------------------------------------------------------------------
 
     def _follow(self) -> None:
-        while not self._is_over.is_set():
+        while not self._stopped.is_set():
             try:
                 self._watch()
             except (OSError, ValueError, KeyError, HTTPException):
-                self._is_over.wait(AGAIN_S)  # etcd has stopped, but may start again
+                self._stopped.wait(AGAIN_S)  # etcd has stopped, but may start again
 
     def _watch(self) -> None:
         """Watch on one connection, from the copy's revision onward."""
@@ -161,7 +158,7 @@ class Remote:
         with self._open("watch", create, QUIET_S) as lines:
             for line in lines:
                 response = json.loads(line)["result"]
-                if self._is_over.is_set():
+                if self._stopped.is_set():
                     return
                 if "compact_revision" in response:
                     self._take_over(int(response["compact_revision"]))
@@ -208,10 +205,9 @@ class Remote:
     # -- HTTP ----------------------------------------------------------------------------------
 
     def _open(self, path: str, data: Any, timeout_s: float) -> Any:
-        headers = {
-            "Content-Type": "application/json",
-            **({"Authorization": self._token} if self._token else {}),
-        }
+        headers = {"Content-Type": "application/json"}
+        if self._token:
+            headers["Authorization"] = self._token
         try:
             request = urllib.request.Request(
                 f"{self.url}/v3/{path}", json.dumps(data).encode(), headers
@@ -221,9 +217,8 @@ class Remote:
             with error:
                 raise self._error(_refusal(error), path) from error
         except (OSError, ValueError, HTTPException) as error:
-            raise self._error(
-                str(getattr(error, "reason", error)) or type(error).__name__, path
-            ) from error
+            reason = str(getattr(error, "reason", error)) or type(error).__name__
+            raise self._error(reason, path) from error
 
     def _post(self, path: str, data: Any) -> dict[str, Any]:
         with self._open(path, data, TIMEOUT_S) as response:

@@ -90,6 +90,7 @@ class Envelope(NamedTuple):
 
 _TXN = {**HEAD, 2: Field("succeeded", "bool")}
 TXN = Message(api.TxnResponse, _TXN)
+# A transaction's responses can be transactions themselves, so this field can only be added now.
 _TXN[3] = Field(
     "responses",
     Message(
@@ -104,10 +105,10 @@ _TXN[3] = Field(
     repeated=True,
 )
 _ENVELOPES = {
-    api.RangeResponse: 0,
-    api.PutResponse: 1,
-    api.DeleteRangeResponse: 2,
-    api.TxnResponse: 3,
+    api.RangeResponse: "response_range",
+    api.PutResponse: "response_put",
+    api.DeleteRangeResponse: "response_delete_range",
+    api.TxnResponse: "response_txn",
 }
 
 LEASE_ID = {1: Field("ID", "int")}
@@ -258,6 +259,10 @@ _CREATE = Message(
     },
 )
 _CANCEL = Message(api.WatchCancelRequest, {1: Field("watch_id", "int")})
+# The numbers of fields in WatchRequest and in WatchCreateRequest.
+_CREATE_FIELD = 1
+_CANCEL_FIELD = 2
+_FILTERS_FIELD = 5
 
 
 def read_request(call: str, data: bytes) -> Any:
@@ -280,10 +285,10 @@ def read_watch(data: bytes) -> Any:
         ProtobufError: the bytes are not a request.
     """
     for number, _, item, _ in fields(data):
-        if number == 1:
+        if number == _CREATE_FIELD:
             created: api.WatchCreateRequest = decode(_CREATE, item)
             return created._replace(filters=tuple(_filters(item)))
-        if number == 2:
+        if number == _CANCEL_FIELD:
             return decode(_CANCEL, item)
     return api.WatchProgressRequest()
 
@@ -291,9 +296,9 @@ def read_watch(data: bytes) -> Any:
 def _filters(data: bytes) -> Iterator[Any]:
     """Return the filters of a watch; one field can contain several numbers."""
     for number, wire, item, _ in fields(data):
-        if number == 5 and wire != BYTES:
+        if number == _FILTERS_FIELD and wire != BYTES:
             yield FILTERS[item]
-        elif number == 5:
+        elif number == _FILTERS_FIELD:
             offset = 0
             while offset < len(item):
                 value, offset = read_varint(item, offset)
@@ -313,9 +318,8 @@ def _enveloped(response: Any) -> Any:
     """Wrap the responses of a transaction in envelopes that show their types."""
     if not isinstance(response, api.TxnResponse):
         return response
-    slots = Envelope._fields
     answers: Any = tuple(
-        Envelope(**{slots[_ENVELOPES[type(operation)]]: _enveloped(operation)})
+        Envelope(**{_ENVELOPES[type(operation)]: _enveloped(operation)})
         for operation in response.responses
     )
     return response._replace(responses=answers)

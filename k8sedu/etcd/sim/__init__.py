@@ -75,6 +75,8 @@ _HOLDERS = frozenset({"keeper", "guest", "operator"})
 """The clients that can keep a lease alive."""
 
 
+# Each `Need` names some settings, the condition under which they affect a run, and the reason to
+# report if they do not.
 @READER.serves(
     SENDS_MESSAGES,
     Need(
@@ -271,6 +273,10 @@ def _world(parameters: Parameters, recorder: Recorder, *, seed: int, checks: boo
         name: _member(name, number, parameters, seed)
         for number, name in enumerate(parameters.names, start=1)
     }
+    checker = None
+    if checks:
+        nodes = [member.node for member in members.values()]
+        checker = Checker(nodes, invariants=judged_invariants(parameters.faults))
     world = Cluster(
         members,
         agreement=Agreement() if checks else None,
@@ -280,14 +286,7 @@ def _world(parameters: Parameters, recorder: Recorder, *, seed: int, checks: boo
         wire=Wire(parameters.network),
         seed=seed,
         recorder=recorder,
-        checker=(
-            Checker(
-                [member.node for member in members.values()],
-                invariants=judged_invariants(parameters.faults),
-            )
-            if checks
-            else None
-        ),
+        checker=checker,
     )
     _add_clients(world, parameters)
     return world
@@ -331,7 +330,8 @@ def _member(name: str, number: int, parameters: Parameters, seed: int) -> Member
 
 
 def _warn_of_raft_timers(parameters: Parameters) -> None:
-    """Warn if a `Config` that was made for one switch has also replaced etcd's timers."""
+    """Warn if a `Config` that was made to change one setting has also replaced etcd's timers."""
+    # The first three fields are the heartbeat interval and the limits of the election timeout.
     has_raft_timers = parameters.config[:3] == Config()[:3]
     if has_raft_timers and parameters.tick_us == Parameters().tick_us:
         warn_user(
@@ -352,12 +352,13 @@ def _awaits_answer(world: Cluster) -> bool:
 
 
 def _match_reply(world: Cluster, request: Fault) -> Callable[[Step], bool]:
-    """A client numbers its requests as it sends them, and this one is the last in its queue."""
+    """Return a predicate that recognizes the step with the reply to a request."""
     command = request.arguments.data
     name = FAULTS.find_holders(world, request).get(CLIENT, request.arguments.node)
     client = world.people.get(name)
     if not isinstance(client, Client) or command.startswith(UNANSWERED):
         raise ProcessError(f"{command!r} gets no reply, expected a client's request; use do")
+    # A client numbers its requests as it sends them, and this one is the last in its queue.
     serial = client.serial + sum(not line.startswith(UNANSWERED) for line in client.todo)
     return lambda step: (
         step.kind in ("client_reply", "client_gives_up")
@@ -400,4 +401,6 @@ RERUNS = Reruns(
     read_script=PACING.read_script,
     as_released=lambda parameters: parameters._replace(legacy_requests=True),
 )
-fork, rerun, run_scenario = RERUNS.fork, RERUNS.rerun, RERUNS.run_scenario
+fork = RERUNS.fork
+rerun = RERUNS.rerun
+run_scenario = RERUNS.run_scenario

@@ -107,11 +107,10 @@ class LeaseHolder(Behavior):
         options = self.client.options
         if not self.lease:
             self.granted += 1
-            return words_of(
-                "grant",
-                int(self.client.name[1:]) * 1000 + self.client.epoch * 100 + self.granted,
-                options.ttl_s,
-            )
+            # The digits of the ID show the client, how often it restarted, and its count of grants.
+            client_number = int(self.client.name[1:])
+            lease_id = client_number * 1000 + self.client.epoch * 100 + self.granted
+            return words_of("grant", lease_id, options.ttl_s)
         if not self.keys_left:
             return ""
         self.keys_left -= 1
@@ -122,7 +121,8 @@ class LeaseHolder(Behavior):
         """Keep a granted lease alive."""
         words = command.split()
         if words[0] == "grant" and answer["ok"]:
-            self.lease, self.keys_left = int(words[1]), self.client.options.keys_per_lease
+            self.lease = int(words[1])
+            self.keys_left = self.client.options.keys_per_lease
             self.client.keep(self.lease, self.client.options.ttl_s)
 
     def lost(self, lease: int) -> None:
@@ -143,6 +143,7 @@ class Counter(Behavior):
     def __init__(self, client: Controlled) -> None:
         super().__init__(client)
         self.seen: tuple[int, int] | None = None
+        """The value and `mod_revision` that the client last read; None if it must read again."""
 
     def start(self) -> None:
         """Start with a pause."""

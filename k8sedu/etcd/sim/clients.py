@@ -19,6 +19,7 @@ from collections.abc import Callable
 from random import Random
 from typing import TYPE_CHECKING, Any
 
+from k8sedu.etcd.errors import NoLeaderError
 from k8sedu.etcd.parameters import Clients
 from k8sedu.etcd.sim.client_behavior import BEHAVIORS, Behavior
 from k8sedu.etcd.sim.lease_keeper import LeaseKeeper
@@ -173,16 +174,9 @@ class Client:
 
     def post(self, serial: str, command: str, *, to: str = "") -> None:
         """Send a message to a member."""
-        self.world.send(
-            (
-                Message(
-                    "client_request",
-                    self.name,
-                    to or self.target,
-                    context=f"{self.name}:{serial} {command}",
-                ),
-            )
-        )
+        context = f"{self.name}:{serial} {command}"
+        message = Message("client_request", self.name, to or self.target, context=context)
+        self.world.send((message,))
 
     def _give_up(self, serial: int, attempt: int) -> None:
         if not self.command or (serial, attempt) != (self.serial, self.attempt):
@@ -221,7 +215,8 @@ class Client:
         agreement = self.world.agreement
         if agreement is not None and answer["ok"]:
             agreement.acknowledge(answer["index"], answer["revision"])
-        if answer.get("error", "").endswith("no leader"):
+        # Several errors share one gRPC status, so etcd's clients tell them apart by their message.
+        if answer.get("error") == NoLeaderError.message:
             self.target = self.member_after(self.target)
         detail = {"message": number, "serial": self.serial, "command": line, **_plain(answer)}
         self.world.record("client_reply", self.name, **detail)
@@ -255,7 +250,9 @@ class Client:
 
     def take_frame(self) -> Frozen:
         """Return the client's state as a `k8sedu.etcd.run_frames.EtcdClientFrame`."""
-        status = self.status if self.status != "up" else "waiting" if self.command else "idle"
+        status = self.status
+        if status == "up":
+            status = "waiting" if self.command else "idle"
         self.frame = Frozen(
             status=status,
             request=self.command,
@@ -283,7 +280,7 @@ class Operator(Client):
         super().do(line)
 
     def think(self) -> None:
-        """Go on with the queued commands at once."""
+        """Run the queued commands immediately."""
         while self.todo and not self.command:
             self.do(self.todo.popleft())
 
@@ -292,6 +289,9 @@ def _plain(answer: dict[str, Any]) -> dict[str, Any]:
     """Convert a response to the detail of a step: lists become tuples, and `answer` is the value of
     a read.
     """
-    kvs = tuple(tuple(row) for row in answer.get("kvs", ()))
-    value = {"answer": kvs[0][1] if kvs else "", "kvs": kvs} if "kvs" in answer else {}
-    return {**{name: item for name, item in answer.items() if name != "kvs"}, **value}
+    detail = {name: item for name, item in answer.items() if name != "kvs"}
+    if "kvs" in answer:
+        kvs = tuple(tuple(row) for row in answer["kvs"])  # key, value, mod_revision, version
+        detail["answer"] = kvs[0][1] if kvs else ""
+        detail["kvs"] = kvs
+    return detail

@@ -120,9 +120,9 @@ class MemberFrames:
     """A builder for the frames of one member, which caches parts that rarely change."""
 
     def __init__(self) -> None:
-        self._of: Store | None = None
-        self._store_key = (0, 0)
-        self._store = Frozen()
+        self._cached_store: Store | None = None
+        self._cached_revisions = (0, 0)
+        self._store_frame = Frozen()
         self._kvs: tuple[Any, ...] = ()
         self._hash: int | None = 0
         self._values = Frozen()
@@ -134,7 +134,7 @@ class MemberFrames:
 
     def _look(self, store: Store) -> None:
         key = (store.revision, store.compact_revision)
-        if store is self._of and key == self._store_key:
+        if store is self._cached_store and key == self._cached_revisions:
             return
         kvs = store.find(b"\0", b"\0")
         rows = tuple(
@@ -148,17 +148,17 @@ class MemberFrames:
             )
             for kv in kvs
         )
-        self._values = Frozen({row[0]: row[1] for row in rows})
+        self._values = Frozen({row[0]: row[1] for row in rows})  # key → value
         self._kvs = rows
         crc = store.hash_kv().hash if len(store.backend) <= RECORDS_MAX else None
         if crc is None:
-            self._store = Frozen()
+            self._store_frame = Frozen()
         elif self._has_only_appended(store, crc):
-            self._store = written_frame(store, self._store)
+            self._store_frame = written_frame(store, self._store_frame)
         else:
-            self._store = store_frame(store, self._store)
-        self._of = store
-        self._store_key = key
+            self._store_frame = store_frame(store, self._store_frame)
+        self._cached_store = store
+        self._cached_revisions = key
         self._hash = crc
 
     def _has_only_appended(self, store: Store, crc: int) -> bool:
@@ -166,9 +166,9 @@ class MemberFrames:
 
         The hash proves it, so the invariants would still see a change of an older record.
         """
-        if store is not self._of or self._hash is None or not store.news:
+        if store is not self._cached_store or self._hash is None or not store.news:
             return False
-        is_next = self._store_key == (store.revision - 1, store.compact_revision)
+        is_next = self._cached_revisions == (store.revision - 1, store.compact_revision)
         return is_next and hash_after(self._hash, store.news) == crc
 
     def store(self, store: Store) -> dict[str, Any]:
@@ -179,5 +179,5 @@ class MemberFrames:
             "compact_revision": store.compact_revision,
             "hash": self._hash,
             "kvs": self._kvs,
-            "store": self._store,
+            "store": self._store_frame,
         }

@@ -67,7 +67,9 @@ class Wal(Storage):
         super().save(ready, rules=rules)
         if ready.snapshot is not None:
             self._note_snapshot()
-        count = len(ready.entries) + (ready.hard_state is not None)
+        count = len(ready.entries)
+        if ready.hard_state is not None:
+            count += 1
         self.entries_written += len(ready.entries)
         self.records += count
         self.records_since_snapshot += count
@@ -123,6 +125,8 @@ class Member(Server):
         self.database_index = 0
         """Index of the last entry that is in the database."""
         self.batch = 0
+        """The number of the interval of `BATCH_US` in which the database was last written."""
+        # The member's own time and the true time when its clock last changed speed.
         self.clock_base_us = self.clock_true_us = 0
         self.pictures = MemberFrames()
         super().__init__(name, storage, **raft)
@@ -142,9 +146,10 @@ class Member(Server):
             self.database_index = min(self.database_index, last)
         for entry in self.storage.entries:
             if entry.index <= self.database_index:
-                self.etcd.apply(entry.index, entry.term, request_of(entry)[1], now_ms=0)
+                self.etcd.apply(entry.index, entry.term, request_of(entry).request, now_ms=0)
         self.pending: deque[Ready] = deque()
         self.askers: dict[str, RequestSender] = {}
+        """Request ID → the client that waits for its answer."""
         self.unsent: dict[str, Any] = {}
         """Writes that wait for a leader, by their ID."""
         self.relayed: deque[tuple[str, Any]] = deque()
@@ -159,8 +164,10 @@ class Member(Server):
         """Serializable reads that wait until the member is ready."""
         self.reading: dict[str, int] = {}
         """Read that waits for the leader's confirmation → the time at which it times out."""
-        self.known_leader, self.elected_us = "", 0
-        """The last known leader, and the time at which this member was last elected."""
+        self.known_leader = ""
+        """The last known leader."""
+        self.elected_us = 0
+        """The time at which this member was last elected."""
         self.missed_expiry = False
         """Whether a lease expired during a disk write."""
         self.requests = 0
@@ -199,17 +206,15 @@ class Member(Server):
         self.write_database(now_us=now_us)
         self.values = None
         return self.etcd.apply(
-            entry.index, entry.term, request_of(entry)[1], now_ms=self.clock_ms(now_us)
+            entry.index, entry.term, request_of(entry).request, now_ms=self.clock_ms(now_us)
         )
 
     def write_database(self, *, now_us: int) -> None:
         """Record that everything applied before this tenth of a second is now in the database."""
         batch = now_us // BATCH_US
         if batch > self.batch:
-            self.batch, self.database_index = (
-                batch,
-                max(self.database_index, self.etcd.consistent_index),
-            )
+            self.batch = batch
+            self.database_index = max(self.database_index, self.etcd.consistent_index)
 
     def next_request_id(self) -> str:
         """Return a unique request ID: the member, its number of starts, and a counter."""
@@ -220,15 +225,14 @@ class Member(Server):
 
     def clock_ms(self, now_us: int) -> int:
         """Return the time on the member's own clock, which times its leases and can drift."""
-        return (
-            self.clock_base_us + (now_us - self.clock_true_us) * self.rate_ppm // EXACT_PPM
-        ) // 1000
+        elapsed_us = (now_us - self.clock_true_us) * self.rate_ppm // EXACT_PPM
+        return (self.clock_base_us + elapsed_us) // 1000
 
     def true_us_of_clock(self, clock_ms: int) -> int:
         """Return the true time at which the member's clock shows this time."""
-        return self.clock_true_us - (
-            -(clock_ms * 1000 - self.clock_base_us) * EXACT_PPM // self.rate_ppm
-        )
+        elapsed_us = clock_ms * 1000 - self.clock_base_us
+        true_elapsed_us = -(-elapsed_us * EXACT_PPM // self.rate_ppm)  # rounded up
+        return self.clock_true_us + true_elapsed_us
 
     def drift(self, *, ppm: int, now_us: int) -> None:
         """Speed up the member's clock by this many microseconds per second from now on."""
@@ -255,13 +259,16 @@ class Member(Server):
             self.values = self.pictures.values(self.etcd.store)
         etcd = self.etcd
         is_up = self.status != "stopped"
+        raft_fields = super().take_frame()
+        store_fields = self.pictures.store(etcd.store)
+        is_primary = is_up and etcd.lessor.is_primary
         return Frozen(
-            super().take_frame(),
-            **self.pictures.store(etcd.store),
+            raft_fields,
+            **store_fields,
             consistent_index=etcd.consistent_index,
             applied_term=etcd.term,
             database_index=self.database_index,
-            is_primary=is_up and etcd.lessor.is_primary,
+            is_primary=is_primary,
             leases=_leases(self),
             wal=self.wal.take_frame(),
             watchers=_watchers(self) if is_up else (),
@@ -269,32 +276,26 @@ class Member(Server):
 
 
 def _leases(member: Member) -> Frozen:
-    return Frozen(
-        {
-            str(lease.lease_id): Frozen(
-                ttl_s=lease.ttl_s,
-                expiry_us=None
-                if lease.expiry_ms is None
-                else member.true_us_of_clock(lease.expiry_ms),
-                checkpoint_s=lease.remaining_s,
-                keys=tuple(map(text, lease.keys)),
-            )
-            for lease in member.etcd.lessor.leases
-        }
-    )
+    frames = {}
+    for lease in member.etcd.lessor.leases:
+        expiry_us = None if lease.expiry_ms is None else member.true_us_of_clock(lease.expiry_ms)
+        frames[str(lease.lease_id)] = Frozen(
+            ttl_s=lease.ttl_s,
+            expiry_us=expiry_us,
+            checkpoint_s=lease.remaining_s,
+            keys=tuple(map(text, lease.keys)),
+        )
+    return Frozen(frames)
 
 
 def _watchers(member: Member) -> tuple[Any, ...]:
     clients = {stream.stream: client for client, stream in member.streams.items()}
-    return tuple(
-        (
-            clients[watcher.stream],
-            watcher.watch_id,
-            text(watcher.request.key),
-            text(watcher.request.range_end),
-            watcher.min_revision,
-            watcher.group,
-        )
-        for watcher in member.etcd.hub.watchers.values()
-        if watcher.stream in clients
-    )
+    rows = []
+    for watcher in member.etcd.hub.watchers.values():
+        if watcher.stream not in clients:
+            continue
+        client = clients[watcher.stream]
+        key = text(watcher.request.key)
+        range_end = text(watcher.request.range_end)
+        rows.append((client, watcher.watch_id, key, range_end, watcher.min_revision, watcher.group))
+    return tuple(rows)

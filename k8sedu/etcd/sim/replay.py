@@ -100,7 +100,8 @@ def fork_commands(
         )
     kept = trace.parameters.lines
     if at_ms is not None:
-        kept = kept[: sum(step.time_ms < at_ms for step in trace.where("ask"))]
+        earlier_count = sum(step.time_ms < at_ms for step in trace.where("ask"))
+        kept = kept[:earlier_count]
     return run_commands([*kept, *commands_in(script)], **trace.parameters.without("lines"))
 
 
@@ -144,7 +145,9 @@ class Replay:
         return Server(**self._settings, traced=True)
 
     def _shared(self, commands: tuple[str, ...]) -> int:
+        """Return how many commands at the beginning are the same as in the previous run."""
         both = range(min(len(commands), len(self._commands)))
+        # A binary search for the shortest prefix that differs.
         return bisect_left(both, 1, key=lambda n: commands[: n + 1] != self._commands[: n + 1])
 
     def _go_back(self, kept: int) -> None:
@@ -155,7 +158,8 @@ class Replay:
                 _do(server, parse(command))
             _receive_news(server)
         for events in (server.store.index.events, server.store.backend.events):
-            (events or []).clear()
+            if events:
+                events.clear()
         self._runner = _CommandRunner(server, self._runner.steps[: self._ends[kept]])
         self._commands = self._commands[:kept]
         del self._ends[kept + 1 :]
@@ -189,6 +193,7 @@ class _CommandRunner:
         self.store = server.store
         self.walk = Frozen(command="", key="", nodes=(), revisions=(), pages=())
         self.account: Frozen | None = None
+        """The trace of the current transaction; see `txn_trace`."""
         if steps:
             self.picture = steps[-1].expect_frame().without("walk", "txn")
         else:
@@ -210,7 +215,8 @@ class _CommandRunner:
         try:
             response = _do(self.server, request)
         except EtcdError as refusal:
-            self.account = self.account and txn_trace.refused(self.account, refusal)
+            if self.account:
+                self.account = txn_trace.refused(self.account, refusal)
             self._step("refused", {"message": refusal.message, "code": refusal.code})
             return
         if isinstance(request, RangeRequest):
@@ -265,15 +271,14 @@ class _CommandRunner:
         }
         self._step("key_found" if revisions else "key_missing", detail)
         if revisions and not request.count_only:
-            pages = tuple(
-                dict.fromkeys(
-                    str(page)
-                    for revision in revisions
-                    for page in self.store.backend.path(revision)
-                )
-            )
+            pages = self._list_pages_to(revisions)
             self.walk = self.walk.evolve(pages=pages)
             self._step("store_walk", {"revisions": self.walk["revisions"], "pages": pages})
+
+    def _list_pages_to(self, revisions: Iterable[Revision]) -> tuple[str, ...]:
+        """Return the pages on the paths to these records, each page once."""
+        pages = (str(page) for revision in revisions for page in self.store.backend.path(revision))
+        return tuple(dict.fromkeys(pages))
 
     def _watch(self, request: WatchCreateRequest) -> None:
         """Answer a watch with its past events. Later writes list theirs as `notified`."""
@@ -327,12 +332,7 @@ class _CommandRunner:
             kind = "index_compact" if isinstance(request, CompactionRequest) else "index_change"
             self._step(kind, {"revisions": revisions, **counts})
         self.picture = after
-        way = tuple(
-            dict.fromkeys(
-                str(page) for text in revisions for page in self.store.backend.path(_revision(text))
-            )
-        )
-        self.walk = self.walk.evolve(pages=way)
+        self.walk = self.walk.evolve(pages=self._list_pages_to(map(_revision, revisions)))
         holes = 0 if is_write else len(_records(before) - _records(after))
         kind = "pages_compact" if isinstance(request, CompactionRequest) else "pages_append"
         self._step(kind, {"revisions": revisions, "removed": holes, **pages})

@@ -111,9 +111,8 @@ def operation_text(operation: Any) -> str:
         return f"put {text(operation.key)} {text(operation.value)}"
     if isinstance(operation, RangeRequest | DeleteRangeRequest):
         verb = "get" if isinstance(operation, RangeRequest) else "delete"
-        return f"{verb} {text(operation.key)}" + (
-            f" to {text(operation.range_end)}" if operation.range_end else ""
-        )
+        range_suffix = f" to {text(operation.range_end)}" if operation.range_end else ""
+        return f"{verb} {text(operation.key)}{range_suffix}"
     return "txn"
 
 

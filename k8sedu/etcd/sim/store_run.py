@@ -41,6 +41,7 @@ def store_run(trace: Trace) -> Trace:
                 f"the members have different histories at {cause.time_ms:g} ms, so one store cannot"
                 " show this run; use the view 'member'."
             )
+        # The steps of a request are one microsecond apart, and time never runs backward.
         for step in run[len(steps) : end.index + 1]:
             time_us = max(cause.time_us - (end.index - step.index), steps[-1].time_us)
             steps.append(step._replace(time_us=time_us))
