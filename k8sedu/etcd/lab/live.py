@@ -71,50 +71,50 @@ class Growing(Player):
         )
         self._painter = Painter(PAGE)
         self._steps: list[tuple[Moment, Frame]] = []
-        self._append("start", at_rest(self._shown), start)
-        super().__init__(self._film())
+        self._append_step("start", at_rest(self._current_frame), start)
+        super().__init__(self._build_film())
 
     @property
-    def _shown(self) -> ReplayFrame:
+    def _current_frame(self) -> ReplayFrame:
         return cast("ReplayFrame", self._frame)
 
     def grow(self, kind: str, frame: Frozen, caption: Words, *, key: str = "") -> None:
         """Add a step with the current store, and a line to its new records, if it has any."""
-        before = self._shown
+        before = self._current_frame
         self._frame = frame
-        self._add(kind, changed(before, self._shown, key), caption)
+        self._show_new_step(kind, changed(before, self._current_frame, key), caption)
 
-    def _add(self, kind: str, moment: Moment, caption: Words) -> None:
-        self._append(kind, moment, caption)
-        self.show(self._film())
+    def _show_new_step(self, kind: str, moment: Moment, caption: Words) -> None:
+        self._append_step(kind, moment, caption)
+        self.show(self._build_film())
         self.step = len(self._steps) - 1
 
-    def _append(self, kind: str, moment: Moment, caption: Words) -> None:
+    def _append_step(self, kind: str, moment: Moment, caption: Words) -> None:
         time_us = 0
         if self._steps:
             _, last_frame = self._steps[-1]
             time_us = last_frame.time_us + STEP_US
-        frame = Frame(time_us, kind, "store", _scene(self._painter, moment, caption))
+        frame = Frame(time_us, kind, "store", _draw_scene(self._painter, moment, caption))
         self._steps = [*self._steps, (moment, frame)][-STEPS_KEPT:]
 
-    def _film(self) -> Document:
+    def _build_film(self) -> Document:
         steps = self._steps
 
-        def on_a_phone() -> Iterator[Frame]:
+        def draw_phone_frames() -> Iterator[Frame]:
             painter = Painter(PHONE)
             for moment, frame in steps:
-                yield frame._replace(scene=_scene(painter, moment, frame.scene.caption))
+                yield frame._replace(scene=_draw_scene(painter, moment, frame.scene.caption))
 
         return Document(
             title=Words("A live store", "正在服务的存储"),
             frames=tuple(frame for _, frame in steps),
-            phone=LazyFrames(len(steps), on_a_phone),
+            phone=LazyFrames(len(steps), draw_phone_frames),
             pace="step",
             spotlight=False,
         )
 
 
-def _scene(painter: Painter, moment: Moment, caption: str | Words) -> Scene:
+def _draw_scene(painter: Painter, moment: Moment, caption: str | Words) -> Scene:
     return replace(painter.picture(moment), caption=caption)
 
 
@@ -137,7 +137,10 @@ class Followed(Growing):
         """Add a step after a request was answered."""
         frame = store_frame(self.gateway.live.server.store, self._frame)
         self.grow(
-            "answer", frame, _caption(request, response, is_group=self._is_group), key=_key(request)
+            "answer",
+            frame,
+            _write_caption(request, response, is_group=self._is_group),
+            key=_key_of(request),
         )
 
     def ended(self) -> None:
@@ -146,7 +149,7 @@ class Followed(Growing):
             "**The store has stopped.** Run the cell again to serve a new one.",
             "**存储已经停止。** 再次运行这个单元格即可启动新的存储。",
         )
-        self._add("stop", at_rest(self._shown), caption)
+        self._show_new_step("stop", at_rest(self._current_frame), caption)
 
     def happened(self, name: str, kind: str, detail: dict[str, Any]) -> None:
         """Add a step for an event of a member, if it affects clients; the store does not change."""
@@ -156,7 +159,7 @@ class Followed(Growing):
             caption = Words(
                 *(text.format(name=name, term=detail.get("term", 0)) for text in STATES[kind])
             )
-            self._add(kind, at_rest(self._shown), caption)
+            self._show_new_step(kind, at_rest(self._current_frame), caption)
 
 
 class Attached(Growing):
@@ -176,10 +179,10 @@ class Attached(Growing):
         changes = ", ".join(
             f"{'PUT' if kv.version else 'DELETE'} {readable(kv.key)}" for kv in kvs[:CHANGES_TOLD]
         )
-        more = " …" if len(kvs) > CHANGES_TOLD else ""
+        ellipsis = " …" if len(kvs) > CHANGES_TOLD else ""
         caption = Words(
-            f"**{changes}{more}:** a client created revision {revision}.",
-            f"**{changes}{more}：** 某个客户端产生了修订版本 {revision}。",
+            f"**{changes}{ellipsis}:** a client created revision {revision}.",
+            f"**{changes}{ellipsis}：** 某个客户端产生了修订版本 {revision}。",
         )
         self.grow("change", frame, caption, key=readable(kvs[-1].key))
 
@@ -211,13 +214,13 @@ def follow(
     return Attached(remote)
 
 
-def _key(request: Any) -> str:
+def _key_of(request: Any) -> str:
     key = getattr(request, "key", "")
     return readable(key) if isinstance(key, bytes) else str(key)
 
 
-def _caption(request: Any, response: Any, *, is_group: bool) -> Words:
-    subject = _key(request) or str(getattr(request, "ID", "") or "")
+def _write_caption(request: Any, response: Any, *, is_group: bool) -> Words:
+    subject = _key_of(request) or str(getattr(request, "ID", "") or "")
     command = f"{type(request).__name__.removesuffix('Request')} {subject}".strip()
     if isinstance(response, EtcdError):
         return Words(

@@ -131,7 +131,7 @@ class Laboratory(Explorer):
         """The scenario, and the parts of the command that the control "do" runs."""
         self.revision = 0
         self._story = Story.of(self.trace)
-        super().__init__(self._at_the_end(), self._react)
+        super().__init__(self._build_film_at_end(), self._handle_lab_event)
 
     @property
     def lines(self) -> tuple[str, ...]:
@@ -158,43 +158,43 @@ class Laboratory(Explorer):
             CommandError: the command is not valid.
         """
         self.history.change((*self.lines, command))
-        self.show(self._at_the_end())
+        self.show(self._build_film_at_end())
 
     def draw_slides(self, start_us: int, end_us: int) -> Document:
         """Return the commands of a period, with their version for slides."""
-        earlier = 0
+        earlier_commands = 0
         if start_us:
-            earlier = sum(step.time_us <= start_us for step in self.trace.where("ask"))
-        return self.trace.play("trees", after=earlier, end=end_us / 1000).film
+            earlier_commands = sum(step.time_us <= start_us for step in self.trace.where("ask"))
+        return self.trace.play("trees", after=earlier_commands, end=end_us / 1000).film
 
-    def _react(self, event: Event) -> Document | None:
+    def _handle_lab_event(self, event: Event) -> Document | None:
         """Handle a command, a read of the past, a click on a key, or a setting."""
         if event.action == OPEN:
-            return self._get(str(event.shape).removeprefix("key/"), 0, event)
+            return self._read_key(str(event.shape).removeprefix("key/"), 0, event)
         if event.control == AT:
-            key = self._moment(event).key or self._story.moments[-1].key
-            return self._get(key, int(float(str(event.value))), event) if key else None
+            key = self._find_visible_moment(event).key or self._story.moments[-1].key
+            return self._read_key(key, int(float(str(event.value))), event) if key else None
         if event.control == COMMAND:
-            return self._typed(str(event.value or ""), event)
+            return self._run_typed_commands(str(event.value or ""), event)
         if event.control == "do":
-            return self._added(self._picked_command(), event=event)
+            return self._append_commands(self._picked_command(), event=event)
         if event.control == UNDO.id:
-            return self._undo()
+            return self._undo_last_change()
         if event.control == "clear":
-            return self._replaced("own")
+            return self._load_scene("own")
         if event.control == "scene":
-            return self._replaced(str(event.value))
-        self._set(str(event.control), str(event.value))
-        return self._film()
+            return self._load_scene(str(event.value))
+        self._change_setting(str(event.control), str(event.value))
+        return self._build_film()
 
-    def _undo(self) -> Document:
+    def _undo_last_change(self) -> Document:
         """Undo the last change, and report that below the command prompt."""
         before = self.lines
         if self.history.undo():
-            self._last_undo = self.lines, _undone(before, self.lines)
-        return self._at_the_end()
+            self._last_undo = self.lines, _describe_undo(before, self.lines)
+        return self._build_film_at_end()
 
-    def _set(self, name: str, value: str) -> None:
+    def _change_setting(self, name: str, value: str) -> None:
         if name in self.sizes:
             sizes = self.sizes | {name: int(float(value))}
             self._replay = Replay(
@@ -207,52 +207,66 @@ class Laboratory(Explorer):
         elif name in self.picks:
             self.picks[name] = value
 
-    def _moment(self, event: Event) -> Moment:
+    def _find_visible_moment(self, event: Event) -> Moment:
         """Return the moment that was on screen when the user acted."""
         moments = self._story.moments
         return moments[-1] if event.is_playing else moments[min(event.step, len(moments) - 1)]
 
-    def _get(self, key: str, revision: int, event: Event) -> Document:
+    def _read_key(self, key: str, revision: int, event: Event) -> Document:
         last = self._story.moments[-1]
         command = words_of("get", key, "at", revision) if revision else words_of("get", key)
-        film = self._added(command, event=event)
+        film = self._append_commands(command, event=event)
         if revision and last.verb == "get" and last.key == key:
             # The user has seen the path to this key, so jump to the answer while the slider moves.
             return replace(film, start=film.until, plays=False, until=None)
         return film
 
-    def _typed(self, text: str, event: Event) -> Document | None:
+    def _run_typed_commands(self, text: str, event: Event) -> Document | None:
         commands = tuple(commands_in(text))
         if not commands:
             return None
         try:
-            return self._added(*commands, event=event)
+            return self._append_commands(*commands, event=event)
         except CommandError as error:
-            return self._film(self._prompt()._replace(value=text, printed=error.words, failed=True))
+            return self._build_film(
+                self._build_prompt()._replace(value=text, printed=error.words, failed=True)
+            )
 
-    def _added(self, *commands: str, event: Event) -> Document:
+    def _append_commands(self, *commands: str, event: Event) -> Document:
         """Run commands after all others, and play them to the last answer."""
         start = len(self.trace)
-        asks = self.film.jumps[0].steps if self.film.jumps else ()
-        later = 0 if event.is_playing else len(asks) - bisect_right(asks, event.step)
+        request_steps = self.film.jumps[0].steps if self.film.jumps else ()
+        later_commands = (
+            0 if event.is_playing else len(request_steps) - bisect_right(request_steps, event.step)
+        )
         self.history.change((*self.lines, *commands))
         self.picks["scene"] = "own"
-        film = self._film()
+        film = self._build_film()
         return replace(
-            film, start=start, plays=True, until=len(film.frames) - 1, notice=_kept(later)
+            film,
+            start=start,
+            plays=True,
+            until=len(film.frames) - 1,
+            notice=_explain_command_order(later_commands),
         )
 
-    def _replaced(self, scene: str) -> Document:
+    def _load_scene(self, scene: str) -> Document:
         """Replace all commands by those of a scenario, and play what follows its last put."""
-        count = len(self.lines)
+        dropped_count = len(self.lines)
         self.history.change(_commands_of(scene))
         self._last_undo = None
         self.picks["scene"] = scene
-        film = self._film()
-        asks = self.trace.where("ask")
-        puts = [number for number, line in enumerate(self.lines) if line.startswith("put ")]
-        start = asks[min(puts[-1] + 1, len(asks) - 1)].index if puts else 0
-        return replace(film, start=start, plays=bool(self.lines), notice=dropped(count))
+        film = self._build_film()
+        request_steps = self.trace.where("ask")
+        put_positions = [
+            number for number, line in enumerate(self.lines) if line.startswith("put ")
+        ]
+        start = (
+            request_steps[min(put_positions[-1] + 1, len(request_steps) - 1)].index
+            if put_positions
+            else 0
+        )
+        return replace(film, start=start, plays=bool(self.lines), notice=dropped(dropped_count))
 
     def _picked_command(self) -> str:
         """Return the command for "do", which saved sessions and programs use."""
@@ -267,14 +281,16 @@ class Laboratory(Explorer):
             return f"get {key} at {self.revision}"
         return f"{verb} {key}"
 
-    def _at_the_end(self) -> Document:
-        return replace(self._film(), start=len(self.trace) - 1)
+    def _build_film_at_end(self) -> Document:
+        return replace(self._build_film(), start=len(self.trace) - 1)
 
-    def _film(self, prompt: Prompt | None = None) -> Document:
+    def _build_film(self, prompt: Prompt | None = None) -> Document:
         self._story = self._story.followed_by(self.trace)
-        return replace(self._story.film, controls=self._controls(prompt or self._prompt()))
+        return replace(
+            self._story.film, controls=self._build_controls(prompt or self._build_prompt())
+        )
 
-    def _prompt(self) -> Prompt:
+    def _build_prompt(self) -> Prompt:
         last = self._story.moments[-1]
         key = words_of(last.key or KEYS[0])
         revision = last.frame["revision"]
@@ -287,21 +303,21 @@ class Laboratory(Explorer):
             return prompt._replace(printed=last.detail["message"], failed=True)
         return prompt._replace(printed=told_of(last).title) if last.command else prompt
 
-    def _controls(self, prompt: Prompt) -> tuple[Control, ...]:
+    def _build_controls(self, prompt: Prompt) -> tuple[Control, ...]:
         last = self._story.moments[-1]
         revision = last.frame["revision"]
-        at = min(last.read_at, revision) if last.verb == "get" else revision
-        reading = Slider(
+        read_revision = min(last.read_at, revision) if last.verb == "get" else revision
+        revision_slider = Slider(
             id=AT,
             label=Words("read at revision", "读取的修订版本"),
             low=1,
             high=revision,
             step=1,
-            value=at,
+            value=read_revision,
         )
-        scenes = tuple((name, words) for name, (words, _) in SCENES.items())
+        scenes = tuple((name, label) for name, (label, _) in SCENES.items())
         return (
-            *([reading] if revision > 1 else []),
+            *([revision_slider] if revision > 1 else []),
             prompt,
             UNDO,
             Choice("scene", Words("scenario", "场景"), scenes, self.picks["scene"]),
@@ -330,10 +346,10 @@ def _suggest_commands(key: str, revision: int) -> tuple[str, ...]:
     )
 
 
-def _undone(before: tuple[str, ...], after: tuple[str, ...]) -> Words:
+def _describe_undo(before: tuple[str, ...], after: tuple[str, ...]) -> Words:
     """Return what the prompt says after an undo.
 
-    >>> _undone(("put /a 1", "compact 2"), ("put /a 1",)).en
+    >>> _describe_undo(("put /a 1", "compact 2"), ("put /a 1",)).en
     'Undone: compact 2'
     """
     if before[: len(after)] != after or before == after:
@@ -342,7 +358,7 @@ def _undone(before: tuple[str, ...], after: tuple[str, ...]) -> Words:
     return Words(f"Undone: {commands}", f"已撤销：{commands}")
 
 
-def _kept(count: int) -> str | Words:
+def _explain_command_order(count: int) -> str | Words:
     """Return the notice for a command that was entered while an earlier step was on screen."""
     if not count:
         return ""

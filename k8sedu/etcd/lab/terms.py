@@ -109,10 +109,10 @@ class TermLaboratory(Explorer):
     def __init__(self, trace: Trace, *, start_us: int = 0, opens_us: int = 0) -> None:
         """Show a run from `start_us` on, with the playhead at `opens_us`."""
         RERUNS.parameters_of(trace)  # raises an error for a run that cannot be forked
-        drawn = LiveFilm.of(trace, start_us=start_us, span_us=WINDOW_US)
-        self.history = History(Run(trace, drawn), _animation)
+        live_film = LiveFilm.of(trace, start_us=start_us, span_us=WINDOW_US)
+        self.history = History(Run(trace, live_film), _build_animation)
         film = self.history.run
-        super().__init__(replace(film, start=film.step_at(opens_us)), self._react)
+        super().__init__(replace(film, start=film.step_at(opens_us)), self._handle_lab_event)
 
     @property
     def trace(self) -> Trace:
@@ -131,35 +131,43 @@ class TermLaboratory(Explorer):
         Raises:
             TermLabError: there is no leader, or no such member.
         """
-        self._go(self._act("crash", member or self._leader(self.now_us), self.now_us))
+        self._jump_to_consequence(
+            self._perform_action("crash", member or self._find_leader(self.now_us), self.now_us)
+        )
 
     @told
     def start(self, member: str = "") -> None:
         """Start a member again, by default the one that was stopped last."""
-        self._go(self._act("restart", member or self._stopped_last(self.now_us), self.now_us))
+        self._jump_to_consequence(
+            self._perform_action(
+                "restart", member or self._find_last_stopped(self.now_us), self.now_us
+            )
+        )
 
     @told
     def isolate(self, member: str = "") -> None:
         """Cut a member off from all others, by default the leader."""
-        self._go(self._act("isolate", member or self._leader(self.now_us), self.now_us))
+        self._jump_to_consequence(
+            self._perform_action("isolate", member or self._find_leader(self.now_us), self.now_us)
+        )
 
     @told
     def reconnect(self, member: str) -> None:
         """Connect an isolated member to the others again."""
-        self._go(self._act("reconnect", member, self.now_us))
+        self._jump_to_consequence(self._perform_action("reconnect", member, self.now_us))
 
     @told
     def wait(self, seconds: float) -> None:
         """Go to the last step within this time, and extend the run if necessary."""
         goal_us = self.now_us + round(seconds * 1_000_000)
         if goal_us > self.trace.duration_us:
-            self._extend(goal_us + FUTURE_US)
+            self._extend_run(goal_us + FUTURE_US)
         self.show(replace(self.history.run, start=self.history.run.step_at(goal_us)))
 
     @told
     def undo(self) -> None:
         """Undo the last action."""
-        self.show(self._undone(self.now_us))
+        self.show(self._undo_last_action(self.now_us))
 
     def click(self, shape: str, action: str) -> None:
         """Choose an item of a member's menu, such as `click("member/n2", "isolate")`, and go to
@@ -181,48 +189,51 @@ class TermLaboratory(Explorer):
     def _course(self) -> Course:
         return self.history.done.drawn.course
 
-    def _go(self, film: Document) -> None:
+    def _jump_to_consequence(self, film: Document) -> None:
         self.show(replace(film, start=film.until, plays=False, until=None))
 
-    def _react(self, event: Event) -> Document | None:
+    def _handle_lab_event(self, event: Event) -> Document | None:
         now_us = min(event.time_us, self.trace.duration_us)
         if event.control == UNDO.id:
-            return self._undone(now_us)
+            return self._undo_last_action(now_us)
         if event.control == "longer":
             if now_us + FUTURE_US > self.trace.duration_us:
-                self._extend(now_us + FUTURE_US)
+                self._extend_run(now_us + FUTURE_US)
             film = self.history.run
             return replace(film, plays=True, until=film.step_at(now_us + PATIENCE_US))
         if event.control == "stop_leader":
-            return self._act("crash", self._leader(now_us), now_us)
+            return self._perform_action("crash", self._find_leader(now_us), now_us)
         if event.control == "start_again":
-            return self._act("restart", self._stopped_last(now_us), now_us)
+            return self._perform_action("restart", self._find_last_stopped(now_us), now_us)
         _, _, member = (event.shape or "").partition("/")
-        return self._act(event.action or event.control or "", member, now_us)
+        return self._perform_action(event.action or event.control or "", member, now_us)
 
-    def _act(self, action: str, name: str, now_us: int) -> Document:
+    def _perform_action(self, action: str, name: str, now_us: int) -> Document:
         """Fork the run with an action, and return the animation that plays to its consequence."""
-        now_us = self._just_after(now_us)
+        now_us = self._effective_time_us(now_us)
         members = self._course.at(now_us).members
         faults = RERUNS.parameters_of(self.trace).faults
-        added = _faults(action, _possible(action, name, members), members, faults, now_us)
-        later = [each for each in faults if each.at_us > now_us]
+        new_faults = _faults_for_action(
+            action, _validate_action(action, name, members), members, faults, now_us
+        )
+        later_faults = [fault for fault in faults if fault.at_us > now_us]
         # Keep a scenario's later writes, but not its later faults, which may no longer make sense.
-        writes = [fault for fault in later if fault.kind == "request"]
+        writes = [fault for fault in later_faults if fault.kind == "request"]
         duration_us = max([now_us + FUTURE_US, *(fault.at_us for fault in writes)])
-        here = self.trace.at(now_us)._replace(time_us=now_us)
-        self._change(
-            fork(self.trace, here, [*added, *writes], duration_ms=duration_us / 1000), now_us
+        fork_step = self.trace.at(now_us)._replace(time_us=now_us)
+        self._replace_run(
+            fork(self.trace, fork_step, [*new_faults, *writes], duration_ms=duration_us / 1000),
+            now_us,
         )
         film = self.history.run
         return replace(
             film,
             plays=True,
             until=film.step_at(_consequence_us(self._course, action, name, now_us)),
-            notice=dropped(len({fault.at_us for fault in later if fault.kind != "request"})),
+            notice=dropped(len({fault.at_us for fault in later_faults if fault.kind != "request"})),
         )
 
-    def _just_after(self, now_us: int) -> int:
+    def _effective_time_us(self, now_us: int) -> int:
         """Return when an action takes effect. On a paused step, that is a little later: a leader
         that crashes in the very microsecond of a commit has not even saved that revision.
         """
@@ -232,21 +243,21 @@ class TermLaboratory(Explorer):
             return now_us
         return now_us + min(DELAY_US, (frames[step + 1].time_us - now_us) // 2)
 
-    def _extend(self, duration_us: int) -> None:
-        self._change(rerun(self.trace, duration_us=duration_us), self.trace.duration_us)
+    def _extend_run(self, duration_us: int) -> None:
+        self._replace_run(rerun(self.trace, duration_us=duration_us), self.trace.duration_us)
 
-    def _change(self, trace: Trace, fork_us: int) -> None:
+    def _replace_run(self, trace: Trace, fork_us: int) -> None:
         self.history.change(Run(trace, self.history.done.drawn.forked(trace, fork_us)))
 
-    def _undone(self, now_us: int) -> Document:
+    def _undo_last_action(self, now_us: int) -> Document:
         """Undo the last action, and go back to where it was taken."""
         faults = RERUNS.parameters_of(self.trace).faults
         self.history.undo()
-        undone = set(faults).difference(RERUNS.parameters_of(self.trace).faults)
-        back_us = min([now_us, *(fault.at_us for fault in undone)])
-        return replace(self.history.run, start=self.history.run.step_at(back_us))
+        removed_faults = set(faults).difference(RERUNS.parameters_of(self.trace).faults)
+        action_us = min([now_us, *(fault.at_us for fault in removed_faults)])
+        return replace(self.history.run, start=self.history.run.step_at(action_us))
 
-    def _leader(self, now_us: int) -> str:
+    def _find_leader(self, now_us: int) -> str:
         if leader := self._course.leaders.at(now_us).leader:
             return leader
         raise TermLabError(
@@ -256,16 +267,20 @@ class TermLaboratory(Explorer):
             ).in_()
         )
 
-    def _stopped_last(self, now_us: int) -> str:
-        down = {each.name for each in self._course.at(now_us).members if each.status == "stopped"}
+    def _find_last_stopped(self, now_us: int) -> str:
+        down = {
+            member.name for member in self._course.at(now_us).members if member.status == "stopped"
+        }
         if not down:
             raise TermLabError(
                 Words(
                     "No member is down now; stop one first.", "现在没有已停止的成员，请先停止一个。"
                 ).in_()
             )
-        earlier = reversed(self._course.leaders.between(0, now_us))
-        return next(each.actor for each in earlier if each.kind == "crash" and each.actor in down)
+        past_events = reversed(self._course.leaders.between(0, now_us))
+        return next(
+            event.actor for event in past_events if event.kind == "crash" and event.actor in down
+        )
 
 
 @opens("etcd.term_lab")
@@ -290,26 +305,26 @@ def term_lab(
     return TermLaboratory(run, start_us=START_US, opens_us=OPENS_US)
 
 
-def _animation(run: Run) -> Document:
+def _build_animation(run: Run) -> Document:
     source = scenario_of(run.trace).format()
     return replace(run.drawn.film, title=TITLE, menus=MENUS, controls=CONTROLS, source=source)
 
 
-def _possible(action: str, name: str, members: tuple[Standing, ...]) -> Standing:
+def _validate_action(action: str, name: str, members: tuple[Standing, ...]) -> Standing:
     """Return the member that an action is for, if its menu has that action now."""
-    member = next((each for each in members if each.name == name), None)
+    member = next((candidate for candidate in members if candidate.name == name), None)
     if member is None:
-        names = ", ".join(each.name for each in members)
+        names = ", ".join(candidate.name for candidate in members)
         raise TermLabError(f"unknown member {name!r}, expected one of {names}.")
-    offered = [each.name for each in MENUS[menu_of(member.status, is_cut=member.is_cut)]]
-    if action not in offered:
-        raise TermLabError(f"cannot {action} {name} now, expected {' or '.join(offered)}.")
+    available = [item.name for item in MENUS[menu_of(member.status, is_cut=member.is_cut)]]
+    if action not in available:
+        raise TermLabError(f"cannot {action} {name} now, expected {' or '.join(available)}.")
     if action == "isolate" and len(members) == 1:
         raise TermLabError(f"cannot isolate {name}, because it is the only member.")
     return member
 
 
-def _faults(
+def _faults_for_action(
     action: str,
     member: Standing,
     members: tuple[Standing, ...],
@@ -319,28 +334,28 @@ def _faults(
     """Return the faults that an action adds to those of the run."""
     lines = [f"{action} {member.name}"]
     if action == "isolate":
-        lines = [_isolation(member, members)]
+        lines = [_format_partition(member, members)]
     elif action == "reconnect":
         # The network can only be healed as a whole, so the others are isolated again. A member
         # that is alone only because all others are isolated needs them back.
-        isolated = _isolated([each for each in faults if each.at_us <= now_us])
-        others = [each for each in members if each.is_cut and each.name in isolated]
-        others = [each for each in others if each is not member and member.name in isolated]
-        lines = ["heal", *(_isolation(other, members) for other in others)]
+        isolated = _find_isolated([fault for fault in faults if fault.at_us <= now_us])
+        others = [peer for peer in members if peer.is_cut and peer.name in isolated]
+        others = [peer for peer in others if peer is not member and member.name in isolated]
+        lines = ["heal", *(_format_partition(other, members) for other in others)]
     return [Fault.parse(f"at {format_ms(now_us)} {line}", "etcd") for line in lines]
 
 
-def _isolated(faults: Sequence[Fault]) -> set[str]:
+def _find_isolated(faults: Sequence[Fault]) -> set[str]:
     """Return the members that a partition has isolated since the network was last healed."""
     timeline = sorted(faults, key=attrgetter("at_us"))
-    since = takewhile(lambda fault: fault.kind != "heal", reversed(timeline))
-    partitions = (fault.arguments["groups"] for fault in since if fault.kind == "partition")
+    since_heal = takewhile(lambda fault: fault.kind != "heal", reversed(timeline))
+    partitions = (fault.arguments["groups"] for fault in since_heal if fault.kind == "partition")
     smallest_groups = (min(groups, key=len) for groups in partitions)
     return {group[0] for group in smallest_groups if len(group) == 1}
 
 
-def _isolation(member: Standing, members: tuple[Standing, ...]) -> str:
-    others = " ".join(each.name for each in members if each is not member)
+def _format_partition(member: Standing, members: tuple[Standing, ...]) -> str:
+    others = " ".join(peer.name for peer in members if peer is not member)
     return f"partition {member.name} | {others}"
 
 
@@ -348,23 +363,25 @@ def _consequence_us(course: Course, action: str, name: str, now_us: int) -> int:
     """Return when the consequence of an action is on screen: a member has caught up, the revision
     has grown without it, or the leader has stepped down for lack of a quorum.
     """
-    after = course.beats(now_us + 1, course.leaders.end_us)
-    changes = [each for each in after if each.is_change]
-    reign = course.leaders.at(now_us - 1)
+    later_beats = course.beats(now_us + 1, course.leaders.end_us)
+    changes = [beat for beat in later_beats if beat.is_change]
+    leadership = course.leaders.at(now_us - 1)
     if action in REPAIRS:
-        back = [each for each in after if each.kind == "caught_up" and each.actor == name]
+        catch_ups = [
+            beat for beat in later_beats if beat.kind == "caught_up" and beat.actor == name
+        ]
         # If the cluster had no leader, also wait for the first write after the repair.
-        is_enough = bool(back) and not reign.is_gap
-        goals = back[:1] if is_enough else back[:1] + changes[:1]
-    elif name == reign.leader:
+        is_enough = bool(catch_ups) and not leadership.is_gap
+        awaited_beats = catch_ups[:1] if is_enough else catch_ups[:1] + changes[:1]
+    elif name == leadership.leader:
         # Wait for the first write under the next leader.
-        goals = [each for each in changes if each.moment.entry.term > reign.term][:1]
+        awaited_beats = [beat for beat in changes if beat.moment.entry.term > leadership.term][:1]
     else:
         # Wait for the second write without this member; the first if there was no leader.
-        goals = changes[:1] if reign.is_gap else changes[1:2]
-    if not goals:
-        role_changes = [each for each in after if each.kind.startswith("become_")]
-        goals = role_changes[-1:]
-    if not goals:
-        goals = [each for each in after if each.time_us >= now_us + LEAST_US][:1]
-    return max((each.time_us for each in goals), default=now_us + PATIENCE_US)
+        awaited_beats = changes[:1] if leadership.is_gap else changes[1:2]
+    if not awaited_beats:
+        role_changes = [beat for beat in later_beats if beat.kind.startswith("become_")]
+        awaited_beats = role_changes[-1:]
+    if not awaited_beats:
+        awaited_beats = [beat for beat in later_beats if beat.time_us >= now_us + LEAST_US][:1]
+    return max((beat.time_us for beat in awaited_beats), default=now_us + PATIENCE_US)

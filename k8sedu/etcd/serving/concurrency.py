@@ -97,15 +97,15 @@ class Concurrency:
             EtcdError: the request is rejected, or the client has left.
         """
         handlers: dict[type, Callable[[Any], Any]] = {
-            LockRequest: self._lock,
-            UnlockRequest: self._unlock,
-            CampaignRequest: self._campaign,
-            ProclaimRequest: self._proclaim,
-            ResignRequest: self._resign,
-            LeaderRequest: self._leader,
+            LockRequest: self._acquire_lock,
+            UnlockRequest: self._release_lock,
+            CampaignRequest: self._handle_campaign,
+            ProclaimRequest: self._handle_proclaim,
+            ResignRequest: self._handle_resign,
+            LeaderRequest: self._report_leader,
         }
         if type(request) not in handlers:
-            return self._ask(request)
+            return self._send_request(request)
         try:
             return handlers[type(request)](request)
         except EtcdError as refusal:
@@ -119,13 +119,15 @@ class Concurrency:
         """
         prefix = request.name + b"/"
         while True:
-            header, kv = self._first(request.name)
+            header, kv = self._read_oldest_key(request.name)
             if kv is None:
-                self._wait(WatchCreateRequest(prefix, prefix_end(prefix), header.revision + 1))
+                self._wait_for_event(
+                    WatchCreateRequest(prefix, prefix_end(prefix), header.revision + 1)
+                )
                 continue
             yield LeaderResponse(header, kv)
             watch = WatchCreateRequest(kv.key, start_revision=header.revision + 1)
-            with closing(self._events(watch)) as events:
+            with closing(self._watch_events(watch)) as events:
                 for event in events:
                     if event.type == "DELETE":
                         break
@@ -133,53 +135,55 @@ class Concurrency:
 
     # -- locks -------------------------------------------------------------------------------------
 
-    def _lock(self, request: LockRequest) -> LockResponse:
-        _, own, _ = self._enqueue(request.name, request.lease, b"")
-        with self._leaving_on_error(own):
-            header = self._wait_for_turn(own)
+    def _acquire_lock(self, request: LockRequest) -> LockResponse:
+        _, client_key, _ = self._join_queue(request.name, request.lease, b"")
+        with self._leave_queue_on_error(client_key):
+            header = self._wait_for_turn(client_key)
         checks_session = self._live.server.store.release >= Release(3, 5, 0)
-        if checks_session and not self._ask(RangeRequest(own.key)).kvs:
+        if checks_session and not self._send_request(RangeRequest(client_key.key)).kvs:
             raise ConcurrencyError("mutex: session is expired")
-        return LockResponse(header, own.key)
+        return LockResponse(header, client_key.key)
 
-    def _unlock(self, request: UnlockRequest) -> EmptyResponse:
-        return EmptyResponse(self._ask(DeleteRangeRequest(request.key)).header)
+    def _release_lock(self, request: UnlockRequest) -> EmptyResponse:
+        return EmptyResponse(self._send_request(DeleteRangeRequest(request.key)).header)
 
     # -- elections ---------------------------------------------------------------------------------
 
-    def _campaign(self, request: CampaignRequest) -> CampaignResponse:
-        header, own, value = self._enqueue(request.name, request.lease, request.value)
-        with self._leaving_on_error(own):
+    def _handle_campaign(self, request: CampaignRequest) -> CampaignResponse:
+        header, client_key, value = self._join_queue(request.name, request.lease, request.value)
+        with self._leave_queue_on_error(client_key):
             if value != request.value:
-                self._proclaim(ProclaimRequest(own, request.value))
-            self._wait_for_turn(own)
-        return CampaignResponse(header, own)
+                self._handle_proclaim(ProclaimRequest(client_key, request.value))
+            self._wait_for_turn(client_key)
+        return CampaignResponse(header, client_key)
 
-    def _proclaim(self, request: ProclaimRequest) -> EmptyResponse:
-        leader = _given(request.leader)
-        response = self._if_queued(leader, PutRequest(leader.key, request.value, leader.lease))
+    def _handle_proclaim(self, request: ProclaimRequest) -> EmptyResponse:
+        leader = _require_leader_key(request.leader)
+        response = self._change_if_queued(
+            leader, PutRequest(leader.key, request.value, leader.lease)
+        )
         if not response.succeeded:
             raise ConcurrencyError("election: not leader")
         return EmptyResponse(response.header)
 
-    def _resign(self, request: ResignRequest) -> EmptyResponse:
-        leader = _given(request.leader)
-        return EmptyResponse(self._if_queued(leader, DeleteRangeRequest(leader.key)).header)
+    def _handle_resign(self, request: ResignRequest) -> EmptyResponse:
+        leader = _require_leader_key(request.leader)
+        return EmptyResponse(self._change_if_queued(leader, DeleteRangeRequest(leader.key)).header)
 
-    def _leader(self, request: LeaderRequest) -> LeaderResponse:
-        header, kv = self._first(request.name)
+    def _report_leader(self, request: LeaderRequest) -> LeaderResponse:
+        header, kv = self._read_oldest_key(request.name)
         if kv is None:
             raise ConcurrencyError("election: no leader")
         return LeaderResponse(header, kv)
 
     # -- the queue ---------------------------------------------------------------------------------
 
-    def _enqueue(self, name: bytes, lease: int, value: bytes) -> tuple[Header, LeaderKey, bytes]:
+    def _join_queue(self, name: bytes, lease: int, value: bytes) -> tuple[Header, LeaderKey, bytes]:
         """Put a client's key, unless its lease already has one. Return the key and its value."""
-        lease = lease or self._ask(LeaseGrantRequest(TTL=SESSION_TTL_S)).ID
+        lease = lease or self._send_request(LeaseGrantRequest(TTL=SESSION_TTL_S)).ID
         key = b"%b/%x" % (name, lease)
         is_new = Compare(key, "CREATE", create_revision=0)
-        response = self._ask(
+        response = self._send_request(
             TxnRequest((is_new,), (PutRequest(key, value, lease),), (RangeRequest(key),))
         )
         header = response.header
@@ -188,55 +192,59 @@ class Concurrency:
         (kv,) = response.responses[0].kvs
         return header, LeaderKey(name, key, kv.create_revision, lease), kv.value
 
-    def _wait_for_turn(self, own: LeaderKey) -> Header:
+    def _wait_for_turn(self, client_key: LeaderKey) -> Header:
         """Wait until all older keys are deleted."""
-        before = _queue(own.name)._replace(sort_order="DESCEND", max_create_revision=own.rev - 1)
-        while (response := self._ask(before)).kvs:
+        predecessor_request = _oldest_key_request(client_key.name)._replace(
+            sort_order="DESCEND", max_create_revision=client_key.rev - 1
+        )
+        while (response := self._send_request(predecessor_request)).kvs:
             start = response.header.revision + 1
-            self._wait(
+            self._wait_for_event(
                 WatchCreateRequest(response.kvs[0].key, start_revision=start, filters=("NOPUT",))
             )
         header: Header = response.header
         return header
 
     @contextmanager
-    def _leaving_on_error(self, own: LeaderKey) -> Iterator[None]:
+    def _leave_queue_on_error(self, client_key: LeaderKey) -> Iterator[None]:
         """Remove the key of a client that stops waiting, so that it does not block later ones."""
         try:
             yield
         except EtcdError:
             with suppress(EtcdError):  # without a majority, the key stays until its lease ends
-                self._if_queued(own, DeleteRangeRequest(own.key))
+                self._change_if_queued(client_key, DeleteRangeRequest(client_key.key))
             raise
 
-    def _first(self, name: bytes) -> tuple[Header, KeyValue | None]:
-        response = self._ask(_queue(name))
+    def _read_oldest_key(self, name: bytes) -> tuple[Header, KeyValue | None]:
+        response = self._send_request(_oldest_key_request(name))
         return response.header, next(iter(response.kvs), None)
 
-    def _if_queued(self, own: LeaderKey, operation: PutRequest | DeleteRangeRequest) -> Any:
+    def _change_if_queued(
+        self, client_key: LeaderKey, operation: PutRequest | DeleteRangeRequest
+    ) -> Any:
         """Change a key only if it has not been deleted since it was created."""
-        is_same = Compare(own.key, "CREATE", create_revision=own.rev)
-        return self._ask(TxnRequest((is_same,), (operation,)))
+        is_same = Compare(client_key.key, "CREATE", create_revision=client_key.rev)
+        return self._send_request(TxnRequest((is_same,), (operation,)))
 
     # -- the store ---------------------------------------------------------------------------------
 
-    def _ask(self, request: Any) -> Any:
+    def _send_request(self, request: Any) -> Any:
         return self._live.do(request, member=self._member, requires_leader=self._requires_leader)
 
-    def _wait(self, watch: WatchCreateRequest) -> None:
+    def _wait_for_event(self, watch: WatchCreateRequest) -> None:
         """Wait for the first event of a watch."""
-        with closing(self._events(watch)) as events:
+        with closing(self._watch_events(watch)) as events:
             next(events, None)
 
-    def _events(self, watch: WatchCreateRequest) -> Generator[Event, None, None]:
+    def _watch_events(self, watch: WatchCreateRequest) -> Generator[Event, None, None]:
         """Yield the events of a watch. They end if a compaction cancels the watch."""
         stream = self._live.open_stream(member=self._member)
         try:
             self._live.watch(stream, watch)
-            while (news := self._live.news(stream, timeout_s=NEWS_S)) is not None:
+            while (responses := self._live.news(stream, timeout_s=NEWS_S)) is not None:
                 if not self._is_client_connected():
                     raise ConcurrencyError("context canceled")
-                for response in news:
+                for response in responses:
                     yield from response.events
                     if response.canceled:
                         return
@@ -245,7 +253,7 @@ class Concurrency:
             self._live.close_stream(stream)
 
 
-def _queue(name: bytes) -> RangeRequest:
+def _oldest_key_request(name: bytes) -> RangeRequest:
     """Return the request for the oldest key of a lock or an election."""
     prefix = name + b"/"
     return RangeRequest(
@@ -253,7 +261,7 @@ def _queue(name: bytes) -> RangeRequest:
     )
 
 
-def _given(leader: LeaderKey | None) -> LeaderKey:
+def _require_leader_key(leader: LeaderKey | None) -> LeaderKey:
     if leader is None:
         raise ConcurrencyError('"leader" field must be provided')
     return leader

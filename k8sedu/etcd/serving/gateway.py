@@ -73,7 +73,7 @@ NO_CERTIFICATE = (
 )
 LOOKED_AT = ("/health", "/version", "/metrics", "/k8sedu/members")
 """Paths for GET requests."""
-_MEMBER = re.compile(r"/k8sedu/(n\d+)(/.*)")
+_MEMBER_PATH = re.compile(r"/k8sedu/(n\d+)(/.*)")
 
 
 class Gateway:
@@ -214,12 +214,12 @@ class _Handler(Handler):
     def do_GET(self) -> None:  # noqa: N802 (the name that http.server calls)
         """Respond to requests for health, version, metrics and members."""
         live = self.server.live
-        member, path = self._place()
+        member, path = self._split_member_path()
         release = live.server.store.release
         if path == "/health":
-            self._tell_health(member)
+            self._report_health(member)
         elif path == "/version":
-            self._send(
+            self._send_json(
                 200,
                 {"etcdserver": str(release), "etcdcluster": f"{release.major}.{release.minor}.0"},
             )
@@ -229,19 +229,19 @@ class _Handler(Handler):
                     200, live.metrics(member=member), "text/plain; version=0.0.4; charset=utf-8"
                 )
             except EtcdError as refusal:
-                self._send(*write_error(refusal))
+                self._send_json(*write_error(refusal))
         elif path == "/k8sedu/members":
-            self._send(200, {"members": live.standings()})
+            self._send_json(200, {"members": live.standings()})
         else:
             self._refuse_method()
 
-    def _tell_health(self, member: str) -> None:
+    def _report_health(self, member: str) -> None:
         """Report whether the cluster serves requests; with `?serializable=true`, whether this
         member is running, even without a leader.
         """
-        asked = parse_qs(urlsplit(self.path).query)
+        query = parse_qs(urlsplit(self.path).query)
         reason = self.server.live.health(
-            member=member, serializable=asked.get("serializable", [""])[0] == "true"
+            member=member, serializable=query.get("serializable", [""])[0] == "true"
         )
         health = {"health": "false" if reason else "true", "reason": reason}
         if self.server.live.server.store.release < Release(3, 5, 0):
@@ -255,49 +255,49 @@ class _Handler(Handler):
     def _refuse_method(self) -> None:
         """Respond to a request with the wrong method, without reading its body."""
         self.close_connection = True
-        _, path = self._place()
+        _, path = self._split_member_path()
         if route(path) is None and path not in LOOKED_AT:
-            self._send(404, NOT_FOUND)
+            self._send_json(404, NOT_FOUND)
         else:
-            self._send(405, NOT_ALLOWED)
+            self._send_json(405, NOT_ALLOWED)
 
     do_PUT = do_DELETE = do_PATCH = do_HEAD = _refuse_method  # noqa: N815 (the names that http.server calls)
 
     def do_POST(self) -> None:  # noqa: N802 (the name that http.server calls)
         """Respond to a request to the v3 API, or to one of k8sedu's own paths."""
-        member, path = self._place()
+        member, path = self._split_member_path()
         name = route(path)
         try:
-            raw = self._body()
+            raw = self._read_request_body()
             if member and path in ("/stop", "/start"):
-                self._switch(member, path)
+                self._stop_or_start_member(member, path)
             elif name is None:
                 self._refuse_method()
             elif name == "watch":
-                self._watch(member, read_documents(raw))
+                self._serve_watch(member, read_documents(raw))
             elif name in STREAMS:
                 self._answer_each(member, path, read_documents(raw))
             else:
                 request = read_request(path, next(read_documents(raw), {}))
-                self._answer(name, request, member)
+                self._answer_request(name, request, member)
         except EtcdError as refusal:
-            self._send(*write_error(refusal))
+            self._send_json(*write_error(refusal))
 
-    def _place(self) -> tuple[str, str]:
+    def _split_member_path(self) -> tuple[str, str]:
         """Return the member that the path names (empty for the leader), and the rest of the
         path.
         """
         path = urlsplit(self.path).path
-        match = _MEMBER.fullmatch(path)
+        match = _MEMBER_PATH.fullmatch(path)
         return (match[1], match[2]) if match else ("", path)
 
-    def _answer(self, name: str, request: Any, member: str) -> None:
+    def _answer_request(self, name: str, request: Any, member: str) -> None:
         if name == "election/observe":
-            self._observe(member, request)
+            self._observe_election(member, request)
         else:
-            self._send(200, write(self._services(member).do(request)))
+            self._send_json(200, write(self._connect_services(member).do(request)))
 
-    def _services(self, member: str) -> Concurrency:
+    def _connect_services(self, member: str) -> Concurrency:
         return Concurrency(
             self.server.live,
             is_there=lambda: not self.server.is_over.is_set() and self.is_there(),
@@ -305,7 +305,7 @@ class _Handler(Handler):
             requires_leader=self.headers.get("Grpc-Metadata-hasleader", "") == "true",
         )
 
-    def _switch(self, member: str, path: str) -> None:
+    def _stop_or_start_member(self, member: str, path: str) -> None:
         live = self.server.live
         try:
             if path == "/stop":
@@ -313,13 +313,13 @@ class _Handler(Handler):
             else:
                 live.start_member(member)
         except (K8sEduError, OSError) as error:
-            self._send(409, {"error": str(error)})
+            self._send_json(409, {"error": str(error)})
         else:
-            self._send(200, {"members": live.standings()})
+            self._send_json(200, {"members": live.standings()})
 
     # -- bodies ------------------------------------------------------------------------------------
 
-    def _body(self) -> bytes:
+    def _read_request_body(self) -> bytes:
         """Read the body of the request.
 
         Raises:
@@ -332,13 +332,13 @@ class _Handler(Handler):
         except BodyError as error:
             raise BadRequestError(str(error)) from None
 
-    def _send(self, status: int, body: dict[str, Any]) -> None:
+    def _send_json(self, status: int, body: dict[str, Any]) -> None:
         self._send_text(status, json.dumps(body), "application/json")
 
-    def _send_text(self, status: int, text: str, kind: str) -> None:
-        self.send(status, text.encode(), kind)
+    def _send_text(self, status: int, text: str, content_type: str) -> None:
+        self.send(status, text.encode(), content_type)
 
-    def _line(self, data: dict[str, Any]) -> None:
+    def _send_json_line(self, data: dict[str, Any]) -> None:
         self.send_piece(json.dumps(data).encode() + b"\n")
 
     # -- streams -----------------------------------------------------------------------------------
@@ -350,35 +350,37 @@ class _Handler(Handler):
         has_begun = False
         try:
             for data in documents:
-                line = {"result": write(self._services(member).do(read_request(path, data)))}
+                line = {
+                    "result": write(self._connect_services(member).do(read_request(path, data)))
+                }
                 if not has_begun:
                     self.begin_stream()
                     has_begun = True
-                self._line(line)
+                self._send_json_line(line)
         except EtcdError as refusal:
             status, error_line = write_stream_error(refusal)
             if not has_begun:
                 self.begin_stream(status)
                 has_begun = True
             if not isinstance(refusal, BadRequestError):
-                self._line(error_line)
+                self._send_json_line(error_line)
         if not has_begun:
             self.begin_stream()
         self.end_stream()
 
-    def _observe(self, member: str, request: Any) -> None:
+    def _observe_election(self, member: str, request: Any) -> None:
         """Report the leaders of an election until the client disconnects or its member stops."""
         self.close_connection = True
         self.begin_stream()
         try:
-            for response in self._services(member).observe(request):
-                self._line({"result": write(response)})
+            for response in self._connect_services(member).observe(request):
+                self._send_json_line({"result": write(response)})
         except EtcdError as refusal:
             _, error_line = write_stream_error(refusal)
-            self._line(error_line)
+            self._send_json_line(error_line)
         self.end_stream()
 
-    def _watch(self, member: str, documents: Iterator[Any]) -> None:
+    def _serve_watch(self, member: str, documents: Iterator[Any]) -> None:
         """Serve a watch stream until the client disconnects or its member stops."""
         requests = [read_watch(data) for data in documents] or [read_watch({})]
         live = self.server.live
@@ -387,15 +389,15 @@ class _Handler(Handler):
         try:
             self.begin_stream()
             for request in requests:
-                first = live.watch(stream, request)
-                if first is not None:
-                    self._line({"result": write(first)})
+                confirmation = live.watch(stream, request)
+                if confirmation is not None:
+                    self._send_json_line({"result": write(confirmation)})
             while not self.server.is_over.is_set() and self.is_there():
-                news = live.news(stream, timeout_s=NEWS_S)
-                if news is None:
+                responses = live.news(stream, timeout_s=NEWS_S)
+                if responses is None:
                     break
-                for response in news:
-                    self._line({"result": write(response)})
+                for response in responses:
+                    self._send_json_line({"result": write(response)})
             self.end_stream()
         finally:
             live.close_stream(stream)

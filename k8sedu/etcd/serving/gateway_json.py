@@ -100,9 +100,9 @@ def route(path: str) -> str | None:
     ('kv/put', 'watch', None)
     """
     for prefix in PREFIXES:
-        rest = path.removeprefix(prefix)
-        if rest != path and (rest in ROUTES or rest == "watch"):
-            return rest
+        endpoint = path.removeprefix(prefix)
+        if endpoint != path and (endpoint in ROUTES or endpoint == "watch"):
+            return endpoint
     return None
 
 
@@ -115,7 +115,7 @@ def read_request(path: str, data: Any) -> Any:
     name = route(path)
     if name is None or name == "watch":
         raise BadRequestError(f"{path!r} is not an endpoint of etcd's gateway")
-    return _read(ROUTES[name], _object(data))
+    return _parse_message(ROUTES[name], _require_object(data))
 
 
 def read_watch(data: Any) -> Any:
@@ -124,7 +124,7 @@ def read_watch(data: Any) -> Any:
     Raises:
         BadRequestError: the request is not a valid watch request.
     """
-    fields = {_snake(name): value for name, value in _object(data).items()}
+    fields = {_to_snake_case(name): value for name, value in _require_object(data).items()}
     kinds = {
         "create_request": api.WatchCreateRequest,
         "cancel_request": api.WatchCancelRequest,
@@ -132,7 +132,7 @@ def read_watch(data: Any) -> Any:
     }
     for name, kind in kinds.items():
         if name in fields:
-            return _read(kind, _object(fields[name]))
+            return _parse_message(kind, _require_object(fields[name]))
     raise BadRequestError(
         "a watch request needs one of create_request, cancel_request or progress_request"
     )
@@ -199,33 +199,33 @@ def read_documents(raw: bytes) -> Iterator[Any]:
         raise BadRequestError(f"got {raw[:40]!r}, expected JSON") from error
 
 
-def _object(data: Any) -> Mapping[str, Any]:
+def _require_object(data: Any) -> Mapping[str, Any]:
     if not isinstance(data, dict):
         raise BadRequestError(f"json: got {type(data).__name__}, expected an object")
     return data
 
 
-def _snake(name: str) -> str:
+def _to_snake_case(name: str) -> str:
     """Convert `rangeEnd` to `range_end`; ID and TTL stay unchanged."""
     if name.isupper():
         return name
     return re.sub(r"(?<=[a-z])([A-Z])", lambda match: "_" + match[1].lower(), name)
 
 
-def _read(kind: Any, data: Mapping[str, Any]) -> Any:
+def _parse_message(message_type: Any, data: Mapping[str, Any]) -> Any:
     """Parse the known fields, and ignore others."""
-    zeros: dict[str, Any] = kind._field_defaults
+    defaults: dict[str, Any] = message_type._field_defaults
     values = {}
-    for written, item in data.items():
-        name = written if written in zeros else _snake(written)
-        if name in zeros and item is not None:
-            values[name] = _value(name, item, zeros[name])
-    if kind is api.Compare:
-        values = _only_operand(values)
-    return kind(**values)
+    for json_name, item in data.items():
+        name = json_name if json_name in defaults else _to_snake_case(json_name)
+        if name in defaults and item is not None:
+            values[name] = _parse_field(name, item, defaults[name])
+    if message_type is api.Compare:
+        values = _drop_unused_operands(values)
+    return message_type(**values)
 
 
-def _only_operand(values: dict[str, Any]) -> dict[str, Any]:
+def _drop_unused_operands(values: dict[str, Any]) -> dict[str, Any]:
     """Keep only the operand that a comparison's target selects, as in a protobuf `oneof`."""
     field = FIELDS[values.get("target", "VERSION")]
     return {
@@ -235,46 +235,48 @@ def _only_operand(values: dict[str, Any]) -> dict[str, Any]:
     }
 
 
-def _value(name: str, item: Any, zero: Any) -> Any:
+def _parse_field(name: str, item: Any, default: Any) -> Any:
     if name in ENUMS:
-        return _word(ENUMS[name], item)
+        return _parse_enum(ENUMS[name], item)
     if name == "filters":
-        return tuple(_word(FILTERS, element) for element in _list(item))
+        return tuple(_parse_enum(FILTERS, element) for element in _require_list(item))
     if name == "leader":
-        return _read(concurrency_api.LeaderKey, _object(item))
+        return _parse_message(concurrency_api.LeaderKey, _require_object(item))
     if name == "compare":
-        return tuple(_read(api.Compare, _object(element)) for element in _list(item))
+        return tuple(
+            _parse_message(api.Compare, _require_object(element)) for element in _require_list(item)
+        )
     if name in ("success", "failure"):
-        return tuple(_operation(element) for element in _list(item))
-    return _READERS[type(zero)](item)
+        return tuple(_parse_operation(element) for element in _require_list(item))
+    return _READERS[type(default)](item)
 
 
-def _operation(item: Any) -> Any:
-    for written, data in _object(item).items():
-        kind = REQUEST_OPS.get(_snake(written))
+def _parse_operation(item: Any) -> Any:
+    for json_name, data in _require_object(item).items():
+        kind = REQUEST_OPS.get(_to_snake_case(json_name))
         if kind is not None:
-            return _read(kind, _object(data))
+            return _parse_message(kind, _require_object(data))
     raise BadRequestError(
         "an operation needs one of request_put, request_range, request_delete_range or request_txn"
     )
 
 
-def _list(item: Any) -> list[Any]:
+def _require_list(item: Any) -> list[Any]:
     if not isinstance(item, list):
         raise BadRequestError(f"json: got {type(item).__name__}, expected an array")
     return item
 
 
-def _word(words: tuple[str, ...], item: Any) -> str:
+def _parse_enum(names: tuple[str, ...], item: Any) -> str:
     """Parse the value of an enumeration, given by name or by number."""
-    if isinstance(item, str) and item in words:
+    if isinstance(item, str) and item in names:
         return item
-    if not str(item).isdecimal() or int(str(item)[:9]) >= len(words):
-        raise BadRequestError(f"got {str(item)[:40]!r}, expected one of {', '.join(words)}")
-    return words[int(item)]
+    if not str(item).isdecimal() or int(str(item)[:9]) >= len(names):
+        raise BadRequestError(f"got {str(item)[:40]!r}, expected one of {', '.join(names)}")
+    return names[int(item)]
 
 
-def _integer(item: Any) -> int:
+def _parse_integer(item: Any) -> int:
     if (
         isinstance(item, bool)
         or not isinstance(item, int | str)
@@ -287,13 +289,13 @@ def _integer(item: Any) -> int:
     return number
 
 
-def _boolean(item: Any) -> bool:
+def _parse_boolean(item: Any) -> bool:
     if not isinstance(item, bool):
         raise BadRequestError(f"json: got {str(item)[:40]!r}, expected true or false")
     return item
 
 
-def _bytes(item: Any) -> bytes:
+def _parse_base64(item: Any) -> bytes:
     if not isinstance(item, str):
         raise BadRequestError(f"json: got {str(item)[:40]!r}, expected a base64 string")
     try:
@@ -302,4 +304,8 @@ def _bytes(item: Any) -> bytes:
         raise BadRequestError(f"illegal base64 data in {item[:40]!r}") from error
 
 
-_READERS: dict[type, Callable[[Any], Any]] = {int: _integer, bool: _boolean, bytes: _bytes}
+_READERS: dict[type, Callable[[Any], Any]] = {
+    int: _parse_integer,
+    bool: _parse_boolean,
+    bytes: _parse_base64,
+}

@@ -79,7 +79,7 @@ class GrpcServer:
         services: dict[str, dict[str, Any]] = {}
         for call in (*rpc.CALLS, "Watch/Watch"):
             service, _, method = call.partition("/")
-            services.setdefault(service, {})[method] = self._handler(grpc, call)
+            services.setdefault(service, {})[method] = self._make_handler(grpc, call)
         handlers = [
             grpc.method_handlers_generic_handler(
                 f"{rpc.PACKAGES.get(name, 'etcdserverpb')}.{name}", methods
@@ -103,124 +103,128 @@ class GrpcServer:
         self._stopped.set()
         self._server.stop(grace=0.2)
 
-    def _handler(self, grpc: Any, call: str) -> Any:
+    def _make_handler(self, grpc: Any, call: str) -> Any:
         """Return the handler of a call: for a single answer, or a stream."""
         if call == "Watch/Watch":
-            return grpc.stream_stream_rpc_method_handler(self._watch)
+            return grpc.stream_stream_rpc_method_handler(self._serve_watch)
         if call == "Lease/LeaseKeepAlive":
             return grpc.stream_stream_rpc_method_handler(
-                lambda asked, context: self._each(call, asked, context)
+                lambda requests, context: self._answer_each(call, requests, context)
             )
         if call == "Election/Observe":
-            return grpc.unary_stream_rpc_method_handler(self._observe)
+            return grpc.unary_stream_rpc_method_handler(self._observe_election)
         if call == "Maintenance/Snapshot":
             return grpc.unary_stream_rpc_method_handler(
-                lambda _data, _context: map(rpc.write, self._snapshot())
+                lambda _data, _context: map(rpc.write, self._stream_snapshot())
             )
         return grpc.unary_unary_rpc_method_handler(
-            lambda data, context: self._answer(call, data, context)
+            lambda data, context: self._answer_request(call, data, context)
         )
 
     # -- calls -------------------------------------------------------------------------------------
 
-    def _answer(self, call: str, data: bytes, context: grpc.ServicerContext) -> bytes:
+    def _answer_request(self, call: str, data: bytes, context: grpc.ServicerContext) -> bytes:
         """Answer one request; an error becomes a status with etcd's message."""
 
-        def work() -> bytes:
+        def respond() -> bytes:
             if len(data) > MOST_BYTES:
                 raise RequestTooLargeError
-            return rpc.write(self._do(rpc.read_request(call, data), context))
+            return rpc.write(self._execute_request(rpc.read_request(call, data), context))
 
-        return self._trying(context, work)
+        return self._respond_or_abort(context, respond)
 
-    def _each(
-        self, call: str, asked: Iterator[bytes], context: grpc.ServicerContext
+    def _answer_each(
+        self, call: str, requests: Iterator[bytes], context: grpc.ServicerContext
     ) -> Iterator[bytes]:
-        for data in asked:
-            yield self._answer(call, data, context)
+        for data in requests:
+            yield self._answer_request(call, data, context)
 
-    def _trying(self, context: grpc.ServicerContext, work: Callable[[], bytes]) -> bytes:
+    def _respond_or_abort(
+        self, context: grpc.ServicerContext, respond: Callable[[], bytes]
+    ) -> bytes:
         """Return the result of a function, or end the call with the gRPC status of its error."""
         import grpc
 
         codes = {code.value[0]: code for code in grpc.StatusCode}
         try:
-            return work()
+            return respond()
         except EtcdError as refusal:
             context.abort(codes[refusal.code], refusal.message)
         except ProtobufError as error:
             context.abort(codes[INVALID_ARGUMENT], str(error))
         raise AssertionError("abort has ended this call")
 
-    def _do(self, request: Any, context: grpc.ServicerContext) -> Any:
+    def _execute_request(self, request: Any, context: grpc.ServicerContext) -> Any:
         if isinstance(request, rpc.AlarmRequest):
-            return rpc.AlarmResponse(self._header())
-        return self._services(context).do(request)
+            return rpc.AlarmResponse(self._current_header())
+        return self._connect_services(context).do(request)
 
-    def _services(self, context: grpc.ServicerContext) -> Concurrency:
+    def _connect_services(self, context: grpc.ServicerContext) -> Concurrency:
         return Concurrency(
             self.live,
             is_there=lambda: context.is_active() and not self._stopped.is_set(),
             requires_leader=dict(context.invocation_metadata()).get("hasleader") == "true",
         )
 
-    def _header(self) -> Header:
+    def _current_header(self) -> Header:
         with self.live.changed:
             return Header(self.live.server.store.revision)
 
     # -- streams -----------------------------------------------------------------------------------
 
-    def _observe(self, data: bytes, context: grpc.ServicerContext) -> Iterator[bytes]:
+    def _observe_election(self, data: bytes, context: grpc.ServicerContext) -> Iterator[bytes]:
         """Report the leaders of an election until the client cancels the call."""
 
-        def leaders() -> Iterator[bytes]:
+        def encode_leaders() -> Iterator[bytes]:
             request = rpc.read_request("Election/Observe", data)
-            yield from map(rpc.write, self._services(context).observe(request))
+            yield from map(rpc.write, self._connect_services(context).observe(request))
 
-        responses = leaders()
+        responses = encode_leaders()
         while True:
-            yield self._trying(context, responses.__next__)
+            yield self._respond_or_abort(context, responses.__next__)
 
-    def _watch(self, asked: Iterator[bytes], context: grpc.ServicerContext) -> Iterator[bytes]:
+    def _serve_watch(
+        self, requests: Iterator[bytes], context: grpc.ServicerContext
+    ) -> Iterator[bytes]:
         """Serve one watch stream: receive requests while sending events."""
         stream = self.live.open_stream()
-        answers: list[Any] = []
-        is_over = threading.Event()
+        confirmations: list[Any] = []
+        call_ended = threading.Event()
 
         def listen() -> None:
             """Receive requests until the client closes its side."""
             try:
-                for data in asked:
+                for data in requests:
                     request = rpc.read_watch(data)
-                    first = self.live.watch(stream, request)
+                    confirmation = self.live.watch(stream, request)
                     with self.live.changed:
-                        if first is not None:
-                            answers.append(first)
+                        if confirmation is not None:
+                            confirmations.append(confirmation)
                         self.live.changed.notify_all()
             except Exception:
-                is_over.set()
+                call_ended.set()
 
-        context.add_callback(is_over.set)
+        context.add_callback(call_ended.set)
         threading.Thread(target=listen, name="k8sedu-etcd-watch", daemon=True).start()
         try:
-            while not is_over.is_set() and not self._stopped.is_set():
-                news = self.live.news(stream, timeout_s=NEWS_S) if not answers else []
-                while answers:
-                    yield rpc.write(answers.pop(0))
-                if news is None:
+            while not call_ended.is_set() and not self._stopped.is_set():
+                responses = self.live.news(stream, timeout_s=NEWS_S) if not confirmations else []
+                while confirmations:
+                    yield rpc.write(confirmations.pop(0))
+                if responses is None:
                     return
-                yield from map(rpc.write, news)
+                yield from map(rpc.write, responses)
         finally:
             self.live.close_stream(stream)
 
-    def _snapshot(self) -> Iterator[rpc.SnapshotResponse]:
+    def _stream_snapshot(self) -> Iterator[rpc.SnapshotResponse]:
         """Send the database in chunks, followed by its checksum."""
         with self.live.changed:
             data = database_of(self.live)
         data += hashlib.sha256(data).digest()
         for start in range(0, len(data), PIECE_BYTES):
-            piece = data[start : start + PIECE_BYTES]
-            yield rpc.SnapshotResponse(remaining_bytes=len(data) - start - len(piece), blob=piece)
+            chunk = data[start : start + PIECE_BYTES]
+            yield rpc.SnapshotResponse(remaining_bytes=len(data) - start - len(chunk), blob=chunk)
 
 
 def database_of(live: LiveGroup) -> bytes:
@@ -243,7 +247,7 @@ def database_of(live: LiveGroup) -> bytes:
             (name, Revision(server.store.compact_revision).to_bytes())
             for name in (b"finishedCompactRev", b"scheduledCompactRev")
         ]
-    names = (
+    empty_buckets = (
         b"alarm",
         b"auth",
         b"authRoles",
@@ -253,5 +257,10 @@ def database_of(live: LiveGroup) -> bytes:
         b"members_removed",
     )
     return write_database(
-        {b"key": records, b"lease": sorted(leases), b"meta": meta, **{name: [] for name in names}}
+        {
+            b"key": records,
+            b"lease": sorted(leases),
+            b"meta": meta,
+            **{name: [] for name in empty_buckets},
+        }
     )

@@ -107,7 +107,7 @@ class LiveGroup:
         self._started_s = time.monotonic()
         cluster_id = crc32c(",".join(names).encode())
         self.group = Group(
-            _disks(folder, names, cluster_id),
+            _create_disks(folder, names, cluster_id),
             config=Config.etcd(release=release),
             policy=policy,
             told=told,
@@ -119,7 +119,9 @@ class LiveGroup:
         self._default_replica = next(iter(self.group.running.values()))
         # A new group need not wait for the timeout; members with newer logs refuse their votes.
         self.group.campaign(names[0])
-        self._clock = threading.Thread(target=self._tick, name="k8sedu-etcd-clock", daemon=True)
+        self._clock = threading.Thread(
+            target=self._run_clock, name="k8sedu-etcd-clock", daemon=True
+        )
         self._clock.start()
 
     def __enter__(self) -> LiveGroup:
@@ -138,10 +140,10 @@ class LiveGroup:
         """The state machine of the default member: the leader, another running member, or the last
         one that ran.
         """
-        self._default_replica = self._answering() or self._default_replica
+        self._default_replica = self._pick_default_replica() or self._default_replica
         return self._default_replica.etcd
 
-    def _answering(self) -> Replica | None:
+    def _pick_default_replica(self) -> Replica | None:
         return self.group.leader() or next(iter(self.group.running.values()), None)
 
     # -- requests ----------------------------------------------------------------------------------
@@ -153,17 +155,17 @@ class LiveGroup:
             EtcdError: the request is rejected, or there was no leader or no majority for too long.
         """
         with self.changed:
-            response = self._do(request, member, requires_leader=requires_leader)
-            self._note(request, response)
+            response = self._await_response(request, member, requires_leader=requires_leader)
+            self._write_journal(request, response)
         if isinstance(response, EtcdError):
             raise response
         return response
 
-    def _do(self, request: Any, member: str, *, requires_leader: bool) -> Any:
+    def _await_response(self, request: Any, member: str, *, requires_leader: bool) -> Any:
         group = self.group
         group.now_ms = self.now_ms
         try:
-            replica = self._replica(member)
+            replica = self._find_replica(member)
         except EtcdError as refusal:
             return refusal
         if requires_leader and replica.node.leader is None:
@@ -172,24 +174,24 @@ class LiveGroup:
         self.changed.notify_all()
         deadline_ms = self.now_ms + self.timeout_ms
         while ticket.response is None:
-            rest_ms = deadline_ms - self.now_ms
-            if rest_ms <= 0 or self._stopped.is_set():
+            remaining_ms = deadline_ms - self.now_ms
+            if remaining_ms <= 0 or self._stopped.is_set():
                 group.give_up(replica.name, ticket)
             else:
-                self.changed.wait(min(rest_ms, self.tick_ms) / 1000)
+                self.changed.wait(min(remaining_ms, self.tick_ms) / 1000)
         return ticket.response
 
-    def _note(self, request: Any, response: Any) -> None:
+    def _write_journal(self, request: Any, response: Any) -> None:
         if self.journal is not None:
             self.journal(request, response)
 
-    def _replica(self, member: str) -> Replica:
+    def _find_replica(self, member: str) -> Replica:
         """Return the member for a request.
 
         Raises:
             StoppedError: the named member is not running, or no member is.
         """
-        replica = self.group.running.get(member) if member else self._answering()
+        replica = self.group.running.get(member) if member else self._pick_default_replica()
         if replica is None:
             raise StoppedError
         return replica
@@ -200,7 +202,7 @@ class LiveGroup:
         """
         with self.changed:
             try:
-                replica = self._replica(member)
+                replica = self._find_replica(member)
             except StoppedError:
                 return "STOPPED"
             if serializable or replica.node.leader in self.group.running:
@@ -215,7 +217,7 @@ class LiveGroup:
         """
         status = self.do(StatusRequest(), member=member)
         with self.changed:
-            return exposition(status, self._replica(member).etcd.store)
+            return exposition(status, self._find_replica(member).etcd.store)
 
     # -- members -----------------------------------------------------------------------------------
 
@@ -246,9 +248,9 @@ class LiveGroup:
     def standings(self) -> list[dict[str, Any]]:
         """Return the state of each member, for display."""
         with self.changed:
-            return [self._standing(name) for name in self.group.disks]
+            return [self._describe_member(name) for name in self.group.disks]
 
-    def _standing(self, name: str) -> dict[str, Any]:
+    def _describe_member(self, name: str) -> dict[str, Any]:
         replica = self.group.running.get(name)
         if replica is None:
             return {"name": name, "status": "stopped", "why": self.group.problems.get(name, "")}
@@ -280,7 +282,7 @@ class LiveGroup:
         """
         with self.changed:
             self._stream_count += 1
-            return Stream(self._replica(member), self._stream_count)
+            return Stream(self._find_replica(member), self._stream_count)
 
     def watch(self, stream: Stream, request: Any) -> WatchResponse | None:
         """Handle a request on a watch stream, and return its response, if any."""
@@ -289,10 +291,10 @@ class LiveGroup:
             if isinstance(request, WatchCreateRequest):
                 response = hub.create(request, stream=stream.number)
                 self.changed.notify_all()
-                return self._stamped(stream, response)
+                return self._stamp_response(stream, response)
             if isinstance(request, WatchCancelRequest):
-                cancelled = hub.cancel(request.watch_id, stream=stream.number)
-                return self._stamped(stream, cancelled) if cancelled else None
+                canceled = hub.cancel(request.watch_id, stream=stream.number)
+                return self._stamp_response(stream, canceled) if canceled else None
             assert isinstance(request, WatchProgressRequest)
             hub.progress(stream.number)
             self.changed.notify_all()
@@ -310,7 +312,7 @@ class LiveGroup:
                 hub.sync()
                 responses = hub.receive(stream.number)
                 if responses or time.monotonic() >= deadline_s:
-                    return [self._stamped(stream, response) for response in responses]
+                    return [self._stamp_response(stream, response) for response in responses]
                 if self.group.running.get(name) is not stream.replica:
                     return None
                 self.changed.wait(max(deadline_s - time.monotonic(), 0))
@@ -320,31 +322,31 @@ class LiveGroup:
         with self.changed:
             stream.replica.etcd.hub.close(stream.number)
 
-    def _stamped(self, stream: Stream, response: WatchResponse) -> WatchResponse:
-        stamped: WatchResponse = stream.replica.stamped(response)
-        return stamped
+    def _stamp_response(self, stream: Stream, response: WatchResponse) -> WatchResponse:
+        stamped_response: WatchResponse = stream.replica.stamped(response)
+        return stamped_response
 
     # -- the clock ---------------------------------------------------------------------------------
 
-    def _tick(self) -> None:
+    def _run_clock(self) -> None:
         ticks = 0
-        before = self._progress()
+        before = self._read_progress()
         while not self._stopped.wait(self.tick_ms / 1000):
             ticks += 1
             with self.changed:
                 self.group.tick(now_ms=self.now_ms)
                 for ticket in self.group.own_answers():
-                    self._note(ticket.request, ticket.response)
+                    self._write_journal(ticket.request, ticket.response)
                 if ticks % PROGRESS_TICKS == 0:
                     for replica in self.group.running.values():
                         replica.etcd.hub.tick_progress()
-                after = self._progress()
+                after = self._read_progress()
                 if after != before or ticks % PROGRESS_TICKS == 0:
                     # not at every tick, because that would wake every open watch
                     self.changed.notify_all()
                 before = after
 
-    def _progress(self) -> dict[str, tuple[int, str | None]]:
+    def _read_progress(self) -> dict[str, tuple[int, str | None]]:
         return {
             name: (replica.etcd.consistent_index, replica.node.leader)
             for name, replica in self.group.running.items()
@@ -362,23 +364,25 @@ class LiveGroup:
                 self.group.stop(name)
 
 
-def _disks(folder: Path | None, names: tuple[str, ...], cluster_id: int) -> dict[str, Disk]:
+def _create_disks(folder: Path | None, names: tuple[str, ...], cluster_id: int) -> dict[str, Disk]:
     """Create a disk for each member: in memory, in the folder itself for a single member, or in
     separate subfolders.
     """
     if folder is None:
         return {name: MemoryDisk(names) for name in names}
     check_data_folder(folder)
-    single = (folder / "member").is_dir()
-    several = (folder / "n1").is_dir()
-    if (single and len(names) > 1) or (several and len(names) == 1):
-        stored, wanted = ("several members", "one") if several else ("one member", "several")
+    has_one_member = (folder / "member").is_dir()
+    has_several_members = (folder / "n1").is_dir()
+    if (has_one_member and len(names) > 1) or (has_several_members and len(names) == 1):
+        existing, requested = (
+            ("several members", "one") if has_several_members else ("one member", "several")
+        )
         raise MemberError(
-            f"{folder}: the folder contains the data of {stored}, not {wanted}; use the same"
+            f"{folder}: the folder contains the data of {existing}, not {requested}; use the same"
             " --members as when you first started the cluster."
         )
-    places = {name: folder / name if len(names) > 1 else folder for name in names}
+    folders = {name: folder / name if len(names) > 1 else folder for name in names}
     return {
-        name: MemberFolder(place, LogOwner(member_number(name), cluster_id), names)
-        for name, place in places.items()
+        name: MemberFolder(member_folder, LogOwner(member_number(name), cluster_id), names)
+        for name, member_folder in folders.items()
     }

@@ -100,12 +100,12 @@ class MemberFolder:
             restrict_to_owner(folder)
         self._take_lock()
         try:
-            return self._load()
+            return self._load_storage()
         except BaseException:
             self.close()
             raise
 
-    def _load(self) -> Storage:
+    def _load_storage(self) -> Storage:
         storage = Storage(Snapshot(0, 0, self.voters))
         if not any(self.wal_folder.glob("*.wal")):
             self.log = WalFolder.create(
@@ -114,7 +114,7 @@ class MemberFolder:
                 segment_bytes=self.segment_bytes,
             )
             return storage
-        self.log, contents, snapshot = self._open()
+        self.log, contents, snapshot = self._open_log()
         self._check_owner(contents)
         if snapshot is not None:
             storage.snapshot = snapshot
@@ -130,7 +130,7 @@ class MemberFolder:
         storage.hard_state = state_from_log(contents.hard_state)
         return storage
 
-    def _open(self) -> tuple[WalFolder, Contents, Snapshot | None]:
+    def _open_log(self) -> tuple[WalFolder, Contents, Snapshot | None]:
         """Open the log after the newest valid snapshot; like etcd, rename damaged snapshots."""
         for path in sorted(self.snap_folder.glob("*.snap"), reverse=True):
             try:
@@ -158,14 +158,14 @@ class MemberFolder:
         except ProtobufError:
             owner = None
         if owner != self.owner:
-            met = (
+            actual = (
                 f"member {owner.NodeID} of cluster {owner.ClusterID:x}"
                 if owner is not None
                 else "an unknown member"
             )
             expected = f"that of member {self.owner.NodeID} of cluster {self.owner.ClusterID:x}"
             raise MemberError(
-                f"{self.folder}: the folder contains the data of {met}, not {expected}; use the"
+                f"{self.folder}: the folder contains the data of {actual}, not {expected}; use the"
                 " same --members as when you first started the cluster."
             )
 
@@ -182,28 +182,28 @@ class MemberFolder:
         if ready.snapshot is not None:
             # flush the state that makes the snapshot valid, before anything older is deleted
             self.log.sync()
-            self._purge(ready.snapshot.index)
+            self._purge_old_files(ready.snapshot.index)
 
     def compact(self, snapshot: Snapshot) -> None:
         """Write a snapshot of the member's own state, and delete files that are no longer needed
         for a restart.
         """
         self._write_snapshot(snapshot)
-        self._purge(snapshot.index)
+        self._purge_old_files(snapshot.index)
 
     def _write_snapshot(self, snapshot: Snapshot) -> None:
         assert self.log is not None, "the folder is open while its member runs"
         path = self.snap_folder / file_name(snapshot.term, snapshot.index)
-        beside = path.with_suffix(".snap.tmp")
-        with open_private(beside) as file:
+        temporary_path = path.with_suffix(".snap.tmp")
+        with open_private(temporary_path) as file:
             file.write(write_snapshot(snapshot_to_log(snapshot)))
             file.flush()
             os.fsync(file.fileno())
-        replace_file(beside, path)
+        replace_file(temporary_path, path)
         sync_folder(self.snap_folder)
         self.log.mark(mark_of(snapshot))
 
-    def _purge(self, index: int) -> None:
+    def _purge_old_files(self, index: int) -> None:
         """Delete all but five segments and five snapshots; always keep the segments after the
         newest snapshot.
         """

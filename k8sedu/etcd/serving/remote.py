@@ -103,7 +103,7 @@ class Remote:
         cert: File = "",
         key: File = "",
     ) -> None:
-        self._tls = _context(cacert, cert, key)
+        self._tls = _load_tls_context(cacert, cert, key)
         self.url = url.rstrip("/")
         if "://" not in url and ":" in url:
             self.url = f"{'https' if self._tls else 'http'}://{self.url}"
@@ -111,23 +111,25 @@ class Remote:
         self._page_records = page_records
         self._user = user
         self._token = ""
-        self.store = self._empty()
+        self.store = self._create_store()
         self.lock = threading.Condition()
         """Held while the copy changes, and notified afterwards."""
         self.changed: Changed | None = None
         self._stopped = threading.Event()
-        now = self._looked_at()
-        threading.Thread(target=self._follow, name="k8sedu-etcd-remote", daemon=True).start()
+        remote_revision = self._probe_server()
+        threading.Thread(
+            target=self._watch_until_stopped, name="k8sedu-etcd-remote", daemon=True
+        ).start()
         with self.lock:
-            self.lock.wait_for(lambda: self.store.revision >= now, timeout=TIMEOUT_S)
+            self.lock.wait_for(lambda: self.store.revision >= remote_revision, timeout=TIMEOUT_S)
 
-    def _looked_at(self) -> int:
+    def _probe_server(self) -> int:
         """Check that the server is an etcd and allows reads, and return its revision."""
-        status = self._post("maintenance/status", {})
+        status = self._post_json("maintenance/status", {})
         if "raftTerm" not in status:
-            raise self._error("the response is not from etcd", "maintenance/status")
+            raise self._make_error("the response is not from etcd", "maintenance/status")
         self._log_in()
-        self._post("kv/range", {**EVERYTHING, "limit": "1", "keys_only": True})
+        self._post_json("kv/range", {**EVERYTHING, "limit": "1", "keys_only": True})
         return int(status["header"].get("revision", 0))
 
     def _log_in(self) -> None:
@@ -135,7 +137,7 @@ class Remote:
         if self._user:
             name, _, password = self._user.partition(":")
             self._token = ""
-            response = self._post("auth/authenticate", {"name": name, "password": password})
+            response = self._post_json("auth/authenticate", {"name": name, "password": password})
             self._token = str(response.get("token", ""))
 
     def stop(self) -> None:
@@ -144,67 +146,67 @@ class Remote:
 
     # -- changes --------------------------------------------------------------------------------
 
-    def _follow(self) -> None:
+    def _watch_until_stopped(self) -> None:
         while not self._stopped.is_set():
             try:
-                self._watch()
+                self._watch_once()
             except (OSError, ValueError, KeyError, HTTPException):
                 self._stopped.wait(AGAIN_S)  # etcd has stopped, but may start again
 
-    def _watch(self) -> None:
+    def _watch_once(self) -> None:
         """Watch on one connection, from the copy's revision onward."""
         self._log_in()
         create = {"create_request": {**EVERYTHING, "start_revision": str(self.store.revision + 1)}}
-        with self._open("watch", create, QUIET_S) as lines:
+        with self._open_request("watch", create, QUIET_S) as lines:
             for line in lines:
                 response = json.loads(line)["result"]
                 if self._stopped.is_set():
                     return
                 if "compact_revision" in response:
-                    self._take_over(int(response["compact_revision"]))
+                    self._reload_at(int(response["compact_revision"]))
                     return
                 if response.get("canceled"):
-                    raise self._error(
+                    raise self._make_error(
                         str(response.get("cancel_reason", "the server cancelled the watch")),
                         "watch",
                     )
-                self._take(response)
+                self._apply_events(response)
 
-    def _take(self, response: Mapping[str, Any]) -> None:
+    def _apply_events(self, response: Mapping[str, Any]) -> None:
         kvs = [read_kv(event["kv"]) for event in response.get("events", ())]
         for main, group in groupby(kvs, key=lambda kv: kv.mod_revision):
             changes = tuple(group)
             with self.lock:
-                self._put_back(main, changes)
+                self._store_records(main, changes)
                 self.store.revision = main
                 self.lock.notify_all()
             if self.changed is not None:
                 self.changed(main, changes)
 
-    def _take_over(self, revision: int) -> None:
+    def _reload_at(self, revision: int) -> None:
         """Load all keys at this revision, because the history before it is compacted."""
-        response = self._post("kv/range", {**EVERYTHING, "revision": str(revision)})
+        response = self._post_json("kv/range", {**EVERYTHING, "revision": str(revision)})
         kvs = sorted(
             (read_kv(kv) for kv in response.get("kvs", ())),
             key=lambda kv: (kv.mod_revision, kv.key),
         )
         with self.lock:
-            self.store = self._empty()
+            self.store = self._create_store()
             self.store.revision = self.store.compact_revision = revision
             for main, group in groupby(kvs, key=lambda kv: kv.mod_revision):
-                self._put_back(main, tuple(group))
+                self._store_records(main, tuple(group))
             self.lock.notify_all()
 
-    def _empty(self) -> Store:
+    def _create_store(self) -> Store:
         return Store(order=self._order, page_records=self._page_records)
 
-    def _put_back(self, main: int, kvs: tuple[KeyValue, ...]) -> None:
+    def _store_records(self, main: int, kvs: tuple[KeyValue, ...]) -> None:
         for sub, kv in enumerate(kvs):
             self.store.put_back(Revision(main, sub), kv)
 
     # -- HTTP ----------------------------------------------------------------------------------
 
-    def _open(self, path: str, data: Any, timeout_s: float) -> Any:
+    def _open_request(self, path: str, data: Any, timeout_s: float) -> Any:
         headers = {"Content-Type": "application/json"}
         if self._token:
             headers["Authorization"] = self._token
@@ -215,32 +217,32 @@ class Remote:
             return open_url(request, timeout_s=timeout_s, context=self._tls)
         except urllib.error.HTTPError as error:
             with error:
-                raise self._error(_refusal(error), path) from error
+                raise self._make_error(_read_error_message(error), path) from error
         except (OSError, ValueError, HTTPException) as error:
             reason = str(getattr(error, "reason", error)) or type(error).__name__
-            raise self._error(reason, path) from error
+            raise self._make_error(reason, path) from error
 
-    def _post(self, path: str, data: Any) -> dict[str, Any]:
-        with self._open(path, data, TIMEOUT_S) as response:
+    def _post_json(self, path: str, data: Any) -> dict[str, Any]:
+        with self._open_request(path, data, TIMEOUT_S) as response:
             try:
                 answer = json.load(response)
             except (OSError, ValueError, HTTPException):
                 answer = None
         if not isinstance(answer, dict):
-            raise self._error("the response is not from etcd", path)
+            raise self._make_error("the response is not from etcd", path)
         return answer
 
-    def _error(self, met: str, path: str) -> RemoteError:
-        hint = next((f"; {hint}" for text, hint in HINTS if text in met.lower()), "")
+    def _make_error(self, reason: str, path: str) -> RemoteError:
+        hint = next((f"; {hint}" for text, hint in HINTS if text in reason.lower()), "")
         problem = (
             f"the etcd at {self.url} denies access"
-            if "etcdserver" in met
+            if "etcdserver" in reason
             else f"no etcd at {self.url}"
         )
-        return RemoteError(f"{problem} (/v3/{path}: {one_line(met)[:200]}){hint}.")
+        return RemoteError(f"{problem} (/v3/{path}: {one_line(reason)[:200]}){hint}.")
 
 
-def _context(cacert: File, cert: File, key: File) -> ssl.SSLContext | None:
+def _load_tls_context(cacert: File, cert: File, key: File) -> ssl.SSLContext | None:
     """Return the TLS settings for these files, or None if there are none.
 
     Raises:
@@ -261,7 +263,7 @@ def _context(cacert: File, cert: File, key: File) -> ssl.SSLContext | None:
     return context
 
 
-def _refusal(error: urllib.error.HTTPError) -> str:
+def _read_error_message(error: urllib.error.HTTPError) -> str:
     """Return etcd's error message, or otherwise the HTTP error."""
     try:
         body = error.read(4_000).decode(errors="replace")

@@ -206,7 +206,7 @@ RESPONSES: Mapping[type, Message] = {
 }
 """Response → its fields."""
 
-_NONE: Mapping[int, Field] = {}
+_NO_FIELDS: Mapping[int, Field] = {}
 _NAME = {1: Field("name", "bytes")}
 _CANDIDATE = {**_NAME, 2: Field("lease", "int")}
 _LEADER = {1: Field("leader", LEADER_KEY)}
@@ -224,13 +224,13 @@ CALLS: Mapping[str, Message] = {
     "Lease/LeaseTimeToLive": Message(
         api.LeaseTimeToLiveRequest, {**LEASE_ID, 2: Field("keys", "bool")}
     ),
-    "Lease/LeaseLeases": Message(api.LeaseLeasesRequest, _NONE),
-    "Maintenance/Status": Message(api.StatusRequest, _NONE),
+    "Lease/LeaseLeases": Message(api.LeaseLeasesRequest, _NO_FIELDS),
+    "Maintenance/Status": Message(api.StatusRequest, _NO_FIELDS),
     "Maintenance/HashKV": Message(api.HashKVRequest, {1: Field("revision", "int")}),
     "Maintenance/MoveLeader": Message(MoveLeaderRequest, {1: Field("targetID", "uint")}),
-    "Maintenance/Alarm": Message(AlarmRequest, _NONE),
-    "Maintenance/Defragment": Message(DefragmentRequest, _NONE),
-    "Maintenance/Snapshot": Message(SnapshotRequest, _NONE),
+    "Maintenance/Alarm": Message(AlarmRequest, _NO_FIELDS),
+    "Maintenance/Defragment": Message(DefragmentRequest, _NO_FIELDS),
+    "Maintenance/Snapshot": Message(SnapshotRequest, _NO_FIELDS),
     "Cluster/MemberList": Message(MemberListRequest, {1: Field("linearizable", "bool")}),
     "Lock/Lock": Message(concurrency_api.LockRequest, _CANDIDATE),
     "Lock/Unlock": Message(concurrency_api.UnlockRequest, {1: Field("key", "bytes")}),
@@ -286,17 +286,17 @@ def read_watch(data: bytes) -> Any:
     """
     for number, _, item, _ in fields(data):
         if number == _CREATE_FIELD:
-            created: api.WatchCreateRequest = decode(_CREATE, item)
-            return created._replace(filters=tuple(_filters(item)))
+            request: api.WatchCreateRequest = decode(_CREATE, item)
+            return request._replace(filters=tuple(_read_filters(item)))
         if number == _CANCEL_FIELD:
             return decode(_CANCEL, item)
     return api.WatchProgressRequest()
 
 
-def _filters(data: bytes) -> Iterator[Any]:
+def _read_filters(data: bytes) -> Iterator[Any]:
     """Return the filters of a watch; one field can contain several numbers."""
-    for number, wire, item, _ in fields(data):
-        if number == _FILTERS_FIELD and wire != BYTES:
+    for number, wire_type, item, _ in fields(data):
+        if number == _FILTERS_FIELD and wire_type != BYTES:
             yield FILTERS[item]
         elif number == _FILTERS_FIELD:
             offset = 0
@@ -311,15 +311,15 @@ def write(response: Any) -> bytes:
     >>> write(api.PutResponse(api.Header(2))).hex(" ")
     '0a 02 18 02'
     """
-    return encode(RESPONSES[type(response)], _enveloped(response))
+    return encode(RESPONSES[type(response)], _wrap_responses(response))
 
 
-def _enveloped(response: Any) -> Any:
+def _wrap_responses(response: Any) -> Any:
     """Wrap the responses of a transaction in envelopes that show their types."""
     if not isinstance(response, api.TxnResponse):
         return response
-    answers: Any = tuple(
-        Envelope(**{_ENVELOPES[type(operation)]: _enveloped(operation)})
+    envelopes: Any = tuple(
+        Envelope(**{_ENVELOPES[type(operation)]: _wrap_responses(operation)})
         for operation in response.responses
     )
-    return response._replace(responses=answers)
+    return response._replace(responses=envelopes)

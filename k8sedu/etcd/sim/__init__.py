@@ -71,7 +71,7 @@ __all__ = [
     "simulate",
     "write_log",
 ]
-_HOLDERS = frozenset({"keeper", "guest", "operator"})
+_LEASE_HOLDERS = frozenset({"keeper", "guest", "operator"})
 """The clients that can keep a lease alive."""
 
 
@@ -92,7 +92,7 @@ _HOLDERS = frozenset({"keeper", "guest", "operator"})
     ),
     Need(
         "clients.ttl_s clients.keys_per_lease",
-        lambda run, _: _HOLDERS & {*Parameters.thaw(run.parameters).client_names.values()},
+        lambda run, _: _LEASE_HOLDERS & {*Parameters.thaw(run.parameters).client_names.values()},
         "no client keeps a lease alive; add keepers=1",
     ),
     Need(
@@ -239,7 +239,7 @@ def simulate(
     parameters, until_us = add_process_lines(
         processes, PACING, parameters, seed=seed, frames=frames, check=check
     )
-    trace = _run(parameters, seed=seed, frames=frames, check=check)
+    trace = _run_cluster(parameters, seed=seed, frames=frames, check=check)
     warn_of_vacant_roles(trace)
     return replace(trace, processes_until_us=until_us)
 
@@ -258,19 +258,21 @@ def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
     return write_settings(Parameters.thaw(trace.parameters), "etcd", seed=trace.seed, name=name)
 
 
-def _run(
+def _run_cluster(
     parameters: Parameters, *, seed: int, frames: bool, check: bool | None, fork: Fork | None = None
 ) -> Trace:
     recorder = Recorder("etcd", seed=seed, parameters=parameters.frozen(), frames=frames)
     check_steps(parameters, recorder.step_limit)
     checks = frames if check is None else check
-    new_world = partial(_world, parameters, recorder, seed=seed, checks=checks)
+    new_world = partial(_build_cluster, parameters, recorder, seed=seed, checks=checks)
     return drive(new_world, parameters, FAULTS, fork)
 
 
-def _world(parameters: Parameters, recorder: Recorder, *, seed: int, checks: bool) -> Cluster:
+def _build_cluster(
+    parameters: Parameters, recorder: Recorder, *, seed: int, checks: bool
+) -> Cluster:
     members = {
-        name: _member(name, number, parameters, seed)
+        name: _build_member(name, number, parameters, seed)
         for number, name in enumerate(parameters.names, start=1)
     }
     checker = None
@@ -298,12 +300,14 @@ def _add_clients(world: Cluster, parameters: Parameters) -> None:
         if name in world.people:
             continue
         world.network_rng[name] = stream(seed, "network", name)
-        kind = Operator if behavior == "operator" else Client
+        client_class = Operator if behavior == "operator" else Client
         generator = stream(seed, "client", name)
-        world.add_client(kind(name, world, parameters.clients, generator, behavior=behavior))
+        world.add_client(
+            client_class(name, world, parameters.clients, generator, behavior=behavior)
+        )
 
 
-def _member(name: str, number: int, parameters: Parameters, seed: int) -> Member:
+def _build_member(name: str, number: int, parameters: Parameters, seed: int) -> Member:
     options = {
         option: getattr(parameters, option)
         for option in (
@@ -348,7 +352,7 @@ def _margin_ms(fault: Fault) -> float:
 
 
 def _awaits_answer(world: Cluster) -> bool:
-    return any(isinstance(each, Operator) and each.command for each in world.people.values())
+    return any(isinstance(client, Operator) and client.command for client in world.people.values())
 
 
 def _match_reply(world: Cluster, request: Fault) -> Callable[[Step], bool]:
@@ -372,7 +376,7 @@ def _add_operator(parameters: Parameters) -> Parameters:
     return parameters._replace(clients=clients._replace(operators=clients.operators or 1))
 
 
-def _setup(parameters: Parameters) -> object:
+def _describe_setup(parameters: Parameters) -> object:
     """Return what a script decides before the run starts; its first command adds a client."""
     return judged_invariants(parameters.faults), parameters.clients, tuple(parameters.client_names)
 
@@ -382,7 +386,7 @@ MARGIN_MS = 4_000
 PACING = Pacing(
     "etcd",
     FAULTS,
-    _world,
+    _build_cluster,
     gap_us=250_000,
     margin_ms=_margin_ms,
     match_reply=_match_reply,
@@ -395,8 +399,8 @@ RERUNS = Reruns(
     "etcd",
     Parameters.thaw,
     partial(read_settings, kind=Parameters, system="etcd"),
-    _run,
-    Resumable(_run, ACCESSES, _setup),
+    _run_cluster,
+    Resumable(_run_cluster, ACCESSES, _describe_setup),
     margin_ms=MARGIN_MS,
     read_script=PACING.read_script,
     as_released=lambda parameters: parameters._replace(legacy_requests=True),

@@ -61,20 +61,20 @@ class Writer(Behavior):
         options = self.client.options
         random = self.client.random
         key = random.choice(options.keys)
-        luck = random.random()
-        if luck < options.reads_ratio:
+        draw = random.random()
+        if draw < options.reads_ratio:
             return words_of("get", key)
-        luck -= options.reads_ratio
-        if luck < options.deletes_ratio:
+        draw -= options.reads_ratio
+        if draw < options.deletes_ratio:
             return words_of("delete", key)
-        luck -= options.deletes_ratio
+        draw -= options.deletes_ratio
         value = f"{self.client.name}-{self.client.serial + 1}"
-        if luck < options.txns_ratio:
-            other = random.choice(options.keys)
-            also = f" and {words_of('put', other, value)}" if other != key else ""
+        if draw < options.txns_ratio:
+            second_key = random.choice(options.keys)
+            second_put = f" and {words_of('put', second_key, value)}" if second_key != key else ""
             return (
                 f"txn if {words_of('version', key, '>', 0)} then"
-                f" {words_of('put', key, value)}{also} else {words_of('get', key)}"
+                f" {words_of('put', key, value)}{second_put} else {words_of('get', key)}"
             )
         return words_of("put", key, value)
 

@@ -53,9 +53,9 @@ class Client:
         """When the client stops waiting for its latest attempt."""
         self.kind = behavior
         self.frame: Frozen | None = None
-        self._begin()
+        self._reset_state()
 
-    def _begin(self) -> None:
+    def _reset_state(self) -> None:
         self.todo: deque[str] = deque()
         self.held: list[tuple[Callable[..., None], tuple[Any, ...]]] = []
         """The actions to run at the end of a pause, in order."""
@@ -79,7 +79,7 @@ class Client:
     def restart(self) -> None:
         """Restart without any state."""
         self.status = "up"
-        self._begin()
+        self._reset_state()
         self.touch()
         self.start()
 
@@ -94,9 +94,9 @@ class Client:
         """
         self.status = "up"
         self.touch()
-        held = self.held
+        deferred = self.held
         self.held = []
-        for action, arguments in held:
+        for action, arguments in deferred:
             action(*arguments)
 
     def after(self, delay_ms: float, action: Any, *arguments: Any) -> None:
@@ -116,10 +116,11 @@ class Client:
     def think(self) -> None:
         """Wait a while, then run the next command of its behavior."""
         self.after(
-            self.random.uniform(self.options.think_ms_min, self.options.think_ms_max), self._next
+            self.random.uniform(self.options.think_ms_min, self.options.think_ms_max),
+            self._run_next_command,
         )
 
-    def _next(self) -> None:
+    def _run_next_command(self) -> None:
         if not self.command:
             line = self.todo.popleft() if self.todo else self.behavior.next()
             if line:
@@ -129,7 +130,7 @@ class Client:
 
     def do(self, line: str) -> None:
         """Run a command, or queue it while another command is waiting for its answer."""
-        verb, _, rest = line.partition(" ")
+        verb, _, argument = line.partition(" ")
         if self.status == "paused":
             self.held.append((self.do, (line,)))
         if self.status != "up":
@@ -139,25 +140,25 @@ class Client:
         elif verb == "unwatch":
             self.stream.stop()
         elif verb == "use":
-            self.target = rest
-            self.stream.move("on purpose", to=rest)
+            self.target = argument
+            self.stream.move("on purpose", to=argument)
         elif verb == "keep":
-            self.keep(int(strip_point(rest)), self.options.ttl_s)
+            self.keep(int(strip_point(argument)), self.options.ttl_s)
         elif verb == "leave":
-            self.keeper.leave(int(strip_point(rest)))
+            self.keeper.leave(int(strip_point(argument)))
         elif self.command:
             self.todo.append(line)
         else:
-            self._ask(line)
+            self._start_request(line)
         self.touch()
 
-    def _ask(self, line: str) -> None:
+    def _start_request(self, line: str) -> None:
         self.serial += 1
         self.attempt = 0
         self.command = line
-        self._send()
+        self._send_attempt()
 
-    def _send(self) -> None:
+    def _send_attempt(self) -> None:
         self.attempt += 1
         self.deadline_us = self.world.now_us + int(self.options.timeout_ms * 1000)
         self.touch()
@@ -183,7 +184,7 @@ class Client:
             return
         self.target = self.member_after(self.target)
         if self.options.retries:
-            self._send()
+            self._send_attempt()
             return
         line = self.command
         self.command = ""
@@ -206,9 +207,9 @@ class Client:
         elif serial.startswith(RENEWAL):
             self.keeper.receive(int(serial.removeprefix(RENEWAL)), json.loads(text))
         elif self.command and int(serial) == self.serial:
-            self._answered(json.loads(text), number)
+            self._handle_answer(json.loads(text), number)
 
-    def _answered(self, answer: dict[str, Any], number: int) -> None:
+    def _handle_answer(self, answer: dict[str, Any], message_number: int) -> None:
         line = self.command
         self.command = ""
         self.touch()
@@ -218,7 +219,12 @@ class Client:
         # Several errors share one gRPC status, so etcd's clients tell them apart by their message.
         if answer.get("error") == NoLeaderError.message:
             self.target = self.member_after(self.target)
-        detail = {"message": number, "serial": self.serial, "command": line, **_plain(answer)}
+        detail = {
+            "message": message_number,
+            "serial": self.serial,
+            "command": line,
+            **_to_step_detail(answer),
+        }
         self.world.record("client_reply", self.name, **detail)
         self.behavior.answered(line, answer)
         self.think()
@@ -285,7 +291,7 @@ class Operator(Client):
             self.do(self.todo.popleft())
 
 
-def _plain(answer: dict[str, Any]) -> dict[str, Any]:
+def _to_step_detail(answer: dict[str, Any]) -> dict[str, Any]:
     """Convert a response to the detail of a step: lists become tuples, and `answer` is the value of
     a read.
     """

@@ -44,39 +44,43 @@ def keep_alive_cost(
     """
     KEYS.check("keys", keys)
     return (
-        _measured(leases=1, keys=keys, ttl_s=ttl_s, duration_ms=duration_ms, seed=seed),
-        _measured(leases=keys, keys=keys, ttl_s=ttl_s, duration_ms=duration_ms, seed=seed),
+        _measure_cost(leases=1, keys=keys, ttl_s=ttl_s, duration_ms=duration_ms, seed=seed),
+        _measure_cost(leases=keys, keys=keys, ttl_s=ttl_s, duration_ms=duration_ms, seed=seed),
     )
 
 
-def _measured(*, leases: int, keys: int, ttl_s: int, duration_ms: int, seed: int) -> KeepAliveCost:
+def _measure_cost(
+    *, leases: int, keys: int, ttl_s: int, duration_ms: int, seed: int
+) -> KeepAliveCost:
     begin_ms = 1_000 + 20 * (leases + keys)
     grants = [f"grant {lease} {ttl_s}" for lease in range(1, leases + 1)]
     puts = [f"put k{key} alive lease {key % leases + 1}" for key in range(keys)]
     setup = [request(line, at_ms=600 + 20 * number) for number, line in enumerate((*grants, *puts))]
-    keeps = [request(f"keep {lease}", node="c1", at_ms=begin_ms) for lease in range(1, leases + 1)]
+    keep_alives = [
+        request(f"keep {lease}", node="c1", at_ms=begin_ms) for lease in range(1, leases + 1)
+    ]
     run = simulate(
         seed=seed,
         duration_ms=duration_ms,
-        faults=[timeout("n1", at_ms=200), *setup, *keeps],
+        faults=[timeout("n1", at_ms=200), *setup, *keep_alives],
         clients=Clients(guests=1, ttl_s=ttl_s),
         frames=False,
     )
-    return _counted(run, leases=leases, keys=keys, begin_us=begin_ms * 1000)
+    return _count_cost(run, leases=leases, keys=keys, begin_us=begin_ms * 1000)
 
 
-def _counted(run: Trace, *, leases: int, keys: int, begin_us: int) -> KeepAliveCost:
-    later = run.between(begin_us, run.duration_us)
-    asked = sum(step.kind == "receive_client_request" for step in later)
-    renewals = sum(step.kind == "keep_alive" for step in later)
-    applied = [step for step in later if "changed" in step.detail]
+def _count_cost(run: Trace, *, leases: int, keys: int, begin_us: int) -> KeepAliveCost:
+    steps = run.between(begin_us, run.duration_us)
+    requests = sum(step.kind == "receive_client_request" for step in steps)
+    renewals = sum(step.kind == "keep_alive" for step in steps)
+    applied_steps = [step for step in steps if "changed" in step.detail]
     return KeepAliveCost(
         leases,
         keys,
         renewals,
-        messages=asked + renewals,
-        entries=len(applied),
-        revisions=sum(step.detail["changed"] for step in applied),
+        messages=requests + renewals,
+        entries=len(applied_steps),
+        revisions=sum(step.detail["changed"] for step in applied_steps),
     )
 
 

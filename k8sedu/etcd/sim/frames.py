@@ -129,12 +129,12 @@ class MemberFrames:
 
     def values(self, store: Store) -> Frozen:
         """Return the current keys and values."""
-        self._look(store)
+        self._refresh_cache(store)
         return self._values
 
-    def _look(self, store: Store) -> None:
-        key = (store.revision, store.compact_revision)
-        if store is self._cached_store and key == self._cached_revisions:
+    def _refresh_cache(self, store: Store) -> None:
+        revisions = (store.revision, store.compact_revision)
+        if store is self._cached_store and revisions == self._cached_revisions:
             return
         kvs = store.find(b"\0", b"\0")
         rows = tuple(
@@ -158,7 +158,7 @@ class MemberFrames:
         else:
             self._store_frame = store_frame(store, self._store_frame)
         self._cached_store = store
-        self._cached_revisions = key
+        self._cached_revisions = revisions
         self._hash = crc
 
     def _has_only_appended(self, store: Store, crc: int) -> bool:
@@ -173,7 +173,7 @@ class MemberFrames:
 
     def store(self, store: Store) -> dict[str, Any]:
         """Return the store's part of a member's frame."""
-        self._look(store)
+        self._refresh_cache(store)
         return {
             "revision": store.revision,
             "compact_revision": store.compact_revision,

@@ -61,18 +61,18 @@ class LeaseKeeper:
     @property
     def ttls(self) -> dict[int, int]:
         """Lease → its TTL in seconds."""
-        return {lease: kept.ttl_s for lease, kept in self.leases.items()}
+        return {lease: state.ttl_s for lease, state in self.leases.items()}
 
     def keep(self, lease: int, ttl_s: int) -> None:
         """Keep a lease alive from now on; the leader's answer contains the actual TTL."""
         client = self.client
-        kept = KeptLease(lease, ttl_s, client.world.now_us + FIRST_ANSWER_S * SECOND_US)
-        self.leases[lease] = kept
+        state = KeptLease(lease, ttl_s, client.world.now_us + FIRST_ANSWER_S * SECOND_US)
+        self.leases[lease] = state
         self.unanswered.discard(lease)
         client.touch()
         if not self.renews_forever:
-            self._check_deadline(kept)
-        self._renew(kept, kept.sent)
+            self._check_deadline(state)
+        self._send_keep_alive(state, state.sent)
 
     def leave(self, lease: int) -> None:
         """Stop renewing a lease."""
@@ -80,35 +80,35 @@ class LeaseKeeper:
 
     def receive(self, lease: int, answer: dict[str, Any]) -> None:
         """Handle the answer to a KeepAlive."""
-        kept = self.leases.get(lease)
+        state = self.leases.get(lease)
         self.unanswered.discard(lease)
         if not answer["ok"]:
             self._switch_member()
-        elif kept is not None and answer["ttl_s"]:
-            self._confirm(kept, answer["ttl_s"])
-        elif kept is not None:
-            self._lose(kept)
+        elif state is not None and answer["ttl_s"]:
+            self._confirm_renewal(state, answer["ttl_s"])
+        elif state is not None:
+            self._drop_lease(state)
 
-    def _renew(self, kept: KeptLease, sent: int) -> None:
+    def _send_keep_alive(self, state: KeptLease, sent: int) -> None:
         """Send a KeepAlive, unless another one has followed KeepAlive number `sent`."""
-        if self.leases.get(kept.lease) is not kept or kept.sent != sent:
+        if self.leases.get(state.lease) is not state or state.sent != sent:
             return
-        if kept.lease in self.unanswered:
+        if state.lease in self.unanswered:
             self._switch_member()
-        self.unanswered.add(kept.lease)
+        self.unanswered.add(state.lease)
         self.renewals += 1
-        kept.sent = self.renewals
-        kept.is_confirmed = False
+        state.sent = self.renewals
+        state.is_confirmed = False
         client = self.client
-        client.post(f"{RENEWAL}{kept.lease}", f"keep_alive {kept.lease}")
-        client.world.record("keep_alive_sent", client.name, lease=kept.lease, to=client.target)
-        client.after(kept.ttl_s * 1000 / 3, self._renew, kept, kept.sent)
+        client.post(f"{RENEWAL}{state.lease}", f"keep_alive {state.lease}")
+        client.world.record("keep_alive_sent", client.name, lease=state.lease, to=client.target)
+        client.after(state.ttl_s * 1000 / 3, self._send_keep_alive, state, state.sent)
         if not self.renews_forever:
-            client.after(KEEP_ALIVE_RETRY_MS, self._repeat_unconfirmed, kept, kept.sent)
+            client.after(KEEP_ALIVE_RETRY_MS, self._repeat_unconfirmed, state, state.sent)
 
-    def _repeat_unconfirmed(self, kept: KeptLease, sent: int) -> None:
-        if not kept.is_confirmed:
-            self._renew(kept, sent)
+    def _repeat_unconfirmed(self, state: KeptLease, sent: int) -> None:
+        if not state.is_confirmed:
+            self._send_keep_alive(state, sent)
 
     def _switch_member(self) -> None:
         client = self.client
@@ -119,23 +119,23 @@ class LeaseKeeper:
                 break
         client.touch()
 
-    def _confirm(self, kept: KeptLease, ttl_s: int) -> None:
-        kept.is_confirmed = True
-        kept.deadline_us = self.client.world.now_us + ttl_s * SECOND_US
-        if kept.ttl_s != ttl_s:
-            kept.ttl_s = ttl_s
+    def _confirm_renewal(self, state: KeptLease, ttl_s: int) -> None:
+        state.is_confirmed = True
+        state.deadline_us = self.client.world.now_us + ttl_s * SECOND_US
+        if state.ttl_s != ttl_s:
+            state.ttl_s = ttl_s
             self.client.touch()
 
-    def _check_deadline(self, kept: KeptLease) -> None:
-        if self.leases.get(kept.lease) is not kept:
+    def _check_deadline(self, state: KeptLease) -> None:
+        if self.leases.get(state.lease) is not state:
             return
-        if self.client.world.now_us >= kept.deadline_us:
-            self._lose(kept, gave_up=True)
+        if self.client.world.now_us >= state.deadline_us:
+            self._drop_lease(state, gave_up=True)
         else:
-            self.client.after(DEADLINE_CHECK_MS, self._check_deadline, kept)
+            self.client.after(DEADLINE_CHECK_MS, self._check_deadline, state)
 
-    def _lose(self, kept: KeptLease, **detail: bool) -> None:
-        del self.leases[kept.lease]
+    def _drop_lease(self, state: KeptLease, **detail: bool) -> None:
+        del self.leases[state.lease]
         self.client.touch()
-        self.client.world.record("lease_lost", self.client.name, lease=kept.lease, **detail)
-        self.client.behavior.lost(kept.lease)
+        self.client.world.record("lease_lost", self.client.name, lease=state.lease, **detail)
+        self.client.behavior.lost(state.lease)

@@ -71,20 +71,20 @@ class Forwarding:
         leader = self.member.node.leader
         if leader is None:
             self.world.carry_out(self.member, Ready(), cause, {**detail, "waits": True})
-            self._sleep(waiting.election_us(self.member))
+            self._retry_after(waiting.election_us(self.member))
         else:
-            self._call(leader, cause, detail)
+            self._call_leader(leader, cause, detail)
 
-    def _call(self, leader: str, cause: str, detail: dict[str, Any]) -> None:
+    def _call_leader(self, leader: str, cause: str, detail: dict[str, Any]) -> None:
         self.called = leader
         self.called_term = self.member.node.term
         self.called_us = self.world.now_us
-        _forward(self.world, self.member, self.message, cause, {**detail, "to": leader})
-        self._sleep(RETRY_US)
+        _forward_request(self.world, self.member, self.message, cause, {**detail, "to": leader})
+        self._retry_after(RETRY_US)
 
-    def _sleep(self, delay_us: int) -> None:
-        left_us = max(self.deadline_us - self.world.now_us, RETRY_US)
-        self.world.after(min(delay_us, left_us), self._try_again)
+    def _retry_after(self, delay_us: int) -> None:
+        remaining_us = max(self.deadline_us - self.world.now_us, RETRY_US)
+        self.world.after(min(delay_us, remaining_us), self._try_again)
 
     def _try_again(self, _: object) -> None:
         world = self.world
@@ -95,37 +95,37 @@ class Forwarding:
         leader = member.node.leader
         detail = {**member.standing(), "client": self.asker.client, "command": self.command}
         if waiting.is_abandoned(world, self.asker):
-            self._close()
+            self._close_request()
         elif not member.is_free:
-            self._sleep(RETRY_US)
+            self._retry_after(RETRY_US)
         elif world.now_us >= self.deadline_us:
-            self._close()
+            self._close_request()
             world.answer(member, self.asker, TimedOutError() if leader else NoLeaderError())
         elif self._awaits_called_member():
-            self._sleep(RETRY_US)
+            self._retry_after(RETRY_US)
         elif leader is None:
-            self._sleep(waiting.election_us(member))
+            self._retry_after(waiting.election_us(member))
         elif leader == member.name:
-            self._close()
+            self._close_request()
             world.carry_out(member, Ready(), "retry_lease_request", detail)
-            _serve(world, member, self.request, self.asker)
+            _serve_request(world, member, self.request, self.asker)
         else:
-            self._call(leader, "retry_lease_request", detail)
+            self._call_leader(leader, "retry_lease_request", detail)
 
     def _awaits_called_member(self) -> bool:
         """Return whether the last call is still open, or would only be refused again."""
         if not self.called:
             return False
-        called = self.world.members[self.called]
-        if any(message.context == self.message.context for _, message in called.inbox):
+        callee = self.world.members[self.called]
+        if any(message.context == self.message.context for _, message in callee.inbox):
             # A paused member accepts the connection, so the call outlasts even an election.
             return True
-        if called.status == "stopped" or not called.etcd.lessor.is_primary:
+        if callee.status == "stopped" or not callee.etcd.lessor.is_primary:
             node = self.member.node
             return (node.leader, node.term) == (self.called, self.called_term)
         return self.world.now_us < self.called_us + DIAL_US + waiting.election_us(self.member)
 
-    def _close(self) -> None:
+    def _close_request(self) -> None:
         del self.member.lease_requests[self.message.context]
 
 
@@ -145,7 +145,7 @@ def take(
         if message and forwarder:
             forwarder.lease_requests.pop(message.context, None)
         world.carry_out(member, Ready(), cause, detail)
-        _serve(world, member, request, asker)
+        _serve_request(world, member, request, asker)
     elif message and _waits_for_leader(world, member, asker):
         if forwarder:
             # A request is never forwarded twice; the first member tries again instead.
@@ -153,20 +153,20 @@ def take(
         else:
             Forwarding(world, member, request, asker, message).start(cause, detail)
     elif message and not forwarder and member.node.leader not in (None, member.name):
-        _forward(world, member, message, cause, {**detail, "to": member.node.leader})
+        _forward_request(world, member, message, cause, {**detail, "to": member.node.leader})
     else:
         world.carry_out(member, Ready(), cause, {**detail, "accepted": False})
         world.answer(member, asker, NoLeaderError())
 
 
-def _waits_for_leader(world: Environment, member: Member, asker: RequestSender) -> bool:
+def _waits_for_leader(world: Environment, member: Member, sender: RequestSender) -> bool:
     # A single member has no peer to forward to, and is not serving before its first election.
     # The grades of the assignment `core` depend on this refusal.
     is_starting_alone = len(world.members) == 1 and not member.known_leader and member.is_ready
-    return not (asker.is_renewal or is_starting_alone or world.legacy_requests)
+    return not (sender.is_renewal or is_starting_alone or world.legacy_requests)
 
 
-def _forward(
+def _forward_request(
     world: Environment, member: Member, message: Message, cause: str, detail: dict[str, Any]
 ) -> None:
     forwarded = Message(
@@ -175,11 +175,13 @@ def _forward(
     world.carry_out(member, Ready(messages=(forwarded,)), cause, detail)
 
 
-def _serve(world: Environment, leader: Member, request: LeaseRequest, asker: RequestSender) -> None:
+def _serve_request(
+    world: Environment, leader: Member, request: LeaseRequest, sender: RequestSender
+) -> None:
     response = leader.etcd.read(request, now_ms=leader.clock_ms(world.now_us))
     if isinstance(request, LeaseKeepAliveRequest):
         world.record_member(
-            leader, "keep_alive", lease=request.ID, ttl_s=response.TTL, client=asker.client
+            leader, "keep_alive", lease=request.ID, ttl_s=response.TTL, client=sender.client
         )
-    world.answer(leader, asker, response)
+    world.answer(leader, sender, response)
     world.arm_leases(leader)

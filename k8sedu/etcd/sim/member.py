@@ -142,8 +142,8 @@ class Member(Server):
         load_state(self.etcd, self.storage.snapshot, now_ms=0)
         self.database_index = max(self.database_index, self.storage.snapshot.index)
         if self.storage.confirmed is not None:  # the log may have lost entries that were applied
-            last = self.storage.snapshot.index + len(self.storage.entries)
-            self.database_index = min(self.database_index, last)
+            last_index = self.storage.snapshot.index + len(self.storage.entries)
+            self.database_index = min(self.database_index, last_index)
         for entry in self.storage.entries:
             if entry.index <= self.database_index:
                 self.etcd.apply(entry.index, entry.term, request_of(entry).request, now_ms=0)
@@ -269,13 +269,13 @@ class Member(Server):
             applied_term=etcd.term,
             database_index=self.database_index,
             is_primary=is_primary,
-            leases=_leases(self),
+            leases=_build_lease_frames(self),
             wal=self.wal.take_frame(),
-            watchers=_watchers(self) if is_up else (),
+            watchers=_list_watcher_rows(self) if is_up else (),
         )
 
 
-def _leases(member: Member) -> Frozen:
+def _build_lease_frames(member: Member) -> Frozen:
     frames = {}
     for lease in member.etcd.lessor.leases:
         expiry_us = None if lease.expiry_ms is None else member.true_us_of_clock(lease.expiry_ms)
@@ -288,7 +288,7 @@ def _leases(member: Member) -> Frozen:
     return Frozen(frames)
 
 
-def _watchers(member: Member) -> tuple[Any, ...]:
+def _list_watcher_rows(member: Member) -> tuple[Any, ...]:
     clients = {stream.stream: client for client, stream in member.streams.items()}
     rows = []
     for watcher in member.etcd.hub.watchers.values():

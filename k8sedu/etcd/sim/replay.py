@@ -98,11 +98,11 @@ def fork_commands(
         raise SimulationError(
             "a run of run_commands has no duration; use etcd.simulate to let time pass."
         )
-    kept = trace.parameters.lines
+    commands = trace.parameters.lines
     if at_ms is not None:
         earlier_count = sum(step.time_ms < at_ms for step in trace.where("ask"))
-        kept = kept[:earlier_count]
-    return run_commands([*kept, *commands_in(script)], **trace.parameters.without("lines"))
+        commands = commands[:earlier_count]
+    return run_commands([*commands, *commands_in(script)], **trace.parameters.without("lines"))
 
 
 class Replay:
@@ -118,7 +118,7 @@ class Replay:
     def __init__(self, *, order: int = 4, page_records: int = 4, release: str = "3.5.1") -> None:
         """Begin with an empty store; the arguments are those of `run_commands`."""
         self._settings = Frozen(order=order, page_records=page_records, release=release)
-        self._runner = _CommandRunner(self._server(), [])
+        self._runner = _CommandRunner(self._create_server(), [])
         self._commands: tuple[str, ...] = ()
         self._ends = [len(self._runner.steps)]
         """The number of steps before the first command, and after each command."""
@@ -130,48 +130,48 @@ class Replay:
             CommandError: a line is not a command.
         """
         commands = tuple(map(short_form, commands_in(lines)))
-        kept = self._shared(commands)
-        requests = [parse(command) for command in commands[kept:]]
-        if requests and kept < len(self._commands):
-            self._go_back(kept)
-        for command, request in zip(commands[kept:], requests, strict=True):
+        shared_count = self._count_shared_commands(commands)
+        requests = [parse(command) for command in commands[shared_count:]]
+        if requests and shared_count < len(self._commands):
+            self._rewind_to(shared_count)
+        for command, request in zip(commands[shared_count:], requests, strict=True):
             self._runner.run(command, request)
             self._commands += (command,)
             self._ends.append(len(self._runner.steps))
         steps = tuple(self._runner.steps[: self._ends[len(commands)]])
         return Trace(SYSTEM, 0, Frozen(lines=commands, **self._settings), steps)
 
-    def _server(self) -> Server:
+    def _create_server(self) -> Server:
         return Server(**self._settings, traced=True)
 
-    def _shared(self, commands: tuple[str, ...]) -> int:
+    def _count_shared_commands(self, commands: tuple[str, ...]) -> int:
         """Return how many commands at the beginning are the same as in the previous run."""
-        both = range(min(len(commands), len(self._commands)))
+        positions = range(min(len(commands), len(self._commands)))
         # A binary search for the shortest prefix that differs.
-        return bisect_left(both, 1, key=lambda n: commands[: n + 1] != self._commands[: n + 1])
+        return bisect_left(positions, 1, key=lambda n: commands[: n + 1] != self._commands[: n + 1])
 
-    def _go_back(self, kept: int) -> None:
+    def _rewind_to(self, command_count: int) -> None:
         """Forget the later commands. A store cannot undo, so a new one runs the earlier ones."""
-        server = self._server()
-        for command in self._commands[:kept]:
+        server = self._create_server()
+        for command in self._commands[:command_count]:
             with suppress(EtcdError):
-                _do(server, parse(command))
-            _receive_news(server)
+                _execute_request(server, parse(command))
+            _drain_watches(server)
         for events in (server.store.index.events, server.store.backend.events):
             if events:
                 events.clear()
-        self._runner = _CommandRunner(server, self._runner.steps[: self._ends[kept]])
-        self._commands = self._commands[:kept]
-        del self._ends[kept + 1 :]
+        self._runner = _CommandRunner(server, self._runner.steps[: self._ends[command_count]])
+        self._commands = self._commands[:command_count]
+        del self._ends[command_count + 1 :]
 
 
-def _do(server: Server, request: Any) -> Any:
+def _execute_request(server: Server, request: Any) -> Any:
     if isinstance(request, WatchCreateRequest):
         return server.hub.create(request)
     return server.do(request, now_ms=0)
 
 
-def _receive_news(server: Server) -> list[WatchResponse]:
+def _drain_watches(server: Server) -> list[WatchResponse]:
     """Return what the watches have not received yet; a long history comes in batches."""
     responses = []
     while not server.hub.is_idle(0):
@@ -198,39 +198,41 @@ class _CommandRunner:
             self.picture = steps[-1].expect_frame().without("walk", "txn")
         else:
             self.picture = store_frame(self.store)
-            self._step("start", {})
+            self._record_step("start", {})
 
     def run(self, command: str, request: Any) -> None:
         """Run one request, from command to response."""
         self.walk = Frozen(command=command, key="", nodes=(), revisions=(), pages=())
         self.account = txn_trace.asked(request) if isinstance(request, TxnRequest) else None
-        self._step("ask", {"command": command})
+        self._record_step("ask", {"command": command})
         if isinstance(request, WatchCreateRequest):
-            self._watch(request)
+            self._start_watch(request)
             return
         if isinstance(request, TxnRequest):
-            self._compare(request)
+            self._show_comparisons(request)
         elif isinstance(request, PutRequest | RangeRequest | DeleteRangeRequest):
             self._walk_index(request)
         try:
-            response = _do(self.server, request)
+            response = _execute_request(self.server, request)
         except EtcdError as refusal:
             if self.account:
                 self.account = txn_trace.refused(self.account, refusal)
-            self._step("refused", {"message": refusal.message, "code": refusal.code})
+            self._record_step("refused", {"message": refusal.message, "code": refusal.code})
             return
         if isinstance(request, RangeRequest):
-            self._read(request, response)
+            self._show_read(request, response)
         else:
             self._show_changes(request)
         if self.account is not None:
             self.account = txn_trace.finished(self.account, response, revision=self.store.revision)
-        detail = {"revision": self.store.revision, **_answer(request, response)}
-        if news := _receive_news(self.server):
-            detail["notified"] = tuple((each.watch_id, _event_rows(each.events)) for each in news)
-        self._step("answer", detail)
+        detail = {"revision": self.store.revision, **_summarize_response(request, response)}
+        if updates := _drain_watches(self.server):
+            detail["notified"] = tuple(
+                (update.watch_id, _event_rows(update.events)) for update in updates
+            )
+        self._record_step("answer", detail)
 
-    def _step(self, kind: str, detail: dict[str, Any]) -> None:
+    def _record_step(self, kind: str, detail: dict[str, Any]) -> None:
         index = len(self.steps)
         frame = self.picture.evolve(walk=self.walk, txn=self.account)
         self.steps.append(
@@ -250,18 +252,18 @@ class _CommandRunner:
         """Search the index from its root to the key."""
         key = to_bytes(request.key)
         nodes = tuple(map(str, self.store.index.path(key)))
-        is_there = self.store.index.get(key) is not None
+        exists = self.store.index.get(key) is not None
         self.walk = self.walk.evolve(key=readable(key), nodes=nodes)
         is_range = bool(getattr(request, "range_end", b""))
-        self._step(
+        self._record_step(
             "index_walk",
-            {"key": readable(key), "nodes": nodes, "found": is_there, "range": is_range},
+            {"key": readable(key), "nodes": nodes, "found": exists, "range": is_range},
         )
 
-    def _read(self, request: RangeRequest, response: RangeResponse) -> None:
+    def _show_read(self, request: RangeRequest, response: RangeResponse) -> None:
         """Find the revisions in the index, and their records in the pages."""
         main = request.revision if request.revision > 0 else self.store.revision
-        revisions = tuple(_found(self.store, request, main))
+        revisions = tuple(_find_revisions(self.store, request, main))
         self.walk = self.walk.evolve(revisions=tuple(map(str, revisions)))
         detail = {
             "key": self.walk["key"],
@@ -269,24 +271,24 @@ class _CommandRunner:
             "at": request.revision,
             "count": response.count,
         }
-        self._step("key_found" if revisions else "key_missing", detail)
+        self._record_step("key_found" if revisions else "key_missing", detail)
         if revisions and not request.count_only:
             pages = self._list_pages_to(revisions)
             self.walk = self.walk.evolve(pages=pages)
-            self._step("store_walk", {"revisions": self.walk["revisions"], "pages": pages})
+            self._record_step("store_walk", {"revisions": self.walk["revisions"], "pages": pages})
 
     def _list_pages_to(self, revisions: Iterable[Revision]) -> tuple[str, ...]:
         """Return the pages on the paths to these records, each page once."""
         pages = (str(page) for revision in revisions for page in self.store.backend.path(revision))
         return tuple(dict.fromkeys(pages))
 
-    def _watch(self, request: WatchCreateRequest) -> None:
+    def _start_watch(self, request: WatchCreateRequest) -> None:
         """Answer a watch with its past events. Later writes list theirs as `notified`."""
-        responses = [self.server.hub.create(request), *_receive_news(self.server)]
+        responses = [self.server.hub.create(request), *_drain_watches(self.server)]
         last = responses[-1]
         if last.canceled:
             message = last.cancel_reason or CompactedError.message
-            self._step("refused", {"message": message, "code": CompactedError.code})
+            self._record_step("refused", {"message": message, "code": CompactedError.code})
             return
         events = [event for response in responses for event in response.events]
         if events:
@@ -295,16 +297,19 @@ class _CommandRunner:
             revisions = tuple(str(revision) for revision, kv in changes if kv.key in keys)
             self.walk = self.walk.evolve(revisions=revisions)
         detail = {"watch": last.watch_id, "events": _event_rows(events)}
-        self._step("answer", {"revision": self.store.revision, **_answer(request, last), **detail})
+        self._record_step(
+            "answer",
+            {"revision": self.store.revision, **_summarize_response(request, last), **detail},
+        )
 
     # -- writing -----------------------------------------------------------------------------------
 
-    def _compare(self, request: TxnRequest) -> None:
+    def _show_comparisons(self, request: TxnRequest) -> None:
         self.account = txn_trace.compared(self.store, request)
         verdicts = tuple(row["holds"] for row in self.account["txn"]["compare"])
-        self._step("compare", {"verdicts": verdicts, "succeeded": all(verdicts)})
+        self._record_step("compare", {"verdicts": verdicts, "succeeded": all(verdicts)})
 
-    def _frame(self, request: Any) -> Frozen:
+    def _frame_after(self, request: Any) -> Frozen:
         """Return the store after a request. A write reads only the paths that it has changed."""
         if self.store.revision > self.picture["revision"]:
             return written_frame(self.store, self.picture)
@@ -315,11 +320,17 @@ class _CommandRunner:
     def _show_changes(self, request: Any) -> None:
         """Show the changes of the index, then those of the pages."""
         before = self.picture
-        after = self._frame(request)
+        after = self._frame_after(request)
         index_events = self.store.index.events or []
         page_events = self.store.backend.events or []
-        counts = {"splits": _count(index_events, "split"), "merges": _count(index_events, "merge")}
-        pages = {"splits": _count(page_events, "split"), "freed": _count(page_events, "free")}
+        index_counts = {
+            "splits": _count_events(index_events, "split"),
+            "merges": _count_events(index_events, "merge"),
+        }
+        page_counts = {
+            "splits": _count_events(page_events, "split"),
+            "freed": _count_events(page_events, "free"),
+        }
         index_events.clear()
         page_events.clear()
         if after is before:
@@ -330,15 +341,15 @@ class _CommandRunner:
         self.picture = before.evolve(index=after["index"], keys=after["keys"])
         if after["index"] is not before["index"]:
             kind = "index_compact" if isinstance(request, CompactionRequest) else "index_change"
-            self._step(kind, {"revisions": revisions, **counts})
+            self._record_step(kind, {"revisions": revisions, **index_counts})
         self.picture = after
-        self.walk = self.walk.evolve(pages=self._list_pages_to(map(_revision, revisions)))
-        holes = 0 if is_write else len(_records(before) - _records(after))
+        self.walk = self.walk.evolve(pages=self._list_pages_to(map(_parse_revision, revisions)))
+        holes = 0 if is_write else len(_collect_revisions(before) - _collect_revisions(after))
         kind = "pages_compact" if isinstance(request, CompactionRequest) else "pages_append"
-        self._step(kind, {"revisions": revisions, "removed": holes, **pages})
+        self._record_step(kind, {"revisions": revisions, "removed": holes, **page_counts})
 
 
-def _found(store: Any, request: RangeRequest, main: int) -> Iterable[Revision]:
+def _find_revisions(store: Any, request: RangeRequest, main: int) -> Iterable[Revision]:
     first, end = bounds(request.key, request.range_end)
     for _, history in store.index.items(first, end):
         version = history.find(main)
@@ -346,20 +357,20 @@ def _found(store: Any, request: RangeRequest, main: int) -> Iterable[Revision]:
             yield version.modified
 
 
-def _revision(text: str) -> Revision:
+def _parse_revision(text: str) -> Revision:
     main, _, sub = text.partition(".")
     return Revision(int(main), int(sub))
 
 
-def _records(frame: Frozen) -> set[str]:
+def _collect_revisions(frame: Frozen) -> set[str]:
     return {row[0] for page in frame["pages"]["pages"].values() for row in page["records"]}
 
 
-def _count(events: Iterable[Any], kind: str) -> int:
+def _count_events(events: Iterable[Any], kind: str) -> int:
     return sum(event.kind == kind for event in events)
 
 
-def _answer(request: Any, response: Any) -> dict[str, Any]:
+def _summarize_response(request: Any, response: Any) -> dict[str, Any]:
     """Return the response in a short form."""
     if isinstance(request, RangeRequest):
         kvs = response.kvs

@@ -41,7 +41,7 @@ def detail_of(
     """Return the details of an applied request; for a transaction, with its trace, which was
     started before it ran.
     """
-    detail = _request(request)
+    detail = _describe_request(request)
     if account is not None:
         is_refused = isinstance(response, EtcdError)
         detail["account"] = (
@@ -58,7 +58,7 @@ def detail_of(
     return detail
 
 
-def _request(request: Any) -> dict[str, Any]:
+def _describe_request(request: Any) -> dict[str, Any]:
     if isinstance(request, PutRequest):
         return {"key": text(request.key), "value": text(request.value), "lease": request.lease}
     if isinstance(request, DeleteRangeRequest):
@@ -138,14 +138,14 @@ def answer_of(response: Any) -> dict[str, Any]:
         "term": response.header.raft_term,
     }
     if isinstance(response, RangeResponse):
-        answer["kvs"] = _kvs(response)
+        answer["kvs"] = _list_kv_rows(response)
     elif isinstance(response, TxnResponse):
         answer["succeeded"] = response.succeeded
         answer["kvs"] = [
             row
             for result in response.responses
             if isinstance(result, RangeResponse)
-            for row in _kvs(result)
+            for row in _list_kv_rows(result)
         ]
     elif isinstance(response, LeaseKeepAliveResponse | LeaseTimeToLiveResponse):
         answer["ttl_s"] = response.TTL
@@ -154,7 +154,7 @@ def answer_of(response: Any) -> dict[str, Any]:
     return answer
 
 
-def _kvs(response: RangeResponse) -> list[list[Any]]:
+def _list_kv_rows(response: RangeResponse) -> list[list[Any]]:
     return [[text(kv.key), text(kv.value), kv.mod_revision, kv.version] for kv in response.kvs]
 
 

@@ -30,9 +30,9 @@ def store_run(trace: Trace) -> Trace:
     """
     if trace.system != "etcd":
         return trace
-    requests = list(_requests(trace))
+    requests = list(_extract_requests(trace))
     settings = {name: trace.parameters[name] for name in ("order", "page_records", "release")}
-    run = run_commands([_escape_signs(command) for _, command in requests], **settings)
+    run = run_commands([_escape_separators(command) for _, command in requests], **settings)
     ends = [step for step in run if step.kind in ("answer", "refused")]
     steps = [_note_faults(run[0], trace)]
     for (cause, _), end in zip(requests, ends, strict=True):
@@ -61,20 +61,20 @@ def _note_faults(start: Step, trace: Trace) -> Step:
 def _add_restarts(steps: list[Step], trace: Trace) -> tuple[Step, ...]:
     """Insert the crashes and restarts of members between the requests."""
     for fault in (step for step in trace if step.kind in ("crash", "restart")):
-        place = bisect_right(steps, fault.time_us, key=lambda step: step.time_us)
-        while place < len(steps) and steps[place].kind != "ask":
-            place += 1
-        before = steps[place - 1]
-        time_us = max(fault.time_us, before.time_us)
+        position = bisect_right(steps, fault.time_us, key=lambda step: step.time_us)
+        while position < len(steps) and steps[position].kind != "ask":
+            position += 1
+        previous = steps[position - 1]
+        time_us = max(fault.time_us, previous.time_us)
         detail = Frozen(member=fault.actor)
-        steps.insert(place, fault._replace(time_us=time_us, detail=detail, frame=before.frame))
+        steps.insert(position, fault._replace(time_us=time_us, detail=detail, frame=previous.frame))
     return tuple(step._replace(index=index) for index, step in enumerate(steps))
 
 
-def _requests(trace: Trace) -> Iterator[tuple[Step, str]]:
+def _extract_requests(trace: Trace) -> Iterator[tuple[Step, str]]:
     """Yield each write when it is first applied, and each read that saw the newest revision."""
     commands = {}
-    applied = (0, 0)
+    last_applied = (0, 0)
     revision = 1
     for step in trace:
         detail = step.detail
@@ -83,8 +83,8 @@ def _requests(trace: Trace) -> Iterator[tuple[Step, str]]:
             commands[detail["request"]] = f"revoke {detail['lease']}"
         elif command and "request" in detail:
             commands[detail["request"]] = command
-        elif step.kind in WRITES and (detail["term"], detail["index"]) > applied:
-            applied = detail["term"], detail["index"]
+        elif step.kind in WRITES and (detail["term"], detail["index"]) > last_applied:
+            last_applied = detail["term"], detail["index"]
             revision = detail["revision"]
             if detail.get("error") != str(NoSpaceError()):
                 yield step, commands[detail["request"]]
@@ -104,7 +104,7 @@ def _is_read(reply: Step) -> bool:
     return not detail["index"] and ("kvs" in detail or detail.get("code") == CompactedError.code)
 
 
-def _escape_signs(command: str) -> str:
+def _escape_separators(command: str) -> str:
     """Quote the words with a `#` or `;`, which would end a line of a script."""
 
     def escape(word: re.Match[str]) -> str:
