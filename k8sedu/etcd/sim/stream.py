@@ -49,8 +49,7 @@ class Watch:
         """The first revision of the watch, and the next expected one; 0 if unknown.
         """
         self.last_event_us: int | None = None
-        first, self.end = bounds(request.key, request.range_end)
-        self.first = first
+        self.first, self.end = bounds(request.key, request.range_end)
 
     def covers(self, key: bytes) -> bool:
         """Return whether the watch includes this key."""
@@ -59,10 +58,12 @@ class Watch:
     def line(self, number: int) -> str:
         """Return the command that creates the watch from its current position."""
         end = text(self.request.range_end)
-        words: list[object] = ["watch", text(self.request.key), *(["to", end] if end else [])]
-        return commands.words_of(
-            *words, *(["from", self.next_revision] if self.next_revision else []), "as", number
-        )
+        words: list[object] = ["watch", text(self.request.key)]
+        if end:
+            words += ["to", end]
+        if self.next_revision:
+            words += ["from", self.next_revision]
+        return commands.words_of(*words, "as", number)
 
 
 class WatchStream:
@@ -74,8 +75,11 @@ class WatchStream:
         self.connection = 0
         self.member = ""
         self.expected = 1
+        """The sequence number of the next message to process."""
         self.early: dict[int, tuple[dict[str, Any], str]] = {}
+        """Messages that arrived out of order, with their senders, by sequence number."""
         self.heard_us = 0
+        """When the last message was processed, or the connection was opened."""
         self.is_pinging = False
 
     # -- requests ----------------------------------------------------------------------------------
@@ -131,7 +135,8 @@ class WatchStream:
             return
         options = self.client.options
         now_us = self.client.world.now_us
-        if now_us - self.heard_us > 2_500 * options.ping_ms:
+        max_silence_us = 2_500 * options.ping_ms  # two and a half intervals
+        if now_us - self.heard_us > max_silence_us:
             self.move("silence")
         else:
             self.client.post(str(self.connection), "progress", to=self.member)
@@ -188,8 +193,10 @@ class WatchStream:
         world = self.client.world
         rows = tuple(tuple(row) for row in news["events"])
         began = watch.next_revision
-        last = rows[-1][3]
-        watch.next_revision, watch.last_event_us = last + 1, world.now_us
+        *_, first = rows[0]  # the last column is the revision
+        *_, last = rows[-1]
+        watch.next_revision = last + 1
+        watch.last_event_us = world.now_us
         detail = {
             "watch": news["watch"],
             "events": rows,
@@ -197,7 +204,7 @@ class WatchStream:
             "from_revision": began,
         }
         world.record(
-            "watch_event", self.client.name, member=sender, **detail, first=rows[0][3], last=last
+            "watch_event", self.client.name, member=sender, **detail, first=first, last=last
         )
         if world.agreement is not None:
             events = [
@@ -214,15 +221,15 @@ class WatchStream:
     def take_frame(self) -> Frozen:
         """Return all watches as a frozen value, by number."""
         return Frozen(
-            {
-                str(number): Frozen(
-                    key=text(watch.request.key),
-                    range_end=text(watch.request.range_end),
-                    member=self.member,
-                    start_revision=watch.start_revision,
-                    next_revision=watch.next_revision,
-                    last_event_us=watch.last_event_us,
-                )
-                for number, watch in self.watches.items()
-            }
+            {str(number): self._build_watch_frame(watch) for number, watch in self.watches.items()}
+        )
+
+    def _build_watch_frame(self, watch: Watch) -> Frozen:
+        return Frozen(
+            key=text(watch.request.key),
+            range_end=text(watch.request.range_end),
+            member=self.member,
+            start_revision=watch.start_revision,
+            next_revision=watch.next_revision,
+            last_event_us=watch.last_event_us,
         )

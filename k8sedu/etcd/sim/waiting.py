@@ -141,7 +141,7 @@ def sort_inbox(world: Environment, member: Member, races: Random) -> None:
 
 def _has_racing_writes(member: Member) -> bool:
     if not member.is_free:
-        return False  # a disk write ends, during which a real member takes its messages in order
+        return False  # during a disk write, a real member takes its messages in order
     messages = [message for _, message in member.inbox]
     has_writes = any(message.kind == "propose" for message in messages)
     return has_writes and any(message.term > member.node.term for message in messages)
@@ -205,7 +205,8 @@ def confirm_read(world: Environment, member: Member, context: str, **step: Any) 
             return
         if world.now_us >= member.reading[context]:
             del member.reading[context]
-            client, _, serial = context.split(" ", 2)[1].partition(":")
+            _, session, _command = context.split(" ", 2)
+            client, _, serial = session.partition(":")
             _time_out(world, member, RequestSender(client, serial))
             return
         world.after(REPEAT_US, ask)

@@ -46,6 +46,9 @@ FORMS = {
 }
 """Every command with its arguments."""
 
+_CommandHandler = Callable[[list[str]], dict[str, object]]
+"""Takes the arguments of a command, and returns the detail of its step."""
+
 
 class LogStoryError(K8sEduError, ValueError):
     """An invalid line, or a command that is impossible for this log."""
@@ -85,7 +88,7 @@ class _Writer:
         self.last_index = 0
         self.is_torn = False
         self.segments: list[tuple[str, bytes]] = []
-        self._acts: dict[str, Callable[[list[str]], dict[str, object]]] = {
+        self._handlers: dict[str, _CommandHandler] = {
             "append": self._append,
             "state": self._state,
             "mark": self._mark,
@@ -93,21 +96,22 @@ class _Writer:
             "tear": self._tear,
             "repair": self._repair,
         }
-        self._begin(0, self.encoder.start(encode(LOG_OWNER, owner)))
-        self._step("start", {"bytes": len(self.segments[-1][1])})
+        header = self.encoder.start(encode(LOG_OWNER, owner))
+        self._begin(0, header)
+        self._step("start", {"bytes": len(header)})
 
     def do(self, command: str) -> None:
         """Run one line."""
         word, *rest = command.split()
-        if word not in self._acts:
+        if word not in self._handlers:
             raise LogStoryError(f"{command!r}: got {word!r}, expected one of {', '.join(FORMS)}.")
         if self.is_torn and word != "repair":
             raise LogStoryError(
                 f"{command!r}: the log is torn; run `repair` before any other command."
             )
         try:
-            detail = self._acts[word](rest)
-            take_apart(self.segments)
+            detail = self._handlers[word](rest)
+            take_apart(self.segments)  # raises a WalError if the command made the log invalid
         except (ValueError, IndexError) as error:
             reason = (
                 str(error)
@@ -138,7 +142,8 @@ class _Writer:
         index = int(words[1])
         if not 0 < index <= self.last_index + 1:
             raise LogStoryError(f"got entry {index}, expected 1 to {self.last_index + 1}.")
-        data = encode_request(parse(" ".join(words[2:])), request_id=index) if words[2:] else b""
+        request = " ".join(words[2:])
+        data = encode_request(parse(request), request_id=index) if request else b""
         replaced = self.last_index if index <= self.last_index else 0
         written = self._write(
             self.encoder.save((LogEntry(Term=term, Index=index, Data=data),), None)
@@ -168,8 +173,9 @@ class _Writer:
     def _cut(self, words: list[str]) -> dict[str, object]:
         if words:
             raise LogStoryError(f"expected {FORMS['cut']}.")
-        self._begin(self.last_index + 1, self.encoder.cut())
-        return {"bytes": len(self.segments[-1][1]), "first_index": self.last_index + 1}
+        header = self.encoder.cut()
+        self._begin(self.last_index + 1, header)
+        return {"bytes": len(header), "first_index": self.last_index + 1}
 
     def _tear(self, words: list[str]) -> dict[str, object]:
         """Keep only the first bytes of the last record."""
@@ -199,7 +205,8 @@ class _Writer:
         name, data = self.segments[-1]
         self.segments[-1] = name, data[: contents.torn.offset]
         self.encoder = Encoder(contents.crc)
-        self.encoder.metadata, self.encoder.state = contents.metadata, contents.hard_state
+        self.encoder.metadata = contents.metadata
+        self.encoder.state = contents.hard_state
         self.last_index = contents.entries[-1].Index if contents.entries else 0
         self.is_torn = False
         return {"bytes": len(data) - contents.torn.offset, "entries": len(contents.entries)}

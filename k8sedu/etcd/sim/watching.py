@@ -58,14 +58,11 @@ def _watch(world: Environment, member: Member, client: str, connection: int, com
     line, _, watch = command.rpartition(" as ")
     request = commands.parse(line)._replace(watch_id=int(watch))
     hub = member.etcd.hub
-    if (
-        known.stream,
-        request.watch_id,
-    ) not in hub.watchers:  # otherwise the network delivered the request twice
-        _send(
-            world, member, client, hub.create(request, stream=known.stream), watch=request.watch_id
-        )
-        send_news(world, member)
+    if (known.stream, request.watch_id) in hub.watchers:
+        return  # the network delivered the request twice
+    confirmation = hub.create(request, stream=known.stream)
+    _send(world, member, client, confirmation, watch=request.watch_id)
+    send_news(world, member)
 
 
 def _progress(world: Environment, member: Member, client: str, connection: int) -> None:
@@ -100,7 +97,8 @@ def _send(
     world: Environment, member: Member, client: str, response: WatchResponse, *, watch: int
 ) -> None:
     known = member.streams[client]
-    number = member.sequence[known.stream] = member.sequence[known.stream] + 1
+    member.sequence[known.stream] += 1
+    number = member.sequence[known.stream]
     content: dict[str, Any] = {
         "watch": watch,
         "revision": response.header.revision or member.etcd.store.revision,
@@ -124,9 +122,10 @@ def _send(
 def _post(
     world: Environment, member: Member, client: str, place: tuple[int, int], content: dict[str, Any]
 ) -> None:
-    """Send a message on a connection; `place` is the connection and the number of the message."""
+    """Send a message; `position` is its connection and its sequence number."""
+    connection, number = place
     text = json.dumps(content, ensure_ascii=False, separators=(",", ":"))
-    context = f"watch {place[0]} {place[1]} {text}"
+    context = f"watch {connection} {number} {text}"
     world.send((Message("client_reply", member.name, client, member.node.term, context=context),))
 
 

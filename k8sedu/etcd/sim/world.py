@@ -109,6 +109,7 @@ class Cluster(World):
         self.agreement = agreement
         self.snapshot_count = snapshot_count
         self.people: dict[str, SimulatedClient] = {}
+        """The clients by name."""
         self._checked: dict[str, Frozen] = {}
         """Member → its last frame that passed the invariants."""
         self._valid_changes: deque[tuple[Frozen | None, Frozen]] = deque(maxlen=4)
@@ -329,17 +330,9 @@ class Cluster(World):
             detail = {**answer_of(response), "member": member.name, "index": index}
             detail.setdefault("revision", member.etcd.store.revision)
             text = json.dumps(detail, ensure_ascii=False, separators=(",", ":"))
-            self.send(
-                (
-                    Message(
-                        "client_reply",
-                        member.name,
-                        asker.client,
-                        member.node.term,
-                        context=f"{asker.serial} {text}",
-                    ),
-                )
-            )
+            context = f"{asker.serial} {text}"
+            term = member.node.term
+            self.send((Message("client_reply", member.name, asker.client, term, context=context),))
 
     def answer_read(self, member: Member, request: Any, asker: RequestSender) -> None:
         """Answer a read from the member's store."""
@@ -357,9 +350,8 @@ class Cluster(World):
         self._follow_up(self.members[server.name])
 
     def _apply(self, server: Server, ready: Ready) -> None:
-        self.members[server.name].pending.append(
-            ready
-        )  # `_follow_up` applies them, each as one step of the trace
+        # `_follow_up` applies the entries later, each as one step of the trace.
+        self.members[server.name].pending.append(ready)
 
     def wake_up(self, server: Server) -> None:
         """Continue after a disk write or a pause, including the leases."""
@@ -457,11 +449,8 @@ class Cluster(World):
             member, kind, **standing, **detail_of(request, response, account, revision=revision)
         )
         if self.agreement is not None:
-            self.judge(
-                self.agreement.applied(
-                    member.name, Applied.of(entry, request_id, before, member.etcd.store)
-                )
-            )
+            applied = Applied.of(entry, request_id, before, member.etcd.store)
+            self.judge(self.agreement.applied(member.name, applied))
         asker = member.askers.pop(request_id, None)
         if asker is not None:
             self.answer(member, asker, response, index=entry.index)
@@ -509,17 +498,15 @@ class Cluster(World):
 
     def arm_leases(self, member: Member) -> None:
         """Schedule the leader's next check for expired leases, at most twice per second."""
-        due_ms = (
-            member.etcd.lessor.next_due_ms()
-            if member.is_free and member.etcd.lessor.is_primary
-            else None
-        )
+        if not member.is_free or not member.etcd.lessor.is_primary:
+            return
+        due_ms = member.etcd.lessor.next_due_ms()
         if due_ms is None:
             return
-        look_ms = (
-            max(-(-due_ms // LEASE_LOOK_MS), member.clock_ms(self.now_us) // LEASE_LOOK_MS + 1)
-            * LEASE_LOOK_MS
-        )
+        # Checks happen at multiples of the interval, on the member's own clock.
+        due_check = -(-due_ms // LEASE_LOOK_MS)  # rounded up
+        next_check = member.clock_ms(self.now_us) // LEASE_LOOK_MS + 1
+        look_ms = max(due_check, next_check) * LEASE_LOOK_MS
         wake_us = max(member.true_us_of_clock(look_ms), self.now_us)
         if member.lease_alarm_us is None or wake_us < member.lease_alarm_us:
             member.lease_alarm_us = wake_us
@@ -537,9 +524,8 @@ class Cluster(World):
         for request in member.etcd.due(now_ms=member.clock_ms(self.now_us)):
             if isinstance(request, LeaseRevokeRequest):
                 self.record_member(member, "lease_expired", lease=request.ID)
-            if (
-                member.is_free and member.node.role == "leader"
-            ):  # a slow disk may have started a write in the meantime
+            # A slow disk may have started a write in the meantime.
+            if member.is_free and member.node.role == "leader":
                 self._end_lease(member, request)
         self.arm_leases(member)
 

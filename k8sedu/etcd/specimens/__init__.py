@@ -31,9 +31,8 @@ def responses() -> list[dict[str, Any]]:
     >>> responses()[0]
     {'at_ms': 264, 'member': 'm3', 'op': 'put', 'raft_term': 2, 'revision': 2}
     """
-    rows: list[dict[str, Any]] = json.loads(
-        (path("cluster") / "expected.json").read_text(encoding="utf-8")
-    )["responses"]
+    recording = json.loads((path("cluster") / "expected.json").read_text(encoding="utf-8"))
+    rows: list[dict[str, Any]] = recording["responses"]
     return rows
 
 

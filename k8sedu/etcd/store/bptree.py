@@ -69,11 +69,12 @@ class Page(Generic[Record]):
 
     def view(self) -> PageView:
         """Return the page as a value."""
+        child_ids = () if self.is_leaf else tuple(child.id for child in self.items)
         return PageView(
             id=self.id,
             kind="leaf" if self.is_leaf else "branch",
             keys=tuple(self.keys),
-            children=() if self.is_leaf else tuple(child.id for child in self.items),
+            children=child_ids,
             next=self.next.id if self.next else None,
             holes=tuple(self.holes),
         )

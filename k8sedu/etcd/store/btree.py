@@ -319,6 +319,7 @@ class BTree(Generic[Key, Value]):
         assert len(depths) <= 1, f"leaves at the depths {sorted(filter(None, depths))}"
 
     def _check_node(self, node: Node[Key, Value], depth: int) -> int | None:
+        """Assert the sizes of a node; return its depth if it is a leaf."""
         min_keys = 0 if node is self.root else self.min_keys
         assert min_keys <= len(node.keys) <= self.max_keys, (
             f"node {node.id} has {plural(len(node.keys), 'key')}"

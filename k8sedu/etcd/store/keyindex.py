@@ -172,9 +172,8 @@ class KeyIndex:
             return None
         # A generation stores only its latest version. Count backward from it, because compaction
         # may have removed the first revisions.
-        later_changes = len(generation.revisions) - bisect_left(
-            generation.revisions, Revision(main + 1)
-        )
+        earlier_changes = bisect_left(generation.revisions, Revision(main + 1))
+        later_changes = len(generation.revisions) - earlier_changes
         return Found(
             modified=generation.revisions[-1 - later_changes],
             created=generation.created,

@@ -55,7 +55,8 @@ def _describe_result(command: str, answer: Frozen) -> Words:
     if "kvs" in answer:
         rows = answer["kvs"]
         if len(rows) == 1:
-            return say("returns {v}", "返回 {v}", v=value_text(rows[0][1], VALUE_PX, 13))
+            _key, value, *_ = rows[0]
+            return say("returns {v}", "返回 {v}", v=value_text(value, VALUE_PX, 13))
         return say("finds {k}", "找到 {n} 个键", k=plural(len(rows), "key"), n=len(rows))
     if "ttl_s" in answer and not command.startswith("grant"):
         return say("returns a TTL of {t} s", "返回的 TTL 是 {t} 秒", t=answer["ttl_s"])

@@ -25,6 +25,12 @@ ROW = 44.0
 LETTERS = 12.5
 BOLD = 1.1
 """Width of bold text relative to normal text."""
+_PADDING = 14
+_TITLE_Y = 22
+_PURPOSE_Y = 46
+_REQUEST_Y = 14
+_RESPONSE_Y = 32
+_RESPONSE_INDENT = 18
 
 
 class Call(NamedTuple):
@@ -67,20 +73,22 @@ def api_scene(cards: Sequence[Card], *, caption: str | Words = "") -> Scene:
 def _card(card: Card, x: float, y: float, height: float) -> Iterator[Shape]:
     own = f"card/{card.name}"
     yield Rect(own, x, y, CARD, height, r=10, fill="card", stroke="line")
-    yield Icon(f"{own}/icon", x + 22, y + 22, card.icon, size=18, fill="accent")
-    yield body_text(f"{own}/name", x + 40, y + 22, card.name, size=15, weight=700)
-    yield muted_right(f"{own}/route", x + CARD - 14, y + 22, card.route, size=12)
-    yield muted_text(f"{own}/what", x + 14, y + 46, card.what, size=LETTERS)
+    title_y = y + _TITLE_Y
+    yield Icon(f"{own}/icon", x + 22, title_y, card.icon, size=18, fill="accent")
+    yield body_text(f"{own}/name", x + 40, title_y, card.name, size=15, weight=700)
+    yield muted_right(f"{own}/route", x + CARD - _PADDING, title_y, card.route, size=12)
+    yield muted_text(f"{own}/what", x + _PADDING, y + _PURPOSE_Y, card.what, size=LETTERS)
     for number, call in enumerate(card.calls):
-        yield from _call(call, f"{own}/{number}", x + 14, y + HEAD + ROW * number)
+        yield from _call(call, f"{own}/{number}", x + _PADDING, y + HEAD + ROW * number)
 
 
 def _call(call: Call, own: str, x: float, y: float) -> Iterator[Shape]:
     """Draw a request, and below it an arrow and the response."""
-    width = CARD - 28
+    width = CARD - 2 * _PADDING
+    request = fit(call.asked, width / BOLD, LETTERS)
+    response = fit(call.answered, width - _RESPONSE_INDENT, LETTERS)
+    response_y = y + _RESPONSE_Y
     yield Line(f"{own}/line", x, y, x + width, y, width=1)
-    yield bold_text(own, x, y + 14, fit(call.asked, width / BOLD, LETTERS), size=LETTERS)
-    yield Icon(f"{own}/arrow", x + 6, y + 32, "arrow", size=11, fill="good")
-    yield body_text(
-        f"{own}/answer", x + 18, y + 32, fit(call.answered, width - 18, LETTERS), size=LETTERS
-    )
+    yield bold_text(own, x, y + _REQUEST_Y, request, size=LETTERS)
+    yield Icon(f"{own}/arrow", x + 6, response_y, "arrow", size=11, fill="good")
+    yield body_text(f"{own}/answer", x + _RESPONSE_INDENT, response_y, response, size=LETTERS)

@@ -1,6 +1,6 @@
-"""What the descriptions of etcd's pictures share, such as the leaders and faults of a period.
+"""Shared rows for the text descriptions of etcd's pictures, such as a period's leaders and faults.
 
-The history of a window is written once. Each frame takes the rows that the playhead has passed.
+The rows of a time window are built once. Each frame takes those that the playhead has passed.
 """
 
 from __future__ import annotations
@@ -61,7 +61,8 @@ def sample_events(events: Sequence[_Event]) -> Sequence[_Event]:
     >>> len(sample_events(range(20))), sample_events(range(100))
     (20, range(0, 100, 5))
     """
-    return events[:: ceil(len(events) / MOST_EVENTS) or 1]
+    stride = ceil(len(events) / MOST_EVENTS) or 1
+    return events[::stride]
 
 
 def describe_period(start_us: int, end_us: int, *, is_sampled: bool) -> StateRow:

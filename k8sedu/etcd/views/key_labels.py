@@ -39,6 +39,7 @@ BEFORE_KEYS = {"put", "get", "delete", "watch", "to", "mod", "create", "version"
 """The words of a command that are followed by a key."""
 KEYWORDS = {*FORMS, *BEFORE_KEYS, "prefix", "serializable"}
 _WORD = re.compile(r'"(?:[^"\\]|\\.)*"|\S+')
+_MAX_COMMAND_WORDS = 24
 
 
 def printable(text: str) -> str:
@@ -55,6 +56,7 @@ def printable(text: str) -> str:
 def shared_folder(frame: StoreFrame) -> str:
     """Return the folder that contains all keys of a store, if it is long enough to be left out."""
     nodes = frame["index"]["nodes"]
+    # Keys are sorted, so all of them share what the smallest and the largest have in common.
     ends = []
     for side in (0, -1):
         node = nodes[frame["index"]["root"]]
@@ -78,7 +80,7 @@ def label_keys(keys: frozenset[str], width: float = KEY_ROOM) -> Labels:
 
 
 def _add_folder(label: str, own_path: str, width: float) -> str:
-    """Begin a label with the first folder in which keys differ, or they would look unsorted.
+    """Prefix a label with the first folder in which keys differ, so that labels look sorted.
 
     >>> _add_folder("…10:8080", "checkout/10.0.3.10:8080", 100)
     'check…10:8080'
@@ -86,7 +88,8 @@ def _add_folder(label: str, own_path: str, width: float) -> str:
     folder, slash, rest = own_path.partition("/")
     if not slash or not label.startswith("…") or label.strip("…") not in rest:
         return label
-    return fit(f"{folder[:LONGEST]}…", width - text_width(label[1:])) + label[1:]
+    ending = label.removeprefix("…")
+    return fit(f"{folder[:LONGEST]}…", width - text_width(ending)) + ending
 
 
 def label_key(key: str, labels: Labels) -> str:
@@ -137,8 +140,8 @@ def fit_keys(sentence: Words, labels: Labels, width: float = HEADLINE_ROOM) -> W
 
 
 def fit_command(command: str, labels: Labels, width: float) -> str:
-    """Return a command for a sentence. Shared folders give way first, then long values, then the
-    middle of keys, and then its end.
+    """Shorten a command until it fits: first its shared folders, then long values, then the middle
+    of its keys, and finally its end.
 
     >>> labels = label_keys(frozenset({"/config/shop/replicas", "/config/shop/image"}))
     >>> [fit_command("put /config/shop/image nginx", labels, width) for width in (300, 150)]
@@ -184,7 +187,7 @@ def label_command(
     command: str, labels: Labels, width: float = KEY_ROOM, *, values: Labels = NO_LABELS
 ) -> str:
     """Return a command with labels for its keys. A value without a label is cut to `width` px."""
-    words = _WORD.findall(command)[:24]
+    words = _WORD.findall(command)[:_MAX_COMMAND_WORDS]
     short = []
     for before, word in pairwise(["", *words]):
         if before in BEFORE_KEYS:

@@ -1,5 +1,7 @@
 """The band at the top of a picture with a time axis: who leads, the gaps, and the faults.
 
+A curtain covers the part of the picture that the playhead has not reached yet.
+
 Every election that was won has a mark with the id `leader/<time_us>`, and every fault has one whose
 id begins with `fault/<time_us>`.
 """
@@ -20,10 +22,20 @@ from k8sedu.stage.scenes.shapes import Group, Icon, Line, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
 
 HEIGHT = 26.0
-PADDING, SIGN = 8.0, 18.0
-"""The room before a label, and the width of a fault's icon."""
+PADDING = 8.0
+"""The space before a label."""
+SIGN = 18.0
+"""The width of a fault's icon, with its margins."""
 WEIGHTS = 700, 400
-NO_LEADER, SILENCE = Words("no leader", "无领导者"), Words("no response", "无响应")
+"""The font weights of a label's two parts."""
+_ICON_SIZE = 15
+_ICON_CLEARANCE = 6
+"""How far labels stay from the center of an icon."""
+_PART_GAP = 4
+_MIN_SPARE_WIDTH = 6
+"""How much wider than its label an area must be."""
+NO_LEADER = Words("no leader", "无领导者")
+SILENCE = Words("no response", "无响应")
 VERBS = {
     "crash": Words("crashes", "崩溃"),
     "pause": Words("pauses", "暂停"),
@@ -51,23 +63,21 @@ def leader_band(
         height: the height of the band.
         incidents: the faults to mark on the band; by default, all of the window.
         has_terms: whether a leader's label begins with its term.
-        wash_bottom: if given, each leader's color continues down to there as a pale ground.
+        wash_bottom: if given, each leader's color continues down to there as a pale background.
     """
     band = _Band(leaders, axis, height)
     if incidents is None:
         incidents = leaders.between(axis.start_us, axis.end_us)
     marked = list(incidents)
     spans = leaders.spans(axis.start_us, axis.end_us)
-    areas = [shape for span in spans for shape in band.area(*span, wash_bottom)]
-    signs = [band.sign(incident) for incident in marked]
+    areas = [shape for span in spans for shape in band.draw_area(*span, wash_bottom)]
+    signs = [band.draw_fault_icon(incident) for incident in marked]
     for span in spans:
-        band.name(*span, has_terms=has_terms)
+        band.label_reign(*span, has_terms=has_terms)
     for incident in marked:
-        band.explain(incident)
-    return (
-        Group("band", 0, 0, tuple(areas)),
-        Group("band/notes", 0, 0, (*signs, *band.notes.labels, *band.riders), layer=NOTES),
-    )
+        band.label_fault(incident)
+    notes = (*signs, *band.notes.labels, *band.playhead_labels)
+    return Group("band", 0, 0, tuple(areas)), Group("band/notes", 0, 0, notes, layer=NOTES)
 
 
 class _Band:
@@ -79,11 +89,11 @@ class _Band:
         self.height = height
         self.y = axis.top + height / 2
         self.notes = Notes(Box(axis.left, axis.top, axis.right - axis.left, height))
-        self.riders: list[Shape] = []
-        self._signs: list[float] = []
+        self.playhead_labels: list[Shape] = []
+        self._icon_xs: list[float] = []
 
-    def area(self, reign: Reign, end_us: int, wash_bottom: float | None) -> Iterator[Shape]:
-        """Draw a reign or a gap, with its ground."""
+    def draw_area(self, reign: Reign, end_us: int, wash_bottom: float | None) -> Iterator[Shape]:
+        """Draw a reign or a gap, with its background."""
         axis = self.axis
         box = self._box(reign, end_us)
         name = f"{reign.start_us}/{reign.cause}"
@@ -100,58 +110,66 @@ class _Band:
             return
         is_new = reign.cause == "become_leader" and axis.holds(reign.start_us)
         mark = f"leader/{reign.start_us}" if is_new else f"reign/{name}"
+        start = duration(reign.start_us)
         text = Words(
-            f"{reign.leader} leads in term {reign.term}, from {duration(reign.start_us)}",
-            f"{reign.leader} 从 {duration(reign.start_us)} 起担任任期 {reign.term} 的领导者",
+            f"{reign.leader} leads in term {reign.term}, from {start}",
+            f"{reign.leader} 从 {start} 起担任任期 {reign.term} 的领导者",
         )
         tip = None if reign.leader == UNNAMED else text
         yield Rect(f"{mark}/{reign.leader}", *box, fill=reign.role, label=tip)
 
-    def sign(self, incident: Incident) -> Shape:
+    def draw_fault_icon(self, incident: Incident) -> Shape:
         """Draw the icon of a fault just before its time, where the band is already uncovered."""
         x = self._sign_x(incident)
-        self.notes.keep_clear(Box(x - 6, self.axis.top, 12, self.height))
-        self._signs.append(x)
+        icon_box = Box(x - _ICON_CLEARANCE, self.axis.top, 2 * _ICON_CLEARANCE, self.height)
+        self.notes.keep_clear(icon_box)
+        self._icon_xs.append(x)
         return Icon(
             incident.id,
             x,
             self.y,
             incident.icon,
-            size=15,
+            size=_ICON_SIZE,
             fill=_ink(self.leaders.at(self.axis.time_at(x))),
             opacity=since(incident.time_us),
             label=incident.text,
         )
 
-    def name(self, reign: Reign, end_us: int, *, has_terms: bool) -> None:
+    def label_reign(self, reign: Reign, end_us: int, *, has_terms: bool) -> None:
         """Write the term and the leader, or that there is none. Until the playhead has uncovered
-        the label, it rides ahead of the playhead.
+        the label's place, the label moves along just ahead of the playhead.
         """
         box = self._box(reign, end_us)
         own = f"band/{reign.start_us}/{reign.cause}"
         wordings = list(_names(reign, has_terms=has_terms))
-        # If an icon leaves no room at the start, the label goes behind it.
-        starts = [box.x, *(x + SIGN / 2 for x in self._signs if x > box.x)]
+        # If an icon leaves no room at the start, the label goes to the right of the icon.
+        starts = [box.x, *(x + SIGN / 2 for x in self._icon_xs if x > box.x)]
         boxes = [box._replace(x=x, w=box.x + box.w - x) for x in starts]
         # A label with both term and leader, wherever it fits, is better than half of it.
         choices = sorted(product(boxes, wordings), key=lambda choice: -len(choice[1]))
-        written = (self._write(own, parts, reign, each) for each, parts in choices)
-        shown_us = next((time_us for time_us in written if time_us is not None), end_us)
-        texts = [Words(*map(" ".join, zip(*parts, strict=True))) for parts in wordings]
+        shown_us = end_us
+        for each, parts in choices:
+            appears_us = self._write(own, parts, reign, each)
+            if appears_us is not None:
+                shown_us = appears_us
+                break
+        texts = [_join_parts(parts) for parts in wordings]
         at = (riding(self.axis, PADDING), self.y)
         period = (reign.start_us, min(shown_us, end_us))
         ink = f"text:{reign.role}"
-        self.riders += rider(f"{own}/now", texts, self.axis, at, period, fill=ink, weight=700)
+        self.playhead_labels += rider(
+            f"{own}/now", texts, self.axis, at, period, fill=ink, weight=700
+        )
 
-    def explain(self, incident: Incident) -> None:
-        """Write what a fault is before its icon, if there is room; see `fault_notes`."""
+    def label_fault(self, incident: Incident) -> None:
+        """Describe a fault to the left of its icon, if there is room; see `fault_notes`."""
         x = self._sign_x(incident)
         time_us = max(
             self.axis.time_at(x - SIGN / 2), self.axis.start_us, self.leaders.reigns[0].start_us
         )
         reign, end_us = self.leaders.spans(time_us, time_us)[-1]
         is_own = not reign.is_gap and incident.actor == reign.leader and incident.kind in VERBS
-        # Behind the name from another member's fault, a bare verb would blame that member.
+        # After the label of another member's fault, a bare verb would seem to refer to that member.
         earlier = self.leaders.between(reign.start_us, incident.time_us)
         is_own = is_own and all(each.actor == incident.actor for each in earlier)
         text = VERBS[incident.kind] if is_own else incident.text
@@ -160,19 +178,22 @@ class _Band:
         self.notes.write(f"{incident.id}/text", [text], before, **style)
 
     def _write(self, name: str, parts: Sequence[Words], reign: Reign, box: Box) -> int | None:
-        """Write a bold text and perhaps a plain one, if both have room. Return when they appear,
-        which is once their ground is uncovered: they are not legible on paper.
+        """Write a bold text and perhaps a plain one, if both fit; otherwise return None.
+
+        Return the time at which they appear. That is when their colored area is uncovered, because
+        they are not legible on the page's background.
         """
         widths = [widest(text, weight=weight) for text, weight in zip(parts, WEIGHTS, strict=False)]
-        wide = sum(widths) + 4 * (len(parts) - 1)
+        wide = sum(widths) + _PART_GAP * (len(parts) - 1)
         x = box.x + min(PADDING, (box.w - wide) / 2)
-        if wide + 6 > box.w or not self.notes.is_free(Box(x, box.y, wide, box.h - 1)):
+        is_too_wide = wide + _MIN_SPARE_WIDTH > box.w
+        if is_too_wide or not self.notes.is_free(Box(x, box.y, wide, box.h - 1)):
             return None
         shown_us = self.axis.time_at(x + wide)
         style = {"fill": _ink(reign), "opacity": since(shown_us)}
         for own, text, weight in zip((name, f"{name}/leader"), parts, WEIGHTS, strict=False):
             self.notes.write(own, [text], [Spot(x, self.y)], weight=weight, **style)
-            x += widths[0] + 4
+            x += widths[0] + _PART_GAP
         return shown_us
 
     def _sign_x(self, incident: Incident) -> float:
@@ -185,6 +206,10 @@ class _Band:
         return Box(left, self.axis.top + 1, right - left, self.height - 1)
 
 
+def _join_parts(parts: Sequence[Words]) -> Words:
+    return Words(" ".join(part.en for part in parts), " ".join(part.zh for part in parts))
+
+
 def _names(reign: Reign, *, has_terms: bool) -> Iterator[tuple[Words, ...]]:
     """Yield the labels of a reign or a gap, the longest first."""
     who = reign.leader
@@ -195,12 +220,16 @@ def _names(reign: Reign, *, has_terms: bool) -> Iterator[tuple[Words, ...]]:
     if reign.is_gap:
         yield (_gap_name(reign),)
     elif who == UNNAMED:
-        yield from ((term,), (bare,))
+        yield (term,)
+        yield (bare,)
     elif has_terms:
         yield term, Words(f"· {who} leads", f"· {who} 领导")
-        yield from ((term, name), (bare, name), (Words(who, who),))
+        yield term, name
+        yield bare, name
+        yield (Words(who, who),)
     else:
-        yield from ((Words(f"{who} leads", f"{who} 是领导者"),), (Words(who, who),))
+        yield (Words(f"{who} leads", f"{who} 是领导者"),)
+        yield (Words(who, who),)
 
 
 def _ink(reign: Reign) -> str:

@@ -27,7 +27,8 @@ ENDINGS = frozenset({"crash", "pause", "become_follower"})
 UNNAMED = "?"
 """The leader of a term that is only known from the responses of a real cluster."""
 
-_START, _TIME = attrgetter("start_us"), attrgetter("time_us")
+_START = attrgetter("start_us")
+_TIME = attrgetter("time_us")
 
 
 class Reign(NamedTuple):
@@ -122,9 +123,11 @@ class Leadership(NamedTuple):
     def spans(self, start_us: int, end_us: int) -> list[tuple[Reign, int]]:
         """Return the reigns and gaps that touch a period, each with the time at which it ends."""
         first = self._place(start_us - 1)
+        # Take one reign more, because its start is the end of the last one.
         reigns = self.reigns[first : self._place(end_us) + 2]
         ends = [*(reign.start_us for reign in reigns[1:]), self.end_us]
-        return [each for each in zip(reigns, ends, strict=True) if each[0].start_us <= end_us]
+        spans = zip(reigns, ends, strict=True)
+        return [(reign, until_us) for reign, until_us in spans if reign.start_us <= end_us]
 
     def between(self, start_us: int, end_us: int) -> tuple[Incident, ...]:
         """Return the incidents of a period, including both ends."""

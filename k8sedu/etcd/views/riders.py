@@ -1,7 +1,7 @@
-"""Labels that ride just ahead of the playhead.
+"""Labels that move along just ahead of the playhead.
 
-A label on a lane can appear only when the playhead has uncovered its place. Until then, a rider
-says what is true now, so that a paused picture never ends on an outdated value.
+A label on a lane can appear only when the playhead has uncovered its place. Until then, a moving
+label shows the current state, so that a paused picture never ends on an outdated value.
 """
 
 from __future__ import annotations
@@ -52,13 +52,16 @@ def rider(
     period: tuple[int, int],
     **style: Any,
 ) -> Iterator[Shape]:
-    """Yield a label that rides during a period. Each wording gives way to the next, shorter one
-    when it reaches the end of the axis.
+    """Yield a label that moves with the playhead during a period. When a wording reaches the end of
+    the axis, the next, shorter one replaces it.
     """
-    (x, y), start_us = at, max(period[0], axis.start_us)
+    x, y = at
+    period_start_us, period_end_us = period
+    start_us = max(period_start_us, axis.start_us)
+    playhead_offset = x.end - axis.right
     for number, text in enumerate(wordings):
         last = axis.right - widest(text, weight=style.get("weight", 400))
-        end_us = min(period[1], axis.time_at(last - (x.end - axis.right)))
+        end_us = min(period_end_us, axis.time_at(last - playhead_offset))
         if start_us < end_us and x.start <= last:
             label = body_text(f"{name}/{number}", x, y, text, halo="paper", **style)
             yield during(label, start_us, end_us)

@@ -55,9 +55,11 @@ def term_table(trace: Trace) -> pd.DataFrame:
         entries.setdefault(step.detail["term"], {})[step.detail["index"]] = step.detail["revision"]
     table = raft.term_table(trace)
     revisions = {term: max(each.values()) for term, each in entries.items()}
+    entry_counts = table["term"].map(lambda term: len(entries.get(term, ())))
+    # A term without entries keeps the previous revision, and a new store has revision 1.
+    last_revisions = table["term"].map(revisions).ffill().fillna(1)
     return table.assign(
-        entries=table["term"].map(lambda term: len(entries.get(term, ()))).astype("int64"),
-        revision=table["term"].map(revisions).ffill().fillna(1).astype("int64"),
+        entries=entry_counts.astype("int64"), revision=last_revisions.astype("int64")
     )
 
 
@@ -69,6 +71,7 @@ def request_table(trace: Trace) -> pd.DataFrame:
     `txn_reads` has the keys and values that a transaction has read. A watch that reconnects
     keeps its row, with its first member.
     """
+    # In reverse, so that the first application of each request wins.
     applied = {step.detail["request"]: step for step in reversed(_applications(trace))}
     rows = []
     for row, sent, reply in raft.requests(trace):
@@ -122,8 +125,10 @@ def lease_table(trace: Trace) -> pd.DataFrame:
             row = alive[lease]
             row.update(lease=lease, ttl_s=held.ttl_s, client=held.client or None)
             row.update(outcome="alive", attached_keys=held.keys)
-            row["keep_alives"] += moment.kind == "keep_alive" and moment.lease == lease
-            row["resets"] += moment.kind == "lessor_promoted"
+            if moment.kind == "keep_alive" and moment.lease == lease:
+                row["keep_alives"] += 1
+            if moment.kind == "lessor_promoted":
+                row["resets"] += 1
         for lease in sorted(alive.keys() - moment.leases.keys()):
             outcome = "expired" if moment.is_expiry else "revoked"
             row = alive.pop(lease)
@@ -161,7 +166,7 @@ def _answer(detail: Mapping[str, Any]) -> Row:
 
 
 def _list_reads(detail: Mapping[str, Any], account: Mapping[str, Any] | None) -> str:
-    """Return what the gets of a transaction have found. Without a client, its account has that."""
+    """Return what a transaction has read, from its reply or from its `account` (see `txn_trace`)."""
     if "succeeded" not in detail:
         return ""
     rows = detail.get("kvs", ())

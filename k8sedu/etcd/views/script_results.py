@@ -1,7 +1,7 @@
-"""What became of each line of a cluster's script.
+"""The result of each line of a cluster's script.
 
-A picture has its own steps only for its subject. It takes all other lines from here: a read among
-terms, a put among leases, or a fault that changes nothing.
+An animation builds its own steps only for its subject. It takes all other lines from here, such as
+a read in the view of terms, a put in the view of leases, or a fault that changes nothing.
 
 Left out: faults that take effect; see `leadership`.
 """
@@ -29,7 +29,7 @@ HEADLINES = {
     "election_timeout": Words("The script lets {n} time out", "脚本让 {n} 超时"),
     "snapshot": Words("{n} takes a snapshot", "{n} 生成快照"),
 }
-"""Kind of step → its headline, for lines that cause what also happens by itself."""
+"""Kind of step → its headline, for events that can also happen without a script."""
 
 
 class Result(NamedTuple):
@@ -83,12 +83,8 @@ def _answer_requests(trace: Trace, requests: Sequence[Fault], labels: Labels) ->
         alike = histories.get(command, [])
         place = next((n for n, steps in enumerate(alike) if steps[0].time_us >= fault.at_us), None)
         if place is None:
-            wording = ("{c} is never sent", "{c}始终没有发出")
-            if verb == "keep":
-                wording = ("{c} tells the client to keep renewing the lease", "{c}让客户端持续续约")
-            elif verb in WITHOUT_REPLY:
-                wording = ("The client is given {c}", "客户端收到命令{c}")
-            yield Result(fault.at_us, say(*wording, c=quoted), f"unsent {verb}", command)
+            headline = _describe_unsent(verb, quoted)
+            yield Result(fault.at_us, headline, f"unsent {verb}", command)
             continue
         steps = alike.pop(place)
         answer = steps[-1].detail
@@ -98,6 +94,17 @@ def _answer_requests(trace: Trace, requests: Sequence[Fault], labels: Labels) ->
         topic = f"{verb} {steps[-1].kind} {find_error(answer)}"
         indexes = tuple(step.index for step in steps)
         yield Result(steps[-1].time_us, headline, topic, command, answer, steps=indexes)
+
+
+def _describe_unsent(verb: str, quoted: str) -> Words:
+    """Return the headline for a command that leads to no request of its own."""
+    if verb == "keep":
+        return say(
+            "{c} tells the client to keep renewing the lease", "{c}让客户端持续续约", c=quoted
+        )
+    if verb in WITHOUT_REPLY:
+        return say("The client is given {c}", "客户端收到命令{c}", c=quoted)
+    return say("{c} is never sent", "{c}始终没有发出", c=quoted)
 
 
 def _follow_requests(trace: Trace) -> dict[str, list[list[Step]]]:

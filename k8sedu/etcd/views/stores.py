@@ -62,10 +62,12 @@ def _find_version(row: dict[str, Any], store: StoreFrame) -> dict[str, int]:
     if key is None:
         return {}
     for generation in key["lives"]:
+        # A revision that ends in "t" is a tombstone.
         puts = [revision_of(text).main for text in generation if not text.endswith("t")]
         if row["revision"] not in puts:
             continue
         place = puts.index(row["revision"])
+        # Count forward from the key's creation or, if that may be compacted, back from the present.
         if puts[0] > store["compact_revision"]:
             return {"version": place + 1, "create_revision": puts[0]}
         if key["version"] and puts[-1] == key["mod_revision"]:
@@ -81,8 +83,9 @@ def records(store: StoreFrame) -> dict[str, dict[str, Any]]:
         for page, content in store["pages"]["pages"].items()
         for row in content["records"]
     )
-    return {
-        str(revision): {
+    fields_by_revision = {}
+    for revision, page, key, value, is_tombstone, lease in sorted(rows):
+        fields_by_revision[str(revision)] = {
             "revision": revision.main,
             "sub_revision": revision.sub,
             "key": key,
@@ -91,5 +94,4 @@ def records(store: StoreFrame) -> dict[str, dict[str, Any]]:
             "lease": lease,
             "page": int(page),
         }
-        for revision, page, key, value, is_tombstone, lease in sorted(rows)
-    }
+    return fields_by_revision
