@@ -89,12 +89,12 @@ class WatchStream:
         number = len(self.watches) + 1
         self.watches[number] = Watch(commands.parse(line))
         if not self.connection:
-            self._open(self.client.target)
+            self._open_connection(self.client.target)
         else:
-            self._wish(number)
+            self._request_watch(number)
         if not self.is_pinging:
             self.is_pinging = True
-            self.client.after(self.client.options.ping_ms, self._ping)
+            self.client.after(self.client.options.ping_ms, self._check_connection)
 
     def stop(self) -> None:
         """End all watches."""
@@ -112,21 +112,21 @@ class WatchStream:
         self.client.world.record(
             "watch_reconnect", self.client.name, to=to, left=self.member, why=why, watches=rows
         )
-        self._open(to)
+        self._open_connection(to)
 
-    def _open(self, member: str) -> None:
+    def _open_connection(self, member: str) -> None:
         self.member = member
         self.expected = 1
         self.connection += 1
         self.early.clear()
         self.heard_us = self.client.world.now_us
         for number in self.watches:
-            self._wish(number)
+            self._request_watch(number)
 
-    def _wish(self, number: int) -> None:
+    def _request_watch(self, number: int) -> None:
         self.client.post(str(self.connection), self.watches[number].line(number), to=self.member)
 
-    def _ping(self) -> None:
+    def _check_connection(self) -> None:
         """Check the connection; it ends after two unanswered pings, or if a gap in the events
         remains.
         """
@@ -140,7 +140,7 @@ class WatchStream:
             self.move("silence")
         else:
             self.client.post(str(self.connection), "progress", to=self.member)
-        self.client.after(options.ping_ms, self._ping)
+        self.client.after(options.ping_ms, self._check_connection)
 
     # -- events ------------------------------------------------------------------------------------
 
@@ -149,59 +149,59 @@ class WatchStream:
         connection, number, body = message.split(" ", 2)
         if int(connection) != self.connection or not self.watches:
             return
-        news = json.loads(body)
-        if "closed" in news:
-            self.move(news["closed"])
+        update = json.loads(body)
+        if "closed" in update:
+            self.move(update["closed"])
             return
         if int(number) >= self.expected:
-            self.early[int(number)] = (news, sender)
+            self.early[int(number)] = (update, sender)
         while self.expected in self.early and self.connection == int(connection):
             self.heard_us = self.client.world.now_us
-            taken, sender = self.early.pop(self.expected)
+            next_update, sender = self.early.pop(self.expected)
             self.expected += 1
-            self._take(taken, sender)
+            self._handle_update(next_update, sender)
 
-    def _take(self, news: dict[str, Any], sender: str) -> None:
-        watch = self.watches.get(news["watch"])
+    def _handle_update(self, update: dict[str, Any], sender: str) -> None:
+        watch = self.watches.get(update["watch"])
         self.client.touch()
         world = self.client.world
         name = self.client.name
         if watch is None:
-            self._progress(news)
-        elif "canceled" in news:
-            del self.watches[news["watch"]]
-            world.record("watch_canceled", name, member=sender, **news)
-        elif "created" in news:
-            watch.next_revision = watch.next_revision or news["revision"] + 1
+            self._handle_progress(update)
+        elif "canceled" in update:
+            del self.watches[update["watch"]]
+            world.record("watch_canceled", name, member=sender, **update)
+        elif "created" in update:
+            watch.next_revision = watch.next_revision or update["revision"] + 1
             watch.start_revision = watch.start_revision or watch.next_revision
             detail = {
-                "watch": news["watch"],
+                "watch": update["watch"],
                 "start_revision": watch.next_revision,
-                "revision": news["revision"],
+                "revision": update["revision"],
             }
             world.record("watch_created", name, member=sender, **detail)
         else:
-            self._events(watch, news, sender)
+            self._handle_events(watch, update, sender)
 
-    def _progress(self, news: dict[str, Any]) -> None:
+    def _handle_progress(self, update: dict[str, Any]) -> None:
         """Handle the progress of all watches up to this revision."""
         for watch in self.watches.values():
             if watch.next_revision:
-                watch.next_revision = max(watch.next_revision, news["revision"] + 1)
+                watch.next_revision = max(watch.next_revision, update["revision"] + 1)
 
-    def _events(self, watch: Watch, news: dict[str, Any], sender: str) -> None:
+    def _handle_events(self, watch: Watch, update: dict[str, Any], sender: str) -> None:
         world = self.client.world
-        rows = tuple(tuple(row) for row in news["events"])
-        began = watch.next_revision
+        rows = tuple(tuple(row) for row in update["events"])
+        from_revision = watch.next_revision
         *_, first = rows[0]  # the last column is the revision
         *_, last = rows[-1]
         watch.next_revision = last + 1
         watch.last_event_us = world.now_us
         detail = {
-            "watch": news["watch"],
+            "watch": update["watch"],
             "events": rows,
-            "revision": news["revision"],
-            "from_revision": began,
+            "revision": update["revision"],
+            "from_revision": from_revision,
         }
         world.record(
             "watch_event", self.client.name, member=sender, **detail, first=first, last=last
@@ -211,10 +211,10 @@ class WatchStream:
                 (kind, key.encode(), value.encode(), revision)
                 for kind, key, value, revision in rows
             ]
-            complaint = watch_exactly_once(
-                world.agreement, events, next_revision=began, covers=watch.covers
+            violation = watch_exactly_once(
+                world.agreement, events, next_revision=from_revision, covers=watch.covers
             )
-            world.judge(f"watch_exactly_once: {complaint}" if complaint else "")
+            world.judge(f"watch_exactly_once: {violation}" if violation else "")
 
     # -- its frame -------------------------------------------------------------------------------
 

@@ -131,12 +131,12 @@ def sort_inbox(world: Environment, member: Member, races: Random) -> None:
     """Order the messages that have waited for a member. Raft's come first, because the answers to
     clients depend on whether the member still leads.
     """
-    last = {"client_request"}
+    deferred_kinds = {"client_request"}
     # Forwarded writes have their own queue. After a pause, they race with the news of a new term:
     # if they win, they are lost with the old leader's log; otherwise they reach the new leader.
     if _has_racing_writes(member) and not world.legacy_requests and races.choice((True, False)):
-        last.add("propose")
-    member.inbox = deque(sorted(member.inbox, key=lambda item: item[1].kind in last))
+        deferred_kinds.add("propose")
+    member.inbox = deque(sorted(member.inbox, key=lambda item: item[1].kind in deferred_kinds))
 
 
 def _has_racing_writes(member: Member) -> bool:
@@ -178,9 +178,9 @@ def finish_restart(world: Environment, member: Member) -> None:
     if min(node.commit_index, member.etcd.consistent_index) < index:
         return
     member.is_ready = True
-    for request, asker in member.early_reads:
-        if not is_abandoned(world, asker):
-            world.answer_read(member, request, asker)
+    for request, sender in member.early_reads:
+        if not is_abandoned(world, sender):
+            world.answer_read(member, request, sender)
     member.early_reads.clear()
 
 
@@ -200,7 +200,7 @@ def confirm_read(world: Environment, member: Member, context: str, **step: Any) 
     member.reading[context] = world.now_us + timeout_us(member)
     epoch = member.epoch
 
-    def ask(_: object) -> None:
+    def repeat_request(_: object) -> None:
         if member.epoch != epoch or context not in member.reading:
             return
         if world.now_us >= member.reading[context]:
@@ -209,26 +209,26 @@ def confirm_read(world: Environment, member: Member, context: str, **step: Any) 
             client, _, serial = session.partition(":")
             _time_out(world, member, RequestSender(client, serial))
             return
-        world.after(REPEAT_US, ask)
+        world.after(REPEAT_US, repeat_request)
         if member.is_free:
             member.node.now_ticks = member.ticks_at(world.now_us)
             world.carry_out(member, member.node.read(context), "", {})
 
-    world.after(REPEAT_US, ask)
+    world.after(REPEAT_US, repeat_request)
     world.carry_out(member, member.node.read(context), **step)
 
 
 def _time_out(
-    world: Environment, member: Member, asker: RequestSender | None, *, was_sent: bool = True
+    world: Environment, member: Member, sender: RequestSender | None, *, was_sent: bool = True
 ) -> None:
     """Send an error to the client, unless it has already given up waiting."""
-    if asker is None or not asker.client:
+    if sender is None or not sender.client:
         return
-    if world.people[asker.client].waits_for(asker.serial):
+    if world.people[sender.client].waits_for(sender.serial):
         if not was_sent:
-            world.answer(member, asker, DeadlineError())
+            world.answer(member, sender, DeadlineError())
             return
-        asked_us = world.now_us - timeout_us(member)
+        requested_us = world.now_us - timeout_us(member)
         elected_us = member.elected_us
-        was_election = elected_us - 2 * election_us(member) < asked_us < elected_us
-        world.answer(member, asker, LeaderFailedError() if was_election else TimedOutError())
+        was_election = elected_us - 2 * election_us(member) < requested_us < elected_us
+        world.answer(member, sender, LeaderFailedError() if was_election else TimedOutError())

@@ -89,39 +89,39 @@ class _Writer:
         self.is_torn = False
         self.segments: list[tuple[str, bytes]] = []
         self._handlers: dict[str, _CommandHandler] = {
-            "append": self._append,
-            "state": self._state,
-            "mark": self._mark,
-            "cut": self._cut,
-            "tear": self._tear,
-            "repair": self._repair,
+            "append": self._append_entry,
+            "state": self._save_state,
+            "mark": self._mark_snapshot,
+            "cut": self._cut_segment,
+            "tear": self._tear_last_record,
+            "repair": self._repair_log,
         }
         header = self.encoder.start(encode(LOG_OWNER, owner))
-        self._begin(0, header)
-        self._step("start", {"bytes": len(header)})
+        self._start_segment(0, header)
+        self._record_step("start", {"bytes": len(header)})
 
     def do(self, command: str) -> None:
         """Run one line."""
-        word, *rest = command.split()
-        if word not in self._handlers:
-            raise LogStoryError(f"{command!r}: got {word!r}, expected one of {', '.join(FORMS)}.")
-        if self.is_torn and word != "repair":
+        verb, *arguments = command.split()
+        if verb not in self._handlers:
+            raise LogStoryError(f"{command!r}: got {verb!r}, expected one of {', '.join(FORMS)}.")
+        if self.is_torn and verb != "repair":
             raise LogStoryError(
                 f"{command!r}: the log is torn; run `repair` before any other command."
             )
         try:
-            detail = self._handlers[word](rest)
+            detail = self._handlers[verb](arguments)
             take_apart(self.segments)  # raises a WalError if the command made the log invalid
         except (ValueError, IndexError) as error:
             reason = (
                 str(error)
                 if isinstance(error, LogStoryError | WalError | CommandError)
-                else f"expected {FORMS[word]}."
+                else f"expected {FORMS[verb]}."
             )
             raise LogStoryError(f"{command!r}: {reason}") from None
-        self._step(word, {"command": command, **detail})
+        self._record_step(verb, {"command": command, **detail})
 
-    def _step(self, kind: str, detail: dict[str, object]) -> None:
+    def _record_step(self, kind: str, detail: dict[str, object]) -> None:
         selected = len(take_apart(self.segments)) - 1
         rows = tuple((name, data.hex()) for name, data in self.segments)
         self.recorder.record(
@@ -129,75 +129,81 @@ class _Writer:
         )
         self.now_us += STEP_US
 
-    def _begin(self, first_index: int, data: bytes) -> None:
+    def _start_segment(self, first_index: int, data: bytes) -> None:
         self.segments.append((f"{len(self.segments):016x}-{first_index:016x}.wal", data))
 
-    def _write(self, data: bytes) -> int:
-        name, before = self.segments[-1]
-        self.segments[-1] = name, before + data
+    def _extend_segment(self, data: bytes) -> int:
+        name, existing = self.segments[-1]
+        self.segments[-1] = name, existing + data
         return len(data)
 
-    def _append(self, words: list[str]) -> dict[str, object]:
-        term = int(words[0])
-        index = int(words[1])
+    def _append_entry(self, arguments: list[str]) -> dict[str, object]:
+        term = int(arguments[0])
+        index = int(arguments[1])
         if not 0 < index <= self.last_index + 1:
             raise LogStoryError(f"got entry {index}, expected 1 to {self.last_index + 1}.")
-        request = " ".join(words[2:])
+        request = " ".join(arguments[2:])
         data = encode_request(parse(request), request_id=index) if request else b""
         replaced = self.last_index if index <= self.last_index else 0
-        written = self._write(
+        size_bytes = self._extend_segment(
             self.encoder.save((LogEntry(Term=term, Index=index, Data=data),), None)
         )
         self.last_index = index
-        return {"term": term, "index": index, "bytes": written, "sync": True, "replaced": replaced}
+        return {
+            "term": term,
+            "index": index,
+            "bytes": size_bytes,
+            "sync": True,
+            "replaced": replaced,
+        }
 
-    def _state(self, words: list[str]) -> dict[str, object]:
-        term, vote, commit = map(int, words)
+    def _save_state(self, arguments: list[str]) -> dict[str, object]:
+        term, vote, commit = map(int, arguments)
         before = self.encoder.state
         after = LogState(term, vote, commit)
-        written = self._write(self.encoder.save((), after))
+        size_bytes = self._extend_segment(self.encoder.save((), after))
         return {
             "term": term,
             "vote": vote,
             "commit": commit,
-            "bytes": written,
+            "bytes": size_bytes,
             "sync": must_sync(before, after, entries=0),
         }
 
-    def _mark(self, words: list[str]) -> dict[str, object]:
-        term, index = map(int, words)
+    def _mark_snapshot(self, arguments: list[str]) -> dict[str, object]:
+        term, index = map(int, arguments)
         self.last_index = max(self.last_index, index)
-        written = self._write(self.encoder.snapshot(MarkedSnapshot(index, term)))
-        return {"term": term, "index": index, "bytes": written, "sync": True}
+        size_bytes = self._extend_segment(self.encoder.snapshot(MarkedSnapshot(index, term)))
+        return {"term": term, "index": index, "bytes": size_bytes, "sync": True}
 
-    def _cut(self, words: list[str]) -> dict[str, object]:
-        if words:
+    def _cut_segment(self, arguments: list[str]) -> dict[str, object]:
+        if arguments:
             raise LogStoryError(f"expected {FORMS['cut']}.")
         header = self.encoder.cut()
-        self._begin(self.last_index + 1, header)
+        self._start_segment(self.last_index + 1, header)
         return {"bytes": len(header), "first_index": self.last_index + 1}
 
-    def _tear(self, words: list[str]) -> dict[str, object]:
+    def _tear_last_record(self, arguments: list[str]) -> dict[str, object]:
         """Keep only the first bytes of the last record."""
-        kept = int(words[0])
+        surviving_bytes = int(arguments[0])
         last = take_apart(self.segments)[-1]
-        if not 0 < kept < len(last.raw):
+        if not 0 < surviving_bytes < len(last.raw):
             raise LogStoryError(
-                f"cannot keep {kept} of the last record's {plural(len(last.raw), 'byte')}; keep 1"
+                f"cannot keep {surviving_bytes} of the last record's {plural(len(last.raw), 'byte')}; keep 1"
                 f" to {len(last.raw) - 1}."
             )
         name, data = self.segments[-1]
-        self.segments[-1] = name, data[: last.offset + kept]
+        self.segments[-1] = name, data[: last.offset + surviving_bytes]
         self.is_torn = read(self.segments).torn is not None
         if not self.is_torn:
             raise LogStoryError(
-                f"keeping {plural(kept, 'byte')} leaves the record complete; keep fewer to tear it."
+                f"keeping {plural(surviving_bytes, 'byte')} leaves the record complete; keep fewer to tear it."
             )
-        return {"bytes": kept, "of": len(last.raw)}
+        return {"bytes": surviving_bytes, "of": len(last.raw)}
 
-    def _repair(self, words: list[str]) -> dict[str, object]:
+    def _repair_log(self, arguments: list[str]) -> dict[str, object]:
         """Read the log as at startup, remove the torn record, and continue there."""
-        if words:
+        if arguments:
             raise LogStoryError(f"expected {FORMS['repair']}.")
         contents = read(self.segments)
         if contents.torn is None:

@@ -37,48 +37,50 @@ def take(world: Environment, member: Member, asker: RequestSender, command: str)
     close.
     """
     connection = int(asker.serial)
-    known = member.streams.get(asker.client)
-    if known is not None and known.connection > connection:
+    session = member.streams.get(asker.client)
+    if session is not None and session.connection > connection:
         return  # the message is from a connection that the client has dropped
     if command == "bye":
-        _close(member, asker.client)
+        _close_connection(member, asker.client)
     elif command == "progress":
-        _progress(world, member, asker.client, connection)
+        _report_progress(world, member, asker.client, connection)
     else:
-        _watch(world, member, asker.client, connection, command)
+        _create_watch(world, member, asker.client, connection, command)
 
 
-def _watch(world: Environment, member: Member, client: str, connection: int, command: str) -> None:
-    known = member.streams.get(client)
-    if known is None or known.connection < connection:
-        _close(member, client)
+def _create_watch(
+    world: Environment, member: Member, client: str, connection: int, command: str
+) -> None:
+    session = member.streams.get(client)
+    if session is None or session.connection < connection:
+        _close_connection(member, client)
         member.streams_opened += 1
-        known = member.streams[client] = Stream(connection, member.streams_opened)
-        member.sequence[known.stream] = 0
-    line, _, watch = command.rpartition(" as ")
-    request = commands.parse(line)._replace(watch_id=int(watch))
+        session = member.streams[client] = Stream(connection, member.streams_opened)
+        member.sequence[session.stream] = 0
+    line, _, watch_id = command.rpartition(" as ")
+    request = commands.parse(line)._replace(watch_id=int(watch_id))
     hub = member.etcd.hub
-    if (known.stream, request.watch_id) in hub.watchers:
+    if (session.stream, request.watch_id) in hub.watchers:
         return  # the network delivered the request twice
-    confirmation = hub.create(request, stream=known.stream)
-    _send(world, member, client, confirmation, watch=request.watch_id)
+    confirmation = hub.create(request, stream=session.stream)
+    _send_response(world, member, client, confirmation, watch=request.watch_id)
     send_news(world, member)
 
 
-def _progress(world: Environment, member: Member, client: str, connection: int) -> None:
+def _report_progress(world: Environment, member: Member, client: str, connection: int) -> None:
     """Report the progress of a connection's watches, or that the connection is closed."""
-    known = member.streams.get(client)
-    if known is None or known.connection != connection or member.node.leader is None:
-        why = (
+    session = member.streams.get(client)
+    if session is None or session.connection != connection or member.node.leader is None:
+        reason = (
             "etcdserver: no leader"
             if member.node.leader is None
             else "this member knows no such connection"
         )
-        _close(member, client)
-        _post(world, member, client, (connection, 0), {"closed": why})
+        _close_connection(member, client)
+        _post_message(world, member, client, (connection, 0), {"closed": reason})
         return
     send_news(world, member)
-    member.etcd.hub.progress(known.stream)
+    member.etcd.hub.progress(session.stream)
     send_news(world, member)
 
 
@@ -88,17 +90,17 @@ def send_news(world: Environment, member: Member) -> None:
     if not hub.watchers:
         return
     hub.sync()
-    for client, known in member.streams.items():
-        for response in hub.receive(known.stream):
-            _send(world, member, client, response, watch=response.watch_id)
+    for client, session in member.streams.items():
+        for response in hub.receive(session.stream):
+            _send_response(world, member, client, response, watch=response.watch_id)
 
 
-def _send(
+def _send_response(
     world: Environment, member: Member, client: str, response: WatchResponse, *, watch: int
 ) -> None:
-    known = member.streams[client]
-    member.sequence[known.stream] += 1
-    number = member.sequence[known.stream]
+    session = member.streams[client]
+    member.sequence[session.stream] += 1
+    number = member.sequence[session.stream]
     content: dict[str, Any] = {
         "watch": watch,
         "revision": response.header.revision or member.etcd.store.revision,
@@ -116,21 +118,25 @@ def _send(
         revisions = [event.kv.mod_revision for event in response.events]
         detail = {"events": len(revisions), "first": revisions[0], "last": revisions[-1]}
         world.record_member(member, "watch_response", client=client, watch=watch, **detail)
-    _post(world, member, client, (known.connection, number), content)
+    _post_message(world, member, client, (session.connection, number), content)
 
 
-def _post(
-    world: Environment, member: Member, client: str, place: tuple[int, int], content: dict[str, Any]
+def _post_message(
+    world: Environment,
+    member: Member,
+    client: str,
+    position: tuple[int, int],
+    content: dict[str, Any],
 ) -> None:
     """Send a message; `position` is its connection and its sequence number."""
-    connection, number = place
+    connection, number = position
     text = json.dumps(content, ensure_ascii=False, separators=(",", ":"))
     context = f"watch {connection} {number} {text}"
     world.send((Message("client_reply", member.name, client, member.node.term, context=context),))
 
 
-def _close(member: Member, client: str) -> None:
-    known = member.streams.pop(client, None)
-    if known is not None:
-        member.etcd.hub.close(known.stream)
-        member.sequence.pop(known.stream, None)
+def _close_connection(member: Member, client: str) -> None:
+    session = member.streams.pop(client, None)
+    if session is not None:
+        member.etcd.hub.close(session.stream)
+        member.sequence.pop(session.stream, None)

@@ -54,7 +54,7 @@ OF_RAFT = {"change": "member_change"}
 ABOUT_MEMBERS = tuple(name for name, each in INVARIANTS.items() if each.scope == "member")
 """The invariants that read more of a member than its store."""
 
-_OF_MEMBERS = frozenset({"crash", "restart", "pause", "resume", "snapshot", "disk_written"})
+_MEMBER_STEP_KINDS = frozenset({"crash", "restart", "pause", "resume", "snapshot", "disk_written"})
 """Raft's kinds of steps whose details include the member's position."""
 
 
@@ -122,7 +122,7 @@ class Cluster(World):
 
     def record(self, kind: str, actor: str, **detail: Any) -> None:
         """Record a step; for a member, with its term and revision."""
-        if kind in _OF_MEMBERS and actor in self.members:
+        if kind in _MEMBER_STEP_KINDS and actor in self.members:
             detail = self.members[actor].standing() | detail
         if kind == "restart":
             self._checked.pop(actor, None)  # its store is rebuilt, and may be slightly behind
@@ -132,26 +132,30 @@ class Cluster(World):
         """Record a step of a member, with a new frame."""
         if self.has_frames:
             self.touch(member)
-        standing = {
+        member_detail = {
             "member": member.name,
             "term": member.node.term,
             "revision": member.etcd.store.revision,
         }
-        super().record(kind, member.name, **{**standing, **detail})
+        super().record(kind, member.name, **{**member_detail, **detail})
         if self.agreement is not None and self.has_frames:
-            self._check_picture(member, is_new=kind == "snapshot_installed")
+            self._check_member_frame(member, is_new=kind == "snapshot_installed")
 
-    def _check_picture(self, member: Member, *, is_new: bool) -> None:
+    def _check_member_frame(self, member: Member, *, is_new: bool) -> None:
         """Check the invariants of a member's store after the last step."""
-        now = self.frame().nodes[member.name]
-        before = None if is_new else self._checked.get(member.name)
-        self._checked[member.name] = now
-        if before is not None and now.store is before.store and now.leases is before.leases:
+        frame = self.frame().nodes[member.name]
+        previous = None if is_new else self._checked.get(member.name)
+        self._checked[member.name] = frame
+        if (
+            previous is not None
+            and frame.store is previous.store
+            and frame.leases is previous.leases
+        ):
             return
         # All members make the same changes to their stores, so each change is checked only once.
-        change = (before and before.store, now.store)
+        change = (previous and previous.store, frame.store)
         is_known = change in self._valid_changes
-        violation = check_frame(now, before, names=ABOUT_MEMBERS if is_known else None)
+        violation = check_frame(frame, previous, names=ABOUT_MEMBERS if is_known else None)
         if violation is not None:
             self.judge(f"{violation.name}: at {member.name}, {violation.message}")
         if not is_known:
@@ -160,7 +164,7 @@ class Cluster(World):
     def report_violation(self, server: Server, violation: Violation | None) -> None:
         """End the run at a violation of Raft's invariants, which know entries only as data."""
         if violation is not None and self.checker is not None:
-            committed = (known.entry for known in self.checker.history.committed.values())
+            committed = (commit.entry for commit in self.checker.history.committed.values())
             message = spell_entries(violation.message, (*committed, *server.node.log.entries))
             violation = violation._replace(message=message)
         super().report_violation(server, violation)
@@ -170,9 +174,9 @@ class Cluster(World):
         description.
         """
         if complaint:
-            self._end(*complaint.split(": ", 1))
+            self._stop_at_violation(*complaint.split(": ", 1))
 
-    def _end(self, name: str, message: str) -> NoReturn:
+    def _stop_at_violation(self, name: str, message: str) -> NoReturn:
         self.is_over = True
         super().record("violation", "", invariant=name, message=message)
         self.stop()
@@ -190,7 +194,7 @@ class Cluster(World):
         member = self.members[server.name]
         session, _, command = message.context.partition(" ")
         client, _, serial = session.partition(":")
-        asker = RequestSender(client, serial, self.people[client].deadline_us)
+        sender = RequestSender(client, serial, self.people[client].deadline_us)
         detail: dict[str, Any] = {
             **member.standing(),
             "message": number,
@@ -200,12 +204,12 @@ class Cluster(World):
         }
         if command in ("progress", "bye") or command.startswith("watch "):
             self.carry_out(member, Ready(), "receive_client_request", detail)
-            watching.take(self, member, asker, command)
+            watching.take(self, member, sender, command)
         else:
             self.ask(
                 member,
                 commands.parse(command),
-                asker,
+                sender,
                 cause="receive_client_request",
                 detail=detail,
                 message=message,
@@ -261,8 +265,8 @@ class Cluster(World):
         if waits_for_disk(server, lambda: self.order(line, name)):
             return
         if server is None or not server.is_free:
-            why = "no leader" if server is None else f"{server.name} is {server.status}"
-            self.record("client_request", name or "", command=line, accepted=False, why=why)
+            reason = "no leader" if server is None else f"{server.name} is {server.status}"
+            self.record("client_request", name or "", command=line, accepted=False, why=reason)
             return
         member = self.members[server.name]
         member.node.now_ticks = member.ticks_at(self.now_us)
@@ -314,10 +318,10 @@ class Cluster(World):
             )
         else:
             assert target is not None
-            passed_on = Message("propose", member.name, target, node.term, context=data)
+            proposal = Message("propose", member.name, target, node.term, context=data)
             self.carry_out(
                 member,
-                Ready(messages=(passed_on,)),
+                Ready(messages=(proposal,)),
                 cause,
                 {**detail, "accepted": True, "to": target},
             )
@@ -360,7 +364,7 @@ class Cluster(World):
         expired = self._expired_during_write(member)
         super().wake_up(server)
         for request in expired:
-            self._end_lease(member, request)
+            self._propose_lease_update(member, request)
         self._follow_up(member)
         self.arm_leases(member)
 
@@ -411,12 +415,12 @@ class Cluster(World):
                 skipped.append(entry.index)
                 continue
             if skipped:
-                self._tell_skipped(member, skipped)
+                self._record_skipped(member, skipped)
             self._apply_one(member, entry)
         if skipped:
-            self._tell_skipped(member, skipped)
+            self._record_skipped(member, skipped)
 
-    def _tell_skipped(self, member: Member, skipped: list[int]) -> None:
+    def _record_skipped(self, member: Member, skipped: list[int]) -> None:
         self.record_member(
             member, "entries_skipped", **member.standing(), first=skipped[0], last=skipped[-1]
         )
@@ -424,8 +428,8 @@ class Cluster(World):
 
     def _apply_one(self, member: Member, entry: Entry) -> None:
         request_id, request = request_of(entry)
-        before = member.etcd.store.revision
-        account = (
+        previous_revision = member.etcd.store.revision
+        txn_record = (
             txn_trace.compared(member.etcd.store, request)
             if isinstance(request, TxnRequest)
             else None
@@ -433,27 +437,30 @@ class Cluster(World):
         response = member.apply_entry(entry, now_us=self.now_us)
         revision = member.etcd.store.revision
         kind = kind_of(request) if request is not None else OF_RAFT.get(entry.kind, "empty_entry")
-        standing = {
+        entry_detail = {
             "index": entry.index,
             "term": entry.term,
             "revision": revision,
-            "changed": revision > before,
+            "changed": revision > previous_revision,
             "request": request_id,
         }
         if kind == "member_change":
-            standing["change"] = entry.data
+            entry_detail["change"] = entry.data
         writer = self._unapplied.pop(request_id, None)
         if writer is not None and not self.people[writer.client].waits_for(writer.serial):
-            standing["late_for"] = (writer.client, int(writer.serial))
+            entry_detail["late_for"] = (writer.client, int(writer.serial))
         self.record_member(
-            member, kind, **standing, **detail_of(request, response, account, revision=revision)
+            member,
+            kind,
+            **entry_detail,
+            **detail_of(request, response, txn_record, revision=revision),
         )
         if self.agreement is not None:
-            applied = Applied.of(entry, request_id, before, member.etcd.store)
+            applied = Applied.of(entry, request_id, previous_revision, member.etcd.store)
             self.judge(self.agreement.applied(member.name, applied))
-        asker = member.askers.pop(request_id, None)
-        if asker is not None:
-            self.answer(member, asker, response, index=entry.index)
+        sender = member.askers.pop(request_id, None)
+        if sender is not None:
+            self.answer(member, sender, response, index=entry.index)
 
     def _answer_due_reads(self, member: Member, new: tuple[Read, ...]) -> None:
         applied = member.etcd.consistent_index
@@ -467,12 +474,12 @@ class Cluster(World):
 
     def _snapshot_if_due(self, member: Member) -> None:
         """Write a snapshot after `snapshot_count` entries, and drop the log before it."""
-        done = member.node.last_applied
+        last_applied = member.node.last_applied
         if (
             self.snapshot_count
             and member.is_free
-            and done - member.storage.snapshot.index >= self.snapshot_count
-            and member.etcd.consistent_index == done
+            and last_applied - member.storage.snapshot.index >= self.snapshot_count
+            and member.etcd.consistent_index == last_applied
         ):
             snapshot = member.compact()
             self.record_member(member, "snapshot", **member.standing(), index=snapshot.index)
@@ -506,13 +513,13 @@ class Cluster(World):
         # Checks happen at multiples of the interval, on the member's own clock.
         due_check = -(-due_ms // LEASE_LOOK_MS)  # rounded up
         next_check = member.clock_ms(self.now_us) // LEASE_LOOK_MS + 1
-        look_ms = max(due_check, next_check) * LEASE_LOOK_MS
-        wake_us = max(member.true_us_of_clock(look_ms), self.now_us)
+        check_ms = max(due_check, next_check) * LEASE_LOOK_MS
+        wake_us = max(member.true_us_of_clock(check_ms), self.now_us)
         if member.lease_alarm_us is None or wake_us < member.lease_alarm_us:
             member.lease_alarm_us = wake_us
-            self.after(wake_us - self.now_us, self._lease_alarm, (member, member.epoch))
+            self.after(wake_us - self.now_us, self._handle_lease_alarm, (member, member.epoch))
 
-    def _lease_alarm(self, alarm: tuple[Any, int]) -> None:
+    def _handle_lease_alarm(self, alarm: tuple[Any, int]) -> None:
         member, epoch = alarm
         if member.epoch != epoch or member.lease_alarm_us != self.now_us:
             return
@@ -526,14 +533,14 @@ class Cluster(World):
                 self.record_member(member, "lease_expired", lease=request.ID)
             # A slow disk may have started a write in the meantime.
             if member.is_free and member.node.role == "leader":
-                self._end_lease(member, request)
+                self._propose_lease_update(member, request)
         self.arm_leases(member)
 
-    def _end_lease(self, member: Member, request: Any) -> None:
+    def _propose_lease_update(self, member: Member, request: Any) -> None:
         """Propose to revoke a lease, or to store its remaining time."""
         detail = {**member.standing(), "lease": request.ID}
-        ends = isinstance(request, LeaseRevokeRequest)
-        cause = "propose_lease_end" if ends else "propose_checkpoint"
+        is_revocation = isinstance(request, LeaseRevokeRequest)
+        cause = "propose_lease_end" if is_revocation else "propose_checkpoint"
         self.submit(member, request, RequestSender(), cause=cause, detail=detail)
 
     def _expired_during_write(self, member: Member) -> tuple[Any, ...]:

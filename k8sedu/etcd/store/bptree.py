@@ -277,7 +277,7 @@ class BPlusTree(Generic[Record]):
         elif len(page.keys) * 4 < self.page_records:
             # bbolt, too, tolerates a page until it is only a quarter full. A B-tree node must stay
             # half full, which takes more merges.
-            self._merge(path)
+            self._merge_into_left(path)
         return True
 
     def _remove_leaf(self, path: list[_PathStep[Record]]) -> None:
@@ -304,7 +304,7 @@ class BPlusTree(Generic[Record]):
                 break
         self._shrink_root()
 
-    def _merge(self, path: list[_PathStep[Record]]) -> None:
+    def _merge_into_left(self, path: list[_PathStep[Record]]) -> None:
         """Move the records of a nearly empty page to its left neighbor under the same parent, if
         they fit.
         """

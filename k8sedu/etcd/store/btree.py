@@ -118,7 +118,7 @@ class BTree(Generic[Key, Value]):
         """Yield keys and values in order, from `start` up to but not including `end`; None for no
         bound.
         """
-        for key, value in _walk(self.root, start):
+        for key, value in _walk_in_order(self.root, start):
             if end is not None and key >= end:
                 return
             yield key, value
@@ -135,7 +135,7 @@ class BTree(Generic[Key, Value]):
 
     def insert(self, key: Any, value: Value) -> None:
         """Add a key, or replace its value."""
-        node, position, exists = self._search(key)
+        node, position, exists = self._locate_key(key)
         if exists:
             node.values[position] = value
         else:
@@ -145,14 +145,14 @@ class BTree(Generic[Key, Value]):
         """Return the value of a key; a new key gets `make(key)`. This needs one search, while `get`
         and `insert` need two.
         """
-        node, position, exists = self._search(key)
+        node, position, exists = self._locate_key(key)
         if exists:
             return node.values[position]
         value = make(key)
         self._insert_into_leaf(node, position, key, value)
         return value
 
-    def _search(self, key: Any) -> tuple[Node[Key, Value], int, bool]:
+    def _locate_key(self, key: Any) -> tuple[Node[Key, Value], int, bool]:
         """Return the node and position of a key, and True; for a missing key, return its position
         in a leaf, and False.
         """
@@ -175,7 +175,7 @@ class BTree(Generic[Key, Value]):
         if len(leaf.keys) > self.max_keys:
             # Nodes have no link to their parent. Splits are rare, so only a split pays for a second
             # search that collects the ancestors.
-            self._split(leaf, self._find_ancestors(leaf, key))
+            self._split_node(leaf, self._find_ancestors(leaf, key))
 
     def _find_ancestors(self, node: Node[Key, Value], key: Any) -> _Ancestors[Key, Value]:
         """Return the ancestors of the node that contains a key."""
@@ -187,7 +187,7 @@ class BTree(Generic[Key, Value]):
             ancestor = ancestor.children[position]
         return ancestors
 
-    def _split(self, node: Node[Key, Value], ancestors: _Ancestors[Key, Value]) -> None:
+    def _split_node(self, node: Node[Key, Value], ancestors: _Ancestors[Key, Value]) -> None:
         """Split a node that is too full, and its ancestors if necessary."""
         while len(node.keys) > self.max_keys:
             middle = len(node.keys) // 2
@@ -218,7 +218,7 @@ class BTree(Generic[Key, Value]):
 
     def delete(self, key: Any) -> bool:
         """Remove a key; return False if the tree does not contain the key."""
-        node, position, exists = self._search(key)
+        node, position, exists = self._locate_key(key)
         if not exists:
             return False
         ancestors = self._find_ancestors(node, key)
@@ -228,7 +228,7 @@ class BTree(Generic[Key, Value]):
             node, position = self._replace_with_predecessor(node, position, ancestors)
         del node.keys[position], node.values[position]
         self.size -= 1
-        self._rebalance(node, ancestors)
+        self._rebalance_node(node, ancestors)
         return True
 
     def _replace_with_predecessor(
@@ -246,7 +246,7 @@ class BTree(Generic[Key, Value]):
         node.values[position] = leaf.values[-1]
         return leaf, len(leaf.keys) - 1
 
-    def _rebalance(self, node: Node[Key, Value], ancestors: _Ancestors[Key, Value]) -> None:
+    def _rebalance_node(self, node: Node[Key, Value], ancestors: _Ancestors[Key, Value]) -> None:
         """Refill a node that is too small, and its ancestors if necessary."""
         while ancestors and len(node.keys) < self.min_keys:
             parent, position = ancestors.pop()
@@ -255,19 +255,19 @@ class BTree(Generic[Key, Value]):
             # Borrowing comes first because it ends the repair. A merge takes a key from the parent,
             # which may then be too small itself.
             if left is not None and len(left.keys) > self.min_keys:
-                self._borrow(parent, position - 1, giver=left, taker=node)
+                self._borrow_key(parent, position - 1, giver=left, taker=node)
             elif right is not None and len(right.keys) > self.min_keys:
-                self._borrow(parent, position, giver=right, taker=node)
+                self._borrow_key(parent, position, giver=right, taker=node)
             else:
                 # No neighbor can spare a key, so two nodes and their separator fit into one.
-                self._merge(parent, position - 1 if left is not None else position)
+                self._merge_children(parent, position - 1 if left is not None else position)
             node = parent
         if not self.root.keys and self.root.children:
             # A merge took the root's last key. This is the only way that the tree loses a level.
             self._record_event("shrink_root", self.root)
             self.root = self.root.children[0]
 
-    def _borrow(
+    def _borrow_key(
         self,
         parent: Node[Key, Value],
         position: int,
@@ -291,7 +291,7 @@ class BTree(Generic[Key, Value]):
             taker.children.insert(0 if from_left else len(taker.children), subtree)
         self._record_event("borrow", giver, taker)
 
-    def _merge(self, parent: Node[Key, Value], position: int) -> None:
+    def _merge_children(self, parent: Node[Key, Value], position: int) -> None:
         """Merge two neighbors and the parent's key between them, and remove the right one."""
         left = parent.children[position]
         right = parent.children.pop(position + 1)
@@ -315,7 +315,9 @@ class BTree(Generic[Key, Value]):
         keys = [key for key, _ in self.items()]
         assert all(low < high for low, high in pairwise(keys)), "keys are out of order"
         assert len(keys) == self.size
-        depths = {self._check_node(node, depth) for node, depth in _with_depth(self.root)} - {None}
+        depths = {self._check_node(node, depth) for node, depth in _walk_with_depth(self.root)} - {
+            None
+        }
         assert len(depths) <= 1, f"leaves at the depths {sorted(filter(None, depths))}"
 
     def _check_node(self, node: Node[Key, Value], depth: int) -> int | None:
@@ -329,20 +331,20 @@ class BTree(Generic[Key, Value]):
         return None if node.children else depth
 
 
-def _walk(node: Node[Any, Value], start: Any) -> Iterator[tuple[Any, Value]]:
+def _walk_in_order(node: Node[Any, Value], start: Any) -> Iterator[tuple[Any, Value]]:
     """Yield the keys and values of a subtree in order, from `start` onward."""
     position = bisect_left(node.keys, start) if start is not None else 0
     if not node.children:
         yield from zip(node.keys[position:], node.values[position:], strict=True)
         return
-    yield from _walk(node.children[position], start)
+    yield from _walk_in_order(node.children[position], start)
     for number in range(position, len(node.keys)):
         yield node.keys[number], node.values[number]
         # Only the first child can have keys before `start`.
-        yield from _walk(node.children[number + 1], None)
+        yield from _walk_in_order(node.children[number + 1], None)
 
 
-def _with_depth(root: Node[Any, Any]) -> Iterator[tuple[Node[Any, Any], int]]:
+def _walk_with_depth(root: Node[Any, Any]) -> Iterator[tuple[Node[Any, Any], int]]:
     stack = [(root, 1)]
     while stack:
         node, depth = stack.pop()

@@ -103,7 +103,7 @@ class KVStore:
             # Most reads want the current value, which needs no search through the history.
             newest = history.newest if history is not None else None
             return self.backend.get(newest) if newest is not None else None
-        return self._read(history, self._resolve_revision(revision))
+        return self._read_at(history, self._resolve_revision(revision))
 
     def find(self, key: Text, range_end: Text = b"") -> list[KeyValue]:
         """Return the current keys of a range, in key order; inside a transaction, with its writes
@@ -120,7 +120,7 @@ class KVStore:
 
     def at(self, key: bytes, main: int) -> KeyValue | None:
         """Return a key at a main revision, without checking whether the revision is compacted."""
-        return self._read(self.index.get(key), main)
+        return self._read_at(self.index.get(key), main)
 
     def changes(self, first: int, last: int | None = None) -> Iterator[tuple[Revision, Record]]:
         """Yield the changes from one main revision to another, inclusive, in order of (main, sub),
@@ -154,7 +154,7 @@ class KVStore:
             raise CompactedError
         return revision
 
-    def _read(self, history: KeyIndex | None, main: int) -> KeyValue | None:
+    def _read_at(self, history: KeyIndex | None, main: int) -> KeyValue | None:
         revision = history.at(main) if history is not None else None
         return self.backend.get(revision) if revision is not None else None
 
@@ -205,7 +205,7 @@ class KVStore:
         lease = request.lease
         previous = None
         if request.prev_kv or request.ignore_value or request.ignore_lease:
-            previous = self._read(self.index.get(key), self._read_revision)
+            previous = self._read_at(self.index.get(key), self._read_revision)
         # "Ignore" means "keep what the key has", so the key must exist.
         if request.ignore_value or request.ignore_lease:
             if previous is None:
@@ -224,7 +224,9 @@ class KVStore:
         created, version = self.index.setdefault(key, KeyIndex).put(revision)
         create_revision = created.main
         mod_revision = revision.main
-        self._append(revision, KeyValue(key, create_revision, mod_revision, version, value, lease))
+        self._append_record(
+            revision, KeyValue(key, create_revision, mod_revision, version, value, lease)
+        )
 
     def _next_revision(self) -> Revision:
         """Return the revision of the next write; its sub-revision counts the earlier writes of the
@@ -232,7 +234,7 @@ class KVStore:
         """
         return Revision(self.revision + 1, len(self._open_writes))
 
-    def _append(self, revision: Revision, kv: KeyValue) -> None:
+    def _append_record(self, revision: Revision, kv: KeyValue) -> None:
         """Add a record to the backend and to the open transaction."""
         self.backend.append(revision, kv)
         self._open_writes.append((revision, kv))
@@ -264,7 +266,7 @@ class KVStore:
         history = self.index.get(key)
         assert history is not None
         history.tombstone(revision)
-        self._append(revision, KeyValue(key, mod_revision=revision.main))
+        self._append_record(revision, KeyValue(key, mod_revision=revision.main))
 
     def delete_keys(self, keys: tuple[bytes, ...]) -> int:
         """Delete these keys as one revision, as when a lease is revoked; return the number of

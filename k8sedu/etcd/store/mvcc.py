@@ -74,12 +74,12 @@ class Store(KVStore):
         defragmented.
         """
         self._handlers: dict[type, Callable[[Any], Any]] = {
-            PutRequest: self._put,
+            PutRequest: self._handle_put,
             RangeRequest: self.do_range,
-            DeleteRangeRequest: self._delete_range,
-            TxnRequest: self._txn,
-            CompactionRequest: self._compact,
-            HashKVRequest: self._hash_kv,
+            DeleteRangeRequest: self._handle_delete_range,
+            TxnRequest: self._handle_txn,
+            CompactionRequest: self._handle_compaction,
+            HashKVRequest: self._handle_hash_kv,
         }
 
     # -- requests ----------------------------------------------------------------------------------
@@ -135,7 +135,7 @@ class Store(KVStore):
 
     # -- one transaction each ----------------------------------------------------------------------
 
-    def _put(self, request: PutRequest) -> PutResponse:
+    def _handle_put(self, request: PutRequest) -> PutResponse:
         # `check` cannot do this: the lease may be revoked while the request is in the Raft log.
         if request.lease and not self.knows_lease(request.lease):
             raise LeaseNotFoundError
@@ -143,12 +143,12 @@ class Store(KVStore):
         self.close()
         return response
 
-    def _delete_range(self, request: DeleteRangeRequest) -> DeleteRangeResponse:
+    def _handle_delete_range(self, request: DeleteRangeRequest) -> DeleteRangeResponse:
         response = self.do_delete_range(request)
         self.close()
         return response
 
-    def _txn(self, request: TxnRequest) -> TxnResponse:
+    def _handle_txn(self, request: TxnRequest) -> TxnResponse:
         choice = choose(self, request)
         # The store has no rollback, so every error must be found before the first write.
         check_operations(self, request, choice)
@@ -158,7 +158,7 @@ class Store(KVStore):
 
     # -- compaction --------------------------------------------------------------------------------
 
-    def _compact(self, request: CompactionRequest) -> CompactionResponse:
+    def _handle_compaction(self, request: CompactionRequest) -> CompactionResponse:
         """Keep the records that reads at this revision or later need, and remove the others."""
         if request.revision <= self.compact_revision:
             raise CompactedError
@@ -189,7 +189,7 @@ class Store(KVStore):
             self.index.delete(key)
         return available
 
-    def _hash_kv(self, request: HashKVRequest) -> HashKVResponse:
+    def _handle_hash_kv(self, request: HashKVRequest) -> HashKVResponse:
         if 0 < request.revision < self.compact_revision:
             raise CompactedError
         # Older releases can read the compacted revision itself, but refuse to hash it.

@@ -136,7 +136,7 @@ def _check_branches(
 
 
 def _claim_key(key: bytes, put_keys: set[bytes], deleted_ranges: list[Interval]) -> None:
-    if key in put_keys or any(_covers(interval, key) for interval in deleted_ranges):
+    if key in put_keys or any(_includes_key(interval, key) for interval in deleted_ranges):
         raise DuplicateKeyError
     put_keys.add(key)
 
@@ -146,7 +146,7 @@ def _deleted_interval(request: DeleteRangeRequest) -> Interval:
     return key, to_bytes(request.range_end) or key + b"\0"
 
 
-def _covers(interval: Interval, key: bytes) -> bool:
+def _includes_key(interval: Interval, key: bytes) -> bool:
     """Return whether a deleted range includes this key. As in etcd, a range without end is compared
     literally, so such a range includes no key.
     """

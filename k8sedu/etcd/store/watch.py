@@ -99,13 +99,13 @@ class WatchHub:
         watcher = self.watchers.get((stream, watch_id))
         if watcher is None:
             return None
-        self._remove(watcher)
+        self._remove_watcher(watcher)
         return WatchResponse(Header(self.store.revision), watch_id, canceled=True)
 
     def close(self, stream: int) -> None:
         """End all watches of a connection, and drop its waiting responses."""
         for watcher in [watcher for watcher in self.watchers.values() if watcher.stream == stream]:
-            self._remove(watcher)
+            self._remove_watcher(watcher)
         self.waiting.pop(stream, None)
 
     def receive(self, stream: int = 0, *, most: int | None = None) -> list[WatchResponse]:
@@ -154,7 +154,7 @@ class WatchHub:
             self.synced.discard(watcher)
             self._behind[name] = watcher
 
-    def _remove(self, watcher: Watcher) -> None:
+    def _remove_watcher(self, watcher: Watcher) -> None:
         name = (watcher.stream, watcher.watch_id)
         self.watchers.pop(name, None)
         self._behind.pop(name, None)
@@ -171,7 +171,9 @@ class WatchHub:
             for watcher, events in self._events_by_watcher(self.changes(main, main)).items():
                 # A watch that starts in the future is synced, but must not get these events.
                 if watcher.min_revision <= main:
-                    self._send(watcher, header, events, next_revision=main + 1, group="synced")
+                    self._send_events(
+                        watcher, header, events, next_revision=main + 1, group="synced"
+                    )
 
     def _events_by_watcher(self, changes: list[Change]) -> dict[Watcher, Events]:
         """Return the events of one transaction for each watcher; all watchers of a key share its
@@ -224,7 +226,7 @@ class WatchHub:
                     compact_revision=self.store.compact_revision,
                 )
                 self.waiting[watcher.stream].append(response)
-                self._remove(watcher)
+                self._remove_watcher(watcher)
             return
         changes, next_revision = self._read_batch(watcher)
         group = "synced" if next_revision > now else "unsynced"
@@ -232,7 +234,7 @@ class WatchHub:
             self._make_event(revision, kv, with_previous=watcher.wants_previous)
             for revision, kv in changes
         ]
-        self._send(watcher, Header(now), events, next_revision=next_revision, group=group)
+        self._send_events(watcher, Header(now), events, next_revision=next_revision, group=group)
 
     def _read_batch(self, watcher: Watcher) -> tuple[list[Change], int]:
         """Return the next batch of history, and the first revision after it."""
@@ -265,7 +267,7 @@ class WatchHub:
             return self.store.at(kv.key, revision.main - 1)
         return None
 
-    def _send(
+    def _send_events(
         self,
         watcher: Watcher,
         header: Header,

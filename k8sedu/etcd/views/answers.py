@@ -34,8 +34,8 @@ def describe_answer(command: str, answer: Frozen, labels: Labels = NO_LABELS) ->
 
 def tell_command(command: str, result: Words, labels: Labels) -> Words:
     """Return a headline in which a command gets all the room that its result leaves."""
-    room = max(HEADLINE_ROOM - QUOTES_PX - widest(result), COMMAND_PX)
-    return say("{c} {r}", "{c}{r}", c=quote_command(command, labels, room), r=result)
+    command_width = max(HEADLINE_ROOM - QUOTES_PX - widest(result), COMMAND_PX)
+    return say("{c} {r}", "{c}{r}", c=quote_command(command, labels, command_width), r=result)
 
 
 def find_error(answer: Frozen) -> str:

@@ -59,36 +59,36 @@ def api_scene(cards: Sequence[Card], *, caption: str | Words = "") -> Scene:
     >>> api_scene([card]).find("card/Put/0/answer").text
     'revision 2'
     """
-    rows = [cards[place : place + COLUMNS] for place in range(0, len(cards), COLUMNS)]
+    rows = [cards[start : start + COLUMNS] for start in range(0, len(cards), COLUMNS)]
     shapes: list[Shape] = []
     y = 0.0
     for row in rows:
         height = HEAD + ROW * max(len(card.calls) for card in row) + 8
         for column, card in enumerate(row):
-            shapes += _card(card, column * (CARD + SPACE), y, height)
+            shapes += _draw_card(card, column * (CARD + SPACE), y, height)
         y += height + SPACE
     return Scene(shapes=tuple(shapes), caption=caption, width=WIDTH, height=y - SPACE, card_width=0)
 
 
-def _card(card: Card, x: float, y: float, height: float) -> Iterator[Shape]:
-    own = f"card/{card.name}"
-    yield Rect(own, x, y, CARD, height, r=10, fill="card", stroke="line")
+def _draw_card(card: Card, x: float, y: float, height: float) -> Iterator[Shape]:
+    card_id = f"card/{card.name}"
+    yield Rect(card_id, x, y, CARD, height, r=10, fill="card", stroke="line")
     title_y = y + _TITLE_Y
-    yield Icon(f"{own}/icon", x + 22, title_y, card.icon, size=18, fill="accent")
-    yield body_text(f"{own}/name", x + 40, title_y, card.name, size=15, weight=700)
-    yield muted_right(f"{own}/route", x + CARD - _PADDING, title_y, card.route, size=12)
-    yield muted_text(f"{own}/what", x + _PADDING, y + _PURPOSE_Y, card.what, size=LETTERS)
+    yield Icon(f"{card_id}/icon", x + 22, title_y, card.icon, size=18, fill="accent")
+    yield body_text(f"{card_id}/name", x + 40, title_y, card.name, size=15, weight=700)
+    yield muted_right(f"{card_id}/route", x + CARD - _PADDING, title_y, card.route, size=12)
+    yield muted_text(f"{card_id}/what", x + _PADDING, y + _PURPOSE_Y, card.what, size=LETTERS)
     for number, call in enumerate(card.calls):
-        yield from _call(call, f"{own}/{number}", x + _PADDING, y + HEAD + ROW * number)
+        yield from _draw_call(call, f"{card_id}/{number}", x + _PADDING, y + HEAD + ROW * number)
 
 
-def _call(call: Call, own: str, x: float, y: float) -> Iterator[Shape]:
+def _draw_call(call: Call, call_id: str, x: float, y: float) -> Iterator[Shape]:
     """Draw a request, and below it an arrow and the response."""
     width = CARD - 2 * _PADDING
     request = fit(call.asked, width / BOLD, LETTERS)
     response = fit(call.answered, width - _RESPONSE_INDENT, LETTERS)
     response_y = y + _RESPONSE_Y
-    yield Line(f"{own}/line", x, y, x + width, y, width=1)
-    yield bold_text(own, x, y + _REQUEST_Y, request, size=LETTERS)
-    yield Icon(f"{own}/arrow", x + 6, response_y, "arrow", size=11, fill="good")
-    yield body_text(f"{own}/answer", x + _RESPONSE_INDENT, response_y, response, size=LETTERS)
+    yield Line(f"{call_id}/line", x, y, x + width, y, width=1)
+    yield bold_text(call_id, x, y + _REQUEST_Y, request, size=LETTERS)
+    yield Icon(f"{call_id}/arrow", x + 6, response_y, "arrow", size=11, fill="good")
+    yield body_text(f"{call_id}/answer", x + _RESPONSE_INDENT, response_y, response, size=LETTERS)

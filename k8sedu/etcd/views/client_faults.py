@@ -32,26 +32,26 @@ def draw_client_faults(
     y = top + ROW / 2
     notes = Notes(Box(axis.left, top, axis.right - axis.left, ROW))
     icons: list[Shape] = []
-    for each in incidents:
-        x = axis.x(each.time_us)
-        fill = "green" if each.is_repair else "vermillion"
+    for incident in incidents:
+        x = axis.x(incident.time_us)
+        fill = "green" if incident.is_repair else "vermillion"
         notes.keep_clear(Box(x - ICON / 2, top, ICON, ROW))
         icons.append(
             Icon(
-                each.id,
+                incident.id,
                 x,
                 y,
-                each.icon,
+                incident.icon,
                 size=ICON,
                 fill=fill,
-                opacity=since(each.time_us),
-                label=each.text,
+                opacity=since(incident.time_us),
+                label=incident.text,
             )
         )
     # Names come after all icons, so that none covers the icon of a later fault.
-    for each in incidents:
-        x = axis.x(each.time_us)
+    for incident in incidents:
+        x = axis.x(incident.time_us)
         spots = [Spot(x - TEXT_OFFSET, y, "end"), Spot(x + TEXT_OFFSET, y)]
-        notes.write(f"{each.id}/text", [each.text], spots, opacity=since(each.time_us))
+        notes.write(f"{incident.id}/text", [incident.text], spots, opacity=since(incident.time_us))
     if icons:
         yield Group("clients", 0, 0, (*icons, *notes.labels), layer=NOTES)

@@ -79,23 +79,25 @@ def describe_leaders(
     leaders: Leadership, start_us: int, end_us: int, part: str
 ) -> Iterator[TimedRow]:
     """Yield the start of each reign and gap of a period, after the latest faults before it."""
-    if earlier := leaders.between(0, start_us - 1)[-MOST_EARLIER_FAULTS:]:
+    if earlier_faults := leaders.between(0, start_us - 1)[-MOST_EARLIER_FAULTS:]:
         subject = Words("Latest faults before this period", "这段时间之前最近的故障")
-        yield TimedRow(0, StateRow(subject, tuple(map(_date_fault, earlier)), part))
+        yield TimedRow(
+            0, StateRow(subject, tuple(map(_describe_timed_fault, earlier_faults)), part)
+        )
     previous = None
     for reign, _ in leaders.spans(start_us, end_us):
         facts = [Fact(_name_reign(reign))]
         if previous and previous.is_gap and not reign.is_gap:
             gap = duration(reign.start_us - previous.start_us)
-            forms = "after a gap of {gap}", "此前中断了 {gap}"
+            templates = "after a gap of {gap}", "此前中断了 {gap}"
             if previous.cause == "start":
-                forms = "{gap} after the start", "距启动 {gap}"
-            facts.append(state_fact(*forms, gap=gap))
+                templates = "{gap} after the start", "距启动 {gap}"
+            facts.append(state_fact(*templates, gap=gap))
         yield describe_event(reign.start_us, facts, part)
         previous = reign
 
 
-def _date_fault(incident: Incident) -> Fact:
+def _describe_timed_fault(incident: Incident) -> Fact:
     return state_fact(
         "{text} at {t}", "{t} 时 {text}", text=incident.text, t=duration(incident.time_us)
     )

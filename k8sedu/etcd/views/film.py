@@ -103,11 +103,13 @@ def play(
             f"unknown view {name!r} for a trace of {trace.system!r}, expected one of"
             f" {', '.join(films)}."
         )
-    refused = stretch.keys() - STRETCHES.get(name, frozenset())
-    if refused:
-        views = choices(
-            (view for view, names in STRETCHES.items() if names >= refused),
+    unsupported = stretch.keys() - STRETCHES.get(name, frozenset())
+    if unsupported:
+        hint = choices(
+            (view for view, names in STRETCHES.items() if names >= unsupported),
             nothing="no view accepts them together",
         )
-        raise ViewError(f"the view {name!r} does not accept {', '.join(sorted(refused))}{views}.")
+        raise ViewError(
+            f"the view {name!r} does not accept {', '.join(sorted(unsupported))}{hint}."
+        )
     return Player(films[name](trace, title=title, language=language, theme=theme, **stretch))

@@ -60,17 +60,17 @@ def lease_graph(_trace: Trace, step: Step) -> nx.DiGraph[str]:
     leader = counting(frame)
     graph: nx.DiGraph[str] = nx.DiGraph()
     for name, lease in member["leases"].items():
-        counted = leader["leases"].get(name) if leader else None
-        expiry_us = counted["expiry_us"] if counted else None
+        leader_lease = leader["leases"].get(name) if leader else None
+        expiry_us = leader_lease["expiry_us"] if leader_lease else None
         expiry_ms = None if expiry_us is None else expiry_us / 1000
         graph.add_node(f"lease {name}", kind="lease", ttl_s=lease["ttl_s"], expiry_ms=expiry_ms)
-    for key, value, *_, number in member["kvs"]:
+    for key, value, *_, lease_id in member["kvs"]:
         graph.add_node(f"key {key}", kind="key", key=key, value=value)
-        if number:
-            graph.add_edge(f"lease {number}", f"key {key}", kind="attached")
+        if lease_id:
+            graph.add_edge(f"lease {lease_id}", f"key {key}", kind="attached")
     for name, client in frame["clients"].items():
-        for number, _ttl_s in client["leases"]:
-            if f"lease {number}" in graph and client["status"] not in ("stopped", "paused"):
+        for lease_id, _ttl_s in client["leases"]:
+            if f"lease {lease_id}" in graph and client["status"] not in ("stopped", "paused"):
                 graph.add_node(f"client {name}", kind="client")
-                graph.add_edge(f"client {name}", f"lease {number}", kind="keep_alive")
+                graph.add_edge(f"client {name}", f"lease {lease_id}", kind="keep_alive")
     return graph

@@ -57,13 +57,13 @@ def shared_folder(frame: StoreFrame) -> str:
     """Return the folder that contains all keys of a store, if it is long enough to be left out."""
     nodes = frame["index"]["nodes"]
     # Keys are sorted, so all of them share what the smallest and the largest have in common.
-    ends = []
+    outer_keys = []
     for side in (0, -1):
         node = nodes[frame["index"]["root"]]
         while node["children"]:
             node = nodes[node["children"][side]]
-        ends.append(node["keys"][side] if node["keys"] else "")
-    pairs = zip(*(key.split("/")[:-1] for key in ends), strict=False)
+        outer_keys.append(node["keys"][side] if node["keys"] else "")
+    pairs = zip(*(key.split("/")[:-1] for key in outer_keys), strict=False)
     folder = "".join(f"{name}/" for name, _ in takewhile(lambda pair: pair[0] == pair[1], pairs))
     return folder if len(folder) >= LONG_FOLDER else ""
 
@@ -73,20 +73,20 @@ def label_keys(keys: frozenset[str], width: float = KEY_ROOM) -> Labels:
     """Return the labels of all keys of a run."""
     texts = {key: printable(key) for key in sorted(keys)}
     labels = label_names(texts.values(), width)
-    shared = commonprefix(list(labels)).rfind("/") + 1  # noqa: RUF071 (keys are not files)
+    shared_length = commonprefix(list(labels)).rfind("/") + 1  # noqa: RUF071 (keys are not files)
     return Labels(
-        {key: _add_folder(labels[text], text[shared:], width) for key, text in texts.items()}
+        {key: _add_folder(labels[text], text[shared_length:], width) for key, text in texts.items()}
     )
 
 
-def _add_folder(label: str, own_path: str, width: float) -> str:
+def _add_folder(label: str, relative_path: str, width: float) -> str:
     """Prefix a label with the first folder in which keys differ, so that labels look sorted.
 
     >>> _add_folder("…10:8080", "checkout/10.0.3.10:8080", 100)
     'check…10:8080'
     """
-    folder, slash, rest = own_path.partition("/")
-    if not slash or not label.startswith("…") or label.strip("…") not in rest:
+    folder, slash, subpath = relative_path.partition("/")
+    if not slash or not label.startswith("…") or label.strip("…") not in subpath:
         return label
     ending = label.removeprefix("…")
     return fit(f"{folder[:LONGEST]}…", width - text_width(ending)) + ending
@@ -99,8 +99,8 @@ def label_key(key: str, labels: Labels) -> str:
 
 def spell_key(key: str, labels: Labels = NO_LABELS) -> str:
     """Return a key for a sentence, which usually has room for all of it."""
-    whole = printable(key)
-    return whole if text_width(whole) <= SENTENCE_ROOM else label_key(key, labels)
+    full_key = printable(key)
+    return full_key if text_width(full_key) <= SENTENCE_ROOM else label_key(key, labels)
 
 
 @lru_cache(maxsize=32)
@@ -163,10 +163,10 @@ def key_of(command: str) -> str:
     ('my key', '')
     """
     verb, *words = _WORD.findall(command)
-    return _unquote(words[0]) if words and verb in ("put", "get", "delete", "watch") else ""
+    return _strip_quotes(words[0]) if words and verb in ("put", "get", "delete", "watch") else ""
 
 
-def _unquote(word: str) -> str:
+def _strip_quotes(word: str) -> str:
     with suppress(ValueError):  # the text of a comparison does not escape its key
         return str(json.loads(word)) if word.startswith('"') else word
     return word
@@ -188,12 +188,12 @@ def label_command(
 ) -> str:
     """Return a command with labels for its keys. A value without a label is cut to `width` px."""
     words = _WORD.findall(command)[:_MAX_COMMAND_WORDS]
-    short = []
-    for before, word in pairwise(["", *words]):
-        if before in BEFORE_KEYS:
-            short.append(label_key(_unquote(word), labels))
+    shortened = []
+    for previous_word, word in pairwise(["", *words]):
+        if previous_word in BEFORE_KEYS:
+            shortened.append(label_key(_strip_quotes(word), labels))
         elif word in KEYWORDS:
-            short.append(word)
+            shortened.append(word)
         else:
-            short.append(values.get(_unquote(word)) or value_text(word, width, 13))
-    return " ".join(short)
+            shortened.append(values.get(_strip_quotes(word)) or value_text(word, width, 13))
+    return " ".join(shortened)

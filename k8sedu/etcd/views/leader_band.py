@@ -68,15 +68,15 @@ def leader_band(
     band = _Band(leaders, axis, height)
     if incidents is None:
         incidents = leaders.between(axis.start_us, axis.end_us)
-    marked = list(incidents)
+    faults = list(incidents)
     spans = leaders.spans(axis.start_us, axis.end_us)
     areas = [shape for span in spans for shape in band.draw_area(*span, wash_bottom)]
-    signs = [band.draw_fault_icon(incident) for incident in marked]
+    icons = [band.draw_fault_icon(incident) for incident in faults]
     for span in spans:
         band.label_reign(*span, has_terms=has_terms)
-    for incident in marked:
+    for incident in faults:
         band.label_fault(incident)
-    notes = (*signs, *band.notes.labels, *band.playhead_labels)
+    notes = (*icons, *band.notes.labels, *band.playhead_labels)
     return Group("band", 0, 0, tuple(areas)), Group("band/notes", 0, 0, notes, layer=NOTES)
 
 
@@ -95,13 +95,13 @@ class _Band:
     def draw_area(self, reign: Reign, end_us: int, wash_bottom: float | None) -> Iterator[Shape]:
         """Draw a reign or a gap, with its background."""
         axis = self.axis
-        box = self._box(reign, end_us)
+        box = self._reign_box(reign, end_us)
         name = f"{reign.start_us}/{reign.cause}"
         bottom = axis.bottom if reign.is_gap else wash_bottom
         if bottom is not None:
             # Labels may extend beyond this background, so it is not a `Rect`.
-            area = f"M0,0H{fixed(box.w)}V{fixed(bottom - box.y)}H0Z"
-            yield Path(f"ground/{name}", area, x=box.x, y=box.y, fill=f"wash:{reign.role}")
+            outline = f"M0,0H{fixed(box.w)}V{fixed(bottom - box.y)}H0Z"
+            yield Path(f"ground/{name}", outline, x=box.x, y=box.y, fill=f"wash:{reign.role}")
         if reign.is_gap:
             yield Rect(f"gap/{name}", *box, fill="tint:vermillion", label=_gap_name(reign))
             if reign.cause in ENDINGS and axis.holds(reign.start_us):
@@ -109,18 +109,18 @@ class _Band:
                 yield Line(f"gap/{name}/edge", *edge, stroke="vermillion", width=1)
             return
         is_new = reign.cause == "become_leader" and axis.holds(reign.start_us)
-        mark = f"leader/{reign.start_us}" if is_new else f"reign/{name}"
+        mark_id = f"leader/{reign.start_us}" if is_new else f"reign/{name}"
         start = duration(reign.start_us)
         text = Words(
             f"{reign.leader} leads in term {reign.term}, from {start}",
             f"{reign.leader} 从 {start} 起担任任期 {reign.term} 的领导者",
         )
-        tip = None if reign.leader == UNNAMED else text
-        yield Rect(f"{mark}/{reign.leader}", *box, fill=reign.role, label=tip)
+        tooltip = None if reign.leader == UNNAMED else text
+        yield Rect(f"{mark_id}/{reign.leader}", *box, fill=reign.role, label=tooltip)
 
     def draw_fault_icon(self, incident: Incident) -> Shape:
         """Draw the icon of a fault just before its time, where the band is already uncovered."""
-        x = self._sign_x(incident)
+        x = self._icon_x(incident)
         icon_box = Box(x - _ICON_CLEARANCE, self.axis.top, 2 * _ICON_CLEARANCE, self.height)
         self.notes.keep_clear(icon_box)
         self._icon_xs.append(x)
@@ -130,7 +130,7 @@ class _Band:
             self.y,
             incident.icon,
             size=_ICON_SIZE,
-            fill=_ink(self.leaders.at(self.axis.time_at(x))),
+            fill=_text_color(self.leaders.at(self.axis.time_at(x))),
             opacity=since(incident.time_us),
             label=incident.text,
         )
@@ -139,67 +139,73 @@ class _Band:
         """Write the term and the leader, or that there is none. Until the playhead has uncovered
         the label's place, the label moves along just ahead of the playhead.
         """
-        box = self._box(reign, end_us)
-        own = f"band/{reign.start_us}/{reign.cause}"
-        wordings = list(_names(reign, has_terms=has_terms))
+        box = self._reign_box(reign, end_us)
+        label_id = f"band/{reign.start_us}/{reign.cause}"
+        wordings = list(_list_wordings(reign, has_terms=has_terms))
         # If an icon leaves no room at the start, the label goes to the right of the icon.
         starts = [box.x, *(x + SIGN / 2 for x in self._icon_xs if x > box.x)]
         boxes = [box._replace(x=x, w=box.x + box.w - x) for x in starts]
         # A label with both term and leader, wherever it fits, is better than half of it.
         choices = sorted(product(boxes, wordings), key=lambda choice: -len(choice[1]))
-        shown_us = end_us
-        for each, parts in choices:
-            appears_us = self._write(own, parts, reign, each)
+        uncovered_us = end_us
+        for candidate_box, parts in choices:
+            appears_us = self._try_write_label(label_id, parts, reign, candidate_box)
             if appears_us is not None:
-                shown_us = appears_us
+                uncovered_us = appears_us
                 break
         texts = [_join_parts(parts) for parts in wordings]
-        at = (riding(self.axis, PADDING), self.y)
-        period = (reign.start_us, min(shown_us, end_us))
-        ink = f"text:{reign.role}"
+        position = (riding(self.axis, PADDING), self.y)
+        period = (reign.start_us, min(uncovered_us, end_us))
+        color = f"text:{reign.role}"
         self.playhead_labels += rider(
-            f"{own}/now", texts, self.axis, at, period, fill=ink, weight=700
+            f"{label_id}/now", texts, self.axis, position, period, fill=color, weight=700
         )
 
     def label_fault(self, incident: Incident) -> None:
         """Describe a fault to the left of its icon, if there is room; see `fault_notes`."""
-        x = self._sign_x(incident)
+        x = self._icon_x(incident)
         time_us = max(
             self.axis.time_at(x - SIGN / 2), self.axis.start_us, self.leaders.reigns[0].start_us
         )
         reign, end_us = self.leaders.spans(time_us, time_us)[-1]
-        is_own = not reign.is_gap and incident.actor == reign.leader and incident.kind in VERBS
+        is_about_leader = (
+            not reign.is_gap and incident.actor == reign.leader and incident.kind in VERBS
+        )
         # After the label of another member's fault, a bare verb would seem to refer to that member.
-        earlier = self.leaders.between(reign.start_us, incident.time_us)
-        is_own = is_own and all(each.actor == incident.actor for each in earlier)
-        text = VERBS[incident.kind] if is_own else incident.text
-        before = [Spot(x - SIGN / 2 - 1, self.y, "end", self._box(reign, end_us))]
-        style = {"fill": _ink(reign), "weight": 700, "opacity": since(incident.time_us)}
-        self.notes.write(f"{incident.id}/text", [text], before, **style)
+        earlier_faults = self.leaders.between(reign.start_us, incident.time_us)
+        is_about_leader = is_about_leader and all(
+            other.actor == incident.actor for other in earlier_faults
+        )
+        text = VERBS[incident.kind] if is_about_leader else incident.text
+        spots = [Spot(x - SIGN / 2 - 1, self.y, "end", self._reign_box(reign, end_us))]
+        style = {"fill": _text_color(reign), "weight": 700, "opacity": since(incident.time_us)}
+        self.notes.write(f"{incident.id}/text", [text], spots, **style)
 
-    def _write(self, name: str, parts: Sequence[Words], reign: Reign, box: Box) -> int | None:
+    def _try_write_label(
+        self, name: str, parts: Sequence[Words], reign: Reign, box: Box
+    ) -> int | None:
         """Write a bold text and perhaps a plain one, if both fit; otherwise return None.
 
         Return the time at which they appear. That is when their colored area is uncovered, because
         they are not legible on the page's background.
         """
         widths = [widest(text, weight=weight) for text, weight in zip(parts, WEIGHTS, strict=False)]
-        wide = sum(widths) + _PART_GAP * (len(parts) - 1)
-        x = box.x + min(PADDING, (box.w - wide) / 2)
-        is_too_wide = wide + _MIN_SPARE_WIDTH > box.w
-        if is_too_wide or not self.notes.is_free(Box(x, box.y, wide, box.h - 1)):
+        total_width = sum(widths) + _PART_GAP * (len(parts) - 1)
+        x = box.x + min(PADDING, (box.w - total_width) / 2)
+        is_too_wide = total_width + _MIN_SPARE_WIDTH > box.w
+        if is_too_wide or not self.notes.is_free(Box(x, box.y, total_width, box.h - 1)):
             return None
-        shown_us = self.axis.time_at(x + wide)
-        style = {"fill": _ink(reign), "opacity": since(shown_us)}
-        for own, text, weight in zip((name, f"{name}/leader"), parts, WEIGHTS, strict=False):
-            self.notes.write(own, [text], [Spot(x, self.y)], weight=weight, **style)
+        uncovered_us = self.axis.time_at(x + total_width)
+        style = {"fill": _text_color(reign), "opacity": since(uncovered_us)}
+        for part_id, text, weight in zip((name, f"{name}/leader"), parts, WEIGHTS, strict=False):
+            self.notes.write(part_id, [text], [Spot(x, self.y)], weight=weight, **style)
             x += widths[0] + _PART_GAP
-        return shown_us
+        return uncovered_us
 
-    def _sign_x(self, incident: Incident) -> float:
+    def _icon_x(self, incident: Incident) -> float:
         return max(self.axis.x(incident.time_us), self.axis.left + SIGN) - SIGN / 2 - 1
 
-    def _box(self, reign: Reign, end_us: int) -> Box:
+    def _reign_box(self, reign: Reign, end_us: int) -> Box:
         left = self.axis.x(reign.start_us)
         # At the very edge of the curtain, a browser would leave a hairline of what is ahead.
         right = max(min(self.axis.x(end_us), self.axis.right - 1), left)
@@ -210,29 +216,29 @@ def _join_parts(parts: Sequence[Words]) -> Words:
     return Words(" ".join(part.en for part in parts), " ".join(part.zh for part in parts))
 
 
-def _names(reign: Reign, *, has_terms: bool) -> Iterator[tuple[Words, ...]]:
+def _list_wordings(reign: Reign, *, has_terms: bool) -> Iterator[tuple[Words, ...]]:
     """Yield the labels of a reign or a gap, the longest first."""
-    who = reign.leader
+    leader = reign.leader
     number = str(reign.term)
     term = Words(f"term {number}", f"任期 {number}")
-    bare = Words(number, number)
-    name = Words(f"· {who}", f"· {who}")
+    bare_term = Words(number, number)
+    leader_suffix = Words(f"· {leader}", f"· {leader}")
     if reign.is_gap:
         yield (_gap_name(reign),)
-    elif who == UNNAMED:
+    elif leader == UNNAMED:
         yield (term,)
-        yield (bare,)
+        yield (bare_term,)
     elif has_terms:
-        yield term, Words(f"· {who} leads", f"· {who} 领导")
-        yield term, name
-        yield bare, name
-        yield (Words(who, who),)
+        yield term, Words(f"· {leader} leads", f"· {leader} 领导")
+        yield term, leader_suffix
+        yield bare_term, leader_suffix
+        yield (Words(leader, leader),)
     else:
-        yield (Words(f"{who} leads", f"{who} 是领导者"),)
-        yield (Words(who, who),)
+        yield (Words(f"{leader} leads", f"{leader} 是领导者"),)
+        yield (Words(leader, leader),)
 
 
-def _ink(reign: Reign) -> str:
+def _text_color(reign: Reign) -> str:
     return "text:vermillion" if reign.is_gap else f"on:{reign.role}"
 
 

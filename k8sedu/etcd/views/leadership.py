@@ -27,8 +27,8 @@ ENDINGS = frozenset({"crash", "pause", "become_follower"})
 UNNAMED = "?"
 """The leader of a term that is only known from the responses of a real cluster."""
 
-_START = attrgetter("start_us")
-_TIME = attrgetter("time_us")
+_BY_START = attrgetter("start_us")
+_BY_TIME = attrgetter("time_us")
 
 
 class Reign(NamedTuple):
@@ -103,85 +103,95 @@ class Leadership(NamedTuple):
     @classmethod
     def of(cls, trace: Trace) -> Leadership:
         """Read a whole run. It needs no frames."""
-        return cls()._read(trace, trace.duration_us)
+        return cls()._extend_with_steps(trace, trace.duration_us)
 
     def forked(self, trace: Trace, fork_us: int) -> Leadership:
         """Return the leadership of a run that is the same as this one before a time. Only the steps
         from that time on are read.
         """
         fork_us = min(fork_us, self.end_us)
-        kept = Leadership(
-            self.reigns[: max(bisect_left(self.reigns, fork_us, key=_START), 1)],
-            self.incidents[: bisect_left(self.incidents, fork_us, key=_TIME)],
+        common_past = Leadership(
+            self.reigns[: max(bisect_left(self.reigns, fork_us, key=_BY_START), 1)],
+            self.incidents[: bisect_left(self.incidents, fork_us, key=_BY_TIME)],
         )
-        return kept._read(trace.between(fork_us, trace.duration_us + 1), trace.duration_us)
+        return common_past._extend_with_steps(
+            trace.between(fork_us, trace.duration_us + 1), trace.duration_us
+        )
 
     def at(self, time_us: float) -> Reign:
         """Return the reign or the gap at a time."""
-        return self.reigns[self._place(time_us)]
+        return self.reigns[self._find_reign_index(time_us)]
 
     def spans(self, start_us: int, end_us: int) -> list[tuple[Reign, int]]:
         """Return the reigns and gaps that touch a period, each with the time at which it ends."""
-        first = self._place(start_us - 1)
+        first = self._find_reign_index(start_us - 1)
         # Take one reign more, because its start is the end of the last one.
-        reigns = self.reigns[first : self._place(end_us) + 2]
+        reigns = self.reigns[first : self._find_reign_index(end_us) + 2]
         ends = [*(reign.start_us for reign in reigns[1:]), self.end_us]
         spans = zip(reigns, ends, strict=True)
         return [(reign, until_us) for reign, until_us in spans if reign.start_us <= end_us]
 
     def between(self, start_us: int, end_us: int) -> tuple[Incident, ...]:
         """Return the incidents of a period, including both ends."""
-        first = bisect_left(self.incidents, start_us, key=_TIME)
-        return self.incidents[first : bisect_right(self.incidents, end_us, key=_TIME)]
+        first = bisect_left(self.incidents, start_us, key=_BY_TIME)
+        return self.incidents[first : bisect_right(self.incidents, end_us, key=_BY_TIME)]
 
     def role_of(self, term: int) -> str:
         """Return the color of a term's leader, or gray if the term has none."""
-        place = bisect_left(self.reigns, term, key=attrgetter("term"))
-        is_known = place < len(self.reigns) and self.reigns[place].term == term
-        return self.reigns[place].role if is_known else "grey"
+        index = bisect_left(self.reigns, term, key=attrgetter("term"))
+        is_known = index < len(self.reigns) and self.reigns[index].term == term
+        return self.reigns[index].role if is_known else "grey"
 
     def recolored(self, time_us: int) -> Leadership:
         """Return the same leadership, in which the leader at a time has won the first election."""
-        earlier = max(self.at(time_us).elections - 1, 0)
-        reigns = (reign._replace(elections=reign.elections - earlier) for reign in self.reigns)
+        earlier_elections = max(self.at(time_us).elections - 1, 0)
+        reigns = (
+            reign._replace(elections=reign.elections - earlier_elections) for reign in self.reigns
+        )
         return self._replace(reigns=tuple(reigns))
 
-    def _place(self, time_us: float) -> int:
-        return max(bisect_right(self.reigns, time_us, key=_START) - 1, 0)
+    def _find_reign_index(self, time_us: float) -> int:
+        return max(bisect_right(self.reigns, time_us, key=_BY_START) - 1, 0)
 
-    def _read(self, steps: Iterable[Step], end_us: int) -> Leadership:
+    def _extend_with_steps(self, steps: Iterable[Step], end_us: int) -> Leadership:
         reigns = list(self.reigns)
         incidents = list(self.incidents)
         for step in steps:
             if step.kind in KINDS:
                 incidents.append(read_incident(step))
-            if step.kind in _CHANGES and (reign := _after(reigns[-1], step)):
+            if step.kind in _LEADER_CHANGES and (reign := _find_next_reign(reigns[-1], step)):
                 reigns.append(reign)
         return Leadership(tuple(reigns), tuple(incidents), end_us)
 
 
-_CHANGES = ENDINGS | {"become_leader", "resume"}
+_LEADER_CHANGES = ENDINGS | {"become_leader", "resume"}
 
 
-def _after(now: Reign, step: Step) -> Reign | None:
+def _find_next_reign(current: Reign, step: Step) -> Reign | None:
     """Return the reign or gap that a step begins, if any."""
-    last = now.leader or now.former
-    new = now._replace(start_us=step.time_us, cause=step.kind, former=last, step=step.index)
+    last_leader = current.leader or current.former
+    following = current._replace(
+        start_us=step.time_us, cause=step.kind, former=last_leader, step=step.index
+    )
     if step.kind == "become_leader":
-        won = new._replace(leader=step.actor, term=step.detail["term"], elections=now.elections + 1)
-        return won if won.term >= now.term else None
-    if step.actor != last:
+        elected = following._replace(
+            leader=step.actor, term=step.detail["term"], elections=current.elections + 1
+        )
+        return elected if elected.term >= current.term else None
+    if step.actor != last_leader:
         return None
-    is_paused = now.cause == "pause"
+    is_paused = current.cause == "pause"
     if step.kind == "resume":
-        return new._replace(leader=last) if is_paused else None
-    return new._replace(leader="") if now.leader or is_paused else None
+        return following._replace(leader=last_leader) if is_paused else None
+    return following._replace(leader="") if current.leader or is_paused else None
 
 
 def read_incident(step: Step) -> Incident:
     """Return the fault that a step records. Its kind must be in `KINDS`."""
     kind = KINDS[step.kind]
-    text = name_network_fault(step) or Words(*(form.format(n=step.actor) for form in kind.caption))
+    text = name_network_fault(step) or Words(
+        *(template.format(n=step.actor) for template in kind.caption)
+    )
     verb = kind.name
     if step.kind == "network":
         verb = ", ".join(step.detail)

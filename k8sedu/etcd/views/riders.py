@@ -60,9 +60,9 @@ def rider(
     start_us = max(period_start_us, axis.start_us)
     playhead_offset = x.end - axis.right
     for number, text in enumerate(wordings):
-        last = axis.right - widest(text, weight=style.get("weight", 400))
-        end_us = min(period_end_us, axis.time_at(last - playhead_offset))
-        if start_us < end_us and x.start <= last:
+        max_x = axis.right - widest(text, weight=style.get("weight", 400))
+        end_us = min(period_end_us, axis.time_at(max_x - playhead_offset))
+        if start_us < end_us and x.start <= max_x:
             label = body_text(f"{name}/{number}", x, y, text, halo="paper", **style)
             yield during(label, start_us, end_us)
             start_us = end_us

@@ -51,10 +51,12 @@ def term_table(trace: Trace) -> pd.DataFrame:
     `revision` after them.
     """
     entries: dict[int, dict[int, int]] = {}
-    for step in _applications(trace):
+    for step in _list_apply_steps(trace):
         entries.setdefault(step.detail["term"], {})[step.detail["index"]] = step.detail["revision"]
     table = raft.term_table(trace)
-    revisions = {term: max(each.values()) for term, each in entries.items()}
+    revisions = {
+        term: max(revisions_by_index.values()) for term, revisions_by_index in entries.items()
+    }
     entry_counts = table["term"].map(lambda term: len(entries.get(term, ())))
     # A term without entries keeps the previous revision, and a new store has revision 1.
     last_revisions = table["term"].map(revisions).ffill().fillna(1)
@@ -72,20 +74,25 @@ def request_table(trace: Trace) -> pd.DataFrame:
     keeps its row, with its first member.
     """
     # In reverse, so that the first application of each request wins.
-    applied = {step.detail["request"]: step for step in reversed(_applications(trace))}
+    apply_steps = {step.detail["request"]: step for step in reversed(_list_apply_steps(trace))}
     rows = []
-    for row, sent, reply in raft.requests(trace):
-        last = reply or applied.get(sent.detail.get("request"))
-        if last is None and trace[min(sent.index + 1, len(trace) - 1)].kind == "keep_alive":
-            last = trace[sent.index + 1]  # a KeepAlive has no log entry
+    for row, request_step, reply in raft.requests(trace):
+        final_step = reply or apply_steps.get(request_step.detail.get("request"))
+        if (
+            final_step is None
+            and trace[min(request_step.index + 1, len(trace) - 1)].kind == "keep_alive"
+        ):
+            final_step = trace[request_step.index + 1]  # a KeepAlive has no log entry
         row["events"] = ()
-        if last is not None and last.kind == "client_gives_up":
+        if final_step is not None and final_step.kind == "client_gives_up":
             row["outcome"] = "timed out"
-        elif last is not None:
-            row.update(ending(sent, last, "ok") | _answer(last.detail))
-            row["txn_reads"] = _list_reads(last.detail, last.detail.get("account"))
+        elif final_step is not None:
+            row.update(
+                ending(request_step, final_step, "ok") | _build_answer_columns(final_step.detail)
+            )
+            row["txn_reads"] = _list_reads(final_step.detail, final_step.detail.get("account"))
         rows.append(row)
-    rows += _watches(trace)
+    rows += _list_watch_rows(trace)
     return typed_table(sorted(rows, key=itemgetter("time_ms")), raft.REQUESTS | ANSWERS)
 
 
@@ -99,7 +106,7 @@ def command_table(trace: Trace) -> pd.DataFrame:
         elif step.kind == "refused":
             rows[-1].update(outcome="rejected", result=step.detail["message"])
         elif step.kind == "answer":
-            rows[-1].update(_answer(step.detail))
+            rows[-1].update(_build_answer_columns(step.detail))
             rows[-1]["txn_reads"] = _list_reads(step.detail, step.frame and step.frame.get("txn"))
             _add_events(rows[-1], step.detail.get("events", ()))
             if "watch" in step.detail:
@@ -116,22 +123,26 @@ def lease_table(trace: Trace) -> pd.DataFrame:
     its `attached_keys` were deleted. `resets` counts the new leaders that restarted its countdown.
     """
     rows: list[Row] = []
-    alive: dict[int, Row] = {}
+    open_rows: dict[int, Row] = {}
     for moment in moments(trace):
-        for lease, held in moment.leases.items():
-            if lease not in alive:
-                alive[lease] = {"granted_ms": moment.time_us / 1000, "keep_alives": 0, "resets": 0}
-                rows.append(alive[lease])
-            row = alive[lease]
-            row.update(lease=lease, ttl_s=held.ttl_s, client=held.client or None)
-            row.update(outcome="alive", attached_keys=held.keys)
+        for lease, state in moment.leases.items():
+            if lease not in open_rows:
+                open_rows[lease] = {
+                    "granted_ms": moment.time_us / 1000,
+                    "keep_alives": 0,
+                    "resets": 0,
+                }
+                rows.append(open_rows[lease])
+            row = open_rows[lease]
+            row.update(lease=lease, ttl_s=state.ttl_s, client=state.client or None)
+            row.update(outcome="alive", attached_keys=state.keys)
             if moment.kind == "keep_alive" and moment.lease == lease:
                 row["keep_alives"] += 1
             if moment.kind == "lessor_promoted":
                 row["resets"] += 1
-        for lease in sorted(alive.keys() - moment.leases.keys()):
+        for lease in sorted(open_rows.keys() - moment.leases.keys()):
             outcome = "expired" if moment.is_expiry else "revoked"
-            row = alive.pop(lease)
+            row = open_rows.pop(lease)
             row["end_ms"] = moment.time_us / 1000
             row["outcome"] = outcome if moment.kind == "lease_revoke" else "lost"
     return typed_table(rows, LEASES)
@@ -151,12 +162,12 @@ def record_table(trace: Trace, *, at: Moment | None = None) -> pd.DataFrame:
     return typed_table(rows, RECORDS)
 
 
-def _applications(trace: Trace) -> list[Step]:
+def _list_apply_steps(trace: Trace) -> list[Step]:
     """Return the steps at which a member applies a log entry."""
     return [step for step in trace if "changed" in step.detail]
 
 
-def _answer(detail: Mapping[str, Any]) -> Row:
+def _build_answer_columns(detail: Mapping[str, Any]) -> Row:
     outcome = "rejected" if "error" in detail else "ok"
     return {
         "outcome": outcome,
@@ -183,7 +194,7 @@ def _add_events(row: Row, events: tuple[tuple[str, str, str, int], ...]) -> None
         row["result"] = f"{row['result']}, {event}" if row.get("result") else event
 
 
-def _watches(trace: Trace) -> list[Row]:
+def _list_watch_rows(trace: Trace) -> list[Row]:
     """Return a row for each watch, from the time at which a member first receives it."""
     rows = []
     clients: dict[str, dict[int, Row]] = {}
@@ -194,8 +205,8 @@ def _watches(trace: Trace) -> list[Row]:
         if command.startswith("watch "):
             line, _, number = command.rpartition(" as ")
             if int(number) not in watches:  # otherwise the watch resumes on another member
-                own = {"client": detail["client"], "command": line, "result": "", "events": ()}
-                rows.append(pending_row(step) | own)
+                columns = {"client": detail["client"], "command": line, "result": "", "events": ()}
+                rows.append(pending_row(step) | columns)
                 watches[int(number)] = rows[-1]
         elif command == "bye" or step.kind == "client_crash":
             watches.clear()
@@ -203,6 +214,6 @@ def _watches(trace: Trace) -> list[Row]:
             row.update(outcome="ok", revision=detail["revision"])
             _add_events(row, detail.get("events", ()))
             if step.kind == "watch_canceled":
-                why = CompactedError.message if detail["compact_revision"] else detail["reason"]
-                watches.pop(detail["watch"]).update(outcome="rejected", result=why)
+                reason = CompactedError.message if detail["compact_revision"] else detail["reason"]
+                watches.pop(detail["watch"]).update(outcome="rejected", result=reason)
     return rows

@@ -47,7 +47,9 @@ class Result(NamedTuple):
 def find_results(trace: Trace, labels: Labels = NO_LABELS) -> list[Result]:
     """Return the results of a run's lines, in order of time. O(steps)."""
     faults = [Fault.parse(line, "etcd") for line in trace.parameters.get("faults", ())]
-    requests = [f for f in faults if f.kind == "request" and f.at_us <= trace.duration_us]
+    requests = [
+        fault for fault in faults if fault.kind == "request" and fault.at_us <= trace.duration_us
+    ]
     results = list(_answer_requests(trace, requests, labels))
     # Only the frames show why a line had no effect.
     if len(requests) < len(faults) and trace[0].frame is not None:
@@ -80,13 +82,15 @@ def _answer_requests(trace: Trace, requests: Sequence[Fault], labels: Labels) ->
         command = fault.arguments["data"]
         verb = command.partition(" ")[0]
         quoted = quote_command(command, labels, QUOTED_PX)
-        alike = histories.get(command, [])
-        place = next((n for n, steps in enumerate(alike) if steps[0].time_us >= fault.at_us), None)
-        if place is None:
+        candidates = histories.get(command, [])
+        position = next(
+            (n for n, steps in enumerate(candidates) if steps[0].time_us >= fault.at_us), None
+        )
+        if position is None:
             headline = _describe_unsent(verb, quoted)
             yield Result(fault.at_us, headline, f"unsent {verb}", command)
             continue
-        steps = alike.pop(place)
+        steps = candidates.pop(position)
         answer = steps[-1].detail
         headline = describe_answer(command, answer, labels)
         if len(steps) == 1 and not find_error(answer):
@@ -110,7 +114,7 @@ def _describe_unsent(verb: str, quoted: str) -> Words:
 def _follow_requests(trace: Trace) -> dict[str, list[list[Step]]]:
     """Return command → the steps of each request with that command."""
     histories: dict[str, list[list[Step]]] = {}
-    of_sender: dict[tuple[str, str], list[Step]] = {}
+    steps_by_sender: dict[tuple[str, str], list[Step]] = {}
     unapplied: dict[str, list[Step]] = {}
     for step in trace:
         detail = step.detail
@@ -120,10 +124,10 @@ def _follow_requests(trace: Trace) -> dict[str, list[list[Step]]]:
             continue
         sender = detail.get("client") or step.actor, detail["command"]
         if step.kind == "client_request" and detail.get("attempt", 1) == 1:
-            of_sender[sender] = [step]
-            histories.setdefault(detail["command"], []).append(of_sender[sender])
-        if sender in of_sender and step.kind in ("client_reply", "client_gives_up"):
-            of_sender[sender].append(step)
-        elif sender in of_sender and "request" in detail:
-            unapplied[detail["request"]] = of_sender[sender]
+            steps_by_sender[sender] = [step]
+            histories.setdefault(detail["command"], []).append(steps_by_sender[sender])
+        if sender in steps_by_sender and step.kind in ("client_reply", "client_gives_up"):
+            steps_by_sender[sender].append(step)
+        elif sender in steps_by_sender and "request" in detail:
+            unapplied[detail["request"]] = steps_by_sender[sender]
     return histories

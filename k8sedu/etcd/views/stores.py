@@ -66,12 +66,12 @@ def _find_version(row: dict[str, Any], store: StoreFrame) -> dict[str, int]:
         puts = [revision_of(text).main for text in generation if not text.endswith("t")]
         if row["revision"] not in puts:
             continue
-        place = puts.index(row["revision"])
+        position = puts.index(row["revision"])
         # Count forward from the key's creation or, if that may be compacted, back from the present.
         if puts[0] > store["compact_revision"]:
-            return {"version": place + 1, "create_revision": puts[0]}
+            return {"version": position + 1, "create_revision": puts[0]}
         if key["version"] and puts[-1] == key["mod_revision"]:
-            version = key["version"] - len(puts[place + 1 :])
+            version = key["version"] - len(puts[position + 1 :])
             return {"version": version, "create_revision": key["create_revision"]}
     return {}
 
