@@ -85,11 +85,13 @@ def _read_peers(bolt: Bolt) -> Iterator[Peer]:
     for element in bolt.items("members"):
         try:
             member = json.loads(element.value)
+            peer_urls = tuple(member.get("peerURLs") or ())
+            client_urls = tuple(member.get("clientURLs") or ())
             yield Peer(
                 member_id=int(element.key, 16),
                 name=str(member.get("name", "")),
-                peer_urls=tuple(member.get("peerURLs") or ()),
-                client_urls=tuple(member.get("clientURLs") or ()),
+                peer_urls=peer_urls,
+                client_urls=client_urls,
                 is_learner=bool(member.get("isLearner")),
             )
         except (ValueError, AttributeError, TypeError):

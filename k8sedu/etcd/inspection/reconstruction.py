@@ -117,31 +117,34 @@ class Member(NamedTuple):
     def to_json(self) -> dict[str, Any]:
         """Return the member's data, with the field names of etcd's API."""
         store = self.server.store
+        terms = {str(term): list(span) for term, span in self.terms().items()}
         return {
             **self._identity_to_json(),
             **self._progress_to_json(),
             **_keys_to_json(self.server),
             **_leases_to_json(self.server),
-            "terms": {str(term): list(span) for term, span in self.terms().items()},
+            "terms": terms,
             "snapshots": list(self.snapshots),
             "hash_kv": store.hash_kv().hash,
         }
 
     def _identity_to_json(self) -> dict[str, Any]:
         identity = self.identity
+        members = {f"{peer.member_id:x}": peer.name for peer in identity.peers}
         return {
             "name": self.name,
             "member_id": f"{identity.member_id:x}",
             "cluster_id": f"{identity.cluster_id:x}",
-            "members": {f"{peer.member_id:x}": peer.name for peer in identity.peers},
+            "members": members,
         }
 
     def _progress_to_json(self) -> dict[str, Any]:
         server = self.server
+        compacted_revision = max(server.store.compact_revision, 0)
         last_index = self.log.entries[-1].Index if self.log.entries else server.consistent_index
         return {
             "revision": server.store.revision,
-            "compacted_revision": max(server.store.compact_revision, 0),
+            "compacted_revision": compacted_revision,
             "raft_term": self.raft_term,
             "last_term": self.last_term,
             "raft_index": last_index,

@@ -316,11 +316,12 @@ class Laboratory(Explorer):
             value=read_revision,
         )
         scenes = tuple((name, label) for name, (label, _) in SCENES.items())
+        scene_choice = Choice("scene", Words("scenario", "场景"), scenes, self.picks["scene"])
         return (
             *([revision_slider] if revision > 1 else []),
             prompt,
             UNDO,
-            Choice("scene", Words("scenario", "场景"), scenes, self.picks["scene"]),
+            scene_choice,
             *self._build_size_sliders(),
             Button("clear", Words("empty the store", "清空存储")),
         )

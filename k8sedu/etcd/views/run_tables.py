@@ -177,7 +177,7 @@ def _build_answer_columns(detail: Mapping[str, Any]) -> Row:
 
 
 def _list_reads(detail: Mapping[str, Any], account: Mapping[str, Any] | None) -> str:
-    """Return what a transaction has read, from its reply or from its `account` (see `txn_trace`)."""
+    """Return what a transaction has read, from its reply or its `account` (see `txn_trace`)."""
     if "succeeded" not in detail:
         return ""
     rows = detail.get("kvs", ())
