@@ -66,6 +66,7 @@ class MultiPaxos(Node):
     def on_election_timeout(self) -> None:
         """Phase 1a: begin this server's next ballot."""
         names = sorted([self.name, *self.peers])
+        # The next higher ballot that belongs to this server.
         self.ballot += 1 + (names.index(self.name) - self.ballot) % len(names)
         self.role = "candidate"
         self.promises = {self.name: list(self.log)}

@@ -97,10 +97,12 @@ def terms() -> tuple[Term, ...]:
     """
     text = (files("k8sedu.course") / "glossary.txt").read_text(encoding="utf-8")
     rows = (line.split(" | ") for line in text.splitlines() if line and not line.startswith("#"))
-    return tuple(
-        Term(Words(row[0].strip("*"), row[2]), Words(row[1], row[3]), row[0].startswith("**"))
-        for row in rows
-    )
+    entries = []
+    for name_en, meaning_en, name_zh, meaning_zh in rows:
+        name = Words(name_en.strip("*"), name_zh)
+        meaning = Words(meaning_en, meaning_zh)
+        entries.append(Term(name, meaning, is_everyday=name_en.startswith("**")))
+    return tuple(entries)
 
 
 def linked(texts: list[str], language: str, *, lesson: str = "") -> list[str]:
@@ -131,13 +133,12 @@ def _first(text: str, term: Term, language: str) -> tuple[int, int] | None:
     # Markdown does not read an asterisk between a Chinese character and a bracket as emphasis.
     stars = r"\*\*?" if language == "zh" else r"\*\*"
     for match in re.finditer(rf"({stars})?{term.pattern(language)}({stars})?", text):
-        is_bold = match[1] is not None
+        opening_stars, closing_stars = match.group(1, 2)
+        is_bold = opening_stars is not None
+        if opening_stars != closing_stars or (is_everyday and not is_bold):
+            continue
         protected = (part.span() for part in PROTECTED.finditer(text))
-        if (
-            match[1] == match[2]
-            and (is_bold or not is_everyday)
-            and not any(start < match.end() and match.start() < end for start, end in protected)
-        ):
+        if not any(start < match.end() and match.start() < end for start, end in protected):
             return match.span()
     return None
 
@@ -184,16 +185,17 @@ def text_html(cells: dict[str, str]) -> str:
 
 def text_notebook(cells: dict[str, str]) -> str:
     """Return a notebook without code, given the id and the Markdown of each cell."""
+    markdown_cells = [
+        {
+            "cell_type": "markdown",
+            "id": name,
+            "metadata": {},
+            "source": text.splitlines(keepends=True),
+        }
+        for name, text in cells.items()
+    ]
     content = {
-        "cells": [
-            {
-                "cell_type": "markdown",
-                "id": name,
-                "metadata": {},
-                "source": text.splitlines(keepends=True),
-            }
-            for name, text in cells.items()
-        ],
+        "cells": markdown_cells,
         "metadata": {"kernelspec": {"display_name": "Python 3", "name": "python3"}},
         "nbformat": 4,
         "nbformat_minor": 5,

@@ -1,4 +1,4 @@
-"""Draw the shop's journey as a strip at the top of each core lesson, with its station lit.
+"""Draw the shop's journey as a strip above each core lesson, with the lesson's stop highlighted.
 
 The strip is an image in the lesson's first cell, so it needs neither a kernel nor a script. An
 image cannot always learn the page's theme, so each box has a background of its own.
@@ -14,7 +14,7 @@ from k8sedu.language import Words
 
 
 class Stop(NamedTuple):
-    """One box of the strip, and the lessons that light it."""
+    """One box of the strip, and the lessons in which it is highlighted."""
 
     name: Words
     action: Words
@@ -76,16 +76,16 @@ def _draw_strip(station: Stop, language: str) -> str:
     shapes: list[str] = []
     left = 0
     for stop in STOPS:
-        if shapes:
+        if shapes:  # an arrowhead in the gap before this box
             shapes.append(f'<path d="M{left - GAP // 2} {HEIGHT // 2}m-2-4l4 4-4 4"/>')
         look = ' class="lit"' if stop == station else ""
         middle = left + stop.width // 2
+        name = stop.name.in_(language)
         action = stop.action.in_(language)
-        shapes.append(
-            f'<g{look}><rect x="{left}" width="{stop.width}" height="{HEIGHT}" rx="6"/>'
-            f'<text class="name" x="{middle}" y="{NAME_BASELINE}">{stop.name.in_(language)}</text>'
-            f'<text class="action" x="{middle}" y="{ACTION_BASELINE}">{action}</text></g>'
-        )
+        box = f'<rect x="{left}" width="{stop.width}" height="{HEIGHT}" rx="6"/>'
+        name_label = f'<text class="name" x="{middle}" y="{NAME_BASELINE}">{name}</text>'
+        action_label = f'<text class="action" x="{middle}" y="{ACTION_BASELINE}">{action}</text>'
+        shapes.append(f"<g{look}>{box}{name_label}{action_label}</g>")
         left += stop.width + GAP
     return (
         f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{HEIGHT}"'

@@ -105,7 +105,7 @@ def step(name: str) -> Any:
     """
     from k8sedu.course.steps import tasks
 
-    lesson = _Current.written()
+    lesson = _Current.read_source()
     _Current.step = name
     try:
         return lesson.run(lesson.step(name), _Current.language_of(lesson), tasks._namespace())
@@ -125,9 +125,10 @@ def instruct(name: str) -> None:
     from k8sedu.course.steps.instructions import instruction_places
     from k8sedu.course.steps.markup import parts
 
-    lesson = _Current.written()
+    lesson = _Current.read_source()
     text = html(parts(lesson.text(lesson.step(name), _Current.language_of(lesson))).body)
     places = {name: ""} | instruction_places(lesson)
+    # Tasks whose instructions precede the same cell are numbered together.
     together = [each for each in lesson.tasks if places.get(each) == places[name]]
     heading = heading_of("task", together.index(name), len(together))
     _Current.headings[name] = heading
@@ -205,8 +206,9 @@ def task(
         raise StepError('run= needs a variable, such as on="manifest"; a lab has its own run')
     code = None
     if _Current.step and isinstance(on, str):
-        lesson = _Current.written()
+        lesson = _Current.read_source()
         code = code_of(lesson, lesson.step(_Current.step), on)
+    # If this cell has run before, reuse its task.
     same = (
         each
         for each in _Current.steps
@@ -243,7 +245,7 @@ def walkthrough(text: str, run: Trace, view: str | None = None, **options: Any) 
 
     texts = []
     if _Current.step:
-        lesson = _Current.written()
+        lesson = _Current.read_source()
         section = lesson.step(_Current.step)
         texts = [lesson.text(section, code) for code in sorted(section.texts)]
     # TEXT has one language, but the directions are in the English list, and a player has both.
@@ -269,9 +271,12 @@ def finish() -> None:
 
     progress = _Current.progress()
     if progress.is_on:
-        written = _Current.written() if _Current.step else None
-        required = written.required_ids if written else ()
-        optional = {*written.questions, *written.tasks}.difference(required) if written else ()
+        required: tuple[str, ...] = ()
+        optional: set[str] = set()
+        if _Current.step:
+            lesson = _Current.read_source()
+            required = lesson.required_ids
+            optional = {*lesson.questions, *lesson.tasks}.difference(required)
         _Current.score = _Current.score or Score(progress, required, optional)
         _Current.score.follow(_Current.steps)
         if _Current.steps or not _Current.score.tally.is_whole:
@@ -312,7 +317,7 @@ class _Current:
     headings: ClassVar[dict[str, str]] = {}
     """The tasks whose instruction is shown above their code, each with its heading."""
     score: Score | None = None
-    in_cell = 0
+    steps_in_cell = 0
     """How many questions and tasks the running cell has set."""
 
     @classmethod
@@ -338,18 +343,19 @@ class _Current:
     @classmethod
     def add(cls, posed: Question | Task) -> None:
         """Add a question or a task. If its cell has run before, it replaces the earlier one."""
-        cls.in_cell += 1
+        cls.steps_in_cell += 1
         ids = [earlier.id for earlier in cls.steps]
         if posed.id in ids:
-            cls.steps[ids.index(posed.id)].detach()
-            cls.steps[ids.index(posed.id)] = posed
+            index = ids.index(posed.id)
+            cls.steps[index].detach()
+            cls.steps[index] = posed
         else:
             cls.steps.append(posed)
         if cls.score is not None:
             cls.score.follow(cls.steps)
 
     @classmethod
-    def written(cls) -> Source:
+    def read_source(cls) -> Source:
         """Return the source of the lesson."""
         from k8sedu.course import source
 
@@ -365,7 +371,7 @@ class _Current:
         return cls.language if cls.language in lesson.languages else lesson.languages[0]
 
     @classmethod
-    def place(cls) -> str:
+    def locate_next_step(cls) -> str:
         """Return the running cell and the number of the next question in it, if Jupyter says which
         cell is running.
         """
@@ -376,19 +382,19 @@ class _Current:
         shell = sys.modules["IPython"].get_ipython()
         if cls._next_cell not in shell.events.callbacks["pre_run_cell"]:
             shell.events.register("pre_run_cell", cls._next_cell)
-            cls.in_cell = 0
-        return f"{cell.rpartition(' ')[2]} {cls.in_cell}"  # without the name of the notebook
+            cls.steps_in_cell = 0
+        return f"{cell.rpartition(' ')[2]} {cls.steps_in_cell}"  # without the name of the notebook
 
     @classmethod
     def _next_cell(cls, _info: object = None) -> None:
-        cls.in_cell = 0
+        cls.steps_in_cell = 0
 
     @classmethod
     def progress(cls) -> Progress:
         """Return the reader's progress in this lesson."""
         from k8sedu.course.steps.progress import Progress
 
-        return Progress(Path.cwd(), cls.lesson, step=cls.step, place=cls.place())
+        return Progress(Path.cwd(), cls.lesson, step=cls.step, place=cls.locate_next_step())
 
 
 def say(english: str, chinese: str) -> str:

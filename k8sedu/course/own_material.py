@@ -36,7 +36,8 @@ def find_pictures(text: str, source: Path, language: str) -> dict[str, Path | No
     for address in filter(None, (match["address"] for match in PICTURE.finditer(text))):
         name = unquote(address)
         places = (copy_name(source, language, address), f"{language}/{name}", name)
-        pictures[address] = next(filter(os.path.isfile, map(source.parent.joinpath, places)), None)
+        candidates = (source.parent / place for place in places)
+        pictures[address] = next(filter(os.path.isfile, candidates), None)
     return pictures
 
 

@@ -43,6 +43,21 @@ def plot_failovers(model_ms: Iterable[float]) -> Axes:
     return ax
 
 
+def _compute_ttl_curve(run: Trace) -> list[tuple[float, float]]:
+    """Return (time since the grant, remaining TTL) in seconds at each corner of the first lease."""
+    periods = countdowns(run)
+    points = []
+    for period in periods:
+        if period.lease != periods[0].lease:
+            continue
+        expiry_us = period.start_us + period.ttl_us
+        for time_us in (period.start_us, min(expiry_us, period.end_us), period.end_us):
+            elapsed_us = time_us - periods[0].start_us
+            remaining_us = max(expiry_us - time_us, 0)
+            points.append((elapsed_us / 1e6, remaining_us / 1e6))
+    return points
+
+
 def plot_lease(run: Trace) -> Axes:
     """Plot the remaining TTL of a run's first lease and of the real one, from their grants on."""
     real = specimens.lease_failover()
@@ -52,13 +67,7 @@ def plot_lease(run: Trace) -> Axes:
         y=Words("remaining TTL (s)", "剩余 TTL（s）"),
         size=SIZE,
     )
-    parts = countdowns(run)
-    model = [
-        ((time_us - parts[0].start_us) / 1e6, max(part.start_us + part.ttl_us - time_us, 0) / 1e6)
-        for part in parts
-        if part.lease == parts[0].lease
-        for time_us in (part.start_us, min(part.start_us + part.ttl_us, part.end_us), part.end_us)
-    ]
+    model = _compute_ttl_curve(run)
     # etcd rounds down, so it first answers 3 just after the remaining time has passed 4 s.
     answers = [(time_ms / 1000, ttl_s + 1) for time_ms, ttl_s in real["answers"]]
     gap_s = (real["crash_ms"] / 1000, real["elected_ms"] / 1000)

@@ -18,7 +18,8 @@ FILES = {source.REFERENCE_FILE.format(name): path for name, path in source.REFER
 
 def title(file: str) -> Words:
     """Return the title of a page."""
-    return Words(*map(source.read(FILES[file]).sections[0].heading, source.LANGUAGES))
+    first_section = source.read(FILES[file]).sections[0]
+    return Words(*map(first_section.heading, source.LANGUAGES))
 
 
 def cells(file: str, language: str) -> dict[str, str]:

@@ -89,7 +89,9 @@ class Section:
         """Return the functions of `lessons` that a step calls, such as `ask`."""
         nodes = ast.walk(ast.parse(self.code)) if self.kind == "step" else ()
         called = (ast.unparse(node.func) for node in nodes if isinstance(node, ast.Call))
-        return frozenset(name[8:] for name in called if name.startswith("lessons."))
+        return frozenset(
+            name.removeprefix("lessons.") for name in called if name.startswith("lessons.")
+        )
 
     @property
     def addresses(self) -> list[str]:
@@ -192,7 +194,7 @@ class Source:
         return embed_pictures(text, self.path, language)
 
     def run(self, step: Section, language: str, names: dict[str, Any]) -> Any:
-        """Run a step among the notebook's names. Return the value of its last line, unless that
+        """Run a step in the notebook's namespace. Return the value of its last line, unless that
         ends with a semicolon.
         """
         # With the lines of the source, a traceback shows the place that the author has to edit.
@@ -208,9 +210,9 @@ class Source:
         return eval(compile(value, self.path, "eval", dont_inherit=True), names)
 
 
-def _link(words: str, name: str, language: str) -> str:
+def _link(text: str, name: str, language: str) -> str:
     lesson = next(lesson for lesson in LESSONS if lesson.name == name)
-    shown = words.replace("#", str(lesson.number)) or lesson.title.in_(language)
+    shown = text.replace("#", str(lesson.number)) or lesson.title.in_(language)
     return f"[{shown}]({lesson.file})"
 
 
@@ -318,7 +320,8 @@ def _parts(text: str, path: Path) -> Iterator[_Part]:
         if part and words[:1] == ["slide:"]:
             part.cues.append(" ".join(words[1:]))
         elif marker:
-            yield from [part] if part else []
+            if part:
+                yield part
             part = _Part(path, line=number, words=words, lines=[], cues=[])
             if not words or not (words[0] in KINDS or " ".join(words) in LANGUAGES):
                 raise part.error(
@@ -330,7 +333,8 @@ def _parts(text: str, path: Path) -> Iterator[_Part]:
             _check_links(part, line, number)
         elif line.strip():
             raise SourceError(f"{path}:{number}: expected <!-- text title --> before this line")
-    yield from [part] if part else []
+    if part:
+        yield part
 
 
 def _check_links(part: _Part, line: str, number: int) -> None:
@@ -341,7 +345,9 @@ def _check_links(part: _Part, line: str, number: int) -> None:
 
 def _section(parts: list[_Part]) -> Section:
     head, *translations = parts
-    kind, name, *options = [*head.words, ""] if len(head.words) == 1 else head.words
+    kind = head.words[0]
+    name = head.words[1] if len(head.words) > 1 else ""
+    options = head.words[2:]
     if not ID.fullmatch(name):
         raise head.error(f"expected an id of letters, digits, - and _ after {kind!r}")
     for option in options:
@@ -382,7 +388,8 @@ def _code(head: _Part) -> tuple[str, int]:
     if fenced is None:
         raise head.error("expected one block from ```python to ``` below this line, and no prose")
     code = fenced[1].rstrip()
-    below = next(place for place, line in enumerate(head.lines) if line) + 2
+    fence_index = next(index for index, line in enumerate(head.lines) if line)
+    below = fence_index + 2  # skip the marker and the fence
     # A visible cell may contain Jupyter's commands, which are not Python.
     if head.words[0] == "step" or not re.search(r"(?m)^\s*[%!]", code):
         try:
@@ -425,6 +432,6 @@ def _check_whole(source: Source) -> None:
         taken[section.id] = f"the section on line {section.line}"
         if section.picture not in {"", *(each.id for each in source.sections if each.code)}:
             raise SourceError(f"{place}: there is no step or cell {section.picture!r} to show")
-        for language in languages if section.texts else ():
-            if language not in section.texts:
+        for language in languages:
+            if section.texts and language not in section.texts:
                 raise SourceError(f"{place}: {section.id!r} lacks <!-- {language} --> and its text")

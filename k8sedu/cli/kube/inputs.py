@@ -53,11 +53,9 @@ def release_option() -> int | None:
     """
     context = click.get_current_context()
     match = re.fullmatch(r"v?1\.(\d{1,3})(\..*)?", str(context.params.get("release", "")))
-    return (
-        int(match[1])
-        if match and context.get_parameter_source("release") is not ParameterSource.DEFAULT
-        else None
-    )
+    if match and context.get_parameter_source("release") is not ParameterSource.DEFAULT:
+        return int(match[1])
+    return None
 
 
 def texts(paths: Iterable[Path], *, most_bytes: int = MOST_BYTES) -> Iterator[tuple[str, str]]:
@@ -89,6 +87,7 @@ class Reader(reader.Reader):
         self.warnings.clear()
         self.custom.clear()
         if lines := _limited([str(fault) for fault in self.faults]):
+            # This phrase is Kubernetes' own, for an unknown or duplicate field.
             if any("strict decoding error" in str(fault) for fault in self.faults):
                 lines.append(
                     "A cluster ignores such fields; --validate=false ignores them here, too."
@@ -98,8 +97,6 @@ class Reader(reader.Reader):
 
 def _limited(told: list[str]) -> list[str]:
     """Return the first `MOST_FAULTS` lines and the number of the others."""
-    return (
-        told
-        if len(told) <= MOST_FAULTS
-        else [*told[:MOST_FAULTS], f"… and {len(told) - MOST_FAULTS} more"]
-    )
+    if len(told) <= MOST_FAULTS:
+        return told
+    return [*told[:MOST_FAULTS], f"… and {len(told) - MOST_FAULTS} more"]

@@ -150,12 +150,13 @@ def _plan(
     pending: bool,
     validate: str,
 ) -> Plan:
+    """Read all input files, and return the Pods to schedule together with their cluster."""
     from k8sedu.kube.api.kinds import WITH_TEMPLATE
     from k8sedu.kube.api.objects import CronJob, Pod, StorageClass
     from k8sedu.kube.scheduler.config import configuration
     from k8sedu.kube.scheduler.dry_run.plan import Plan
 
-    if [*manifests, *dumps, *([profile] if profile else [])].count(STDIN) > 1:
+    if [*manifests, *dumps, profile].count(STDIN) > 1:
         raise click.UsageError(
             "- was given more than once, but standard input can be read only once."
         )
@@ -176,10 +177,8 @@ def _plan(
         print_warning(f"without a Node or --nodes FILE, this assumes {assumed}")
     creators = (Pod, CronJob, *WITH_TEMPLATE)
     if not pending and not any(isinstance(item, creators) for item in wanted):
-        met = (
-            ", ".join(dict.fromkeys(f"{item.kind} ({item.api_version})" for item in wanted))
-            or "an empty folder"
-        )
+        kinds = dict.fromkeys(f"{item.kind} ({item.api_version})" for item in wanted)
+        met = ", ".join(kinds) or "an empty folder"
         raise InputError(
             f"{', '.join(map(name_of, manifests))}: got {met}, expected a Pod or a workload such as"
             " a Deployment"

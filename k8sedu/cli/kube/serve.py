@@ -119,9 +119,8 @@ def command(
     try:
         settings = Settings(nodes=nodes, system_objects=True)
         with (
-            etcd_port(
-                store.group
-            ) as etcd,  # first, so that it stops after the cluster's last write
+            # etcd comes first, so that it stops after the cluster's last write.
+            etcd_port(store.group) as etcd,
             ServedCluster(
                 settings,
                 seed=seed,
@@ -135,10 +134,7 @@ def command(
             ) as served,
         ):
             install(served, metrics=metrics)
-            place = write_config(
-                served,
-                kubeconfig or (data or Path(tempfile.mkdtemp(prefix="k8sedu-"))) / "kubeconfig",
-            )
+            place = write_config(served, kubeconfig or _choose_kubeconfig_path(data))
             running = len(served.live.cluster.kubelets.on)  # a data folder brings its nodes back
             click.echo(
                 f"listening on {served.url}, {plural(running, 'node')}"
@@ -158,6 +154,12 @@ def command(
     finally:
         store.stop()
     click.echo("stopped")
+
+
+def _choose_kubeconfig_path(data: Path | None) -> Path:
+    """Return a path in the data folder, or else in a new temporary folder."""
+    folder = data or Path(tempfile.mkdtemp(prefix="k8sedu-"))
+    return folder / "kubeconfig"
 
 
 def _secret(data: Path | None, name: str, new: str) -> str:
@@ -205,8 +207,10 @@ def _print_requests(served: ServedCluster) -> None:
 
 
 def _print(answer: Any) -> None:
-    for text in (
-        *(answer.lines if answer is not None else ()),
-        *([answer.problem] if answer is not None and answer.problem else []),
-    ):
+    if answer is None:
+        return
+    lines = list(answer.lines)
+    if answer.problem:
+        lines.append(answer.problem)
+    for text in lines:
         click.echo(escaped(text))  # students choose what annotations, events and logs contain

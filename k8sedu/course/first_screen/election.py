@@ -105,7 +105,10 @@ def reigns(trace: Trace) -> list[Reign]:
     found = []
     for place, won in enumerate(trace.where("become_leader")):
         before = [time for time in beats if time < ends[place]]
-        found.append(Reign(won.time_ms, before[-3], before[-1], crashes[place % len(crashes)]))
+        crash_ms = crashes[place % len(crashes)]
+        found.append(
+            Reign(won.time_ms, repeats_from=before[-3], repeats_until=before[-1], crash=crash_ms)
+        )
     return found
 
 
@@ -136,16 +139,20 @@ def messages(trace: Trace) -> list[dict[str, Any]]:
     }
     received = (sent[step.detail["message"]] for step in trace if step.kind.startswith("receive_"))
     return [
-        {
-            "kind": DRAWN[message["kind"]],
-            "from": message["sender"],
-            "to": message["receiver"],
-            "sent": message["sent_us"] / 1000,
-            "due": message["due_us"] / 1000,
-        }
+        _encode_message(message)
         for message in received
         if message["kind"] in DRAWN and not message["reject"]
     ]
+
+
+def _encode_message(message: Frozen) -> dict[str, Any]:
+    return {
+        "kind": DRAWN[message["kind"]],
+        "from": message["sender"],
+        "to": message["receiver"],
+        "sent": message["sent_us"] / 1000,
+        "due": message["due_us"] / 1000,
+    }
 
 
 def notes(trace: Trace, language: str) -> Iterator[dict[str, Any]]:
@@ -175,10 +182,11 @@ def _note(kind: str, step: Step, language: str, **values: object) -> dict[str, A
 def recording(language: str) -> dict[str, Any]:
     """Return everything that `screen.js` needs to play the run, as values for JSON."""
     trace = run()
+    reign_times = [reign._asdict() for reign in reigns(trace)]
     return {
         "slower": SLOWER,
         "longestTimer": trace.parameters.config.election_ticks_max,
-        "reigns": [reign._asdict() for reign in reigns(trace)],
+        "reigns": reign_times,
         "states": states(trace),
         "messages": messages(trace),
         "notes": list(notes(trace, language)),

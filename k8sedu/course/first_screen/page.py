@@ -62,10 +62,9 @@ SCRIPT_WORDS = {
 }
 
 
-STYLE, SCRIPT = (
-    (files("k8sedu.course.first_screen") / name).read_text(encoding="utf-8")
-    for name in ("screen.css", "screen.js")
-)
+_FOLDER = files("k8sedu.course.first_screen")
+STYLE = (_FOLDER / "screen.css").read_text(encoding="utf-8")
+SCRIPT = (_FOLDER / "screen.js").read_text(encoding="utf-8")
 
 
 class Standing(NamedTuple):
@@ -88,14 +87,15 @@ def screen(standing: Standing, key: str = "") -> str:
     """
     buttons = "".join(_go(path, standing) for path in ALL_PATHS)
     courses = "".join(_course(path, standing) for path in ALL_PATHS)
+    attributes = f'data-key="{key}" data-order="{standing.path.title.en}" lang="{language_tag()}"'
+    headline = f'<div class="headline" role="heading" aria-level="2">{HEADLINE.in_()}</div>'
+    pitch = f'<div class="pitch">{PITCH.in_()}</div>'
+    hero = f'<div class="hero"><div>{headline}{pitch}{buttons}</div>{_election()}</div>'
+    toolbar = _bar(standing, is_notebook=bool(key))
+    references = f"{reference_pages.TITLE.in_()}<span>{reference_pages.links(language())}</span>"
     return (
-        f'<div class="k8sedu-map" data-key="{key}" data-order="{standing.path.title.en}"'
-        f' lang="{language_tag()}">'
-        f'<style>{STYLE}</style><div class="hero"><div>'
-        f'<div class="headline" role="heading" aria-level="2">{HEADLINE.in_()}</div>'
-        f'<div class="pitch">{PITCH.in_()}</div>{buttons}</div>{_election()}</div>'
-        f'{_bar(standing, is_notebook=bool(key))}{courses}<div class="bar">'
-        f"{reference_pages.TITLE.in_()}<span>{reference_pages.links(language())}</span></div>"
+        f'<div class="k8sedu-map" {attributes}><style>{STYLE}</style>'
+        f'{hero}{toolbar}{courses}<div class="bar">{references}</div>'
         f'<div class="end" tabindex="-1"></div><script type="module">\n{SCRIPT}</script></div>'
     )
 
@@ -109,12 +109,11 @@ def plain() -> str:
     still = base64.b64encode(picture(language()).encode()).decode()
     alt = Words("Five servers and their leader", "五台服务器和它们的领导者").in_()
     electives = [LESSONS[number] for stage in ELECTIVES.stages for number in stage.lessons]
-    return (
-        f'<div class="k8sedu-map-plain"><h2>{HEADLINE.in_()}</h2><p>{PITCH.in_()}</p>'
-        f'<p><img width="520" alt="{alt}" src="data:image/svg+xml;base64,{still}"></p>'
-        f'<p><a href="{journey}"><b>{START.in_()} →</b></a> {_describe_start()}</p>'
-        f"{plain_list(CORE.title, CORE_LESSONS)}{plain_list(ELECTIVES.title, electives)}</div>"
-    )
+    header = f"<h2>{HEADLINE.in_()}</h2><p>{PITCH.in_()}</p>"
+    image = f'<p><img width="520" alt="{alt}" src="data:image/svg+xml;base64,{still}"></p>'
+    start = f'<p><a href="{journey}"><b>{START.in_()} →</b></a> {_describe_start()}</p>'
+    lists = plain_list(CORE.title, CORE_LESSONS) + plain_list(ELECTIVES.title, electives)
+    return f'<div class="k8sedu-map-plain">{header}{image}{start}{lists}</div>'
 
 
 def plain_list(title: Words, lessons: Sequence[Lesson]) -> str:
@@ -222,27 +221,29 @@ def _course(path: Path, standing: Standing) -> str:
 def _core_card(lesson: Lesson, standing: Standing) -> str:
     look = ' class="now"' if lesson == standing.next_on.get(CORE) else ""
     state = _mark(lesson, standing) or f" · {MINUTES.in_().format(lesson.minutes)}"
+    picture = icon(lesson.name if lesson.name in SHAPES else lesson.part)
+    subject = syllabus.CORE_SUBJECTS[lesson.name].in_()
+    number = LESSON.in_().format(lesson.number)
     return (
-        f'<a href="{lesson.file}"{look}>{icon(lesson.name if lesson.name in SHAPES else lesson.part)}'
-        f"<b>{syllabus.CORE_SUBJECTS[lesson.name].in_()}</b>"
+        f'<a href="{lesson.file}"{look}>{picture}<b>{subject}</b>'
         f'<span class="segments">{_segment(lesson, standing)}</span>'
-        f"<span>{LESSON.in_().format(lesson.number)}{state}</span></a>"
+        f"<span>{number}{state}</span></a>"
     )
 
 
-def _card(part: Part, lessons: list[Lesson], now: Lesson | None, standing: Standing) -> str:
+def _card(part: Part, lessons: list[Lesson], next_lesson: Lesson | None, standing: Standing) -> str:
     """Return a part with one segment for each of these lessons. A click lists them."""
-    look = ' class="now"' if now in lessons else ""
+    look = ' class="now"' if next_lesson in lessons else ""
     segments = "".join(_segment(lesson, standing) for lesson in lessons)
     items = "".join(_item(lesson, _mark(lesson, standing)) for lesson in lessons)
     numbers = syllabus.span(part)
     if len(lessons) < len(part.lessons):
         numbers = Words(", ", "、").in_().join(str(lesson.number) for lesson in lessons)
+    heading = f'<b>{part.title.in_()}</b><span class="subject">{part.about.in_()}</span>'
+    count = LESSON_RANGE.in_().format(numbers) + _count(lessons, standing)
     return (
-        f'<details data-part="{part.name}"{look}><summary>{icon(part.name)}'
-        f'<b>{part.title.in_()}</b><span class="subject">{part.about.in_()}</span>'
-        f'<span class="segments">{segments}</span><span class="count">'
-        f"{LESSON_RANGE.in_().format(numbers)}{_count(lessons, standing)}</span></summary>"
+        f'<details data-part="{part.name}"{look}><summary>{icon(part.name)}{heading}'
+        f'<span class="segments">{segments}</span><span class="count">{count}</span></summary>'
         f"<ol>{items}</ol></details>"
     )
 

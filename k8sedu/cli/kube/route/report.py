@@ -40,9 +40,8 @@ def as_text(request: Request, outcomes: list[Outcome], language: str) -> Iterato
             yield f"  → {branch.seen.outcome}: {_of(branch.seen.reason, language)}"
         yield ""
     if first.seen.client != "answered":
-        yield _of(Words("The client sees: ", "客户端看到："), language) + _of(
-            SIGHTS[first.seen.client], language
-        )
+        label = _of(Words("The client sees: ", "客户端看到："), language)
+        yield label + _of(SIGHTS[first.seen.client], language)
     is_vain = first.seen.client == "timed out" and first.seen.outcome in {"delivered", "unserved"}
     ended = f"{first.seen.outcome} without a response" if is_vain else first.seen.outcome
     yield f"{ended}: {_of(first.seen.reason, language)}{_whose(request, _endpoint(first))}"
@@ -58,9 +57,9 @@ def _needs(branch: Branch, language: str) -> str:
     conditions = [
         _of(question.yes if is_so else question.no, language) for question, is_so in branch.needs
     ]
-    return (
-        "如果 " + "，且 ".join(conditions) if language == "zh" else "If " + " and ".join(conditions)
-    )
+    if language == "zh":
+        return "如果 " + "，且 ".join(conditions)
+    return "If " + " and ".join(conditions)
 
 
 def _walked(request: Request, walk: Walk) -> Iterator[str]:
@@ -69,17 +68,15 @@ def _walked(request: Request, walk: Walk) -> Iterator[str]:
         f"Request, in {request.wish.mode} mode: {walk.packet}"
         f"   ({plural(walk.rules_asked, 'rule or lookup', 'rules and lookups')} checked)"
     )
-    yield from (line for step in walk.steps for line in _step(step, explain=explain))
+    for step in walk.steps:
+        yield from _step(step, explain=explain)
     if walk.arrived is not None:
         yield f"  arrives as {walk.arrived}"
     if walk.back:
         yield "Response:"
-        yield from (
-            line
-            for step in walk.back
-            if step.is_match or explain
-            for line in _step(step, explain=explain)
-        )
+        for step in walk.back:
+            if step.is_match or explain:
+                yield from _step(step, explain=explain)
 
 
 def _step(step: Step, *, explain: bool) -> Iterator[str]:
@@ -110,11 +107,9 @@ def _answering(outcome: Outcome) -> str:
     """Return the address that answered, or an empty string. It is the endpoint that the rules
     chose, or the target itself if no rule applied.
     """
-    arrived = (
-        outcome.branches[0].walk.arrived
-        if len(outcome.branches) == 1 and outcome.seen.client == "answered"
-        else None
-    )
+    if len(outcome.branches) != 1 or outcome.seen.client != "answered":
+        return ""
+    arrived = outcome.branches[0].walk.arrived
     return socket_text(arrived.destination, arrived.destination_port) if arrived is not None else ""
 
 
@@ -125,10 +120,8 @@ def _counted(request: Request, outcomes: list[Outcome]) -> Iterator[str]:
     yield ""
     yield f"{len(outcomes)} requests:"
     for name, count in sorted(_names(outcomes).items()):
-        yield (
-            f"  {count:>6}  {count / len(outcomes):6.1%} "
-            f" {name}{_whose(request, name) if name in answering else ''}"
-        )
+        pod = _whose(request, name) if name in answering else ""
+        yield f"  {count:>6}  {count / len(outcomes):6.1%}  {name}{pod}"
 
 
 # -- data ------------------------------------------------------------------------------------------
@@ -181,17 +174,22 @@ def _way(request: Request, branch: Branch) -> dict[str, Any]:
     walk = branch.walk
     pod = request.asked.cluster.pod_at(socket_of(walk.endpoint)[0]) if walk.endpoint else None
     answered = branch.seen.client == "answered"
+    packets = {
+        "packet": _packet(walk.packet),
+        "arrived": _packet(walk.arrived),
+        "answer": _packet(walk.answer) if answered else None,
+    }
+    steps = [_plain_step(step) for step in walk.steps]
+    response_steps = [_plain_step(step) for step in walk.back]
     return {
         **_end(branch.seen),
         "service_port": walk.service_port,
         "endpoint": walk.endpoint,
         "pod": pod.key if pod is not None else "",
         "rules_asked": walk.rules_asked,
-        "packet": _packet(walk.packet),
-        "arrived": _packet(walk.arrived),
-        "answer": _packet(walk.answer) if answered else None,
-        "steps": list(map(_plain_step, walk.steps)),
-        "back": list(map(_plain_step, walk.back)),
+        **packets,
+        "steps": steps,
+        "back": response_steps,
     }
 
 

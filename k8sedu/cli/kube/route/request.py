@@ -64,6 +64,7 @@ NODE_RESOLVER = (
     " Pod would get from the cluster DNS."
 )
 MODES = get_args(ModeName)
+_FIRST_SOURCE_PORT = 40_001
 
 
 @dataclass(frozen=True)
@@ -99,7 +100,9 @@ class Request(NamedTuple):
     """A request with its client, target and node resolved."""
 
     wish: RouteOptions
+    """The options of the command."""
     asked: Asked
+    """The resolved client and target, with their cluster and its NetworkPolicies."""
     node: ProxyNode | Dumped | Seen
     """The node whose rules apply to the request, or what the client sees if the request reaches no
     node.
@@ -125,10 +128,9 @@ class Request(NamedTuple):
         if number and asked.target.others:
             ip, port = rng.choice(asked.target.others)
             asked = asked._replace(target=asked.target.at(ip, port))
-        packet = packet_of(asked.client, asked.target, source_port=40_001 + number)._replace(
-            in_interface=self.wish.via
-        )
-        explain = self.wish.explain and not number
+        packet = packet_of(asked.client, asked.target, source_port=_FIRST_SOURCE_PORT + number)
+        packet = packet._replace(in_interface=self.wish.via)
+        explain = self.wish.explain and number == 0
         if isinstance(node, Dumped):
             paths = possible_paths(node.kernel, packet, node.site, rng=rng, with_misses=explain)
             return outcome_of(paths, node.see)
@@ -223,11 +225,8 @@ def _addressed(files: Files) -> tuple[ApiObject, ...]:
     def with_address(found: ApiObject) -> ApiObject:
         if not isinstance(found, Service) or found.spec.cluster_ip:
             return found
-        return found.evolve(
-            spec=found.spec.evolve(
-                cluster_ip=known.get(f"{found.namespace or 'default'}/{found.name}", "")
-            )
-        )
+        key = f"{found.namespace or 'default'}/{found.name}"
+        return found.evolve(spec=found.spec.evolve(cluster_ip=known.get(key, "")))
 
     return tuple(map(with_address, files.objects)) if known else files.objects
 
@@ -259,13 +258,15 @@ def _named(files: Files, options: RouteOptions) -> tuple[Service, ...]:
         [files.rulesets[family]] if family in files.rulesets else list(files.rulesets.values())
     )
     services = tuple(service for ruleset in rulesets for service in services_in(ruleset))
-    why = next(filter(None, map(why_no_services, rulesets)), None) if not services else None
+    if services:
+        return services
+    why = next(filter(None, map(why_no_services, rulesets)), None)
     if why is not None:
         raise RouteError(
             f"cannot resolve --to {options.target!r}, because no rule names a Service ({why.en});"
             " pass an IP address, or add the manifests"
         )
-    return services
+    return ()
 
 
 def _in_dump(ruleset: Ruleset, files: Files, options: RouteOptions, asked: Asked) -> Request:
@@ -290,14 +291,16 @@ def _in_dump(ruleset: Ruleset, files: Files, options: RouteOptions, asked: Asked
     node = Dumped(
         kernel, site, (lambda walk: seen(walk, asked)) if is_described else view.see, is_described
     )
-    return Request(
-        options, asked, node, () if options.addresses or is_described else (WITHOUT_ADDRESS,)
-    )
+    notes = () if options.addresses or is_described else (WITHOUT_ADDRESS,)
+    return Request(options, asked, node, notes)
 
 
 def _routes(options: RouteOptions, client: str) -> dict[str, str]:
     """Return address → interface from `--route` and `--via`."""
-    routes = dict(text.partition("=")[::2] for text in options.routes)
+    routes: dict[str, str] = {}
+    for text in options.routes:
+        address, _, interface = text.partition("=")
+        routes[address] = interface
     wrong = next((text for text in options.routes if not all(text.partition("="))), "")
     if wrong:
         raise RouteError(
@@ -314,9 +317,12 @@ def tables_of(files: Files, options: RouteOptions) -> str:
     if files.rulesets:
         return "".join(ruleset.save() for ruleset in files.rulesets.values())
     cluster = ProxyCluster(files.objects, seed=options.seed, release=options.release)
-    name = options.node or (
-        client_of(options.source, cluster).node if options.source else next(iter(cluster.machines))
-    )
+    if options.node:
+        name = options.node
+    elif options.source:
+        name = client_of(options.source, cluster).node
+    else:
+        name = next(iter(cluster.machines))
     mode = cluster.node(name, ["iptables"]).mode("iptables")
     assert isinstance(mode, Iptables)
     return mode.ruleset().save()

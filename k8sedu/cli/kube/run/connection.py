@@ -247,7 +247,8 @@ class Connection:
             return UnavailableError(self._login_needed())
         if status is None or status.get("kind") != "Status":
             said = _excerpt(refused.body or refused.reason or "", EXPLANATION)
-            said = _excerpt(said) if said.startswith("<") else said.removesuffix(".")
+            is_html = said.startswith("<")
+            said = _excerpt(said) if is_html else said.removesuffix(".")
             sender = f"{self.address} or the proxy {self._proxy}" if self._proxy else self.address
             message = f"{sender} responded with {refused.status} ({said})"
             if refused.status == ForbiddenError.code:

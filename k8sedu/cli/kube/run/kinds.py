@@ -52,11 +52,11 @@ class Kinds:
     def __init__(self, connection: Connection, defined: Iterable[Any] = ()) -> None:
         self._connection = connection
         self._catalog = Catalog()
-        self._own = dict(_versions_of(defined))
+        self._defined_versions = dict(_versions_of(defined))
         """A kind in the definition, in lower case → the apiVersion in which it is stored."""
         self._classes: dict[tuple[str, str], type[ApiObject]] = {}
         """(apiVersion, kind) → its class. Each kind has one class, because that names its cache."""
-        self._found: dict[tuple[str, str], type[ApiObject]] = {}
+        self._lookup_cache: dict[tuple[str, str], type[ApiObject]] = {}
         """The arguments of `find` → its result."""
 
     def find(self, name: str, version: str = "") -> type[ApiObject]:
@@ -65,7 +65,7 @@ class Kinds:
         Raises:
             UnknownKindError: the cluster does not serve this kind.
         """
-        if (name, version) not in self._found:
+        if (name, version) not in self._lookup_cache:
             try:
                 cls = plain_class(self._catalog.kind(name, version))
             except UnknownKindError:
@@ -73,12 +73,14 @@ class Kinds:
                 if discovered is None:
                     raise
                 cls = discovered
-            self._found[name, version] = self._classes.setdefault((cls.API_VERSION, cls.KIND), cls)
-        return self._found[name, version]
+            self._lookup_cache[name, version] = self._classes.setdefault(
+                (cls.API_VERSION, cls.KIND), cls
+            )
+        return self._lookup_cache[name, version]
 
     def _discover(self, name: str, version: str) -> type[ApiObject] | None:
         """Return a class for the first resource that has this name, or None."""
-        is_specific = bool(version) or name in self._own
+        is_specific = bool(version) or name in self._defined_versions
         for candidate in [version] if version else self._versions(name):
             try:
                 resources = self._resources(candidate)
@@ -108,11 +110,12 @@ class Kinds:
             for entry in (group.get("preferredVersion"), *(group.get("versions") or ()))
             if entry
         ]
-        if name in self._own:
-            group = self._own[name].rpartition("/")[0]
+        if name in self._defined_versions:
+            group = self._defined_versions[name].rpartition("/")[0]
             served = [version for version in served if version.startswith(f"{group}/")]
-        own = set(self._own.values())
+        own = set(self._defined_versions.values())
         known = {resource.version for resource in built_in()}
+        # The definition's own versions come first, and those of Kubernetes itself last.
         return sorted(dict.fromkeys(served), key=lambda each: (each not in own, each in known))
 
     def _resources(self, version: str) -> list[Resource]:
@@ -120,19 +123,23 @@ class Kinds:
         root = "/apis" if "/" in version else "/api"
         lines = self._read(f"{root}/{version}", "resources")
         paths = [line["name"].partition("/") for line in lines]
-        return [
-            Resource(
+        resources = []
+        for line in lines:
+            name = line["name"]
+            if "/" in name:  # a subresource, such as pods/status
+                continue
+            subresources = tuple(part for of, _, part in paths if part and of == name)
+            resource = Resource(
                 version,
-                line["name"],
+                name,
                 line["kind"],
                 namespaced=line["namespaced"],
                 short=tuple(line.get("shortNames") or ()),
                 singular=line.get("singularName") or "",
-                subresources=tuple(part for of, _, part in paths if part and of == line["name"]),
+                subresources=subresources,
             )
-            for line in lines
-            if "/" not in line["name"]
-        ]
+            resources.append(resource)
+        return resources
 
     def _read(self, path: str, field: str) -> list[Document]:
         """Return a list in a discovery document."""

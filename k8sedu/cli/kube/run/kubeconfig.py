@@ -91,14 +91,17 @@ def load_context(kubeconfig: Path | None, name: str) -> Context:
     if settings.verify_ssl and settings.host.startswith("https:"):
         # The package has no setting for this, and from Python 3.13 on its own rules are stricter.
         plain.rest_client.pool_manager.connection_pool_kw["ssl_context"] = _trust(settings)
+    exceptions = http.urllib3.exceptions
+    # `Kinds` reads discovery itself.
+    dynamic_client = requests.DynamicClient(plain, discoverer=lambda *_: None)
     return Context(
         name,
         namespace=context.safe_get("namespace") or "default",
         address=settings.host,
-        client=requests.DynamicClient(plain, discoverer=lambda *_: None),
-        broken=(http.urllib3.exceptions.HTTPError, OSError),
+        client=dynamic_client,
+        broken=(exceptions.HTTPError, OSError),
         proxy=_without_login(settings.proxy or ""),
-        proxy_error=http.urllib3.exceptions.ProxyError,
+        proxy_error=exceptions.ProxyError,
     )
 
 
@@ -108,9 +111,11 @@ def _without_login(url: str) -> str:
     >>> _without_login("http://ann:p@ss@proxy.example:3128/"), _without_login("")
     ('http://proxy.example:3128', '')
     """
-    return (
-        url and f"{urlsplit(url).scheme}://{url.partition('://')[2].rpartition('@')[2].rstrip('/')}"
-    )
+    if not url:
+        return ""
+    login_and_host = url.partition("://")[2]
+    host = login_and_host.rpartition("@")[2].rstrip("/")
+    return f"{urlsplit(url).scheme}://{host}"
 
 
 def _trust(settings: Any) -> ssl.SSLContext:

@@ -19,7 +19,7 @@ class Requests:
 
     def __init__(self, connection: Connection, wrote: Callable[[str], None]) -> None:
         self._connection = connection
-        self._wrote = wrote
+        self._on_write = wrote
 
     def get(self, cls: type[ApiObject], name: str, namespace: str) -> ApiObject:
         """Read an object."""
@@ -28,7 +28,7 @@ class Requests:
     def create(self, found: ApiObject) -> ApiObject:
         """Create an object."""
         made = self._connection.create(found)
-        self._wrote(f"created {_called(made)}")
+        self._on_write(f"created {_called(made)}")
         return made
 
     def update(self, found: ApiObject) -> ApiObject:
@@ -40,7 +40,7 @@ class Requests:
             version = now.metadata.resource_version
             found = found.evolve(metadata=found.metadata.evolve(resource_version=version))
         made = self._connection.update(found)
-        self._wrote(f"updated {_called(made)}")
+        self._on_write(f"updated {_called(made)}")
         return made
 
     def update_status(self, found: ApiObject) -> ApiObject:
@@ -48,13 +48,13 @@ class Requests:
         made = self._connection.update(found, "status")
         status = found.document().get("status") or {}
         text = ", ".join(f"{name}={value!r}" for name, value in status.items())
-        self._wrote(f"set the status of {_called(made)}: {shorten(text, 80, placeholder=' …')}")
+        self._on_write(f"set the status of {_called(made)}: {shorten(text, 80, placeholder=' …')}")
         return made
 
     def delete(self, cls: type[ApiObject], name: str, namespace: str, uid: str) -> None:
         """Delete an object."""
         self._connection.delete(cls, name, namespace=namespace, uid=uid)
-        self._wrote(f"deleted {cls.KIND} {name}")
+        self._on_write(f"deleted {cls.KIND} {name}")
 
 
 def _called(found: ApiObject) -> str:

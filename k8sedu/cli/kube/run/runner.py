@@ -66,17 +66,17 @@ class Runner:
         self.is_over = False
         self._reconcile = controller.start()
         self._api = Api(Requests(connection, self._wrote), self, controller.name)
-        self._key, self._writes = "", 0
-        """The object that the function is currently processing, and the number of writes in this
-        call.
-        """
-        self._news: SimpleQueue[None] = SimpleQueue()
+        self._key = ""
+        """The object that the function is currently processing."""
+        self._writes = 0
+        """The number of writes in the current call."""
+        self._wakeups: SimpleQueue[None] = SimpleQueue()
         self._has_problem = False
         self._notice = ""
         """A line to print once the lists have succeeded."""
-        self._writing: Counter[str] = Counter()
+        self._write_streaks: Counter[str] = Counter()
         """Object → number of consecutive calls that have written something."""
-        self._last: dict[str, str] = {}
+        self._last_lines: dict[str, str] = {}
         """Object → the last line printed about this object. An identical line is not printed
         again.
         """
@@ -85,7 +85,7 @@ class Runner:
         """End `run` after the current call. A signal handler may call this."""
         self.is_over = True
         self.connection.stopping.set()
-        self._news.put(None)
+        self._wakeups.put(None)
 
     def start(self) -> None:
         """Send the first lists, which show in which namespace the user may work. `run` does this,
@@ -127,7 +127,7 @@ class Runner:
         """Return the informer of a kind; the first call creates it."""
         if cls not in self.informers:
             namespace = self.namespace if cls.NAMESPACED else ""
-            source: Any = Source(self.connection, namespace, lambda: self._news.put(None))
+            source: Any = Source(self.connection, namespace, lambda: self._wakeups.put(None))
             self._sources[cls] = source
             self.informers[cls] = Informer(source, cls)
             self.informers[cls].handlers.append(self._enqueue)
@@ -199,9 +199,9 @@ class Runner:
     def _wait(self, most_s: float) -> None:
         """Wait for a change, but at most for this time."""
         try:
-            self._news.get(timeout=max(most_s, 0.001))
-            while not self._news.empty():
-                self._news.get()
+            self._wakeups.get(timeout=max(most_s, 0.001))
+            while not self._wakeups.empty():
+                self._wakeups.get()
         except Empty:
             return
 
@@ -245,8 +245,8 @@ class Runner:
         found = self.find(self.cls, key)
         if found is None:  # the object was deleted
             self.queue.forget(key)
-            self._last.pop(key, None)
-            self._writing.pop(key, None)
+            self._last_lines.pop(key, None)
+            self._write_streaks.pop(key, None)
             return
         self._key = key
         self._writes = 0
@@ -257,10 +257,10 @@ class Runner:
             self._log(f"{self._described(error)}; next attempt in {_duration(delay_ms)}")
             return
         self.queue.forget(key)
-        self._writing[key] = self._writing[key] + 1 if self._writes else 0
+        self._write_streaks[key] = self._write_streaks[key] + 1 if self._writes else 0
         if not self._writes:
             self._log("nothing to do")
-        if self._writing[key] == MANY:
+        if self._write_streaks[key] == MANY:
             self._log(f"{MANY} calls in a row have written something; {HINT}")
         if pause_ms is not None:
             self.queue.add_after(key, pause_ms, now_ms=_now_ms())
@@ -271,8 +271,8 @@ class Runner:
 
     def _log(self, line: str) -> None:
         """Print a line about the current object, unless it is the same as the last one."""
-        if self._last.get(self._key) != line:
-            self._last[self._key] = line
+        if self._last_lines.get(self._key) != line:
+            self._last_lines[self._key] = line
             self.say(f"{self.cls.KIND} {self._key}: {line}")
 
     def _described(self, error: BaseException) -> str:

@@ -123,7 +123,7 @@ class RemoteWatch:
         self.cls = cls
         self.version = version
         self._events: SimpleQueue[WatchEvent] = SimpleQueue()
-        self._over = threading.Event()
+        self._closed = threading.Event()
         self._response: Any = None
         self._opened_s = math.inf
         """The time at which the server accepted the current request; infinite if there is none."""
@@ -139,26 +139,26 @@ class RemoteWatch:
 
     def close(self) -> None:
         """End the watch."""
-        self._over.set()
+        self._closed.set()
         with suppress(AttributeError, RuntimeError, ValueError, OSError):  # the watch has ended
             self._response.shutdown()
 
     def _run(self) -> None:
         """Receive events until the watch is closed or a new list is needed."""
-        while not self._over.is_set():
+        while not self._closed.is_set():
             try:
                 self._follow()
             except ApiError as error:
                 self.source.failed(error)
-                self._over.wait(self.source.pause_s)
+                self._closed.wait(self.source.pause_s)
                 if not isinstance(error, UnavailableError | TooManyRequestsError):
                     self._deliver(WatchEvent("ERROR", error.status()))
                     return
             else:
-                self._over.wait(PAUSE_S)
+                self._closed.wait(PAUSE_S)
 
     def _deliver(self, event: WatchEvent) -> None:
-        if not self._over.is_set():
+        if not self._closed.is_set():
             self._events.put(event)
             self.source.woken()
 
