@@ -173,10 +173,11 @@ def paxos_group(
 ) -> System:
     """Return the Multi-Paxos servers n1, n2, …, and clients with these requests."""
     names = [f"n{number}" for number in range(1, size + 1)]
-    create: Any = server
-    nodes = {name: create([peer for peer in names if peer != name]) for name in names}
+    server_class: Any = server
+    nodes = {name: server_class([peer for peer in names if peer != name]) for name in names}
     return System(
-        nodes | {name: Client(names, own) for name, own in requests.items()},
+        nodes
+        | {name: Client(names, client_requests) for name, client_requests in requests.items()},
         always=[agreement],
         eventually=[rules.requests_are_answered],
         may_crash=names,
@@ -214,11 +215,11 @@ def simulate(
 
 def leaders(run: Trace) -> list[tuple[int, str]]:
     """Return the time in microseconds and the winner of each election."""
-    found = []
-    before: set[str] = set()
+    elections = []
+    previous_leaders: set[str] = set()
     for step in run:
         nodes = step.expect_frame().nodes.items()
-        now = {name for name, node in nodes if node.variables.get("role") == "leader"}
-        found += [(step.time_us, name) for name in sorted(now - before)]
-        before = now
-    return found
+        current_leaders = {name for name, node in nodes if node.variables.get("role") == "leader"}
+        elections += [(step.time_us, name) for name in sorted(current_leaders - previous_leaders)]
+        previous_leaders = current_leaders
+    return elections

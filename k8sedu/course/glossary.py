@@ -112,22 +112,22 @@ def linked(texts: list[str], language: str, *, lesson: str = "") -> list[str]:
     ['Two [**Pods**](glossary.ipynb#Pod "The smallest unit that Kubernetes runs: one or more
     containers that share an IP address.") run.', 'A Pod']
     """
-    plain = [OURS.sub(r"\1", text) for text in texts]
-    meant = [term for term in terms() if term.name.en not in OTHER_SENSES.get(lesson, ())]
-    for term in sorted(meant, key=lambda term: -len(term.name.in_(language))):
+    results = [OURS.sub(r"\1", text) for text in texts]
+    relevant = [term for term in terms() if term.name.en not in OTHER_SENSES.get(lesson, ())]
+    for term in sorted(relevant, key=lambda term: -len(term.name.in_(language))):
         # All forms of a term have these letters, and most texts do not: no pattern is needed there.
         stem = term.name.in_(language).split()[0].removesuffix("y")[1:]
-        for place, text in enumerate(plain):
-            position = _first(text, term, language) if stem in text else None
+        for index, text in enumerate(results):
+            position = _find_first_use(text, term, language) if stem in text else None
             if position:
                 start, end = position
-                shown = term.link(text[start:end], language)
-                plain[place] = text[:start] + shown + text[end:]
+                link = term.link(text[start:end], language)
+                results[index] = text[:start] + link + text[end:]
                 break
-    return plain
+    return results
 
 
-def _first(text: str, term: Term, language: str) -> tuple[int, int] | None:
+def _find_first_use(text: str, term: Term, language: str) -> tuple[int, int] | None:
     """Return the position of the first use of a term outside code, links and headings."""
     is_everyday = term.is_everyday and language == "en"
     # Markdown does not read an asterisk between a Chinese character and a bracket as emphasis.
@@ -148,28 +148,29 @@ def alphabetical() -> list[Term]:
     return sorted(terms(), key=lambda term: term.name.en.lower())
 
 
-def _explained(term: Term, language: str) -> str:
+def _format_meaning(term: Term, language: str) -> str:
     """Return the meaning of a term, after its English name if the heading has another."""
     if term.name.in_(language) == term.name.en:
         return term.meaning.in_(language)
     return f"*{term.name.en}*：{term.meaning.in_(language)}"
 
 
-def _cells(language: str) -> dict[str, str]:
+def _build_cells(language: str) -> dict[str, str]:
     body = "\n\n".join(
-        f"### {term.name.in_(language)}\n\n{_explained(term, language)}" for term in alphabetical()
+        f"### {term.name.in_(language)}\n\n{_format_meaning(term, language)}"
+        for term in alphabetical()
     )
     return {"title": f"# {TITLE.in_(language)}\n\n{LEAD.in_(language)}", "terms": body}
 
 
 def html(language: str) -> str:
     """Return the glossary as the text of a web page."""
-    return text_html(_cells(language))
+    return text_html(_build_cells(language))
 
 
 def notebook(language: str) -> str:
     """Return the glossary as a notebook."""
-    return text_notebook(_cells(language))
+    return text_notebook(_build_cells(language))
 
 
 def text_html(cells: dict[str, str]) -> str:
@@ -206,10 +207,12 @@ def text_notebook(cells: dict[str, str]) -> str:
 def update(folder: Path) -> list[str]:
     """Write the glossary and its links into the lessons of a folder. Return the changed files."""
     changed = []
-    for language, home in (("en", folder), ("zh", folder / "zh")):
-        wanted = {home / FILE: notebook(language)}
-        wanted |= {path: with_links(path, language) for path in home.glob("[0-9]*.ipynb")}
-        for path, text in wanted.items():
+    for language, language_folder in (("en", folder), ("zh", folder / "zh")):
+        contents = {language_folder / FILE: notebook(language)}
+        contents |= {
+            path: with_links(path, language) for path in language_folder.glob("[0-9]*.ipynb")
+        }
+        for path, text in contents.items():
             if not path.is_file() or path.read_text(encoding="utf-8") != text:
                 write_whole(path, text)
                 changed.append(str(path))

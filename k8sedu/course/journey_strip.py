@@ -61,8 +61,8 @@ def add_strip(text: str, lesson: str, language: str) -> str:
     if station is None:
         return text
     picture = base64.b64encode(_draw_strip(station, language).encode()).decode()
-    alternative = ALTERNATIVE.in_(language).format(station.name.in_(language))
-    image = f"![{alternative}](data:image/svg+xml;base64,{picture})"
+    alt_text = ALTERNATIVE.in_(language).format(station.name.in_(language))
+    image = f"![{alt_text}](data:image/svg+xml;base64,{picture})"
     heading, _, body = text.partition("\n\n")
     return f'{heading}\n\n<div class="k8sedu-strip">\n\n{image}\n\n</div>\n\n{body}'
 
@@ -78,14 +78,14 @@ def _draw_strip(station: Stop, language: str) -> str:
     for stop in STOPS:
         if shapes:  # an arrowhead in the gap before this box
             shapes.append(f'<path d="M{left - GAP // 2} {HEIGHT // 2}m-2-4l4 4-4 4"/>')
-        look = ' class="lit"' if stop == station else ""
+        class_attribute = ' class="lit"' if stop == station else ""
         middle = left + stop.width // 2
         name = stop.name.in_(language)
         action = stop.action.in_(language)
         box = f'<rect x="{left}" width="{stop.width}" height="{HEIGHT}" rx="6"/>'
         name_label = f'<text class="name" x="{middle}" y="{NAME_BASELINE}">{name}</text>'
         action_label = f'<text class="action" x="{middle}" y="{ACTION_BASELINE}">{action}</text>'
-        shapes.append(f"<g{look}>{box}{name_label}{action_label}</g>")
+        shapes.append(f"<g{class_attribute}>{box}{name_label}{action_label}</g>")
         left += stop.width + GAP
     return (
         f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{HEIGHT}"'

@@ -33,7 +33,7 @@ def cells(lesson: Source, language: str) -> list[dict[str, Any]]:
     prose = [section for section in lesson.sections if section.kind == "text"]
     texts = [lesson.text(section, language) for section in prose]
     if lesson.is_ours:  # other lessons have no row in the list, and no glossary beside them
-        texts[0] = _head(lesson, texts[0], language)
+        texts[0] = _add_title(lesson, texts[0], language)
         texts = glossary.linked(texts, language, lesson=lesson.name)
         texts[0] = add_strip(texts[0], lesson.name, language)
     contents = {section.id: text for section, text in zip(prose, texts, strict=True)}
@@ -41,22 +41,24 @@ def cells(lesson: Source, language: str) -> list[dict[str, Any]]:
     ordered: list[dict[str, Any]] = []
     for section in lesson.sections:
         ordered += [
-            _instruction(lesson.step(task)) for task in places if places[task] == section.id
+            _build_instruction_cell(lesson.step(task))
+            for task in places
+            if places[task] == section.id
         ]
-        ordered.append(_cell(section, contents.get(section.id, "")))
-    title, *rest = ordered
+        ordered.append(_build_cell(section, contents.get(section.id, "")))
+    title, *body = ordered
     hidden = {"jupyter": {"source_hidden": True}, "tags": ["remove-cell"]}
     begin = {"cell_type": "code", "id": BEGIN, "metadata": hidden}
-    return [title, {**begin, "source": _beginning(lesson, language)}, *rest]
+    return [title, {**begin, "source": _write_begin_call(lesson, language)}, *body]
 
 
-def _head(lesson: Source, text: str, language: str) -> str:
+def _add_title(lesson: Source, text: str, language: str) -> str:
     """Return the first text of a lesson, with its title and minutes from the list of lessons."""
     row = named(lesson.name)
     return f"# {row.title.in_(language)}\n\n{text.replace('{minutes}', str(row.minutes))}"
 
 
-def _beginning(lesson: Source, language: str) -> str:
+def _write_begin_call(lesson: Source, language: str) -> str:
     arguments = [json.dumps(lesson.name, ensure_ascii=False)]
     if language != "en":
         arguments.append(f'language="{language}"')
@@ -68,7 +70,7 @@ def _beginning(lesson: Source, language: str) -> str:
     return f"from k8sedu.course import lessons\n\nlessons.begin({', '.join(arguments)})"
 
 
-def _cell(section: Section, text: str) -> dict[str, Any]:
+def _build_cell(section: Section, text: str) -> dict[str, Any]:
     is_step = section.kind == "step"
     tags = ["hide-input"] if is_step else []
     tags += [option.removeprefix("tag=") for option in section.options if "tag=" in option]
@@ -87,9 +89,9 @@ def _cell(section: Section, text: str) -> dict[str, Any]:
     }
 
 
-def _instruction(task: Section) -> dict[str, Any]:
+def _build_instruction_cell(task: Section) -> dict[str, Any]:
     code = f'lessons.instruct("{task.id}")'
-    return _cell(task, "") | {"id": instruction_id(task.id), "source": code}
+    return _build_cell(task, "") | {"id": instruction_id(task.id), "source": code}
 
 
 def usual_slide(section: Section) -> str:
@@ -110,7 +112,7 @@ def for_showing(notebook: Notebook) -> Notebook:
     sections = lesson.sections if lesson else ()
     steps = {section.id: section.code for section in sections if section.kind == "step"}
 
-    def prepared(cell: Cell) -> Cell:
+    def prepare_cell(cell: Cell) -> Cell:
         if cell.kind != "code":
             return cell
         if (step := STEP.fullmatch(cell.source)) and step[1] in steps:
@@ -119,7 +121,7 @@ def for_showing(notebook: Notebook) -> Notebook:
             return cell
         return replace(cell, metadata={**cell.metadata, "tags": sorted({*cell.tags, "hide-input"})})
 
-    return replace(notebook, cells=tuple(map(prepared, notebook.cells)))
+    return replace(notebook, cells=tuple(map(prepare_cell, notebook.cells)))
 
 
 def source_of(notebook: Notebook) -> Source | None:

@@ -74,7 +74,7 @@ def _has_source(name: str) -> bool:
     return (files("k8sedu.course") / "sources" / f"{name}.md").is_file()
 
 
-def _read() -> tuple[Lesson, ...]:
+def _read_lessons() -> tuple[Lesson, ...]:
     text = (files("k8sedu.course") / "lesson_list.txt").read_text(encoding="utf-8")
     lessons: list[Lesson] = []
     part = ""
@@ -82,11 +82,11 @@ def _read() -> tuple[Lesson, ...]:
         if line.startswith("["):
             part = line.strip("[]")
         elif line and not line.startswith("#"):
-            lessons.append(_lesson(line, len(lessons), part))
+            lessons.append(_parse_lesson(line, len(lessons), part))
     return tuple(lessons)
 
 
-def _lesson(row: str, number: int, part: str) -> Lesson:
+def _parse_lesson(row: str, number: int, part: str) -> Lesson:
     fields = ["" if field == "-" else field for field in row.split(" | ")]
     name, minutes, system, laboratory, title_en, asks_en, title_zh, asks_zh = fields
     return Lesson(
@@ -102,7 +102,7 @@ def _lesson(row: str, number: int, part: str) -> Lesson:
     )
 
 
-LESSONS = _read()
+LESSONS = _read_lessons()
 """All lessons in the order of their numbers, including planned ones."""
 
 
@@ -118,8 +118,8 @@ def named(name: str) -> Lesson:
     for lesson in LESSONS:
         if lesson.name == name:
             return lesson
-    known = ", ".join(lesson.name for lesson in LESSONS)
-    raise UnknownLessonError(f"the course has no lesson named {name!r}; use one of {known}")
+    names = ", ".join(lesson.name for lesson in LESSONS)
+    raise UnknownLessonError(f"the course has no lesson named {name!r}; use one of {names}")
 
 
 def lesson_at(path: str | PathLike[str]) -> Lesson | None:
@@ -130,7 +130,7 @@ def lesson_at(path: str | PathLike[str]) -> Lesson | None:
     ('one_cluster', None)
     """
     file = PurePath(path).name.removesuffix(".ipynb") + ".ipynb"
-    return next((one for one in LESSONS if file in {one.file, one.former_file}), None)
+    return next((lesson for lesson in LESSONS if file in {lesson.file, lesson.former_file}), None)
 
 
 def current(path: Path) -> Path:
@@ -147,4 +147,8 @@ def moved() -> dict[str, str]:
     >>> moved()["34_write_raft.ipynb"]
     '04_write_raft.ipynb'
     """
-    return {one.former_file: one.file for one in LESSONS if one.former_file not in {"", one.file}}
+    return {
+        lesson.former_file: lesson.file
+        for lesson in LESSONS
+        if lesson.former_file not in {"", lesson.file}
+    }

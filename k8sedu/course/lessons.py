@@ -55,8 +55,8 @@ def speak(folder: Path | None = None) -> str:
     >>> language("en")
     'en'
     """
-    here = Path.cwd() if folder is None else folder
-    return language("zh") if here.name == "zh" else language()
+    lesson_folder = Path.cwd() if folder is None else folder
+    return language("zh") if lesson_folder.name == "zh" else language()
 
 
 def begin(
@@ -129,8 +129,8 @@ def instruct(name: str) -> None:
     text = html(parts(lesson.text(lesson.step(name), _Current.language_of(lesson))).body)
     places = {name: ""} | instruction_places(lesson)
     # Tasks whose instructions precede the same cell are numbered together.
-    together = [each for each in lesson.tasks if places.get(each) == places[name]]
-    heading = heading_of("task", together.index(name), len(together))
+    siblings = [task_id for task_id in lesson.tasks if places.get(task_id) == places[name]]
+    heading = heading_of("task", siblings.index(name), len(siblings))
     _Current.headings[name] = heading
     plain = f'<div class="k8sedu-task">{text}</div>'
     Card("instruction", {"heading": heading, "text": text}, plain=plain, state={}).show()
@@ -209,24 +209,27 @@ def task(
         lesson = _Current.read_source()
         code = code_of(lesson, lesson.step(_Current.step), on)
     # If this cell has run before, reuse its task.
-    same = (
-        each
-        for each in _Current.steps
-        if isinstance(each, Task) and each.card.card["source"] == text
-        if _Current.step in ("", each.id)
+    matching = (
+        earlier
+        for earlier in _Current.steps
+        if isinstance(earlier, Task) and earlier.card.card["source"] == text
+        if _Current.step in ("", earlier.id)
     )
-    given = next(same, None) or Task(text, check, on, _Current.progress())
-    given.attach(check, on, controls, code)
-    given.run = run
-    given.result.draw = draw
-    given.slide = slide or draw
+    current = next(matching, None) or Task(text, check, on, _Current.progress())
+    current.attach(check, on, controls, code)
+    current.run = run
+    current.result.draw = draw
+    current.slide = slide or draw
     # A notebook of an earlier edition has no cell for the instruction, so its card keeps the text.
-    if given.id in _Current.headings:
-        given.card.card = given.card.card | {"heading": _Current.headings[given.id], "text": ""}
-        given.card.plain = ""
-    _Current.add(given)
-    given.show()
-    return given
+    if current.id in _Current.headings:
+        current.card.card = current.card.card | {
+            "heading": _Current.headings[current.id],
+            "text": "",
+        }
+        current.card.plain = ""
+    _Current.add(current)
+    current.show()
+    return current
 
 
 def walkthrough(text: str, run: Trace, view: str | None = None, **options: Any) -> Player:
@@ -380,13 +383,13 @@ class _Current:
         if not (cell := cell_id()):
             return ""
         shell = sys.modules["IPython"].get_ipython()
-        if cls._next_cell not in shell.events.callbacks["pre_run_cell"]:
-            shell.events.register("pre_run_cell", cls._next_cell)
+        if cls._reset_step_count not in shell.events.callbacks["pre_run_cell"]:
+            shell.events.register("pre_run_cell", cls._reset_step_count)
             cls.steps_in_cell = 0
         return f"{cell.rpartition(' ')[2]} {cls.steps_in_cell}"  # without the name of the notebook
 
     @classmethod
-    def _next_cell(cls, _info: object = None) -> None:
+    def _reset_step_count(cls, _info: object = None) -> None:
         cls.steps_in_cell = 0
 
     @classmethod

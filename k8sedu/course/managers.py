@@ -157,18 +157,20 @@ def compare(
     for name in names:
         found(name)  # report a wrong name before the first run, not after the third
     check_run(workload, duration_ms=duration_ms, seed=seed)  # before any worker starts
-    given = workload if workload is not None else made(seed)
+    shared_workload = workload if workload is not None else made(seed)
     plan = read_faults(faults)
-    is_large = sum(job.tasks for job in given.jobs) >= LARGE_TASKS
-    run = partial(_run, given, plan, seed=seed, duration_ms=duration_ms, frames=frames)
-    with chosen(executor, workers=workers, runs=len(names) if is_large else 1) as computing:
-        runs = _mapped(computing, run, names)
+    is_large = sum(job.tasks for job in shared_workload.jobs) >= LARGE_TASKS
+    run = partial(
+        _run_manager, shared_workload, plan, seed=seed, duration_ms=duration_ms, frames=frames
+    )
+    with chosen(executor, workers=workers, runs=len(names) if is_large else 1) as pool:
+        runs = _run_all(pool, run, names)
         traces = collected(COMPARING, runs, len(names), UNIT, wanted=progress)
     return dict(zip(names, traces, strict=True))
 
 
-def _run(
-    given: Workload,
+def _run_manager(
+    workload: Workload,
     plan: tuple[Fault, ...],
     name: str,
     *,
@@ -180,11 +182,16 @@ def _run(
     manager = found(name)
     faults = list(addressed(plan, manager))
     return manager.simulate(
-        given, seed=seed, duration_ms=duration_ms, faults=faults, frames=frames, **manager.settings
+        workload,
+        seed=seed,
+        duration_ms=duration_ms,
+        faults=faults,
+        frames=frames,
+        **manager.settings,
     )
 
 
-def _mapped(
+def _run_all(
     executor: Executor | None, run: Callable[[str], Trace], names: tuple[str, ...]
 ) -> Iterator[Trace]:
     """Return the runs in order. All runs start at once, and stop if one fails or the user presses

@@ -75,9 +75,16 @@ def plot_lease(run: Trace) -> Axes:
     with charts.style():
         ax.plot(*zip(*model, strict=True), color=colour("blue", "light"), label=MODEL.in_())
         ax.plot(*zip(*answers, strict=True), "o", color=orange, label=REAL.in_())
-        gone = Words("its key is deleted", "键被删除")
-        ax.plot(real["deleted_ms"] / 1000, 0, "X", color=orange, markersize=10, label=gone.in_())
-        gap = Words("it has no leader", "没有领导者")
-        ax.axvspan(*gap_s, color=orange, alpha=0.15, linewidth=0, label=gap.in_())
+        deletion_label = Words("its key is deleted", "键被删除")
+        ax.plot(
+            real["deleted_ms"] / 1000,
+            0,
+            "X",
+            color=orange,
+            markersize=10,
+            label=deletion_label.in_(),
+        )
+        gap_label = Words("it has no leader", "没有领导者")
+        ax.axvspan(*gap_s, color=orange, alpha=0.15, linewidth=0, label=gap_label.in_())
         ax.legend(loc="upper right")
     return ax

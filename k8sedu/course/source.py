@@ -184,13 +184,19 @@ class Source:
         Raises:
             SourceError: a link names a reference page or a heading that does not exist.
         """
-        place = f"{self.path}:{section.line}"
-        text = LINK.sub(lambda link: _link(link[1], link[2], language), section.texts[language])
-        text = REFERENCE_LINK.sub(lambda link: _reference_link(link, language, place), text)
+        location = f"{self.path}:{section.line}"
+        text = LINK.sub(
+            lambda link: _resolve_lesson_link(link[1], link[2], language), section.texts[language]
+        )
+        text = REFERENCE_LINK.sub(
+            lambda link: _resolve_reference_link(link, language, location), text
+        )
         text = SAME_ADDRESS.sub(lambda link: f"]({section.addresses[int(link[1]) - 1]})", text)
         if section.kind == "step":  # in the other sections, MathJax expands the macros
-            prose = "".join(each.texts[language] for each in self.sections if each.kind == "text")
-            text = formulas.replaced(text, lambda written, _, **__: expand_macros(written, prose))
+            prose = "".join(
+                other.texts[language] for other in self.sections if other.kind == "text"
+            )
+            text = formulas.replaced(text, lambda formula, _, **__: expand_macros(formula, prose))
         return embed_pictures(text, self.path, language)
 
     def run(self, step: Section, language: str, names: dict[str, Any]) -> Any:
@@ -210,21 +216,21 @@ class Source:
         return eval(compile(value, self.path, "eval", dont_inherit=True), names)
 
 
-def _link(text: str, name: str, language: str) -> str:
+def _resolve_lesson_link(text: str, name: str, language: str) -> str:
     lesson = next(lesson for lesson in LESSONS if lesson.name == name)
-    shown = text.replace("#", str(lesson.number)) or lesson.title.in_(language)
-    return f"[{shown}]({lesson.file})"
+    label = text.replace("#", str(lesson.number)) or lesson.title.in_(language)
+    return f"[{label}]({lesson.file})"
 
 
-def _reference_link(link: re.Match[str], language: str, place: str) -> str:
-    words, name, section_id = link.groups()
+def _resolve_reference_link(link: re.Match[str], language: str, location: str) -> str:
+    text, name, section_id = link.groups()
     sections = read(REFERENCES[name]).sections if name in REFERENCES else ()
     headings = {section.id: section.heading(language) for section in sections}
     heading = headings.get(section_id or "title")
     if not heading:
-        raise SourceError(f"{place}: {link[0]} leads to no heading of a reference page")
+        raise SourceError(f"{location}: {link[0]} leads to no heading of a reference page")
     # JupyterLab does not decode the anchor of a Chinese heading, so the link names the cell.
-    return f"[{words or heading}]({REFERENCE_FILE.format(name)}#cell-id={section_id or 'title'})"
+    return f"[{text or heading}]({REFERENCE_FILE.format(name)}#cell-id={section_id or 'title'})"
 
 
 def names() -> list[str]:
@@ -280,14 +286,14 @@ def parse(text: str, path: Path) -> Source:
     {'en': '# Votes'}
     """
     groups: list[list[_Part]] = []
-    for part in _parts(text, path):
+    for part in _split_at_markers(text, path):
         if part.words[0] in KINDS:
             groups.append([])
         elif not groups:
             raise part.error("expected a first section such as <!-- text title --> before this")
         groups[-1].append(part)
-    source = Source(path, tuple(map(_section, groups)))
-    _check_whole(source)
+    source = Source(path, tuple(map(_parse_section, groups)))
+    _check_across_sections(source)
     return source
 
 
@@ -308,7 +314,7 @@ class _Part(NamedTuple):
         return SourceError(f"{self.path}:{self.line + below}: {problem}")
 
 
-def _parts(text: str, path: Path) -> Iterator[_Part]:
+def _split_at_markers(text: str, path: Path) -> Iterator[_Part]:
     part = None
     # Editors do not show trailing spaces, so they mean nothing, not even Markdown's line break.
     lines = (line.rstrip() for line in re.split(r"\r\n?|\n", text))
@@ -343,7 +349,7 @@ def _check_links(part: _Part, line: str, number: int) -> None:
             raise part.error(f"the course has no lesson {name!r} to link to", number - part.line)
 
 
-def _section(parts: list[_Part]) -> Section:
+def _parse_section(parts: list[_Part]) -> Section:
     head, *translations = parts
     kind = head.words[0]
     name = head.words[1] if len(head.words) > 1 else ""
@@ -363,7 +369,7 @@ def _section(parts: list[_Part]) -> Section:
         if part.words[0] in texts or not part.body:
             raise part.error(f"expected exactly one text in {part.words[0]!r} for {name!r}")
         texts[part.words[0]] = part.body
-    code, code_line = ("", 0) if kind == "text" else _code(head)
+    code, code_line = ("", 0) if kind == "text" else _extract_code(head)
     cues = {"en": head.cues} | {part.words[0]: part.cues for part in translations}
     section = Section(
         kind,
@@ -382,21 +388,21 @@ def _section(parts: list[_Part]) -> Section:
     return section
 
 
-def _code(head: _Part) -> tuple[str, int]:
+def _extract_code(head: _Part) -> tuple[str, int]:
     """Return the code of a section, and the line on which it begins."""
     fenced = FENCED.fullmatch(head.body)
     if fenced is None:
         raise head.error("expected one block from ```python to ``` below this line, and no prose")
     code = fenced[1].rstrip()
     fence_index = next(index for index, line in enumerate(head.lines) if line)
-    below = fence_index + 2  # skip the marker and the fence
+    line_offset = fence_index + 2  # skip the marker and the fence
     # A visible cell may contain Jupyter's commands, which are not Python.
     if head.words[0] == "step" or not re.search(r"(?m)^\s*[%!]", code):
         try:
             ast.parse(code)
         except SyntaxError as error:
-            raise head.error(error.msg, below + (error.lineno or 1) - 1) from error
-    return code, head.line + below
+            raise head.error(error.msg, line_offset + (error.lineno or 1) - 1) from error
+    return code, head.line + line_offset
 
 
 def _check_text(section: Section, head: _Part) -> None:
@@ -407,31 +413,35 @@ def _check_text(section: Section, head: _Part) -> None:
     if section.kind != "step":
         return
     nodes = list(ast.walk(ast.parse(section.code)))
-    has_name = any(isinstance(node, ast.Name) and node.id == "TEXT" for node in nodes)
-    if has_name and not section.texts:
+    uses_text = any(isinstance(node, ast.Name) and node.id == "TEXT" for node in nodes)
+    if uses_text and not section.texts:
         raise head.error(f"the step {section.id!r} uses TEXT, so it needs <!-- en --> and a text")
-    if section.texts and not has_name:
+    if section.texts and not uses_text:
         raise head.error(f"the step {section.id!r} has a text, but its code does not use TEXT")
     called = [ast.unparse(node.func) for node in nodes if isinstance(node, ast.Call)]
     if called.count("lessons.ask") + called.count("lessons.task") > 1:
         raise head.error(f"the step {section.id!r} has several questions or tasks, expected one")
 
 
-def _check_whole(source: Source) -> None:
+def _check_across_sections(source: Source) -> None:
     if not source.sections or source.sections[0].kind != "text":
         line = source.sections[0].line if source.sections else 1
         raise SourceError(
             f"{source.path}:{line}: expected <!-- text title --> as the first section"
         )
-    taken = {BEGIN: "the cell that begins the lesson"}
+    id_owners = {BEGIN: "the cell that begins the lesson"}
     languages = source.languages
     for section in source.sections:
-        place = f"{source.path}:{section.line}"
-        if section.id in taken:
-            raise SourceError(f"{place}: the id {section.id!r} belongs to {taken[section.id]}")
-        taken[section.id] = f"the section on line {section.line}"
-        if section.picture not in {"", *(each.id for each in source.sections if each.code)}:
-            raise SourceError(f"{place}: there is no step or cell {section.picture!r} to show")
+        location = f"{source.path}:{section.line}"
+        if section.id in id_owners:
+            raise SourceError(
+                f"{location}: the id {section.id!r} belongs to {id_owners[section.id]}"
+            )
+        id_owners[section.id] = f"the section on line {section.line}"
+        if section.picture not in {"", *(other.id for other in source.sections if other.code)}:
+            raise SourceError(f"{location}: there is no step or cell {section.picture!r} to show")
         for language in languages:
             if section.texts and language not in section.texts:
-                raise SourceError(f"{place}: {section.id!r} lacks <!-- {language} --> and its text")
+                raise SourceError(
+                    f"{location}: {section.id!r} lacks <!-- {language} --> and its text"
+                )

@@ -140,18 +140,22 @@ class Path(NamedTuple):
     stages: tuple[Stage, ...]
 
 
-def _stages(*parts: Part, without: Container[str] = ()) -> tuple[Stage, ...]:
+def _build_stages(*parts: Part, without: Container[str] = ()) -> tuple[Stage, ...]:
     stages = (
-        Stage(part.title, tuple(one.number for one in part.lessons if one.name not in without))
+        Stage(
+            part.title,
+            tuple(lesson.number for lesson in part.lessons if lesson.name not in without),
+        )
         for part in parts
     )
     return tuple(stage for stage in stages if stage.lessons)
 
 
 PATHS = (
-    Path(Words("Raft first", "先学 Raft"), _stages(*PARTS)),
+    Path(Words("Raft first", "先学 Raft"), _build_stages(*PARTS)),
     Path(
-        Words("Kubernetes first", "先学 Kubernetes"), _stages(*KUBERNETES, *FOUNDATIONS, PROTOCOLS)
+        Words("Kubernetes first", "先学 Kubernetes"),
+        _build_stages(*KUBERNETES, *FOUNDATIONS, PROTOCOLS),
     ),
 )
 """The two orders of the whole course. The first is the order of the numbers."""
@@ -169,8 +173,8 @@ CORE_SUBJECTS = {
 
 CORE_LESSONS = tuple(map(named, CORE_SUBJECTS))
 ELECTIVE_NAMES = frozenset(lesson.name for lesson in LESSONS[1:] if lesson not in CORE_LESSONS)
-CORE = Path(Words("Core path", "核心路线"), _stages(*PARTS, without=ELECTIVE_NAMES))
-ELECTIVES = Path(Words("Electives", "选修课"), _stages(*PARTS, without=CORE_SUBJECTS))
+CORE = Path(Words("Core path", "核心路线"), _build_stages(*PARTS, without=ELECTIVE_NAMES))
+ELECTIVES = Path(Words("Electives", "选修课"), _build_stages(*PARTS, without=CORE_SUBJECTS))
 ALL_PATHS = (CORE, *PATHS)
 """The paths from which a reader chooses. The first is the default."""
 
@@ -225,10 +229,14 @@ def course_table(language: str = "en", *, folder: str = "notebooks") -> str:
         "| | lesson | minutes | lab | slides | homework |",
         "| | 课程 | 分钟 | 实验 | 幻灯片 | 作业 |",
     )
-    rows = [head.in_(language), "|---|---|---|---|---|---|", _row(LESSONS[0], language, folder)]
+    rows = [
+        head.in_(language),
+        "|---|---|---|---|---|---|",
+        _format_row(LESSONS[0], language, folder),
+    ]
     for part in PARTS:
         rows.append(f"| | **{part.title.in_(language)}** | | | | |")
-        rows += [_row(lesson, language, folder) for lesson in part.lessons]
+        rows += [_format_row(lesson, language, folder) for lesson in part.lessons]
     return "\n".join(rows)
 
 
@@ -249,14 +257,14 @@ def path_table(language: str = "en", *, folder: str = "notebooks") -> str:
     return "\n".join(lines)
 
 
-def _row(lesson: Lesson, language: str, folder: str) -> str:
+def _format_row(lesson: Lesson, language: str, folder: str) -> str:
     title = lesson.title.in_(language)
     deck = Words("deck", "有").in_(language)
     if lesson.name in LECTURES:
         deck = f"`{LECTURES[lesson.name]}`"
-    laboratory = f"`{lesson.laboratory}` " if lesson.laboratory else ""
+    lab = f"`{lesson.laboratory}` " if lesson.laboratory else ""
     homework = f"`{HOMEWORK[lesson.name]}` " if lesson.name in HOMEWORK else ""
     return (
-        f"| {lesson.number} | [{title}]({folder}/{lesson.file}) | {lesson.minutes} | {laboratory}|"
+        f"| {lesson.number} | [{title}]({folder}/{lesson.file}) | {lesson.minutes} | {lab}|"
         f" {deck} | {homework}|"
     )

@@ -42,7 +42,7 @@ def validate_option(command: CommandT) -> CommandT:
         default="strict",
         show_default=True,
         type=click.Choice(list(LEVELS), case_sensitive=False),
-        callback=lambda _context, _parameter, said: LEVELS[said],
+        callback=lambda _context, _parameter, level: LEVELS[level],
         help="How to handle unknown fields, as in kubectl: reject the file, warn, or ignore them.",
     )(command)
 
@@ -80,13 +80,13 @@ class Reader(reader.Reader):
         Raises:
             InputError: a file is invalid; the message has one line per error.
         """
-        for line in _limited([f"Warning: {sentence}" for sentence in self.warnings]):
+        for line in _truncate_lines([f"Warning: {sentence}" for sentence in self.warnings]):
             click.echo(line, err=True)
         if self.custom:
             click.echo(reader.describe_custom(self.custom), err=True)
         self.warnings.clear()
         self.custom.clear()
-        if lines := _limited([str(fault) for fault in self.faults]):
+        if lines := _truncate_lines([str(fault) for fault in self.faults]):
             # This phrase is Kubernetes' own, for an unknown or duplicate field.
             if any("strict decoding error" in str(fault) for fault in self.faults):
                 lines.append(
@@ -95,8 +95,8 @@ class Reader(reader.Reader):
             raise InputError("\n".join(lines))
 
 
-def _limited(told: list[str]) -> list[str]:
+def _truncate_lines(lines: list[str]) -> list[str]:
     """Return the first `MOST_FAULTS` lines and the number of the others."""
-    if len(told) <= MOST_FAULTS:
-        return told
-    return [*told[:MOST_FAULTS], f"… and {len(told) - MOST_FAULTS} more"]
+    if len(lines) <= MOST_FAULTS:
+        return lines
+    return [*lines[:MOST_FAULTS], f"… and {len(lines) - MOST_FAULTS} more"]

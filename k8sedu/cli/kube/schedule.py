@@ -105,7 +105,7 @@ def command(
     """
     with interruptible(), collector_asleep():
         with doing("Reading the manifests"):
-            plan = _plan(
+            plan = _build_plan(
                 manifests,
                 dumps,
                 profile,
@@ -113,22 +113,22 @@ def command(
                 pending=pending or not manifests,
                 validate=validate,
             )
-        wants_all = explains or target is not None or annotated is not None
+        needs_explanations = explains or target is not None or annotated is not None
         is_printed = "-" not in {target, annotated}
         placements = []
         if is_printed:
             _print_not_scheduled(plan, language)
         # On a terminal, the printed Pods show the progress.
-        wanted = False if is_printed and sys.stdout.isatty() else None
+        shows_progress = False if is_printed and sys.stdout.isatty() else None
         total = len(plan.given) + len(plan.pods)
-        with counting("Scheduling", total, "Pods", wanted=wanted) as advance:
-            for placement in plan.run(explain=wants_all):
+        with counting("Scheduling", total, "Pods", wanted=shows_progress) as advance:
+            for placement in plan.run(explain=needs_explanations):
                 advance()
                 placements.append(placement)
                 if is_printed:
                     _print_placement(placement, explains=explains, language=language)
     if is_printed:
-        _sum_up(placements, missing=sum(refusal.pods for refusal in plan.refused))
+        _print_summary(placements, missing=sum(refusal.pods for refusal in plan.refused))
     if plan.ignored:
         click.echo(
             f"Pending Pods of the cluster: {plan.ignored}; use --pending to place them, too.",
@@ -141,7 +141,7 @@ def command(
     sys.exit(0 if all(placement.node for placement in placements) and not plan.refused else 1)
 
 
-def _plan(
+def _build_plan(
     manifests: tuple[Path, ...],
     dumps: tuple[Path, ...],
     profile: Path | None,
@@ -160,33 +160,35 @@ def _plan(
         raise click.UsageError(
             "- was given more than once, but standard input can be read only once."
         )
-    chosen = "kind: KubeSchedulerConfiguration" if profile is None else read_text(profile)
-    read = configuration.load(chosen, name_of(profile or STDIN), release=release)
-    there, wanted = _objects(manifests, dumps, Reader(validate=validate, release=release_option()))
-    if not any(item.kind == "Node" for item in (*there, *wanted)):
+    config_text = "kind: KubeSchedulerConfiguration" if profile is None else read_text(profile)
+    config = configuration.load(config_text, name_of(profile or STDIN), release=release)
+    existing, to_create = _read_objects(
+        manifests, dumps, Reader(validate=validate, release=release_option())
+    )
+    if not any(item.kind == "Node" for item in (*existing, *to_create)):
         if dumps or not manifests:
             raise click.UsageError(
                 "the cluster has no nodes; pass --nodes FILE with the output of 'kubectl get nodes"
                 " -o yaml'."
             )
-        there = invent_nodes()
+        existing = invent_nodes()
         assumed = describe_invented().en
-        if not any(item.kind == "StorageClass" for item in wanted):
-            there.append(StorageClass.of(STANDARD))
+        if not any(item.kind == "StorageClass" for item in to_create):
+            existing.append(StorageClass.of(STANDARD))
             assumed += ", and a default StorageClass"
         print_warning(f"without a Node or --nodes FILE, this assumes {assumed}")
-    creators = (Pod, CronJob, *WITH_TEMPLATE)
-    if not pending and not any(isinstance(item, creators) for item in wanted):
-        kinds = dict.fromkeys(f"{item.kind} ({item.api_version})" for item in wanted)
-        met = ", ".join(kinds) or "an empty folder"
+    pod_sources = (Pod, CronJob, *WITH_TEMPLATE)
+    if not pending and not any(isinstance(item, pod_sources) for item in to_create):
+        kinds = dict.fromkeys(f"{item.kind} ({item.api_version})" for item in to_create)
+        contents = ", ".join(kinds) or "an empty folder"
         raise InputError(
-            f"{', '.join(map(name_of, manifests))}: got {met}, expected a Pod or a workload such as"
+            f"{', '.join(map(name_of, manifests))}: got {contents}, expected a Pod or a workload such as"
             " a Deployment"
         )
-    return Plan(there, wanted, read, release=release, pending=pending, are_stored=True)
+    return Plan(existing, to_create, config, release=release, pending=pending, are_stored=True)
 
 
-def _objects(
+def _read_objects(
     manifests: tuple[Path, ...], dumps: tuple[Path, ...], reader: Reader
 ) -> tuple[list[ApiObject], list[ApiObject]]:
     """Return the objects of the cluster and the objects to create. The latter are checked against
@@ -199,44 +201,46 @@ def _objects(
     from k8sedu.kube.scheduler.dry_run.plan import stored
     from k8sedu.kube.validation.pod_warnings import warnings_of
 
-    there = [
+    existing = [
         item for name, text in texts(dumps) for item in reader.objects(name, text, is_wanted=False)
     ]
-    wanted = [found for name, text in texts(manifests) for found in reader.read(name, text)]
+    entries = [entry for name, text in texts(manifests) for entry in reader.read(name, text)]
     reader.finish()
-    made = []
-    for found in wanted:
-        item = found.object
+    to_create = []
+    for entry in entries:
+        item = entry.object
         try:
-            made.append(stored(item))
+            to_create.append(stored(item))
             if not is_stored(item):
-                reader.warnings += [f"{found.source}: {warning}" for warning in warnings_of(item)]
+                reader.warnings += [f"{entry.source}: {warning}" for warning in warnings_of(item)]
         except InvalidError as error:
             template = recognised(str(error))  # a name such as "{{ .Release.Name }}"
-            line = found.part.line(error.details["causes"][0]["field"])
+            line = entry.part.line(error.details["causes"][0]["field"])
             problem = template.sentence if template else str(error)
-            reader.faults.append(ManifestError(found.source, line, problem))
+            reader.faults.append(ManifestError(entry.source, line, problem))
     reader.finish()
-    return there, made
+    return existing, to_create
 
 
 # -- output ----------------------------------------------------------------------------------------
 
 
-def _print_placement(found: Placement, *, explains: bool, language: str | None) -> None:
+def _print_placement(placement: Placement, *, explains: bool, language: str | None) -> None:
     """Print a Pod on one line, or with its full explanation."""
-    if explains and found.explanation is not None:
-        click.echo(found.explanation.text(language))
-    elif found.node:
-        click.echo(f"{found.pod.key}  {found.node}  {_why(found, language)}".rstrip())
-    else:
-        click.echo(f"{found.pod.key}  Pending  {found.message}".rstrip())
-    if found.remark is not None and not found.node:
-        click.echo(f"    {found.remark.in_(language)}")
-    if found.nominated_node:
+    if explains and placement.explanation is not None:
+        click.echo(placement.explanation.text(language))
+    elif placement.node:
         click.echo(
-            f"{found.pod.key}  would be nominated to {found.nominated_node}, and"
-            f" {', '.join(found.victims)} evicted"
+            f"{placement.pod.key}  {placement.node}  {_explain_node_choice(placement, language)}".rstrip()
+        )
+    else:
+        click.echo(f"{placement.pod.key}  Pending  {placement.message}".rstrip())
+    if placement.remark is not None and not placement.node:
+        click.echo(f"    {placement.remark.in_(language)}")
+    if placement.nominated_node:
+        click.echo(
+            f"{placement.pod.key}  would be nominated to {placement.nominated_node}, and"
+            f" {', '.join(placement.victims)} evicted"
         )
 
 
@@ -250,27 +254,31 @@ def _print_not_scheduled(plan: Plan, language: str | None) -> None:
         click.echo(f"{idle.found.key}  No new Pods  {idle.why.in_(language)}")
 
 
-def _print_refusal(found: Refusal, language: str | None) -> None:
+def _print_refusal(refusal: Refusal, language: str | None) -> None:
     """Print an object that was not created, with the message of the API server or the controller's
     event.
     """
-    says = found.reason if found.reason == "FailedCreate" else "Refused"
-    more = f" (missing Pods: {found.pods})" if found.pods > 1 else ""
-    click.echo(f"{found.found.key}  {says}  {found.message}{more}")
-    if found.remark is not None:
-        click.echo(f"    {found.remark.in_(language)}")
+    status = refusal.reason if refusal.reason == "FailedCreate" else "Refused"
+    missing_pods = f" (missing Pods: {refusal.pods})" if refusal.pods > 1 else ""
+    click.echo(f"{refusal.found.key}  {status}  {refusal.message}{missing_pods}")
+    if refusal.remark is not None:
+        click.echo(f"    {refusal.remark.in_(language)}")
 
 
-def _why(found: Placement, language: str | None) -> str:
-    if found.remark is not None:
-        return found.remark.in_(language)
-    if found.score is None:
+def _explain_node_choice(placement: Placement, language: str | None) -> str:
+    if placement.remark is not None:
+        return placement.remark.in_(language)
+    if placement.score is None:
         return "the only node where it fits"
-    more = ", ".join(f"{plugin.plugin} +{plugin.difference:.4g}" for plugin in found.contributors)
-    return f"score {found.score}" + (f" (above average: {more})" if more else "")
+    contributors = ", ".join(
+        f"{plugin.plugin} +{plugin.difference:.4g}" for plugin in placement.contributors
+    )
+    return f"score {placement.score}" + (
+        f" (above average: {contributors})" if contributors else ""
+    )
 
 
-def _sum_up(placements: list[Placement], missing: int) -> None:
+def _print_summary(placements: list[Placement], missing: int) -> None:
     placed = sum(bool(placement.node) for placement in placements)
     click.echo(f"{placed} of {plural(len(placements) + missing, 'pod')} placed.", err=True)
 
@@ -307,13 +315,13 @@ def _as_json(
             row |= {"explanation": placement.explanation.document()}
         pods.append(row)
     placed = sum(bool(placement.node) for placement in placements)
-    whole = {
+    report = {
         "release": release,
         "placed": placed,
         "pending": len(placements) - placed,
         "pods": pods,
     }
-    others = [
+    refusals = [
         {
             "kind": refusal.found.kind,
             "object": refusal.found.key,
@@ -323,22 +331,28 @@ def _as_json(
         }
         for refusal in refused
     ]
-    return whole | ({"refused": others} if others else {})
+    return report | ({"refused": refusals} if refusals else {})
 
 
 def _as_yaml(placements: list[Placement]) -> str:
     from k8sedu.kube.api import manifest
 
     return (
-        manifest.to_yaml(*(_annotated(placement) for placement in placements)) if placements else ""
+        manifest.to_yaml(*(_annotate_pod(placement) for placement in placements))
+        if placements
+        else ""
     )
 
 
-def _annotated(found: Placement) -> ApiObject:
+def _annotate_pod(placement: Placement) -> ApiObject:
     """Return the Pod bound to its node, with the explanation in its annotations."""
-    notes = found.explanation.annotations() if found.explanation is not None else {}
-    metadata = found.pod.metadata.evolve(annotations={**found.pod.metadata.annotations, **notes})
-    return found.pod.evolve(
+    annotations = placement.explanation.annotations() if placement.explanation is not None else {}
+    metadata = placement.pod.metadata.evolve(
+        annotations={**placement.pod.metadata.annotations, **annotations}
+    )
+    return placement.pod.evolve(
         metadata=metadata,
-        spec=found.pod.spec.evolve(node_name=found.node) if found.node else found.pod.spec,
+        spec=placement.pod.spec.evolve(node_name=placement.node)
+        if placement.node
+        else placement.pod.spec,
     )

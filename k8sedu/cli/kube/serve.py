@@ -106,15 +106,17 @@ def command(
         Outputs(force=force).claim(data / "kubeconfig", DATA_KUBECONFIG)
     # Without this, gRPC prints a line about its C++ source for each client that it refuses.
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")
-    over = stop_event()
+    stopping = stop_event()
     if not host.startswith(LOOPBACK):
         click.echo(
             f"warning: other computers can reach {host}, and the token in the kubeconfig gives full"
             " access",
             err=True,
         )
-    token = _secret(data, "token", secrets.token_urlsafe(24))
-    authority_key = Key(int(_secret(data, "authority.key", f"{new_key().secret:x}"), 16))
+    token = _load_or_store_secret(data, "token", secrets.token_urlsafe(24))
+    authority_key = Key(
+        int(_load_or_store_secret(data, "authority.key", f"{new_key().secret:x}"), 16)
+    )
     store = PersistentStore(data)
     try:
         settings = Settings(nodes=nodes, system_objects=True)
@@ -134,13 +136,13 @@ def command(
             ) as served,
         ):
             install(served, metrics=metrics)
-            place = write_config(served, kubeconfig or _choose_kubeconfig_path(data))
-            running = len(served.live.cluster.kubelets.on)  # a data folder brings its nodes back
+            config_path = write_config(served, kubeconfig or _choose_kubeconfig_path(data))
+            node_count = len(served.live.cluster.kubelets.on)  # a data folder brings its nodes back
             click.echo(
-                f"listening on {served.url}, {plural(running, 'node')}"
+                f"listening on {served.url}, {plural(node_count, 'node')}"
                 + (f", data in {data}" if data else "")
             )
-            for line in environment_lines(place):
+            for line in environment_lines(config_path):
                 click.echo(f"in another terminal: {line}")
             for line in etcd.etcdctl_lines():
                 click.echo(f"to see its objects in etcd: {line}")
@@ -149,8 +151,8 @@ def command(
                 click.echo(f"note: {cel.MISSING}")
             sys.stdout.flush()
             NodePorts(served, host, click.echo)
-            typed_lines(over, lambda line: _run_command(served, over, line))
-            over.set()
+            typed_lines(stopping, lambda line: _run_command(served, stopping, line))
+            stopping.set()
     finally:
         store.stop()
     click.echo("stopped")
@@ -162,28 +164,28 @@ def _choose_kubeconfig_path(data: Path | None) -> Path:
     return folder / "kubeconfig"
 
 
-def _secret(data: Path | None, name: str, new: str) -> str:
+def _load_or_store_secret(data: Path | None, name: str, new_secret: str) -> str:
     """Return the new secret. With a data folder, return the secret that is stored there under this
     name, so that older kubeconfigs, certificates and tokens remain valid.
     """
     if data is None:
-        return new
-    place = data / name
-    if place.exists():
-        restrict_to_owner(place)  # a copy of the folder may have lost its permissions
+        return new_secret
+    path = data / name
+    if path.exists():
+        restrict_to_owner(path)  # a copy of the folder may have lost its permissions
     else:
         make_private_folder(data)
-        write_whole(place, f"{new}\n", private=True)
-    return place.read_text(encoding="utf-8").strip()
+        write_whole(path, f"{new_secret}\n", private=True)
+    return path.read_text(encoding="utf-8").strip()
 
 
-def _run_command(served: ServedCluster, over: threading.Event, line: str) -> None:
+def _run_command(served: ServedCluster, stopping: threading.Event, line: str) -> None:
     """Run one typed line."""
     try:
         words = line.split()
         names = [word for word in words[1:] if word != "--force"]
         if words == ["quit"]:
-            over.set()
+            stopping.set()
         elif words[:1] == ["save"] and len(names) == 1:
             with Outputs(force="--force" in words) as outputs:
                 served.trace().save(outputs.claim(Path(names[0]), RUN))
@@ -191,7 +193,7 @@ def _run_command(served: ServedCluster, over: threading.Event, line: str) -> Non
         elif words == ["requests"]:
             _print_requests(served)
         elif words:
-            _print(served.do(line))
+            _print_answer(served.do(line))
     except (K8sEduError, OSError) as error:
         click.echo(escaped(str(error)))
     sys.stdout.flush()
@@ -202,11 +204,11 @@ def _print_requests(served: ServedCluster) -> None:
     command.
     """
     for _ in range(len(served.requests)):
-        asked = served.requests.popleft()
-        click.echo(f"{asked.client:12} {asked.method:6} {asked.path}  {asked.status}")
+        request = served.requests.popleft()
+        click.echo(f"{request.client:12} {request.method:6} {request.path}  {request.status}")
 
 
-def _print(answer: Any) -> None:
+def _print_answer(answer: Any) -> None:
     if answer is None:
         return
     lines = list(answer.lines)

@@ -102,29 +102,34 @@ def reigns(trace: Trace) -> list[Reign]:
     crashes = [step.time_ms for step in trace.where("crash")]
     ends = [*crashes, trace.duration_us / 1000]
     beats = [step.time_ms for step in trace.where("heartbeat_timeout")]
-    found = []
-    for place, won in enumerate(trace.where("become_leader")):
-        before = [time for time in beats if time < ends[place]]
-        crash_ms = crashes[place % len(crashes)]
-        found.append(
-            Reign(won.time_ms, repeats_from=before[-3], repeats_until=before[-1], crash=crash_ms)
+    all_reigns = []
+    for index, victory in enumerate(trace.where("become_leader")):
+        earlier_beats = [time for time in beats if time < ends[index]]
+        crash_ms = crashes[index % len(crashes)]
+        all_reigns.append(
+            Reign(
+                victory.time_ms,
+                repeats_from=earlier_beats[-3],
+                repeats_until=earlier_beats[-1],
+                crash=crash_ms,
+            )
         )
-    return found
+    return all_reigns
 
 
 def states(trace: Trace) -> dict[str, list[dict[str, Any]]]:
     """Return server → each change of its role or its election timer, with the time."""
-    found: dict[str, list[dict[str, Any]]] = {}
+    changes_by_server: dict[str, list[dict[str, Any]]] = {}
     for step in trace:
         for name, node in step.expect_frame()["nodes"].items():
-            changes = found.setdefault(name, [])
-            state = _state(node)
+            changes = changes_by_server.setdefault(name, [])
+            state = _encode_state(node)
             if not changes or any(changes[-1][key] != value for key, value in state.items()):
                 changes.append({"at": step.time_ms, **state})
-    return found
+    return changes_by_server
 
 
-def _state(node: Frozen) -> dict[str, Any]:
+def _encode_state(node: Frozen) -> dict[str, Any]:
     role = node["role"] if node["status"] == "up" else "stopped"
     has_timer = role in ("follower", "candidate")
     return {"role": role, "due": node["timer_due_us"] / 1000 if has_timer else 0}
@@ -158,7 +163,7 @@ def _encode_message(message: Frozen) -> dict[str, Any]:
 def notes(trace: Trace, language: str) -> Iterator[dict[str, Any]]:
     """Yield what the screen says about the run, from the first leader on."""
     first = trace.where("become_leader")[0]
-    yield _note("elected", first, language)
+    yield _build_note("elected", first, language)
     leader = first
     crash = first
     for step in trace:
@@ -170,11 +175,13 @@ def notes(trace: Trace, language: str) -> Iterator[dict[str, Any]]:
             leader = step
         gap = round(step.time_ms - crash.time_ms)
         votes = leader.detail["votes"]
-        yield _note(step.kind, step, language, leader=leader.actor, gap=gap, votes=votes)
+        yield _build_note(step.kind, step, language, leader=leader.actor, gap=gap, votes=votes)
 
 
-def _note(kind: str, step: Step, language: str, **values: object) -> dict[str, Any]:
-    title, text = (words.in_(language).format(name=step.actor, **values) for words in NOTES[kind])
+def _build_note(kind: str, step: Step, language: str, **values: object) -> dict[str, Any]:
+    title, text = (
+        template.in_(language).format(name=step.actor, **values) for template in NOTES[kind]
+    )
     return {"at": step.time_ms, "title": title, "text": text}
 
 

@@ -3,85 +3,87 @@
 from __future__ import annotations
 
 
-def _box(x: int, y: int, width: int, height: int, look: str) -> str:
-    return f'<rect x="{x}" y="{y}" width="{width}" height="{height}" rx="3" class="{look}"/>'
+def _draw_box(x: int, y: int, width: int, height: int, css_class: str) -> str:
+    return f'<rect x="{x}" y="{y}" width="{width}" height="{height}" rx="3" class="{css_class}"/>'
 
 
-def _dot(x: int, y: int, radius: int, look: str) -> str:
-    return f'<circle cx="{x}" cy="{y}" r="{radius}" class="{look}"/>'
+def _draw_dot(x: int, y: int, radius: int, css_class: str) -> str:
+    return f'<circle cx="{x}" cy="{y}" r="{radius}" class="{css_class}"/>'
 
 
-def _line(path: str, look: str) -> str:
-    return f'<path d="{path}" class="stroke {look}"/>'
+def _draw_line(path: str, css_class: str) -> str:
+    return f'<path d="{path}" class="stroke {css_class}"/>'
 
 
 SHAPES = {
     "raft": (
-        _line("M32 12L8 32M32 12L56 32M32 12L19 55M32 12L45 55", "blue thin"),
-        *(_dot(x, y, 7, "outline") for x, y in ((8, 32), (56, 32), (19, 55), (45, 55))),
-        _dot(32, 11, 9, "blue"),
+        _draw_line("M32 12L8 32M32 12L56 32M32 12L19 55M32 12L45 55", "blue thin"),
+        *(_draw_dot(x, y, 7, "outline") for x, y in ((8, 32), (56, 32), (19, 55), (45, 55))),
+        _draw_dot(32, 11, 9, "blue"),
     ),
     "etcd": (
-        _box(1, 4, 26, 56, "blue pale"),
-        _box(37, 4, 26, 56, "purple pale"),
-        _line("M3 55H12V46H21V37H43V27H52V17H61", "ink"),
+        _draw_box(1, 4, 26, 56, "blue pale"),
+        _draw_box(37, 4, 26, 56, "purple pale"),
+        _draw_line("M3 55H12V46H21V37H43V27H52V17H61", "ink"),
     ),
     "two_trees": (
-        _line("M7 44L16 18L24 44M40 44L48 18L57 44", "ink thin"),
-        *(_box(x, y, 13, 13, "blue") for x, y in ((9, 10), (1, 40), (17, 40))),
-        *(_box(x, y, 13, 13, "purple") for x, y in ((42, 10), (34, 40), (50, 40))),
+        _draw_line("M7 44L16 18L24 44M40 44L48 18L57 44", "ink thin"),
+        *(_draw_box(x, y, 13, 13, "blue") for x, y in ((9, 10), (1, 40), (17, 40))),
+        *(_draw_box(x, y, 13, 13, "purple") for x, y in ((42, 10), (34, 40), (50, 40))),
     ),
-    "lease": (_line("M3 10L17 30V10L31 30V10L57 52", "green"), _dot(57, 52, 6, "red")),
+    "lease": (_draw_line("M3 10L17 30V10L31 30V10L57 52", "green"), _draw_dot(57, 52, 6, "red")),
     "managers": (
-        *(_box(x, 4, 18, 56, "outline") for x in (1, 23, 45)),
-        _box(4, 38, 12, 19, "sky"),
-        _box(4, 22, 12, 14, "purple"),
-        _box(26, 44, 12, 13, "sky"),
-        _box(26, 20, 12, 22, "orange"),
-        _box(48, 30, 12, 27, "sky"),
+        *(_draw_box(x, 4, 18, 56, "outline") for x in (1, 23, 45)),
+        _draw_box(4, 38, 12, 19, "sky"),
+        _draw_box(4, 22, 12, 14, "purple"),
+        _draw_box(26, 44, 12, 13, "sky"),
+        _draw_box(26, 20, 12, 22, "orange"),
+        _draw_box(48, 30, 12, 27, "sky"),
     ),
     "cluster": (
-        _line("M32 14L10 28M32 14V28M32 14L54 28", "ink thin"),
-        _box(18, 3, 28, 12, "ink"),
-        *(_box(x, 28, 18, 33, "outline") for x in (1, 23, 45)),
-        *(_box(x, y, 12, 12, "blue") for x, y in ((4, 31), (4, 46), (26, 31), (48, 31))),
+        _draw_line("M32 14L10 28M32 14V28M32 14L54 28", "ink thin"),
+        _draw_box(18, 3, 28, 12, "ink"),
+        *(_draw_box(x, 28, 18, 33, "outline") for x in (1, 23, 45)),
+        *(_draw_box(x, y, 12, 12, "blue") for x, y in ((4, 31), (4, 46), (26, 31), (48, 31))),
     ),
     "pods": (
-        _box(3, 4, 58, 35, "outline"),
-        _box(9, 11, 21, 21, "blue"),
-        _box(34, 11, 21, 21, "blue pale"),
-        _line("M3 53H20L25 45L32 61L37 50L40 53H61", "green"),
+        _draw_box(3, 4, 58, 35, "outline"),
+        _draw_box(9, 11, 21, 21, "blue"),
+        _draw_box(34, 11, 21, 21, "blue pale"),
+        _draw_line("M3 53H20L25 45L32 61L37 50L40 53H61", "green"),
     ),
     "controllers": (
-        _line("M6 32A26 26 0 1 1 58 32A26 26 0 1 1 6 32M1 35L6 28L11 35M53 29L58 36L63 29", "blue"),
-        _box(16, 27, 9, 10, "blue"),
-        _box(27, 27, 9, 10, "blue"),
-        _box(38, 27, 9, 10, "outline"),
+        _draw_line(
+            "M6 32A26 26 0 1 1 58 32A26 26 0 1 1 6 32M1 35L6 28L11 35M53 29L58 36L63 29", "blue"
+        ),
+        _draw_box(16, 27, 9, 10, "blue"),
+        _draw_box(27, 27, 9, 10, "blue"),
+        _draw_box(38, 27, 9, 10, "outline"),
     ),
     "scheduling": (
-        *(_box(17, y, 45, 11, "outline") for y in (7, 26, 45)),
-        _box(17, 26, 26, 11, "sky"),
-        _box(17, 45, 45, 11, "orange"),
-        _line("M3 9L10 16M10 9L3 16", "red"),
-        _line("M2 32L5 35L11 28M2 51L5 54L11 47", "green"),
+        *(_draw_box(17, y, 45, 11, "outline") for y in (7, 26, 45)),
+        _draw_box(17, 26, 26, 11, "sky"),
+        _draw_box(17, 45, 45, 11, "orange"),
+        _draw_line("M3 9L10 16M10 9L3 16", "red"),
+        _draw_line("M2 32L5 35L11 28M2 51L5 54L11 47", "green"),
     ),
     "networking": (
-        _line("M5 32H50M28 32C42 32 36 11 50 11M28 32C42 32 36 53 50 53", "orange"),
-        _dot(5, 32, 4, "orange"),
-        _box(17, 25, 14, 14, "outline"),
-        *(_box(49, y, 14, 14, "green") for y in (4, 25, 46)),
+        _draw_line("M5 32H50M28 32C42 32 36 11 50 11M28 32C42 32 36 53 50 53", "orange"),
+        _draw_dot(5, 32, 4, "orange"),
+        _draw_box(17, 25, 14, 14, "outline"),
+        *(_draw_box(49, y, 14, 14, "green") for y in (4, 25, 46)),
     ),
     "operations": (
-        _box(1, 6, 62, 52, "outline"),
-        _line("M7 27H57", "orange thin"),
-        _line("M7 48L16 44L24 48L34 18L43 46L50 43L57 47", "blue"),
-        _dot(34, 18, 5, "red"),
+        _draw_box(1, 6, 62, 52, "outline"),
+        _draw_line("M7 27H57", "orange thin"),
+        _draw_line("M7 48L16 44L24 48L34 18L43 46L50 43L57 47", "blue"),
+        _draw_dot(34, 18, 5, "red"),
     ),
     "protocols": (
-        _line("M8 14V61M32 14V61M56 14V61", "ink thin"),
-        *(_box(x, 3, 14, 11, "blue") for x in (1, 25, 49)),
-        _line("M8 21L56 33M50 28L56 33L48 35", "orange"),
-        _line("M32 42L8 53M13 47L8 53L16 53", "green"),
+        _draw_line("M8 14V61M32 14V61M56 14V61", "ink thin"),
+        *(_draw_box(x, 3, 14, 11, "blue") for x in (1, 25, 49)),
+        _draw_line("M8 21L56 33M50 28L56 33L48 35", "orange"),
+        _draw_line("M32 42L8 53M13 47L8 53L16 53", "green"),
     ),
 }
 

@@ -85,13 +85,13 @@ def screen(standing: Standing, key: str = "") -> str:
         standing: the reader's progress.
         key: the key of the widget that stores the order; empty on a page without a kernel.
     """
-    buttons = "".join(_go(path, standing) for path in ALL_PATHS)
-    courses = "".join(_course(path, standing) for path in ALL_PATHS)
+    buttons = "".join(_render_start_button(path, standing) for path in ALL_PATHS)
+    courses = "".join(_render_course(path, standing) for path in ALL_PATHS)
     attributes = f'data-key="{key}" data-order="{standing.path.title.en}" lang="{language_tag()}"'
     headline = f'<div class="headline" role="heading" aria-level="2">{HEADLINE.in_()}</div>'
     pitch = f'<div class="pitch">{PITCH.in_()}</div>'
-    hero = f'<div class="hero"><div>{headline}{pitch}{buttons}</div>{_election()}</div>'
-    toolbar = _bar(standing, is_notebook=bool(key))
+    hero = f'<div class="hero"><div>{headline}{pitch}{buttons}</div>{_render_election()}</div>'
+    toolbar = _render_toolbar(standing, is_notebook=bool(key))
     references = f"{reference_pages.TITLE.in_()}<span>{reference_pages.links(language())}</span>"
     return (
         f'<div class="k8sedu-map" {attributes}><style>{STYLE}</style>'
@@ -118,17 +118,19 @@ def plain() -> str:
 
 def plain_list(title: Words, lessons: Sequence[Lesson]) -> str:
     """Return links to lessons below a title, or nothing if there are none."""
-    items = "".join(f'<li><a href="{lesson.file}">{_named(lesson)}</a></li>' for lesson in lessons)
+    items = "".join(
+        f'<li><a href="{lesson.file}">{_describe_lesson(lesson)}</a></li>' for lesson in lessons
+    )
     return f"<p>{title.in_()}</p><ul>{items}</ul>" if items else ""
 
 
-def _only_on(path: Path, standing: Standing, look: str, content: str) -> str:
+def _show_only_on_path(path: Path, standing: Standing, css_class: str, content: str) -> str:
     """Return an element that is visible only while this path is chosen."""
     hidden = "" if path == standing.path else " hidden"
-    return f'<div class="{look}" data-order="{path.title.en}"{hidden}>{content}</div>'
+    return f'<div class="{css_class}" data-order="{path.title.en}"{hidden}>{content}</div>'
 
 
-def _go(path: Path, standing: Standing) -> str:
+def _render_start_button(path: Path, standing: Standing) -> str:
     """Return the button that opens the next lesson of a path, or the journey before lesson 1."""
     lesson = standing.next_on.get(path, CORE_LESSONS[0])
     content = (CORE_DONE if path == CORE else ALL_DONE).in_()
@@ -138,8 +140,10 @@ def _go(path: Path, standing: Standing) -> str:
         content = f"{start}<div>{_describe_start()}</div>"
     elif lesson is not None:
         label = START if is_newcomer else CONTINUE
-        content = f'<a href="{lesson.file}">{label.in_()} →</a><div>{_named(lesson)}</div>'
-    return _only_on(path, standing, "go", content)
+        content = (
+            f'<a href="{lesson.file}">{label.in_()} →</a><div>{_describe_lesson(lesson)}</div>'
+        )
+    return _show_only_on_path(path, standing, "go", content)
 
 
 def _describe_start() -> str:
@@ -147,15 +151,15 @@ def _describe_start() -> str:
     return JOURNEY.in_().format(f"<b>{lesson}</b>")
 
 
-def _named(lesson: Lesson) -> str:
+def _describe_lesson(lesson: Lesson) -> str:
     number = LESSON.in_().format(lesson.number)
     minutes = MINUTES.in_().format(lesson.minutes)
     return f"<b>{number}</b> · {escape(lesson.title.in_())} · {minutes}"
 
 
-def _election() -> str:
-    words = {name: text.in_() for name, text in SCRIPT_WORDS.items()}
-    run = json.dumps(election.recording(language()) | {"words": words}, separators=(",", ":"))
+def _render_election() -> str:
+    labels = {name: text.in_() for name, text in SCRIPT_WORDS.items()}
+    run = json.dumps(election.recording(language()) | {"words": labels}, separators=(",", ":"))
     return (
         f'<div class="election"><script type="application/json" class="run">{run}</script>'
         '<div class="servers">'
@@ -166,35 +170,36 @@ def _election() -> str:
         '<div class="timeline" aria-hidden="true"><div><div class="strip"><svg class="lanes">'
         '</svg></div></div><svg class="lanes labels"></svg></div><div class="buttons">'
         f'<button type="button" class="stop">{STOP.in_()}</button>'
-        f'<button type="button" class="pause" aria-label="{words["pause"]}"></button>'
+        f'<button type="button" class="pause" aria-label="{labels["pause"]}"></button>'
         f"{SLOWER.in_().format(election.SLOWER)}</div></div></div>"
     )
 
 
-def _bar(standing: Standing, *, is_notebook: bool) -> str:
+def _render_toolbar(standing: Standing, *, is_notebook: bool) -> str:
     """Return the line above the lessons: the progress, two links, and the choice of a path."""
-    totals = "".join(_only_on(one, standing, "total", _total(one, standing)) for one in ALL_PATHS)
+    totals = "".join(
+        _show_only_on_path(path, standing, "total", _render_path_heading(path, standing))
+        for path in ALL_PATHS
+    )
     links = f'<a href="{glossary.FILE}">{glossary.TITLE.in_()}</a>'
     if is_notebook:  # a page of the site has its own link to the other language
         folder = Words("zh", "..").in_()
         name = Words("中文", "English").in_()
-        other = language_tag(Words("zh", "en").in_())
-        links += f'<a lang="{other}" href="{folder}/{LESSONS[0].file}">{name}</a>'
-    orders = "".join(
+        other_language = language_tag(Words("zh", "en").in_())
+        links += f'<a lang="{other_language}" href="{folder}/{LESSONS[0].file}">{name}</a>'
+    path_buttons = "".join(
         f'<button type="button" data-order="{path.title.en}"'
         f' aria-pressed="{json.dumps(path == standing.path)}">{path.title.in_()}</button>'
         for path in ALL_PATHS
     )
-    return (
-        f'<div class="bar">{totals}{links}<span class="orders">{ORDER.in_()} {orders}</span></div>'
-    )
+    return f'<div class="bar">{totals}{links}<span class="orders">{ORDER.in_()} {path_buttons}</span></div>'
 
 
-def _total(path: Path, standing: Standing) -> str:
+def _render_path_heading(path: Path, standing: Standing) -> str:
     """Return a heading for a path's lessons, with their length or the reader's progress."""
     lessons = [LESSONS[number] for stage in path.stages for number in stage.lessons]
     names = {lesson.name for lesson in lessons}
-    hours = round(sum(one.minutes for one in lessons) / 60)
+    hours = round(sum(lesson.minutes for lesson in lessons) / 60)
     nouns = {"lessons": inflected(len(lessons), "lesson"), "hours": inflected(hours, "hour")}
     total = LENGTH.in_().format(len(lessons), hours, **nouns)
     if not names.isdisjoint([*standing.finished, *standing.begun]):
@@ -203,58 +208,66 @@ def _total(path: Path, standing: Standing) -> str:
     return f'<b role="heading" aria-level="2">{title.in_()}</b><span>{total}</span>'
 
 
-def _course(path: Path, standing: Standing) -> str:
+def _render_course(path: Path, standing: Standing) -> str:
     """Return the parts in a path's order, or the core lessons above the parts' electives."""
-    now = standing.next_on.get(path)
-    listed = ELECTIVES if path == CORE else path
+    next_lesson = standing.next_on.get(path)
+    listed_path = ELECTIVES if path == CORE else path
     cards = "".join(
-        _card(part, [LESSONS[number] for number in stage.lessons], now, standing)
-        for part, stage in zip(parts_of(listed), listed.stages, strict=True)
+        _render_part_card(
+            part, [LESSONS[number] for number in stage.lessons], next_lesson, standing
+        )
+        for part, stage in zip(parts_of(listed_path), listed_path.stages, strict=True)
     )
     head = ""
     if path == CORE:
-        core = "".join(_core_card(lesson, standing) for lesson in CORE_LESSONS)
-        head = f'<div class="core">{core}</div><div class="bar">{_total(ELECTIVES, standing)}</div>'
-    return _only_on(path, standing, "course", f'{head}<div class="parts">{cards}</div>')
+        core = "".join(_render_core_card(lesson, standing) for lesson in CORE_LESSONS)
+        head = f'<div class="core">{core}</div><div class="bar">{_render_path_heading(ELECTIVES, standing)}</div>'
+    return _show_only_on_path(path, standing, "course", f'{head}<div class="parts">{cards}</div>')
 
 
-def _core_card(lesson: Lesson, standing: Standing) -> str:
-    look = ' class="now"' if lesson == standing.next_on.get(CORE) else ""
-    state = _mark(lesson, standing) or f" · {MINUTES.in_().format(lesson.minutes)}"
+def _render_core_card(lesson: Lesson, standing: Standing) -> str:
+    class_attribute = ' class="now"' if lesson == standing.next_on.get(CORE) else ""
+    state = _render_status(lesson, standing) or f" · {MINUTES.in_().format(lesson.minutes)}"
     picture = icon(lesson.name if lesson.name in SHAPES else lesson.part)
     subject = syllabus.CORE_SUBJECTS[lesson.name].in_()
     number = LESSON.in_().format(lesson.number)
     return (
-        f'<a href="{lesson.file}"{look}>{picture}<b>{subject}</b>'
-        f'<span class="segments">{_segment(lesson, standing)}</span>'
+        f'<a href="{lesson.file}"{class_attribute}>{picture}<b>{subject}</b>'
+        f'<span class="segments">{_render_segment(lesson, standing)}</span>'
         f"<span>{number}{state}</span></a>"
     )
 
 
-def _card(part: Part, lessons: list[Lesson], next_lesson: Lesson | None, standing: Standing) -> str:
+def _render_part_card(
+    part: Part, lessons: list[Lesson], next_lesson: Lesson | None, standing: Standing
+) -> str:
     """Return a part with one segment for each of these lessons. A click lists them."""
-    look = ' class="now"' if next_lesson in lessons else ""
-    segments = "".join(_segment(lesson, standing) for lesson in lessons)
-    items = "".join(_item(lesson, _mark(lesson, standing)) for lesson in lessons)
+    class_attribute = ' class="now"' if next_lesson in lessons else ""
+    segments = "".join(_render_segment(lesson, standing) for lesson in lessons)
+    items = "".join(
+        _render_list_item(lesson, _render_status(lesson, standing)) for lesson in lessons
+    )
     numbers = syllabus.span(part)
     if len(lessons) < len(part.lessons):
         numbers = Words(", ", "、").in_().join(str(lesson.number) for lesson in lessons)
     heading = f'<b>{part.title.in_()}</b><span class="subject">{part.about.in_()}</span>'
-    count = LESSON_RANGE.in_().format(numbers) + _count(lessons, standing)
+    count = LESSON_RANGE.in_().format(numbers) + _render_done_count(lessons, standing)
     return (
-        f'<details data-part="{part.name}"{look}><summary>{icon(part.name)}{heading}'
+        f'<details data-part="{part.name}"{class_attribute}><summary>{icon(part.name)}{heading}'
         f'<span class="segments">{segments}</span><span class="count">{count}</span></summary>'
         f"<ol>{items}</ol></details>"
     )
 
 
-def _segment(lesson: Lesson, standing: Standing) -> str:
-    look = ' class="done"' if lesson.name in standing.finished else ""
+def _render_segment(lesson: Lesson, standing: Standing) -> str:
+    class_attribute = ' class="done"' if lesson.name in standing.finished else ""
     share = standing.begun.get(lesson.name, 0)
-    return f'<i{look} style="--share:{share:.0%}" title="{escape(lesson.title.in_())}"></i>'
+    return (
+        f'<i{class_attribute} style="--share:{share:.0%}" title="{escape(lesson.title.in_())}"></i>'
+    )
 
 
-def _count(lessons: list[Lesson], standing: Standing) -> str:
+def _render_done_count(lessons: list[Lesson], standing: Standing) -> str:
     names = {lesson.name for lesson in lessons}
     if names <= standing.finished:
         return f'<b class="done">✓ {DONE.in_()}</b>'
@@ -263,14 +276,14 @@ def _count(lessons: list[Lesson], standing: Standing) -> str:
     return f"<b>{COUNT.in_().format(len(names & standing.finished), len(names))}</b>"
 
 
-def _mark(lesson: Lesson, standing: Standing) -> str:
+def _render_status(lesson: Lesson, standing: Standing) -> str:
     if lesson.name in standing.finished:
         return f' <span class="done">✓ {DONE.in_()}</span>'
     return f" · {BEGUN.in_()}" if lesson.name in standing.begun else ""
 
 
-def _item(lesson: Lesson, mark: str) -> str:
+def _render_list_item(lesson: Lesson, status: str) -> str:
     return (
         f'<li value="{lesson.number}"><a href="{lesson.file}">{escape(lesson.title.in_())}</a>'
-        f" <small>{MINUTES.in_().format(lesson.minutes)}{mark}</small></li>"
+        f" <small>{MINUTES.in_().format(lesson.minutes)}{status}</small></li>"
     )

@@ -143,7 +143,7 @@ def command(
     """
     options = RouteOptions(**values)
     inputs = read(files, validate=validate)
-    _note(inputs.notes)
+    _print_notes(inputs.notes)
     if as_dump:
         click.echo(tables_of(inputs, options), nl=False)
         return
@@ -158,7 +158,7 @@ def command(
             raise
         output.write(output.as_json(nameless(error)), "-")
         sys.exit(1)
-    _note(request.notes)
+    _print_notes(request.notes)
     outcomes = request.outcomes()
     if as_json:
         output.write(output.as_json(as_data(request, outcomes)), "-")
@@ -167,6 +167,6 @@ def command(
     sys.exit(0 if all(outcome.seen.client == "answered" for outcome in outcomes) else 1)
 
 
-def _note(notes: tuple[str, ...]) -> None:
+def _print_notes(notes: tuple[str, ...]) -> None:
     for note in notes:
         click.echo(note, err=True)

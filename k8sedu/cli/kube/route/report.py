@@ -34,76 +34,80 @@ def as_text(request: Request, outcomes: list[Outcome], language: str) -> Iterato
     first = outcomes[0]
     for branch in first.branches:
         if branch.needs:
-            yield f"{_needs(branch, language)}:"
-        yield from _walked(request, branch.walk)
+            yield f"{_format_conditions(branch, language)}:"
+        yield from _format_walk(request, branch.walk)
         if len(first.branches) > 1:
-            yield f"  → {branch.seen.outcome}: {_of(branch.seen.reason, language)}"
+            yield f"  → {branch.seen.outcome}: {_localize(branch.seen.reason, language)}"
         yield ""
     if first.seen.client != "answered":
-        label = _of(Words("The client sees: ", "客户端看到："), language)
-        yield label + _of(SIGHTS[first.seen.client], language)
-    is_vain = first.seen.client == "timed out" and first.seen.outcome in {"delivered", "unserved"}
-    ended = f"{first.seen.outcome} without a response" if is_vain else first.seen.outcome
-    yield f"{ended}: {_of(first.seen.reason, language)}{_whose(request, _endpoint(first))}"
-    yield from _counted(request, outcomes)
+        label = _localize(Words("The client sees: ", "客户端看到："), language)
+        yield label + _localize(SIGHTS[first.seen.client], language)
+    is_unanswered = first.seen.client == "timed out" and first.seen.outcome in {
+        "delivered",
+        "unserved",
+    }
+    ending = f"{first.seen.outcome} without a response" if is_unanswered else first.seen.outcome
+    yield f"{ending}: {_localize(first.seen.reason, language)}{_describe_pod_at(request, _find_endpoint(first))}"
+    yield from _format_counts(request, outcomes)
 
 
-def _of(words: Words, language: str) -> str:
+def _localize(words: Words, language: str) -> str:
     return words.zh if language == "zh" else words.en
 
 
-def _needs(branch: Branch, language: str) -> str:
+def _format_conditions(branch: Branch, language: str) -> str:
     """Return the conditions for a path as an if-clause."""
     conditions = [
-        _of(question.yes if is_so else question.no, language) for question, is_so in branch.needs
+        _localize(question.yes if holds else question.no, language)
+        for question, holds in branch.needs
     ]
     if language == "zh":
         return "如果 " + "，且 ".join(conditions)
     return "If " + " and ".join(conditions)
 
 
-def _walked(request: Request, walk: Walk) -> Iterator[str]:
+def _format_walk(request: Request, walk: Walk) -> Iterator[str]:
     explain = request.wish.explain
     yield (
         f"Request, in {request.wish.mode} mode: {walk.packet}"
         f"   ({plural(walk.rules_asked, 'rule or lookup', 'rules and lookups')} checked)"
     )
     for step in walk.steps:
-        yield from _step(step, explain=explain)
+        yield from _format_step(step, explain=explain)
     if walk.arrived is not None:
         yield f"  arrives as {walk.arrived}"
     if walk.back:
         yield "Response:"
         for step in walk.back:
             if step.is_match or explain:
-                yield from _step(step, explain=explain)
+                yield from _format_step(step, explain=explain)
 
 
-def _step(step: Step, *, explain: bool) -> Iterator[str]:
-    place = f"{step.chain} {step.number or ''}".strip()
+def _format_step(step: Step, *, explain: bool) -> Iterator[str]:
+    position = f"{step.chain} {step.number or ''}".strip()
     sign = " " if step.is_match else "×"
     reason = step.verdict if step.is_match else step.why
     why = f" ({step.why})" if step.why and step.is_match else ""
-    yield f"{sign} {step.hook or '-':<12}{step.table:<14}{place:<33} {reason}{why}".rstrip()
+    yield f"{sign} {step.hook or '-':<12}{step.table:<14}{position:<33} {reason}{why}".rstrip()
     if explain and step.rule:
         yield f"      {step.rule}"
 
 
-def _endpoint(outcome: Outcome) -> str:
+def _find_endpoint(outcome: Outcome) -> str:
     return outcome.branches[0].walk.endpoint if len(outcome.branches) == 1 else ""
 
 
-def _whose(request: Request, endpoint: str) -> str:
+def _describe_pod_at(request: Request, endpoint: str) -> str:
     pod = request.asked.cluster.pod_at(socket_of(endpoint)[0]) if endpoint else None
     return f" [pod {pod.key} on {pod.spec.node_name}]" if pod is not None else ""
 
 
-def _names(outcomes: list[Outcome]) -> Counter[str]:
+def _count_by_responder(outcomes: list[Outcome]) -> Counter[str]:
     """Count the requests by answering endpoint or, without an answer, by outcome."""
-    return Counter(_answering(outcome) or outcome.seen.outcome for outcome in outcomes)
+    return Counter(_find_responder(outcome) or outcome.seen.outcome for outcome in outcomes)
 
 
-def _answering(outcome: Outcome) -> str:
+def _find_responder(outcome: Outcome) -> str:
     """Return the address that answered, or an empty string. It is the endpoint that the rules
     chose, or the target itself if no rule applied.
     """
@@ -113,14 +117,14 @@ def _answering(outcome: Outcome) -> str:
     return socket_text(arrived.destination, arrived.destination_port) if arrived is not None else ""
 
 
-def _counted(request: Request, outcomes: list[Outcome]) -> Iterator[str]:
+def _format_counts(request: Request, outcomes: list[Outcome]) -> Iterator[str]:
     if request.wish.count == 1 or len(outcomes) == 1:
         return
-    answering = set(map(_answering, outcomes))
+    responders = set(map(_find_responder, outcomes))
     yield ""
     yield f"{len(outcomes)} requests:"
-    for name, count in sorted(_names(outcomes).items()):
-        pod = _whose(request, name) if name in answering else ""
+    for name, count in sorted(_count_by_responder(outcomes).items()):
+        pod = _describe_pod_at(request, name) if name in responders else ""
         yield f"  {count:>6}  {count / len(outcomes):6.1%}  {name}{pod}"
 
 
@@ -129,14 +133,14 @@ def _counted(request: Request, outcomes: list[Outcome]) -> Iterator[str]:
 
 def as_data(request: Request, outcomes: list[Outcome]) -> dict[str, Any]:
     """Return the first request in full and the counts of all requests."""
-    asked = request.asked
+    resolved = request.asked
     first = outcomes[0]
     data = {
         "mode": request.wish.mode,
-        "node": asked.client.node,
-        "client": asked.client._asdict(),
-        "target": asked.target._asdict(),
-        **_end(first.seen),
+        "node": resolved.client.node,
+        "client": resolved.client._asdict(),
+        "target": resolved.target._asdict(),
+        **_result_as_data(first.seen),
         "service_port": "",
         "endpoint": "",
         "pod": "",
@@ -148,41 +152,48 @@ def as_data(request: Request, outcomes: list[Outcome]) -> dict[str, Any]:
         "back": [],
     }
     if len(first.branches) == 1:
-        data |= _way(request, first.branches[0])
+        data |= _branch_as_data(request, first.branches[0])
     else:
         data["ways"] = [
-            {"if": [_condition(*question) for question in branch.needs], **_way(request, branch)}
+            {
+                "if": [_condition_as_data(*question) for question in branch.needs],
+                **_branch_as_data(request, branch),
+            }
             for branch in first.branches
         ]
-    return {**data, "counts": dict(sorted(_names(outcomes).items()))}
+    return {**data, "counts": dict(sorted(_count_by_responder(outcomes).items()))}
 
 
 def nameless(error: NoSuchNameError) -> dict[str, Any]:
     """Return the data of a request whose name could not be resolved."""
-    return _end(Seen("no such name", "unresolved", Words(str(error), str(error))))
+    return _result_as_data(Seen("no such name", "unresolved", Words(str(error), str(error))))
 
 
-def _end(seen: Seen) -> dict[str, Any]:
-    return {"outcome": seen.outcome, "client_sees": seen.client, "reason": seen.reason._asdict()}
+def _result_as_data(result: Seen) -> dict[str, Any]:
+    return {
+        "outcome": result.outcome,
+        "client_sees": result.client,
+        "reason": result.reason._asdict(),
+    }
 
 
-def _condition(question: UnknownCondition, is_so: bool) -> dict[str, Any]:
-    return (question.yes if is_so else question.no)._asdict()
+def _condition_as_data(question: UnknownCondition, holds: bool) -> dict[str, Any]:
+    return (question.yes if holds else question.no)._asdict()
 
 
-def _way(request: Request, branch: Branch) -> dict[str, Any]:
+def _branch_as_data(request: Request, branch: Branch) -> dict[str, Any]:
     walk = branch.walk
     pod = request.asked.cluster.pod_at(socket_of(walk.endpoint)[0]) if walk.endpoint else None
-    answered = branch.seen.client == "answered"
+    is_answered = branch.seen.client == "answered"
     packets = {
-        "packet": _packet(walk.packet),
-        "arrived": _packet(walk.arrived),
-        "answer": _packet(walk.answer) if answered else None,
+        "packet": _packet_as_data(walk.packet),
+        "arrived": _packet_as_data(walk.arrived),
+        "answer": _packet_as_data(walk.answer) if is_answered else None,
     }
-    steps = [_plain_step(step) for step in walk.steps]
-    response_steps = [_plain_step(step) for step in walk.back]
+    steps = [_step_as_data(step) for step in walk.steps]
+    response_steps = [_step_as_data(step) for step in walk.back]
     return {
-        **_end(branch.seen),
+        **_result_as_data(branch.seen),
         "service_port": walk.service_port,
         "endpoint": walk.endpoint,
         "pod": pod.key if pod is not None else "",
@@ -193,9 +204,9 @@ def _way(request: Request, branch: Branch) -> dict[str, Any]:
     }
 
 
-def _packet(packet: Packet | None) -> dict[str, Any] | None:
+def _packet_as_data(packet: Packet | None) -> dict[str, Any] | None:
     return packet._asdict() if packet is not None else None
 
 
-def _plain_step(step: Step) -> dict[str, Any]:
-    return {**step._asdict(), "packet": _packet(step.packet)}
+def _step_as_data(step: Step) -> dict[str, Any]:
+    return {**step._asdict(), "packet": _packet_as_data(step.packet)}

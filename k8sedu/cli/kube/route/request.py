@@ -116,27 +116,29 @@ class Request(NamedTuple):
         """
         if isinstance(self.node, Seen):
             return [Outcome(self.node, ())]
-        is_bare = isinstance(self.node, Dumped) and not self.node.is_described
-        held = None if self.wish.via or is_bare else held_up(self.asked)
-        if held is not None:
-            return [Outcome(held, ())]
+        is_dump_only = isinstance(self.node, Dumped) and not self.node.is_described
+        early_failure = None if self.wish.via or is_dump_only else held_up(self.asked)
+        if early_failure is not None:
+            return [Outcome(early_failure, ())]
         rng = Random(self.wish.seed)
-        return [self._send(self.node, number, rng) for number in range(self.wish.count)]
+        return [self._send_once(self.node, number, rng) for number in range(self.wish.count)]
 
-    def _send(self, node: ProxyNode | Dumped, number: int, rng: Random) -> Outcome:
-        asked = self.asked
-        if number and asked.target.others:
-            ip, port = rng.choice(asked.target.others)
-            asked = asked._replace(target=asked.target.at(ip, port))
-        packet = packet_of(asked.client, asked.target, source_port=_FIRST_SOURCE_PORT + number)
+    def _send_once(self, node: ProxyNode | Dumped, number: int, rng: Random) -> Outcome:
+        resolved = self.asked
+        if number and resolved.target.others:
+            ip, port = rng.choice(resolved.target.others)
+            resolved = resolved._replace(target=resolved.target.at(ip, port))
+        packet = packet_of(
+            resolved.client, resolved.target, source_port=_FIRST_SOURCE_PORT + number
+        )
         packet = packet._replace(in_interface=self.wish.via)
         explain = self.wish.explain and number == 0
         if isinstance(node, Dumped):
             paths = possible_paths(node.kernel, packet, node.site, rng=rng, with_misses=explain)
             return outcome_of(paths, node.see)
         walk = route(packet, node, self.wish.mode, rng=rng, with_misses=explain)
-        sight = seen(walk, asked)
-        return Outcome(sight, (Branch(sight, walk),))
+        result = seen(walk, resolved)
+        return Outcome(result, (Branch(result, walk),))
 
 
 def request_of(files: Files, options: RouteOptions) -> Request:
@@ -152,7 +154,9 @@ def request_of(files: Files, options: RouteOptions) -> Request:
             " `iptables-save`"
         )
     cluster = ProxyCluster(
-        _addressed(files) or _named(files, options), seed=options.seed, release=options.release
+        _fill_in_cluster_ips(files) or _find_services_in_dump(files, options),
+        seed=options.seed,
+        release=options.release,
     )
     client = (
         client_of(options.source, cluster, node=options.node)
@@ -175,14 +179,14 @@ def request_of(files: Files, options: RouteOptions) -> Request:
             resolver=dns_settings_of(client, cluster),
         )
     except ExternalNameError as error:
-        asked = Asked(
+        resolved = Asked(
             client,
             Target("", 0, "", error.found.name),
             cluster,
             policies,
             are_enforced=are_enforced,
         )
-        return Request(options, asked, led_away(asked, error.found))
+        return Request(options, resolved, led_away(resolved, error.found))
     if (":" in client.ip) != (":" in target.ip):
         raise RouteError(
             f"client {client.ip} and target {target.ip} belong to different IP families, so no"
@@ -190,7 +194,9 @@ def request_of(files: Files, options: RouteOptions) -> Request:
         )
     ruleset = files.ruleset(target.ip)
     if ruleset is not None:
-        return _in_dump(ruleset, files, options, Asked(client, target, cluster, NetworkPolicies()))
+        return _build_dump_request(
+            ruleset, files, options, Asked(client, target, cluster, NetworkPolicies())
+        )
     if ":" in target.ip:
         raise RouteError(
             f"{target.ip} is an IPv6 address, which manifests do not support; provide the output"
@@ -198,7 +204,7 @@ def request_of(files: Files, options: RouteOptions) -> Request:
         )
     target = target if options.via else through_the_load_balancer(client, target, cluster)
     client, target = entering(client, target, cluster)
-    asked = Asked(client, target, cluster, policies, are_enforced=are_enforced)
+    resolved = Asked(client, target, cluster, policies, are_enforced=are_enforced)
     is_named_by_node = (
         cluster.pod_at(client.ip) is None
         and cluster.is_inside(client.ip)
@@ -206,29 +212,29 @@ def request_of(files: Files, options: RouteOptions) -> Request:
     )
     return Request(
         options,
-        asked,
+        resolved,
         cluster.node(client.node, [options.mode]),
         (NODE_RESOLVER,) if is_named_by_node else (),
     )
 
 
-def _addressed(files: Files) -> tuple[ApiObject, ...]:
+def _fill_in_cluster_ips(files: Files) -> tuple[ApiObject, ...]:
     """Return the manifests. A Service without a cluster IP gets the one that the rules of the dump
     contain.
     """
-    known = {
+    cluster_ips = {
         service.key: service.spec.cluster_ip
         for ruleset in files.rulesets.values()
         for service in services_in(ruleset)
     }
 
-    def with_address(found: ApiObject) -> ApiObject:
-        if not isinstance(found, Service) or found.spec.cluster_ip:
-            return found
-        key = f"{found.namespace or 'default'}/{found.name}"
-        return found.evolve(spec=found.spec.evolve(cluster_ip=known.get(key, "")))
+    def with_address(api_object: ApiObject) -> ApiObject:
+        if not isinstance(api_object, Service) or api_object.spec.cluster_ip:
+            return api_object
+        key = f"{api_object.namespace or 'default'}/{api_object.name}"
+        return api_object.evolve(spec=api_object.spec.evolve(cluster_ip=cluster_ips.get(key, "")))
 
-    return tuple(map(with_address, files.objects)) if known else files.objects
+    return tuple(map(with_address, files.objects)) if cluster_ips else files.objects
 
 
 def _client_of_dump(options: RouteOptions, cluster: ProxyCluster) -> Client:
@@ -249,7 +255,7 @@ def _client_of_dump(options: RouteOptions, cluster: ProxyCluster) -> Client:
     return client_of(options.source, cluster)
 
 
-def _named(files: Files, options: RouteOptions) -> tuple[Service, ...]:
+def _find_services_in_dump(files: Files, options: RouteOptions) -> tuple[Service, ...]:
     """Return the Services named in the comments of a dump; none if the target is an IP address."""
     if ADDRESS.search(options.target) or "localhost" in options.target:
         return ()
@@ -260,51 +266,56 @@ def _named(files: Files, options: RouteOptions) -> tuple[Service, ...]:
     services = tuple(service for ruleset in rulesets for service in services_in(ruleset))
     if services:
         return services
-    why = next(filter(None, map(why_no_services, rulesets)), None)
-    if why is not None:
+    reason = next(filter(None, map(why_no_services, rulesets)), None)
+    if reason is not None:
         raise RouteError(
-            f"cannot resolve --to {options.target!r}, because no rule names a Service ({why.en});"
+            f"cannot resolve --to {options.target!r}, because no rule names a Service ({reason.en});"
             " pass an IP address, or add the manifests"
         )
     return ()
 
 
-def _in_dump(ruleset: Ruleset, files: Files, options: RouteOptions, asked: Asked) -> Request:
+def _build_dump_request(
+    ruleset: Ruleset, files: Files, options: RouteOptions, resolved: Asked
+) -> Request:
     if options.mode != "iptables":
         raise RouteError(
             f"--mode is {options.mode}, but an iptables-save dump requires --mode iptables"
         )
-    client = asked.client
-    cluster = asked.cluster
-    node_data = NodeFacts(options.addresses, _routes(options, client.ip), files.sets)
+    client = resolved.client
+    cluster = resolved.cluster
+    node_data = NodeFacts(options.addresses, _parse_routes(options, client.ip), files.sets)
     is_described = bool(cluster.pods or cluster.nodes) and not options.addresses
     if not is_described:
-        asked = asked._replace(client=client._replace(node="the node of the dump"))
+        resolved = resolved._replace(client=client._replace(node="the node of the dump"))
     settings = (
         cluster.settings(client.node)
         if is_described
         else settings_of(ruleset, client.ip, node_data, is_outside=client.ip == WORLD)
     )
-    site = site_of(ruleset, client.ip, asked.target.ip, node_data, is_described=is_described)
+    site = site_of(ruleset, client.ip, resolved.target.ip, node_data, is_described=is_described)
     view = RulesView(ruleset, settings, comes_in=bool(options.via))
     kernel = Kernel(ruleset, settings, Conntrack(), Recent())
     node = Dumped(
-        kernel, site, (lambda walk: seen(walk, asked)) if is_described else view.see, is_described
+        kernel,
+        site,
+        (lambda walk: seen(walk, resolved)) if is_described else view.see,
+        is_described,
     )
     notes = () if options.addresses or is_described else (WITHOUT_ADDRESS,)
-    return Request(options, asked, node, notes)
+    return Request(options, resolved, node, notes)
 
 
-def _routes(options: RouteOptions, client: str) -> dict[str, str]:
+def _parse_routes(options: RouteOptions, client: str) -> dict[str, str]:
     """Return address → interface from `--route` and `--via`."""
     routes: dict[str, str] = {}
     for text in options.routes:
         address, _, interface = text.partition("=")
         routes[address] = interface
-    wrong = next((text for text in options.routes if not all(text.partition("="))), "")
-    if wrong:
+    malformed = next((text for text in options.routes if not all(text.partition("="))), "")
+    if malformed:
         raise RouteError(
-            f"--route is {wrong!r}, expected an address and an interface, such as"
+            f"--route is {malformed!r}, expected an address and an interface, such as"
             " 10.244.1.9=cali12ab34cd56e"
         )
     return routes | ({client: options.via} if options.via else {})

@@ -68,19 +68,19 @@ def command(
     controller = Controller.load(file, definition=definition, watches=watches or None)
     connection = Connection(kubeconfig, context)
     ensure_definition(connection, controller, definition, may_apply=apply)
-    runner = Runner(controller, connection, namespace=namespace, say=_say)
+    runner = Runner(controller, connection, namespace=namespace, say=_print_line)
     runner.start()
     _stop_on_signal(runner)
-    place = f"namespace {runner.namespace}" if runner.namespace else "all namespaces"
-    _say(
-        f"{controller.name} watches {', '.join((controller.kind, *controller.watches))} in {place}"
+    scope = f"namespace {runner.namespace}" if runner.namespace else "all namespaces"
+    _print_line(
+        f"{controller.name} watches {', '.join((controller.kind, *controller.watches))} in {scope}"
         f" of {connection.address} (context {connection.context}); Ctrl-C stops it"
     )
     runner.run()
-    _say("stopped")
+    _print_line("stopped")
 
 
-def _say(line: str) -> None:
+def _print_line(line: str) -> None:
     click.echo(line)
     sys.stdout.flush()
 

@@ -84,13 +84,14 @@ def error_of(status: Mapping[str, Any]) -> ApiError:
     """
     reason = str(status.get("reason", ""))
     message = str(status.get("message", ""))
-    kind = KNOWN.get(reason) or next(
-        (known for known in KNOWN.values() if known.code == status.get("code")), ApiError
+    error_class = KNOWN.get(reason) or next(
+        (candidate for candidate in KNOWN.values() if candidate.code == status.get("code")),
+        ApiError,
     )
     details = status.get("details")
     code = status.get("code")
-    error = kind(message or reason, details=details if isinstance(details, dict) else {})
-    if kind is ApiError:
+    error = error_class(message or reason, details=details if isinstance(details, dict) else {})
+    if error_class is ApiError:
         error.code = code if isinstance(code, int) else 500
         error.reason = reason
     return error
@@ -119,20 +120,20 @@ class Connection:
     """
 
     def __init__(self, kubeconfig: Path | None = None, context: str = "") -> None:
-        found = load_context(kubeconfig, context)
-        self.context = found.name
-        self.namespace = found.namespace
+        kube_context = load_context(kubeconfig, context)
+        self.context = kube_context.name
+        self.namespace = kube_context.namespace
         """The namespace of the context."""
-        self.address = found.address
-        self.broken = found.broken
+        self.address = kube_context.address
+        self.broken = kube_context.broken
         """The errors that a broken connection raises."""
         self.say: Callable[[str], None] = lambda _: None
         """Prints why a request is waiting."""
         self.stopping = StopEvent()
         """Set this event to end all pauses."""
-        self._client = found.client
-        self._proxy = found.proxy
-        self._proxy_error = found.proxy_error
+        self._client = kube_context.client
+        self._proxy = kube_context.proxy
+        self._proxy_error = kube_context.proxy_error
         self._writes = TokenBucket(per_s=20, burst=30)
 
     def send(self, method: str, path: str, body: Any = None, **query: Any) -> Any:
@@ -166,15 +167,15 @@ class Connection:
 
         if method != "GET":  # a function that never stops must not overload the server
             time.sleep(self._writes.reserve(now_ms=round(time.monotonic() * 1000)) / 1000)
-        given = {name: value for name, value in query.items() if value not in {"", 0, None}}
+        parameters = {name: value for name, value in query.items() if value not in {"", 0, None}}
         try:
             return self._client.request(
-                method, path, body=body, serialize=False, _request_timeout=wait_s, **given
+                method, path, body=body, serialize=False, _request_timeout=wait_s, **parameters
             )
         except ApiException as error:
-            raise self._refusal(error) from None
+            raise self._to_api_error(error) from None
         except self.broken as error:
-            raise UnavailableError(self._why_unreachable(error)) from None
+            raise UnavailableError(self._explain_unreachable(error)) from None
 
     def ask(self, method: str, path: str, body: Any = None, **query: Any) -> Document:
         """Send a request, and return the document in the response."""
@@ -183,7 +184,7 @@ class Connection:
             raw = response.data
         except self.broken as error:
             raise UnavailableError(
-                f"{self.address} closed the connection ({_cause(error)})"
+                f"{self.address} closed the connection ({_describe_cause(error)})"
             ) from None
         return self.document_in(raw)
 
@@ -191,7 +192,7 @@ class Connection:
 
     def document_in(self, raw: bytes) -> Document:
         """Return the JSON object in a response, or in a line of a watch."""
-        document = _parsed(raw)
+        document = _parse_json_object(raw)
         if document is None:
             raise self.unreadable(raw, "a JSON object")
         return document
@@ -208,22 +209,22 @@ class Connection:
     def unreadable(self, got: Any, expected: str) -> UnreadableError:
         """Return the error for a response that is not what an API server sends."""
         return UnreadableError(
-            f"got {_excerpt(got)!r} from {self.address}, expected {expected}; a proxy may be"
+            f"got {_shorten_response(got)!r} from {self.address}, expected {expected}; a proxy may be"
             " answering instead of the API server"
         )
 
-    def _why_unreachable(self, error: Exception) -> str:
+    def _explain_unreachable(self, error: Exception) -> str:
         """Return the sentence for a request without a response. It names the proxy if that has
         failed.
         """
-        cause = _cause(error)
+        cause = _describe_cause(error)
         if not isinstance(getattr(error, "reason", error), self._proxy_error):
             through = f" through the proxy {self._proxy}" if self._proxy else ""
             return f"{self.address} does not answer{through} ({cause})"
         settings = "proxy-url in the kubeconfig, or else HTTPS_PROXY, HTTP_PROXY and NO_PROXY"
         refusal = cause.partition("Tunnel connection failed: ")[2]
         if refusal.startswith("407"):
-            return self._login_needed()
+            return self._explain_proxy_login()
         if refusal:
             return (
                 f"the proxy {self._proxy} did not connect to {self.address} ({refusal}); check the"
@@ -234,34 +235,34 @@ class Connection:
             f" {settings}"
         )
 
-    def _login_needed(self) -> str:
+    def _explain_proxy_login(self) -> str:
         return (
             f"the proxy {self._proxy} for {self.address} requires a valid login (407); put"
             " USER:PASSWORD@ before the host in the proxy's address"
         )
 
-    def _refusal(self, refused: Any) -> ApiError:
+    def _to_api_error(self, exception: Any) -> ApiError:
         """Return the error for an `ApiException`."""
-        status = _parsed(refused.body)
-        if refused.status == 407 and self._proxy:
-            return UnavailableError(self._login_needed())
+        status = _parse_json_object(exception.body)
+        if exception.status == 407 and self._proxy:
+            return UnavailableError(self._explain_proxy_login())
         if status is None or status.get("kind") != "Status":
-            said = _excerpt(refused.body or refused.reason or "", EXPLANATION)
-            is_html = said.startswith("<")
-            said = _excerpt(said) if is_html else said.removesuffix(".")
+            detail = _shorten_response(exception.body or exception.reason or "", EXPLANATION)
+            is_html = detail.startswith("<")
+            detail = _shorten_response(detail) if is_html else detail.removesuffix(".")
             sender = f"{self.address} or the proxy {self._proxy}" if self._proxy else self.address
-            message = f"{sender} responded with {refused.status} ({said})"
-            if refused.status == ForbiddenError.code:
+            message = f"{sender} responded with {exception.status} ({detail})"
+            if exception.status == ForbiddenError.code:
                 # RBAC refuses with a Status, so advice on roles or credentials would be wrong.
                 return UnreadableError(message)
-            status = {"code": refused.status, "reason": refused.reason, "message": message}
-        if refused.status == 401:
+            status = {"code": exception.status, "reason": exception.reason, "message": message}
+        if exception.status == 401:
             status["message"] = (
                 f"{self.address} does not accept the credentials of the context {self.context}"
                 " (Unauthorized); they may have expired, so get a new token or kubeconfig"
             )
         error = error_of(status)
-        seconds = _seconds_in((refused.headers or {}).get("Retry-After", ""))
+        seconds = _parse_retry_after((exception.headers or {}).get("Retry-After", ""))
         if seconds is not None:
             error.details["retryAfterSeconds"] = seconds
         return error
@@ -288,9 +289,12 @@ class Connection:
             _continue=continue_,
         )
         match answer:
-            case {"metadata": {"resourceVersion": str()} as about, "items": list() | None as items}:
+            case {
+                "metadata": {"resourceVersion": str()} as metadata,
+                "items": list() | None as items,
+            }:
                 objects = tuple(self.object_in(cls, item) for item in items or ())
-                return Listing(objects, about["resourceVersion"], about.get("continue") or "")
+                return Listing(objects, metadata["resourceVersion"], metadata.get("continue") or "")
         raise self.unreadable(answer, f"a list of {cls.RESOURCE}")
 
     def get(self, cls: type[ApiObject], name: str, *, namespace: str = "default") -> ApiObject:
@@ -312,8 +316,8 @@ class Connection:
         self, cls: type[ApiObject], name: str, *, namespace: str = "default", uid: str = ""
     ) -> None:
         """Delete an object. If a UID is given, delete the object only if it has this UID."""
-        only = {"preconditions": {"uid": uid}} if uid else {}
-        self.ask("DELETE", path_of(cls, namespace, name), only)
+        options = {"preconditions": {"uid": uid}} if uid else {}
+        self.ask("DELETE", path_of(cls, namespace, name), options)
 
 
 def read(cls: type[ApiObject], document: Document) -> ApiObject:
@@ -323,7 +327,7 @@ def read(cls: type[ApiObject], document: Document) -> ApiObject:
     return cls.of({"apiVersion": cls.API_VERSION, "kind": cls.KIND, **document})
 
 
-def _parsed(raw: bytes | str | None) -> Document | None:
+def _parse_json_object(raw: bytes | str | None) -> Document | None:
     """Return the JSON object in a body, or None if the body is anything else."""
     try:
         document = json.loads(raw or "")
@@ -332,16 +336,22 @@ def _parsed(raw: bytes | str | None) -> Document | None:
     return document if isinstance(document, dict) else None
 
 
-def _excerpt(got: Any, most: int = EXCERPT) -> str:
+def _shorten_response(response: Any, max_length: int = EXCERPT) -> str:
     """Return the beginning of a response, on one line."""
-    text = one_line(got[:1_000].decode(errors="replace") if isinstance(got, bytes) else str(got))
-    return text if len(text) <= most else f"{text[:most]}…"
+    text = one_line(
+        response[:1_000].decode(errors="replace") if isinstance(response, bytes) else str(response)
+    )
+    return text if len(text) <= max_length else f"{text[:max_length]}…"
 
 
-def _seconds_in(header: str) -> float | None:
+def _parse_retry_after(header: str) -> float | None:
     """Return the seconds in a `Retry-After` header, which may also be a date.
 
-    >>> _seconds_in("3"), _seconds_in("Thu, 01 Jan 2015 00:00:00 GMT"), _seconds_in("soon")
+    >>> (
+    ...     _parse_retry_after("3"),
+    ...     _parse_retry_after("Thu, 01 Jan 2015 00:00:00 GMT"),
+    ...     _parse_retry_after("soon"),
+    ... )
     (3.0, 0.0, None)
     """
     if header.strip().isdecimal():
@@ -352,19 +362,21 @@ def _seconds_in(header: str) -> float | None:
         return None
 
 
-def _cause(error: BaseException) -> str:
+def _describe_cause(error: BaseException) -> str:
     """Return why a request failed, without the names of Python objects.
 
-    >>> _cause(OSError("<Connection at 0x7f>: Failed to connect: [Errno 111] Connection refused"))
+    >>> _describe_cause(
+    ...     OSError("<Connection at 0x7f>: Failed to connect: [Errno 111] Connection refused")
+    ... )
     'Connection refused'
     """
     inner: Any = error
     # urllib3 wraps the error of the socket in up to three of its own.
     while wrapped := [
-        each
-        for each in (getattr(inner, "reason", None), *inner.args, inner.__cause__)
-        if isinstance(each, Exception)
+        candidate
+        for candidate in (getattr(inner, "reason", None), *inner.args, inner.__cause__)
+        if isinstance(candidate, Exception)
     ]:
         inner = wrapped[0]
     text = re.sub(r"^.*\[(Errno|WinError|SSL)[^]]*\] | \(_ssl\.c:\d+\)$", "", str(inner))
-    return _excerpt(text, EXPLANATION) or type(inner).__name__
+    return _shorten_response(text, EXPLANATION) or type(inner).__name__

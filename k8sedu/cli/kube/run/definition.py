@@ -44,32 +44,32 @@ def ensure_definition(
         if not (may_apply or (sys.stdin.isatty() and click.confirm(question, default=True))):
             command = f"run `kubectl apply -f {file}`, or " if file is not None else ""
             raise UnknownKindError(f"{error} yet; {command}add --apply to this command") from None
-        _apply(connection, controller)
+        _apply_definition(connection, controller)
 
 
-def _apply(connection: Connection, controller: Controller) -> None:
+def _apply_definition(connection: Connection, controller: Controller) -> None:
     """Create the definition, and wait until the server serves its kind."""
     for document in controller.defined:
         if isinstance(document, dict) and document.get("kind") == DEFINITION:
-            _create(connection, document)
+            _create_definition(connection, document)
     kinds = Kinds(connection, controller.defined)
-    until_s = time.monotonic() + PATIENCE_S
+    deadline_s = time.monotonic() + PATIENCE_S
     while True:
         try:
             kinds.find(controller.kind)
         except UnknownKindError:
-            if time.monotonic() > until_s:
+            if time.monotonic() > deadline_s:
                 raise
             time.sleep(0.1)
         else:
             return
 
 
-def _create(connection: Connection, document: Document) -> None:
+def _create_definition(connection: Connection, document: Document) -> None:
     try:
-        made = connection.create(read(DEFINITIONS, document))
+        definition = connection.create(read(DEFINITIONS, document))
     except ForbiddenError as error:
         raise ForbiddenError(
             f"{error}; ask the cluster's administrator to apply the {DEFINITION}"
         ) from None
-    click.echo(f"applied {DEFINITION} {made.name}")
+    click.echo(f"applied {DEFINITION} {definition.name}")

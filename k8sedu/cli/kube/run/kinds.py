@@ -69,7 +69,7 @@ class Kinds:
             try:
                 cls = plain_class(self._catalog.kind(name, version))
             except UnknownKindError:
-                discovered = self._discover(name.lower(), version)
+                discovered = self._discover_kind(name.lower(), version)
                 if discovered is None:
                     raise
                 cls = discovered
@@ -78,70 +78,72 @@ class Kinds:
             )
         return self._lookup_cache[name, version]
 
-    def _discover(self, name: str, version: str) -> type[ApiObject] | None:
+    def _discover_kind(self, name: str, version: str) -> type[ApiObject] | None:
         """Return a class for the first resource that has this name, or None."""
         is_specific = bool(version) or name in self._defined_versions
-        for candidate in [version] if version else self._versions(name):
+        for candidate in [version] if version else self._list_candidate_versions(name):
             try:
-                resources = self._resources(candidate)
+                resources = self._list_resources(candidate)
             except NotFoundError:
                 continue
             except ApiError:
                 if is_specific:
                     raise
                 continue  # a group that is down, often metrics.k8s.io, must not hide the others
-            for found in resources:
-                if name in found.names:
+            for resource in resources:
+                if name in resource.names:
                     return made_class(
-                        found.version,
-                        found.kind,
-                        found.name,
-                        namespaced=found.namespaced,
+                        resource.version,
+                        resource.kind,
+                        resource.name,
+                        namespaced=resource.namespaced,
                         is_custom=True,
-                        subresources=found.subresources,
+                        subresources=resource.subresources,
                     )
         return None
 
-    def _versions(self, name: str) -> list[str]:
+    def _list_candidate_versions(self, name: str) -> list[str]:
         """Return the apiVersions that may have a kind, the most likely one first."""
         served = [
             entry["groupVersion"]
-            for group in self._read("/apis", "groups")
+            for group in self._read_with_retries("/apis", "groups")
             for entry in (group.get("preferredVersion"), *(group.get("versions") or ()))
             if entry
         ]
         if name in self._defined_versions:
             group = self._defined_versions[name].rpartition("/")[0]
             served = [version for version in served if version.startswith(f"{group}/")]
-        own = set(self._defined_versions.values())
-        known = {resource.version for resource in built_in()}
+        defined = set(self._defined_versions.values())
+        standard = {resource.version for resource in built_in()}
         # The definition's own versions come first, and those of Kubernetes itself last.
-        return sorted(dict.fromkeys(served), key=lambda each: (each not in own, each in known))
+        return sorted(
+            dict.fromkeys(served), key=lambda version: (version not in defined, version in standard)
+        )
 
-    def _resources(self, version: str) -> list[Resource]:
+    def _list_resources(self, version: str) -> list[Resource]:
         """Return the resources that the cluster serves in an apiVersion."""
         root = "/apis" if "/" in version else "/api"
-        lines = self._read(f"{root}/{version}", "resources")
-        paths = [line["name"].partition("/") for line in lines]
+        entries = self._read_with_retries(f"{root}/{version}", "resources")
+        paths = [entry["name"].partition("/") for entry in entries]
         resources = []
-        for line in lines:
-            name = line["name"]
+        for entry in entries:
+            name = entry["name"]
             if "/" in name:  # a subresource, such as pods/status
                 continue
-            subresources = tuple(part for of, _, part in paths if part and of == name)
+            subresources = tuple(part for parent, _, part in paths if part and parent == name)
             resource = Resource(
                 version,
                 name,
-                line["kind"],
-                namespaced=line["namespaced"],
-                short=tuple(line.get("shortNames") or ()),
-                singular=line.get("singularName") or "",
+                entry["kind"],
+                namespaced=entry["namespaced"],
+                short=tuple(entry.get("shortNames") or ()),
+                singular=entry.get("singularName") or "",
                 subresources=subresources,
             )
             resources.append(resource)
         return resources
 
-    def _read(self, path: str, field: str) -> list[Document]:
+    def _read_with_retries(self, path: str, field: str) -> list[Document]:
         """Return a list in a discovery document."""
         for pause_s in PAUSES_S:
             try:
@@ -170,7 +172,7 @@ def _versions_of(defined: Iterable[Any]) -> Iterator[tuple[str, str]]:
             continue
         try:
             spec = document["spec"]
-            stored = next(each["name"] for each in spec["versions"] if each.get("storage"))
+            stored = next(version["name"] for version in spec["versions"] if version.get("storage"))
             yield spec["names"]["kind"].lower(), f"{spec['group']}/{stored}"
         except (AttributeError, KeyError, StopIteration, TypeError):
             continue  # the API server says what is wrong when the definition is applied

@@ -57,58 +57,60 @@ def load_context(kubeconfig: Path | None, name: str) -> Context:
         ) from None
     from yaml import YAMLError
 
-    files: Any = config.kube_config  # the package has no type annotations
-    clients: Any = client
-    requests: Any = dynamic
-    http: Any = rest
+    config_module: Any = config.kube_config  # the package has no type annotations
+    client_module: Any = client
+    dynamic_module: Any = dynamic
+    rest_module: Any = rest
     logging.getLogger("urllib3").setLevel(logging.ERROR)  # the command reports failures itself
-    http.urllib3.disable_warnings()  # shown for insecure-skip-tls-verify
-    place = str(kubeconfig) if kubeconfig is not None else files.KUBE_CONFIG_DEFAULT_LOCATION
-    settings = clients.Configuration()
+    rest_module.urllib3.disable_warnings()  # shown for insecure-skip-tls-verify
+    path = str(kubeconfig) if kubeconfig is not None else config_module.KUBE_CONFIG_DEFAULT_LOCATION
+    settings = client_module.Configuration()
     try:
-        files.load_kube_config(place, name or None, settings, persist_config=False)
-        merged = files.KubeConfigMerger(place).config
+        config_module.load_kube_config(path, name or None, settings, persist_config=False)
+        merged = config_module.KubeConfigMerger(path).config
         name = name or merged["current-context"]
         context = merged["contexts"].get_with_name(name)["context"]
         cluster = merged["clusters"].get_with_name(context["cluster"])["cluster"]
-        _choose_proxy(settings, cluster.safe_get("proxy-url") or "", http.urllib3)
+        _choose_proxy(settings, cluster.safe_get("proxy-url") or "", rest_module.urllib3)
     except (config.ConfigException, OSError, TypeError, ValueError, YAMLError) as error:
         raise KubeconfigError(
             f"the kubeconfig does not lead to a cluster ({one_line(str(error)).rstrip('.')}); with"
             " --kubeconfig FILE you can choose another one"
         ) from None
     # urllib3 would wait for Retry-After on some methods only, and Ctrl-C could not end that wait.
-    settings.retries = http.urllib3.Retry(3, respect_retry_after_header=False)
+    settings.retries = rest_module.urllib3.Retry(3, respect_retry_after_header=False)
     try:
-        plain = clients.ApiClient(settings)
-    except (ImportError, http.urllib3.exceptions.ProxySchemeUnknown):
+        api_client = client_module.ApiClient(settings)
+    except (ImportError, rest_module.urllib3.exceptions.ProxySchemeUnknown):
         scheme = urlsplit(settings.proxy).scheme
         raise KubeconfigError(
             f"the proxy for {settings.host} starts with {scheme}:, expected http: or https:; choose"
             " another proxy, or for SOCKS install the package PySocks"
         ) from None
-    plain.user_agent = "k8sedu"
+    api_client.user_agent = "k8sedu"
     if settings.verify_ssl and settings.host.startswith("https:"):
         # The package has no setting for this, and from Python 3.13 on its own rules are stricter.
-        plain.rest_client.pool_manager.connection_pool_kw["ssl_context"] = _trust(settings)
-    exceptions = http.urllib3.exceptions
+        api_client.rest_client.pool_manager.connection_pool_kw["ssl_context"] = _build_tls_context(
+            settings
+        )
+    exceptions = rest_module.urllib3.exceptions
     # `Kinds` reads discovery itself.
-    dynamic_client = requests.DynamicClient(plain, discoverer=lambda *_: None)
+    dynamic_client = dynamic_module.DynamicClient(api_client, discoverer=lambda *_: None)
     return Context(
         name,
         namespace=context.safe_get("namespace") or "default",
         address=settings.host,
         client=dynamic_client,
         broken=(exceptions.HTTPError, OSError),
-        proxy=_without_login(settings.proxy or ""),
+        proxy=_strip_login(settings.proxy or ""),
         proxy_error=exceptions.ProxyError,
     )
 
 
-def _without_login(url: str) -> str:
+def _strip_login(url: str) -> str:
     """Return an address that can be printed.
 
-    >>> _without_login("http://ann:p@ss@proxy.example:3128/"), _without_login("")
+    >>> _strip_login("http://ann:p@ss@proxy.example:3128/"), _strip_login("")
     ('http://proxy.example:3128', '')
     """
     if not url:
@@ -118,7 +120,7 @@ def _without_login(url: str) -> str:
     return f"{urlsplit(url).scheme}://{host}"
 
 
-def _trust(settings: Any) -> ssl.SSLContext:
+def _build_tls_context(settings: Any) -> ssl.SSLContext:
     """Return a TLS context that verifies the API server as kubectl does."""
     try:
         return client_context(cafile=settings.ssl_ca_cert)

@@ -27,29 +27,31 @@ class Requests:
 
     def create(self, found: ApiObject) -> ApiObject:
         """Create an object."""
-        made = self._connection.create(found)
-        self._on_write(f"created {_called(made)}")
-        return made
+        stored = self._connection.create(found)
+        self._on_write(f"created {_format_kind_and_name(stored)}")
+        return stored
 
     def update(self, found: ApiObject) -> ApiObject:
         """Replace an object, except for its status. An object without its `resourceVersion`
         replaces any version, as with `kubectl replace`.
         """
         if not found.metadata.resource_version:  # a custom resource needs one
-            now = self.get(type(found), found.name, found.namespace)
-            version = now.metadata.resource_version
+            current = self.get(type(found), found.name, found.namespace)
+            version = current.metadata.resource_version
             found = found.evolve(metadata=found.metadata.evolve(resource_version=version))
-        made = self._connection.update(found)
-        self._on_write(f"updated {_called(made)}")
-        return made
+        stored = self._connection.update(found)
+        self._on_write(f"updated {_format_kind_and_name(stored)}")
+        return stored
 
     def update_status(self, found: ApiObject) -> ApiObject:
         """Replace the status of an object."""
-        made = self._connection.update(found, "status")
+        stored = self._connection.update(found, "status")
         status = found.document().get("status") or {}
         text = ", ".join(f"{name}={value!r}" for name, value in status.items())
-        self._on_write(f"set the status of {_called(made)}: {shorten(text, 80, placeholder=' …')}")
-        return made
+        self._on_write(
+            f"set the status of {_format_kind_and_name(stored)}: {shorten(text, 80, placeholder=' …')}"
+        )
+        return stored
 
     def delete(self, cls: type[ApiObject], name: str, namespace: str, uid: str) -> None:
         """Delete an object."""
@@ -57,5 +59,5 @@ class Requests:
         self._on_write(f"deleted {cls.KIND} {name}")
 
 
-def _called(found: ApiObject) -> str:
-    return f"{found.KIND} {found.name}"
+def _format_kind_and_name(api_object: ApiObject) -> str:
+    return f"{api_object.KIND} {api_object.name}"

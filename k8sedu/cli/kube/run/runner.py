@@ -65,7 +65,7 @@ class Runner:
         self._sources: dict[type[ApiObject], Source] = {}
         self.is_over = False
         self._reconcile = controller.start()
-        self._api = Api(Requests(connection, self._wrote), self, controller.name)
+        self._api = Api(Requests(connection, self._record_write), self, controller.name)
         self._key = ""
         """The object that the function is currently processing."""
         self._writes = 0
@@ -94,7 +94,7 @@ class Runner:
         Raises:
             ForbiddenError: the user may not list a kind that the controller watches.
         """
-        self._receive()
+        self._receive_changes()
 
     def run(self) -> None:
         """Call the function for each changed object until `stop` is called.
@@ -104,17 +104,17 @@ class Runner:
         """
         try:
             while not self.is_over:
-                if not self._receive():
-                    self._wait(GLANCE_S)
+                if not self._receive_changes():
+                    self._wait_for_change(GLANCE_S)
                 elif (key := self.queue.get(now_ms=_now_ms())) is None:
-                    self._wait(self._idle_s())
+                    self._wait_for_change(self._idle_s())
                 else:
-                    self._call(key)
+                    self._reconcile_key(key)
                     self.queue.done(key)
         finally:
-            self._close()
+            self._close_watches()
 
-    def _close(self) -> None:
+    def _close_watches(self) -> None:
         """End all watches, and drop their caches."""
         for source in self._sources.values():
             source.close()
@@ -123,23 +123,25 @@ class Runner:
 
     # -- changes -----------------------------------------------------------------------------------
 
-    def _informer(self, cls: type[ApiObject]) -> Informer[Any]:
+    def _ensure_informer(self, cls: type[ApiObject]) -> Informer[Any]:
         """Return the informer of a kind; the first call creates it."""
         if cls not in self.informers:
             namespace = self.namespace if cls.NAMESPACED else ""
             source: Any = Source(self.connection, namespace, lambda: self._wakeups.put(None))
             self._sources[cls] = source
             self.informers[cls] = Informer(source, cls)
-            self.informers[cls].handlers.append(self._enqueue)
+            self.informers[cls].handlers.append(self._enqueue_change)
         return self.informers[cls]
 
-    def _receive(self) -> bool:
+    def _receive_changes(self) -> bool:
         """Receive all pending changes. Return whether the watched kinds have been listed."""
         for cls in self._watched:
-            self._informer(cls)
+            self._ensure_informer(cls)
         # Other kinds are first listed by the call that reads them, which then gets the error.
         active = [
-            cls for cls, found in self.informers.items() if found.has_synced or cls in self._watched
+            cls
+            for cls, informer in self.informers.items()
+            if informer.has_synced or cls in self._watched
         ]
         for cls in active:
             source = self._sources[cls]
@@ -149,22 +151,24 @@ class Runner:
             # A user who has watched before may be waiting for a restarted server to load its roles.
             is_needed = cls in self._watched and not source.has_watched
             if is_needed and isinstance(problem, ForbiddenError):
-                self._retreat(cls, problem)
-                return self._receive()
-        self._report([problem for cls in active if (problem := self._sources[cls].problem)])
+                self._fall_back_to_namespace(cls, problem)
+                return self._receive_changes()
+        self._report_problems(
+            [problem for cls in active if (problem := self._sources[cls].problem)]
+        )
         has_synced = all(self.informers[cls].has_synced for cls in self._watched)
         if has_synced and self._notice:
             self.say(self._notice)
             self._notice = ""
         return has_synced
 
-    def _retreat(self, cls: type[ApiObject], refusal: ForbiddenError) -> None:
+    def _fall_back_to_namespace(self, cls: type[ApiObject], refusal: ForbiddenError) -> None:
         """Start over in the namespace of the context, after a refusal for all namespaces.
 
         Raises:
             ForbiddenError: a single namespace would not help, or has already been tried.
         """
-        self._close()
+        self._close_watches()
         if self.namespace or not cls.NAMESPACED:
             role = "Role" if cls.NAMESPACED else "ClusterRole"
             advice = [f"ask for a {role} with the verbs list and watch on {cls.RESOURCE}"]
@@ -179,16 +183,20 @@ class Runner:
             f" the namespace {self.namespace}"
         )
 
-    def _enqueue(self, change: Change[Any]) -> None:
+    def _enqueue_change(self, change: Change[Any]) -> None:
         """Add the changed object to the queue if it has the controller's kind, otherwise its
         owner.
         """
-        for found in filter(None, (change.new, change.old)):
-            key = found.key if type(found) is self.cls else key_of_owner(found, self.cls)
+        for api_object in filter(None, (change.new, change.old)):
+            key = (
+                api_object.key
+                if type(api_object) is self.cls
+                else key_of_owner(api_object, self.cls)
+            )
             if key:
                 self.queue.add(key)
 
-    def _report(self, problems: list[ApiError]) -> None:
+    def _report_problems(self, problems: list[ApiError]) -> None:
         """Print once when requests begin to fail, and once when all watches work again."""
         if problems and not self._has_problem:
             self.say(f"{one_line(str(problems[0]))}; trying again")
@@ -196,10 +204,10 @@ class Runner:
             self.say("the API server is responding again")
         self._has_problem = bool(problems)
 
-    def _wait(self, most_s: float) -> None:
+    def _wait_for_change(self, timeout_s: float) -> None:
         """Wait for a change, but at most for this time."""
         try:
-            self._wakeups.get(timeout=max(most_s, 0.001))
+            self._wakeups.get(timeout=max(timeout_s, 0.001))
             while not self._wakeups.empty():
                 self._wakeups.get()
         except Empty:
@@ -207,8 +215,8 @@ class Runner:
 
     def _idle_s(self) -> float:
         """Return how long to wait: until the next delayed object is due, if that is soon."""
-        due = self.queue.next_ms
-        return GLANCE_S if due is None else min((due - _now_ms()) / 1000, GLANCE_S)
+        due_ms = self.queue.next_ms
+        return GLANCE_S if due_ms is None else min((due_ms - _now_ms()) / 1000, GLANCE_S)
 
     # -- values available to the reconcile function ------------------------------------------------
 
@@ -223,27 +231,27 @@ class Runner:
 
     def find(self, cls: type[ApiObject], key: str) -> ApiObject | None:
         """Return the object with this key from the cache of its kind."""
-        return self._cache(cls).get(key)
+        return self._ensure_cache(cls).get(key)
 
     def select(
         self, cls: type[ApiObject], is_wanted: Callable[[ApiObject], bool]
     ) -> list[ApiObject]:
         """Return the objects from the cache of their kind for which `is_wanted` returns True."""
-        return [item for item in self._cache(cls) if is_wanted(item)]
+        return [item for item in self._ensure_cache(cls) if is_wanted(item)]
 
-    def _cache(self, cls: type[ApiObject]) -> Cache[Any]:
+    def _ensure_cache(self, cls: type[ApiObject]) -> Cache[Any]:
         """Return the cache of a kind. The first read of a kind lists its objects."""
-        informer = self._informer(cls)
+        informer = self._ensure_informer(cls)
         if not informer.has_synced:
             informer.run(now_ms=_now_ms())
         return informer.cache
 
     # -- calls -------------------------------------------------------------------------------------
 
-    def _call(self, key: str) -> None:
+    def _reconcile_key(self, key: str) -> None:
         """Call the function with one object, and schedule the next call if one is needed."""
-        found = self.find(self.cls, key)
-        if found is None:  # the object was deleted
+        api_object = self.find(self.cls, key)
+        if api_object is None:  # the object was deleted
             self.queue.forget(key)
             self._last_lines.pop(key, None)
             self._write_streaks.pop(key, None)
@@ -251,31 +259,35 @@ class Runner:
         self._key = key
         self._writes = 0
         try:
-            pause_ms = pause_of(self._reconcile(as_received(found), self._api.for_object(found)))
+            pause_ms = pause_of(
+                self._reconcile(as_received(api_object), self._api.for_object(api_object))
+            )
         except (Exception, SystemExit) as error:
             delay_ms = self.queue.add_rate_limited(key, now_ms=_now_ms())
-            self._log(f"{self._described(error)}; next attempt in {_duration(delay_ms)}")
+            self._log_once(
+                f"{self._describe_error(error)}; next attempt in {_format_duration(delay_ms)}"
+            )
             return
         self.queue.forget(key)
         self._write_streaks[key] = self._write_streaks[key] + 1 if self._writes else 0
         if not self._writes:
-            self._log("nothing to do")
+            self._log_once("nothing to do")
         if self._write_streaks[key] == MANY:
-            self._log(f"{MANY} calls in a row have written something; {HINT}")
+            self._log_once(f"{MANY} calls in a row have written something; {HINT}")
         if pause_ms is not None:
             self.queue.add_after(key, pause_ms, now_ms=_now_ms())
 
-    def _wrote(self, line: str) -> None:
+    def _record_write(self, line: str) -> None:
         self._writes += 1
-        self._log(line)
+        self._log_once(line)
 
-    def _log(self, line: str) -> None:
+    def _log_once(self, line: str) -> None:
         """Print a line about the current object, unless it is the same as the last one."""
         if self._last_lines.get(self._key) != line:
             self._last_lines[self._key] = line
             self.say(f"{self.cls.KIND} {self._key}: {line}")
 
-    def _described(self, error: BaseException) -> str:
+    def _describe_error(self, error: BaseException) -> str:
         """Return an error with the line of the student's file in which it happened."""
         message, file, line, code = failure_of(self._reconcile, error)
         return f"{message} ({file}, line {line}: {code})" if line else message
@@ -285,10 +297,10 @@ def _now_ms() -> int:
     return round(time.monotonic() * 1000)
 
 
-def _duration(delay_ms: int) -> str:
+def _format_duration(delay_ms: int) -> str:
     """Return a duration in words.
 
-    >>> _duration(40), _duration(2_560)
+    >>> _format_duration(40), _format_duration(2_560)
     ('40 ms', '2.6 s')
     """
     return f"{delay_ms} ms" if delay_ms < 1000 else f"{delay_ms / 1000:.1f} s"

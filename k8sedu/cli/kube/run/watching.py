@@ -128,7 +128,7 @@ class RemoteWatch:
         self._opened_s = math.inf
         """The time at which the server accepted the current request; infinite if there is none."""
         name = f"k8sedu-watch-{cls.RESOURCE}"
-        self._thread = threading.Thread(target=self._run, name=name, daemon=True)
+        self._thread = threading.Thread(target=self._watch_until_closed, name=name, daemon=True)
         self._thread.start()
 
     def receive(self) -> list[WatchEvent]:
@@ -143,26 +143,26 @@ class RemoteWatch:
         with suppress(AttributeError, RuntimeError, ValueError, OSError):  # the watch has ended
             self._response.shutdown()
 
-    def _run(self) -> None:
+    def _watch_until_closed(self) -> None:
         """Receive events until the watch is closed or a new list is needed."""
         while not self._closed.is_set():
             try:
-                self._follow()
+                self._watch_once()
             except ApiError as error:
                 self.source.failed(error)
                 self._closed.wait(self.source.pause_s)
                 if not isinstance(error, UnavailableError | TooManyRequestsError):
-                    self._deliver(WatchEvent("ERROR", error.status()))
+                    self._deliver_event(WatchEvent("ERROR", error.status()))
                     return
             else:
                 self._closed.wait(PAUSE_S)
 
-    def _deliver(self, event: WatchEvent) -> None:
+    def _deliver_event(self, event: WatchEvent) -> None:
         if not self._closed.is_set():
             self._events.put(event)
             self.source.woken()
 
-    def _follow(self) -> None:
+    def _watch_once(self) -> None:
         """Send one request, and deliver the events in its response."""
         connection = self.source.connection
         self._response = connection.send_once(
@@ -178,8 +178,8 @@ class RemoteWatch:
         opened_s = self._opened_s = time.monotonic()
         is_empty = True
         try:
-            for line in self._lines():
-                self._deliver(self._event(line))
+            for line in self._read_lines():
+                self._deliver_event(self._parse_event(line))
                 is_empty = False
         finally:
             self._opened_s = math.inf
@@ -188,7 +188,7 @@ class RemoteWatch:
         if is_empty and time.monotonic() - opened_s < SHORT_S:
             raise UnavailableError(f"{connection.address} ended a watch immediately")
 
-    def _event(self, line: bytes) -> WatchEvent:
+    def _parse_event(self, line: bytes) -> WatchEvent:
         """Return the event in a line, and remember its version."""
         connection = self.source.connection
         event = connection.document_in(line)
@@ -196,19 +196,19 @@ class RemoteWatch:
             raise connection.unreadable(line, "a watch event")
         if event["type"] == "ERROR":
             raise error_of(event["object"])
-        found = connection.object_in(self.cls, event["object"])
-        self.version = found.metadata.resource_version or self.version
-        return WatchEvent(event["type"], found)
+        api_object = connection.object_in(self.cls, event["object"])
+        self.version = api_object.metadata.resource_version or self.version
+        return WatchEvent(event["type"], api_object)
 
-    def _lines(self) -> Iterator[bytes]:
+    def _read_lines(self) -> Iterator[bytes]:
         """Yield the lines of the response as they arrive, until it ends or the connection
         breaks.
         """
-        rest = b""
+        partial_line = b""
         with suppress(*self.source.connection.broken):
-            for piece in self._response.stream(None, decode_content=True):
-                *lines, rest = (rest + piece).split(b"\n")
+            for chunk in self._response.stream(None, decode_content=True):
+                *lines, partial_line = (partial_line + chunk).split(b"\n")
                 yield from filter(bytes.strip, lines)
         # Half an event comes again in the next watch, but a proxy's page must be reported.
-        if rest.strip() and not rest.lstrip().startswith(b"{"):
-            yield rest
+        if partial_line.strip() and not partial_line.lstrip().startswith(b"{"):
+            yield partial_line
