@@ -51,12 +51,9 @@ def page(chapters: tuple[Chapter, ...], language: str = "en", link: Link | None 
         verdicts.total(), *(verdicts[verdict] for verdict in VERDICTS)
     )
     parts = [f"# {TITLE.in_(language)}", LEAD.in_(language), counted]
-    return (
-        "\n\n".join(
-            [*parts, *(part for chapter in chapters for part in _chapter(chapter, language, link))]
-        )
-        + "\n"
-    )
+    for chapter in chapters:
+        parts += _chapter(chapter, language, link)
+    return "\n\n".join(parts) + "\n"
 
 
 def _chapter(chapter: Chapter, language: str, link: Link) -> Iterator[str]:
@@ -74,10 +71,9 @@ def _claim(claim: Claim, language: str, link: Link) -> str:
     where = f"[{name}]({target})" if target else name
     quoted = Words(f"**“{claim.says.en}”**", f"**“{claim.says.zh}”**").in_(language)
     comma = Words(", ", "，").in_(language)
-    return (
-        f"{quoted}"
-        f" {VERDICTS[claim.verdict].in_(language)}{comma}{where}\n\n{claim.answer.in_(language)}\n\n{_code(claim.run)}"
-    )
+    verdict = VERDICTS[claim.verdict].in_(language)
+    headline = f"{quoted} {verdict}{comma}{where}"
+    return f"{headline}\n\n{claim.answer.in_(language)}\n\n{_code(claim.run)}"
 
 
 def _code(text: str) -> str:

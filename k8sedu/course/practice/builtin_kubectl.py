@@ -36,7 +36,7 @@ class BuiltInKubectl:
         self._served = served
         self.files: dict[str, str] = {}
         """The copies of the student's files."""
-        self._drafts = 0
+        self._draft_count = 0
         self._unread: dict[int, list[Result]] = {}
         """The step of a waiting command → the output that the shell has not printed yet."""
         served.live.people.on_progress = self._note
@@ -51,7 +51,7 @@ class BuiltInKubectl:
 
     def _run(self, command: Command) -> Reply:
         live = self._served.live
-        self._drafts += 1
+        self._draft_count += 1
         text = shlex.join(self._arguments(command)) or "--help"
         if read_copy(text) is not None:  # a scenario's `scp` and `ssh` are not kubectl commands
             text = f"kubectl {text}"
@@ -78,18 +78,21 @@ class BuiltInKubectl:
 
     @property
     def _draft(self) -> str:
-        return f"draft-{self._drafts}/"
+        return f"draft-{self._draft_count}/"
 
     def _arguments(self, command: Command) -> Iterator[str]:
         """Yield the arguments of a command, with the names of the copies instead of its files."""
         words = iter(command.words[1:])
-        flags = FILE_FLAGS[1:] if "logs" in command.words[1:4] else FILE_FLAGS  # -f means follow
+        is_logs = "logs" in command.words[1:4]
+        flags = FILE_FLAGS[1:] if is_logs else FILE_FLAGS  # for `logs`, -f means follow
         for word in words:
             flag, equals, value = word.partition("=")
+            if flag in flags and not equals:
+                value = next(words, "")
             if word == "--":
                 yield from (word, *words)
-            elif flag in flags and (value := value if equals else next(words, "")):
-                key, equals, path = value.rpartition("=")
+            elif flag in flags and value:
+                key, equals, path = value.rpartition("=")  # as in --from-file=KEY=PATH
                 yield from (flag, f"{key}{equals}{self._copied(path, command)}")
             elif word.startswith("-f") and "-f" in flags and word[2:]:
                 yield from ("-f", self._copied(word[2:], command))

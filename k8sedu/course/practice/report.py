@@ -51,9 +51,10 @@ def report(works: Mapping[str, Work]) -> Iterator[str]:
     for number, (name, submitted) in enumerate(works.items(), start=1):
         work = submitted._replace(task=set_up(submitted.task, seed=submitted.seed))
         grade = graded(work)
-        scores.append(Score(name, work.task, grade.credit))
-        earned = _points(scores[-1:])
-        yield f"\n{number}. {work.task.title.in_()} ({name}): {percent(scores[-1:])}%, {earned}"
+        score = Score(name, work.task, grade.credit)
+        scores.append(score)
+        earned = _points([score])
+        yield f"\n{number}. {work.task.title.in_()} ({name}): {percent([score])}%, {earned}"
         for share, (check, problem) in zip(grade.shares, grade.verdict.problems, strict=True):
             yield f"{share:>7} {'✗' if problem else '✓'} {(problem or check.name).in_()}"
         yield from (f"{'':7} {note.in_()}" for note in grade.verdict.notes)

@@ -72,9 +72,9 @@ class Sitting:
         ]
         self._say = say
         self._now_s = now_s
-        self._until_s = now_s() + 60 * minutes
+        self._deadline_s = now_s() + 60 * minutes
         self._end = datetime.now().astimezone() + timedelta(minutes=minutes)
-        self._place = 0
+        self._task_index = 0
         self._opened: list[TaskTerminal] = []
         self._submitted: dict[str, Work] | None = None
 
@@ -97,7 +97,7 @@ class Sitting:
         if self._submitted is None and not self._left_s:
             self._submitted = self._works()
             self._say(f"\n{TIME_IS_UP.in_()} {TOO_LATE.in_()}")
-        position = (self._place + 1, len(self._terminals))
+        position = (self._task_index + 1, len(self._terminals))
         prompt = PROMPT if self._submitted is None else OVER_PROMPT
         self._workspace.label(
             prompt.in_().format(*position, clock(self._left_s)),
@@ -113,28 +113,28 @@ class Sitting:
         if word == "task":
             return self._choose(arguments[0]) if arguments else Reply(self._sheet())
         if word == "next":
-            return self._switch(self._place + 1, otherwise=LAST.in_())
+            return self._switch(self._task_index + 1, range_error=LAST.in_())
         if word == "previous":
-            return self._switch(self._place - 1, otherwise=FIRST.in_())
+            return self._switch(self._task_index - 1, range_error=FIRST.in_())
         return self._current.answer(command)
 
     @property
     def _left_s(self) -> float:
-        return max(self._until_s - self._now_s(), 0)
+        return max(self._deadline_s - self._now_s(), 0)
 
     @property
     def _current(self) -> TaskTerminal:
-        return self._terminals[self._place]
+        return self._terminals[self._task_index]
 
     def _choose(self, number: str) -> Reply:
         count = len(self._terminals)
         places = {str(place + 1): place for place in range(count)}
         refusal = NO_SUCH_TASK.in_().format(number, count)
-        return self._switch(places.get(number, -1), otherwise=refusal)
+        return self._switch(places.get(number, -1), range_error=refusal)
 
-    def _switch(self, place: int, *, otherwise: str) -> Reply:
+    def _switch(self, place: int, *, range_error: str) -> Reply:
         if not 0 <= place < len(self._terminals):
-            return Reply(err=otherwise, code=1)
+            return Reply(err=range_error, code=1)
         self._current.cluster.pause(self._workspace.kubeconfig)
         return Reply(self._enter(place), code=MOVE)
 
@@ -148,11 +148,11 @@ class Sitting:
         else:
             terminal.open(self._workspace)
             self._opened.append(terminal)
-        self._place = place
+        self._task_index = place
         return self._sheet()
 
     def _sheet(self) -> str:
-        left = LEFT.in_().format(self._place + 1, len(self._terminals), clock(self._left_s))
+        left = LEFT.in_().format(self._task_index + 1, len(self._terminals), clock(self._left_s))
         return f"\n{left}\n{story_text(self._current.task)}"
 
     def _overview(self) -> list[str]:

@@ -135,14 +135,16 @@ class TaskTerminal:
         word = command.words[0]
         if self.is_exam and word in AIDS:
             return Reply(err=NOT_IN_AN_EXAM.in_().format(word), code=1)
+        if word == "task":
+            return Reply(story_text(self.task))
+        if word == "skip":
+            return self._skip(" ".join(command.words[1:]))
         actions: dict[str, Callable[[], Reply]] = {
             "check": self._check,
             "hint": self._hint,
             "solution": self._solution,
             "replay": self._replay,
             "film": self._replay,
-            "task": lambda: Reply(story_text(self.task)),
-            "skip": lambda: self._skip(" ".join(command.words[1:])),
             "again": self._again,
             "next": self._submit,
         }
@@ -161,9 +163,8 @@ class TaskTerminal:
         lines = [Words(f"Solved in {time_text}.", f"完成，用时 {time_text}。")]
         if not self._has_seen_solution and progress.solved(self.name, took_s):
             lines.append(Words("That is your best time.", "这是你的最好成绩。"))
-        return Reply(
-            "\n".join([str(verdict), *(line.in_() for line in [*lines, self.task.lesson])])
-        )
+        lines.append(self.task.lesson)
+        return Reply("\n".join([str(verdict), *(line.in_() for line in lines)]))
 
     def _hint(self) -> Reply:
         """Return the next hint. After the last hint, repeat it."""

@@ -98,7 +98,9 @@ class Workspace:
         Raises:
             ShellError: the shell cannot be started.
         """
-        words = [*session.words, "quit", *([] if self.has_kubectl else ["kubectl"])]
+        words = [*session.words, "quit"]
+        if not self.has_kubectl:
+            words.append("kubectl")
         environment = {
             **without_client_settings(os.environ),
             **shells.install(self.root, words),
@@ -150,7 +152,7 @@ class _Script:
         self._ask = ask
         self._say = say
         self.output = output
-        self._reported = 0
+        self._reported_bytes = 0
 
     def next_line(self) -> Reply:
         """Print the output of the previous line, and return the next line."""
@@ -164,8 +166,8 @@ class _Script:
 
     def report(self) -> None:
         """Print the output that is new."""
-        new = self.output.read_bytes()[self._reported :]
-        self._reported += len(new)
+        new = self.output.read_bytes()[self._reported_bytes :]
+        self._reported_bytes += len(new)
         if new:
             self._say(new.decode(errors="replace").replace("\r\n", "\n").removesuffix("\n"))
 

@@ -1,6 +1,6 @@
-"""What JupyterLab needs to open a lesson drawn and live.
+"""What JupyterLab needs to open a lesson with its pictures drawn and its widgets running.
 
-- `copies`: the student's copies of the lessons, and how they take a new edition
+- `copies`: the student's copies of the lessons, and how they are updated to a new edition
 - `digests`: whether a copy has been changed
 - `launch`: the extension's files, and the settings for one run of `k8sedu lab`
 - `reader.js`: the extension, which runs a lesson from question to question

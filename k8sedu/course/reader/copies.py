@@ -109,7 +109,8 @@ def copy_files(edition: Mapping[str, Path], target: Path) -> tuple[str, ...]:
         newest = digest(content)
         if not copy.exists() or digest(copy.read_bytes()) != newest:
             if copy.exists() and not is_unchanged(copy, name, record.get(name)):
-                kept += [] if record.get(name) == newest else [name]
+                if record.get(name) != newest:
+                    kept.append(name)
                 continue
             _write(copy, content)
         record[name] = newest

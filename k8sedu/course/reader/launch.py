@@ -52,16 +52,15 @@ Known: TypeAlias = Mapping[str, list[KnownCell]]
 
 def known_cells(cells: Iterable[Mapping[str, Any]]) -> list[KnownCell]:
     """Return the code cells among the cells of a lesson."""
-    return [
-        KnownCell(
-            cell["id"],
-            "".join(cell["source"]),
-            is_step=not HIDING_TAGS.isdisjoint(cell["metadata"].get("tags", ())),
-            above=above.get("id", ""),
-        )
-        for above, cell in pairwise([{}, *cells])
-        if cell["cell_type"] == "code"
-    ]
+    code_cells = []
+    for above, cell in pairwise([{}, *cells]):
+        if cell["cell_type"] == "code":
+            code = "".join(cell["source"])
+            is_step = not HIDING_TAGS.isdisjoint(cell["metadata"].get("tags", ()))
+            code_cells.append(
+                KnownCell(cell["id"], code, is_step=is_step, above=above.get("id", ""))
+            )
+    return code_cells
 
 
 def known_lessons(source: Path) -> Known:
@@ -116,14 +115,13 @@ def write(folder: Path, lessons: Known) -> None:
         folder: a temporary folder.
         lessons: the user's own lessons, which run only under these paths.
     """
+    renumbered = [
+        (place + former, place + file) for place in ("", "zh/") for former, file in moved().items()
+    ]
     launch = {
         "lessons": list(lessons.items()),
         "course": list(known_lessons(home())),
-        "moved": [
-            (place + former, place + file)
-            for place in ("", "zh/")
-            for former, file in moved().items()
-        ],
+        "moved": renumbered,
     }
     page = {
         "disabledExtensions": {"@jupyterlab/apputils-extension:announcements": True},

@@ -26,6 +26,7 @@ from k8sedu.stage.scenes.shapes import Line, Rect, Shape
 WIDEST_NAME = 190.0
 BAR = 20.0
 HEADING = 26.0
+_ROW_GAP = 10
 _UNIT = re.compile(r"(?<=[(（])[^()（）\d]+(?=[)）]$)|per second|每秒")
 
 
@@ -54,16 +55,17 @@ def bars(
     keys = {marked} if isinstance(marked, str) else set(marked)
     names = {name for amounts in measures.values() for name in amounts}
     _check(measures, keys - names)
-    description = tuple(
-        StateRow(measure, tuple(Fact(f"{name} = {amount:g}") for name, amount in amounts.items()))
-        for measure, amounts in measures.items()
-    )
-    return Sketch.of(title, partial(_drawn, measures, keys), description)
+    description = []
+    for measure, amounts in measures.items():
+        facts = tuple(Fact(f"{name} = {amount:g}") for name, amount in amounts.items())
+        description.append(StateRow(measure, facts))
+    return Sketch.of(title, partial(_drawn, measures, keys), tuple(description))
 
 
 def _drawn(
     measures: Mapping[str, Mapping[str, float]], keys: set[str], form: Form
 ) -> tuple[list[Shape], float]:
+    """Return the shapes of all measures, and their total height."""
     names = [name for amounts in measures.values() for name in amounts]
     left = name_column(names, WIDEST_NAME, form)
     shapes: list[Shape] = []
@@ -74,12 +76,14 @@ def _drawn(
         top += HEADING + LINE * (len(heading) - 1)
         peers = _amounts_in_unit(measures, measure)
         if left:
-            rows, top = _beside_names(own, amounts, keys, form, peers=peers, left=left, top=top)
+            rows, top = _beside_names(
+                own, amounts, keys, form, peers=peers, name_width=left, top=top
+            )
         else:
             rows, top = _below_names(own, amounts, keys, form, peers=peers, top=top)
         shapes += [*heading, *rows]
-        top += 10
-    return shapes, top - 10
+        top += _ROW_GAP
+    return shapes, top - _ROW_GAP
 
 
 def _amounts_in_unit(measures: Mapping[str, Mapping[str, float]], measure: str) -> list[float]:
@@ -106,19 +110,20 @@ def _beside_names(
     form: Form,
     *,
     peers: list[float],
-    left: float,
+    name_width: float,
     top: float,
 ) -> tuple[list[Shape], float]:
     """Return rows of a name and a bar, and their lower edge."""
-    zero = left + 12
-    pitch = max(BAR, LINE * max(len(KEY.lines(name, left)) for name in amounts)) + 10
+    zero = name_width + 12
+    max_name_lines = max(len(KEY.lines(name, name_width)) for name in amounts)
+    pitch = max(BAR, LINE * max_name_lines) + _ROW_GAP
     bottom = top + pitch * len(amounts)
     shapes: list[Shape] = [Line(f"{own}/zero", zero, top, zero, bottom, stroke="grey", width=1)]
     for row, (name, long) in enumerate(_lengths(amounts, peers, form.width - zero).items()):
         look = KEY if name in keys else PLAIN
         y = top + pitch * (row + 0.5)
-        shapes += paragraph(f"{own}/name/{row}", 0, y, KEY.lines(name, left), look)
-        shapes += _bar(own, row, amounts[name], look, x=zero, y=y, long=long)
+        shapes += paragraph(f"{own}/name/{row}", 0, y, KEY.lines(name, name_width), look)
+        shapes += _bar(own, row, amounts[name], look, x=zero, y=y, length=long)
     return shapes, bottom
 
 
@@ -139,8 +144,8 @@ def _below_names(
         lines = lines_of(name, look, form.width - 9, form)
         shapes += paragraph(f"{own}/name/{row}", 9, y + LINE * len(lines) / 2, lines, look)
         y += LINE * len(lines) + 2
-        shapes += _bar(own, row, amounts[name], look, x=1, y=y + BAR / 2, long=long)
-        y += BAR + 10
+        shapes += _bar(own, row, amounts[name], look, x=1, y=y + BAR / 2, length=long)
+        y += BAR + _ROW_GAP
     return [Line(f"{own}/zero", 1, top, 1, y - 5, stroke="grey", width=1), *shapes], y
 
 
@@ -152,10 +157,10 @@ def _lengths(amounts: Mapping[str, float], peers: list[float], width: float) -> 
 
 
 def _bar(
-    own: str, row: int, amount: float, look: Look, *, x: float, y: float, long: float
+    own: str, row: int, amount: float, look: Look, *, x: float, y: float, length: float
 ) -> Iterator[Shape]:
-    yield Rect(f"{own}/bar/{row}", x, y - BAR / 2, long, BAR, fill=look.stroke)
-    yield look.label(f"{own}/amount/{row}", x + long + 8, y, _number(amount))
+    yield Rect(f"{own}/bar/{row}", x, y - BAR / 2, length, BAR, fill=look.stroke)
+    yield look.label(f"{own}/amount/{row}", x + length + 8, y, _number(amount))
 
 
 def _number(amount: float) -> str:

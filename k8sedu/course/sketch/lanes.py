@@ -29,6 +29,10 @@ WIDEST_NAME = 96.0
 BAR = 24.0
 EDGE = 22.0
 """The room beside the axis, for half of a tick's label."""
+_LANE_GAP = 12
+_AXIS_HEIGHT = 26
+_DOT_CLEARANCE = 10
+"""The minimum distance between a text and the center of an event's dot."""
 
 
 class Happening(NamedTuple):
@@ -78,6 +82,7 @@ def timeline(title: str, lanes: Mapping[str, Sequence[Happening]]) -> Sketch:
 
 
 def _drawn(lanes: Mapping[str, Sequence[Happening]], form: Form) -> tuple[list[Shape], float]:
+    """Return the shapes of all lanes and the axis, and their total height."""
     everything = [each for lane in lanes.values() for each in lane]
     name_width = name_column(lanes, WIDEST_NAME, form)
     start_us = min(each.start_us for each in everything)
@@ -91,17 +96,17 @@ def _drawn(lanes: Mapping[str, Sequence[Happening]], form: Form) -> tuple[list[S
         labels, y, lower = _name(own, name, form, width=name_width, top=top)
         drawn, bottom = _lane(own, lane, axis, form, y)
         shapes += [*labels, *drawn]
-        top = max(bottom, lower) + 12
+        top = max(bottom, lower) + _LANE_GAP
     decisive = {each.start_us for each in everything if each.look is KEY and each.end_us is None}
     shapes += _ruler(axis._replace(bottom=top), sorted(decisive), form)
-    return shapes, top + 26
+    return shapes, top + _AXIS_HEIGHT
 
 
 def _name(
     own: str, name: str, form: Form, *, width: float, top: float
 ) -> tuple[list[Label], float, float]:
     """Write the name of a lane beside it, or above it if the width of its column is 0. Return the
-    labels, the height of the lane's line, and the lower edge of the name.
+    labels, the y of the lane's line, and the lower edge of the name.
     """
     look = KEY._replace(weight=600)
     lines = lines_of(name, KEY, width or form.width, form)
@@ -112,7 +117,8 @@ def _name(
         return paragraph(f"{own}/name", 0, y, lines, look), y, top + high
     # The line of a decisive event may pass behind the name.
     labels = paragraph(f"{own}/name", 0, top + high / 2, lines, look)
-    return [replace(label, halo="paper") for label in labels], top + high + BAR / 2 + 3, top + high
+    bottom = top + high
+    return [replace(label, halo="paper") for label in labels], bottom + BAR / 2 + 3, bottom
 
 
 def _lane(
@@ -132,7 +138,8 @@ def _lane(
             shapes.append(_bar(key, left, right, y, each.look))
         start = left + (14 if left in events else 6)
         end = start + each.look.width(each.text)
-        is_inside = end + 4 <= right and not any(start - 10 < x < end + 10 for x in events)
+        covers_dot = any(start - _DOT_CLEARANCE < x < end + _DOT_CLEARANCE for x in events)
+        is_inside = end + 4 <= right and not covers_dot
         if each.text and is_inside:
             shapes.append(each.look.label(f"{key}/text", start, y, each.text))
         elif each.text:
@@ -168,7 +175,7 @@ def _bar(own: str, left: float, right: float, y: float, look: Look) -> Rect:
 def _notes(
     notes: list[tuple[float, str, Happening]], top: float, form: Form, *, left: float
 ) -> tuple[list[Shape], float]:
-    """Write texts below a lane, each at a line from its place. Return them, and their lower edge.
+    """Write texts below a lane, each joined to its x by a line. Return them and their lower edge.
 
     The texts are placed from right to left, so the line of a lower text passes left of the others.
     """
@@ -178,7 +185,8 @@ def _notes(
         lines = lines_of(each.text, each.look, form.width - left, form)
         wide = max(map(each.look.width, lines))
         start = min(x - 4, form.width - wide)
-        y = max([top + 6, *(lower for edge, lower in taken if edge < start + wide + 10)])
+        blocking_bottoms = [lower for edge, lower in taken if edge < start + wide + 10]
+        y = max([top + 6, *blocking_bottoms])
         high = LINE * len(lines)
         taken.append((start, y + high))
         shapes.append(Line(f"{own}/stem", x, top - 6, x, y, stroke=each.look.stroke, layer=-1))

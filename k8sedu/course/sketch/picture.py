@@ -1,4 +1,4 @@
-"""What all sketches share: their paper, their five looks, and how a notebook shows them."""
+"""What all sketches share: their size, their five styles, and how a notebook shows them."""
 
 from __future__ import annotations
 
@@ -64,7 +64,9 @@ LOOKS: dict[str, Look] = {
     "bad": Look("vermillion", "tint:vermillion", "ink", icon="cross"),
     "faint": Look("grey", "paper", "muted", is_dashed=True),
 }
-PLAIN, KEY = LOOKS["plain"], LOOKS["key"]
+PLAIN = LOOKS["plain"]
+KEY = LOOKS["key"]
+"""The style that highlights the decisive thing."""
 
 
 def look_of(name: str) -> Look:
@@ -91,7 +93,8 @@ def lines_of(text: str, look: Look, width: float, form: Form) -> list[str]:
     for line in look.lines(text, width):
         lines.append("")
         for part in re.split(r"(?<=[./-])", line):
-            for piece in [part] if look.width(part) <= width else part:
+            pieces = [part] if look.width(part) <= width else list(part)
+            for piece in pieces:
                 if lines[-1] and look.width(lines[-1] + piece) > width:
                     lines.append("")
                 lines[-1] += piece
@@ -107,7 +110,7 @@ def name_column(names: Iterable[str], widest: float, form: Form) -> float:
 
 
 def heading_of(name: str, text: str, middle: float, form: Form) -> list[Label]:
-    """Write a heading whose first line is centered on a height. Only a phone breaks it."""
+    """Write a heading whose first line is centered on y = `middle`. It wraps only on a phone."""
     lines = [text] if form is WIDE else lines_of(text, PLAIN, form.width, form)
     return [
         muted_text(f"{name}/heading/{row}", 0, middle + LINE * row, line, size=SIZE)
@@ -116,7 +119,7 @@ def heading_of(name: str, text: str, middle: float, form: Form) -> list[Label]:
 
 
 def paragraph(name: str, x: float, middle: float, lines: list[str], look: Look) -> list[Label]:
-    """Write lines of text that are centered on a height."""
+    """Write lines of text that are centered on y = `middle`."""
     first = middle - LINE * (len(lines) - 1) / 2
     return [look.label(f"{name}/{row}", x, first + LINE * row, t) for row, t in enumerate(lines)]
 

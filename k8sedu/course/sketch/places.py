@@ -96,6 +96,7 @@ def _describe_thing(item: str | Thing) -> Fact:
 def _drawn(
     cases: Mapping[str, Mapping[str, Sequence[str | Thing]]], form: Form
 ) -> tuple[list[Shape], float]:
+    """Return the shapes of all cases, and their total height."""
     names = [name for places in cases.values() for name in places]
     name_width = name_column(names, WIDEST_NAME, form)
     contents = (content for places in cases.values() for content in places.values())
@@ -150,10 +151,9 @@ def _box(
         places = list(_flowed(things, form, left=PADDING, top=below_name - 2))
     high = max([below_name, *(box.y + box.h for box, _ in places)]) + GAP - top
     middle = top + high / 2 if name_width else (top + GAP + below_name) / 2 - 2
-    shapes: list[Shape] = [
-        Rect(own, 1, top, form.width - 2, high, r=8, fill="card", stroke="line", width=1),
-        *paragraph(f"{own}/name", PADDING + 2, middle, lines, KEY._replace(weight=600)),
-    ]
+    frame = Rect(own, 1, top, form.width - 2, high, r=8, fill="card", stroke="line", width=1)
+    labels = paragraph(f"{own}/name", PADDING + 2, middle, lines, KEY._replace(weight=600))
+    shapes: list[Shape] = [frame, *labels]
     for number, (each, (box, text)) in enumerate(zip(things, places, strict=True)):
         shapes += _chip(f"{own}/thing/{number}", box, text, each.look)
     return shapes, high
@@ -167,9 +167,10 @@ def _flowed(
     x = left
     y = bottom = top
     for text, look in things:
-        around = 2 * PADDING + ICON * bool(look.icon)
+        around = 2 * PADDING + _measure_icon(look)
         if form is not WIDE:
-            around += 4 * min(sum(map(text.count, SIGNS)), 4)
+            wide_signs = sum(map(text.count, SIGNS))
+            around += 4 * min(wide_signs, 4)
         lines = lines_of(text, look, right - left - around, form)
         wide = max(map(look.width, lines), default=0) + around
         if x > left and x + wide > right:
@@ -194,4 +195,8 @@ def _chip(own: str, box: Box, lines: list[str], look: Look) -> Iterator[Shape]:
     )
     if look.icon:
         yield Icon(f"{own}/icon", box.x + 14, middle, look.icon, size=14, fill=look.stroke)
-    yield from paragraph(own, box.x + PADDING + ICON * bool(look.icon), middle, lines, look)
+    yield from paragraph(own, box.x + PADDING + _measure_icon(look), middle, lines, look)
+
+
+def _measure_icon(look: Look) -> float:
+    return ICON if look.icon else 0.0

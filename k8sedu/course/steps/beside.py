@@ -55,7 +55,7 @@ class Beside:
         """Begin without cards."""
         self._lab = lab
         self.posed: list[Posed] = []
-        self._number = 0
+        self._current_index = 0
 
     @classmethod
     def of(cls, lab: Explorer) -> Beside:
@@ -67,7 +67,7 @@ class Beside:
     @property
     def current(self) -> Posed:
         """The card on screen."""
-        return self.posed[self._number]
+        return self.posed[self._current_index]
 
     def add(self, posed: Posed) -> None:
         """Add a card, or replace the one with the same name if its cell runs again. The lab then
@@ -80,7 +80,7 @@ class Beside:
             self.posed.append(posed)
         posed.card.observe(self._show, "state")
         unfinished = (number for number, each in enumerate(self.posed) if not each.is_finished)
-        self._number = next(unfinished, len(self.posed) - 1)
+        self._current_index = next(unfinished, len(self.posed) - 1)
         self._show()
 
     def __call__(self, message: dict[str, Any]) -> None:
@@ -97,11 +97,11 @@ class Beside:
             case "skip":
                 card.change(skipped=True)
             case "next":
-                self._number = (self._number + 1) % len(self.posed)
+                self._current_index = (self._current_index + 1) % len(self.posed)
                 self._show()
 
     def _show(self, _change: object = None) -> None:
-        self._lab.card = view_of(self.posed, self._number)
+        self._lab.card = view_of(self.posed, self._current_index)
         self._lab.wait_at(None if self.current.is_finished else self.current.waits_us)
 
 
@@ -172,10 +172,12 @@ def _task(posed: Posed) -> dict[str, Any]:
             buttons.append(_button("hint", WORDS["hint"]))
         elif not state.get("solved"):
             buttons.append(_button("solution", WORDS["solution"]))
+    was_solved_earlier = posed.is_finished and not is_right
+    controls = None if posed.controls is None else list(posed.controls)
     return {
         "text": content["text"],
-        "point": SOLVED_EARLIER.in_() if posed.is_finished and not is_right else "",
-        "controls": None if posed.controls is None else list(posed.controls),
+        "point": SOLVED_EARLIER.in_() if was_solved_earlier else "",
+        "controls": controls,
         "choices": [],
         "verdict": verdict,
         "notes": notes,
@@ -196,13 +198,14 @@ def _question(posed: Posed) -> dict[str, Any]:
     elif posed.is_finished:
         marks = {form["right"]: "right"}
         verdict = _verdict("open", SKIPPED, explanation)
+    choices = [
+        {"label": choice["label"], "mark": marks.get(number, ""), "is_chosen": number == chosen}
+        for number, choice in enumerate(form["choices"])
+    ]
     return {
         "text": form["text"],
         "controls": [],
-        "choices": [
-            {"label": choice["label"], "mark": marks.get(number, ""), "is_chosen": number == chosen}
-            for number, choice in enumerate(form["choices"])
-        ],
+        "choices": choices,
         "verdict": verdict,
         "notes": [],
         "buttons": [] if posed.is_finished else [_button("skip", SKIP)],

@@ -90,9 +90,9 @@ class Card(anywidget.AnyWidget):
         key = os.urandom(16).hex()  # in the first state, because `surviveStall` needs it
         super().__init__(model_id=key, key=key, _esm=widget_script(), card=card, state=state)
         self.plain = plain
-        self._place: Any = None
-        self._is_carried = False
-        self._check = ""
+        self._display_handle: Any = None
+        self._is_in_lab = False
+        self._extension_check = ""
         self._script = PAGE_SCRIPT
         self.observe(lambda _: self._update(), ["state", "card"])
 
@@ -108,10 +108,12 @@ class Card(anywidget.AnyWidget):
         if not Progress.is_on:  # while a page or a deck is built
             display(self._forms(), raw=True)
             return
-        self._is_carried = is_carried
-        self._check = extension_check()
+        self._is_in_lab = is_carried
+        self._extension_check = extension_check()
         self._script = SCRIPTS.for_output(PAGE_SCRIPT, "k8seduMountCards")
-        self._place = display(self._forms(), raw=True, display_id=True, metadata=self._marks())
+        self._display_handle = display(
+            self._forms(), raw=True, display_id=True, metadata=self._marks()
+        )
         bundle: Any = self._repr_mimebundle_() or {}
         live = bundle[0] if isinstance(bundle, tuple) else bundle
         if WIDGET in live and not is_carried:
@@ -119,18 +121,21 @@ class Card(anywidget.AnyWidget):
 
     def _update(self) -> None:
         """Update the HTML version, which is saved with the notebook, to match the widget."""
-        if getattr(self, "_place", None) is not None:
-            self._place.update(self._forms(), raw=True, metadata=self._marks())
+        if getattr(self, "_display_handle", None) is not None:
+            self._display_handle.update(self._forms(), raw=True, metadata=self._marks())
 
     def _marks(self) -> dict[str, Any]:
         """Return the output's metadata, by which `k8sedu lab` holds back the cells below."""
         if self.card["kind"] != "question":
             return {}
         is_open = self.state.get("answer") is None and not self.state.get("skipped")
-        return {"k8sedu": {"waits": is_open, "beside": self._is_carried}}
+        return {"k8sedu": {"waits": is_open, "beside": self._is_in_lab}}
 
     def _forms(self) -> dict[str, str]:
-        return {"text/html": self.to_html() + self._check, "text/plain": text_of(self.plain)}
+        return {
+            "text/html": self.to_html() + self._extension_check,
+            "text/plain": text_of(self.plain),
+        }
 
     def to_html(self) -> str:
         """Return the card as a part of a page."""
@@ -154,6 +159,7 @@ def text_of(html: str) -> str:
 
 
 def _source() -> str:
+    """Return the cards' style and JavaScript as one script, without comments and imports."""
     folder = files("k8sedu.course.steps")
     scripts = (
         FOLDER / "cardparts.js",

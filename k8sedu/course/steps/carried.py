@@ -41,9 +41,9 @@ def similarity(one: str, other: str) -> float:
     >>> similarity("two of five", "Two of <em>the</em> five") > ALIKE > similarity("two", "all")
     True
     """
-    plain = [re.sub(r"<[^>]+>", "", text).casefold() for text in (one, other)]
-    words = SequenceMatcher(None, WORD.findall(plain[0]), WORD.findall(plain[1]), autojunk=False)
-    letters = SequenceMatcher(None, plain[0], plain[1], autojunk=False).ratio()
+    first, second = (re.sub(r"<[^>]+>", "", text).casefold() for text in (one, other))
+    words = SequenceMatcher(None, WORD.findall(first), WORD.findall(second), autojunk=False)
+    letters = SequenceMatcher(None, first, second, autojunk=False).ratio()
     return max(words.ratio(), letters if letters > 0.75 else 0)
 
 
@@ -98,6 +98,7 @@ def _pairs(
             pairs[earlier] = later
 
     scores = {(i, j): similarity(a, b) for i, a in enumerate(old) for j, b in enumerate(new)}
+    # The most similar pairs come first; on a tie, the label that has moved least.
     ranked = sorted(scores, key=lambda at: (-scores[at], abs(at[0] - at[1])))
     equal = [(i, j) for i, j in ranked if old[i].casefold() == new[j].casefold()]
     similar = [at for at in ranked if scores[at] >= ALIKE]

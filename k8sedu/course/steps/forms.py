@@ -50,10 +50,11 @@ def html(markdown: str) -> str:
         source = mistune.escape(written).replace("{", "&#123;")
         element = mathml(tex, is_displayed=is_displayed) or source
         elements.append(element.replace("<math", f'<math alttext="{source}"', 1))
-        return f"\ue000{len(elements) - 1}\ue001"
+        return f"\ue000{len(elements) - 1}\ue001"  # a placeholder that Markdown leaves alone
 
     text = str(_markdown(formulas.replaced(markdown, take_out))).strip()
     text = re.sub("\ue000([0-9]+)\ue001", lambda place: elements[int(place[1])], text)
+    # An image's alt text cannot contain MathML.
     return re.sub(r'(?<= alt=")(?:<math.*?</math>|[^"])*', lambda alt: with_latex(alt[0]), text)
 
 
@@ -77,9 +78,10 @@ def form_of(text: str | Marked) -> Form:
         StepError: the text has no right answer, or marks of different kinds.
     """
     marked = text if isinstance(text, Marked) else parts(text)
+    numbered = tuple(item for item in marked.items if re.fullmatch(r"\d+\.", item.mark))
     kinds = {
         "choice": marked.under("( )") + marked.under("(x)"),
-        "order": tuple(item for item in marked.items if re.fullmatch(r"\d+\.", item.mark)),
+        "order": numbered,
         "number": marked.under("="),
         "rows": marked.under("->"),
     }
@@ -156,11 +158,12 @@ def _order(marked: Marked) -> Form:
     order = random.Random(marked.body)  # the same on every screen
     while shown == sorted(shown):
         order.shuffle(shown)
-    rules = [
-        [int(match[1]) - 1, int(match[2]) - 1, _reply(item.whole, is_right=False)]
-        for item in marked.items
-        if (match := RULE.fullmatch(item.mark))
-    ]
+    rules = []
+    for item in marked.items:
+        if match := RULE.fullmatch(item.mark):
+            earlier_index = int(match[1]) - 1
+            later_index = int(match[2]) - 1
+            rules.append([earlier_index, later_index, _reply(item.whole, is_right=False)])
     return {
         "choices": [{"label": line(item.text)} for item in items],
         "shown": shown,

@@ -96,21 +96,26 @@ def parts(text: str) -> Marked:
     items: list[tuple[str, str, list[str]]] = []
     in_code = False
     in_formula = False
+    current_lines = body  # the list that receives unmarked lines
     for line in question.splitlines():
-        in_code ^= line.lstrip().startswith("```")
+        if line.lstrip().startswith("```"):
+            in_code = not in_code
         found = None if in_code or in_formula else MARK.fullmatch(line)
-        in_formula ^= not in_code and re.sub(r"`.*?`", "", line).count("$$") % 2 == 1
+        if not in_code and _opens_or_closes_formula(line):
+            in_formula = not in_formula
         row = ROW.fullmatch(line) if any(mark == "places" for mark, _, _ in items) else None
-        if found or (row and not in_code):
-            mark = found["mark"].removesuffix(":") if found else "->"
-            match = found or row
-            items.append((mark, (match["text"] if match else "") or "", []))
-        elif items:
-            items[-1][2].append(line)
+        if found:
+            current_lines = []
+            items.append((found["mark"].removesuffix(":"), found["text"] or "", current_lines))
+        elif row and not in_code:
+            current_lines = []
+            items.append(("->", row["text"], current_lines))
         else:
-            body.append(line)
-    return Marked(
-        "\n".join(body).strip(),
-        tuple(Item(mark, text, dedent("\n".join(more)).strip()) for mark, text, more in items),
-        answer.strip(),
-    )
+            current_lines.append(line)
+    parsed = tuple(Item(mark, text, dedent("\n".join(more)).strip()) for mark, text, more in items)
+    return Marked("\n".join(body).strip(), parsed, answer.strip())
+
+
+def _opens_or_closes_formula(line: str) -> bool:
+    without_code = re.sub(r"`.*?`", "", line)
+    return without_code.count("$$") % 2 == 1
