@@ -47,34 +47,34 @@ def page(chapters: tuple[Chapter, ...], language: str = "en", link: Link | None 
     """Return the whole page as Markdown."""
     link = link or in_docs(language)
     verdicts = Counter(claim.verdict for chapter in chapters for claim in chapter.claims)
-    counted = COUNTED.in_(language).format(
+    totals = COUNTED.in_(language).format(
         verdicts.total(), *(verdicts[verdict] for verdict in VERDICTS)
     )
-    parts = [f"# {TITLE.in_(language)}", LEAD.in_(language), counted]
+    parts = [f"# {TITLE.in_(language)}", LEAD.in_(language), totals]
     for chapter in chapters:
-        parts += _chapter(chapter, language, link)
+        parts += _render_chapter(chapter, language, link)
     return "\n\n".join(parts) + "\n"
 
 
-def _chapter(chapter: Chapter, language: str, link: Link) -> Iterator[str]:
+def _render_chapter(chapter: Chapter, language: str, link: Link) -> Iterator[str]:
     yield f"## {chapter.title.in_(language)}"
     if chapter.begin:
-        yield _code(chapter.begin)
+        yield _render_code_block(chapter.begin)
     for claim in chapter.claims:
-        yield _claim(claim, language, link)
+        yield _render_claim(claim, language, link)
 
 
-def _claim(claim: Claim, language: str, link: Link) -> str:
+def _render_claim(claim: Claim, language: str, link: Link) -> str:
     lesson = next(lesson for lesson in LESSONS if lesson.name == claim.lesson)
     target = link(lesson)
     name = Words(f"lesson {lesson.number}", f"第 {lesson.number} 课").in_(language)
-    where = f"[{name}]({target})" if target else name
+    lesson_link = f"[{name}]({target})" if target else name
     quoted = Words(f"**“{claim.says.en}”**", f"**“{claim.says.zh}”**").in_(language)
     comma = Words(", ", "，").in_(language)
     verdict = VERDICTS[claim.verdict].in_(language)
-    headline = f"{quoted} {verdict}{comma}{where}"
-    return f"{headline}\n\n{claim.answer.in_(language)}\n\n{_code(claim.run)}"
+    headline = f"{quoted} {verdict}{comma}{lesson_link}"
+    return f"{headline}\n\n{claim.answer.in_(language)}\n\n{_render_code_block(claim.run)}"
 
 
-def _code(text: str) -> str:
+def _render_code_block(text: str) -> str:
     return f"```pycon\n{example(text)}\n```"

@@ -39,33 +39,35 @@ class BuiltInKubectl:
         self._draft_count = 0
         self._unread: dict[int, list[Result]] = {}
         """The step of a waiting command → the output that the shell has not printed yet."""
-        served.live.people.on_progress = self._note
+        served.live.people.on_progress = self._buffer_output
 
     def answer(self, command: Command) -> Reply:
         """Run a command, or return more output of a command that waits."""
         with self._served.changed:
             if command.words[0] == MORE:
-                return self._more(int(command.words[1]))
+                return self._take_output(int(command.words[1]))
             self._served.catch_up()
-            return self._run(command)
+            return self._run_command(command)
 
-    def _run(self, command: Command) -> Reply:
+    def _run_command(self, command: Command) -> Reply:
         live = self._served.live
         self._draft_count += 1
-        text = shlex.join(self._arguments(command)) or "--help"
+        text = shlex.join(self._rewrite_file_arguments(command)) or "--help"
         if read_copy(text) is not None:  # a scenario's `scp` and `ssh` are not kubectl commands
             text = f"kubectl {text}"
         live.files.update(self.files)
         step = self._served.steps
         result = live.ask(text) or live.type(text)
-        self._unread[step] = [result._replace(problem=result.problem.replace(self._draft, ""))]
-        return self._more(step)
+        self._unread[step] = [
+            result._replace(problem=result.problem.replace(self._draft_folder, ""))
+        ]
+        return self._take_output(step)
 
-    def _note(self, step: int, result: Result) -> None:
+    def _buffer_output(self, step: int, result: Result) -> None:
         if step in self._unread and (result.lines or result.problem or not result.waits):
             self._unread[step].append(result)
 
-    def _more(self, step: int) -> Reply:
+    def _take_output(self, step: int) -> Reply:
         results = self._unread.pop(step, None)
         if results is None:
             return Reply(err="error: the task's cluster was replaced", code=1)
@@ -77,10 +79,10 @@ class BuiltInKubectl:
         return Reply(out, err, then=(MORE, str(step)))
 
     @property
-    def _draft(self) -> str:
+    def _draft_folder(self) -> str:
         return f"draft-{self._draft_count}/"
 
-    def _arguments(self, command: Command) -> Iterator[str]:
+    def _rewrite_file_arguments(self, command: Command) -> Iterator[str]:
         """Yield the arguments of a command, with the names of the copies instead of its files."""
         words = iter(command.words[1:])
         is_logs = "logs" in command.words[1:4]
@@ -93,28 +95,28 @@ class BuiltInKubectl:
                 yield from (word, *words)
             elif flag in flags and value:
                 key, equals, path = value.rpartition("=")  # as in --from-file=KEY=PATH
-                yield from (flag, f"{key}{equals}{self._copied(path, command)}")
+                yield from (flag, f"{key}{equals}{self._copy_input(path, command)}")
             elif word.startswith("-f") and "-f" in flags and word[2:]:
-                yield from ("-f", self._copied(word[2:], command))
+                yield from ("-f", self._copy_input(word[2:], command))
             else:
                 yield word
 
-    def _copied(self, path: str, command: Command) -> str:
+    def _copy_input(self, path: str, command: Command) -> str:
         """Copy a file, a folder or the standard input, and return the name of the copy."""
         if path == "-":
-            self.files[f"{self._draft}STDIN"] = command.stdin
-            return f"{self._draft}STDIN"
-        place = command.folder / path
-        name = f"{self._draft}{Path(path).name}"
-        if place.is_dir():
-            self._copy_folder(place, name.rstrip("/"), is_recursive=_is_recursive(command))
-        elif place.is_file():
-            text = read_text(place)
+            self.files[f"{self._draft_folder}STDIN"] = command.stdin
+            return f"{self._draft_folder}STDIN"
+        original = command.folder / path
+        name = f"{self._draft_folder}{Path(path).name}"
+        if original.is_dir():
+            self._copy_folder(original, name.rstrip("/"), is_recursive=_is_recursive(command))
+        elif original.is_file():
+            text = read_text(original)
             if self._served.live.files.get(path) == text:
                 return path
             self.files[name] = text
         else:
-            return f"{self._draft}{path}"
+            return f"{self._draft_folder}{path}"
         return name
 
     def _copy_folder(self, folder: Path, name: str, *, is_recursive: bool) -> None:

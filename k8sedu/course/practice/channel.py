@@ -63,19 +63,19 @@ class Channel:
         except (TimeoutError, ConnectionError):
             return
         with connection:
-            command = self._received(connection)
+            command = self._read_command(connection)
             if command is not None:
                 reply = json.dumps(answer(command)._asdict())
                 with suppress(OSError):  # the student has pressed Ctrl-C
                     connection.sendall(reply.encode())
 
-    def _received(self, connection: socket.socket) -> Command | None:
+    def _read_command(self, connection: socket.socket) -> Command | None:
         """Return the command, or None if the request is incomplete or lacks the secret."""
         connection.settimeout(PATIENCE_S)
         with suppress(OSError, ValueError), connection.makefile("rb") as stream:
             if secrets.compare_digest(stream.read(len(self._secret)), self._secret.encode()):
-                sent = loads(stream.readline(MOST_BYTES).decode())
-                return Command(tuple(sent["words"]), Path(sent["folder"]), sent["stdin"])
+                request = loads(stream.readline(MOST_BYTES).decode())
+                return Command(tuple(request["words"]), Path(request["folder"]), request["stdin"])
         return None
 
     def close(self) -> None:

@@ -24,7 +24,7 @@ INTERRUPTED = 130
 def main(words: list[str]) -> int:
     """Run a command in the session. Return its exit code."""
     try:
-        return _run(words)
+        return _run_command(words)
     except KeyboardInterrupt:
         return INTERRUPTED
     except BrokenPipeError:  # as in `solution | head -1`
@@ -34,12 +34,18 @@ def main(words: list[str]) -> int:
         return 1
 
 
-def _run(words: list[str]) -> int:
-    own = words[: words.index("--")] if "--" in words else words  # the rest is for a container
-    data = sys.stdin.buffer.read() if STDIN_ARGUMENTS.intersection(own) else b""
-    request = {"words": words, "folder": _folder(), "stdin": data.decode("utf-8-sig", "replace")}
+def _run_command(words: list[str]) -> int:
+    before_dashes = (
+        words[: words.index("--")] if "--" in words else words
+    )  # the rest is for a container
+    data = sys.stdin.buffer.read() if STDIN_ARGUMENTS.intersection(before_dashes) else b""
+    request = {
+        "words": words,
+        "folder": _find_working_folder(),
+        "stdin": data.decode("utf-8-sig", "replace"),
+    }
     while True:
-        reply = _send(request)
+        reply = _send_request(request)
         for stream, text in ((sys.stdout, reply["out"]), (sys.stderr, reply["err"])):
             if text:
                 encoding = stream.encoding
@@ -51,7 +57,7 @@ def _run(words: list[str]) -> int:
         time.sleep(POLL_S)
 
 
-def _folder() -> str:
+def _find_working_folder() -> str:
     """Return the working folder, or an empty string if the student has deleted it."""
     try:
         return os.getcwd()  # noqa: PTH109 (pathlib takes longer to load than the command to run)
@@ -59,7 +65,7 @@ def _folder() -> str:
         return ""
 
 
-def _send(request: dict[str, Any]) -> Any:
+def _send_request(request: dict[str, Any]) -> Any:
     with open(f"{os.environ['K8SEDU_SESSION']}/{ADDRESS_FILE}", encoding="utf-8") as file:  # noqa: PTH123 (as above)
         port, secret = file.read().split()
     with socket.create_connection(("127.0.0.1", int(port))) as connection:

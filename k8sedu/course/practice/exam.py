@@ -54,32 +54,34 @@ def drawn(names: Sequence[str], minutes: float, *, exam: str, seed: int) -> tupl
     """
     random = Random(seed)
     weights = WEIGHTS[exam]
-    left = {
+    unused = {
         group: [name for name in names if weighted_group(name, exam) == group] for group in weights
     }
-    length = {name: summary_of(name).minutes for name in names}
-    for found in left.values():
-        random.shuffle(found)
+    task_minutes = {name: summary_of(name).minutes for name in names}
+    for candidates in unused.values():
+        random.shuffle(candidates)
     spent = dict.fromkeys(weights, 0)
     chosen = list[str]()
     while True:
-        rest = minutes - sum(spent.values())
+        remaining_minutes = minutes - sum(spent.values())
         fitting = {
             group: fits
-            for group, found in left.items()
-            if (fits := [name for name in found if length[name] <= rest])
+            for group, candidates in unused.items()
+            if (fits := [name for name in candidates if task_minutes[name] <= remaining_minutes])
         }
         if not fitting:
             break
-        least = min(fitting, key=lambda each: spent[each] / weights[each])
-        room = minutes * weights[least] / 100 - spent[least] + SLACK_MINUTES
-        within = [name for name in fitting[least] if length[name] <= room]
-        name = within[0] if within else min(fitting[least], key=length.__getitem__)
-        left[least].remove(name)
-        spent[least] += length[name]
+        next_group = min(fitting, key=lambda group: spent[group] / weights[group])
+        budget_minutes = minutes * weights[next_group] / 100 - spent[next_group] + SLACK_MINUTES
+        affordable = [name for name in fitting[next_group] if task_minutes[name] <= budget_minutes]
+        name = (
+            affordable[0] if affordable else min(fitting[next_group], key=task_minutes.__getitem__)
+        )
+        unused[next_group].remove(name)
+        spent[next_group] += task_minutes[name]
         chosen.append(name)
     if not chosen:
-        shortest = min(length.values())
+        shortest = min(task_minutes.values())
         raise TaskError(
             f"{minutes:g} {inflected(minutes, 'minute')} is too short for an exam; the shortest"
             f" task takes {shortest} minutes"

@@ -21,12 +21,12 @@ def folder() -> Path:
 def times() -> dict[str, float]:
     """Return the name of each solved task with its best time in seconds."""
     try:
-        return _stored_times()
+        return _read_times()
     except OSError:
         return {}
 
 
-def _stored_times() -> dict[str, float]:
+def _read_times() -> dict[str, float]:
     return {
         name: float(seconds)
         for name, seconds in read_progress(folder() / FILE).items()
@@ -37,14 +37,14 @@ def _stored_times() -> dict[str, float]:
 def solved(name: str, seconds: float) -> bool:
     """Record a solved task. Return whether this is the best time so far."""
     try:
-        known = _stored_times()
+        best_times = _read_times()
     except PermissionError:
         return False
-    if known.get(name, float("inf")) <= seconds:
+    if best_times.get(name, float("inf")) <= seconds:
         return False
-    place = folder() / FILE
-    place.parent.mkdir(parents=True, exist_ok=True)
-    write_whole(place, json.dumps({**known, name: round(seconds, 1)}, indent=1, sort_keys=True))
+    path = folder() / FILE
+    path.parent.mkdir(parents=True, exist_ok=True)
+    write_whole(path, json.dumps({**best_times, name: round(seconds, 1)}, indent=1, sort_keys=True))
     return True
 
 
@@ -54,5 +54,5 @@ def clock(seconds: float) -> str:
     >>> clock(161.4)
     '2:41'
     """
-    minutes, rest = divmod(round(seconds), 60)
-    return f"{minutes}:{rest:02}"
+    minutes, remainder = divmod(round(seconds), 60)
+    return f"{minutes}:{remainder:02}"

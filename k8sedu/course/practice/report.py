@@ -53,38 +53,38 @@ def report(works: Mapping[str, Work]) -> Iterator[str]:
         grade = graded(work)
         score = Score(name, work.task, grade.credit)
         scores.append(score)
-        earned = _points([score])
+        earned = _format_points([score])
         yield f"\n{number}. {work.task.title.in_()} ({name}): {percent([score])}%, {earned}"
         for share, (check, problem) in zip(grade.shares, grade.verdict.problems, strict=True):
             yield f"{share:>7} {'✗' if problem else '✓'} {(problem or check.name).in_()}"
         yield from (f"{'':7} {note.in_()}" for note in grade.verdict.notes)
         if grade.credit < 1:
-            yield textwrap.indent("\n".join(_review(name, work, grade.verdict)), "   ")
-    yield from _summary(scores)
+            yield textwrap.indent("\n".join(_review_task(name, work, grade.verdict)), "   ")
+    yield from _summarize_scores(scores)
 
 
-def _points(scores: Sequence[Score]) -> str:
-    most = sum(score.task.minutes for score in scores)
-    return POINTS.in_().format(round(float(points(scores)), 2), most)
+def _format_points(scores: Sequence[Score]) -> str:
+    max_points = sum(score.task.minutes for score in scores)
+    return POINTS.in_().format(round(float(points(scores)), 2), max_points)
 
 
-def _review(name: str, work: Work, verdict: Verdict) -> Iterator[str]:
+def _review_task(name: str, work: Work, verdict: Verdict) -> Iterator[str]:
     """Yield the solution of a task that was not solved, and the ways to look at it again."""
     yield f"\n{SOLUTION.in_()}"
     yield solution_text(work.task, seed=work.seed, clock_ms=work.clock_ms)
     folder = Path(f"practice-exam-{work.seed}")
     try:
         folder.mkdir(exist_ok=True)
-        place = write_replay(work.task, verdict, work.seed, str(folder / name))
+        path = write_replay(work.task, verdict, work.seed, str(folder / name))
     except (OSError, K8sEduError) as error:
         yield NO_REPLAY.in_().format(error)
     else:
-        yield REPLAY.in_().format(place)
+        yield REPLAY.in_().format(path)
     flag = "" if language() == "en" else f" --language {language()}"
     yield RETRY.in_().format(f"k8sedu practice {name} --seed {work.seed}{flag}")
 
 
-def _summary(scores: Sequence[Score]) -> Iterator[str]:
+def _summarize_scores(scores: Sequence[Score]) -> Iterator[str]:
     yield ""
     for group, title in GROUPS.items():
         if members := [score for score in scores if score.task.group == group]:
@@ -92,7 +92,7 @@ def _summary(scores: Sequence[Score]) -> Iterator[str]:
             yield GROUP.in_().format(percent(members), title.in_(), solved, len(members))
     total = percent(scores)
     outcome = PASSED if total >= PASS_MARK else FAILED
-    yield f"\n{TOTAL.in_().format(_points(scores))}"
+    yield f"\n{TOTAL.in_().format(_format_points(scores))}"
     yield outcome.in_().format(total, PASS_MARK)
     if lessons := lessons_for(scores):
         yield f"\n{STUDY.in_()}"

@@ -54,12 +54,12 @@ class Grade(NamedTuple):
     @property
     def credit(self) -> Fraction:
         """The part of the task that the student has earned."""
-        return credit(_holding(self.verdict), self.untouched)
+        return credit(_check_conditions(self.verdict), self.untouched)
 
     @property
     def shares(self) -> list[str]:
         """What each condition has earned or cost; see `shares`."""
-        return shares(_holding(self.verdict), self.untouched)
+        return shares(_check_conditions(self.verdict), self.untouched)
 
 
 def shares(holds: Sequence[bool], untouched: Sequence[bool]) -> list[str]:
@@ -83,8 +83,8 @@ def graded(work: Work) -> Grade:
     """Judge a student's work, and the same task without any work."""
     verdict = work.judged()
     if not work.lines and work.folder is None:
-        return Grade(verdict, _holding(verdict))
-    return Grade(verdict, _holding(work._replace(lines=(), folder=None).judged()))
+        return Grade(verdict, _check_conditions(verdict))
+    return Grade(verdict, _check_conditions(work._replace(lines=(), folder=None).judged()))
 
 
 def points(scores: Sequence[Score]) -> Fraction:
@@ -99,5 +99,5 @@ def percent(scores: Sequence[Score]) -> int:
     return int(100 * points(scores) / sum(score.task.minutes for score in scores))
 
 
-def _holding(verdict: Verdict) -> list[bool]:
+def _check_conditions(verdict: Verdict) -> list[bool]:
     return [problem is None for _, problem in verdict.problems]

@@ -101,10 +101,10 @@ def own_shell(environment: Mapping[str, str]) -> Shell:
     """Return the shell that `SHELL` names. If that one is missing or unknown, return the system's
     usual shell. On Windows, only cmd sets `PROMPT`, so this variable shows which shell is in use.
     """
-    usual = ["bash"]
+    fallbacks = ["bash"]
     if is_windows():
-        usual = ["cmd"] if "PROMPT" in environment else ["pwsh", "powershell"]
-    for name in (environment.get("SHELL", ""), *usual):
+        fallbacks = ["cmd"] if "PROMPT" in environment else ["pwsh", "powershell"]
+    for name in (environment.get("SHELL", ""), *fallbacks):
         kind = KINDS.get(Path(name).stem.lower())
         if kind is not None and (program := shutil.which(name)) is not None:
             return Shell(kind, program)

@@ -84,23 +84,23 @@ class Sitting:
         """
         with Workspace() as self._workspace:
             try:
-                for line in (self._enter(0), *self._workspace.advice, HELP.in_()):
+                for line in (self._enter_task(0), *self._workspace.advice, HELP.in_()):
                     self._say(line)
                 self._workspace.run(self, ask=ask, say=self._say)
-                return self._submitted or self._works()
+                return self._submitted or self._collect_work()
             finally:
                 for terminal in self._opened:
                     terminal.cluster.stop()
 
     def tick(self) -> None:
         """Show the remaining time in the prompt. When the time is up, collect the work."""
-        if self._submitted is None and not self._left_s:
-            self._submitted = self._works()
+        if self._submitted is None and not self._remaining_s:
+            self._submitted = self._collect_work()
             self._say(f"\n{TIME_IS_UP.in_()} {TOO_LATE.in_()}")
         position = (self._task_index + 1, len(self._terminals))
         prompt = PROMPT if self._submitted is None else OVER_PROMPT
         self._workspace.label(
-            prompt.in_().format(*position, clock(self._left_s)),
+            prompt.in_().format(*position, clock(self._remaining_s)),
             # cmd cannot compute in its prompt, but `$T` is the time of day; `$H` erases a digit.
             for_cmd="[{}/{} $T$H$H$H / {:%H:%M:%S}]".format(*position, self._end),
         )
@@ -109,38 +109,40 @@ class Sitting:
         """Run one of the commands, or the built-in kubectl."""
         word, *arguments = command.words
         if word == "tasks":
-            return Reply("\n".join(self._overview()))
+            return Reply("\n".join(self._list_tasks()))
         if word == "task":
-            return self._choose(arguments[0]) if arguments else Reply(self._sheet())
+            return (
+                self._switch_to_number(arguments[0]) if arguments else Reply(self._describe_task())
+            )
         if word == "next":
-            return self._switch(self._task_index + 1, range_error=LAST.in_())
+            return self._switch_task(self._task_index + 1, range_error=LAST.in_())
         if word == "previous":
-            return self._switch(self._task_index - 1, range_error=FIRST.in_())
+            return self._switch_task(self._task_index - 1, range_error=FIRST.in_())
         return self._current.answer(command)
 
     @property
-    def _left_s(self) -> float:
+    def _remaining_s(self) -> float:
         return max(self._deadline_s - self._now_s(), 0)
 
     @property
     def _current(self) -> TaskTerminal:
         return self._terminals[self._task_index]
 
-    def _choose(self, number: str) -> Reply:
+    def _switch_to_number(self, number: str) -> Reply:
         count = len(self._terminals)
-        places = {str(place + 1): place for place in range(count)}
+        indexes = {str(index + 1): index for index in range(count)}
         refusal = NO_SUCH_TASK.in_().format(number, count)
-        return self._switch(places.get(number, -1), range_error=refusal)
+        return self._switch_task(indexes.get(number, -1), range_error=refusal)
 
-    def _switch(self, place: int, *, range_error: str) -> Reply:
-        if not 0 <= place < len(self._terminals):
+    def _switch_task(self, index: int, *, range_error: str) -> Reply:
+        if not 0 <= index < len(self._terminals):
             return Reply(err=range_error, code=1)
         self._current.cluster.pause(self._workspace.kubeconfig)
-        return Reply(self._enter(place), code=MOVE)
+        return Reply(self._enter_task(index), code=MOVE)
 
-    def _enter(self, place: int) -> str:
+    def _enter_task(self, index: int) -> str:
         """Make a task the current one, and return its text."""
-        terminal = self._terminals[place]
+        terminal = self._terminals[index]
         if terminal in self._opened:
             terminal.cluster.resume(self._workspace.kubeconfig)
             terminal.cluster.folder.mkdir(parents=True, exist_ok=True)
@@ -148,14 +150,16 @@ class Sitting:
         else:
             terminal.open(self._workspace)
             self._opened.append(terminal)
-        self._task_index = place
-        return self._sheet()
+        self._task_index = index
+        return self._describe_task()
 
-    def _sheet(self) -> str:
-        left = LEFT.in_().format(self._task_index + 1, len(self._terminals), clock(self._left_s))
-        return f"\n{left}\n{story_text(self._current.task)}"
+    def _describe_task(self) -> str:
+        status = LEFT.in_().format(
+            self._task_index + 1, len(self._terminals), clock(self._remaining_s)
+        )
+        return f"\n{status}\n{story_text(self._current.task)}"
 
-    def _overview(self) -> list[str]:
+    def _list_tasks(self) -> list[str]:
         """Return a line for each task, with its share of the score."""
         total = sum(terminal.task.minutes for terminal in self._terminals)
         lines = []
@@ -166,8 +170,10 @@ class Sitting:
             lines.append(f"{mark} {number:2}  {share}  {terminal.task.title.in_()}{remark}")
         return lines
 
-    def _works(self) -> dict[str, Work]:
+    def _collect_work(self) -> dict[str, Work]:
         return {
-            each.name: each.cluster.work() if each in self._opened else Work(each.task, each.seed)
-            for each in self._terminals
+            terminal.name: terminal.cluster.work()
+            if terminal in self._opened
+            else Work(terminal.task, terminal.seed)
+            for terminal in self._terminals
         }

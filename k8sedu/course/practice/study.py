@@ -54,7 +54,7 @@ def lessons_for(scores: Sequence[Score]) -> list[tuple[Lesson, list[str]]]:
     for score in scores:
         if score.credit < 1:
             missed.setdefault(_lesson_of(score), []).append(score)
-    order = sorted(missed, key=lambda lesson: -_lost(missed[lesson]))
+    order = sorted(missed, key=lambda lesson: -_count_lost_points(missed[lesson]))
     return [(named(lesson), [score.name for score in missed[lesson]]) for lesson in order]
 
 
@@ -63,5 +63,5 @@ def _lesson_of(score: Score) -> str:
     return next(teaching, GROUP_LESSONS[score.task.group])
 
 
-def _lost(scores: Sequence[Score]) -> Fraction:
+def _count_lost_points(scores: Sequence[Score]) -> Fraction:
     return sum(((1 - score.credit) * score.task.minutes for score in scores), Fraction(0))

@@ -106,7 +106,7 @@ class TaskTerminal:
                 workspace.run(self, ask=ask, say=self.say)
                 self.has_quit = not self._is_submitted
                 if self.is_exam:
-                    self.verdict = self._judged()
+                    self.verdict = self._judge_work()
             finally:
                 self.cluster.stop()
         return self.verdict
@@ -138,66 +138,72 @@ class TaskTerminal:
         if word == "task":
             return Reply(story_text(self.task))
         if word == "skip":
-            return self._skip(" ".join(command.words[1:]))
+            return self._skip_time(" ".join(command.words[1:]))
         actions: dict[str, Callable[[], Reply]] = {
-            "check": self._check,
-            "hint": self._hint,
-            "solution": self._solution,
-            "replay": self._replay,
-            "film": self._replay,
-            "again": self._again,
-            "next": self._submit,
+            "check": self._check_task,
+            "hint": self._give_hint,
+            "solution": self._show_solution,
+            "replay": self._open_replay,
+            "film": self._open_replay,
+            "again": self._reset_task,
+            "next": self._submit_task,
         }
         return actions[word]() if word in actions else self.cluster.kubectl.answer(command)
 
-    def _judged(self) -> Verdict:
+    def _judge_work(self) -> Verdict:
         return self.cluster.work().judged()
 
-    def _check(self) -> Reply:
+    def _check_task(self) -> Reply:
         """Return the result of the check. If the task is solved, record its time."""
-        self.verdict = verdict = self._judged()
+        self.verdict = verdict = self._judge_work()
         if not verdict.holds:
             return Reply(str(verdict), code=1)
-        took_s = time.monotonic() - self._begin_s
-        time_text = progress.clock(took_s)
+        elapsed_s = time.monotonic() - self._begin_s
+        time_text = progress.clock(elapsed_s)
         lines = [Words(f"Solved in {time_text}.", f"完成，用时 {time_text}。")]
-        if not self._has_seen_solution and progress.solved(self.name, took_s):
+        if not self._has_seen_solution and progress.solved(self.name, elapsed_s):
             lines.append(Words("That is your best time.", "这是你的最好成绩。"))
         lines.append(self.task.lesson)
         return Reply("\n".join([str(verdict), *(line.in_() for line in lines)]))
 
-    def _hint(self) -> Reply:
+    def _give_hint(self) -> Reply:
         """Return the next hint. After the last hint, repeat it."""
         self.hints = min(self.hints + 1, len(self.task.hints))
         if not self.hints:
             return Reply(Words("This task has no hints.", "这道题没有提示。").in_())
         return Reply(self.cluster.with_endpoint(self.task.hints[self.hints - 1].in_()))
 
-    def _solution(self) -> Reply:
+    def _show_solution(self) -> Reply:
         self._has_seen_solution = True
         text = solution_text(self.task, seed=self.seed, clock_ms=self.cluster.work().clock_ms)
         return Reply(self.cluster.with_endpoint(text))
 
-    def _replay(self) -> Reply:
-        place = write_replay(self.task, self._judged(), self.seed, f"practice-{self._short_name}")
-        webbrowser.open(place.as_uri())
-        return Reply(str(place))
+    def _open_replay(self) -> Reply:
+        path = write_replay(
+            self.task, self._judge_work(), self.seed, f"practice-{self._short_name}"
+        )
+        webbrowser.open(path.as_uri())
+        return Reply(str(path))
 
-    def _skip(self, span: str) -> Reply:
+    def _skip_time(self, duration: str) -> Reply:
         """Advance the simulated time without waiting."""
-        self.cluster.skip(min(parse_time(span or "30s") / 1_000_000, MOST_S))
+        self.cluster.skip(min(parse_time(duration or "30s") / 1_000_000, MOST_S))
         return Reply()
 
-    def _again(self) -> Reply:
+    def _reset_task(self) -> Reply:
         """Replace the cluster and the task's files. The student's own files stay."""
         self.cluster.stop()
         self.open(self._workspace)
-        done = Words("The cluster and the task's files are reset.", "集群和题目的文件已重置。")
-        moved = Words(" etcd has a new port and new certificates.", "etcd 的端口和证书都变了。")
-        more = moved.in_() if "etcdctl" in self.cluster.task.programs else ""
-        return Reply(done.in_() + more, code=MOVE)
+        confirmation = Words(
+            "The cluster and the task's files are reset.", "集群和题目的文件已重置。"
+        )
+        etcd_notice = Words(
+            " etcd has a new port and new certificates.", "etcd 的端口和证书都变了。"
+        )
+        suffix = etcd_notice.in_() if "etcdctl" in self.cluster.task.programs else ""
+        return Reply(confirmation.in_() + suffix, code=MOVE)
 
-    def _submit(self) -> Reply:
+    def _submit_task(self) -> Reply:
         self._is_submitted = True
         return Reply(code=LEAVE)
 
@@ -214,9 +220,9 @@ def write_replay(task: Task, verdict: Verdict, seed: int, stem: str) -> Path:
     with Outputs() as outputs:
         for suffix in ("", *(f"-{number}" for number in range(2, PAGE_NUMBERS))):
             try:
-                place = outputs.claim(Path(f"{stem}{suffix}.html"), PAGE)
+                path = outputs.claim(Path(f"{stem}{suffix}.html"), PAGE)
             except OutputError:
                 continue
-            write_whole(place, page, private=True)  # the typed commands may contain Secrets
-            return place.resolve()
+            write_whole(path, page, private=True)  # the typed commands may contain Secrets
+            return path.resolve()
     raise OutputError(f"cannot write {stem}.html, or any numbered file with that name")

@@ -72,15 +72,15 @@ class Workspace:
 
     def enter(self, folder: Path) -> None:
         """Name the folder that the shell enters at its start, and after the exit code `MOVE`."""
-        self._publish("folder", str(folder))
-        self._publish("folder-name", str(folder.relative_to(self.root)))
+        self._write_for_shell("folder", str(folder))
+        self._write_for_shell("folder-name", str(folder.relative_to(self.root)))
 
     def label(self, text: str, *, for_cmd: str) -> None:
         """Set the text in front of the prompt. cmd reads its text only when it enters a folder."""
-        self._publish("prompt", text)
-        self._publish("cmd-prompt", for_cmd)
+        self._write_for_shell("prompt", text)
+        self._write_for_shell("cmd-prompt", for_cmd)
 
-    def _publish(self, name: str, text: str) -> None:
+    def _write_for_shell(self, name: str, text: str) -> None:
         if self._published.get(name) != text:
             write_whole(self.root / name, text)
             self._published[name] = text
@@ -112,33 +112,35 @@ class Workspace:
             channel = Channel(self.root)
             stack.callback(channel.close)
             script = None if ask is input else _Script(ask, say, self.root / "output")
-            shell = stack.enter_context(self._shell(environment, script))
+            shell = stack.enter_context(self._open_shell(environment, script))
             while shell.poll() is None:
-                channel.serve_one(lambda command: _reply(command, session, script))
+                channel.serve_one(lambda command: _answer_command(command, session, script))
                 session.tick()
 
     @contextmanager
-    def _shell(
+    def _open_shell(
         self, environment: dict[str, str], script: _Script | None
     ) -> Iterator[subprocess.Popen[bytes]]:
         """Start the shell, and make sure that it has exited at the end."""
-        own = shells.own_shell(environment)
+        user_shell = shells.own_shell(environment)
         with ExitStack() as stack:
             if script is not None:
                 stack.callback(script.report)
                 output = stack.enter_context(script.output.open("ab"))
-                call = shells.line_runner(self.root)
-                shell = _started(call, environment, stdout=output, stderr=output)
+                argv = shells.line_runner(self.root)
+                shell = _start_process(argv, environment, stdout=output, stderr=output)
             elif sys.stdin is not None and sys.stdin.isatty():
                 if threading.current_thread() is threading.main_thread():
                     stack.enter_context(stop_handler(_leave_ctrl_c_to_the_shell))
-                call = own.call(self.root, is_interactive=True)
-                shell = _started(call, environment | own.redirection(self.root, environment))
+                argv = user_shell.call(self.root, is_interactive=True)
+                shell = _start_process(
+                    argv, environment | user_shell.redirection(self.root, environment)
+                )
             else:
-                call = own.call(self.root, is_interactive=False)
-                shell = _started(call, environment, stdin=subprocess.PIPE)
-                arguments = (shell.stdin, own.first_line)
-                threading.Thread(target=_feed, args=arguments, daemon=True).start()
+                argv = user_shell.call(self.root, is_interactive=False)
+                shell = _start_process(argv, environment, stdin=subprocess.PIPE)
+                arguments = (shell.stdin, user_shell.first_line)
+                threading.Thread(target=_forward_stdin, args=arguments, daemon=True).start()
             stack.callback(end_process, shell, GRACE_S)
             yield shell
 
@@ -172,7 +174,7 @@ class _Script:
             self._say(new.decode(errors="replace").replace("\r\n", "\n").removesuffix("\n"))
 
 
-def _reply(command: Command, session: Session, script: _Script | None) -> Reply:
+def _answer_command(command: Command, session: Session, script: _Script | None) -> Reply:
     """Run a command. An error is printed in the shell, and the session continues."""
     if command.words[0] == "quit":
         return Reply(code=LEAVE)
@@ -187,16 +189,16 @@ def _reply(command: Command, session: Session, script: _Script | None) -> Reply:
     return reply
 
 
-def _started(
-    call: list[str], environment: dict[str, str], **streams: Any
+def _start_process(
+    argv: list[str], environment: dict[str, str], **streams: Any
 ) -> subprocess.Popen[bytes]:
     try:
-        return subprocess.Popen(call, env=environment, **streams)
+        return subprocess.Popen(argv, env=environment, **streams)
     except OSError as error:
-        raise ShellError(f"cannot start the shell {call[0]}: {error.strerror}") from None
+        raise ShellError(f"cannot start the shell {argv[0]}: {error.strerror}") from None
 
 
-def _feed(pipe: IO[bytes], first_line: str) -> None:
+def _forward_stdin(pipe: IO[bytes], first_line: str) -> None:
     """Pass the standard input on to a shell, after the line that defines the commands."""
     with suppress(OSError), pipe:  # the shell may exit before the input ends
         for lines in ([first_line], piped_lines()):

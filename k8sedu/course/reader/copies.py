@@ -102,7 +102,7 @@ def copy_files(edition: Mapping[str, Path], target: Path) -> tuple[str, ...]:
     """
     target.mkdir(parents=True, exist_ok=True)
     record = read_record(target / RECORD)
-    kept = []
+    outdated = []
     for name, original in edition.items():
         content = original.read_bytes()
         copy = target / name
@@ -110,12 +110,12 @@ def copy_files(edition: Mapping[str, Path], target: Path) -> tuple[str, ...]:
         if not copy.exists() or digest(copy.read_bytes()) != newest:
             if copy.exists() and not is_unchanged(copy, name, record.get(name)):
                 if record.get(name) != newest:
-                    kept.append(name)
+                    outdated.append(name)
                 continue
-            _write(copy, content)
+            _write_with_parents(copy, content)
         record[name] = newest
     write_whole(target / RECORD, json.dumps(record, indent=1))
-    return tuple(kept)
+    return tuple(outdated)
 
 
 def _copy_progress(source: Path, target: Path) -> None:
@@ -124,10 +124,10 @@ def _copy_progress(source: Path, target: Path) -> None:
         for file in source.rglob(name):
             copy = target / file.relative_to(source)
             if not copy.exists() and "homework" not in file.relative_to(source).parts:
-                _write(copy, file.read_bytes())
+                _write_with_parents(copy, file.read_bytes())
 
 
-def _write(file: Path, content: bytes) -> None:
+def _write_with_parents(file: Path, content: bytes) -> None:
     file.parent.mkdir(parents=True, exist_ok=True)
     write_whole(file, content)
 
@@ -145,23 +145,27 @@ class _Renumbering:
         """Delete the unchanged copies with old numbers, and return the changed ones. These leave
         the record: from now on they are the student's own files.
         """
-        kept = []
+        edited = []
         for folder in sorted({PurePosixPath(name).parent for name in self._by_name.values()}):
             self._carry_sessions(folder)
             for file in sorted((self._target / folder).glob("*.ipynb")):
                 name = (folder / file.name).as_posix()
-                if not self._successor(name):
+                if not self._find_new_path(name):
                     continue
                 if is_unchanged(file, name, self._record.get(name)):
                     file.unlink()
                 else:
-                    kept.append(name)
-        rest = {name: each for name, each in self._record.items() if not self._successor(name)}
-        if rest != self._record:
-            write_whole(self._target / RECORD, json.dumps(rest, indent=1))
-        return kept
+                    edited.append(name)
+        new_record = {
+            name: recorded_digest
+            for name, recorded_digest in self._record.items()
+            if not self._find_new_path(name)
+        }
+        if new_record != self._record:
+            write_whole(self._target / RECORD, json.dumps(new_record, indent=1))
+        return edited
 
-    def _successor(self, name: str) -> str | None:
+    def _find_new_path(self, name: str) -> str | None:
         """Return today's path of an earlier copy, if it has moved. Without a record, any notebook
         with a number and a lesson's name may be such a copy.
         """
@@ -179,16 +183,18 @@ class _Renumbering:
             stored = read_record(file, sessions.FORMAT)
         except NewerFormatError:  # the lessons still open, and their first lab reports the file
             return
-        carried = {part: self._with_new_keys(each, folder) for part, each in stored.items()}
-        if carried != stored:
-            write_whole(file, json.dumps(carried, ensure_ascii=False) + "\n")
+        updated = {
+            part: self._add_renamed_keys(entries, folder) for part, entries in stored.items()
+        }
+        if updated != stored:
+            write_whole(file, json.dumps(updated, ensure_ascii=False) + "\n")
 
-    def _with_new_keys(self, entries: Any, folder: PurePosixPath) -> Any:
+    def _add_renamed_keys(self, entries: Any, folder: PurePosixPath) -> Any:
         if not isinstance(entries, dict):
             return entries
         added = {}
         for key, entry in entries.items():
             notebook, _, lab = key.partition(" ")
-            if successor := self._successor((folder / notebook).as_posix()):
+            if successor := self._find_new_path((folder / notebook).as_posix()):
                 added[f"{PurePosixPath(successor).name} {lab}"] = entry
         return added | entries

@@ -33,8 +33,8 @@ def digest(content: bytes) -> str:
     except (ValueError, KeyError, TypeError):
         return sha256(content).hexdigest()
     # Shift+Enter in the last cell appends an empty one.
-    written = [text for text in texts if text.strip()]
-    return sha256(json.dumps(written).encode()).hexdigest()[:LETTERS]
+    nonempty = [text for text in texts if text.strip()]
+    return sha256(json.dumps(nonempty).encode()).hexdigest()[:LETTERS]
 
 
 def is_unchanged(file: Path, name: str, recorded: object) -> bool:
@@ -46,11 +46,11 @@ def is_unchanged(file: Path, name: str, recorded: object) -> bool:
         recorded: the digest that was recorded when it was copied, if any.
     """
     content = file.read_bytes()
-    known = [recorded, *_earlier().get(name, ())]
-    return digest(content) in known or sha256(content).hexdigest() in known
+    shipped_digests = [recorded, *_load_earlier_digests().get(name, ())]
+    return digest(content) in shipped_digests or sha256(content).hexdigest() in shipped_digests
 
 
 @cache
-def _earlier() -> dict[str, list[str]]:
+def _load_earlier_digests() -> dict[str, list[str]]:
     file = files("k8sedu.course.reader") / "earlier.json"
     return dict(json.loads(file.read_text(encoding="utf-8")))

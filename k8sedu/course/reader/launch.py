@@ -83,25 +83,28 @@ def read_earlier_cells() -> list[list[KnownCell]]:
 
 def extension_files() -> dict[str, str]:
     """Return the prebuilt extension, by the paths of its files in a Jupyter data folder."""
-    here = files("k8sedu.course.reader")
-    modules = "".join((here / name).read_text(encoding="utf-8") for name in MODULES)
+    folder = files("k8sedu.course.reader")
+    modules = "".join((folder / name).read_text(encoding="utf-8") for name in MODULES)
     installed = {
         "lessons": [*known_lessons(home()).values(), *read_earlier_cells()],
-        "style": (here / "reader.css").read_text(encoding="utf-8"),
+        "style": (folder / "reader.css").read_text(encoding="utf-8"),
     }
     # In a block, the script's names do not become globals of the page.
     script = f"{{\n{IMPORT_OR_EXPORT.sub('', modules)}register({json.dumps(installed)});\n}}\n"
     # Browsers cache the script by its name.
-    load = f"static/remoteEntry.{sha256(script.encode()).hexdigest()[:12]}.js"
+    script_path = f"static/remoteEntry.{sha256(script.encode()).hexdigest()[:12]}.js"
     package = {
         "name": NAME,
         "version": __version__,
         "description": "Runs the lessons of k8sedu from question to question.",
-        "jupyterlab": {"extension": True, "_build": {"load": load, "extension": "./extension"}},
+        "jupyterlab": {
+            "extension": True,
+            "_build": {"load": script_path, "extension": "./extension"},
+        },
     }
     origin = {"packageManager": "python", "packageName": "k8sedu"}
     return {
-        f"labextensions/{NAME}/{load}": script,
+        f"labextensions/{NAME}/{script_path}": script,
         f"labextensions/{NAME}/package.json": json.dumps(package),
         f"labextensions/{NAME}/install.json": json.dumps(origin),
     }
@@ -116,7 +119,9 @@ def write(folder: Path, lessons: Known) -> None:
         lessons: the user's own lessons, which run only under these paths.
     """
     renumbered = [
-        (place + former, place + file) for place in ("", "zh/") for former, file in moved().items()
+        (prefix + former, prefix + file)
+        for prefix in ("", "zh/")
+        for former, file in moved().items()
     ]
     launch = {
         "lessons": list(lessons.items()),

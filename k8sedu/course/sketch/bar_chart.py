@@ -52,35 +52,37 @@ def bars(
     >>> bars("A probe saves all requests", {"lost": {"no probe": 12, "probe": 0}}, marked="probe")
     Sketch('A probe saves all requests')
     """
-    keys = {marked} if isinstance(marked, str) else set(marked)
+    highlighted = {marked} if isinstance(marked, str) else set(marked)
     names = {name for amounts in measures.values() for name in amounts}
-    _check(measures, keys - names)
+    _check_measures(measures, highlighted - names)
     description = []
     for measure, amounts in measures.items():
         facts = tuple(Fact(f"{name} = {amount:g}") for name, amount in amounts.items())
         description.append(StateRow(measure, facts))
-    return Sketch.of(title, partial(_drawn, measures, keys), tuple(description))
+    return Sketch.of(title, partial(_draw_measures, measures, highlighted), tuple(description))
 
 
-def _drawn(
-    measures: Mapping[str, Mapping[str, float]], keys: set[str], form: Form
+def _draw_measures(
+    measures: Mapping[str, Mapping[str, float]], highlighted: set[str], form: Form
 ) -> tuple[list[Shape], float]:
     """Return the shapes of all measures, and their total height."""
     names = [name for amounts in measures.values() for name in amounts]
-    left = name_column(names, WIDEST_NAME, form)
+    name_width = name_column(names, WIDEST_NAME, form)
     shapes: list[Shape] = []
     top = 0.0
     for number, (measure, amounts) in enumerate(measures.items()):
-        own = f"measure/{number}"
-        heading = heading_of(own, measure, top + 10, form)
+        prefix = f"measure/{number}"
+        heading = heading_of(prefix, measure, top + 10, form)
         top += HEADING + LINE * (len(heading) - 1)
         peers = _amounts_in_unit(measures, measure)
-        if left:
-            rows, top = _beside_names(
-                own, amounts, keys, form, peers=peers, name_width=left, top=top
+        if name_width:
+            rows, top = _draw_bars_beside_names(
+                prefix, amounts, highlighted, form, peers=peers, name_width=name_width, top=top
             )
         else:
-            rows, top = _below_names(own, amounts, keys, form, peers=peers, top=top)
+            rows, top = _draw_bars_below_names(
+                prefix, amounts, highlighted, form, peers=peers, top=top
+            )
         shapes += [*heading, *rows]
         top += _ROW_GAP
     return shapes, top - _ROW_GAP
@@ -88,11 +90,11 @@ def _drawn(
 
 def _amounts_in_unit(measures: Mapping[str, Mapping[str, float]], measure: str) -> list[float]:
     """Return all amounts that have the unit of this measure."""
-    alike = (name for name in measures if _UNIT.findall(name) == _UNIT.findall(measure))
-    return [amount for name in alike for amount in measures[name].values()]
+    same_unit = (name for name in measures if _UNIT.findall(name) == _UNIT.findall(measure))
+    return [amount for name in same_unit for amount in measures[name].values()]
 
 
-def _check(measures: Mapping[str, Mapping[str, float]], unknown: set[str]) -> None:
+def _check_measures(measures: Mapping[str, Mapping[str, float]], unknown: set[str]) -> None:
     if not measures or not all(measures.values()):
         raise SketchError("a measure has no amounts, expected at least one for each")
     if unknown:
@@ -103,10 +105,10 @@ def _check(measures: Mapping[str, Mapping[str, float]], unknown: set[str]) -> No
                 raise SketchError(f"{name!r} has the amount {amount}, expected 0 or more")
 
 
-def _beside_names(
-    own: str,
+def _draw_bars_beside_names(
+    prefix: str,
     amounts: Mapping[str, float],
-    keys: set[str],
+    highlighted: set[str],
     form: Form,
     *,
     peers: list[float],
@@ -114,23 +116,25 @@ def _beside_names(
     top: float,
 ) -> tuple[list[Shape], float]:
     """Return rows of a name and a bar, and their lower edge."""
-    zero = name_width + 12
+    zero_x = name_width + 12
     max_name_lines = max(len(KEY.lines(name, name_width)) for name in amounts)
-    pitch = max(BAR, LINE * max_name_lines) + _ROW_GAP
-    bottom = top + pitch * len(amounts)
-    shapes: list[Shape] = [Line(f"{own}/zero", zero, top, zero, bottom, stroke="grey", width=1)]
-    for row, (name, long) in enumerate(_lengths(amounts, peers, form.width - zero).items()):
-        look = KEY if name in keys else PLAIN
-        y = top + pitch * (row + 0.5)
-        shapes += paragraph(f"{own}/name/{row}", 0, y, KEY.lines(name, name_width), look)
-        shapes += _bar(own, row, amounts[name], look, x=zero, y=y, length=long)
+    row_height = max(BAR, LINE * max_name_lines) + _ROW_GAP
+    bottom = top + row_height * len(amounts)
+    shapes: list[Shape] = [
+        Line(f"{prefix}/zero", zero_x, top, zero_x, bottom, stroke="grey", width=1)
+    ]
+    for row, (name, length) in enumerate(_scale_bars(amounts, peers, form.width - zero_x).items()):
+        look = KEY if name in highlighted else PLAIN
+        y = top + row_height * (row + 0.5)
+        shapes += paragraph(f"{prefix}/name/{row}", 0, y, KEY.lines(name, name_width), look)
+        shapes += _draw_bar(prefix, row, amounts[name], look, x=zero_x, y=y, length=length)
     return shapes, bottom
 
 
-def _below_names(
-    own: str,
+def _draw_bars_below_names(
+    prefix: str,
     amounts: Mapping[str, float],
-    keys: set[str],
+    highlighted: set[str],
     form: Form,
     *,
     peers: list[float],
@@ -139,34 +143,34 @@ def _below_names(
     """Return each bar below its name, and their lower edge."""
     shapes: list[Shape] = []
     y = top
-    for row, (name, long) in enumerate(_lengths(amounts, peers, form.width - 1).items()):
-        look = KEY if name in keys else PLAIN
+    for row, (name, length) in enumerate(_scale_bars(amounts, peers, form.width - 1).items()):
+        look = KEY if name in highlighted else PLAIN
         lines = lines_of(name, look, form.width - 9, form)
-        shapes += paragraph(f"{own}/name/{row}", 9, y + LINE * len(lines) / 2, lines, look)
+        shapes += paragraph(f"{prefix}/name/{row}", 9, y + LINE * len(lines) / 2, lines, look)
         y += LINE * len(lines) + 2
-        shapes += _bar(own, row, amounts[name], look, x=1, y=y + BAR / 2, length=long)
+        shapes += _draw_bar(prefix, row, amounts[name], look, x=1, y=y + BAR / 2, length=length)
         y += BAR + _ROW_GAP
-    return [Line(f"{own}/zero", 1, top, 1, y - 5, stroke="grey", width=1), *shapes], y
+    return [Line(f"{prefix}/zero", 1, top, 1, y - 5, stroke="grey", width=1), *shapes], y
 
 
-def _lengths(amounts: Mapping[str, float], peers: list[float], width: float) -> dict[str, float]:
+def _scale_bars(amounts: Mapping[str, float], peers: list[float], width: float) -> dict[str, float]:
     """Return the length of each bar, so that all bars of its unit fit, with their numbers."""
-    room = width - max(KEY.width(_number(amount)) for amount in peers) - 10
-    most = max(peers) or 1
-    return {name: room * amount / most for name, amount in amounts.items()}
+    max_length = width - max(KEY.width(_format_amount(amount)) for amount in peers) - 10
+    largest = max(peers) or 1
+    return {name: max_length * amount / largest for name, amount in amounts.items()}
 
 
-def _bar(
-    own: str, row: int, amount: float, look: Look, *, x: float, y: float, length: float
+def _draw_bar(
+    prefix: str, row: int, amount: float, look: Look, *, x: float, y: float, length: float
 ) -> Iterator[Shape]:
-    yield Rect(f"{own}/bar/{row}", x, y - BAR / 2, length, BAR, fill=look.stroke)
-    yield look.label(f"{own}/amount/{row}", x + length + 8, y, _number(amount))
+    yield Rect(f"{prefix}/bar/{row}", x, y - BAR / 2, length, BAR, fill=look.stroke)
+    yield look.label(f"{prefix}/amount/{row}", x + length + 8, y, _format_amount(amount))
 
 
-def _number(amount: float) -> str:
+def _format_amount(amount: float) -> str:
     """Format an amount with three significant digits, but without rounding its whole part.
 
-    >>> _number(12_345), _number(0.3333), _number(12.0)
+    >>> _format_amount(12_345), _format_amount(0.3333), _format_amount(12.0)
     ('12,345', '0.333', '12')
     """
     return f"{amount:,.0f}" if amount >= 100 else f"{amount:.3g}"

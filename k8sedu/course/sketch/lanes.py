@@ -78,88 +78,94 @@ def timeline(title: str, lanes: Mapping[str, Sequence[Happening]]) -> Sketch:
     """
     if not any(lanes.values()):
         raise SketchError("the timeline is empty, expected at least one event or state")
-    return Sketch.of(title, partial(_drawn, lanes))
+    return Sketch.of(title, partial(_draw_timeline, lanes))
 
 
-def _drawn(lanes: Mapping[str, Sequence[Happening]], form: Form) -> tuple[list[Shape], float]:
+def _draw_timeline(
+    lanes: Mapping[str, Sequence[Happening]], form: Form
+) -> tuple[list[Shape], float]:
     """Return the shapes of all lanes and the axis, and their total height."""
-    everything = [each for lane in lanes.values() for each in lane]
+    items = [item for lane in lanes.values() for item in lane]
     name_width = name_column(lanes, WIDEST_NAME, form)
-    start_us = min(each.start_us for each in everything)
-    end_us = max(each.end_us or each.start_us for each in everything)
+    start_us = min(item.start_us for item in items)
+    end_us = max(item.end_us or item.start_us for item in items)
     end_us = max(end_us, start_us + 1_000)
     axis = TimeAxis(start_us, end_us, name_width + EDGE, form.width - EDGE, 0, 0)
     shapes: list[Shape] = []
     top = 0.0
     for number, (name, lane) in enumerate(lanes.items()):
-        own = f"lane/{number}"
-        labels, y, lower = _name(own, name, form, width=name_width, top=top)
-        drawn, bottom = _lane(own, lane, axis, form, y)
-        shapes += [*labels, *drawn]
-        top = max(bottom, lower) + _LANE_GAP
-    decisive = {each.start_us for each in everything if each.look is KEY and each.end_us is None}
-    shapes += _ruler(axis._replace(bottom=top), sorted(decisive), form)
+        prefix = f"lane/{number}"
+        labels, y, name_bottom = _draw_lane_name(prefix, name, form, width=name_width, top=top)
+        lane_shapes, bottom = _draw_lane(prefix, lane, axis, form, y)
+        shapes += [*labels, *lane_shapes]
+        top = max(bottom, name_bottom) + _LANE_GAP
+    decisive = {item.start_us for item in items if item.look is KEY and item.end_us is None}
+    shapes += _draw_axis(axis._replace(bottom=top), sorted(decisive), form)
     return shapes, top + _AXIS_HEIGHT
 
 
-def _name(
-    own: str, name: str, form: Form, *, width: float, top: float
+def _draw_lane_name(
+    prefix: str, name: str, form: Form, *, width: float, top: float
 ) -> tuple[list[Label], float, float]:
     """Write the name of a lane beside it, or above it if the width of its column is 0. Return the
     labels, the y of the lane's line, and the lower edge of the name.
     """
     look = KEY._replace(weight=600)
     lines = lines_of(name, KEY, width or form.width, form)
-    high = LINE * len(lines)
+    height = LINE * len(lines)
     if width:
-        high = max(BAR, high)
-        y = top + high / 2 + 2
-        return paragraph(f"{own}/name", 0, y, lines, look), y, top + high
+        height = max(BAR, height)
+        y = top + height / 2 + 2
+        return paragraph(f"{prefix}/name", 0, y, lines, look), y, top + height
     # The line of a decisive event may pass behind the name.
-    labels = paragraph(f"{own}/name", 0, top + high / 2, lines, look)
-    bottom = top + high
+    labels = paragraph(f"{prefix}/name", 0, top + height / 2, lines, look)
+    bottom = top + height
     return [replace(label, halo="paper") for label in labels], bottom + BAR / 2 + 3, bottom
 
 
-def _lane(
-    own: str, lane: Sequence[Happening], axis: TimeAxis, form: Form, y: float
+def _draw_lane(
+    prefix: str, lane: Sequence[Happening], axis: TimeAxis, form: Form, y: float
 ) -> tuple[list[Shape], float]:
     """Return the shapes of one lane, and its lower edge."""
-    shapes: list[Shape] = [Line(f"{own}/line", axis.left, y, axis.right, y, width=1)]
-    events = [axis.x(each.start_us) for each in lane if each.end_us is None]
+    shapes: list[Shape] = [Line(f"{prefix}/line", axis.left, y, axis.right, y, width=1)]
+    event_xs = [axis.x(item.start_us) for item in lane if item.end_us is None]
     below: list[tuple[float, str, Happening]] = []
-    for number, each in enumerate(lane):
-        key = f"{own}/{number}"
-        left = axis.x(each.start_us)
-        right = axis.x(each.end_us or each.start_us)
-        if each.end_us is None:
-            shapes += _dot(key, left, y, each.look)
+    for number, item in enumerate(lane):
+        key = f"{prefix}/{number}"
+        left = axis.x(item.start_us)
+        right = axis.x(item.end_us or item.start_us)
+        if item.end_us is None:
+            shapes += _draw_dot(key, left, y, item.look)
         else:
-            shapes.append(_bar(key, left, right, y, each.look))
-        start = left + (14 if left in events else 6)
-        end = start + each.look.width(each.text)
-        covers_dot = any(start - _DOT_CLEARANCE < x < end + _DOT_CLEARANCE for x in events)
-        is_inside = end + 4 <= right and not covers_dot
-        if each.text and is_inside:
-            shapes.append(each.look.label(f"{key}/text", start, y, each.text))
-        elif each.text:
-            below.append(((left + right) / 2, key, each))
-    notes, bottom = _notes(below, y + BAR / 2, form, left=axis.left - EDGE / 2)
+            shapes.append(_draw_bar(key, left, right, y, item.look))
+        text_left = left + (14 if left in event_xs else 6)
+        text_right = text_left + item.look.width(item.text)
+        covers_dot = any(
+            text_left - _DOT_CLEARANCE < x < text_right + _DOT_CLEARANCE for x in event_xs
+        )
+        is_inside = text_right + 4 <= right and not covers_dot
+        if item.text and is_inside:
+            shapes.append(item.look.label(f"{key}/text", text_left, y, item.text))
+        elif item.text:
+            below.append(((left + right) / 2, key, item))
+    notes, bottom = _draw_notes(below, y + BAR / 2, form, left=axis.left - EDGE / 2)
     return shapes + notes, bottom
 
 
-def _dot(own: str, x: float, y: float, look: Look) -> list[Shape]:
+def _draw_dot(shape_id: str, x: float, y: float, look: Look) -> list[Shape]:
     radius = 8 if look.icon or look is KEY else 5
-    shapes: list[Shape] = [Circle(own, x, y, radius, fill=look.stroke, stroke="paper", layer=1)]
+    shapes: list[Shape] = [
+        Circle(shape_id, x, y, radius, fill=look.stroke, stroke="paper", layer=1)
+    ]
     if look.icon:
         ink = f"on:{look.stroke}"
-        shapes.append(Icon(f"{own}/icon", x, y, look.icon, size=11, fill=ink, layer=1))
+        shapes.append(Icon(f"{shape_id}/icon", x, y, look.icon, size=11, fill=ink, layer=1))
     return shapes
 
 
-def _bar(own: str, left: float, right: float, y: float, look: Look) -> Rect:
+def _draw_bar(shape_id: str, left: float, right: float, y: float, look: Look) -> Rect:
     return Rect(
-        own,
+        shape_id,
         left,
         y - BAR / 2,
         max(right - left, 1),
@@ -172,7 +178,7 @@ def _bar(own: str, left: float, right: float, y: float, look: Look) -> Rect:
     )
 
 
-def _notes(
+def _draw_notes(
     notes: list[tuple[float, str, Happening]], top: float, form: Form, *, left: float
 ) -> tuple[list[Shape], float]:
     """Write texts below a lane, each joined to its x by a line. Return them and their lower edge.
@@ -180,23 +186,23 @@ def _notes(
     The texts are placed from right to left, so the line of a lower text passes left of the others.
     """
     shapes: list[Shape] = []
-    taken: list[tuple[float, float]] = []  # the left and the lower edge of each text
-    for x, own, each in sorted(notes, key=lambda note: -note[0]):
-        lines = lines_of(each.text, each.look, form.width - left, form)
-        wide = max(map(each.look.width, lines))
-        start = min(x - 4, form.width - wide)
-        blocking_bottoms = [lower for edge, lower in taken if edge < start + wide + 10]
+    occupied: list[tuple[float, float]] = []  # the left and the lower edge of each text
+    for x, prefix, item in sorted(notes, key=lambda note: -note[0]):
+        lines = lines_of(item.text, item.look, form.width - left, form)
+        width = max(map(item.look.width, lines))
+        start = min(x - 4, form.width - width)
+        blocking_bottoms = [bottom for edge, bottom in occupied if edge < start + width + 10]
         y = max([top + 6, *blocking_bottoms])
-        high = LINE * len(lines)
-        taken.append((start, y + high))
-        shapes.append(Line(f"{own}/stem", x, top - 6, x, y, stroke=each.look.stroke, layer=-1))
+        height = LINE * len(lines)
+        occupied.append((start, y + height))
+        shapes.append(Line(f"{prefix}/stem", x, top - 6, x, y, stroke=item.look.stroke, layer=-1))
         # A line may still pass behind a text that had to move left at the edge of the paper.
-        labels = paragraph(f"{own}/text", start, y + high / 2, lines, each.look)
+        labels = paragraph(f"{prefix}/text", start, y + height / 2, lines, item.look)
         shapes += [replace(label, halo="paper") for label in labels]
-    return shapes, max([top, *(lower for _, lower in taken)])
+    return shapes, max([top, *(bottom for _, bottom in occupied)])
 
 
-def _ticks(axis: TimeAxis, form: Form) -> list[tuple[int, str]]:
+def _choose_ticks(axis: TimeAxis, form: Form) -> list[tuple[int, str]]:
     """Return round times with their labels. A phone's short axis gets two, to show its scale."""
     ticks = list(axis.ticks())
     if form is WIDE or len(ticks) > 1:
@@ -205,10 +211,10 @@ def _ticks(axis: TimeAxis, form: Form) -> list[tuple[int, str]]:
     return [finer[0], finer[-1]]
 
 
-def _ruler(axis: TimeAxis, decisive_us: list[int], form: Form) -> Iterator[Shape]:
+def _draw_axis(axis: TimeAxis, decisive_us: list[int], form: Form) -> Iterator[Shape]:
     y = axis.bottom
     yield Line("axis", axis.left, y, axis.right, y, stroke="grey", width=1)
-    for time_us, text in _ticks(axis, form):
+    for time_us, text in _choose_ticks(axis, form):
         x = axis.x(time_us)
         yield Line(f"axis/tick/{time_us}", x, y, x, y + 4, stroke="grey", width=1)
         if form is not WIDE:  # without margins, a long label would be cut at the edge

@@ -120,8 +120,10 @@ def heading_of(name: str, text: str, middle: float, form: Form) -> list[Label]:
 
 def paragraph(name: str, x: float, middle: float, lines: list[str], look: Look) -> list[Label]:
     """Write lines of text that are centered on y = `middle`."""
-    first = middle - LINE * (len(lines) - 1) / 2
-    return [look.label(f"{name}/{row}", x, first + LINE * row, t) for row, t in enumerate(lines)]
+    first_y = middle - LINE * (len(lines) - 1) / 2
+    return [
+        look.label(f"{name}/{row}", x, first_y + LINE * row, line) for row, line in enumerate(lines)
+    ]
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -150,8 +152,8 @@ class Sketch:
 
     def svg(self, theme: Theme = "light") -> str:
         """Return the picture as SVG."""
-        drawn = still(self.scene, theme=theme)
-        return drawn[drawn.index("<svg") :]
+        document = still(self.scene, theme=theme)
+        return document[document.index("<svg") :]
 
     def __repr__(self) -> str:
         """Return the title."""

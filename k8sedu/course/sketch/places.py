@@ -76,7 +76,7 @@ def boxes(title: str, cases: Mapping[str, Mapping[str, Sequence[str | Thing]]]) 
     """
     if not cases or not all(cases.values()):
         raise SketchError("a case has no boxes, expected at least one for each")
-    return Sketch.of(title, partial(_drawn, cases), tuple(_describe_boxes(cases)))
+    return Sketch.of(title, partial(_draw_cases, cases), tuple(_describe_boxes(cases)))
 
 
 def _describe_boxes(cases: Mapping[str, Mapping[str, Sequence[str | Thing]]]) -> Iterator[StateRow]:
@@ -93,29 +93,29 @@ def _describe_thing(item: str | Thing) -> Fact:
     return Fact(say("{x} ({m})", "{x}（{m}）", x=item.text, m=mark) if mark else item.text)
 
 
-def _drawn(
+def _draw_cases(
     cases: Mapping[str, Mapping[str, Sequence[str | Thing]]], form: Form
 ) -> tuple[list[Shape], float]:
     """Return the shapes of all cases, and their total height."""
     names = [name for places in cases.values() for name in places]
     name_width = name_column(names, WIDEST_NAME, form)
     contents = (content for places in cases.values() for content in places.values())
-    colors = _color_images([_as_thing(each).text for content in contents for each in content])
+    colors = _color_images([_as_thing(item).text for content in contents for item in content])
     shapes: list[Shape] = []
     top = 0.0
     for number, (heading, places) in enumerate(cases.items()):
-        own = f"case/{number}"
+        prefix = f"case/{number}"
         if heading:
-            labels = heading_of(own, heading, top + 12, form)
+            labels = heading_of(prefix, heading, top + 12, form)
             shapes += labels
             top += 26 + LINE * (len(labels) - 1)
         for row, (name, content) in enumerate(places.items()):
-            things = [_recolor(_as_thing(each), colors) for each in content]
-            drawn, high = _box(
-                f"{own}/box/{row}", name, things, form, name_width=name_width, top=top
+            things = [_apply_version_color(_as_thing(item), colors) for item in content]
+            box_shapes, height = _draw_box(
+                f"{prefix}/box/{row}", name, things, form, name_width=name_width, top=top
             )
-            shapes += drawn
-            top += high + GAP
+            shapes += box_shapes
+            top += height + GAP
         top += GAP
     return shapes, top - 2 * GAP + 1
 
@@ -132,34 +132,34 @@ def _color_images(texts: Sequence[str]) -> dict[str, str]:
     return dict(pair for images in versions.values() for pair in color_versions(images).items())
 
 
-def _recolor(item: Thing, colors: Mapping[str, str]) -> Thing:
+def _apply_version_color(item: Thing, colors: Mapping[str, str]) -> Thing:
     color = colors.get(item.text)
     if color is None or item.look in (look_of("bad"), look_of("faint")):
         return item
     return Thing(item.text, item.look._replace(stroke=color, fill=f"tint:{color}"))
 
 
-def _box(
-    own: str, name: str, things: Sequence[Thing], form: Form, *, name_width: float, top: float
+def _draw_box(
+    prefix: str, name: str, things: Sequence[Thing], form: Form, *, name_width: float, top: float
 ) -> tuple[list[Shape], float]:
     """Return the shapes of one box, and its height."""
     lines = lines_of(name, KEY, name_width or form.width - 3 * PADDING, form)
     below_name = top + GAP + LINE * len(lines) + PADDING
     if name_width:
-        places = list(_flowed(things, form, left=name_width + 3 * PADDING, top=top + GAP))
+        layout = list(_lay_out_rows(things, form, left=name_width + 3 * PADDING, top=top + GAP))
     else:
-        places = list(_flowed(things, form, left=PADDING, top=below_name - 2))
-    high = max([below_name, *(box.y + box.h for box, _ in places)]) + GAP - top
-    middle = top + high / 2 if name_width else (top + GAP + below_name) / 2 - 2
-    frame = Rect(own, 1, top, form.width - 2, high, r=8, fill="card", stroke="line", width=1)
-    labels = paragraph(f"{own}/name", PADDING + 2, middle, lines, KEY._replace(weight=600))
+        layout = list(_lay_out_rows(things, form, left=PADDING, top=below_name - 2))
+    height = max([below_name, *(box.y + box.h for box, _ in layout)]) + GAP - top
+    middle = top + height / 2 if name_width else (top + GAP + below_name) / 2 - 2
+    frame = Rect(prefix, 1, top, form.width - 2, height, r=8, fill="card", stroke="line", width=1)
+    labels = paragraph(f"{prefix}/name", PADDING + 2, middle, lines, KEY._replace(weight=600))
     shapes: list[Shape] = [frame, *labels]
-    for number, (each, (box, text)) in enumerate(zip(things, places, strict=True)):
-        shapes += _chip(f"{own}/thing/{number}", box, text, each.look)
-    return shapes, high
+    for number, (item, (box, text)) in enumerate(zip(things, layout, strict=True)):
+        shapes += _draw_chip(f"{prefix}/thing/{number}", box, text, item.look)
+    return shapes, height
 
 
-def _flowed(
+def _lay_out_rows(
     things: Sequence[Thing], form: Form, *, left: float, top: float
 ) -> Iterator[tuple[Box, list[str]]]:
     """Place things from left to right, and then in the next row. Yield each with its lines."""
@@ -167,25 +167,25 @@ def _flowed(
     x = left
     y = bottom = top
     for text, look in things:
-        around = 2 * PADDING + _measure_icon(look)
+        extra_width = 2 * PADDING + _measure_icon(look)
         if form is not WIDE:
             wide_signs = sum(map(text.count, SIGNS))
-            around += 4 * min(wide_signs, 4)
-        lines = lines_of(text, look, right - left - around, form)
-        wide = max(map(look.width, lines), default=0) + around
-        if x > left and x + wide > right:
+            extra_width += 4 * min(wide_signs, 4)
+        lines = lines_of(text, look, right - left - extra_width, form)
+        width = max(map(look.width, lines), default=0) + extra_width
+        if x > left and x + width > right:
             x = left
             y = bottom + GAP
-        box = Box(x, y, wide, LINE * max(len(lines), 1) + PADDING)
+        box = Box(x, y, width, LINE * max(len(lines), 1) + PADDING)
         yield box, lines
-        x += wide + GAP
+        x += width + GAP
         bottom = max(bottom, y + box.h)
 
 
-def _chip(own: str, box: Box, lines: list[str], look: Look) -> Iterator[Shape]:
+def _draw_chip(shape_id: str, box: Box, lines: list[str], look: Look) -> Iterator[Shape]:
     middle = box.y + box.h / 2
     yield Rect(
-        own,
+        shape_id,
         *box,
         r=6,
         fill=look.fill,
@@ -194,8 +194,8 @@ def _chip(own: str, box: Box, lines: list[str], look: Look) -> Iterator[Shape]:
         dashed=look.is_dashed,
     )
     if look.icon:
-        yield Icon(f"{own}/icon", box.x + 14, middle, look.icon, size=14, fill=look.stroke)
-    yield from paragraph(own, box.x + PADDING + _measure_icon(look), middle, lines, look)
+        yield Icon(f"{shape_id}/icon", box.x + 14, middle, look.icon, size=14, fill=look.stroke)
+    yield from paragraph(shape_id, box.x + PADDING + _measure_icon(look), middle, lines, look)
 
 
 def _measure_icon(look: Look) -> float:

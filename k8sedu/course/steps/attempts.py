@@ -36,10 +36,10 @@ class CellRuns:
     def watch(self) -> None:
         """Record each cell that the kernel runs from now on."""
         shell = current_shell()
-        if shell is not None and self._record not in shell.events.callbacks["post_run_cell"]:
-            shell.events.register("post_run_cell", self._record)
+        if shell is not None and self._record_run not in shell.events.callbacks["post_run_cell"]:
+            shell.events.register("post_run_cell", self._record_run)
 
-    def _record(self, result: Any) -> None:
+    def _record_run(self, result: Any) -> None:
         if result is None:  # an interrupted cell may have no result
             return
         run = CellRun(result.info.cell_id, result.info.raw_cell.strip(), not result.success)
@@ -71,7 +71,9 @@ class TaskCode:
         cells = {**self.others, **self.own}
         if run.id is None or run.id in cells:
             return run.id
-        first_code = next((each.code for each in KERNEL.runs if each.id == run.id), run.code)
+        first_code = next(
+            (earlier.code for earlier in KERNEL.runs if earlier.id == run.id), run.code
+        )
         return next((name for name, code in cells.items() if code == first_code), run.id)
 
     def is_original(self, run: CellRun) -> bool:
@@ -100,7 +102,7 @@ class TaskCode:
         if not self.may_change(run):
             return False
         if self.is_original(run):  # its first run is the lesson's
-            return sum(each.code == run.code for each in KERNEL.runs) > 1
+            return sum(earlier.code == run.code for earlier in KERNEL.runs) > 1
         if self.cell_of(run) in self.own or self.variable in assigned_names(run.code):
             return True
         return run.has_failed and self.is_named_in(run)

@@ -73,34 +73,36 @@ class Beside:
         """Add a card, or replace the one with the same name if its cell runs again. The lab then
         shows the first card that is not finished.
         """
-        names = [each.name for each in self.posed]
+        names = [exercise.name for exercise in self.posed]
         if posed.name in names:
             self.posed[names.index(posed.name)] = posed
         else:
             self.posed.append(posed)
-        posed.card.observe(self._show, "state")
-        unfinished = (number for number, each in enumerate(self.posed) if not each.is_finished)
+        posed.card.observe(self._show_current, "state")
+        unfinished = (
+            number for number, exercise in enumerate(self.posed) if not exercise.is_finished
+        )
         self._current_index = next(unfinished, len(self.posed) - 1)
-        self._show()
+        self._show_current()
 
     def __call__(self, message: dict[str, Any]) -> None:
         """Carry out what the reader does on the card."""
-        posed = self.current
-        card = posed.card
+        exercise = self.current
+        card = exercise.card
         match message["card"]:
             case "hint":
                 card.change(hints=card.state.get("hints", 0) + 1)
             case "solution":
                 card.change(solved=True)
-            case "answer" if not posed.is_finished:
+            case "answer" if not exercise.is_finished:
                 card.change(answer=message["choice"])
             case "skip":
                 card.change(skipped=True)
             case "next":
                 self._current_index = (self._current_index + 1) % len(self.posed)
-                self._show()
+                self._show_current()
 
-    def _show(self, _change: object = None) -> None:
+    def _show_current(self, _change: object = None) -> None:
         self._lab.card = view_of(self.posed, self._current_index)
         self._lab.wait_at(None if self.current.is_finished else self.current.waits_us)
 
@@ -111,23 +113,23 @@ def heading_of(kind: str, number: int, count: int) -> str:
     >>> heading_of("task", 0, 1), heading_of("task", 1, 3)
     ('Task', 'Task 2 of 3')
     """
-    alone, among = HEADINGS[kind]
-    return among.in_().format(number + 1, count) if count > 1 else alone.in_()
+    single, numbered = HEADINGS[kind]
+    return numbered.in_().format(number + 1, count) if count > 1 else single.in_()
 
 
 def view_of(cards: Sequence[Posed], number: int) -> dict[str, Any]:
     """Return one of a lab's cards as the browser needs it."""
-    posed = cards[number]
-    kind = posed.card.card["kind"]
-    content = _task(posed) if kind == "task" else _question(posed)
+    exercise = cards[number]
+    kind = exercise.card.card["kind"]
+    content = _build_task_view(exercise) if kind == "task" else _build_question_view(exercise)
     if len(cards) > 1:
-        content["buttons"].append(_button("next", NEXT, is_main=posed.is_finished))
-    progress = ["done" if each.is_finished else "open" for each in cards]
+        content["buttons"].append(_build_button("next", NEXT, is_main=exercise.is_finished))
+    progress = ["done" if entry.is_finished else "open" for entry in cards]
     progress[number] = "now"
     return {
         "kind": kind,
-        "keys": [each.card.key for each in cards],
-        "finished": [each.is_finished for each in cards],
+        "keys": [entry.card.key for entry in cards],
+        "finished": [entry.is_finished for entry in cards],
         "heading": heading_of(kind, number, len(cards)),
         "progress": progress,
         "lang": language_tag(),
@@ -143,20 +145,22 @@ def known_controls(lab: Explorer, ids: Sequence[str] | None) -> tuple[str, ...] 
     """
     if ids is None:
         return None
-    wanted = (ids,) if isinstance(ids, str) else tuple(ids)
+    requested = (ids,) if isinstance(ids, str) else tuple(ids)
     offered = [*(control.id for control in lab.film.controls), *lab.occasional]
-    offered += sorted({f"menu:{each.name}" for menu in lab.film.menus.values() for each in menu})
-    for name in wanted:
+    offered += sorted(
+        {f"menu:{action.name}" for menu in lab.film.menus.values() for action in menu}
+    )
+    for name in requested:
         if name not in offered and name != UNDO.id:
             raise StepError(
                 f"the lab has no control {name!r}, expected one of {', '.join(offered)}"
             )
-    return tuple(dict.fromkeys((*wanted, UNDO.id)))
+    return tuple(dict.fromkeys((*requested, UNDO.id)))
 
 
-def _task(posed: Posed) -> dict[str, Any]:
-    content = posed.card.card
-    state = posed.card.state
+def _build_task_view(exercise: Posed) -> dict[str, Any]:
+    content = exercise.card.card
+    state = exercise.card.state
     hints = content["hints"][: state.get("hints", 0)]
     notes = [*hints, content["solution"]] if state.get("solved") else hints
     buttons = []
@@ -164,16 +168,16 @@ def _task(posed: Posed) -> dict[str, Any]:
     is_right = state.get("verdict") == "right"
     if is_right:
         notes = []
-        verdict = _verdict("right", SOLVED, state["reply"])
+        verdict = _build_verdict("right", SOLVED, state["reply"])
     else:
         if state.get("verdict"):
-            verdict = _verdict("open", NOT_YET, state["reply"])
+            verdict = _build_verdict("open", NOT_YET, state["reply"])
         if len(hints) < len(content["hints"]):
-            buttons.append(_button("hint", WORDS["hint"]))
+            buttons.append(_build_button("hint", WORDS["hint"]))
         elif not state.get("solved"):
-            buttons.append(_button("solution", WORDS["solution"]))
-    was_solved_earlier = posed.is_finished and not is_right
-    controls = None if posed.controls is None else list(posed.controls)
+            buttons.append(_build_button("solution", WORDS["solution"]))
+    was_solved_earlier = exercise.is_finished and not is_right
+    controls = None if exercise.controls is None else list(exercise.controls)
     return {
         "text": content["text"],
         "point": SOLVED_EARLIER.in_() if was_solved_earlier else "",
@@ -185,19 +189,21 @@ def _task(posed: Posed) -> dict[str, Any]:
     }
 
 
-def _question(posed: Posed) -> dict[str, Any]:
-    form = posed.card.card["form"]
-    chosen = posed.card.state.get("answer")
-    explanation = posed.card.card["answer"]
+def _build_question_view(exercise: Posed) -> dict[str, Any]:
+    form = exercise.card.card["form"]
+    chosen = exercise.card.state.get("answer")
+    explanation = exercise.card.card["answer"]
     marks = {}
     verdict = None
     if chosen is not None:
         marks = {chosen: "wrong", form["right"]: "right"}
         word = CORRECT if chosen == form["right"] else NOT_QUITE
-        verdict = _verdict(marks[chosen], word, form["choices"][chosen]["reply"] + explanation)
-    elif posed.is_finished:
+        verdict = _build_verdict(
+            marks[chosen], word, form["choices"][chosen]["reply"] + explanation
+        )
+    elif exercise.is_finished:
         marks = {form["right"]: "right"}
-        verdict = _verdict("open", SKIPPED, explanation)
+        verdict = _build_verdict("open", SKIPPED, explanation)
     choices = [
         {"label": choice["label"], "mark": marks.get(number, ""), "is_chosen": number == chosen}
         for number, choice in enumerate(form["choices"])
@@ -208,13 +214,13 @@ def _question(posed: Posed) -> dict[str, Any]:
         "choices": choices,
         "verdict": verdict,
         "notes": [],
-        "buttons": [] if posed.is_finished else [_button("skip", SKIP)],
+        "buttons": [] if exercise.is_finished else [_build_button("skip", SKIP)],
     }
 
 
-def _verdict(kind: str, word: Words, text: str) -> dict[str, str]:
+def _build_verdict(kind: str, word: Words, text: str) -> dict[str, str]:
     return {"kind": kind, "word": word.in_(), "text": text}
 
 
-def _button(name: str, label: Words, *, is_main: bool = False) -> dict[str, Any]:
+def _build_button(name: str, label: Words, *, is_main: bool = False) -> dict[str, Any]:
     return {"id": name, "label": label.in_(), "is_main": is_main}

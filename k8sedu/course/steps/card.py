@@ -94,7 +94,7 @@ class Card(anywidget.AnyWidget):
         self._is_in_lab = False
         self._extension_check = ""
         self._script = PAGE_SCRIPT
-        self.observe(lambda _: self._update(), ["state", "card"])
+        self.observe(lambda _: self._update_html(), ["state", "card"])
 
     def change(self, **state: Any) -> None:
         """Change some entries of the card's state."""
@@ -106,32 +106,34 @@ class Card(anywidget.AnyWidget):
         HTML version, which is hidden while the lab works.
         """
         if not Progress.is_on:  # while a page or a deck is built
-            display(self._forms(), raw=True)
+            display(self._build_mime_bundle(), raw=True)
             return
         self._is_in_lab = is_carried
         self._extension_check = extension_check()
         self._script = SCRIPTS.for_output(PAGE_SCRIPT, "k8seduMountCards")
         self._display_handle = display(
-            self._forms(), raw=True, display_id=True, metadata=self._marks()
+            self._build_mime_bundle(), raw=True, display_id=True, metadata=self._build_metadata()
         )
         bundle: Any = self._repr_mimebundle_() or {}
         live = bundle[0] if isinstance(bundle, tuple) else bundle
         if WIDGET in live and not is_carried:
             display({WIDGET: live[WIDGET], "text/plain": ""}, raw=True)
 
-    def _update(self) -> None:
+    def _update_html(self) -> None:
         """Update the HTML version, which is saved with the notebook, to match the widget."""
         if getattr(self, "_display_handle", None) is not None:
-            self._display_handle.update(self._forms(), raw=True, metadata=self._marks())
+            self._display_handle.update(
+                self._build_mime_bundle(), raw=True, metadata=self._build_metadata()
+            )
 
-    def _marks(self) -> dict[str, Any]:
+    def _build_metadata(self) -> dict[str, Any]:
         """Return the output's metadata, by which `k8sedu lab` holds back the cells below."""
         if self.card["kind"] != "question":
             return {}
         is_open = self.state.get("answer") is None and not self.state.get("skipped")
         return {"k8sedu": {"waits": is_open, "beside": self._is_in_lab}}
 
-    def _forms(self) -> dict[str, str]:
+    def _build_mime_bundle(self) -> dict[str, str]:
         return {
             "text/html": self.to_html() + self._extension_check,
             "text/plain": text_of(self.plain),
@@ -158,7 +160,7 @@ def text_of(html: str) -> str:
     return re.sub(r"\s*\n\s*", "\n", unescape(text)).strip()
 
 
-def _source() -> str:
+def _bundle_script() -> str:
     """Return the cards' style and JavaScript as one script, without comments and imports."""
     folder = files("k8sedu.course.steps")
     scripts = (
@@ -179,7 +181,7 @@ def _source() -> str:
 @cache
 def widget_script() -> str:
     """Return the module for the live widget."""
-    return f"{_source()}\nexport default cards;\n"
+    return f"{_bundle_script()}\nexport default cards;\n"
 
 
 @cache
@@ -187,7 +189,7 @@ def page_script() -> str:
     """Return the script that shows all cards of a page."""
     places = 'document.querySelectorAll(".k8sedu-card-place:not([data-mounted])")'
     start = f'for (const place of {places}) {{ place.dataset.mounted = "yes"; mount(place); }}'
-    return f"{{\n{_source()}\n(window.k8seduMountCards = () => {{ {start} }})();\n}}\n"
+    return f"{{\n{_bundle_script()}\n(window.k8seduMountCards = () => {{ {start} }})();\n}}\n"
 
 
 PAGE_SCRIPT = f'<script type="module">\n{page_script()}</script>'

@@ -58,34 +58,38 @@ def carried(answer: Any, before: Outline, now: Outline) -> Any:
         return answer  # a dictionary, such as the mark of a skipped question, has no positions
     if before.get("type") != now["type"] or "labels" not in now:
         return None
-    carriers: dict[str, Callable[..., Any]] = {"choice": _choice, "order": _order, "rows": _rows}
+    migrations: dict[str, Callable[..., Any]] = {
+        "choice": _migrate_choice,
+        "order": _migrate_order,
+        "rows": _migrate_rows,
+    }
     try:
-        return carriers[now["type"]](answer, before, now)
+        return migrations[now["type"]](answer, before, now)
     except (KeyError, IndexError, TypeError):  # a choice is gone, or the record is damaged
         return None
 
 
-def _choice(answer: int, before: Outline, now: Outline) -> int:
-    return _pairs(before["labels"], now["labels"], (before["right"], now["right"]))[answer]
+def _migrate_choice(answer: int, before: Outline, now: Outline) -> int:
+    return _match_labels(before["labels"], now["labels"], (before["right"], now["right"]))[answer]
 
 
-def _order(answer: list[int], before: Outline, now: Outline) -> list[int] | None:
+def _migrate_order(answer: list[int], before: Outline, now: Outline) -> list[int] | None:
     if answer == before["right"] and sorted(before["labels"]) != sorted(now["labels"]):
         return list(now["right"])
-    pairs = _pairs(before["labels"], now["labels"])
+    pairs = _match_labels(before["labels"], now["labels"])
     order = [pairs[item] for item in answer if item in pairs]
     return order if len(order) == len(now["labels"]) else None
 
 
-def _rows(answer: list[int], before: Outline, now: Outline) -> list[int]:
+def _migrate_rows(answer: list[int], before: Outline, now: Outline) -> list[int]:
     if answer == before["right"] and sorted(before["labels"]) != sorted(now["labels"]):
         return list(now["right"])
-    rows = _pairs(now["labels"], before["labels"])
-    places = _pairs(before["places"], now["places"])
+    rows = _match_labels(now["labels"], before["labels"])
+    places = _match_labels(before["places"], now["places"])
     return [places[answer[rows[row]]] for row in range(len(now["labels"]))]
 
 
-def _pairs(
+def _match_labels(
     old: Sequence[str], new: Sequence[str], right: tuple[int, int] | None = None
 ) -> dict[int, int]:
     """Return old position → new position. Equal labels are paired first, then the two right
@@ -93,23 +97,23 @@ def _pairs(
     """
     pairs: dict[int, int] = {}
 
-    def pair(earlier: int, later: int) -> None:
+    def add_pair(earlier: int, later: int) -> None:
         if earlier not in pairs and later not in pairs.values():
             pairs[earlier] = later
 
     scores = {(i, j): similarity(a, b) for i, a in enumerate(old) for j, b in enumerate(new)}
     # The most similar pairs come first; on a tie, the label that has moved least.
-    ranked = sorted(scores, key=lambda at: (-scores[at], abs(at[0] - at[1])))
+    ranked = sorted(scores, key=lambda indexes: (-scores[indexes], abs(indexes[0] - indexes[1])))
     equal = [(i, j) for i, j in ranked if old[i].casefold() == new[j].casefold()]
-    similar = [at for at in ranked if scores[at] >= ALIKE]
+    similar = [indexes for indexes in ranked if scores[indexes] >= ALIKE]
     shortened = [(i, j) for i, j in ranked if _is_first_clause(new[j], old[i])]
     for earlier, later in [*equal, *([right] if right else []), *shortened, *similar]:
-        pair(earlier, later)
+        add_pair(earlier, later)
     is_in_place = len(old) == len(new) and all(i == j for i, j in pairs.items())
     # If a single label has changed beyond recognition, it was replaced, not reworded.
     if is_in_place and len(equal) < len(old) - 1:
         for position in range(len(old)):
-            pair(position, position)
+            add_pair(position, position)
     return pairs
 
 

@@ -45,15 +45,15 @@ def html(markdown: str) -> str:
     """
     elements: list[str] = []
 
-    def take_out(written: str, tex: str, *, is_displayed: bool) -> str:
+    def stash_formula(formula: str, tex: str, *, is_displayed: bool) -> str:
         # `with_values` must not replace the braces of LaTeX.
-        source = mistune.escape(written).replace("{", "&#123;")
+        source = mistune.escape(formula).replace("{", "&#123;")
         element = mathml(tex, is_displayed=is_displayed) or source
         elements.append(element.replace("<math", f'<math alttext="{source}"', 1))
         return f"\ue000{len(elements) - 1}\ue001"  # a placeholder that Markdown leaves alone
 
-    text = str(_markdown(formulas.replaced(markdown, take_out))).strip()
-    text = re.sub("\ue000([0-9]+)\ue001", lambda place: elements[int(place[1])], text)
+    text = str(_markdown(formulas.replaced(markdown, stash_formula))).strip()
+    text = re.sub("\ue000([0-9]+)\ue001", lambda placeholder: elements[int(placeholder[1])], text)
     # An image's alt text cannot contain MathML.
     return re.sub(r'(?<= alt=")(?:<math.*?</math>|[^"])*', lambda alt: with_latex(alt[0]), text)
 
@@ -87,10 +87,17 @@ def form_of(text: str | Marked) -> Form:
     }
     used = [kind for kind, items in kinds.items() if items]
     if len(used) > 1:
-        raise StepError(f"the question {_start(marked)} mixes answer types: {' and '.join(used)}")
+        raise StepError(
+            f"the question {_quote_first_line(marked)} mixes answer types: {' and '.join(used)}"
+        )
     kind = used[0] if used else "words"
-    makers = {"choice": _choice, "order": _order, "number": _number, "rows": _rows}
-    form = makers[kind](marked) if kind in makers else {}
+    builders = {
+        "choice": _build_choice_form,
+        "order": _build_order_form,
+        "number": _build_number_form,
+        "rows": _build_rows_form,
+    }
+    form = builders[kind](marked) if kind in builders else {}
     return {"type": kind, "text": html(marked.body), **form}
 
 
@@ -112,92 +119,93 @@ def is_right(form: Form, answer: Any) -> bool | None:
     return None
 
 
-def _reply(markdown: str, *, is_right: bool) -> str:
+def _render_reply(markdown: str, *, is_right: bool) -> str:
     """Return a reply as HTML, without a verdict at its beginning, because the card writes one.
 
-    >>> _reply("Right. It has three votes.", is_right=True)
+    >>> _render_reply("Right. It has three votes.", is_right=True)
     '<p>It has three votes.</p>'
-    >>> _reply("Right, although it is slow.", is_right=True)
+    >>> _render_reply("Right, although it is slow.", is_right=True)
     '<p>… although it is slow.</p>'
     """
     verdict = (SAYS_RIGHT if is_right else SAYS_WRONG).match(markdown)
     if verdict is None:
         return html(markdown)
-    rest = markdown[verdict.end() :]
-    return html(f"… {rest}" if verdict["comma"] else rest)
+    explanation = markdown[verdict.end() :]
+    return html(f"… {explanation}" if verdict["comma"] else explanation)
 
 
-def _start(marked: Marked) -> str:
+def _quote_first_line(marked: Marked) -> str:
     return repr(marked.body.partition("\n")[0][:60])
 
 
-def _choice(marked: Marked) -> Form:
+def _build_choice_form(marked: Marked) -> Form:
     items = [item for item in marked.items if item.mark in {"( )", "(x)"}]
     right = [number for number, item in enumerate(items) if item.mark == "(x)"]
     if len(right) != 1 or len(items) < 2:
         raise StepError(
-            f"the question {_start(marked)} has {plural(len(items), 'choice')} and {len(right)}"
+            f"the question {_quote_first_line(marked)} has {plural(len(items), 'choice')} and {len(right)}"
             " right ones, expected at least 2 choices and exactly one '(x)'"
         )
     choices = [
-        {"label": line(item.text), "reply": _reply(item.more, is_right=item.mark == "(x)")}
+        {"label": line(item.text), "reply": _render_reply(item.more, is_right=item.mark == "(x)")}
         for item in items
     ]
     return {"choices": choices, "right": right[0]}
 
 
-def _order(marked: Marked) -> Form:
+def _build_order_form(marked: Marked) -> Form:
     """Return the items to order, and an initial order for the screen that is not the right one."""
     items = [item for item in marked.items if re.fullmatch(r"\d+\.", item.mark)]
     if len(items) < 3:
         raise StepError(
-            f"the question {_start(marked)} has {plural(len(items), 'item')} to order, expected at"
+            f"the question {_quote_first_line(marked)} has {plural(len(items), 'item')} to order, expected at"
             " least 3"
         )
-    shown = list(range(len(items)))
-    order = random.Random(marked.body)  # the same on every screen
-    while shown == sorted(shown):
-        order.shuffle(shown)
+    initial_order = list(range(len(items)))
+    rng = random.Random(marked.body)  # the same on every screen
+    while initial_order == sorted(initial_order):
+        rng.shuffle(initial_order)
     rules = []
     for item in marked.items:
         if match := RULE.fullmatch(item.mark):
             earlier_index = int(match[1]) - 1
             later_index = int(match[2]) - 1
-            rules.append([earlier_index, later_index, _reply(item.whole, is_right=False)])
+            rules.append([earlier_index, later_index, _render_reply(item.whole, is_right=False)])
     return {
         "choices": [{"label": line(item.text)} for item in items],
-        "shown": shown,
+        "shown": initial_order,
         "rules": rules,
-        "right": _reply(marked.text("right"), is_right=True),
+        "right": _render_reply(marked.text("right"), is_right=True),
     }
 
 
-def _number(marked: Marked) -> Form:
+def _build_number_form(marked: Marked) -> Form:
     item = marked.under("=")[0]
     match = NUMBER.fullmatch(item.text.strip())
     if match is None:
         raise StepError(f"{item.text!r} is not a number or a range such as '600 to 700 ms'")
     low = float(match["low"].replace(",", ""))
     high = float((match["high"] or match["low"]).replace(",", ""))
-    return {"low": low, "high": high, "unit": match["unit"] or "", **_replies(marked)}
+    return {"low": low, "high": high, "unit": match["unit"] or "", **_render_replies(marked)}
 
 
-def _rows(marked: Marked) -> Form:
+def _build_rows_form(marked: Marked) -> Form:
     places = [place.strip() for place in re.split(r"[,，、|]", marked.text("places"))]
     rows = []
     for item in marked.under("->"):
         name, _, place = item.text.rpartition(" -> ")
         if place.strip() not in places:
             raise StepError(f"{place!r} is not one of the places {', '.join(places)}")
-        replies = _replies(parts(item.more))
+        replies = _render_replies(parts(item.more))
         rows.append({"label": line(name), "right": places.index(place.strip()), **replies})
     return {"places": [line(place) for place in places], "rows": rows}
 
 
-def _replies(marked: Marked) -> Form:
+def _render_replies(marked: Marked) -> Form:
     names = {"right": "reply", "less": "less", "more": "more"}
     return {
-        name: _reply(marked.text(mark), is_right=mark == "right") for mark, name in names.items()
+        name: _render_reply(marked.text(mark), is_right=mark == "right")
+        for mark, name in names.items()
     }
 
 
@@ -215,14 +223,14 @@ def with_values(form: Any, values: Mapping[str, object]) -> Any:
         return form
     return re.sub(
         r"\{(\w+)\}",
-        lambda match: _escaped(values[match[1]]) if match[1] in values else match[0],
+        lambda match: _format_as_html(values[match[1]]) if match[1] in values else match[0],
         form,
     )
 
 
-def _escaped(value: object) -> str:
-    number = isinstance(value, int | float) and not isinstance(value, bool)
-    text = f"{value:,g}" if number else str(value)
+def _format_as_html(value: object) -> str:
+    is_number = isinstance(value, int | float) and not isinstance(value, bool)
+    text = f"{value:,g}" if is_number else str(value)
     return str(mistune.escape(text))
 
 

@@ -27,41 +27,47 @@ def cells_to_edit(lesson: Source, task: Section) -> list[Section]:
     """Return the nearest visible cell that sets a task's variable, with the cells next to it."""
     variable = variable_of(task)
     sections = lesson.sections
-    setting = [
-        place
-        for place, section in enumerate(sections)
+    assigning_indexes = [
+        index
+        for index, section in enumerate(sections)
         if variable and section.kind == "cell" and variable in assigned_names(section.code)
     ]
-    if not setting:
+    if not assigning_indexes:
         return []
-    here = sections.index(task)
+    task_index = sections.index(task)
     # A cell further down belongs to a later experiment, unless there is no other.
-    last = min(setting, key=lambda place: (place > here + 1, abs(place - here)))
+    last = min(
+        assigning_indexes, key=lambda index: (index > task_index + 1, abs(index - task_index))
+    )
     first = last
     while sections[first - 1].kind == "cell":
         first -= 1
-    while last < here and sections[last + 1].kind == "cell":
+    while last < task_index and sections[last + 1].kind == "cell":
         last += 1
     return list(sections[first : last + 1])
 
 
 def code_of(lesson: Source, task: Section, variable: str) -> TaskCode:
     """Return the lesson's visible cells, divided into those of a task and the others."""
-    others = {each.id: each.code.strip() for each in lesson.sections if each.kind == "cell"}
-    own = {each.id: others.pop(each.id) for each in cells_to_edit(lesson, task)}
-    return TaskCode(variable, own, others)
+    others = {
+        section.id: section.code.strip() for section in lesson.sections if section.kind == "cell"
+    }
+    editable = {section.id: others.pop(section.id) for section in cells_to_edit(lesson, task)}
+    return TaskCode(variable, editable, others)
 
 
 def instruction_places(lesson: Source) -> dict[str, str]:
     """Return the id of a task → the id of the cell above which its instruction is shown."""
     places = {}
-    for here, task in enumerate(lesson.sections):
+    for index, task in enumerate(lesson.sections):
         cells = cells_to_edit(lesson, task)
         # A text that the step's code builds is not known before that step runs.
         if not cells or ast.unparse(task_arguments(task.code)["text"]) != "TEXT":
             continue
-        between = lesson.sections[lesson.sections.index(cells[0]) : here]
-        if between and all(each.kind != "text" and ".reveal(" not in each.code for each in between):
+        between = lesson.sections[lesson.sections.index(cells[0]) : index]
+        if between and all(
+            section.kind != "text" and ".reveal(" not in section.code for section in between
+        ):
             places[task.id] = cells[0].id
     return places
 

@@ -100,19 +100,21 @@ def parts(text: str) -> Marked:
     for line in question.splitlines():
         if line.lstrip().startswith("```"):
             in_code = not in_code
-        found = None if in_code or in_formula else MARK.fullmatch(line)
+        match = None if in_code or in_formula else MARK.fullmatch(line)
         if not in_code and _opens_or_closes_formula(line):
             in_formula = not in_formula
         row = ROW.fullmatch(line) if any(mark == "places" for mark, _, _ in items) else None
-        if found:
+        if match:
             current_lines = []
-            items.append((found["mark"].removesuffix(":"), found["text"] or "", current_lines))
+            items.append((match["mark"].removesuffix(":"), match["text"] or "", current_lines))
         elif row and not in_code:
             current_lines = []
             items.append(("->", row["text"], current_lines))
         else:
             current_lines.append(line)
-    parsed = tuple(Item(mark, text, dedent("\n".join(more)).strip()) for mark, text, more in items)
+    parsed = tuple(
+        Item(mark, text, dedent("\n".join(lines)).strip()) for mark, text, lines in items
+    )
     return Marked("\n".join(body).strip(), parsed, answer.strip())
 
 

@@ -43,5 +43,5 @@ def reserve_places(pictures: int) -> list[Any]:
 
 def fill_places(places: list[Any], outputs: Iterable[dict[str, Any]]) -> None:
     """Put outputs into reserved places, and empty the remaining ones."""
-    for place, output in zip(places, chain(outputs, repeat(EMPTY)), strict=False):
-        place.update(output, raw=True)
+    for handle, output in zip(places, chain(outputs, repeat(EMPTY)), strict=False):
+        handle.update(output, raw=True)
