@@ -105,7 +105,8 @@ def _run(words: list[str], line: str) -> Command:
         raise _unreadable(line, "one image at the end")
     for text in (*taken["-p"], *taken["--expose"]):
         Published.parse(text)
-    name = (taken["--name"] or [words[0].rpartition("/")[2].partition(":")[0]])[-1]
+    default_name = words[0].rpartition("/")[2].partition(":")[0]  # without repository and tag
+    name = taken["--name"][-1] if taken["--name"] else default_name
     return Command(
         verb="run",
         name=_named(name, line),
@@ -171,28 +172,21 @@ def next_port(command: Command, taken: int) -> Command:
     >>> next_port(read("docker run -p 7051:7051 --name peer1 peer"), 7051).publish
     ('8051:7051',)
     """
-    last = max(
-        (
-            place
-            for place, text in enumerate(command.publish)
-            if Published.parse(text).host_port == taken
-        ),
-        default=-1,
-    )
-    return command._replace(
-        publish=tuple(
-            _higher(text) if place == last else text for place, text in enumerate(command.publish)
-        )
-    )
+    publish = list(command.publish)
+    conflicting = [
+        index for index, text in enumerate(publish) if Published.parse(text).host_port == taken
+    ]
+    if conflicting:
+        last = conflicting[-1]
+        publish[last] = _higher(publish[last])
+    return command._replace(publish=tuple(publish))
 
 
 def _higher(text: str) -> str:
     published = Published.parse(text)
-    return published._replace(
-        host_port=published.host_port + 1000
-        if published.host_port < 64_000
-        else published.host_port - 62_999
-    ).text
+    port = published.host_port
+    new_port = port + 1000 if port < 64_000 else port - 62_999  # 64000 wraps around to 1001
+    return published._replace(host_port=new_port).text
 
 
 USUAL: Mapping[str, tuple[int, ...]] = MappingProxyType(

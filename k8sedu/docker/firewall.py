@@ -63,10 +63,11 @@ def save(host: Host) -> str:
 
 def _nat(host: Host) -> list[Rule]:
     local = "-m addrtype --dst-type LOCAL -j DOCKER"
+    outbound = f"-s {host.subnet} ! -o {BRIDGE}"
     rules = [
         Rule("nat", "PREROUTING", f"-A PREROUTING {local}"),
         Rule("nat", "OUTPUT", f"-A OUTPUT ! -d 127.0.0.0/8 {local}"),
-        Rule("nat", "POSTROUTING", f"-A POSTROUTING -s {host.subnet} ! -o {BRIDGE} -j MASQUERADE"),
+        Rule("nat", "POSTROUTING", f"-A POSTROUTING {outbound} -j MASQUERADE"),
     ]
     for container, port in host.published():
         here = (
@@ -92,16 +93,13 @@ def dnat(each: Published, address: str) -> str:
 
 
 def _filter(host: Host) -> list[Rule]:
-    rules = [
-        Rule(
-            "filter",
-            "FORWARD",
-            f"-A FORWARD -o {BRIDGE} -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT",
-        ),
-        Rule("filter", "FORWARD", f"-A FORWARD -o {BRIDGE} -j DOCKER"),
-        Rule("filter", "FORWARD", f"-A FORWARD -i {BRIDGE} ! -o {BRIDGE} -j ACCEPT"),
-        Rule("filter", "FORWARD", f"-A FORWARD -i {BRIDGE} -o {BRIDGE} -j ACCEPT"),
+    forwarding = [
+        f"-A FORWARD -o {BRIDGE} -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT",
+        f"-A FORWARD -o {BRIDGE} -j DOCKER",
+        f"-A FORWARD -i {BRIDGE} ! -o {BRIDGE} -j ACCEPT",
+        f"-A FORWARD -i {BRIDGE} -o {BRIDGE} -j ACCEPT",
     ]
+    rules = [Rule("filter", "FORWARD", text) for text in forwarding]
     for container, port in host.published():
         match = f"-p {port.protocol} -m {port.protocol} --dport {port.container_port}"
         text = f"-A DOCKER -d {container.address}/32 ! -i {BRIDGE} -o {BRIDGE} {match} -j ACCEPT"

@@ -96,7 +96,7 @@ class Host:
         self.containers: dict[str, Container] = {}
         """Running containers, in the order in which they were started."""
         self.stopped: dict[str, Container] = {}
-        self._held: dict[tuple[str, int], tuple[str, ...]] = {}
+        self._bound_addresses: dict[tuple[str, int], tuple[str, ...]] = {}
         """Host port and protocol → the host's IP addresses on which the port is in use. This makes
         it fast to check whether a port is free.
         """
@@ -238,7 +238,10 @@ class Host:
             address=self._free_address(), published=tuple(wanted)
         )
         for port in wanted:
-            self._held[_port(port)] = (*self._held.get(_port(port), ()), port.address)
+            self._bound_addresses[_port(port)] = (
+                *self._bound_addresses.get(_port(port), ()),
+                port.address,
+            )
         for asked, given in zip(container.asked, wanted, strict=True):
             if asked.host_port == 0:
                 self._last_chosen[given.address, given.protocol] = given.host_port
@@ -253,16 +256,17 @@ class Host:
 
     def _is_free(self, wanted: Published, beside: list[Published]) -> bool:
         holders = (
-            wanted._replace(address=address) for address in self._held.get(_port(wanted), ())
+            wanted._replace(address=address)
+            for address in self._bound_addresses.get(_port(wanted), ())
         )
         return not any(wanted.conflicts_with(port) for port in (*holders, *beside))
 
     def _give_back(self, container: Container) -> None:
         for port in container.published:
-            left = list(self._held.pop(_port(port)))
+            left = list(self._bound_addresses.pop(_port(port)))
             left.remove(port.address)
             if left:
-                self._held[_port(port)] = tuple(left)
+                self._bound_addresses[_port(port)] = tuple(left)
 
     def _choose(self, wanted: Published, beside: list[Published]) -> Published:
         """Choose a host port: the next free one after the last port that was chosen for this
@@ -312,7 +316,9 @@ class Host:
             assert row.host_port, row
             assert not any(row.conflicts_with(other) for other in rows[index + 1 :]), row
         held = sorted(
-            (*key, address) for key, addresses in self._held.items() for address in addresses
+            (*key, address)
+            for key, addresses in self._bound_addresses.items()
+            for address in addresses
         )
         assert held == sorted((*_port(row), row.address) for row in rows), held
 

@@ -178,38 +178,36 @@ class Laboratory(Explorer):
                 self.picks[field] = known[0]
         ports = (NONE, ANY, *(str(port) for port in _ports(self.picks["image"])))
         if self.picks["publish"] not in ports:
-            self.picks["publish"] = ports[2]
+            self.picks["publish"] = ports[2]  # the first actual port number
         return (
-            Prompt(
-                id="command",
-                label=Words("command", "命令"),
-                value=self._rejected,
-                known=tuple(dict.fromkeys((*KNOWN, *_typed(self.plan)))),
-                printed=self.printed,
-                failed=bool(self._rejected),
-            ),
-            Button("run", Words("docker run", "docker run")),
-            Choice("image", Words("image", "镜像"), _options(tuple(USUAL)), self.picks["image"]),
-            Button("curl", Words("send a packet", "发送数据包")),
-            Choice("to", Words("to", "到"), _options(goals), self.picks["to"]),
-            Choice(
-                "publish",
-                Words("publish on host port", "发布到宿主机端口"),
-                _published_options(ports),
-                self.picks["publish"],
-            ),
-            Choice("restart", "--restart", _options(("no", "always")), self.picks["restart"]),
-            Choice("from", Words("from", "从"), _options(senders), self.picks["from"]),
-            Button(
-                "host",
-                (
-                    Words("host fails", "宿主机失效")
-                    if frame.up
-                    else Words("host comes back", "宿主机恢复")
-                ),
-            ),
+            self._build_prompt(),
+            *self._build_pickers(senders, goals, ports),
+            _build_host_button(frame),
             UNDO,
         )
+
+    def _build_prompt(self) -> Prompt:
+        return Prompt(
+            id="command",
+            label=Words("command", "命令"),
+            value=self._rejected,
+            known=tuple(dict.fromkeys((*KNOWN, *_typed(self.plan)))),
+            printed=self.printed,
+            failed=bool(self._rejected),
+        )
+
+    def _build_pickers(
+        self, senders: tuple[str, ...], targets: tuple[str, ...], ports: tuple[str, ...]
+    ) -> Iterator[Control]:
+        """Yield the buttons for `docker run` and `curl`, and the menus for their arguments."""
+        yield Button("run", Words("docker run", "docker run"))
+        yield Choice("image", Words("image", "镜像"), _options(tuple(USUAL)), self.picks["image"])
+        yield Button("curl", Words("send a packet", "发送数据包"))
+        yield Choice("to", Words("to", "到"), _options(targets), self.picks["to"])
+        publish_label = Words("publish on host port", "发布到宿主机端口")
+        yield Choice("publish", publish_label, _published_options(ports), self.picks["publish"])
+        yield Choice("restart", "--restart", _options(("no", "always")), self.picks["restart"])
+        yield Choice("from", Words("from", "从"), _options(senders), self.picks["from"])
 
     def _react(self, event: Event) -> Document | None:
         self.step = min(event.step, len(self.film.frames) - 1)
@@ -246,7 +244,10 @@ class Laboratory(Explorer):
             self.undo()
         elif button == "host":
             here = self.trace[self.step].frame
-            self.crash() if here is not None and here.up else self.restart()
+            if here is not None and here.up:
+                self.crash()
+            else:
+                self.restart()
 
     def _choose(self, action: str, name: str) -> None:
         if action == "crash":
@@ -259,6 +260,12 @@ class Laboratory(Explorer):
     def _names(self) -> tuple[str, ...]:
         frame = self.trace[self.step].frame
         return tuple(frame.containers) if frame is not None else ()
+
+
+def _build_host_button(frame: Frozen) -> Button:
+    if frame.up:
+        return Button("host", Words("host fails", "宿主机失效"))
+    return Button("host", Words("host comes back", "宿主机恢复"))
 
 
 def run_line(picks: dict[str, Any], *, taken: tuple[str, ...]) -> str:
@@ -288,7 +295,9 @@ def _output(trace: Trace, at_us: int) -> str | Words:
     steps = [step for step in trace if step.time_us >= at_us]
     errors = [step.detail.text for step in steps if step.kind in {"conflict", "error"}]
     ends = [step.detail.says for step in steps if step.kind in {"delivered", "refused", "dropped"}]
-    return errors[0] if errors else Words(*ends[0]) if ends else ""
+    if errors:
+        return str(errors[0])
+    return Words(*ends[0]) if ends else ""
 
 
 def curl_line(sender: str, goal: str) -> str:

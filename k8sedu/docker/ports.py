@@ -18,7 +18,8 @@ from k8sedu.errors import K8sEduError
 from k8sedu.loading.settings_classes import documents_fields
 
 EVERY_ADDRESS = "0.0.0.0"
-FIRST_FREE, LAST_FREE = 32_768, 60_999
+FIRST_FREE = 32_768
+LAST_FREE = 60_999
 """The range from which Docker chooses a host port if none is given: Linux's ephemeral ports."""
 
 _SPOKEN = re.compile(
@@ -75,7 +76,7 @@ class Published(NamedTuple):
         container = int(match["container"])
         protocol = match["protocol"] or "tcp"
         for port in (host, container):
-            if port > 65_535 or (port == 0 and port is container):
+            if port > 65_535 or port == container == 0:  # only the host port may be 0
                 raise PortError(f"-p {text!r} has port {port}, expected 1 to 65535")
         if protocol not in {"tcp", "udp"}:
             raise PortError(f"-p {text!r} has protocol {protocol!r}, expected 'tcp' or 'udp'")
@@ -85,18 +86,15 @@ class Published(NamedTuple):
     def text(self) -> str:
         """The value of `-p`, as you would type it."""
         address = "" if self.address == EVERY_ADDRESS else f"{self.address}:"
-        return f"{address}{self.host_port}:{self.container_port}" + (
-            "" if self.protocol == "tcp" else f"/{self.protocol}"
-        )
+        protocol = "" if self.protocol == "tcp" else f"/{self.protocol}"
+        return f"{address}{self.host_port}:{self.container_port}{protocol}"
 
     def conflicts_with(self, other: Published) -> bool:
         """Return whether the two published ports conflict: they need the same host port, with the
         same protocol, on at least one common IP address.
         """
-        same_address = self.address == other.address or EVERY_ADDRESS in {
-            self.address,
-            other.address,
-        }
+        has_wildcard = EVERY_ADDRESS in {self.address, other.address}
+        same_address = self.address == other.address or has_wildcard
         return (
             self.protocol == other.protocol and self.host_port == other.host_port and same_address
         )

@@ -214,26 +214,20 @@ def _from_container(host: Host, packet: Packet, sender: Container) -> Walk:
         return _to_bridge(host, packet, hops)
     if packet.destination in {host.address, host.bridge_address}:
         target = _published(host, packet)
+        if target is None:
+            says = Words("nothing listens there", "那里没有程序监听")
+            return Walk((*hops, Hop(f"{host.name} INPUT", "", packet, says)), "refused")
         says = Words(
             "the packet comes from the bridge, so the DOCKER chain returns; docker-proxy on the"
             " host takes it",
             "数据包来自网桥，DOCKER 链直接返回；由宿主机上的 docker-proxy 接手",
         )
-        if target is None:
-            return Walk(
-                (
-                    *hops,
-                    Hop(
-                        f"{host.name} INPUT",
-                        "",
-                        packet,
-                        Words("nothing listens there", "那里没有程序监听"),
-                    ),
-                ),
-                "refused",
-            )
         hops.append(Hop(f"{host.name} {BRIDGE}", f"-A DOCKER -i {BRIDGE} -j RETURN", packet, says))
         return _proxied(host, packet, *target, hops)
+    return _masquerade_outbound(host, packet, hops)
+
+
+def _masquerade_outbound(host: Host, packet: Packet, hops: list[Hop]) -> Walk:
     left = packet._replace(source=host.address)
     says = Words(
         "the packet leaves under the host's own address: masquerade",

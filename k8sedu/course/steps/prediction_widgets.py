@@ -28,13 +28,9 @@ NO_NUMBER = Words("This is not a number. Enter one, such as 120.", "这不是数
 def ask(prediction: Prediction) -> None:
     """Show the question, and the control that answers it."""
     show_live(prediction, prediction, extension_check(IPYWIDGETS))
-    control = VBox(
-        [
-            {"choice": _choice, "order": _order, "number": _number, "words": _words}[
-                prediction.question.kind
-            ](prediction)
-        ]
-    )
+    builders = {"choice": _choice, "order": _order, "number": _number, "words": _words}
+    build_input = builders[prediction.question.kind]
+    control = VBox([build_input(prediction)])
     display(view_of(control), raw=True)
 
 

@@ -10,7 +10,7 @@ kernel. It is also in a small file in the notebook's folder, so that the cell sh
 next time it runs. On a slide, the question has only its choices, each with space for the number of
 raised hands.
 
-Left out: marks, because a wrong prediction is the best reason to look closely.
+Left out: grades, because a wrong prediction is the best reason to look closely.
 """
 
 from __future__ import annotations
@@ -217,12 +217,12 @@ def _forms(shown: Prediction | Comparison) -> dict[str, str]:
 
 
 def display(*forms: Any, **how: Any) -> Any:
-    """Return IPython's `display`. It is loaded on first use, because listing lessons in a terminal
+    """Call IPython's `display`. It is loaded on first use, because listing lessons in a terminal
     does not need it.
     """
-    from IPython.display import display as shown
+    from IPython.display import display as ipython_display
 
-    show: Callable[..., Any] = shown
+    show: Callable[..., Any] = ipython_display
     return show(*forms, **how)
 
 

@@ -46,8 +46,9 @@ class Progress:
         self.folder = folder
         self.lesson = lesson
         self._step = step
-        self._place = place
-        self._worded: dict[str, dict[str, str]] = {}
+        self._cell_position = place
+        self._wordings: dict[str, dict[str, str]] = {}
+        """Id → the current text and position of a question or task outside a step."""
 
     def id_of(self, text: str) -> str:
         """Return the id of the question or task with this text, which is being set now."""
@@ -55,10 +56,10 @@ class Progress:
         if self._step or name != text or not self.is_on:
             return name
         entry = self._entry()
-        name = _recognized(text, self._place, _part(entry, "worded"))
-        self._worded = {name: {"text": text, "place": self._place}}
+        name = _recognized(text, self._cell_position, _part(entry, "worded"))
+        self._wordings = {name: {"text": text, "place": self._cell_position}}
         is_stored = name in _part(entry, "answers") or name in entry.get("tasks", [])
-        if is_stored and _part(entry, "worded").get(name) != self._worded[name]:
+        if is_stored and _part(entry, "worded").get(name) != self._wordings[name]:
             self._write()
         return name
 
@@ -110,6 +111,7 @@ class Progress:
         self._write(order=title)
 
     def _id(self, name: str) -> str:
+        """Return the id for a text of release 0.3.0. Any other name is its own id."""
         return str(_earlier(self.lesson, name).get("id", name))
 
     def _entry(self) -> dict[str, Any]:
@@ -121,8 +123,8 @@ class Progress:
         try:
             lessons = _lessons(self.folder)
             entry = lessons.pop(self.lesson, {})
-            if self._worded:
-                change["worded"] = _part(entry, "worded") | self._worded
+            if self._wordings:
+                change["worded"] = _part(entry, "worded") | self._wordings
             lessons[self.lesson] = {**entry, **change}  # the newest lesson is the last one
             text = json.dumps({"format": FORMAT, "lessons": lessons}, ensure_ascii=False, indent=1)
             write_whole(self.folder / FILE, text + "\n")
@@ -179,20 +181,24 @@ def _under_ids(lesson: str, stored: dict[str, Any]) -> dict[str, Any]:
     return entry
 
 
-def _recognized(text: str, place: str, worded: Mapping[str, Any]) -> str:
+def _recognized(text: str, position: str, wordings: Mapping[str, Any]) -> str:
     """Return the id of the same text, or of a similar text at the same place, or else the text."""
-    known = {name: _part(worded, name) for name in worded}
+    known = {name: _part(wordings, name) for name in wordings}
     same = [name for name, seen in known.items() if seen.get("text") == text]
     alike = [
         name
         for name, seen in known.items()
-        if place and seen.get("place") == place and similarity(str(seen.get("text")), text) >= ALIKE
+        if position
+        and seen.get("place") == position
+        and similarity(str(seen.get("text")), text) >= ALIKE
     ]
-    return [*same, *reversed(alike), text][0]
+    if same:
+        return same[0]
+    return alike[-1] if alike else text
 
 
 def _part(record: Mapping[str, Any], name: str) -> dict[str, Any]:
-    """Return a dictionary in a record. Anything else in its place is damage."""
+    """Return a dictionary in a record, or an empty one if it is missing or damaged."""
     part = record.get(name)
     return part if isinstance(part, dict) else {}
 

@@ -16,7 +16,7 @@ class ResultPicture:
         self.draw: Callable[[Any], object] | None = None
         """The lesson's function from what the check has judged to its picture."""
         self._outputs: list[dict[str, Any]] = []
-        self._places: list[Any] = []
+        self._display_handles: list[Any] = []
 
     @property
     def is_drawn(self) -> bool:
@@ -26,23 +26,23 @@ class ResultPicture:
     def show(self) -> None:
         """Reserve the picture's place in the current cell, and put the latest picture there."""
         if self.draw is not None:
-            self._places = reserve_places(1)
-            fill_places(self._places, self._outputs)
+            self._display_handles = reserve_places(1)
+            fill_places(self._display_handles, self._outputs)
 
     def redraw(self, value: object) -> None:
         """Replace the picture with that of a new value."""
-        if self.draw is None or not self._places:
+        if self.draw is None or not self._display_handles:
             return
         try:
             self._outputs = capture_outputs(displayable(self.draw(value)))
         except Exception:  # a reader's value can be anything, and the card says what is wrong
             self._outputs = []
-        fill_places(self._places, self._outputs)
+        fill_places(self._display_handles, self._outputs)
 
     def clear(self) -> None:
         """Remove the picture, which would now show an earlier attempt."""
         self._outputs = []
-        fill_places(self._places, self._outputs)
+        fill_places(self._display_handles, self._outputs)
 
     def find_problem(self, solution: object) -> str:
         """Return why a right value cannot be drawn. Readers never see this error, so its author

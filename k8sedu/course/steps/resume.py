@@ -58,7 +58,8 @@ def _run_silently(shell: Any, cells: list[tuple[str, str]]) -> None:
     from IPython.utils.capture import capture_output
 
     with capture_output():
-        for shell.k8sedu_cell_id, source in cells:  # a laboratory finds its actions by this id
+        for cell_id, source in cells:
+            shell.k8sedu_cell_id = cell_id  # a lab finds its actions by this id
             shell.run_cell(source, store_history=False)
     shell.k8sedu_cell_id = ""
 

@@ -87,7 +87,8 @@ class Score:
             expected: the ids of the questions and tasks that the lesson requires.
             optional: the ids of its other questions and tasks.
         """
-        self._progress, self._expected = progress, set(expected)
+        self._progress = progress
+        self._expected = set(expected)
         self._optional = set(optional)
         self._followed: list[Question | Task] = []
         self._is_finished = progress.is_finished()
@@ -113,25 +114,30 @@ class Score:
             is_whole=self._expected <= {step.id for step in steps},
         )
         missing = self.tally.missing
-        missed = self.tally.missed
         if missing is None and not self._is_finished:
             self._progress.finish()
             self._is_finished = True
         if missing and self._is_finished:
             missing = FINISHED_EARLIER
+        self._update_card(missing)
+
+    def _update_card(self, missing: Words | None) -> None:
+        missed = self.tally.missed
         title = (FINISHED if self._is_finished else UNFINISHED).in_()
         counts = self.tally.counts()
         lines = [title, *(count["text"] for count in counts)]
         self.card.plain = "\n".join(f"<p>{line}</p>" for line in lines)
+        retry_label = RETRY_ONE.in_() if len(missed) == 1 else RETRY.in_().format(len(missed))
+        # An open question is left out, because its form contains the answer.
+        explanations = {question.id: question.explained for question in self._offered()}
         self.card.card = {
             **self.card.card,
             "title": title,
             "missing": missing.in_() if missing else "",
             "counts": counts,
-            "retry": RETRY_ONE.in_() if len(missed) == 1 else RETRY.in_().format(len(missed)),
+            "retry": retry_label,
             "missed": [question.id for question in missed],
-            # An open question is left out, because its form contains the answer.
-            "questions": {each.id: each.explained for each in self._offered()},
+            "questions": explanations,
         }
 
     def _offered(self) -> list[Question]:

@@ -67,7 +67,7 @@ class Task:
         """Read the text. `show` displays the task and begins to check it."""
         self._text: Marked = parts(text)
         self._progress = progress
-        self._on: Any = None
+        self._subject: Any = None
         self._is_attempted = False
         self._is_new = True
         """Whether the cell that first set the task is still running."""
@@ -78,12 +78,14 @@ class Task:
         self.id = progress.id_of(self.name)
         if not self._text.text("solution") or not self._text.text("done"):
             raise StepError(f"the task {self.name!r} needs the parts 'solution:' and 'done:'")
+        hints = [html(item.whole) for item in self._text.under("hint")]
+        advice = HOW_TO_RUN.in_() if isinstance(on, str) else ""
         content = {
             "text": html(self._text.body),
-            "hints": [html(item.whole) for item in self._text.under("hint")],
+            "hints": hints,
             "solution": html(self._text.text("solution")),
             "heading": heading_of("task", 0, 1),
-            "advice": HOW_TO_RUN.in_() if isinstance(on, str) else "",
+            "advice": advice,
             "name": self.id,
             "source": text,
         }
@@ -93,7 +95,7 @@ class Task:
         """Functions that are called when the task is solved for the first time."""
         self.run: Callable[[Any], object] | None = None
         """Turns the variable's value into what is checked and drawn."""
-        self._judged: list[object] = []
+        self._checked_values: list[object] = []
         """What the latest check received; empty if the attempt could not be run."""
         self.result = ResultPicture()
         self.slide: Callable[[Any], object] | None = None
@@ -110,7 +112,7 @@ class Task:
     @property
     def subject(self) -> Any:
         """Return the lab of the task, or the name of its variable."""
-        return self._on
+        return self._subject
 
     @property
     def judged(self) -> object:
@@ -119,7 +121,7 @@ class Task:
         Raises:
             LookupError: the attempt could not be run.
         """
-        return self._judged[0]
+        return self._checked_values[0]
 
     @property
     def own_code(self) -> list[str]:
@@ -134,12 +136,12 @@ class Task:
         """
         self.detach()
         is_lab = isinstance(on, Explorer)
-        if on is not self._on and not isinstance(on, str):
+        if on is not self._subject and not isinstance(on, str):
             self._is_attempted = False
             self._due_step = None
             self._withdraw()
         self._check = check
-        self._on = on
+        self._subject = on
         self._controls = known_controls(on, controls) if is_lab else None
         self._code = code or TaskCode(on if isinstance(on, str) else "")
         # A live page finds the task's lab or code by these entries.
@@ -154,25 +156,25 @@ class Task:
         """Stop checking."""
         if self._after_cell in KERNEL.listeners:
             KERNEL.listeners.remove(self._after_cell)
-        if self._after_action in getattr(self._on, "listeners", ()):
-            self._on.listeners.remove(self._after_action)
-            if isinstance(self._on, Explorer):
-                self._on.unobserve(self._after_move, "step")
+        if self._after_action in getattr(self._subject, "listeners", ()):
+            self._subject.listeners.remove(self._after_action)
+            if isinstance(self._subject, Explorer):
+                self._subject.unobserve(self._after_move, "step")
 
     def show(self) -> None:
         """Display the task, and check it after each action or each cell."""
         if Progress.is_on:  # a page or a deck shows the task before any attempt
             self.result.show()
             self.follow()
-        self.card.show(is_carried=isinstance(self._on, Explorer))
+        self.card.show(is_carried=isinstance(self._subject, Explorer))
 
     def follow(self) -> None:
         """Check what the reader has done so far, and everything that they do from now on."""
         self.detach()
-        if isinstance(self._on, str):
+        if isinstance(self._subject, str):
             self._follow_code()
             return
-        lab = self._on
+        lab = self._subject
         lab.listeners.append(self._after_action)
         if not isinstance(lab, Explorer):
             return
@@ -211,7 +213,7 @@ class Task:
             self._reply()
 
     def _after_action(self) -> None:
-        lab = self._on
+        lab = self._subject
         if not isinstance(lab, Explorer):
             self.look()
         elif not lab.is_resuming:  # the film is out of date until the last restored action
@@ -233,7 +235,7 @@ class Task:
 
     def _check_when_seen(self) -> None:
         """In a lab that the reader watches, wait until the picture shows the action's result."""
-        lab = self._on
+        lab = self._subject
         if isinstance(lab, Explorer):
             # Without a start, as after "undo", the browser keeps its time and chooses the step.
             keeps_time = lab.is_watched and lab.film.start is None and not lab.film.plays
@@ -247,7 +249,7 @@ class Task:
         """Judge the step at which the reader has stopped. An earlier step than the consequence may
         be a passing state, or the time before the action.
         """
-        lab = self._on
+        lab = self._subject
         if self._due_step is None or lab.is_acting or lab.is_watched:
             return
         if lab.step >= self._due_step:
@@ -265,14 +267,14 @@ class Task:
         """Run the check. In a lab, it sees the run up to `step`: by default, the step on screen or
         the one at which the playback will pause.
         """
-        subject = self._on
-        self._judged = []
+        subject = self._subject
+        self._checked_values = []
         if isinstance(subject, str):
             if subject not in self.names:
                 return Verdict(is_done=False)
             value = self.names[subject]
             subject = value if self.run is None else self.run(value)
-            self._judged = [subject]
+            self._checked_values = [subject]
         elif isinstance(subject, Explorer):
             seen = max(subject.step, self._due_step or 0) if step is None else step
             subject = subject.on_screen(seen)
@@ -289,7 +291,7 @@ class Task:
             return
         was_done = self.is_done
         kind = "right" if is_right else "open"
-        if isinstance(self._on, str):
+        if isinstance(self._subject, str):
             self._draw_judged()
         is_drawn = self.result.is_drawn or None  # a state has no entry for what is absent
         self.card.change(done=was_done or is_right, verdict=kind, reply=reply, is_drawn=is_drawn)
@@ -299,15 +301,15 @@ class Task:
                 listener()
 
     def _draw_judged(self) -> None:
-        if self._judged and self._on in self.names:
+        if self._checked_values and self._subject in self.names:
             self.result.redraw(self.judged)
         else:
             self.result.clear()
 
     def _outcome(self) -> tuple[bool, str]:
         """Return whether the check passes, and the reply as HTML."""
-        if isinstance(self._on, str) and self._on not in self.names:
-            return False, html(UNDEFINED.in_().format(self._on))
+        if isinstance(self._subject, str) and self._subject not in self.names:
+            return False, html(UNDEFINED.in_().format(self._subject))
         try:
             result = self.judge()
         except Exception as error:  # a student's code can raise anything
@@ -322,11 +324,15 @@ class Task:
         """
         # Not an import: that is slow, and a page about Raft does not have the module.
         manifest = sys.modules.get("k8sedu.kube.api.manifest")
-        if isinstance(error, KeyError | AttributeError) and not isinstance(self._on, str):
+        if isinstance(error, KeyError | AttributeError) and not isinstance(self._subject, str):
             return GONE.in_()
-        if manifest and isinstance(error, manifest.ManifestError) and isinstance(self._on, str):
+        if (
+            manifest
+            and isinstance(error, manifest.ManifestError)
+            and isinstance(self._subject, str)
+        ):
             # If the check has built the manifest, its line numbers mean nothing to the reader.
-            has_lines = "\n" in str(self.names.get(self._on)).strip()
+            has_lines = "\n" in str(self.names.get(self._subject)).strip()
             return STOPPED.in_().format(error if has_lines else error.problem)
         told = str(error) if isinstance(error, K8sEduError) else f"{type(error).__name__}: {error}"
         return STOPPED.in_().format(told)
@@ -341,7 +347,7 @@ class Task:
                 exec(code, self.names)  # the lesson's own code
             else:
                 for line in filter(None, map(str.strip, code.splitlines())):
-                    self._on.type(line)
+                    self._subject.type(line)
 
     @cached_property
     def problems(self) -> list[str]:
@@ -350,11 +356,11 @@ class Task:
         if self.judge().is_done:
             found.append(f"{self.name!r} is already solved before the reader begins")
         self.solve()
-        if isinstance(self._on, Explorer):
-            self._due_step = self._on.pause_step
+        if isinstance(self._subject, Explorer):
+            self._due_step = self._subject.pause_step
         if not self.judge().is_done:
             found.append(f"{self.name!r} is not solved by its own solution")
-        elif isinstance(self._on, str) and (why := self.result.find_problem(self.judged)):
+        elif isinstance(self._subject, str) and (why := self.result.find_problem(self.judged)):
             found.append(f"{self.name!r} cannot draw its own solution: {why}")
         return found
 

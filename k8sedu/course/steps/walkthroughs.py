@@ -79,15 +79,18 @@ def _join_languages(number: int, en: _Item, zh: _Item) -> Say:
 
 
 def _make_sentence(item: _Item, text: str | Words, notes: Mapping[str, str | Words]) -> Say:
+    directions = item.directions
+    keep = _read_switch(item, "keep")
+    answer = _read_switch(item, "answer")
     return Say(
         text,
-        at=item.directions.get("at"),
-        show=item.directions.get("show", ()),
-        hide=item.directions.get("hide", ()),
-        focus=item.directions.get("focus", ()),
+        at=directions.get("at"),
+        show=directions.get("show", ()),
+        hide=directions.get("hide", ()),
+        focus=directions.get("focus", ()),
         note=notes or None,
-        keep=_read_switch(item, "keep"),
-        answer=_read_switch(item, "answer"),
+        keep=keep,
+        answer=answer,
     )
 
 
@@ -124,7 +127,8 @@ def _add_line(item: _Item, line: str) -> None:
         return
     for piece in NEXT_DIRECTION.split(line.lstrip("-*+ ")):
         direction = DIRECTION.fullmatch(piece)
-        if not direction or direction[1].lower() not in {*DIRECTIONS} - item.directions.keys():
+        unused = set(DIRECTIONS) - item.directions.keys()
+        if not direction or direction[1].lower() not in unused:
             raise WalkthroughError(
                 f"got {short(piece)} below {short(item.text)}, expected at:, show:, hide: or"
                 " focus:, each at most once, or note NAME:, keep: or answer:"

@@ -53,15 +53,14 @@ def path_of(done: Mapping[str, Any]) -> Path:
             return path
     if len(done.keys() & ELECTIVE_NAMES) <= len(done.keys() & syllabus.CORE_SUBJECTS):
         return CORE
-    kubernetes, foundations = (
-        [lesson for part in parts for lesson in part.lessons] for parts in (KUBERNETES, FOUNDATIONS)
-    )
+    raft_first, kubernetes_first = PATHS
+    kubernetes = [lesson for part in KUBERNETES for lesson in part.lessons]
+    foundations = [lesson for part in FOUNDATIONS for lesson in part.lessons]
     if all(_is_finished(lesson, done) for lesson in foundations):
-        return PATHS[0]
-    lead = sum(one.name in done for one in kubernetes) - sum(
-        one.name in done for one in foundations
-    )
-    return PATHS[1] if lead > 0 else PATHS[0]
+        return raft_first
+    kubernetes_begun = sum(lesson.name in done for lesson in kubernetes)
+    foundations_begun = sum(lesson.name in done for lesson in foundations)
+    return kubernetes_first if kubernetes_begun > foundations_begun else raft_first
 
 
 def lessons_of(path: Path) -> list[Lesson]:
@@ -131,11 +130,11 @@ def show_next(progress: Progress) -> None:
     text = END.in_()
     if lesson is not None:
         title = lesson.title.in_()
-        html = (
-            f'<p><strong>{NEXT.in_()}: <a href="{lesson.file}">{escape(title)}</a></strong>'
-            f" ({MINUTES.in_().format(lesson.minutes)})<br>{escape(lesson.asks.in_())}</p>"
-        )
-        text = f"{NEXT.in_()}: {title}. {lesson.asks.in_()}"
+        link = f'<a href="{lesson.file}">{escape(title)}</a>'
+        minutes = MINUTES.in_().format(lesson.minutes)
+        question = lesson.asks.in_()
+        html = f"<p><strong>{NEXT.in_()}: {link}</strong> ({minutes})<br>{escape(question)}</p>"
+        text = f"{NEXT.in_()}: {title}. {question}"
     if path == CORE and progress.lesson in syllabus.CORE_SUBJECTS:
         html += page.plain_list(syllabus.ELECTIVES.title, _electives_after(progress.lesson))
     marks = {} if progress.is_on else PREVIEW

@@ -160,7 +160,8 @@ def _simulate(
 ) -> Trace:
     ordered = tuple(sorted(plan, key=lambda fault: fault.at_us))
     orders = [_checked(fault) for fault in ordered]
-    last_ms = -(-max((fault.at_us for fault in ordered), default=0) // 1_000)
+    last_us = max((fault.at_us for fault in ordered), default=0)
+    last_ms = (last_us + 999) // 1_000  # rounded up
     whole_ms = last_ms + AFTER_MS if duration_ms is None else duration_ms
     DURATION.check("duration_ms" if duration_ms else "the end of the plan", whole_ms)
     parameters = {

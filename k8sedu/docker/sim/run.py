@@ -39,10 +39,15 @@ class Run:
         self.setting = setting
         self.host = Host("host", address=setting.address, subnet=setting.subnet)
         self.scribe = Scribe(recorder, self.host)
-        self.ports, self.boots = stream(seed, "client"), stream(seed, "boot")
+        self.ports = stream(seed, "client")
+        """Random numbers for the source ports of clients."""
+        self.boots = stream(seed, "boot")
+        """Random numbers for the order in which containers restart with their host."""
         self.falls: dict[str, int] = {}
+        """Container → its number of recent crashes, each of which doubles the restart delay."""
         self.started_us: dict[str, int] = {}
         self.by_hand: set[str] = set()
+        """The containers that the user has stopped."""
         self.packets = 0
         self.scribe.note(
             0, "boot", "host", address=setting.address, bridge=self.host.bridge_address
@@ -57,13 +62,12 @@ class Run:
         """Apply one line of the plan."""
         yield self.env.timeout(fault.at_us)
         if order is not None:
-            self._do(order, fault.arguments.data)
+            self._execute_command(order, fault.arguments.data)
         elif fault.arguments.node != HOST:
-            (
+            if fault.kind == "crash":
                 self._fall(fault.arguments.node)
-                if fault.kind == "crash"
-                else self._do(Command("start", fault.arguments.node), "")
-            )
+            else:
+                self._execute_command(Command("start", fault.arguments.node), "")
         elif fault.kind == "crash":
             self._host_falls()
         elif not self.scribe.up:
@@ -71,7 +75,7 @@ class Run:
 
     # -- commands ----------------------------------------------------------------------------------
 
-    def _do(self, order: Command, line: str) -> None:
+    def _execute_command(self, order: Command, line: str) -> None:
         if order.verb == "curl":
             self._curl(order)
         elif not self.scribe.up:
@@ -86,9 +90,9 @@ class Run:
 
     def _tell(self, order: Command, line: str) -> None:
         """Run a command on the host. If it fails, record the error as a step."""
+        kinds = {"rm": "remove", "kill": "stop"}
         try:
-            kinds = {"rm": "remove", "kill": "stop"}
-            getattr(self, f"_{order.verb}")(order)
+            getattr(self, f"_do_{order.verb}")(order)
         except PortError as error:
             port = error.port
             assert port is not None, "the ports of a command were checked when it was read"
@@ -110,9 +114,9 @@ class Run:
 
     def _insist(self, order: Command) -> Any:
         yield self.env.timeout(HOP_US)
-        self._do(order, "")
+        self._execute_command(order, "")
 
-    def _run(self, order: Command) -> None:
+    def _do_run(self, order: Command) -> None:
         image = order.image.partition(":")[0]
         listens = (*order.listens, *(str(port) for port in USUAL.get(image, ())))
         self.host.run(
@@ -120,24 +124,24 @@ class Run:
         )
         self._began("run", order.name)
 
-    def _start(self, order: Command) -> None:
+    def _do_start(self, order: Command) -> None:
         self.host.start(order.name)
         self.by_hand.discard(order.name)
         self._began("start", order.name)
 
-    def _stop(self, order: Command, kind: str = "stop") -> None:
+    def _do_stop(self, order: Command, kind: str = "stop") -> None:
         was = self.host.stop(order.name)
         self.by_hand.add(order.name)
         self.scribe.note(self.now_us, kind, order.name, address=was.address)
 
-    _kill = _stop
+    _do_kill = _do_stop
 
-    def _restart(self, order: Command) -> None:
+    def _do_restart(self, order: Command) -> None:
         if order.name in self.host.containers:
-            self._stop(order)
-        self._start(order)
+            self._do_stop(order)
+        self._do_start(order)
 
-    def _rm(self, order: Command) -> None:
+    def _do_rm(self, order: Command) -> None:
         was = self.host.remove(order.name)
         self.falls.pop(order.name, None)
         self.scribe.note(self.now_us, "remove", order.name, address=was.address)
@@ -245,19 +249,19 @@ class Run:
         """Move a packet hop by hop along its path. If it is delivered, move the reply back."""
         last = len(way.hops) - 1
         for index in range(len(way.hops)):
-            kind = "packet" if index == 0 else way.verdict if index == last else "hop"
+            if index == 0:
+                kind = "packet"
+            elif index == last:
+                kind = way.verdict
+            else:
+                kind = "hop"
             self._hop(kind, number, origin, way.hops[: index + 1], way)
             yield self.env.timeout(HOP_US)
         if way.verdict == "delivered":
             back = answer(self.host, way).hops
             for index in range(len(back)):
-                self._hop(
-                    "answered" if index == len(back) - 1 else "answer",
-                    number,
-                    origin,
-                    back[: index + 1],
-                    way,
-                )
+                kind = "answered" if index == len(back) - 1 else "answer"
+                self._hop(kind, number, origin, back[: index + 1], way)
                 yield self.env.timeout(HOP_US)
         self.scribe.land(number)
 
@@ -270,15 +274,5 @@ class Run:
 def _lost(packet: Packet) -> Walk:
     """Return the path of a packet from outside to a host that is down."""
     asks = Hop("outside", "", packet, Words("somebody outside asks the host", "外部有人访问宿主机"))
-    return Walk(
-        (
-            asks,
-            Hop(
-                "network",
-                "",
-                packet,
-                Words("the host is down; nobody answers", "宿主机已停机，无人应答"),
-            ),
-        ),
-        "dropped",
-    )
+    reason = Words("the host is down; nobody answers", "宿主机已停机，无人应答")
+    return Walk((asks, Hop("network", "", packet, reason)), "dropped")

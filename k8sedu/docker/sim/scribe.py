@@ -31,14 +31,14 @@ class Scribe:
         self.conflicts = 0
         self.seen = dict.fromkeys(VERDICTS, 0)
         self.packets: dict[str, Frozen] = {}
-        self._still = Frozen()
+        self._host_snapshot = Frozen()
 
     def note(self, time_us: int, kind: str, actor: str, **detail: Any) -> None:
         """Record a step that may have changed the host. A refused command changes nothing, so it
         shares the previous frame.
         """
         if self.recorder.frames and kind not in UNCHANGED:
-            self._still = self._picture()
+            self._host_snapshot = self._picture()
         self.recorder.record(time_us, kind, actor, detail, self._frame())
 
     def fly(
@@ -55,15 +55,13 @@ class Scribe:
         place = hop.place.removeprefix(f"{self.host.name} ")
         if kind in self.seen:
             self.seen[kind] += 1
-        was = hop.packet if before is None else before
-        changed = tuple(
-            end
-            for end in ("source", "destination")
-            if (getattr(was, end), getattr(was, f"{end}_port"))
-            != (getattr(hop.packet, end), getattr(hop.packet, f"{end}_port"))
-        )
+        endpoints = _format_endpoints(hop.packet)
+        previous = endpoints if before is None else _format_endpoints(before)
+        changed = tuple(end for end in endpoints if endpoints[end] != previous[end])
         earlier = self.packets.get(str(number), Frozen(way=(), back=()))
         is_back = kind in {"answer", "answered"}
+        request_path = earlier.way if is_back else (*earlier.way, place)
+        reply_path = (*earlier.back, place) if is_back else ()
         self.packets[str(number)] = Frozen(
             kind=kind,
             origin=origin,
@@ -72,10 +70,10 @@ class Scribe:
             rule=hop.rule,
             says=tuple(hop.says),
             changed=changed,
-            source=f"{hop.packet.source}:{hop.packet.source_port}",
-            destination=f"{hop.packet.destination}:{hop.packet.destination_port}",
-            way=earlier.way if is_back else (*earlier.way, place),
-            back=(*earlier.back, place) if is_back else (),
+            source=endpoints["source"],
+            destination=endpoints["destination"],
+            way=request_path,
+            back=reply_path,
         )
 
     def land(self, number: int) -> None:
@@ -106,27 +104,32 @@ class Scribe:
         if not self.recorder.frames:
             return None
         counts = {"conflicts": self.conflicts, **self.seen}
-        return self._still.evolve(
-            packets=Frozen(self.packets), counts=self._still.counts.evolve(**counts)
+        return self._host_snapshot.evolve(
+            packets=Frozen(self.packets), counts=self._host_snapshot.counts.evolve(**counts)
         )
 
     def _picture(self) -> Frozen:
         rows = self.host.table()
         everybody = (*self.host.containers.values(), *self.host.stopped.values())
-        return Frozen(
-            up=self.up,
-            host=Frozen(
-                name=self.host.name,
-                address=self.host.address,
-                bridge=self.host.bridge_address,
-                subnet=str(self.host.subnet),
-            ),
-            containers=Frozen({container.name: _container(container) for container in everybody}),
-            rows=tuple(Frozen(row._asdict()) for row in rows),
-            counts=Frozen(
-                rows=len(rows), rules=len(rules(self.host)), running=len(self.host.containers)
-            ),
+        host = Frozen(
+            name=self.host.name,
+            address=self.host.address,
+            bridge=self.host.bridge_address,
+            subnet=str(self.host.subnet),
         )
+        containers = Frozen({container.name: _container(container) for container in everybody})
+        table = tuple(Frozen(row._asdict()) for row in rows)
+        counts = Frozen(
+            rows=len(rows), rules=len(rules(self.host)), running=len(self.host.containers)
+        )
+        return Frozen(up=self.up, host=host, containers=containers, rows=table, counts=counts)
+
+
+def _format_endpoints(packet: Packet) -> dict[str, str]:
+    return {
+        "source": f"{packet.source}:{packet.source_port}",
+        "destination": f"{packet.destination}:{packet.destination_port}",
+    }
 
 
 def _container(container: Container) -> Frozen:
