@@ -71,75 +71,77 @@ def read(line: str) -> Command:
     try:
         words = shlex.split(line)
     except ValueError:
-        raise _unreadable(line, "closed quotes") from None
+        raise _make_syntax_error(line, "closed quotes") from None
     if words[:2] == ["docker", "run"]:
-        return _run(words[2:], line)
+        return _parse_run(words[2:], line)
     if words[:2] == ["docker", "exec"] and words[3:4] == ["curl"]:
-        return _curl(words[2], words[4:], line)
+        return _parse_curl(words[2], words[4:], line)
     if words[1:2] == ["curl"] and words[0] in {OUTSIDE, HOST}:
-        return _curl(words[0], words[2:], line)
+        return _parse_curl(words[0], words[2:], line)
     if words[:1] == ["docker"] and words[1:2] and words[1] in SINGLE:
-        return _single(words[1], [word for word in words[2:] if word != "-f"], line)
-    raise _unreadable(
+        return _parse_container_command(
+            words[1], [word for word in words[2:] if word != "-f"], line
+        )
+    raise _make_syntax_error(
         line,
         f"'docker run|{'|'.join(SINGLE)} …', 'outside|host curl ADDRESS:PORT' or 'docker exec NAME"
         " curl ADDRESS:PORT'",
     )
 
 
-def _run(words: list[str], line: str) -> Command:
+def _parse_run(words: list[str], line: str) -> Command:
     """Parse the options of `docker run` up to the image."""
-    taken: dict[str, list[str]] = {"-p": [], "--expose": [], "--name": [], "--restart": []}
+    options: dict[str, list[str]] = {"-p": [], "--expose": [], "--name": [], "--restart": []}
     while words and words[0].startswith("-"):
         option, *words = words
         option, equals, value = option.partition("=")
         option = {"--publish": "-p"}.get(option, option)
         if option in {"-d", "--detach"}:
             continue
-        if option not in taken:
-            raise _unreadable(line, f"only the options -d, {', '.join(taken)}")
+        if option not in options:
+            raise _make_syntax_error(line, f"only the options -d, {', '.join(options)}")
         if not equals:
             value, *words = words or [""]
-        taken[option].append(value)
+        options[option].append(value)
     if len(words) != 1 or not words[0]:
-        raise _unreadable(line, "one image at the end")
-    for text in (*taken["-p"], *taken["--expose"]):
+        raise _make_syntax_error(line, "one image at the end")
+    for text in (*options["-p"], *options["--expose"]):
         Published.parse(text)
     default_name = words[0].rpartition("/")[2].partition(":")[0]  # without repository and tag
-    name = taken["--name"][-1] if taken["--name"] else default_name
+    name = options["--name"][-1] if options["--name"] else default_name
     return Command(
         verb="run",
-        name=_named(name, line),
+        name=_validate_name(name, line),
         image=words[0],
-        publish=tuple(taken["-p"]),
-        listens=tuple(taken["--expose"]),
-        restart=_policy(taken["--restart"], line),
+        publish=tuple(options["-p"]),
+        listens=tuple(options["--expose"]),
+        restart=_parse_restart_policy(options["--restart"], line),
     )
 
 
-def _policy(given: list[str], line: str) -> str:
-    policy = given[-1] if given else "no"
+def _parse_restart_policy(values: list[str], line: str) -> str:
+    policy = values[-1] if values else "no"
     if policy not in POLICIES:
-        raise _unreadable(line, f"--restart {' or '.join(POLICIES)}")
+        raise _make_syntax_error(line, f"--restart {' or '.join(POLICIES)}")
     return policy
 
 
-def _curl(origin: str, words: list[str], line: str) -> Command:
+def _parse_curl(origin: str, words: list[str], line: str) -> Command:
     match = TARGET.fullmatch(words[0]) if len(words) == 1 else None
     if match is None or not 0 < int(match["port"]) <= 65_535:
-        raise _unreadable(line, "curl ADDRESS:PORT with a port from 1 to 65535")
-    return Command("curl", _named(origin, line), match["address"], port=int(match["port"]))
+        raise _make_syntax_error(line, "curl ADDRESS:PORT with a port from 1 to 65535")
+    return Command("curl", _validate_name(origin, line), match["address"], port=int(match["port"]))
 
 
-def _single(verb: str, words: list[str], line: str) -> Command:
+def _parse_container_command(verb: str, words: list[str], line: str) -> Command:
     if len(words) != 1:
-        raise _unreadable(line, f"docker {verb} with the name of one container")
-    return Command(verb, _named(words[0], line))
+        raise _make_syntax_error(line, f"docker {verb} with the name of one container")
+    return Command(verb, _validate_name(words[0], line))
 
 
-def _named(name: str, line: str) -> str:
+def _validate_name(name: str, line: str) -> str:
     if not NAME.fullmatch(name) or (name in {OUTSIDE, HOST} and not line.startswith(name)):
-        raise _unreadable(
+        raise _make_syntax_error(
             line,
             f"a container name made of letters, digits, '_', '.' and '-', other than {OUTSIDE!r}"
             f" and {HOST!r}",
@@ -147,7 +149,7 @@ def _named(name: str, line: str) -> str:
     return name
 
 
-def _unreadable(line: str, expected: str) -> CommandError:
+def _make_syntax_error(line: str, expected: str) -> CommandError:
     return CommandError(f"invalid command {line!r}, expected {expected}")
 
 
@@ -178,11 +180,11 @@ def next_port(command: Command, taken: int) -> Command:
     ]
     if conflicting:
         last = conflicting[-1]
-        publish[last] = _higher(publish[last])
+        publish[last] = _raise_host_port(publish[last])
     return command._replace(publish=tuple(publish))
 
 
-def _higher(text: str) -> str:
+def _raise_host_port(text: str) -> str:
     published = Published.parse(text)
     port = published.host_port
     new_port = port + 1000 if port < 64_000 else port - 62_999  # 64000 wraps around to 1001

@@ -38,12 +38,12 @@ def rules(host: Host) -> tuple[Rule, ...]:
     -A DOCKER ! -i docker0 -p tcp -m tcp --dport 8080 -j DNAT --to-destination 172.17.0.2:80
     -A DOCKER -d 172.17.0.2/32 ! -i docker0 -o docker0 -p tcp -m tcp --dport 80 -j ACCEPT
     """
-    return (*_nat(host), *_filter(host))
+    return (*_build_nat_rules(host), *_build_filter_rules(host))
 
 
 def save(host: Host) -> str:
     """Return the rules in the format of `iptables-save`, table by table, without counters."""
-    heads = {
+    headers = {
         "nat": (
             ":PREROUTING ACCEPT",
             ":INPUT ACCEPT",
@@ -53,15 +53,15 @@ def save(host: Host) -> str:
         ),
         "filter": (":INPUT ACCEPT", ":FORWARD DROP", ":OUTPUT ACCEPT", ":DOCKER -"),
     }
-    written = rules(host)
+    all_rules = rules(host)
     blocks = [
-        ["*" + table, *head, *(rule.text for rule in written if rule.table == table), "COMMIT"]
-        for table, head in heads.items()
+        ["*" + table, *header, *(rule.text for rule in all_rules if rule.table == table), "COMMIT"]
+        for table, header in headers.items()
     ]
     return "\n".join(line for block in blocks for line in block) + "\n"
 
 
-def _nat(host: Host) -> list[Rule]:
+def _build_nat_rules(host: Host) -> list[Rule]:
     local = "-m addrtype --dst-type LOCAL -j DOCKER"
     outbound = f"-s {host.subnet} ! -o {BRIDGE}"
     rules = [
@@ -70,11 +70,11 @@ def _nat(host: Host) -> list[Rule]:
         Rule("nat", "POSTROUTING", f"-A POSTROUTING {outbound} -j MASQUERADE"),
     ]
     for container, port in host.published():
-        here = (
+        hairpin = (
             f"-s {container.address}/32 -d {container.address}/32 -p {port.protocol} -m"
             f" {port.protocol} --dport {port.container_port}"
         )
-        rules.append(Rule("nat", "POSTROUTING", f"-A POSTROUTING {here} -j MASQUERADE"))
+        rules.append(Rule("nat", "POSTROUTING", f"-A POSTROUTING {hairpin} -j MASQUERADE"))
     rules.append(Rule("nat", "DOCKER", f"-A DOCKER -i {BRIDGE} -j RETURN"))
     rules += [
         Rule("nat", "DOCKER", dnat(port, container.address)) for container, port in host.published()
@@ -84,15 +84,15 @@ def _nat(host: Host) -> list[Rule]:
 
 def dnat(each: Published, address: str) -> str:
     """Return the rule that rewrites the destination of packets to one published port."""
-    to = "" if each.address == EVERY_ADDRESS else f"-d {each.address}/32 "
+    destination = "" if each.address == EVERY_ADDRESS else f"-d {each.address}/32 "
     match = f"-p {each.protocol} -m {each.protocol} --dport {each.host_port}"
     return (
-        f"-A DOCKER {to}! -i {BRIDGE} {match} -j DNAT --to-destination"
+        f"-A DOCKER {destination}! -i {BRIDGE} {match} -j DNAT --to-destination"
         f" {address}:{each.container_port}"
     )
 
 
-def _filter(host: Host) -> list[Rule]:
+def _build_filter_rules(host: Host) -> list[Rule]:
     forwarding = [
         f"-A FORWARD -o {BRIDGE} -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT",
         f"-A FORWARD -o {BRIDGE} -j DOCKER",

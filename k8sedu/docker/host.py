@@ -135,19 +135,19 @@ class Host:
                 f'The container name "/{name}" is already in use by a container of {self.name},'
                 " expected another name"
             )
-        asked = tuple(map(Published.parse, publish))
-        answered = [
+        requested = tuple(map(Published.parse, publish))
+        listening = [
             (port.container_port, port.protocol)
-            for port in (*asked, *map(Published.parse, listens))
+            for port in (*requested, *map(Published.parse, listens))
         ]
-        return self._up(
+        return self._attach_to_network(
             Container(
                 name,
                 image=image or name,
                 address="",
                 published=(),
-                listens=tuple(dict.fromkeys(answered)),
-                asked=asked,
+                listens=tuple(dict.fromkeys(listening)),
+                asked=requested,
                 restart_policy=restart,
             )
         )
@@ -159,11 +159,11 @@ class Host:
             DockerError: no running container has this name.
         """
         if name not in self.containers:
-            raise self._missing(name)
-        was = self.containers.pop(name)
-        self._give_back(was)
-        self.stopped[name] = was._replace(address="", published=())
-        return was
+            raise self._make_lookup_error(name)
+        container = self.containers.pop(name)
+        self._release_ports(container)
+        self.stopped[name] = container._replace(address="", published=())
+        return container
 
     def start(self, name: str) -> Container:
         """Start a stopped container again, with the lowest free IP address and its published ports.
@@ -179,8 +179,8 @@ class Host:
             DockerError: no stopped container has this name, or there is no free IP address.
         """
         if name not in self.stopped:
-            raise self._missing(name, running=name in self.containers)
-        container = self._up(self.stopped[name])
+            raise self._make_lookup_error(name, running=name in self.containers)
+        container = self._attach_to_network(self.stopped[name])
         del self.stopped[name]
         return container
 
@@ -192,8 +192,8 @@ class Host:
         """
         container = self.containers.pop(name, None) or self.stopped.pop(name, None)
         if container is None:
-            raise self._missing(name)
-        self._give_back(container)
+            raise self._make_lookup_error(name)
+        self._release_ports(container)
         return container
 
     def table(self) -> tuple[Row, ...]:
@@ -227,71 +227,71 @@ class Host:
             for port in container.published
         )
 
-    def _up(self, container: Container) -> Container:
+    def _attach_to_network(self, container: Container) -> Container:
         """Assign a container its IP address and ports. If one of them is not available, nothing
         changes.
         """
-        wanted: list[Published] = []
+        reserved: list[Published] = []
         for port in container.asked:
-            wanted.append(self._reserve(port, wanted))
+            reserved.append(self._reserve_port(port, reserved))
         self.containers[container.name] = container._replace(
-            address=self._free_address(), published=tuple(wanted)
+            address=self._find_free_address(), published=tuple(reserved)
         )
-        for port in wanted:
-            self._bound_addresses[_port(port)] = (
-                *self._bound_addresses.get(_port(port), ()),
+        for port in reserved:
+            self._bound_addresses[_to_port_key(port)] = (
+                *self._bound_addresses.get(_to_port_key(port), ()),
                 port.address,
             )
-        for asked, given in zip(container.asked, wanted, strict=True):
-            if asked.host_port == 0:
-                self._last_chosen[given.address, given.protocol] = given.host_port
+        for requested, assigned in zip(container.asked, reserved, strict=True):
+            if requested.host_port == 0:
+                self._last_chosen[assigned.address, assigned.protocol] = assigned.host_port
         return self.containers[container.name]
 
-    def _reserve(self, wanted: Published, beside: list[Published]) -> Published:
-        if wanted.host_port == 0:
-            return self._choose(wanted, beside)
-        if not self._is_free(wanted, beside):
-            raise taken(wanted)
-        return wanted
+    def _reserve_port(self, requested: Published, reserved: list[Published]) -> Published:
+        if requested.host_port == 0:
+            return self._choose_host_port(requested, reserved)
+        if not self._is_free(requested, reserved):
+            raise taken(requested)
+        return requested
 
-    def _is_free(self, wanted: Published, beside: list[Published]) -> bool:
+    def _is_free(self, requested: Published, reserved: list[Published]) -> bool:
         holders = (
-            wanted._replace(address=address)
-            for address in self._bound_addresses.get(_port(wanted), ())
+            requested._replace(address=address)
+            for address in self._bound_addresses.get(_to_port_key(requested), ())
         )
-        return not any(wanted.conflicts_with(port) for port in (*holders, *beside))
+        return not any(requested.conflicts_with(port) for port in (*holders, *reserved))
 
-    def _give_back(self, container: Container) -> None:
+    def _release_ports(self, container: Container) -> None:
         for port in container.published:
-            left = list(self._bound_addresses.pop(_port(port)))
-            left.remove(port.address)
-            if left:
-                self._bound_addresses[_port(port)] = tuple(left)
+            remaining = list(self._bound_addresses.pop(_to_port_key(port)))
+            remaining.remove(port.address)
+            if remaining:
+                self._bound_addresses[_to_port_key(port)] = tuple(remaining)
 
-    def _choose(self, wanted: Published, beside: list[Published]) -> Published:
+    def _choose_host_port(self, requested: Published, reserved: list[Published]) -> Published:
         """Choose a host port: the next free one after the last port that was chosen for this
         address and protocol. After the last port of the range, the search continues with the first
         one.
         """
-        last = self._last_chosen.get((wanted.address, wanted.protocol), LAST_FREE)
+        last = self._last_chosen.get((requested.address, requested.protocol), LAST_FREE)
         for port in (*range(last + 1, LAST_FREE + 1), *range(FIRST_FREE, last + 1)):
-            chosen = wanted._replace(host_port=port)
-            if self._is_free(chosen, beside):
-                return chosen
+            candidate = requested._replace(host_port=port)
+            if self._is_free(candidate, reserved):
+                return candidate
         raise DockerError(f"{self.name} has no host port left from {FIRST_FREE} to {LAST_FREE}")
 
-    def _missing(self, name: str, *, running: bool = False) -> DockerError:
-        there = (
+    def _make_lookup_error(self, name: str, *, running: bool = False) -> DockerError:
+        inventory = (
             f"{self.name} runs {', '.join(self.containers) or 'none'}; stopped are"
             f" {', '.join(self.stopped) or 'none'}"
         )
         return DockerError(
             f"container {name} is already running"
             if running
-            else f"No such container: {name}; {there}"
+            else f"No such container: {name}; {inventory}"
         )
 
-    def _free_address(self) -> str:
+    def _find_free_address(self) -> str:
         used = {container.address for container in self.containers.values()}
         candidate = self.subnet.network_address + 2
         while str(candidate) in used:
@@ -315,13 +315,13 @@ class Host:
         for index, row in enumerate(rows):
             assert row.host_port, row
             assert not any(row.conflicts_with(other) for other in rows[index + 1 :]), row
-        held = sorted(
+        bound = sorted(
             (*key, address)
             for key, addresses in self._bound_addresses.items()
             for address in addresses
         )
-        assert held == sorted((*_port(row), row.address) for row in rows), held
+        assert bound == sorted((*_to_port_key(row), row.address) for row in rows), bound
 
 
-def _port(each: Published) -> tuple[str, int]:
-    return each.protocol, each.host_port
+def _to_port_key(published: Published) -> tuple[str, int]:
+    return published.protocol, published.host_port

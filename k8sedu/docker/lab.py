@@ -75,7 +75,7 @@ class Laboratory(Explorer):
         """The last typed command, if it was not valid. It stays in the input field.
         """
         self.history = History(plan, lambda plan: simulate((), faults=plan))
-        super().__init__(self._film(len(self.trace) - 1), self._react)
+        super().__init__(self._build_film(len(self.trace) - 1), self._handle_event)
         self.step = len(self.film.frames) - 1
 
     @property
@@ -106,7 +106,7 @@ class Laboratory(Explorer):
             CommandError, PortError: the command is not valid.
         """
         read(command)
-        self._add(request(command, at_ms=self._next_ms()))
+        self._add_to_plan(request(command, at_ms=self._next_ms()))
 
     def type(self, line: str) -> str | Words:
         """Run a command as if you had typed it below the picture. Return its output."""
@@ -116,18 +116,18 @@ class Laboratory(Explorer):
     @told
     def crash(self, name: str = HOST) -> None:
         """Crash a container or the whole host."""
-        self._add(crash(name, at_ms=self._next_ms()))
+        self._add_to_plan(crash(name, at_ms=self._next_ms()))
 
     @told
     def restart(self) -> None:
         """Start the host again."""
-        self._add(restart(HOST, at_ms=self._next_ms()))
+        self._add_to_plan(restart(HOST, at_ms=self._next_ms()))
 
     @told
     def undo(self) -> None:
         """Remove the last line of the plan."""
         if self.history.undo():
-            self._show()
+            self._show_last_action()
 
     # -- running the plan --------------------------------------------------------------------------
 
@@ -135,53 +135,53 @@ class Laboratory(Explorer):
         """Return the time of the next action: the next full second after the displayed time."""
         return (self.now_ms // STEP_MS + 1) * STEP_MS
 
-    def _add(self, fault: Fault) -> None:
+    def _add_to_plan(self, fault: Fault) -> None:
         before = self.plan
         self.history.change(fork(before, self.now_us, fault))
-        self.printed = _output(self.trace, fault.at_us)
-        self._show(plays=True, notice=dropped(len(before) + 1 - len(self.plan)))
+        self.printed = _find_command_output(self.trace, fault.at_us)
+        self._show_last_action(plays=True, notice=dropped(len(before) + 1 - len(self.plan)))
 
-    def _show(self, *, plays: bool = False, notice: str | Words = "") -> None:
+    def _show_last_action(self, *, plays: bool = False, notice: str | Words = "") -> None:
         """Show the run from the first step that results from the last line of the plan."""
         last_us = self.plan[-1].at_us if self.plan else 0
-        here = next(step.index for step in self.trace if step.time_us >= last_us)
-        self.show(replace(self._film(here), plays=plays, notice=notice))
-        self.step = here
+        first_step = next(step.index for step in self.trace if step.time_us >= last_us)
+        self.show(replace(self._build_film(first_step), plays=plays, notice=notice))
+        self.step = first_step
 
-    def _film(self, step: int) -> Document:
+    def _build_film(self, step: int) -> Document:
         """Return the run as a film that opens at the given step."""
-        whole = film(
+        full_film = film(
             self.trace,
             title=Words("One host: the lab", "一台宿主机：实验"),
             language=self.language,
         )
-        without_end = whole.frames[: len(self.trace) - 1] or whole.frames
+        without_end = full_film.frames[: len(self.trace) - 1] or full_film.frames
         frame = self.trace[min(step, len(self.trace) - 1)].frame or Frozen()
         return replace(
-            whole,
+            full_film,
             frames=without_end,
             menus=MENUS,
-            controls=self._controls(frame),
+            controls=self._build_controls(frame),
             source=self.scenario.format(),
             start=min(step, len(without_end) - 1),
         )
 
-    def _controls(self, frame: Frozen) -> tuple[Control, ...]:
+    def _build_controls(self, frame: Frozen) -> tuple[Control, ...]:
         senders = (
             OUTSIDE,
             HOST,
             *(name for name, state in frame.containers.items() if state.address),
         )
-        goals = (*_goals(frame), "203.0.113.9:443")
-        for field, known in (("from", senders), ("to", goals)):
-            if self.picks[field] not in known:
-                self.picks[field] = known[0]
-        ports = (NONE, ANY, *(str(port) for port in _ports(self.picks["image"])))
+        targets = (*_list_targets(frame), "203.0.113.9:443")
+        for field, options in (("from", senders), ("to", targets)):
+            if self.picks[field] not in options:
+                self.picks[field] = options[0]
+        ports = (NONE, ANY, *(str(port) for port in _suggest_host_ports(self.picks["image"])))
         if self.picks["publish"] not in ports:
             self.picks["publish"] = ports[2]  # the first actual port number
         return (
             self._build_prompt(),
-            *self._build_pickers(senders, goals, ports),
+            *self._build_pickers(senders, targets, ports),
             _build_host_button(frame),
             UNDO,
         )
@@ -191,7 +191,7 @@ class Laboratory(Explorer):
             id="command",
             label=Words("command", "命令"),
             value=self._rejected,
-            known=tuple(dict.fromkeys((*KNOWN, *_typed(self.plan)))),
+            known=tuple(dict.fromkeys((*KNOWN, *_list_commands(self.plan)))),
             printed=self.printed,
             failed=bool(self._rejected),
         )
@@ -201,30 +201,32 @@ class Laboratory(Explorer):
     ) -> Iterator[Control]:
         """Yield the buttons for `docker run` and `curl`, and the menus for their arguments."""
         yield Button("run", Words("docker run", "docker run"))
-        yield Choice("image", Words("image", "镜像"), _options(tuple(USUAL)), self.picks["image"])
+        yield Choice(
+            "image", Words("image", "镜像"), _to_options(tuple(USUAL)), self.picks["image"]
+        )
         yield Button("curl", Words("send a packet", "发送数据包"))
-        yield Choice("to", Words("to", "到"), _options(targets), self.picks["to"])
+        yield Choice("to", Words("to", "到"), _to_options(targets), self.picks["to"])
         publish_label = Words("publish on host port", "发布到宿主机端口")
         yield Choice("publish", publish_label, _published_options(ports), self.picks["publish"])
-        yield Choice("restart", "--restart", _options(("no", "always")), self.picks["restart"])
-        yield Choice("from", Words("from", "从"), _options(senders), self.picks["from"])
+        yield Choice("restart", "--restart", _to_options(("no", "always")), self.picks["restart"])
+        yield Choice("from", Words("from", "从"), _to_options(senders), self.picks["from"])
 
-    def _react(self, event: Event) -> Document | None:
+    def _handle_event(self, event: Event) -> Document | None:
         self.step = min(event.step, len(self.film.frames) - 1)
         self.printed = ""
         self._rejected = ""
         if event.control == "command":
-            return self._run(str(event.value).strip())
+            return self._run_typed_command(str(event.value).strip())
         if event.control in self.picks:
             self.picks[event.control] = str(event.value)
-            return self._film(self.step)
+            return self._build_film(self.step)
         if event.control is not None:
-            self._press(event.control)
+            self._handle_button(event.control)
         elif event.action is not None and event.shape is not None:
-            self._choose(event.action, event.shape.partition("/")[2])
+            self._handle_menu_action(event.action, event.shape.partition("/")[2])
         return None
 
-    def _run(self, line: str) -> Document | None:
+    def _run_typed_command(self, line: str) -> Document | None:
         """Run a typed command. If it is not valid, show the error next to the input field."""
         try:
             if line:
@@ -232,24 +234,24 @@ class Laboratory(Explorer):
         except K8sEduError as error:
             self.printed = str(error)
             self._rejected = line
-            return self._film(self.step)
+            return self._build_film(self.step)
         return None
 
-    def _press(self, button: str) -> None:
+    def _handle_button(self, button: str) -> None:
         if button == "run":
-            self.do(run_line(self.picks, taken=self._names()))
+            self.do(run_line(self.picks, taken=self._list_container_names()))
         elif button == "curl":
             self.do(curl_line(self.picks["from"], self.picks["to"]))
         elif button == UNDO.id:
             self.undo()
         elif button == "host":
-            here = self.trace[self.step].frame
-            if here is not None and here.up:
+            frame = self.trace[self.step].frame
+            if frame is not None and frame.up:
                 self.crash()
             else:
                 self.restart()
 
-    def _choose(self, action: str, name: str) -> None:
+    def _handle_menu_action(self, action: str, name: str) -> None:
         if action == "crash":
             self.crash(name)
         elif action == "from":
@@ -257,7 +259,7 @@ class Laboratory(Explorer):
         else:
             self.do(f"docker {'rm -f' if action == 'rm' else action} {name}")
 
-    def _names(self) -> tuple[str, ...]:
+    def _list_container_names(self) -> tuple[str, ...]:
         frame = self.trace[self.step].frame
         return tuple(frame.containers) if frame is not None else ()
 
@@ -285,19 +287,21 @@ def run_line(picks: dict[str, Any], *, taken: tuple[str, ...]) -> str:
     return f"docker run -d{publish}{restarts} --name {name} {image}"
 
 
-def _typed(plan: tuple[Fault, ...]) -> Iterator[str]:
+def _list_commands(plan: tuple[Fault, ...]) -> Iterator[str]:
     """Yield the commands of a plan, the latest first."""
     return (fault.arguments.data for fault in reversed(plan) if fault.kind == "request")
 
 
-def _output(trace: Trace, at_us: int) -> str | Words:
+def _find_command_output(trace: Trace, at_us: int) -> str | Words:
     """Return the output of a command: Docker's error message, or what happened to the packet."""
     steps = [step for step in trace if step.time_us >= at_us]
     errors = [step.detail.text for step in steps if step.kind in {"conflict", "error"}]
-    ends = [step.detail.says for step in steps if step.kind in {"delivered", "refused", "dropped"}]
+    outcomes = [
+        step.detail.says for step in steps if step.kind in {"delivered", "refused", "dropped"}
+    ]
     if errors:
         return str(errors[0])
-    return Words(*ends[0]) if ends else ""
+    return Words(*outcomes[0]) if outcomes else ""
 
 
 def curl_line(sender: str, goal: str) -> str:
@@ -313,32 +317,35 @@ def curl_line(sender: str, goal: str) -> str:
     )
 
 
-def _goals(frame: Frozen) -> tuple[str, ...]:
+def _list_targets(frame: Frozen) -> tuple[str, ...]:
     """Return the possible targets of a packet: the host's published ports, and each container's own
     ports.
     """
-    outer = (f"{frame.host.address}:{row.host_port}" for row in frame.rows)
-    inner = (
+    published = (f"{frame.host.address}:{row.host_port}" for row in frame.rows)
+    direct = (
         f"{container.address}:{port.partition('/')[0]}"
         for container in frame.containers.values()
         if container.address
         for port in container.listens
     )
-    return tuple(dict.fromkeys((*outer, *inner))) or (f"{frame.host.address}:8080",)
+    return tuple(dict.fromkeys((*published, *direct))) or (f"{frame.host.address}:8080",)
 
 
-def _ports(image: str) -> tuple[int, ...]:
+def _suggest_host_ports(image: str) -> tuple[int, ...]:
     first = USUAL[image][0]
     return tuple(dict.fromkeys((8080, first, first + 1000, first + 2000)))
 
 
-def _options(values: tuple[str, ...]) -> tuple[tuple[str, str | Words], ...]:
+def _to_options(values: tuple[str, ...]) -> tuple[tuple[str, str | Words], ...]:
     return tuple((value, value) for value in values)
 
 
 def _published_options(ports: tuple[str, ...]) -> tuple[tuple[str, str | Words], ...]:
-    words = {NONE: Words("not published", "不发布"), ANY: Words("Docker chooses", "由 Docker 选择")}
-    return tuple((port, words.get(port, port)) for port in ports)
+    labels = {
+        NONE: Words("not published", "不发布"),
+        ANY: Words("Docker chooses", "由 Docker 选择"),
+    }
+    return tuple((port, labels.get(port, port)) for port in ports)
 
 
 @opens("docker.lab")

@@ -22,7 +22,7 @@ FIRST_FREE = 32_768
 LAST_FREE = 60_999
 """The range from which Docker chooses a host port if none is given: Linux's ephemeral ports."""
 
-_SPOKEN = re.compile(
+_PUBLISH_SYNTAX = re.compile(
     r"(?:(?P<address>\d+\.\d+\.\d+\.\d+):)?(?:(?P<host>\d*):)?(?P<container>\d+)(?:/(?P<protocol>\w+))?"
 )
 
@@ -66,7 +66,7 @@ class Published(NamedTuple):
             PortError: the form is not valid, a port is above 65535, or the protocol is not tcp or
                 udp.
         """
-        match = _SPOKEN.fullmatch(text)
+        match = _PUBLISH_SYNTAX.fullmatch(text)
         if match is None:
             raise PortError(
                 f"invalid port mapping -p {text!r}, expected a form such as '8080:80', '80' or"

@@ -97,47 +97,47 @@ def answer(host: Host, way: Walk) -> Walk:
     """Return the path of the reply to a delivered packet. The kernel remembers the rewritten
     addresses and restores them.
     """
-    asked = way.hops[0].packet
-    met = way.last
-    back = Packet(
-        source=met.destination,
-        source_port=met.destination_port,
-        destination=met.source,
-        destination_port=met.source_port,
-        protocol=met.protocol,
+    original = way.hops[0].packet
+    delivered = way.last
+    reply = Packet(
+        source=delivered.destination,
+        source_port=delivered.destination_port,
+        destination=delivered.source,
+        destination_port=delivered.source_port,
+        protocol=delivered.protocol,
     )
     hops = [
         Hop(
             f"container {way.container}" if way.container else "outside",
             "",
-            back,
+            reply,
             Words("the answer sets out", "回应出发"),
         )
     ]
     restored = Packet(
-        source=asked.destination,
-        source_port=asked.destination_port,
-        destination=asked.source,
-        destination_port=asked.source_port,
-        protocol=asked.protocol,
+        source=original.destination,
+        source_port=original.destination_port,
+        destination=original.source,
+        destination_port=original.source_port,
+        protocol=original.protocol,
     )
     if any(hop.rule == "docker-proxy" for hop in way.hops):
-        says = Words(
+        reason = Words(
             "docker-proxy passes the answer on into the first connection",
             "docker-proxy 把回应转交给第一条连接",
         )
-        hops.append(Hop(f"{host.name} docker-proxy", "docker-proxy", restored, says))
-    elif restored != back:
-        says = Words(
+        hops.append(Hop(f"{host.name} docker-proxy", "docker-proxy", restored, reason))
+    elif restored != reply:
+        reason = Words(
             "the kernel remembers the connection and writes the address back",
             "内核记得这条连接，把地址改回去",
         )
-        hops.append(Hop(host.name, "conntrack", restored, says))
-    says = Words(
+        hops.append(Hop(host.name, "conntrack", restored, reason))
+    reason = Words(
         "the sender sees an answer from the address that it had asked",
         "发送者看到的回应来自它所询问的地址",
     )
-    hops.append(Hop("sender", "", restored, says))
+    hops.append(Hop("sender", "", restored, reason))
     return Walk(tuple(hops), "delivered")
 
 
@@ -146,8 +146,8 @@ def _from_outside(host: Host, packet: Packet) -> Walk:
         Hop("outside", "", packet, Words("somebody outside asks the host", "外部有人访问宿主机"))
     ]
     if packet.destination != host.address:
-        says = Words("no route leads to this address from outside", "外部没有通往这个地址的路由")
-        return Walk((*hops, Hop("network", "", packet, says)), "dropped")
+        reason = Words("no route leads to this address from outside", "外部没有通往这个地址的路由")
+        return Walk((*hops, Hop("network", "", packet, reason)), "dropped")
     hops.append(
         Hop(
             f"{host.name} eth0",
@@ -156,15 +156,15 @@ def _from_outside(host: Host, packet: Packet) -> Walk:
             Words("the packet is at the host's network card", "数据包到达宿主机的网卡"),
         )
     )
-    target = _published(host, packet)
+    target = _find_published_port(host, packet)
     if target is None:
-        says = Words(
+        reason = Words(
             "no row of the table: the host itself is meant, and nothing listens there",
             "表中没有这一行：目标是宿主机自己，而那里没有程序监听",
         )
-        return Walk((*hops, Hop(f"{host.name} INPUT", "", packet, says)), "refused")
+        return Walk((*hops, Hop(f"{host.name} INPUT", "", packet, reason)), "refused")
     container, port = target
-    return _translated(host, packet, container, port, hops)
+    return _apply_dnat(host, packet, container, port, hops)
 
 
 def _from_host(host: Host, packet: Packet) -> Walk:
@@ -181,18 +181,20 @@ def _from_host(host: Host, packet: Packet) -> Walk:
     ]
     loopback = packet.destination.startswith("127.")
     if loopback or packet.destination in {host.address, host.bridge_address}:
-        target = _published(host, packet)
+        target = _find_published_port(host, packet)
         if target is None:
-            says = Words("nothing listens on this port of the host", "宿主机的这个端口没有程序监听")
-            return Walk((*hops, Hop(f"{host.name} INPUT", "", packet, says)), "refused")
+            reason = Words(
+                "nothing listens on this port of the host", "宿主机的这个端口没有程序监听"
+            )
+            return Walk((*hops, Hop(f"{host.name} INPUT", "", packet, reason)), "refused")
         container, port = target
         if loopback:
-            return _proxied(host, packet, container, port, hops)
-        return _translated(host, packet, container, port, hops)
+            return _pass_through_proxy(host, packet, container, port, hops)
+        return _apply_dnat(host, packet, container, port, hops)
     if IPv4Address(packet.destination) in host.subnet:
         return _to_bridge(host, packet, hops)
-    says = Words("the host's own packets leave as they are", "宿主机自己的数据包原样离开")
-    return Walk((*hops, Hop("outside", "", packet, says)), "delivered")
+    reason = Words("the host's own packets leave as they are", "宿主机自己的数据包原样离开")
+    return Walk((*hops, Hop("outside", "", packet, reason)), "delivered")
 
 
 def _from_container(host: Host, packet: Packet, sender: Container) -> Walk:
@@ -205,31 +207,35 @@ def _from_container(host: Host, packet: Packet, sender: Container) -> Walk:
         )
     ]
     if packet.destination.startswith("127."):
-        says = Words(
+        reason = Words(
             "127.0.0.1 is the container itself, not the host",
             "127.0.0.1 指的是容器自己，而不是宿主机",
         )
-        return _knock(packet, sender, [*hops, Hop(f"container {sender.name}", "", packet, says)])
+        return _deliver_to_container(
+            packet, sender, [*hops, Hop(f"container {sender.name}", "", packet, reason)]
+        )
     if IPv4Address(packet.destination) in host.subnet and packet.destination != host.bridge_address:
         return _to_bridge(host, packet, hops)
     if packet.destination in {host.address, host.bridge_address}:
-        target = _published(host, packet)
+        target = _find_published_port(host, packet)
         if target is None:
-            says = Words("nothing listens there", "那里没有程序监听")
-            return Walk((*hops, Hop(f"{host.name} INPUT", "", packet, says)), "refused")
-        says = Words(
+            reason = Words("nothing listens there", "那里没有程序监听")
+            return Walk((*hops, Hop(f"{host.name} INPUT", "", packet, reason)), "refused")
+        reason = Words(
             "the packet comes from the bridge, so the DOCKER chain returns; docker-proxy on the"
             " host takes it",
             "数据包来自网桥，DOCKER 链直接返回；由宿主机上的 docker-proxy 接手",
         )
-        hops.append(Hop(f"{host.name} {BRIDGE}", f"-A DOCKER -i {BRIDGE} -j RETURN", packet, says))
-        return _proxied(host, packet, *target, hops)
+        hops.append(
+            Hop(f"{host.name} {BRIDGE}", f"-A DOCKER -i {BRIDGE} -j RETURN", packet, reason)
+        )
+        return _pass_through_proxy(host, packet, *target, hops)
     return _masquerade_outbound(host, packet, hops)
 
 
 def _masquerade_outbound(host: Host, packet: Packet, hops: list[Hop]) -> Walk:
-    left = packet._replace(source=host.address)
-    says = Words(
+    masqueraded = packet._replace(source=host.address)
+    reason = Words(
         "the packet leaves under the host's own address: masquerade",
         "数据包以宿主机的地址离开：地址伪装（masquerade）",
     )
@@ -237,71 +243,78 @@ def _masquerade_outbound(host: Host, packet: Packet, hops: list[Hop]) -> Walk:
         Hop(
             f"{host.name} POSTROUTING",
             f"-A POSTROUTING -s {host.subnet} ! -o {BRIDGE} -j MASQUERADE",
-            left,
-            says,
+            masqueraded,
+            reason,
         )
     )
     hops.append(
-        Hop("outside", "", left, Words("the other side sees only the host", "对方看到的只有宿主机"))
+        Hop(
+            "outside",
+            "",
+            masqueraded,
+            Words("the other side sees only the host", "对方看到的只有宿主机"),
+        )
     )
     return Walk(tuple(hops), "delivered")
 
 
-def _translated(
-    host: Host, packet: Packet, container: Container, each: Published, hops: list[Hop]
+def _apply_dnat(
+    host: Host, packet: Packet, container: Container, port: Published, hops: list[Hop]
 ) -> Walk:
-    led = packet._replace(destination=container.address, destination_port=each.container_port)
-    says = Words(
-        f"the table leads port {each.host_port} to {container.name}",
-        f"端口表把 {each.host_port} 引到 {container.name}",
+    rewritten = packet._replace(destination=container.address, destination_port=port.container_port)
+    reason = Words(
+        f"the table leads port {port.host_port} to {container.name}",
+        f"端口表把 {port.host_port} 引到 {container.name}",
     )
-    hops.append(Hop(f"{host.name} PREROUTING", dnat(each, container.address), led, says))
-    return _to_bridge(host, led, hops)
+    hops.append(Hop(f"{host.name} PREROUTING", dnat(port, container.address), rewritten, reason))
+    return _to_bridge(host, rewritten, hops)
 
 
-def _proxied(
-    host: Host, packet: Packet, container: Container, each: Published, hops: list[Hop]
+def _pass_through_proxy(
+    host: Host, packet: Packet, container: Container, port: Published, hops: list[Hop]
 ) -> Walk:
-    led = Packet(
+    forwarded = Packet(
         source=host.bridge_address,
         source_port=packet.source_port,
         destination=container.address,
-        destination_port=each.container_port,
+        destination_port=port.container_port,
         protocol=packet.protocol,
     )
-    says = Words(
+    reason = Words(
         "docker-proxy listens on the host and opens a second connection",
         "docker-proxy 在宿主机上监听，并另开一条连接",
     )
-    hops.append(Hop(f"{host.name} docker-proxy", "docker-proxy", led, says))
-    return _to_bridge(host, led, hops)
+    hops.append(Hop(f"{host.name} docker-proxy", "docker-proxy", forwarded, reason))
+    return _to_bridge(host, forwarded, hops)
 
 
 def _to_bridge(host: Host, packet: Packet, hops: list[Hop]) -> Walk:
     """Follow a packet to the bridge and to the container with its destination address."""
     container = host.at(packet.destination)
-    says = Words(
+    reason = Words(
         "the bridge knows which container has this address", "网桥知道哪个容器拥有这个地址"
     )
-    hops.append(Hop(f"{host.name} {BRIDGE}", "", packet, says))
+    hops.append(Hop(f"{host.name} {BRIDGE}", "", packet, reason))
     if container is None:
-        says = Words("no container has this address", "没有容器拥有这个地址")
-        return Walk((*hops, Hop(f"{host.name} {BRIDGE}", "", packet, says)), "dropped")
-    return _knock(packet, container, hops)
+        reason = Words("no container has this address", "没有容器拥有这个地址")
+        return Walk((*hops, Hop(f"{host.name} {BRIDGE}", "", packet, reason)), "dropped")
+    return _deliver_to_container(packet, container, hops)
 
 
-def _knock(packet: Packet, container: Container, hops: list[Hop]) -> Walk:
+def _deliver_to_container(packet: Packet, container: Container, hops: list[Hop]) -> Walk:
     """Return the whole path of a packet that has reached a container. The packet is delivered only
     if the container listens on the port.
     """
     if (packet.destination_port, packet.protocol) not in container.listens:
         port = packet.destination_port
         name = container.name
-        says = Words(
+        reason = Words(
             f"nothing listens on port {port} in {name}", f"{name} 里没有程序监听端口 {port}"
         )
         return Walk(
-            (*hops, Hop(f"container {container.name}", "", packet, says)), "refused", container.name
+            (*hops, Hop(f"container {container.name}", "", packet, reason)),
+            "refused",
+            container.name,
         )
     hops.append(
         Hop(
@@ -314,10 +327,10 @@ def _knock(packet: Packet, container: Container, hops: list[Hop]) -> Walk:
     return Walk(tuple(hops), "delivered", container.name)
 
 
-def _published(host: Host, packet: Packet) -> tuple[Container, Published] | None:
+def _find_published_port(host: Host, packet: Packet) -> tuple[Container, Published] | None:
     """Return the table row that matches this packet."""
     for container, port in host.published():
-        meant = (port.host_port, port.protocol) == (packet.destination_port, packet.protocol)
-        if meant and port.address in {EVERY_ADDRESS, packet.destination}:
+        is_same_port = (port.host_port, port.protocol) == (packet.destination_port, packet.protocol)
+        if is_same_port and port.address in {EVERY_ADDRESS, packet.destination}:
             return container, port
     return None

@@ -28,26 +28,31 @@ NO_NUMBER = Words("This is not a number. Enter one, such as 120.", "这不是数
 def ask(prediction: Prediction) -> None:
     """Show the question, and the control that answers it."""
     show_live(prediction, prediction, extension_check(IPYWIDGETS))
-    builders = {"choice": _choice, "order": _order, "number": _number, "words": _words}
+    builders = {
+        "choice": _build_choice_input,
+        "order": _build_order_input,
+        "number": _build_number_input,
+        "words": _build_text_input,
+    }
     build_input = builders[prediction.question.kind]
     control = VBox([build_input(prediction)])
     display(view_of(control), raw=True)
 
 
-def _choice(prediction: Prediction) -> RadioButtons:
+def _build_choice_input(prediction: Prediction) -> RadioButtons:
     options = [(choice.in_(), choice.en) for choice in prediction.question.choices]
     control = RadioButtons(
         options=options, value=prediction.answer, layout=Layout(width="max-content")
     )
-    control.observe(lambda change: _answered(prediction, change["new"]), "value")
+    control.observe(lambda change: _set_answer(prediction, change["new"]), "value")
     return control
 
 
-def _answered(prediction: Prediction, answer: Any) -> None:
+def _set_answer(prediction: Prediction, answer: Any) -> None:
     prediction.answer = answer
 
 
-def _words(prediction: Prediction) -> Textarea:
+def _build_text_input(prediction: Prediction) -> Textarea:
     hint = ASKED["words"].in_()
     control = Textarea(
         value=prediction.answer or "",
@@ -55,11 +60,11 @@ def _words(prediction: Prediction) -> Textarea:
         continuous_update=False,
         layout=Layout(width="36em"),
     )
-    control.observe(lambda change: _answered(prediction, change["new"].strip() or None), "value")
+    control.observe(lambda change: _set_answer(prediction, change["new"].strip() or None), "value")
     return control
 
 
-def _number(prediction: Prediction) -> HBox:
+def _build_number_input(prediction: Prediction) -> HBox:
     unit = prediction.question.unit
     value = "" if prediction.answer is None else f"{prediction.answer:g}"
     control = Text(
@@ -72,13 +77,13 @@ def _number(prediction: Prediction) -> HBox:
         description=unit, disabled=True, layout=WIDE, style={"button_color": "transparent"}
     )
 
-    def changed(change: dict[str, Any]) -> None:
+    def on_change(change: dict[str, Any]) -> None:
         number = number_of(change["new"])
         is_wrong = number is None and bool(change["new"].strip())
         remark.description = NO_NUMBER.in_() if is_wrong else unit
         prediction.answer = number
 
-    control.observe(changed, "value")
+    control.observe(on_change, "value")
     return HBox([control, remark])
 
 
@@ -95,20 +100,20 @@ def number_of(text: str) -> float | None:
     return number if abs(number) < float("inf") else None
 
 
-def _order(prediction: Prediction) -> HBox:
+def _build_order_input(prediction: Prediction) -> HBox:
     """Show a button for each choice. The choice that is clicked first becomes the first in the
     order.
     """
     chosen = list(prediction.answer) if isinstance(prediction.answer, tuple) else []
     buttons = {choice.en: Button(layout=WIDE) for choice in prediction.question.choices}
-    again = Button(description=AGAIN.in_(), icon="undo", layout=WIDE)
+    reset_button = Button(description=AGAIN.in_(), icon="undo", layout=WIDE)
 
     def refresh() -> None:
         for choice in prediction.question.choices:
             button = buttons[choice.en]
-            place = chosen.index(choice.en) + 1 if choice.en in chosen else 0
-            button.description = f"{place}. {choice.in_()}" if place else choice.in_()
-            button.disabled = bool(place)
+            rank = chosen.index(choice.en) + 1 if choice.en in chosen else 0
+            button.description = f"{rank}. {choice.in_()}" if rank else choice.in_()
+            button.disabled = bool(rank)
 
     def pick(name: str) -> None:
         chosen.append(name)
@@ -116,13 +121,13 @@ def _order(prediction: Prediction) -> HBox:
         if len(chosen) == len(buttons):
             prediction.answer = tuple(chosen)
 
-    def forget(_: Button) -> None:
+    def reset(_: Button) -> None:
         chosen.clear()
         refresh()
         prediction.answer = None
 
     for name, button in buttons.items():
         button.on_click(lambda _, name=name: pick(name))
-    again.on_click(forget)
+    reset_button.on_click(reset)
     refresh()
-    return HBox([*buttons.values(), again], layout=Layout(flex_flow="row wrap"))
+    return HBox([*buttons.values(), reset_button], layout=Layout(flex_flow="row wrap"))

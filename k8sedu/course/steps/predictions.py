@@ -104,8 +104,8 @@ class Memory:
         """Store an answer; None deletes it."""
         try:
             answers = read_progress(self._file) | {question.text.en: answer}
-            kept = {name: answer for name, answer in answers.items() if answer is not None}
-            write_whole(self._file, json.dumps(kept, ensure_ascii=False, indent=1) + "\n")
+            remaining = {name: answer for name, answer in answers.items() if answer is not None}
+            write_whole(self._file, json.dumps(remaining, ensure_ascii=False, indent=1) + "\n")
         except OSError:
             return
 
@@ -145,7 +145,7 @@ class Prediction:
         if answer is not None and not _is_answer(self.question, answer):
             raise PredictionError(
                 f"{answer!r} is not a valid answer to {self.question.text.en!r}, expected"
-                f" {_expected(self.question)}"
+                f" {_describe_valid_answers(self.question)}"
             )
         self._answer = answer
         self._memory.keep(self.question, answer)
@@ -159,7 +159,10 @@ class Prediction:
         return Comparison(self, happened)
 
     def _repr_html_(self) -> str:
-        rows = [f"<p><strong>{escape(self.question.text.in_())}</strong></p>", _choices(self)]
+        rows = [
+            f"<p><strong>{escape(self.question.text.in_())}</strong></p>",
+            _render_choices(self),
+        ]
         if self._answer is not None:
             rows.append(
                 f"<p>{PREDICTED.in_()}:"
@@ -182,7 +185,7 @@ class Comparison(NamedTuple):
         """Return the lines to show: the prediction, if there is one, and the result."""
         question = self.prediction.question
         answer = self.prediction.answer
-        happened = question.told(_plain(self.happened))
+        happened = question.told(_to_answer(self.happened))
         rows = [] if answer is None else [(PREDICTED.in_(), question.told(answer))]
         return [*rows, (HAPPENED.in_(), happened)]
 
@@ -205,15 +208,15 @@ def show_live(shown: Prediction | Comparison, prediction: Prediction, check: str
     """Show an output that is updated whenever the prediction changes. `check` is added to its
     HTML until then.
     """
-    forms = _forms(shown)
-    forms["text/html"] += check
-    place = display(forms, raw=True, display_id=True)
-    if place is not None:
-        prediction.listeners.append(lambda: place.update(_forms(shown), raw=True))
+    bundle = _build_mime_bundle(shown)
+    bundle["text/html"] += check
+    handle = display(bundle, raw=True, display_id=True)
+    if handle is not None:
+        prediction.listeners.append(lambda: handle.update(_build_mime_bundle(shown), raw=True))
 
 
-def _forms(shown: Prediction | Comparison) -> dict[str, str]:
-    return {"text/html": shown._repr_html_(), "text/plain": repr(shown)}
+def _build_mime_bundle(output: Prediction | Comparison) -> dict[str, str]:
+    return {"text/html": output._repr_html_(), "text/plain": repr(output)}
 
 
 def display(*forms: Any, **how: Any) -> Any:
@@ -226,18 +229,18 @@ def display(*forms: Any, **how: Any) -> Any:
     return show(*forms, **how)
 
 
-def _plain(happened: object) -> Answer:
+def _to_answer(result: object) -> Answer:
     """Convert a result to the same form as an answer. A pair of translations becomes one string in
     the current language.
     """
-    if isinstance(happened, Words):
-        return happened.in_()
-    if isinstance(happened, list | tuple):
-        return tuple(map(str, happened))
-    return happened if isinstance(happened, str | int | float) else str(happened)
+    if isinstance(result, Words):
+        return result.in_()
+    if isinstance(result, list | tuple):
+        return tuple(map(str, result))
+    return result if isinstance(result, str | int | float) else str(result)
 
 
-def _expected(question: Question) -> str:
+def _describe_valid_answers(question: Question) -> str:
     names = ", ".join(choice.en for choice in question.choices)
     return {
         "choice": f"one of {names}",
@@ -247,7 +250,7 @@ def _expected(question: Question) -> str:
     }[question.kind]
 
 
-def _choices(prediction: Prediction) -> str:
+def _render_choices(prediction: Prediction) -> str:
     """Return the choices as a list with space for the number of raised hands. Without choices,
     there is space for three answers from the class.
 
@@ -272,20 +275,20 @@ def question_of(
     Raises:
         PredictionError: fewer than two different choices, or choices for a number or free text.
     """
-    options = tuple(_words(choice) for choice in choices)
+    options = tuple(_to_bilingual(choice) for choice in choices)
     kind = kind or ("choice" if options else "words")
     takes_choices = kind in {"choice", "order"}
     if takes_choices and len({choice.en for choice in options}) < max(2, len(options)):
         raise PredictionError(
-            f"the question {_words(question).en!r} has {plural(len(options), 'choice')}, expected"
+            f"the question {_to_bilingual(question).en!r} has {plural(len(options), 'choice')}, expected"
             " at least 2, all different"
         )
     if options and not takes_choices:
         raise PredictionError(
-            f"the question {_words(question).en!r} is of kind {kind!r}, so it cannot have choices"
+            f"the question {_to_bilingual(question).en!r} is of kind {kind!r}, so it cannot have choices"
         )
-    return Question(_words(question), kind, options, unit)
+    return Question(_to_bilingual(question), kind, options, unit)
 
 
-def _words(text: Text) -> Words:
+def _to_bilingual(text: Text) -> Words:
     return Words(text, text) if isinstance(text, str) else Words(*text)

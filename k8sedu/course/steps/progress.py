@@ -52,15 +52,15 @@ class Progress:
 
     def id_of(self, text: str) -> str:
         """Return the id of the question or task with this text, which is being set now."""
-        name = self._step or self._id(text)
+        name = self._step or self._resolve_id(text)
         if self._step or name != text or not self.is_on:
             return name
-        entry = self._entry()
-        name = _recognized(text, self._cell_position, _part(entry, "worded"))
+        entry = self._read_entry()
+        name = _match_wording(text, self._cell_position, _read_dict(entry, "worded"))
         self._wordings = {name: {"text": text, "place": self._cell_position}}
-        is_stored = name in _part(entry, "answers") or name in entry.get("tasks", [])
-        if is_stored and _part(entry, "worded").get(name) != self._wordings[name]:
-            self._write()
+        is_stored = name in _read_dict(entry, "answers") or name in entry.get("tasks", [])
+        if is_stored and _read_dict(entry, "worded").get(name) != self._wordings[name]:
+            self._update_entry()
         return name
 
     def answer(self, question: str, form: Mapping[str, Any] | None = None) -> Any:
@@ -69,62 +69,62 @@ class Progress:
         """
         if not self.is_on:
             return None
-        entry = self._entry()
-        name = self._id(question)
-        answer = _part(entry, "answers").get(name)
-        before = _part(_part(entry, "asked"), name)
-        if answer is None or form is None or not before:
+        entry = self._read_entry()
+        name = self._resolve_id(question)
+        answer = _read_dict(entry, "answers").get(name)
+        stored_outline = _read_dict(_read_dict(entry, "asked"), name)
+        if answer is None or form is None or not stored_outline:
             return answer
-        return carried(answer, before, outline(form))
+        return carried(answer, stored_outline, outline(form))
 
     def keep_answer(
         self, question: str, answer: Any, form: Mapping[str, Any] | None = None
     ) -> None:
         """Store an answer, and an outline of the form to which it refers; None deletes it."""
-        entry = self._entry()
-        name = self._id(question)
-        seen = None if form is None or answer is None else outline(form)
-        self._write(
-            answers=_with(_part(entry, "answers"), name, answer),
-            asked=_with(_part(entry, "asked"), name, seen),
+        entry = self._read_entry()
+        name = self._resolve_id(question)
+        form_outline = None if form is None or answer is None else outline(form)
+        self._update_entry(
+            answers=_set_or_delete(_read_dict(entry, "answers"), name, answer),
+            asked=_set_or_delete(_read_dict(entry, "asked"), name, form_outline),
         )
 
     def is_solved(self, task: str) -> bool:
         """Return whether the reader has finished a task."""
-        return self.is_on and self._id(task) in self._entry().get("tasks", [])
+        return self.is_on and self._resolve_id(task) in self._read_entry().get("tasks", [])
 
     def keep_solved(self, task: str) -> None:
         """Mark a task as finished."""
         if self.is_on and not self.is_solved(task):
-            self._write(tasks=[*self._entry().get("tasks", []), self._id(task)])
+            self._update_entry(tasks=[*self._read_entry().get("tasks", []), self._resolve_id(task)])
 
     def is_finished(self) -> bool:
         """Return whether the reader has finished the lesson, in this edition or an earlier one."""
-        return self.is_on and bool(self._entry().get("finished"))
+        return self.is_on and bool(self._read_entry().get("finished"))
 
     def finish(self) -> None:
         """Record that the reader has finished the lesson."""
-        self._write(finished=True)
+        self._update_entry(finished=True)
 
     def keep_order(self, title: str) -> None:
         """Store the order of the parts that the reader has chosen on the map."""
-        self._write(order=title)
+        self._update_entry(order=title)
 
-    def _id(self, name: str) -> str:
+    def _resolve_id(self, name: str) -> str:
         """Return the id for a text of release 0.3.0. Any other name is its own id."""
-        return str(_earlier(self.lesson, name).get("id", name))
+        return str(_look_up_legacy_text(self.lesson, name).get("id", name))
 
-    def _entry(self) -> dict[str, Any]:
+    def _read_entry(self) -> dict[str, Any]:
         return dict(read(self.folder).get(self.lesson, {}))
 
-    def _write(self, **change: Any) -> None:
+    def _update_entry(self, **change: Any) -> None:
         if not self.is_on or not self.lesson:
             return
         try:
-            lessons = _lessons(self.folder)
+            lessons = _read_lessons(self.folder)
             entry = lessons.pop(self.lesson, {})
             if self._wordings:
-                change["worded"] = _part(entry, "worded") | self._wordings
+                change["worded"] = _read_dict(entry, "worded") | self._wordings
             lessons[self.lesson] = {**entry, **change}  # the newest lesson is the last one
             text = json.dumps({"format": FORMAT, "lessons": lessons}, ensure_ascii=False, indent=1)
             write_whole(self.folder / FILE, text + "\n")
@@ -135,7 +135,7 @@ class Progress:
 def read(folder: Path) -> dict[str, Any]:
     """Return lesson → the reader's progress in it, with the most recent lesson last."""
     try:
-        return _lessons(folder)
+        return _read_lessons(folder)
     except OSError:
         return {}
 
@@ -152,56 +152,62 @@ def earlier_texts() -> dict[str, dict[str, dict[str, Any]]]:
     return dict(json.loads(file.read_text(encoding="utf-8")))
 
 
-def _earlier(lesson: str, text: str) -> dict[str, Any]:
+def _look_up_legacy_text(lesson: str, text: str) -> dict[str, Any]:
     return earlier_texts().get(lesson, {}).get(digest(text), {})
 
 
-def _lessons(folder: Path) -> dict[str, Any]:
-    lessons = _part(read_progress(folder / FILE, FORMAT), "lessons")
+def _read_lessons(folder: Path) -> dict[str, Any]:
+    lessons = _read_dict(read_progress(folder / FILE, FORMAT), "lessons")
     return {
-        name: _under_ids(name, entry) for name, entry in lessons.items() if isinstance(entry, dict)
+        name: _migrate_to_ids(name, entry)
+        for name, entry in lessons.items()
+        if isinstance(entry, dict)
     }
 
 
-def _under_ids(lesson: str, stored: dict[str, Any]) -> dict[str, Any]:
+def _migrate_to_ids(lesson: str, stored: dict[str, Any]) -> dict[str, Any]:
     """Return a lesson's entry with ids in place of the texts of release 0.3.0."""
     entry = dict(stored)
     if "tasks" in entry:
         tasks = entry["tasks"] if isinstance(entry["tasks"], list) else []
-        ids = (_earlier(lesson, task).get("id", task) for task in tasks if isinstance(task, str))
+        ids = (
+            _look_up_legacy_text(lesson, task).get("id", task)
+            for task in tasks
+            if isinstance(task, str)
+        )
         entry["tasks"] = list(dict.fromkeys(ids))
     if "answers" in entry:
         entry["answers"] = {}
-    for text, answer in _part(stored, "answers").items():
-        seen = dict(_earlier(lesson, text))
-        name = seen.pop("id", text)
+    for text, answer in _read_dict(stored, "answers").items():
+        legacy_outline = dict(_look_up_legacy_text(lesson, text))
+        name = legacy_outline.pop("id", text)
         entry["answers"][name] = answer
-        if seen:
-            entry["asked"] = {**_part(entry, "asked"), name: seen}
+        if legacy_outline:
+            entry["asked"] = {**_read_dict(entry, "asked"), name: legacy_outline}
     return entry
 
 
-def _recognized(text: str, position: str, wordings: Mapping[str, Any]) -> str:
+def _match_wording(text: str, position: str, wordings: Mapping[str, Any]) -> str:
     """Return the id of the same text, or of a similar text at the same place, or else the text."""
-    known = {name: _part(wordings, name) for name in wordings}
-    same = [name for name, seen in known.items() if seen.get("text") == text]
-    alike = [
+    records = {name: _read_dict(wordings, name) for name in wordings}
+    identical = [name for name, record in records.items() if record.get("text") == text]
+    similar = [
         name
-        for name, seen in known.items()
+        for name, record in records.items()
         if position
-        and seen.get("place") == position
-        and similarity(str(seen.get("text")), text) >= ALIKE
+        and record.get("place") == position
+        and similarity(str(record.get("text")), text) >= ALIKE
     ]
-    if same:
-        return same[0]
-    return alike[-1] if alike else text
+    if identical:
+        return identical[0]
+    return similar[-1] if similar else text
 
 
-def _part(record: Mapping[str, Any], name: str) -> dict[str, Any]:
+def _read_dict(record: Mapping[str, Any], name: str) -> dict[str, Any]:
     """Return a dictionary in a record, or an empty one if it is missing or damaged."""
     part = record.get(name)
     return part if isinstance(part, dict) else {}
 
 
-def _with(values: Mapping[str, Any], name: str, value: Any) -> dict[str, Any]:
-    return {key: each for key, each in {**values, name: value}.items() if each is not None}
+def _set_or_delete(values: Mapping[str, Any], name: str, value: Any) -> dict[str, Any]:
+    return {key: item for key, item in {**values, name: value}.items() if item is not None}

@@ -61,8 +61,10 @@ class Question:
         """The form and the explanation, with the values of the run as soon as they are known."""
         earlier = progress.answer(self.id, self.form)
         state = dict(SKIPPED) if earlier == SKIPPED else {"answer": earlier}
-        self.card = Card("question", {"form": self.form}, plain=_plain(self.form), state=state)
-        self.card.observe(lambda _: self._changed(), "state")
+        self.card = Card(
+            "question", {"form": self.form}, plain=_render_for_slide(self.form), state=state
+        )
+        self.card.observe(lambda _: self._store_answer(), "state")
         self.listeners: list[Callable[[], None]] = []
         """Functions that are called after each answer, and when the explanation changes."""
         self._reveals: list[Reveal] = []
@@ -97,9 +99,9 @@ class Question:
                 f"the question {self.name.splitlines()[0]!r} is to stand beside a lab, so it needs"
                 " choices; leave out on= for other kinds"
             )
-        self._fill(values)
+        self._substitute_values(values)
         self.card.card = {**self.card.card, **self.explained}
-        self.card.plain = _plain(self.explained["form"])
+        self.card.plain = _render_for_slide(self.explained["form"])
         waits_us = lab.now_us if at_ms is None else round(at_ms * 1000)
         self.lab_pause = (lab, waits_us)
         if Progress.is_on:
@@ -114,14 +116,14 @@ class Question:
     def _ipython_display_(self) -> None:
         """Show nothing at the end of a cell, because the card is already on the screen."""
 
-    def _fill(self, values: Mapping[str, object]) -> None:
+    def _substitute_values(self, values: Mapping[str, object]) -> None:
         self.values = values
         self.explained = with_values({"form": self.form, "answer": html(self._answer)}, values)
 
-    def _changed(self) -> None:
-        kept = SKIPPED if self.answer is None and self.is_answered else self.answer
-        if self._progress.answer(self.id, self.form) != kept:
-            self._progress.keep_answer(self.id, kept, self.form)
+    def _store_answer(self) -> None:
+        answer = SKIPPED if self.answer is None and self.is_answered else self.answer
+        if self._progress.answer(self.id, self.form) != answer:
+            self._progress.keep_answer(self.id, answer, self.form)
         self._notify_listeners()
 
     def _notify_listeners(self) -> None:
@@ -140,9 +142,9 @@ class Question:
                 run.
             values: values for `{name}` in the replies and the answer.
         """
-        self._fill(values)
+        self._substitute_values(values)
         reveal = Reveal(self, shown, after, holds=holds, values=values)
-        for earlier in [each for each in self._reveals if reveal.replaces(each)]:
+        for earlier in [other for other in self._reveals if reveal.replaces(other)]:
             earlier.detach()
             self._reveals.remove(earlier)
         self._notify_listeners()  # the score repeats the explanation of a missed question
@@ -169,16 +171,16 @@ class Reveal:
             )
         self.question = question
         self.after = after
-        self.shown = [one if callable(one) else displayable(one) for one in shown]
-        answer = html(question._answer) if holds else _after_edit(question)
+        self.shown = [picture if callable(picture) else displayable(picture) for picture in shown]
+        answer = html(question._answer) if holds else _explain_changed_result(question)
         form = question.form if holds else {**question.form, "type": "words"}
         content = with_values(
             {"form": form, "answer": answer, "question": question.card.key}, values
         )
         content["has_picture"] = bool(shown)
         plain = f'<div class="k8sedu-answer">{content["answer"]}</div>'
-        waits = TASK_FIRST.in_() if after else ""
-        self.card = Card("answer", content, plain=plain, state={"waits": waits})
+        waiting_message = TASK_FIRST.in_() if after else ""
+        self.card = Card("answer", content, plain=plain, state={"waits": waiting_message})
         self.places: list[Any] = []
         self._cell = cell_id()
         self._execution = getattr(current_shell(), "execution_count", 0)
@@ -190,8 +192,8 @@ class Reveal:
     def detach(self) -> None:
         """Stop following the answer."""
         for step in (self.question, self.after):
-            if step is not None and self._follow in step.listeners:
-                step.listeners.remove(self._follow)
+            if step is not None and self._sync_with_question in step.listeners:
+                step.listeners.remove(self._sync_with_question)
 
     @property
     def is_due(self) -> bool:
@@ -204,17 +206,17 @@ class Reveal:
             self._show_folded()
             return
         if self.is_due:
-            pictures = self._pictures()
+            pictures = self._render_pictures()
             for picture in pictures:
                 display(picture)
-            self._open(pictures)
+            self._open_cards(pictures)
         else:
             self.places = reserve_places(len(self.shown))
-            self._follow()
+            self._sync_with_question()
         self.card.show()
-        self.question.listeners.append(self._follow)
+        self.question.listeners.append(self._sync_with_question)
         if self.after is not None:
-            self.after.listeners.append(self._follow)
+            self.after.listeners.append(self._sync_with_question)
 
     def _show_folded(self) -> None:
         """Show everything while a page or a deck is built. A page folds this part. Both show the
@@ -224,35 +226,35 @@ class Reveal:
             raise StepError("; ".join(self.after.problems))
         fold = f'<div class="k8sedu-fold" data-question="{self.question.card.key}"></div>'
         display({"text/html": fold, "text/plain": ""}, raw=True)
-        pictures = self._pictures()
+        pictures = self._render_pictures()
         for picture in pictures:
             display(picture)
         self.card.state = {"open": True, "needs_play": any(map(_needs_play, pictures))}
         self.card.show()
 
-    def _pictures(self) -> list[Any]:
-        return [displayable(shown) for shown in self.shown]
+    def _render_pictures(self) -> list[Any]:
+        return [displayable(picture) for picture in self.shown]
 
-    def _follow(self) -> None:
+    def _sync_with_question(self) -> None:
         """Pass the answer on to the card, and fill the reserved space as soon as the reader has
         answered.
         """
         state = self.question.card.state
         self.card.change(answer=state.get("answer"), skipped=state.get("skipped"))
         if self.is_due and not self.card.state.get("open"):
-            pictures = self._pictures()
+            pictures = self._render_pictures()
             outputs = [output for picture in pictures for output in capture_outputs(picture)]
             fill_places(self.places, outputs)
-            self._open(pictures)
+            self._open_cards(pictures)
 
-    def _open(self, pictures: list[Any]) -> None:
+    def _open_cards(self, pictures: list[Any]) -> None:
         state = self.question.card.state
         self.card.change(needs_play=any(map(_needs_play, pictures)))
         self.card.change(open=True, answer=state.get("answer"), skipped=state.get("skipped"))
         self.question.card.change(open=True)
 
 
-def _after_edit(question: Question) -> str:
+def _explain_changed_result(question: Question) -> str:
     """Return the answer for an experiment whose result the reader has changed."""
     form = question.form
     original = ""
@@ -260,9 +262,9 @@ def _after_edit(question: Question) -> str:
         original = f"<p>{form['choices'][form['right']]['label']}</p>"
     # With the values of the changed run, a text about the original one would be false.
     texts = (original, html(question._answer))
-    kept = "".join(text for text in texts if not re.search(r"\{\w+\}", text))
-    heading = f"<p>{ORIGINAL.in_()}</p>" if kept else ""
-    return f"<p>{CHANGED.in_()}</p>{heading}{kept}"
+    still_true = "".join(text for text in texts if not re.search(r"\{\w+\}", text))
+    heading = f"<p>{ORIGINAL.in_()}</p>" if still_true else ""
+    return f"<p>{CHANGED.in_()}</p>{heading}{still_true}"
 
 
 def _needs_play(picture: object) -> bool:
@@ -273,11 +275,11 @@ def _needs_play(picture: object) -> bool:
     return not (picture.step if Progress.is_on else picture.film.start)
 
 
-def _plain(form: Form) -> str:
+def _render_for_slide(form: Form) -> str:
     """Return a question for a slide: its choices, with space for the number of raised hands."""
     labels = [choice["label"] for choice in form.get("choices", ())]
     if form["type"] == "order":
-        labels = [labels[place] for place in form["shown"]]
+        labels = [labels[index] for index in form["shown"]]
     if form["type"] == "rows":
         labels = [f"{row['label']}: {' · '.join(form['places'])}" for row in form["rows"]]
     hands = BLANK.format("hands")

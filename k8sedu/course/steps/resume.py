@@ -28,16 +28,18 @@ CONTINUED = Words(
 
 def install(shell: Any) -> None:
     """Make a shell run the cells above the current one if a name is missing."""
-    shell.events.register("pre_run_cell", lambda info: _remember(shell, info))
-    shell.set_custom_exc((NameError,), _missing)
+    shell.events.register("pre_run_cell", lambda info: _remember_cell(shell, info))
+    shell.set_custom_exc((NameError,), _handle_name_error)
 
 
-def _remember(shell: Any, info: Any) -> None:
+def _remember_cell(shell: Any, info: Any) -> None:
     if not getattr(shell, "k8sedu_is_resuming", False):
         shell.k8sedu_cell = info
 
 
-def _missing(shell: Any, kind: type, error: NameError, trace: Any, tb_offset: Any = None) -> None:
+def _handle_name_error(
+    shell: Any, kind: type, error: NameError, trace: Any, tb_offset: Any = None
+) -> None:
     """Run the cells above and then the failed cell again, or show the error as usual."""
     cell = getattr(shell, "k8sedu_cell", None)
     above = cells_above(notebook_path(), cell, str(error.name or ""))

@@ -49,8 +49,12 @@ class Tally(NamedTuple):
     @property
     def missed(self) -> list[Question]:
         """The questions that were skipped, or answered incorrectly."""
-        seen = [each for each in self.questions if each.is_answered]
-        return [each for each in seen if each.answer is None or each.is_right is False]
+        answered = [question for question in self.questions if question.is_answered]
+        return [
+            question
+            for question in answered
+            if question.answer is None or question.is_right is False
+        ]
 
     @property
     def missing(self) -> Words | None:
@@ -65,11 +69,11 @@ class Tally(NamedTuple):
 
     def counts(self) -> list[dict[str, Any]]:
         """Return a line for the questions that have a right answer, and one for the tasks."""
-        right = [each.is_right for each in self.questions if each.is_right is not None]
+        right = [question.is_right for question in self.questions if question.is_right is not None]
         solved = [task.is_done for task in self.tasks]
         return [
-            {"text": words.in_().format(sum(marks), len(marks)), "marks": marks}
-            for words, marks in ((QUESTIONS, right), (TASKS, solved))
+            {"text": template.in_().format(sum(marks), len(marks)), "marks": marks}
+            for template, marks in ((QUESTIONS, right), (TASKS, solved))
             if marks
         ]
 
@@ -94,17 +98,17 @@ class Score:
         self._is_finished = progress.is_finished()
         self.tally = Tally((), ())
         self.card = Card("score", {}, plain="", state={})
-        self.card.observe(lambda _: self._retried(), "state")
+        self.card.observe(lambda _: self._forward_retry_answer(), "state")
 
     def follow(self, steps: Sequence[Question | Task]) -> None:
         """Count these steps. Call it again when a cell has replaced one of them."""
         for step in steps:
             if step not in self._followed:
-                step.listeners.append(self._count)
+                step.listeners.append(self._update_tally)
         self._followed = list(steps)
-        self._count()
+        self._update_tally()
 
-    def _count(self) -> None:
+    def _update_tally(self) -> None:
         steps = [
             step for step in self._followed if step.id not in self._optional or _has_point(step)
         ]
@@ -129,7 +133,9 @@ class Score:
         self.card.plain = "\n".join(f"<p>{line}</p>" for line in lines)
         retry_label = RETRY_ONE.in_() if len(missed) == 1 else RETRY.in_().format(len(missed))
         # An open question is left out, because its form contains the answer.
-        explanations = {question.id: question.explained for question in self._offered()}
+        explanations = {
+            question.id: question.explained for question in self._list_retry_questions()
+        }
         self.card.card = {
             **self.card.card,
             "title": title,
@@ -140,13 +146,17 @@ class Score:
             "questions": explanations,
         }
 
-    def _offered(self) -> list[Question]:
+    def _list_retry_questions(self) -> list[Question]:
         """Return the missed questions, and those of the round that the reader is in."""
         missed = self.tally.missed
         queue = self.card.state.get("queue") or ()
-        return [each for each in self.tally.questions if each in missed or each.id in queue]
+        return [
+            question
+            for question in self.tally.questions
+            if question in missed or question.id in queue
+        ]
 
-    def _retried(self) -> None:
+    def _forward_retry_answer(self) -> None:
         """Pass an answer on the card on to the first question in its queue."""
         queue = self.card.state.get("queue")
         answer = self.card.state.get("answer")

@@ -100,7 +100,7 @@ class Task:
         self.result = ResultPicture()
         self.slide: Callable[[Any], object] | None = None
         """Draws the solution for a deck."""
-        self.names = _namespace()
+        self.names = _find_user_namespace()
         """The variables of the reader's code."""
         self.attach(check, on, controls)
 
@@ -139,7 +139,7 @@ class Task:
         if on is not self._subject and not isinstance(on, str):
             self._is_attempted = False
             self._due_step = None
-            self._withdraw()
+            self._clear_verdict()
         self._check = check
         self._subject = on
         self._controls = known_controls(on, controls) if is_lab else None
@@ -178,18 +178,18 @@ class Task:
         lab.listeners.append(self._after_action)
         if not isinstance(lab, Explorer):
             return
-        beside = Beside.of(lab)
-        beside.add(Posed(self.id, self.card, self._controls))
+        cards = Beside.of(lab)
+        cards.add(Posed(self.id, self.card, self._controls))
         lab.observe(self._after_move, "step")
         self._event_count = len(lab.events)
         if lab.kept:
             # The restored actions may all belong to an earlier task on this lab.
-            self._is_attempted |= beside.posed[0].card is self.card
+            self._is_attempted |= cards.posed[0].card is self.card
             self._check_when_seen()
             if self.is_done and self.card.state.get("verdict") == "open":
                 # The playhead is not stored, and the reader may have played on to solve the task.
                 self._due_step = len(lab.film.frames) - 1
-                self._reply()
+                self._show_verdict()
 
     def _follow_code(self) -> None:
         KERNEL.watch()
@@ -210,7 +210,7 @@ class Task:
         elif code.drops_variable(run):
             self.reject(UNDEFINED.in_().format(code.variable))
         elif code.may_change(run):
-            self._reply()
+            self._show_verdict()
 
     def _after_action(self) -> None:
         lab = self._subject
@@ -241,9 +241,9 @@ class Task:
             keeps_time = lab.is_watched and lab.film.start is None and not lab.film.plays
             self._due_step = 0 if keeps_time else lab.pause_step
             if lab.is_watched and lab.step < lab.pause_step:
-                self._withdraw()
+                self._clear_verdict()
                 return
-        self._reply()
+        self._show_verdict()
 
     def _after_move(self, _change: object) -> None:
         """Judge the step at which the reader has stopped. An earlier step than the consequence may
@@ -253,11 +253,11 @@ class Task:
         if self._due_step is None or lab.is_acting or lab.is_watched:
             return
         if lab.step >= self._due_step:
-            self._reply()
+            self._show_verdict()
         else:
-            self._withdraw()
+            self._clear_verdict()
 
-    def _withdraw(self) -> None:
+    def _clear_verdict(self) -> None:
         self.card.change(verdict=None, reply=None)
 
     def _ipython_display_(self) -> None:
@@ -276,18 +276,18 @@ class Task:
             subject = value if self.run is None else self.run(value)
             self._checked_values = [subject]
         elif isinstance(subject, Explorer):
-            seen = max(subject.step, self._due_step or 0) if step is None else step
-            subject = subject.on_screen(seen)
+            visible_step = max(subject.step, self._due_step or 0) if step is None else step
+            subject = subject.on_screen(visible_step)
         result = self._check(subject)
         if isinstance(result, str):
             return Verdict(is_done=False, reply=result)
         return result if isinstance(result, Verdict) else Verdict(is_done=bool(result))
 
-    def _reply(self) -> None:
+    def _show_verdict(self) -> None:
         """Show the verdict on the current state, and award the point."""
-        is_right, reply = self._outcome()
+        is_right, reply = self._run_check()
         if not is_right and not self._is_attempted:
-            self._withdraw()
+            self._clear_verdict()
             return
         was_done = self.is_done
         kind = "right" if is_right else "open"
@@ -306,7 +306,7 @@ class Task:
         else:
             self.result.clear()
 
-    def _outcome(self) -> tuple[bool, str]:
+    def _run_check(self) -> tuple[bool, str]:
         """Return whether the check passes, and the reply as HTML."""
         if isinstance(self._subject, str) and self._subject not in self.names:
             return False, html(UNDEFINED.in_().format(self._subject))
@@ -314,11 +314,11 @@ class Task:
             result = self.judge()
         except Exception as error:  # a student's code can raise anything
             # Python's messages contain names such as <lambda>, which are not HTML.
-            return False, html(self._problem(error).replace("<", "\\<"))
+            return False, html(self._explain_error(error).replace("<", "\\<"))
         name = "done" if result.is_done else f"not yet {result.reply}".strip()
         return bool(result.is_done), with_values(html(self._text.text(name)), result.values)
 
-    def _problem(self, error: Exception) -> str:
+    def _explain_error(self, error: Exception) -> str:
         """Return why the check raised an error. In a laboratory, a missing key is an object that
         the reader has deleted.
         """
@@ -334,8 +334,10 @@ class Task:
             # If the check has built the manifest, its line numbers mean nothing to the reader.
             has_lines = "\n" in str(self.names.get(self._subject)).strip()
             return STOPPED.in_().format(error if has_lines else error.problem)
-        told = str(error) if isinstance(error, K8sEduError) else f"{type(error).__name__}: {error}"
-        return STOPPED.in_().format(told)
+        message = (
+            str(error) if isinstance(error, K8sEduError) else f"{type(error).__name__}: {error}"
+        )
+        return STOPPED.in_().format(message)
 
     def solve(self) -> None:
         """Carry out the solution that the reader can see: Python code, or lines for the
@@ -352,19 +354,19 @@ class Task:
     @cached_property
     def problems(self) -> list[str]:
         """Return the problems of the task, after trying it once as a reader would."""
-        found = [] if items_of(self._text, "hint") else [f"{self.name!r} has no hint"]
+        problems = [] if items_of(self._text, "hint") else [f"{self.name!r} has no hint"]
         if self.judge().is_done:
-            found.append(f"{self.name!r} is already solved before the reader begins")
+            problems.append(f"{self.name!r} is already solved before the reader begins")
         self.solve()
         if isinstance(self._subject, Explorer):
             self._due_step = self._subject.pause_step
         if not self.judge().is_done:
-            found.append(f"{self.name!r} is not solved by its own solution")
-        elif isinstance(self._subject, str) and (why := self.result.find_problem(self.judged)):
-            found.append(f"{self.name!r} cannot draw its own solution: {why}")
-        return found
+            problems.append(f"{self.name!r} is not solved by its own solution")
+        elif isinstance(self._subject, str) and (reason := self.result.find_problem(self.judged)):
+            problems.append(f"{self.name!r} cannot draw its own solution: {reason}")
+        return problems
 
 
-def _namespace() -> dict[str, Any]:
+def _find_user_namespace() -> dict[str, Any]:
     shell = current_shell()
     return {} if shell is None else shell.user_ns

@@ -76,9 +76,9 @@ def after(lesson: str, path: Path) -> Lesson | None:
     'replicaset'
     """
     order = lessons_of(PATHS[0] if path == CORE and lesson in ELECTIVE_NAMES else path)
-    names = [one.name for one in order]
-    place = names.index(lesson) + 1 if lesson in names else 0
-    return order[place] if place < len(order) else None
+    names = [entry.name for entry in order]
+    index = names.index(lesson) + 1 if lesson in names else 0
+    return order[index] if index < len(order) else None
 
 
 def standing_of(done: Mapping[str, Any]) -> Standing:
@@ -90,25 +90,34 @@ def standing_of(done: Mapping[str, Any]) -> Standing:
     >>> standing_of({"lease": {"finished": True}}).next_on[CORE].name
     'borg'
     """
-    mine = path_of(done)
+    chosen_path = path_of(done)
     latest = next(reversed(list(done)), "")
-    next_on = {one: _unfinished(one, latest if one == mine else "", done) for one in (CORE, *PATHS)}
-    if mine == CORE and latest in ELECTIVE_NAMES and not _is_finished(named(latest), done):
+    next_on = {
+        path: _find_unfinished(path, latest if path == chosen_path else "", done)
+        for path in (CORE, *PATHS)
+    }
+    if chosen_path == CORE and latest in ELECTIVE_NAMES and not _is_finished(named(latest), done):
         next_on[CORE] = named(latest)
-    seen = [lesson for lesson in lessons_of(PATHS[0]) if lesson.name in done]
-    finished = frozenset(lesson.name for lesson in seen if _is_finished(lesson, done))
-    begun = {one.name: _share(one, done[one.name]) for one in seen if one.name not in finished}
-    return Standing(mine, next_on, finished, begun)
+    visited = [lesson for lesson in lessons_of(PATHS[0]) if lesson.name in done]
+    finished = frozenset(lesson.name for lesson in visited if _is_finished(lesson, done))
+    begun = {
+        lesson.name: _compute_share_done(lesson, done[lesson.name])
+        for lesson in visited
+        if lesson.name not in finished
+    }
+    return Standing(chosen_path, next_on, finished, begun)
 
 
-def _unfinished(path: Path, start: str, done: Mapping[str, Any]) -> Lesson | None:
+def _find_unfinished(path: Path, start: str, progress: Mapping[str, Any]) -> Lesson | None:
     """Return the first unfinished lesson from `start` on, or else from the beginning."""
     order = lessons_of(path)
-    place = next((place for place, lesson in enumerate(order) if lesson.name == start), 0)
-    return next((one for one in [*order[place:], *order] if not _is_finished(one, done)), None)
+    index = next((index for index, lesson in enumerate(order) if lesson.name == start), 0)
+    return next(
+        (lesson for lesson in [*order[index:], *order] if not _is_finished(lesson, progress)), None
+    )
 
 
-def _share(lesson: Lesson, entry: Mapping[str, Any]) -> float:
+def _compute_share_done(lesson: Lesson, entry: Mapping[str, Any]) -> float:
     """Return the share of a lesson's required questions and tasks that the reader has done."""
     required = source.of(lesson.name).required_ids
     done = {*entry.get("answers", ()), *entry.get("tasks", ())}
@@ -126,7 +135,7 @@ def show_next(progress: Progress) -> None:
     path = path_of(done)
     lesson = after(progress.lesson, path)
     endings = (END, HOMEWORK, TOUR) if path == CORE else (END, TOUR)
-    html = f"<p>{' '.join(each.in_() for each in endings)}</p>"
+    html = f"<p>{' '.join(ending.in_() for ending in endings)}</p>"
     text = END.in_()
     if lesson is not None:
         title = lesson.title.in_()
@@ -137,8 +146,8 @@ def show_next(progress: Progress) -> None:
         text = f"{NEXT.in_()}: {title}. {question}"
     if path == CORE and progress.lesson in syllabus.CORE_SUBJECTS:
         html += page.plain_list(syllabus.ELECTIVES.title, _electives_after(progress.lesson))
-    marks = {} if progress.is_on else PREVIEW
-    display({"text/html": html, "text/plain": text}, raw=True, metadata=marks)
+    metadata = {} if progress.is_on else PREVIEW
+    display({"text/html": html, "text/plain": text}, raw=True, metadata=metadata)
 
 
 def _electives_after(name: str) -> list[Lesson]:
@@ -153,8 +162,8 @@ def _electives_after(name: str) -> list[Lesson]:
 def show_overview(folder: Folder) -> None:
     """Show the first screen: an election, where to continue, and the progress in each part."""
     standing = standing_of(read(folder) if Progress.is_on else {})
-    now = standing.next_on[standing.path]
-    text = "" if now is None else f"{GO_ON.in_()}: {now.title.in_()}"
+    next_lesson = standing.next_on[standing.path]
+    text = "" if next_lesson is None else f"{GO_ON.in_()}: {next_lesson.title.in_()}"
     if not Progress.is_on:  # while a notebook or a page is generated
         display({"text/html": page.screen(standing), "text/plain": ""}, raw=True)
         display({"text/html": page.plain(), "text/plain": text}, raw=True, metadata=PREVIEW)
@@ -166,6 +175,6 @@ def show_overview(folder: Folder) -> None:
     screen = {"text/html": page.screen(standing, order.key) + extension_check(), "text/plain": text}
     display(screen, raw=True, metadata={"k8sedu": {"refreshes": True}})
     view = {"model_id": order.key, "version_major": 2, "version_minor": 1}
-    forms = {"application/vnd.jupyter.widget-view+json": view, "text/plain": ""}
+    bundle = {"application/vnd.jupyter.widget-view+json": view, "text/plain": ""}
     # Without this mark, `k8sedu lab` would cover the screen while it waits for the widget's height.
-    display(forms, raw=True, metadata={"k8sedu": {"invisible": True}})
+    display(bundle, raw=True, metadata={"k8sedu": {"invisible": True}})

@@ -104,11 +104,11 @@ def simulate(
             if containers is None
             else commands_of_users(stream(seed, "crowd").choice, containers=containers)
         )
-    typed = read_faults(
+    requests = read_faults(
         request(line, at_ms=every_ms * number) for number, line in enumerate(commands, start=1)
     )
-    plan = (*typed, *read_faults(script), *read_faults(faults))
-    return _simulate(
+    plan = (*requests, *read_faults(script), *read_faults(faults))
+    return _run_plan(
         plan,
         Setting(address, client, subnet, insist),
         seed=seed,
@@ -124,23 +124,23 @@ def run_scenario(scenario: Scenario | str | Path, *, frames: bool = True) -> Tra
         ScenarioError, FaultError, DockerRunError: a line is not valid, or Docker runs do not
             support its setting or fault.
     """
-    given = scenario if isinstance(scenario, Scenario) else read_scenario(scenario)
-    settings = READER.read(given.parameters)
+    parsed = scenario if isinstance(scenario, Scenario) else read_scenario(scenario)
+    settings = READER.read(parsed.parameters)
     seed = settings.pop("seed", 0)
     duration_ms = settings.pop("duration_ms", None)
     unknown = next((name for name in settings if name not in Setting._fields), None)
-    if given.system != "docker" or unknown is not None:
+    if parsed.system != "docker" or unknown is not None:
         problem = (
             f"the setting {unknown!r}"
-            if given.system == "docker"
-            else f"the system {given.system!r}"
+            if parsed.system == "docker"
+            else f"the system {parsed.system!r}"
         )
         raise DockerRunError(
-            f"scenario {given.name!r}: {problem} is not supported; the system must be docker, and"
+            f"scenario {parsed.name!r}: {problem} is not supported; the system must be docker, and"
             f" the valid settings are {', '.join(Setting._fields)}, seed, duration_ms"
         )
-    return _simulate(
-        given.faults, Setting(**settings), seed=seed, duration_ms=duration_ms, frames=frames
+    return _run_plan(
+        parsed.faults, Setting(**settings), seed=seed, duration_ms=duration_ms, frames=frames
     )
 
 
@@ -155,30 +155,30 @@ def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
     return Scenario("docker", Frozen({**settings, "seed": trace.seed}), faults, name)
 
 
-def _simulate(
+def _run_plan(
     plan: tuple[Fault, ...], setting: Setting, *, seed: int, duration_ms: int | None, frames: bool
 ) -> Trace:
     ordered = tuple(sorted(plan, key=lambda fault: fault.at_us))
-    orders = [_checked(fault) for fault in ordered]
+    commands = [_parse_command(fault) for fault in ordered]
     last_us = max((fault.at_us for fault in ordered), default=0)
     last_ms = (last_us + 999) // 1_000  # rounded up
-    whole_ms = last_ms + AFTER_MS if duration_ms is None else duration_ms
-    DURATION.check("duration_ms" if duration_ms else "the end of the plan", whole_ms)
+    total_ms = last_ms + AFTER_MS if duration_ms is None else duration_ms
+    DURATION.check("duration_ms" if duration_ms else "the end of the plan", total_ms)
     parameters = {
         **setting._asdict(),
-        "duration_ms": whole_ms,
+        "duration_ms": total_ms,
         "plan": tuple(fault.format() for fault in ordered),
     }
     run = Run(Recorder("docker", seed=seed, parameters=parameters, frames=frames), setting, seed)
-    for fault, order in zip(ordered, orders, strict=True):
-        run.env.process(run.happen(fault, order))
-    with run.scribe.recorder.running(whole_ms * 1_000):
-        run.env.run(until=whole_ms * 1_000)
-    run.scribe.note(whole_ms * 1_000, "end", "host")
+    for fault, command in zip(ordered, commands, strict=True):
+        run.env.process(run.happen(fault, command))
+    with run.scribe.recorder.running(total_ms * 1_000):
+        run.env.run(until=total_ms * 1_000)
+    run.scribe.note(total_ms * 1_000, "end", "host")
     return run.scribe.recorder.trace()
 
 
-def _checked(fault: Fault) -> Command | None:
+def _parse_command(fault: Fault) -> Command | None:
     """Return the command in a line of the plan; None for a crash or restart."""
     if fault.kind == "request" and fault.arguments.get("node") is None:
         return read(fault.arguments.data)

@@ -65,88 +65,92 @@ class Run:
             self._execute_command(order, fault.arguments.data)
         elif fault.arguments.node != HOST:
             if fault.kind == "crash":
-                self._fall(fault.arguments.node)
+                self._crash_container(fault.arguments.node)
             else:
                 self._execute_command(Command("start", fault.arguments.node), "")
         elif fault.kind == "crash":
-            self._host_falls()
+            self._crash_host()
         elif not self.scribe.up:
-            self._host_returns()
+            self._restart_host()
 
     # -- commands ----------------------------------------------------------------------------------
 
-    def _execute_command(self, order: Command, line: str) -> None:
-        if order.verb == "curl":
-            self._curl(order)
+    def _execute_command(self, command: Command, line: str) -> None:
+        if command.verb == "curl":
+            self._send_packet(command)
         elif not self.scribe.up:
             self.scribe.note(
                 self.now_us,
                 "error",
-                order.name,
+                command.name,
                 text="Cannot connect to the Docker daemon. Is the docker daemon running?",
             )
         else:
-            self._tell(order, line)
+            self._send_to_daemon(command, line)
 
-    def _tell(self, order: Command, line: str) -> None:
+    def _send_to_daemon(self, command: Command, line: str) -> None:
         """Run a command on the host. If it fails, record the error as a step."""
         kinds = {"rm": "remove", "kill": "stop"}
         try:
-            getattr(self, f"_do_{order.verb}")(order)
+            getattr(self, f"_do_{command.verb}")(command)
         except PortError as error:
             port = error.port
             assert port is not None, "the ports of a command were checked when it was read"
             self.scribe.conflicts += 1
             self.scribe.note(
-                self.now_us, "conflict", order.name, text=str(error), port=port, command=line
+                self.now_us, "conflict", command.name, text=str(error), port=port, command=line
             )
-            if self.setting.insist and order.verb == "run":
-                self.env.process(self._insist(next_port(order, port)))
+            if self.setting.insist and command.verb == "run":
+                self.env.process(self._retry_command(next_port(command, port)))
         except DockerError as error:
             self.scribe.note(
                 self.now_us,
                 "error",
-                order.name,
+                command.name,
                 text=str(error),
                 command=line,
-                verb=kinds.get(order.verb, order.verb),
+                verb=kinds.get(command.verb, command.verb),
             )
 
-    def _insist(self, order: Command) -> Any:
+    def _retry_command(self, command: Command) -> Any:
         yield self.env.timeout(HOP_US)
-        self._execute_command(order, "")
+        self._execute_command(command, "")
 
-    def _do_run(self, order: Command) -> None:
-        image = order.image.partition(":")[0]
-        listens = (*order.listens, *(str(port) for port in USUAL.get(image, ())))
+    def _do_run(self, command: Command) -> None:
+        image = command.image.partition(":")[0]
+        listens = (*command.listens, *(str(port) for port in USUAL.get(image, ())))
         self.host.run(
-            order.name, order.image, publish=order.publish, listens=listens, restart=order.restart
+            command.name,
+            command.image,
+            publish=command.publish,
+            listens=listens,
+            restart=command.restart,
         )
-        self._began("run", order.name)
+        self._record_start("run", command.name)
 
-    def _do_start(self, order: Command) -> None:
-        self.host.start(order.name)
-        self.by_hand.discard(order.name)
-        self._began("start", order.name)
+    def _do_start(self, command: Command) -> None:
+        self.host.start(command.name)
+        self.by_hand.discard(command.name)
+        self._record_start("start", command.name)
 
-    def _do_stop(self, order: Command, kind: str = "stop") -> None:
-        was = self.host.stop(order.name)
-        self.by_hand.add(order.name)
-        self.scribe.note(self.now_us, kind, order.name, address=was.address)
+    def _do_stop(self, command: Command, kind: str = "stop") -> None:
+        container = self.host.stop(command.name)
+        self.by_hand.add(command.name)
+        self.scribe.note(self.now_us, kind, command.name, address=container.address)
 
     _do_kill = _do_stop
 
-    def _do_restart(self, order: Command) -> None:
-        if order.name in self.host.containers:
-            self._do_stop(order)
-        self._do_start(order)
+    def _do_restart(self, command: Command) -> None:
+        if command.name in self.host.containers:
+            self._do_stop(command)
+        self._do_start(command)
 
-    def _do_rm(self, order: Command) -> None:
-        was = self.host.remove(order.name)
-        self.falls.pop(order.name, None)
-        self.scribe.note(self.now_us, "remove", order.name, address=was.address)
+    def _do_rm(self, command: Command) -> None:
+        container = self.host.remove(command.name)
+        self.falls.pop(command.name, None)
+        self.scribe.note(self.now_us, "remove", command.name, address=container.address)
 
-    def _began(self, kind: str, name: str) -> None:
+    def _record_start(self, kind: str, name: str) -> None:
         container = self.host.containers[name]
         self.started_us[name] = self.now_us
         ports = tuple(port.text for port in container.published)
@@ -156,7 +160,7 @@ class Run:
 
     # -- failures ----------------------------------------------------------------------------------
 
-    def _fall(self, name: str) -> None:
+    def _crash_container(self, name: str) -> None:
         """Crash a container. Its restart policy may start it again."""
         if not self.scribe.up or name not in self.host.containers:
             self.scribe.note(
@@ -168,26 +172,26 @@ class Run:
             return
         if self.now_us - self.started_us[name] >= FORGIVEN_US:
             self.falls[name] = 0
-        was = self.host.stop(name)
+        container = self.host.stop(name)
         wait_us = min(RESTART_FIRST_US << self.falls.get(name, 0), RESTART_LAST_US)
         self.falls[name] = self.falls.get(name, 0) + 1
-        restarts = was.restart_policy != "no"
+        restarts = container.restart_policy != "no"
         self.scribe.note(
             self.now_us,
             "crash",
             name,
-            address=was.address,
+            address=container.address,
             restart_us=wait_us if restarts else None,
         )
         if restarts:
-            self.env.process(self._again(name, wait_us))
+            self.env.process(self._restart_after_delay(name, wait_us))
 
-    def _again(self, name: str, wait_us: int) -> Any:
+    def _restart_after_delay(self, name: str, wait_us: int) -> Any:
         yield self.env.timeout(wait_us)
         if self.scribe.up and name in self.host.stopped and name not in self.by_hand:
-            self._tell(Command("start", name), "")
+            self._send_to_daemon(Command("start", name), "")
 
-    def _host_falls(self) -> None:
+    def _crash_host(self) -> None:
         """Crash the host with all its containers. Nothing restarts them elsewhere."""
         names = tuple(self.host.containers)
         for name in names:
@@ -195,7 +199,7 @@ class Run:
         self.scribe.up = False
         self.scribe.note(self.now_us, "host_down", HOST, containers=names)
 
-    def _host_returns(self) -> None:
+    def _restart_host(self) -> None:
         """Start the host and all containers with a restart policy, in random order, so they may get
         different IP addresses than before.
         """
@@ -209,70 +213,81 @@ class Run:
         ]
         self.boots.shuffle(waiting)
         for name in waiting:
-            self._tell(Command("start", name), "")
+            self._send_to_daemon(Command("start", name), "")
 
     # -- packets -----------------------------------------------------------------------------------
 
-    def _curl(self, order: Command) -> None:
+    def _send_packet(self, command: Command) -> None:
         """Send a packet if the sender is running and the target is an IP address."""
-        inside = order.name not in {OUTSIDE, HOST}
-        refused = ""
-        if inside and order.name not in self.host.containers:
-            refused = f"container {order.name} is not running"
-        elif order.name == HOST and not self.scribe.up:
-            refused = "the host is down"
-        elif not is_address(order.image):
-            refused = f"curl: (6) Could not resolve host: {order.image}"
-        if refused:
+        is_from_container = command.name not in {OUTSIDE, HOST}
+        error = ""
+        if is_from_container and command.name not in self.host.containers:
+            error = f"container {command.name} is not running"
+        elif command.name == HOST and not self.scribe.up:
+            error = "the host is down"
+        elif not is_address(command.image):
+            error = f"curl: (6) Could not resolve host: {command.image}"
+        if error:
             self.scribe.note(
-                self.now_us, "error", order.name, text=refused, verb="curl", target=order.target
+                self.now_us, "error", command.name, text=error, verb="curl", target=command.target
             )
             return
         packet = Packet(
-            self._source(order), self.ports.randrange(32_768, 61_000), order.image, order.port
+            self._find_source_address(command),
+            self.ports.randrange(32_768, 61_000),
+            command.image,
+            command.port,
         )
-        way = walk(self.host, packet, origin=order.name) if self.scribe.up else _lost(packet)
+        path = (
+            walk(self.host, packet, origin=command.name)
+            if self.scribe.up
+            else _build_dropped_walk(packet)
+        )
         self.packets += 1
-        self.env.process(self._travel(self.packets, order.name, way))
+        self.env.process(self._move_packet(self.packets, command.name, path))
 
-    def _source(self, order: Command) -> str:
+    def _find_source_address(self, command: Command) -> str:
         """Return the source IP address of a packet."""
-        if order.name == OUTSIDE:
+        if command.name == OUTSIDE:
             return self.setting.client
-        if order.image.startswith("127."):
+        if command.image.startswith("127."):
             return "127.0.0.1"
-        if order.name != HOST:
-            return self.host.containers[order.name].address
-        return self.host.bridge_address if self.host.at(order.image) else self.host.address
+        if command.name != HOST:
+            return self.host.containers[command.name].address
+        return self.host.bridge_address if self.host.at(command.image) else self.host.address
 
-    def _travel(self, number: int, origin: str, way: Walk) -> Any:
+    def _move_packet(self, number: int, origin: str, path: Walk) -> Any:
         """Move a packet hop by hop along its path. If it is delivered, move the reply back."""
-        last = len(way.hops) - 1
-        for index in range(len(way.hops)):
+        last = len(path.hops) - 1
+        for index in range(len(path.hops)):
             if index == 0:
                 kind = "packet"
             elif index == last:
-                kind = way.verdict
+                kind = path.verdict
             else:
                 kind = "hop"
-            self._hop(kind, number, origin, way.hops[: index + 1], way)
+            self._record_hop(kind, number, origin, path.hops[: index + 1], path)
             yield self.env.timeout(HOP_US)
-        if way.verdict == "delivered":
-            back = answer(self.host, way).hops
-            for index in range(len(back)):
-                kind = "answered" if index == len(back) - 1 else "answer"
-                self._hop(kind, number, origin, back[: index + 1], way)
+        if path.verdict == "delivered":
+            reply_hops = answer(self.host, path).hops
+            for index in range(len(reply_hops)):
+                kind = "answered" if index == len(reply_hops) - 1 else "answer"
+                self._record_hop(kind, number, origin, reply_hops[: index + 1], path)
                 yield self.env.timeout(HOP_US)
         self.scribe.land(number)
 
-    def _hop(self, kind: str, number: int, origin: str, hops: tuple[Hop, ...], way: Walk) -> None:
+    def _record_hop(
+        self, kind: str, number: int, origin: str, hops: tuple[Hop, ...], path: Walk
+    ) -> None:
         before = hops[-2].packet if len(hops) > 1 else None
-        self.scribe.fly(number, kind, origin, hops[-1], before, container=way.container)
+        self.scribe.fly(number, kind, origin, hops[-1], before, container=path.container)
         self.scribe.note_hop(self.now_us, kind, number)
 
 
-def _lost(packet: Packet) -> Walk:
+def _build_dropped_walk(packet: Packet) -> Walk:
     """Return the path of a packet from outside to a host that is down."""
-    asks = Hop("outside", "", packet, Words("somebody outside asks the host", "外部有人访问宿主机"))
+    first_hop = Hop(
+        "outside", "", packet, Words("somebody outside asks the host", "外部有人访问宿主机")
+    )
     reason = Words("the host is down; nobody answers", "宿主机已停机，无人应答")
-    return Walk((asks, Hop("network", "", packet, reason)), "dropped")
+    return Walk((first_hop, Hop("network", "", packet, reason)), "dropped")

@@ -38,8 +38,8 @@ class Scribe:
         shares the previous frame.
         """
         if self.recorder.frames and kind not in UNCHANGED:
-            self._host_snapshot = self._picture()
-        self.recorder.record(time_us, kind, actor, detail, self._frame())
+            self._host_snapshot = self._snapshot_host()
+        self.recorder.record(time_us, kind, actor, detail, self._build_frame())
 
     def fly(
         self,
@@ -97,10 +97,10 @@ class Scribe:
             )
         }
         self.recorder.record(
-            time_us, kind, packet.origin, {"packet": number, **detail}, self._frame()
+            time_us, kind, packet.origin, {"packet": number, **detail}, self._build_frame()
         )
 
-    def _frame(self) -> Frozen | None:
+    def _build_frame(self) -> Frozen | None:
         if not self.recorder.frames:
             return None
         counts = {"conflicts": self.conflicts, **self.seen}
@@ -108,16 +108,18 @@ class Scribe:
             packets=Frozen(self.packets), counts=self._host_snapshot.counts.evolve(**counts)
         )
 
-    def _picture(self) -> Frozen:
+    def _snapshot_host(self) -> Frozen:
         rows = self.host.table()
-        everybody = (*self.host.containers.values(), *self.host.stopped.values())
+        all_containers = (*self.host.containers.values(), *self.host.stopped.values())
         host = Frozen(
             name=self.host.name,
             address=self.host.address,
             bridge=self.host.bridge_address,
             subnet=str(self.host.subnet),
         )
-        containers = Frozen({container.name: _container(container) for container in everybody})
+        containers = Frozen(
+            {container.name: _snapshot_container(container) for container in all_containers}
+        )
         table = tuple(Frozen(row._asdict()) for row in rows)
         counts = Frozen(
             rows=len(rows), rules=len(rules(self.host)), running=len(self.host.containers)
@@ -132,7 +134,7 @@ def _format_endpoints(packet: Packet) -> dict[str, str]:
     }
 
 
-def _container(container: Container) -> Frozen:
+def _snapshot_container(container: Container) -> Frozen:
     return Frozen(
         image=container.image,
         address=container.address,
