@@ -108,7 +108,7 @@ def step(name: str) -> Any:
     lesson = _Current.read_source()
     _Current.step = name
     try:
-        return lesson.run(lesson.step(name), _Current.language_of(lesson), tasks._namespace())
+        return lesson.run(lesson.step(name), _Current.language_of(lesson), tasks._find_user_namespace())
     finally:
         _Current.step = ""
 

@@ -19,7 +19,8 @@ from typing import NamedTuple
 from k8sedu.etcd.store.mvcc import Store
 from k8sedu.raft.algorithm.messages import Entry
 
-HASHED_RECORDS, HASHED_EVERY = 256, 64
+HASHED_EVERY = 64
+HASHED_RECORDS = 256
 """Number of records above which a store is hashed only after every 64th entry; the changes of each
 entry are always compared.
 """
@@ -192,7 +193,7 @@ def watch_exactly_once(
         covers: whether the watch includes a key.
     """
     rows = list(told)
-    last = max((row[3] for row in rows), default=next_revision - 1)
+    last = max((revision for _, _, _, revision in rows), default=next_revision - 1)
     expected = [
         (kind, key, value, revision)
         for revision in agreement.matching(next_revision, last, covers)

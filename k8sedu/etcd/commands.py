@@ -83,10 +83,10 @@ class CommandError(K8sEduError, ValueError):
 
 def wrong_form(line: str, form: str, hint: str | Words = "") -> Words:
     """Return the message for a known command that does not follow its syntax."""
-    return Words(
-        f"invalid command {line!r}, expected {form!r}{both(hint).in_('en')}.",
-        f"命令 {line!r} 无效，格式应为 {form!r}{both(hint).in_('zh')}。",
-    )
+    suffix = both(hint)
+    english = f"invalid command {line!r}, expected {form!r}{suffix.in_('en')}."
+    chinese = f"命令 {line!r} 无效，格式应为 {form!r}{suffix.in_('zh')}。"
+    return Words(english, chinese)
 
 
 def commands_in(lines: str | Iterable[str]) -> Iterator[str]:
@@ -125,8 +125,8 @@ def parse(line: str) -> Any:
     except CommandError as error:
         raise CommandError(wrong_form(line, FORMS[verb], error.words)) from None
     except (LookupError, ValueError):
-        words = ["too", "much"]
-    if words:
+        raise CommandError(wrong_form(line, FORMS[verb])) from None
+    if words:  # each reader removes the words that it has parsed
         raise CommandError(wrong_form(line, FORMS[verb]))
     return request
 
@@ -165,9 +165,11 @@ def _option(words: list[str], name: str) -> int:
 
 
 def _flag(words: list[str], name: str) -> bool:
-    is_there = words[:1] == [name]
-    del words[: int(is_there)]
-    return is_there
+    """Remove the next word if it is this keyword, and return whether it was."""
+    if words[:1] != [name]:
+        return False
+    del words[0]
+    return True
 
 
 def _keys(words: list[str]) -> tuple[bytes, bytes]:

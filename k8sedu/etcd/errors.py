@@ -10,15 +10,13 @@ from __future__ import annotations
 
 from k8sedu.errors import K8sEduError
 
-INVALID_ARGUMENT, NOT_FOUND, RESOURCE_EXHAUSTED, FAILED_PRECONDITION, OUT_OF_RANGE, UNAVAILABLE = (
-    3,
-    5,
-    8,
-    9,
-    11,
-    14,
-)
-"""The gRPC status codes that etcd uses here."""
+# The gRPC status codes that etcd uses here.
+INVALID_ARGUMENT = 3
+NOT_FOUND = 5
+RESOURCE_EXHAUSTED = 8
+FAILED_PRECONDITION = 9
+OUT_OF_RANGE = 11
+UNAVAILABLE = 14
 
 
 class EtcdError(K8sEduError):

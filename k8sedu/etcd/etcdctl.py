@@ -73,7 +73,8 @@ def short_form(command: str) -> str:
     text = command.strip()
     if (grant := re.fullmatch(r"(grant\s+\S+)\s+(.+)", text)) and not grant[2].isdecimal():
         with suppress(K8sEduError):
-            return f"{grant[1]} {whole()('ttl_s', grant[2])}"
+            read_integer = whole()  # also converts a unit, as in "2m"
+            return f"{grant[1]} {read_integer('ttl_s', grant[2])}"
     with suppress(CommandError):
         parse(text)
         return command
@@ -105,11 +106,13 @@ def _one_line_transaction(text: str) -> str:
         if word in ("if", "and", "then", "else"):
             clauses.append((word, []))
         else:
-            clauses[-1][1].append(word)
+            _, clause_words = clauses[-1]
+            clause_words.append(word)
     pieces = ["txn"]
     is_condition = True
     for keyword, words in clauses:
-        is_condition &= keyword != "then"
+        if keyword == "then":
+            is_condition = False
         translate = _either_condition if is_condition else _either_request
         pieces += [keyword, translate(" ".join(words))]
     return " ".join(pieces)

@@ -95,14 +95,15 @@ def store_frame(store: Store, before: Frozen = EMPTY) -> Frozen:
     """Build the frame of a store; unchanged parts are shared with the frame `before`.
     O(records).
     """
+    index = _index_frame(store, before.get("index", EMPTY))
+    pages = _pages_frame(store, before.get("pages", EMPTY))
+    keys = {readable(key): _key_frame(store, history) for key, history in store.index.items()}
     frame = Frozen(
         revision=store.revision,
         compact_revision=store.compact_revision,
-        index=_index_frame(store, before.get("index", EMPTY)),
-        pages=_pages_frame(store, before.get("pages", EMPTY)),
-        keys=Frozen(
-            {readable(key): _key_frame(store, history) for key, history in store.index.items()}
-        ),
+        index=index,
+        pages=pages,
+        keys=Frozen(keys),
     )
     return shared(frame, before)  # type: ignore[no-any-return]  # shared returns the same type
 
@@ -126,7 +127,7 @@ def written_frame(store: Store, before: Frozen) -> Frozen:
 def _written_index(store: Store, keys: list[bytes], key_frames: Frozen, before: Frozen) -> Frozen:
     nodes = before["nodes"]
     holders = [_holder(store.index.root, key) for key in keys]
-    if store.index.events == []:
+    if store.index.events == []:  # the index is traced, and its shape has not changed
         changed = {str(node.id): _node_frame(node, key_frames) for node in holders}
         return before.evolve(nodes=Frozen(nodes | changed))
     touched = {node.id for node in holders}
@@ -205,14 +206,12 @@ def _index_frame(store: Store, before: Frozen) -> Frozen:
 def _node_frame(node: Node[bytes, KeyIndex], key_frames: Frozen = EMPTY) -> Frozen:
     """Build the frame of a node. Generations that `key_frames` has are not formatted again."""
     names = tuple(map(readable, node.keys))
-    return Frozen(
-        keys=names,
-        lives=tuple(
-            key_frames[name]["lives"] if name in key_frames else tuple(history.generation_texts())
-            for name, history in zip(names, node.values, strict=True)
-        ),
-        children=tuple(str(child.id) for child in node.children),
+    generations = tuple(
+        key_frames[name]["lives"] if name in key_frames else tuple(history.generation_texts())
+        for name, history in zip(names, node.values, strict=True)
     )
+    children = tuple(str(child.id) for child in node.children)
+    return Frozen(keys=names, lives=generations, children=children)
 
 
 def _pages_frame(store: Store, before: Frozen) -> Frozen:
@@ -223,18 +222,17 @@ def _pages_frame(store: Store, before: Frozen) -> Frozen:
 
 
 def _page_frame(store: Store, view: PageView) -> Frozen:
-    is_leaf = view.kind == "leaf"
+    records: tuple[RecordRow, ...] = ()
+    if view.kind == "leaf":
+        records = tuple(record_row(revision, store.backend.get(revision)) for revision in view.keys)
+    next_page = None if view.next is None else str(view.next)
     return Frozen(
         kind=view.kind,
         keys=tuple(map(str, view.keys)),
-        records=(
-            tuple(record_row(revision, store.backend.get(revision)) for revision in view.keys)
-            if is_leaf
-            else ()
-        ),
+        records=records,
         holes=tuple(map(str, view.holes)),
         children=tuple(map(str, view.children)),
-        next=None if view.next is None else str(view.next),
+        next=next_page,
     )
 
 
@@ -246,11 +244,14 @@ def record_row(revision: Revision, kv: KeyValue | None) -> RecordRow:
 
 def _key_frame(store: Store, history: KeyIndex) -> Frozen:
     kv = store.get(history.key)
+    value = readable(kv.value) if kv else None
+    if kv is None:  # a deleted key has only the revision of its tombstone
+        kv = KeyValue(history.key, mod_revision=history.modified.main)
     return Frozen(
         lives=tuple(history.generation_texts()),
-        value=readable(kv.value) if kv else None,
-        create_revision=kv.create_revision if kv else 0,
-        mod_revision=kv.mod_revision if kv else history.modified.main,
-        version=kv.version if kv else 0,
-        lease=kv.lease if kv else 0,
+        value=value,
+        create_revision=kv.create_revision,
+        mod_revision=kv.mod_revision,
+        version=kv.version,
+        lease=kv.lease,
     )

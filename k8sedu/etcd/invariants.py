@@ -103,12 +103,14 @@ def the_past_does_not_change(before: Frozen | None, now: Frozen) -> str:
     """Records never change; only a compaction at or after their revision removes them."""
     if before is None:
         return ""
-    old, new = ({row[0]: row for row in _records(frame)} for frame in (before, now))
+    old = {row[0]: row for row in _records(before)}  # by revision
+    new = {row[0]: row for row in _records(now)}
     for revision, row in old.items():
         if revision in new and new[revision] != row:
+            old_key, old_value = row[1:3]
+            new_key, new_value = new[revision][1:3]
             return (
-                f"the record {revision} was {row[1]}={row[2]} and is now"
-                f" {new[revision][1]}={new[revision][2]}."
+                f"the record {revision} was {old_key}={old_value} and is now {new_key}={new_value}."
             )
         if revision not in new and _main(revision) > now.compact_revision:
             return (
@@ -124,11 +126,9 @@ def compaction_only_goes_on(before: Frozen | None, now: Frozen) -> str:
         return (
             f"the compacted revision fell from {before.compact_revision} to {now.compact_revision}."
         )
-    return (
-        f"compacted up to {now.compact_revision}, beyond revision {now.revision}."
-        if now.compact_revision > now.revision
-        else ""
-    )
+    if now.compact_revision > now.revision:
+        return f"compacted up to {now.compact_revision}, beyond revision {now.revision}."
+    return ""
 
 
 # -- within one frame ---------------------------------------------------------------------
@@ -148,24 +148,25 @@ def index_and_store_agree(_: Frozen | None, now: Frozen) -> str:
     }
     for revision, entry in indexed.items():
         if stored.get(revision) != entry:
+            key, is_tombstone = entry
             return (
-                f"the index has {entry[0]} at {revision}{'t' if entry[1] else ''}, the store has"
+                f"the index has {key} at {revision}{'t' if is_tombstone else ''}, the store has"
                 f" {_told(stored.get(revision))} there."
             )
     stray = next((revision for revision in stored if revision not in indexed), None)
-    return (
-        ""
-        if stray is None
-        else f"the store has {_told(stored[stray])} at {stray}, which is not in the index."
-    )
+    if stray is None:
+        return ""
+    return f"the store has {_told(stored[stray])} at {stray}, which is not in the index."
 
 
 def index_is_in_order(_: Frozen | None, now: Frozen) -> str:
     """From left to right, the index contains all keys in order, each once."""
     keys = _in_order(now.index, now.index.root)
-    pairs = ((first, after) for first, after in pairwise(keys) if first.encode() >= after.encode())
-    wrong = next(((first, after) for first, after in pairs if _raw(first) >= _raw(after)), None)
-    return "" if wrong is None else f"the key {wrong[1]} comes after {wrong[0]} in the index."
+    for previous, key in pairwise(keys):
+        # Unescaping is slow, so it only confirms a pair that looks out of order.
+        if previous.encode() >= key.encode() and _raw(previous) >= _raw(key):
+            return f"the key {key} comes after {previous} in the index."
+    return ""
 
 
 def _raw(key: str) -> bytes:
@@ -176,8 +177,11 @@ def _raw(key: str) -> bytes:
 def pages_are_in_order(_: Frozen | None, now: Frozen) -> str:
     """The revisions are in order within and across pages, as watches require."""
     numbers = [_number(row[0]) for row in _records(now)]
-    wrong = next((after for first, after in pairwise(numbers) if first >= after), None)
-    return "" if wrong is None else f"the record {wrong[0]}.{wrong[1]} comes after a later one."
+    for previous, current in pairwise(numbers):
+        if previous >= current:
+            main, sub = current
+            return f"the record {main}.{sub} comes after a later one."
+    return ""
 
 
 def revisions_have_no_gaps_inside(_: Frozen | None, now: Frozen) -> str:
@@ -199,6 +203,7 @@ def versions_count_puts(_: Frozen | None, now: Frozen) -> str:
         if entry.value is None:
             continue
         life = [text for text in entry.lives[-1] if not text.endswith("t")]
+        # A compaction may have removed the first puts.
         whole = bool(life) and _main(life[0]) == entry.create_revision
         if entry.version < len(life) or (whole and entry.version != len(life)):
             return (
@@ -245,9 +250,11 @@ def leases_point_to_live_keys(_: Frozen | None, now: Frozen) -> str:
     """
     listed = {(key, int(lease)) for lease, entry in now.leases.items() for key in entry["keys"]}
     carried = {(key, lease) for key, *_, lease in now.kvs if lease}
-    for key, lease in sorted(listed - carried):
+    if only_listed := listed - carried:
+        key, lease = min(only_listed)
         return f"lease {lease} lists {key}, which is not attached to it."
-    for key, lease in sorted(carried - listed):
+    if only_attached := carried - listed:
+        key, lease = min(only_attached)
         return f"{key} is attached to lease {lease}, which does not list it."
     return ""
 
@@ -432,7 +439,8 @@ def check_frame(
         UnknownInvariantError: the name does not exist, or a frame is not enough to check it.
     """
     is_member = "store" in now
-    store, old = (now.store, before.store if before else None) if is_member else (now, before)
+    store = now.store if is_member else now
+    old = before.store if is_member and before else before
     for name in chosen(names):
         invariant = INVARIANTS[name]
         assert invariant.predicate is not None
@@ -468,12 +476,11 @@ def check(what: Store | Trace, *, names: Iterable[str] | None = None) -> Violati
         ):
             continue
         for member, frame in _pictures(step.frame):
+            previous = before.get(member)
+            if frame is previous:
+                continue
             fresh = step.kind in {"restart", "snapshot_installed"} and step.actor == member
-            violation = (
-                None
-                if frame is before.get(member)
-                else check_frame(frame, None if fresh else before.get(member), names=wanted)
-            )
+            violation = check_frame(frame, None if fresh else previous, names=wanted)
             if violation is not None:
                 return violation._replace(member=member, step=step.index)
             before[member] = frame
@@ -561,4 +568,7 @@ def _short(revision: str) -> str:
 
 
 def _told(record: tuple[str, bool] | None) -> str:
-    return "nothing" if record is None else f"{'the deletion of ' if record[1] else ''}{record[0]}"
+    if record is None:
+        return "nothing"
+    key, is_tombstone = record
+    return f"the deletion of {key}" if is_tombstone else key

@@ -179,16 +179,18 @@ def trace_comparison(compare: Compare, kvs: list[KeyValue] | None) -> Frozen:
         if compare.target == "VALUE"
         else str(getattr(compare, field))
     )
+    actual = tuple(
+        (readable(kv.key), _met(getattr(kv, field)), kv.mod_revision) for kv in kvs or ()
+    )
+    result = None if kvs is None else holds(compare, kvs)
     return Frozen(
         target=field,
         key=readable(to_bytes(compare.key)),
         range_end=readable(to_bytes(compare.range_end)),
         sign=SIGNS[compare.result],
         wanted=wanted,
-        seen=tuple(
-            (readable(kv.key), _met(getattr(kv, field)), kv.mod_revision) for kv in kvs or ()
-        ),
-        holds=None if kvs is None else holds(compare, kvs),
+        seen=actual,
+        holds=result,
     )
 
 
@@ -235,10 +237,7 @@ def _row(row: Frozen, response: Any, revision: int, subs: Iterator[int]) -> Froz
     if row["verb"] == "put":
         return row.evolve(answer=Frozen(revisions=(f"{revision}.{next(subs)}",)))
     if row["verb"] == "delete":
-        return row.evolve(
-            answer=Frozen(
-                revisions=tuple(f"{revision}.{next(subs)}" for _ in range(response.deleted))
-            )
-        )
+        revisions = tuple(f"{revision}.{next(subs)}" for _ in range(response.deleted))
+        return row.evolve(answer=Frozen(revisions=revisions))
     kvs = tuple((readable(kv.key), readable(kv.value), kv.mod_revision) for kv in response.kvs)
     return row.evolve(answer=Frozen(kvs=kvs, count=response.count))

@@ -34,19 +34,19 @@ _TXN = View(animation=f"{_VIEWS}.txn.film:txn_film")
 
 
 def _applied_entry(step: Step) -> Hashable:
-    """Every member applies each entry of the log."""
+    """Identify the log entry that a step applies, so that all members' steps count as one event."""
     detail = step.detail
     return (detail.get("index"), detail.get("request")) if "changed" in detail else None
 
 
 def _is_effect(cause: Step, step: Step) -> bool:
-    """An expired lease and its keys last until the revocation is applied."""
+    """Return whether a step is the revocation that follows a lease's expiry."""
     is_pair = (cause.kind, step.kind) == ("lease_expired", "lease_revoke")
     return is_pair and cause.detail["lease"] == step.detail["lease"]
 
 
 def _list_facts(step: Step) -> Mapping[str, object]:
-    """Every reply has an `answer`, even if it has read no value."""
+    """Return a step's details. Every reply gets an `answer`, even if it has read no value."""
     detail = step.detail
     if step.kind not in {"client_reply", "answer"} or detail.get("kvs"):
         return detail
@@ -55,7 +55,9 @@ def _list_facts(step: Step) -> Mapping[str, object]:
 
 
 def _find_outcome(steps: Sequence[Step], client: str) -> Step:
-    """A write shows when it is applied. A read, or a named client's request, shows in its reply."""
+    """Return the step that shows a command's result: for a write, the step that applies it; for a
+    read or a named client's request, the reply.
+    """
     first = steps[0]
     command = first.detail.get("command")
     if not command:
@@ -75,7 +77,7 @@ def _find_outcome(steps: Sequence[Step], client: str) -> Step:
 
 
 def _find_cause(steps: Sequence[Step], step: Step) -> Step:
-    """A member that applies a request records only its ID."""
+    """Return the step with the command behind a step that records only the request's ID."""
     request = step.detail.get("request")
     if not request or "command" in step.detail:
         return step

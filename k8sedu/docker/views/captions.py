@@ -22,22 +22,22 @@ def caption(step: Step) -> Words:
         return Words(f"**Refused:** {detail.text}", f"**被拒绝：** {detail.text}")
     ports = ", ".join(detail.get("ports", ()))
     english, chinese = PLAIN[step.kind]
-    words = {**detail, "name": step.actor, "told": _told(ports), "told_zh": _told_zh(ports)}
     count = len(detail.get("containers", ()))
-    words.update(count=count, lost=plural(count, "container"))
-    return Words(english.format(**words), chinese.format(**words))
-
-
-def _told(ports: str) -> str:
-    return (
-        f"Published: {ports}."
-        if ports
-        else "No port is published, so it is not reachable from outside."
+    values = {**detail, "name": step.actor, "count": count, "lost": plural(count, "container")}
+    published = _describe_ports(ports)
+    return Words(
+        english.format(**values, published=published.en),
+        chinese.format(**values, published=published.zh),
     )
 
 
-def _told_zh(ports: str) -> str:
-    return f"已发布：{ports}。" if ports else "没有发布端口，外部无法访问它。"
+def _describe_ports(ports: str) -> Words:
+    if ports:
+        return Words(f"Published: {ports}.", f"已发布：{ports}。")
+    return Words(
+        "No port is published, so it is not reachable from outside.",
+        "没有发布端口，外部无法访问它。",
+    )
 
 
 def _hop(step: Step) -> Words:
@@ -89,12 +89,12 @@ PLAIN = {
         "**一台装有 Docker 的宿主机：** 网桥 docker0 的地址是 {bridge}，还没有容器。",
     ),
     "run": Words(
-        "**{name} starts at {address}.** {told}",
-        "**{name} 启动，地址 {address}。** {told_zh}",
+        "**{name} starts at {address}.** {published}",
+        "**{name} 启动，地址 {address}。** {published}",
     ),
     "start": Words(
-        "**{name} starts again, now at {address}.** {told}",
-        "**{name} 重新启动，现在的地址是 {address}。** {told_zh}",
+        "**{name} starts again, now at {address}.** {published}",
+        "**{name} 重新启动，现在的地址是 {address}。** {published}",
     ),
     "stop": Words(
         "**{name} stops:** its address {address} and ports are released, but not its name.",

@@ -22,6 +22,8 @@ from k8sedu.trace.view_options import takes
 
 ROLES = (*VERSION_COLORS, "green")
 """The colors of running containers, so none of them may mean waiting or failing."""
+_CHARACTER_SHARE = 0.012
+"""The share of the time axis that one character of a label needs."""
 
 
 @chart_without_time
@@ -51,9 +53,9 @@ def growth_chart(
         "rows": (Words("rows", "端口表行数"), "green"),
     }
     with charts.style(theme):
-        ends = charts.apart(
-            [int(rows[name].iloc[-1]) for name in named], gap=rows[[*named]].to_numpy().max() / 16
-        )
+        last_values = [int(rows[name].iloc[-1]) for name in named]
+        highest = rows[list(named)].to_numpy().max()
+        ends = charts.apart(last_values, gap=highest / 16)
         for (name, (words, role)), end in zip(named.items(), ends, strict=True):
             shade = colour(role, theme)
             ax.plot(rows["containers"], rows[name], color=shade)
@@ -122,7 +124,7 @@ def address_timeline(
                 color=colour(role, theme),
                 edgecolor=colour("paper", theme),
             )
-            if end_us - start_us > trace.duration_us * 0.012 * len(name):
+            if end_us - start_us > trace.duration_us * _CHARACTER_SHARE * len(name):
                 ax.text(
                     (start_us + end_us) / 2,
                     lane,
@@ -171,9 +173,8 @@ def table(trace: Trace) -> pd.DataFrame:
 def _text(step: Step) -> str:
     detail = step.detail
     if "packet" in detail:
-        return f"{detail.source} → {detail.destination} at {detail.place}" + (
-            f" [{detail.rule}]" if detail.rule else ""
-        )
+        rule = f" [{detail.rule}]" if detail.rule else ""
+        return f"{detail.source} → {detail.destination} at {detail.place}{rule}"
     if "text" in detail:
         return str(detail.text)
     return " ".join(filter(None, [detail.get("address", ""), *detail.get("ports", ())]))

@@ -19,6 +19,14 @@ from k8sedu.trace import Step, Trace
 from k8sedu.trace.view_options import takes
 
 STEP_US = 1_000_000
+_ICONS = {
+    "conflict": ("alert", Words("conflict", "冲突")),
+    "crash": ("cross", Words("crash", "崩溃")),
+    "host_down": ("cross", Words("host fails", "宿主机失效")),
+    "host_up": ("restart", Words("host is back", "宿主机恢复")),
+    "start": ("restart", Words("starts again", "重新启动")),
+}
+"""Kind of step → the icon and the label of its mark on the timeline."""
 
 
 class PortsError(K8sEduError, ValueError):
@@ -113,14 +121,7 @@ def kept(before: dict[str, int], names: Iterable[str]) -> dict[str, int]:
 
 
 def _marks(trace: Trace) -> tuple[Mark, ...]:
-    icons = {
-        "conflict": ("alert", Words("conflict", "冲突")),
-        "crash": ("cross", Words("crash", "崩溃")),
-        "host_down": ("cross", Words("host fails", "宿主机失效")),
-        "host_up": ("restart", Words("host is back", "宿主机恢复")),
-        "start": ("restart", Words("starts again", "重新启动")),
-    }
-    return tuple(Mark(step.time_us, *icons[step.kind]) for step in trace if step.kind in icons)
+    return tuple(Mark(step.time_us, *_ICONS[step.kind]) for step in trace if step.kind in _ICONS)
 
 
 def _jumps(trace: Trace) -> tuple[Jump, ...]:

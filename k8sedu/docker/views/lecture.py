@@ -40,7 +40,7 @@ from k8sedu.stage.scenes.shapes import Shape
 from k8sedu.trace import Frozen, Step
 
 DETAILS = frozenset({"asks", "answered"})
-"""The moments around a request. The rule that matches, or else the failure, stands for it."""
+"""The start and end of a request. They matter less than the matching rule or the failure."""
 RIGHT = PROGRAM_X + PROGRAM_W / 2 + 22
 
 
@@ -148,11 +148,10 @@ def _places(chosen: Iterable[Step], steps: Sequence[Step], asked: Mapping[int, S
     names = [step.detail.container for step in chosen if step.detail.get("container")]
     names += [name for step in steps for name in step.expect_frame().containers]
     shown = sorted([port for port in dict.fromkeys(ports) if port in known][:MOST_ROWS])
-    return Places(
-        {port: row for row, port in enumerate(shown)},
-        {name: row for row, name in enumerate(list(dict.fromkeys(names))[:MOST_ROWS])},
-        label_containers(steps),
-    )
+    visible_names = list(dict.fromkeys(names))[:MOST_ROWS]
+    port_rows = {port: row for row, port in enumerate(shown)}
+    container_rows = {name: row for row, name in enumerate(visible_names)}
+    return Places(port_rows, container_rows, label_containers(steps))
 
 
 # -- the sentence ----------------------------------------------------------------------------------
@@ -251,17 +250,23 @@ def _picture(step: Step, places: Places, asked: Mapping[int, Step]) -> Iterator[
         refused = Program(places.labels[step.actor], (Words("refused", "被拒绝"),), is_dead=True)
         yield from program(refused, *_spot(places, step.actor))
     if is_lit and port in places.ports and detail.container in places.containers:
-        y = row_y(places.ports[port], len(places.ports))
-        goal = _spot(places, detail.container)[0]
-        ends = [
-            ("way/in", (CLIENT_X + CARD_W / 2, CARD_Y), (RULES_X - 4, y)),
-            ("way/out", (RULES_X + RULES_W, y), (PROGRAM_X - PROGRAM_W / 2 - 4, goal)),
-        ]
-        for name, start, end in ends:
-            if kind == "answered":
-                yield way(name, end, start, role="green")
-            else:
-                yield way(name, start, end)
+        rule_y = row_y(places.ports[port], len(places.ports))
+        container_y, _ = _spot(places, detail.container)
+        yield from _draw_arrows(rule_y, container_y, is_reply=kind == "answered")
+
+
+def _draw_arrows(rule_y: float, container_y: float, *, is_reply: bool) -> Iterator[Shape]:
+    """Draw the path from the client through a rule to a container, or the path back."""
+    client_right = (CLIENT_X + CARD_W / 2, CARD_Y)
+    rule_left = (RULES_X - 4, rule_y)
+    rule_right = (RULES_X + RULES_W, rule_y)
+    container_left = (PROGRAM_X - PROGRAM_W / 2 - 4, container_y)
+    if is_reply:
+        yield way("way/in", rule_left, client_right, role="green")
+        yield way("way/out", container_left, rule_right, role="green")
+    else:
+        yield way("way/in", client_right, rule_left)
+        yield way("way/out", rule_right, container_left)
 
 
 def _sender(first: Step, step: Step) -> Iterator[Shape]:
@@ -279,23 +284,28 @@ def _sender(first: Step, step: Step) -> Iterator[Shape]:
         yield halo_box("halo", box, role)
 
 
-def _rules(frame: Frozen, places: Places, fits: int) -> list[Rule | None]:
+def _rules(frame: Frozen, places: Places, matching_port: int) -> list[Rule | None]:
     """Return the rule for the published port in each row, or None if the port is not published at
     this step.
     """
     rows = {row.host_port: row for row in frame.rows}
     return [
-        Rule(
-            name=str(port),
-            text=Words(f"port {port}", f"端口 {port}"),
-            short=places.labels[rows[port].container],
-            target=address(rows[port].container_address, rows[port].container_port),
-            state="fits" if port == fits else "idle",
-        )
+        _build_rule(rows[port], places.labels, is_match=port == matching_port)
         if port in rows
         else None
         for port in places.ports
     ]
+
+
+def _build_rule(row: Frozen, labels: Labels, *, is_match: bool) -> Rule:
+    port = row.host_port
+    return Rule(
+        name=str(port),
+        text=Words(f"port {port}", f"端口 {port}"),
+        short=labels[row.container],
+        target=address(row.container_address, row.container_port),
+        state="fits" if is_match else "idle",
+    )
 
 
 def _unpublished(step: Step, frame: Frozen) -> Iterator[Shape]:

@@ -46,6 +46,12 @@ SHELF = Box(638, 56, 248, 330)
 PACKET = Box(8, 404, 888, 58)
 ROW_HEIGHT = 22.0
 ADDRESS = 184.0
+_COLUMN_GAP = 10
+_ROW_GAP = 8
+"""The gaps between the boxes of containers."""
+_ADDRESS_LINE_Y = 19
+_RULE_LINE_Y = 44
+"""The two lines of text in the packet's box, measured from its top."""
 
 
 def host_scene(
@@ -60,7 +66,7 @@ def host_scene(
     """Return the scene for one instant.
 
     Args:
-        frame: a frame from the scribe of `k8sedu.docker.sim`.
+        frame: a frame from a run of `k8sedu.docker.sim`.
         places: container → its position, which it keeps until it is removed.
         lines: row → its line in the table, which stays the same while the row exists.
         caption: the caption of the step.
@@ -70,21 +76,20 @@ def host_scene(
     labels = labels or label_names(frame.containers, NAME_ROOM, LETTERS, weight=600)
     boxes = container_boxes(places)
     flight = frame.packets.get(packet) if packet else None
-    shapes = (
-        *_house(frame, flight),
-        *_table(frame, lines, places, boxes, flight),
-        *(
-            shape
-            for name, box in boxes.items()
-            if name in frame.containers
-            for shape in _container(name, frame, box, places, flight, label=labels[name])
-        ),
-        *_hidden(frame, boxes),
-        *_trail(flight, boxes),
-        *_packet(flight, boxes, packet),
-    )
+    shapes = [*_house(frame, flight), *_table(frame, lines, places, boxes, flight)]
+    for name, box in boxes.items():
+        if name in frame.containers:
+            shapes += _container(name, frame, box, places, flight, label=labels[name])
+    shapes += _hidden(frame, boxes)
+    shapes += _trail(flight, boxes)
+    shapes += _packet(flight, boxes, packet)
     return Scene(
-        shapes=shapes, caption=caption, width=WIDTH, height=HEIGHT, card_width=0, panels=PANELS
+        shapes=tuple(shapes),
+        caption=caption,
+        width=WIDTH,
+        height=HEIGHT,
+        card_width=0,
+        panels=PANELS,
     )
 
 
@@ -96,12 +101,15 @@ def container_boxes(places: Mapping[str, int]) -> dict[str, Box]:
     count = max(shown.values(), default=0) + 1
     columns = 1 if count <= 4 else 2
     per = 4 if count <= 4 else 6
-    w = (SHELF.w - 10 * (columns - 1)) / columns
-    h = (SHELF.h - 8 * (per - 1)) / per
-    return {
-        name: Box(SHELF.x + (w + 10) * (place // per), SHELF.y + (h + 8) * (place % per), w, h)
-        for name, place in shown.items()
-    }
+    w = (SHELF.w - _COLUMN_GAP * (columns - 1)) / columns
+    h = (SHELF.h - _ROW_GAP * (per - 1)) / per
+    boxes = {}
+    for name, place in shown.items():
+        column, row = divmod(place, per)
+        boxes[name] = Box(
+            SHELF.x + (w + _COLUMN_GAP) * column, SHELF.y + (h + _ROW_GAP) * row, w, h
+        )
+    return boxes
 
 
 def label_containers(steps: Sequence[Step]) -> Labels:
@@ -129,19 +137,7 @@ def _house(frame: Frozen, flight: Frozen | None) -> Iterator[Shape]:
     paths.
     """
     here = flight.place if flight else ""
-    x = CLIENT.middle
-    y = CLIENT.level
-    stroke = "ink" if here in {"outside", "network"} else "line"
-    yield from named_box(
-        Rect("client", *CLIENT, r=8, fill="card", stroke=stroke, layer=1),
-        TextRow("name", Words("outside", "外部"), CLIENT.h / 2 + 14, weight=600),
-        TextRow(
-            "more", Words("clients, internet", "客户端、互联网"), CLIENT.h / 2 + 32, fill="muted"
-        ),
-        size=LETTERS,
-    )
-    yield Icon("client/icon", x, y - 20, "person", size=26, fill="muted", layer=2)
-    yield Line("wire", CLIENT.x + CLIENT.w, y, CARD.x, y, width=2)
+    yield from _draw_client(is_here=here in {"outside", "network"})
     state = Words(f"host {frame.host.address}", f"宿主机 {frame.host.address}")
     yield from named_box(
         Rect("host", *HOST, r=12, stroke="muted", dashed=not frame.up),
@@ -149,13 +145,7 @@ def _house(frame: Frozen, flight: Frozen | None) -> Iterator[Shape]:
         size=LETTERS,
     )
     yield from _plain("card", CARD, "eth0", frame.host.address, is_here=here in {"eth0", "INPUT"})
-    stroke, width = ("ink", 2.5) if here == "docker0" else ("grey", 1.5)
-    yield from named_box(
-        Rect("bridge", *BRIDGE, r=8, fill="tint:grey", stroke=stroke, width=width),
-        TextRow("name", Words("bridge docker0", "网桥 docker0"), -28, weight=600),
-        TextRow("address", frame.host.bridge, -11, fill="muted"),
-        size=LETTERS,
-    )
+    yield from _draw_bridge(frame.host.bridge, is_here=here == "docker0")
     out = Words("outgoing: masquerade", "地址伪装，用于外出的数据包")
     yield from _strip("masquerade", MASQUERADE, "POSTROUTING", out, is_here=here == "POSTROUTING")
     inner = Words("forwarded by docker-proxy", "由 docker-proxy 转发")
@@ -164,13 +154,32 @@ def _house(frame: Frozen, flight: Frozen | None) -> Iterator[Shape]:
     yield from _strip("proxy", PROXY, programs, inner, is_here=is_here)
 
 
-def _plain(name: str, box: Box, title: str, text: str, *, is_here: bool) -> Iterator[Shape]:
-    return named_box(
-        _rect(name, box, is_here=is_here),
-        TextRow("title", title, box.h / 2 - 10, weight=600),
-        TextRow("text", fit(text, box.w - 4, LETTERS), box.h / 2 + 10, fill="muted"),
-        size=LETTERS,
+def _draw_client(*, is_here: bool) -> Iterator[Shape]:
+    x = CLIENT.middle
+    y = CLIENT.level
+    outline = Rect(
+        "client", *CLIENT, r=8, fill="card", stroke="ink" if is_here else "line", layer=1
     )
+    title = TextRow("name", Words("outside", "外部"), CLIENT.h / 2 + 14, weight=600)
+    examples = Words("clients, internet", "客户端、互联网")
+    subtitle = TextRow("more", examples, CLIENT.h / 2 + 32, fill="muted")
+    yield from named_box(outline, title, subtitle, size=LETTERS)
+    yield Icon("client/icon", x, y - 20, "person", size=26, fill="muted", layer=2)
+    yield Line("wire", CLIENT.x + CLIENT.w, y, CARD.x, y, width=2)
+
+
+def _draw_bridge(address: str, *, is_here: bool) -> Iterator[Shape]:
+    stroke, width = ("ink", 2.5) if is_here else ("grey", 1.5)
+    outline = Rect("bridge", *BRIDGE, r=8, fill="tint:grey", stroke=stroke, width=width)
+    title = TextRow("name", Words("bridge docker0", "网桥 docker0"), -28, weight=600)
+    subtitle = TextRow("address", address, -11, fill="muted")
+    return named_box(outline, title, subtitle, size=LETTERS)
+
+
+def _plain(name: str, box: Box, title: str, text: str, *, is_here: bool) -> Iterator[Shape]:
+    title_row = TextRow("title", title, box.h / 2 - 10, weight=600)
+    text_row = TextRow("text", fit(text, box.w - 4, LETTERS), box.h / 2 + 10, fill="muted")
+    return named_box(_rect(name, box, is_here=is_here), title_row, text_row, size=LETTERS)
 
 
 def _rect(name: str, box: Box, *, is_here: bool) -> Rect:
@@ -208,7 +217,7 @@ def _table(
         f"端口表：{counts.rows} 行，{counts.rules} 条规则",
     )
     notes = [TextRow("title", title, -10, left=0, weight=600)]
-    hidden = sum(line >= ROWS for line in (lines[row_key(row)] for row in frame.rows))
+    hidden = sum(lines[row_key(row)] >= ROWS for row in frame.rows)
     if hidden:
         more = Words(f"and {plural(hidden, 'more row')}", f"还有 {hidden} 行")
         notes.append(TextRow("more", more, TABLE.h - 12, fill="muted"))
@@ -219,7 +228,8 @@ def _table(
         Rect("table", *TABLE, r=8, fill="paper", stroke="line"), *notes, size=LETTERS
     )
     for row in frame.rows:
-        line, role = lines[row_key(row)], role_of(places[row.container])
+        line = lines[row_key(row)]
+        role = role_of(places[row.container])
         if line < ROWS:
             used = (
                 flight is not None
@@ -235,18 +245,18 @@ def _table(
 def _row(row: Frozen, y: float, role: str, *, is_used: bool) -> Iterator[Shape]:
     """Yield the shapes of one row of the port table."""
     left, right = _row_texts(row)
+    box = (TABLE.x + 4, y - 10, TABLE.w - 8, 20)
+    stroke, width = ("ink", 2.5) if is_used else (role, 1)
+    label = Words(f"row for port {row.host_port}", f"端口 {row.host_port} 的一行")
     rect = Rect(
         f"row/{row_key(row)}",
-        TABLE.x + 4,
-        y - 10,
-        TABLE.w - 8,
-        20,
+        *box,
         r=4,
         fill=f"tint:{role}",
-        stroke="ink" if is_used else role,
-        width=2.5 if is_used else 1,
+        stroke=stroke,
+        width=width,
         layer=1,
-        label=Words(f"row for port {row.host_port}", f"端口 {row.host_port} 的一行"),
+        label=label,
         details=_row_details(row),
     )
     return named_box(
@@ -258,16 +268,13 @@ def _row_texts(row: Frozen) -> tuple[str, str]:
     """Return the text at the left end and at the right end of a row. If a port is published on a
     single IP address, the target is shortened to make room for this address.
     """
-    whole = row.address == "0.0.0.0"
-    left = f"{'' if whole else row.address + ':'}{row.host_port}" + (
-        "" if row.protocol == "tcp" else f"/{row.protocol}"
-    )
-    to = (
-        row.container_address
-        if whole
-        else "…" + row.container_address[row.container_address.index(".", 4) :]
-    )
-    return fit(left, 88 if whole else 124, LETTERS), f"→ {to}:{row.container_port}"
+    protocol = "" if row.protocol == "tcp" else f"/{row.protocol}"
+    port = f"{row.host_port}{protocol}"
+    target = f"{row.container_address}:{row.container_port}"
+    if row.address == "0.0.0.0":
+        return fit(port, 88, LETTERS), f"→ {target}"
+    second_dot = target.index(".", len("172."))
+    return fit(f"{row.address}:{port}", 124, LETTERS), f"→ …{target[second_dot:]}"
 
 
 def row_middle(line: int) -> float:
@@ -276,20 +283,22 @@ def row_middle(line: int) -> float:
 
 
 def _row_details(row: Frozen) -> tuple[tuple[str | Words, str], ...]:
+    published = f"{row.address}:{row.host_port}/{row.protocol}"
+    target = f"{row.container_address}:{row.container_port}"
     return (
-        (Words("asked", "访问端口"), f"{row.address}:{row.host_port}/{row.protocol}"),
-        (Words("maps to", "转发到"), f"{row.container_address}:{row.container_port}"),
+        (Words("asked", "访问端口"), published),
+        (Words("maps to", "转发到"), target),
         (Words("container", "容器"), row.container),
     )
 
 
 def _lead(key: str, y: float, box: Box, role: str, *, is_used: bool) -> Iterator[Shape]:
     """Yield the line from a row to its container, across the bridge."""
-    start = TABLE.x + TABLE.w - 4
-    bridge = BRIDGE.x
-    goal = box.y + box.h / 2
-    end = BRIDGE.x + BRIDGE.w
-    d = f"M{start:g} {y:g}L{bridge:g} {y:g}L{end:g} {goal:g}L{box.x:g} {goal:g}"
+    row_right = TABLE.x + TABLE.w - 4
+    bridge_right = BRIDGE.x + BRIDGE.w
+    target_y = box.y + box.h / 2
+    corners = [(row_right, y), (BRIDGE.x, y), (bridge_right, target_y), (box.x, target_y)]
+    d = "M" + "L".join(f"{corner_x:g} {corner_y:g}" for corner_x, corner_y in corners)
     yield Path(
         f"row/{key}/lead",
         d,
@@ -317,19 +326,30 @@ def _container(
     role = role_of(places[name])
     running = state.status == "running"
     here = flight is not None and flight.place == f"container {name}"
+    fill, usual_stroke = (f"tint:{role}", role) if running else ("card", "grey")
+    stroke, width = ("ink", 2.5) if here else (usual_stroke, 1.5)
     rect = Rect(
         own,
         *box,
         r=8,
-        fill=f"tint:{role}" if running else "card",
-        stroke="ink" if here else role if running else "grey",
-        width=2.5 if here else 1.5,
+        fill=fill,
+        stroke=stroke,
+        width=width,
         dashed=not running,
         layer=2,
         label=Words(f"container {name}", f"容器 {name}"),
         details=_container_details(name, state),
         menu="container" if running else "stopped",
     )
+    yield from named_box(rect, *_build_container_rows(label, state, box), size=LETTERS)
+    if not running:
+        corner = box.x + box.w - 16, box.y + 16
+        yield Icon(f"{own}/cross", *corner, "cross", size=14, fill="muted", layer=3)
+
+
+def _build_container_rows(label: str, state: Frozen, box: Box) -> list[TextRow]:
+    """Return a container's name and address, and its ports if the box has room for a third line."""
+    running = state.status == "running"
     tall = box.h >= 62
     top = 18 if tall else box.h / 2 - 8
     stopped = (
@@ -345,10 +365,7 @@ def _container(
         listens = ", ".join(port.removesuffix("/tcp") for port in state.listens) or "–"
         text = fit(Words(f"listens on {listens}", f"监听 {listens}"), box.w - 24, LETTERS)
         rows.append(TextRow("listens", text, top + 37, left=10, fill="ink" if running else "muted"))
-    yield from named_box(rect, *rows, size=LETTERS)
-    if not running:
-        at = box.x + box.w - 16, box.y + 16
-        yield Icon(f"{own}/cross", *at, "cross", size=14, fill="muted", layer=3)
+    return rows
 
 
 def _container_details(name: str, state: Frozen) -> tuple[tuple[str | Words, str | Words], ...]:
@@ -378,7 +395,8 @@ def _packet(flight: Frozen | None, boxes: Mapping[str, Box], number: str | None)
     box = Rect("packet", *PACKET, r=8, fill="card", stroke="line")
     if flight is None:
         idle = Words("no packet in transit", "没有数据包在途")
-        yield from named_box(box, TextRow("idle", idle, 19, left=14, fill="muted"), size=LETTERS)
+        row = TextRow("idle", idle, _ADDRESS_LINE_Y, left=14, fill="muted")
+        yield from named_box(box, row, size=LETTERS)
         return
     is_back = bool(flight.back)
     is_lost = flight.kind in {"refused", "dropped"}
@@ -391,20 +409,20 @@ def _packet(flight: Frozen | None, boxes: Mapping[str, Box], number: str | None)
     yield Token(
         f"token/{number}", x, y, text=text, icon=icon, fill=fill, stroke=role, r=12, layer=9
     )
-    rule = fit(flight.rule, PACKET.w - 98, LETTERS)
-    none = Words("no rule applies here", "这里没有适用的规则")
-    title = Words("answer", "回应") if is_back else Words("packet", "数据包")
-    yield from named_box(
-        box,
-        TextRow("what", title, 19, left=14, weight=600),
-        TextRow("source/name", Words("from", "来自"), 19, left=84, fill="muted"),
-        TextRow("destination/name", Words("to", "去往"), 19, left=352, fill="muted"),
-        TextRow("rule/name", Words("rule", "规则"), 44, left=14, weight=600),
-        TextRow("rule", rule or none, 44, left=84, fill="ink" if rule else "muted"),
-        size=LETTERS,
-    )
+    yield from named_box(box, *_build_packet_rows(flight), size=LETTERS)
     yield from _address("source", flight, PACKET.x + 122)
     yield from _address("destination", flight, PACKET.x + 390)
+
+
+def _build_packet_rows(packet: Frozen) -> Iterator[TextRow]:
+    rule = fit(packet.rule, PACKET.w - 98, LETTERS)
+    no_rule = Words("no rule applies here", "这里没有适用的规则")
+    title = Words("answer", "回应") if packet.back else Words("packet", "数据包")
+    yield TextRow("what", title, _ADDRESS_LINE_Y, left=14, weight=600)
+    yield TextRow("source/name", Words("from", "来自"), _ADDRESS_LINE_Y, left=84, fill="muted")
+    yield TextRow("destination/name", Words("to", "去往"), _ADDRESS_LINE_Y, left=352, fill="muted")
+    yield TextRow("rule/name", Words("rule", "规则"), _RULE_LINE_Y, left=14, weight=600)
+    yield TextRow("rule", rule or no_rule, _RULE_LINE_Y, left=84, fill="ink" if rule else "muted")
 
 
 def _trail(flight: Frozen | None, boxes: Mapping[str, Box]) -> Iterator[Shape]:
@@ -426,7 +444,7 @@ def _address(end: str, flight: Frozen, x: float) -> Iterator[Shape]:
     fill, stroke = ("tint:orange", "orange") if changed else ("paper", "line")
     yield Rect(f"packet/{end}/box", x, PACKET.y + 6, ADDRESS, 26, r=6, fill=fill, stroke=stroke)
     weight = 600 if changed else 400
-    y = PACKET.y + 19
+    y = PACKET.y + _ADDRESS_LINE_Y
     yield body_text(f"packet/{end}", x + 7, y, text, size=LETTERS, weight=weight, layer=1)
     if changed:
         yield Icon(f"packet/{end}/changed", x + ADDRESS + 14, y, "swap", size=15, fill="orange")
@@ -436,13 +454,8 @@ def where(flight: Frozen, boxes: Mapping[str, Box]) -> tuple[float, float]:
     """Return the position of a packet in the picture."""
     place = flight.place
     if place == "sender":
-        place = (
-            flight.origin
-            if flight.origin == "outside"
-            else "process"
-            if flight.origin == "host"
-            else f"container {flight.origin}"
-        )
+        sender_places = {"outside": "outside", "host": "process"}
+        place = sender_places.get(flight.origin, f"container {flight.origin}")
     if place.startswith("container "):
         box = boxes.get(place.removeprefix("container "))
         return (box.x - 12, box.level) if box else (SHELF.x + SHELF.w - 60, SHELF.y - 30)
@@ -487,4 +500,4 @@ PANELS = (
     moved(Box(PACKET.x, PACKET.y, 340, 33), 1, 526, "packet/"),
     Panel(PACKET, Box(1, 526, NARROW - 2, 122)),
 )
-"""The layout on a telephone."""
+"""The layout on a phone: each entry maps a part of the wide picture to its place there."""

@@ -159,7 +159,7 @@ def test_an_animation_does_not_replace_a_file(home: Path, monkeypatch: pytest.Mo
     """`film` picks another name if the student has a file with its name, and keeps that name."""
     monkeypatch.chdir(home)
     monkeypatch.setattr("webbrowser.open", lambda _: True)
-    monkeypatch.setattr(TaskTerminal, "_judged", lambda *_: None)  # judging takes seconds
+    monkeypatch.setattr(TaskTerminal, "_judge_work", lambda *_: None)  # judging takes seconds
     monkeypatch.setattr("k8sedu.course.practice.terminal.comparison_page", lambda *_, **__: "page")
     Path("practice-undo.html").write_text("my notes", encoding="utf-8")
     said: list[str] = []

@@ -78,7 +78,7 @@ def test_each_answer_gets_its_reply(
     """The browser chooses the reply with the rules of the form."""
     node = path_of("node")
     module = tmp_path / "card.mjs"
-    module.write_text(f"{card._source()}\nexport {{ replyTo }};", encoding="utf-8")
+    module.write_text(f"{card._bundle_script()}\nexport {{ replyTo }};", encoding="utf-8")
     call = f"replyTo({json.dumps(form_of(text))}, {json.dumps(answer)})"
     script = (
         f"import {{ replyTo }} from {json.dumps(str(module))}; console.log(JSON.stringify({call}))"
