@@ -97,10 +97,10 @@ class Agreement:
 
     def applied(self, member: str, now: Applied) -> str:
         """Check an entry that a member has just applied."""
-        for law in LAWS:
-            complaint = law(self, member, now)
-            if complaint:
-                return f"{law.__name__}: {complaint}"
+        for invariant in LAWS:
+            violation = invariant(self, member, now)
+            if violation:
+                return f"{invariant.__name__}: {violation}"
         if now.index not in self.entries:
             self.entries[now.index] = now
             self.first[now.index] = member
@@ -128,14 +128,14 @@ class Agreement:
 
 def members_apply_the_same(agreement: Agreement, member: str, now: Applied) -> str:
     """All members have the same data after the same entry."""
-    known = agreement.entries.get(now.index)
-    if known is None or known == now:
+    first_result = agreement.entries.get(now.index)
+    if first_result is None or first_result == now:
         return ""
-    field = next(name for name in now._fields if getattr(known, name) != getattr(now, name))
-    met = getattr(now, field)
-    expected = getattr(known, field)
+    field = next(name for name in now._fields if getattr(first_result, name) != getattr(now, name))
+    actual = getattr(now, field)
+    expected = getattr(first_result, field)
     return (
-        f"{member} has the {field} {met} after index {now.index}, {agreement.first[now.index]} had"
+        f"{member} has the {field} {actual} after index {now.index}, {agreement.first[now.index]} had"
         f" {expected}."
     )
 
@@ -144,11 +144,11 @@ def revision_grows_across_terms(agreement: Agreement, member: str, now: Applied)
     """Along the log, the revision never decreases and grows by at most one, even if the term
     changes; terms never decrease either.
     """
-    known = agreement.entries.get(now.index - 1)
-    if known is not None and (now.term < known.term or now.before != known.revision):
+    previous = agreement.entries.get(now.index - 1)
+    if previous is not None and (now.term < previous.term or now.before != previous.revision):
         return (
             f"{member} reached index {now.index} with term {now.term} and revision {now.before},"
-            f" behind term {known.term} and revision {known.revision}."
+            f" behind term {previous.term} and revision {previous.revision}."
         )
     if not now.before <= now.revision <= now.before + 1:
         return (
@@ -192,25 +192,25 @@ def watch_exactly_once(
         next_revision: the first revision that the watch has not received.
         covers: whether the watch includes a key.
     """
-    rows = list(told)
-    last = max((revision for _, _, _, revision in rows), default=next_revision - 1)
+    received = list(told)
+    last = max((revision for _, _, _, revision in received), default=next_revision - 1)
     expected = [
         (kind, key, value, revision)
         for revision in agreement.matching(next_revision, last, covers)
         for kind, key, value in agreement.of_revision[revision].changes
         if covers(key)
     ]
-    if rows == expected:
+    if received == expected:
         return ""
     return (
-        f"a watch received {_rows(rows)}, expected {_rows(expected)} from revision"
+        f"a watch received {_format_events(received)}, expected {_format_events(expected)} from revision"
         f" {next_revision} on."
     )
 
 
-def _rows(rows: list[tuple[str, bytes, bytes, int]]) -> str:
-    shown = [
+def _format_events(events: list[tuple[str, bytes, bytes, int]]) -> str:
+    texts = [
         f"{kind} {key.decode('utf-8', 'backslashreplace')} at {revision}"
-        for kind, key, _, revision in rows
+        for kind, key, _, revision in events
     ]
-    return ", ".join(shown) or "nothing"
+    return ", ".join(texts) or "nothing"

@@ -48,8 +48,8 @@ def prefix_end(prefix: Text) -> bytes:
     >>> prefix_end("/pods/"), prefix_end(b"a\xff"), prefix_end(b"")
     (b'/pods0', b'b', b'\x00')
     """
-    kept = to_bytes(prefix).rstrip(b"\xff")
-    return kept[:-1] + bytes([kept[-1] + 1]) if kept else NO_END
+    stem = to_bytes(prefix).rstrip(b"\xff")
+    return stem[:-1] + bytes([stem[-1] + 1]) if stem else NO_END
 
 
 # -- contents of the store -------------------------------------------------------------------------

@@ -137,34 +137,34 @@ def words_of(*words: object) -> str:
     >>> words_of("put", "a", "two words")
     'put a "two words"'
     """
-    return " ".join(_quoted(str(word)) for word in words)
+    return " ".join(_quote_if_needed(str(word)) for word in words)
 
 
-def _quoted(word: str) -> str:
+def _quote_if_needed(word: str) -> str:
     return word if re.fullmatch(r'[^\s"\x00-\x1f]+', word) else json.dumps(word, ensure_ascii=False)
 
 
-def _text(words: list[str]) -> bytes:
+def _take_text(words: list[str]) -> bytes:
     word = words.pop(0)
     return to_bytes(json.loads(word) if word.startswith('"') else word)
 
 
-def _whole(words: list[str]) -> int:
+def _take_integer(words: list[str]) -> int:
     try:
         return int(strip_point(words.pop(0)))
     except ValueError:
         raise CommandError(NOT_WHOLE) from None
 
 
-def _option(words: list[str], name: str) -> int:
+def _take_option(words: list[str], name: str) -> int:
     """Parse the number after a keyword; return 0 if the keyword is missing."""
     if words[:1] != [name]:
         return 0
     del words[0]
-    return _whole(words)
+    return _take_integer(words)
 
 
-def _flag(words: list[str], name: str) -> bool:
+def _take_keyword(words: list[str], name: str) -> bool:
     """Remove the next word if it is this keyword, and return whether it was."""
     if words[:1] != [name]:
         return False
@@ -172,79 +172,83 @@ def _flag(words: list[str], name: str) -> bool:
     return True
 
 
-def _keys(words: list[str]) -> tuple[bytes, bytes]:
+def _take_key_range(words: list[str]) -> tuple[bytes, bytes]:
     """Parse a key and its range end, for one key, a prefix or a range."""
-    key = _text(words)
-    if _flag(words, "prefix"):
+    key = _take_text(words)
+    if _take_keyword(words, "prefix"):
         return key, prefix_end(key)
-    return key, _text(words) if _flag(words, "to") else b""
+    return key, _take_text(words) if _take_keyword(words, "to") else b""
 
 
-def _put(words: list[str]) -> PutRequest:
-    return PutRequest(_text(words), _text(words), _option(words, "lease"))
+def _parse_put(words: list[str]) -> PutRequest:
+    return PutRequest(_take_text(words), _take_text(words), _take_option(words, "lease"))
 
 
-def _get(words: list[str]) -> RangeRequest:
+def _parse_get(words: list[str]) -> RangeRequest:
     return RangeRequest(
-        *_keys(words), revision=_option(words, "at"), serializable=_flag(words, "serializable")
+        *_take_key_range(words),
+        revision=_take_option(words, "at"),
+        serializable=_take_keyword(words, "serializable"),
     )
 
 
-def _delete(words: list[str]) -> DeleteRangeRequest:
-    return DeleteRangeRequest(*_keys(words))
+def _parse_delete(words: list[str]) -> DeleteRangeRequest:
+    return DeleteRangeRequest(*_take_key_range(words))
 
 
-def _watch(words: list[str]) -> WatchCreateRequest:
-    return WatchCreateRequest(*_keys(words), start_revision=_option(words, "from"))
+def _parse_watch(words: list[str]) -> WatchCreateRequest:
+    return WatchCreateRequest(*_take_key_range(words), start_revision=_take_option(words, "from"))
 
 
-def _txn(words: list[str]) -> TxnRequest:
+def _parse_txn(words: list[str]) -> TxnRequest:
     compare: list[Compare] = []
-    if _flag(words, "if"):
-        compare.append(_compare(words))
-        while _flag(words, "and"):
-            compare.append(_compare(words))
-    if not _flag(words, "then"):
+    if _take_keyword(words, "if"):
+        compare.append(_parse_comparison(words))
+        while _take_keyword(words, "and"):
+            compare.append(_parse_comparison(words))
+    if not _take_keyword(words, "then"):
         raise ValueError("then is missing")
-    success = _operations(words)
-    failure = _operations(words) if _flag(words, "else") else ()
+    success = _parse_operations(words)
+    failure = _parse_operations(words) if _take_keyword(words, "else") else ()
     return TxnRequest(tuple(compare), success, failure)
 
 
-def _compare(words: list[str]) -> Compare:
+def _parse_comparison(words: list[str]) -> Compare:
     target = words.pop(0)
-    key = _text(words)
+    key = _take_text(words)
     sign = words.pop(0)
     field = _TARGETS.get(target, "")
     if not field or sign not in _SIGNS:
         raise ValueError("no comparison")
-    operand: dict[str, Any] = {field: _text(words) if field == "value" else _whole(words)}
+    operand: dict[str, Any] = {
+        field: _take_text(words) if field == "value" else _take_integer(words)
+    }
     return Compare(key, target.upper(), _SIGNS[sign], **operand)  # type: ignore[arg-type]  # looked up in the two tables above
 
 
-def _operations(words: list[str]) -> tuple[Any, ...]:
+def _parse_operations(words: list[str]) -> tuple[Any, ...]:
     operations = []
     while words and words[0] != "else":
         verb = words.pop(0)
         if verb not in ("put", "get", "delete", "txn"):
             raise ValueError("no operation")
         operations.append(_READERS[verb](words))
-        if not _flag(words, "and"):
+        if not _take_keyword(words, "and"):
             break
     return tuple(operations)
 
 
 _READERS: dict[str, Callable[[list[str]], Any]] = {
-    "put": _put,
-    "get": _get,
-    "delete": _delete,
-    "txn": _txn,
-    "watch": _watch,
-    "compact": lambda words: CompactionRequest(_whole(words)),
-    "grant": lambda words: LeaseGrantRequest(ID=_whole(words), TTL=_whole(words)),
-    "revoke": lambda words: LeaseRevokeRequest(_whole(words)),
-    "keep_alive": lambda words: LeaseKeepAliveRequest(_whole(words)),
-    "time_to_live": lambda words: LeaseTimeToLiveRequest(_whole(words), keys=True),
+    "put": _parse_put,
+    "get": _parse_get,
+    "delete": _parse_delete,
+    "txn": _parse_txn,
+    "watch": _parse_watch,
+    "compact": lambda words: CompactionRequest(_take_integer(words)),
+    "grant": lambda words: LeaseGrantRequest(ID=_take_integer(words), TTL=_take_integer(words)),
+    "revoke": lambda words: LeaseRevokeRequest(_take_integer(words)),
+    "keep_alive": lambda words: LeaseKeepAliveRequest(_take_integer(words)),
+    "time_to_live": lambda words: LeaseTimeToLiveRequest(_take_integer(words), keys=True),
     "alarm": lambda words: AlarmRequest(_ALARM_ACTIONS[words.pop(0)]),
     "defrag": lambda _: DefragmentRequest(),
 }

@@ -18,7 +18,7 @@ from k8sedu.sim.settings import whole
 
 _PROGRAM = r"(?:ETCDCTL_API=3\s+)?etcdctl\b"
 _COMPARE = re.compile(r'(\w+)\(("(?:[^"\\]|\\.)*")\)\s*(!=|[=<>])\s*(.+)')
-_LOOKS_REAL = re.compile(rf"{_PROGRAM}|(?:del|compaction|lease)\b|.*\s--\w")
+_LOOKS_LIKE_ETCDCTL = re.compile(rf"{_PROGRAM}|(?:del|compaction|lease)\b|.*\s--\w")
 _TXN = re.compile(rf"(?:{_PROGRAM}\s+)?txn(?:[ \t]+(?:-i|--interactive))?[ \t]*(?=<<|\n|$)")
 _ONE_LINE_TXN = re.compile(rf"(?:{_PROGRAM}\s+)?txn[ \t]+(?=(?:if|then)\s)")
 _QUOTED_WORD = re.compile(r"""(?:"(?:[^"\\]|\\.)*"|'[^']*'|\S)+""")
@@ -79,27 +79,29 @@ def short_form(command: str) -> str:
         parse(text)
         return command
     try:
-        short = _translated(text)
+        short = _translate_command(text)
     except ValueError as error:
         # The only other errors are those of `shlex`, about quotation marks and backslashes.
         unclosed = Words(str(error), "引号或转义不完整")
-        why = error.words if isinstance(error, CommandError) else unclosed
-        message = say("invalid command {t!r}: {why}.", "命令 {t!r} 无效：{why}。", t=text, why=why)
+        reason = error.words if isinstance(error, CommandError) else unclosed
+        message = say(
+            "invalid command {t!r}: {why}.", "命令 {t!r} 无效：{why}。", t=text, why=reason
+        )
         raise CommandError(message) from None
     return command if short is None else short
 
 
-def _translated(text: str) -> str | None:
+def _translate_command(text: str) -> str | None:
     if start := _TXN.match(text):
-        return _transaction(_input(text[start.end() :]))
+        return _translate_txn(_extract_stdin(text[start.end() :]))
     if start := _ONE_LINE_TXN.match(text):
-        return _one_line_transaction(text[start.end() :])
+        return _translate_one_line_txn(text[start.end() :])
     if _COMPARE.match(text):
-        return _transaction(text)
-    return _request(text) if _LOOKS_REAL.match(text) else None
+        return _translate_txn(text)
+    return _translate_request(text) if _LOOKS_LIKE_ETCDCTL.match(text) else None
 
 
-def _one_line_transaction(text: str) -> str:
+def _translate_one_line_txn(text: str) -> str:
     """Translate `if … then … else …`, whose conditions and requests are in either syntax."""
     clauses: list[tuple[str, list[str]]] = []
     for word in _QUOTED_WORD.findall(text):
@@ -113,33 +115,33 @@ def _one_line_transaction(text: str) -> str:
     for keyword, words in clauses:
         if keyword == "then":
             is_condition = False
-        translate = _either_condition if is_condition else _either_request
+        translate = _normalize_condition if is_condition else _normalize_request
         pieces += [keyword, translate(" ".join(words))]
     return " ".join(pieces)
 
 
-def _either_condition(text: str) -> str:
+def _normalize_condition(text: str) -> str:
     """Translate a condition. `==` is what a Python programmer writes for `=`."""
     line = re.sub(r'^((?:"[^"]*"|[^"=])*)==', r"\1=", text)
     if _COMPARE.match(line):
-        return _condition(line)
+        return _translate_condition(line)
     short = _SHORT_COMPARE.fullmatch(line)
     if not short:
-        raise _not_a_condition(text, "mod KEY = 2")
+        raise _make_condition_error(text, "mod KEY = 2")
     target, key, sign, operand = short.groups()
     return f"{_TARGETS.get(target, target)} {key} {sign} {words_of(*shlex.split(operand))}"
 
 
-def _not_a_condition(text: str, example: str) -> CommandError:
+def _make_condition_error(text: str, example: str) -> CommandError:
     english = f"got {text!r}, expected a condition such as {example}"
     return CommandError(Words(english, f"{text!r} 不是条件，条件的写法如 {example}"))
 
 
-def _either_request(text: str) -> str:
-    return _request(text) if _LOOKS_REAL.match(text) else text
+def _normalize_request(text: str) -> str:
+    return _translate_request(text) if _LOOKS_LIKE_ETCDCTL.match(text) else text
 
 
-def _input(text: str) -> str:
+def _extract_stdin(text: str) -> str:
     """Return what a shell passes to `etcdctl txn` on its standard input."""
     if quoted := _QUOTED_INPUT.fullmatch(text):
         return quoted[1]
@@ -147,7 +149,7 @@ def _input(text: str) -> str:
     return document[2] if document else text.removeprefix("\n")
 
 
-def _transaction(text: str) -> str:
+def _translate_txn(text: str) -> str:
     """Translate conditions, success requests and failure requests. An empty line ends each part."""
     parts: list[list[str]] = [[]]
     for line in map(str.strip, text.rstrip().splitlines()):
@@ -162,24 +164,24 @@ def _transaction(text: str) -> str:
                 "应依次写出条件、一个空行和请求，或者写成一行 'txn if … then …'",
             )
         )
-    conditions = " and ".join(map(_condition, parts[0]))
-    branches = " else ".join(" and ".join(map(_request, part)) for part in parts[1:])
+    conditions = " and ".join(map(_translate_condition, parts[0]))
+    branches = " else ".join(" and ".join(map(_translate_request, part)) for part in parts[1:])
     return f"txn if {conditions} then {branches}" if conditions else f"txn then {branches}"
 
 
-def _condition(line: str) -> str:
-    found = _COMPARE.fullmatch(line)
-    if not found:
-        raise _not_a_condition(line, 'mod("key") = "2"')
-    target, key, sign, operand = found.groups()
+def _translate_condition(line: str) -> str:
+    match = _COMPARE.fullmatch(line)
+    if not match:
+        raise _make_condition_error(line, 'mod("key") = "2"')
+    target, key, sign, operand = match.groups()
     value = words_of(*shlex.split(operand))
     if target == "lease":
-        value = _lease_id(value)
+        value = _convert_lease_id(value)
     return f"{_TARGETS.get(target, target)} {words_of(*shlex.split(key))} {sign} {value}"
 
 
-def _request(line: str) -> str:
-    arguments, options = _split(shlex.split(re.sub(f"^{_PROGRAM}", "", line)))
+def _translate_request(line: str) -> str:
+    arguments, options = _split_options(shlex.split(re.sub(f"^{_PROGRAM}", "", line)))
     length = 2 if arguments[:1] == ["lease"] else 1
     name = " ".join(arguments[:length])
     arguments = arguments[length:]
@@ -193,34 +195,34 @@ def _request(line: str) -> str:
     elif verb == "grant":
         arguments.insert(0, "0")  # with the ID 0, the server chooses one
     elif verb in ("revoke", "keep_alive", "time_to_live"):
-        arguments = [_lease_id(argument) for argument in arguments]
-    return words_of(verb, *arguments, *_keywords(verb, options))
+        arguments = [_convert_lease_id(argument) for argument in arguments]
+    return words_of(verb, *arguments, *_translate_options(verb, options))
 
 
-def _split(words: list[str]) -> tuple[list[str], dict[str, str]]:
+def _split_options(words: list[str]) -> tuple[list[str], dict[str, str]]:
     """Separate the arguments from the options, which may appear anywhere before `--`."""
     arguments: list[str] = []
     options: dict[str, str] = {}
-    rest = iter(words)
-    for word in rest:
+    remaining = iter(words)
+    for word in remaining:
         name, sign, value = word.partition("=")
         if word == "--":
-            arguments.extend(rest)
+            arguments.extend(remaining)
         elif not word.startswith("-"):
             arguments.append(word)
         elif name in _WITH_VALUE and not sign:
-            options[name] = next(rest, "")
+            options[name] = next(remaining, "")
         else:
             options[name] = value
     return arguments, options
 
 
-def _keywords(verb: str, options: dict[str, str]) -> list[str]:
+def _translate_options(verb: str, options: dict[str, str]) -> list[str]:
     words = ["prefix"] if options.get("--prefix") in ("", "true") else []
     if "--rev" in options:
         words += ["from" if verb == "watch" else "at", options["--rev"]]
     if "--lease" in options:
-        words += ["lease", _lease_id(options["--lease"])]
+        words += ["lease", _convert_lease_id(options["--lease"])]
     consistency = options.get("--consistency", "l")
     if consistency not in ("l", "s"):
         english = f"got the consistency {consistency!r}, expected l or s"
@@ -228,7 +230,7 @@ def _keywords(verb: str, options: dict[str, str]) -> list[str]:
     return [*words, "serializable"] if consistency == "s" else words
 
 
-def _lease_id(text: str) -> str:
+def _convert_lease_id(text: str) -> str:
     if not re.fullmatch(r"[0-9a-fA-F]+", strip_point(text)):
         english = f"got the lease ID {text!r}, expected a hexadecimal number"
         raise CommandError(Words(english, f"租约 ID 是 {text!r}，应为十六进制数"))

@@ -139,12 +139,12 @@ def _endangers_majority(world: Cluster, voters: Sequence[str], learners: Sequenc
     if leader is None:
         return False
     members = leader.node.membership
-    cut = world.wire.blocked
+    blocked_links = world.wire.blocked
     active = [
         name
         for name in members.voters
         if world.servers[name].status == "up"
-        and not {(leader.name, name), (name, leader.name)}.intersection(cut)
+        and not {(leader.name, name), (name, leader.name)}.intersection(blocked_links)
     ]
     size = len(members.voters)
     release = world.members[leader.name].etcd.store.release
@@ -161,13 +161,13 @@ def _read_phrase(line: str) -> str:
         FaultError: the line begins like a phrase, but lacks its arguments.
     """
     command = rephrase(line, COMMAND_PHRASES)[0]
-    verb, space, rest = command.partition(" ")
+    verb, space, arguments = command.partition(" ")
     verb = verb.lower()
-    is_phrase = verb in ("attach", "detach") or "lease" in rest.split()
+    is_phrase = verb in ("attach", "detach") or "lease" in arguments.split()
     for phrase in COMMAND_PHRASES:
         if is_phrase and phrase.startswith(f"{verb} "):
             raise FaultError(f"{line!r} is incomplete, expected {phrase!r}")
-    return f"{verb}{space}{rest}" if verb in VERBS else command
+    return f"{verb}{space}{arguments}" if verb in VERBS else command
 
 
 class ClusterFaults(GroupFaults):
@@ -184,15 +184,15 @@ class ClusterFaults(GroupFaults):
         >>> FAULTS.spell_out("c2: get a")
         'request "get a" to c2'
         """
-        named = _SENDER.fullmatch(text)
-        sender, line = named.groups() if named else (CLIENT, text)
+        sender_match = _SENDER.fullmatch(text)
+        sender, line = sender_match.groups() if sender_match else (CLIENT, text)
         if advice := explain_waiting(line):
             raise FaultError(advice)
         command = short_form(_read_phrase(line)).strip()
         verb = command.partition(" ")[0]
         if verb in VERBS:
             return f"request {quote(command)} to {sender}"
-        if not named:
+        if not sender_match:
             self._check_colon(command)
             return command or text
         if self.name_in(rephrase(f"{verb} {sender}", self.phrases)[0]):
@@ -201,9 +201,11 @@ class ClusterFaults(GroupFaults):
         raise FaultError(f"unknown command {verb!r} for {sender}, expected {suggestion}")
 
     def _check_colon(self, text: str) -> None:
-        name, _, rest = text.partition(" ")
-        if rest.partition(" ")[0] in VERBS and not self.name_in(text):
-            raise FaultError(f"{text!r} has no colon after its client, expected '{name}: {rest}'")
+        name, _, command = text.partition(" ")
+        if command.partition(" ")[0] in VERBS and not self.name_in(text):
+            raise FaultError(
+                f"{text!r} has no colon after its client, expected '{name}: {command}'"
+            )
 
     def list_lines(self) -> list[str]:
         """Return the syntax of all commands and faults."""
@@ -222,7 +224,7 @@ class ClusterFaults(GroupFaults):
         """Return each role in a fault → who has it now; `client` is the first operator."""
         holders = super().find_holders(world, fault)
         if CLIENT in self[fault.kind].names(fault):
-            operators = (name for name, each in world.people.items() if each.kind == "operator")
+            operators = (name for name, client in world.people.items() if client.kind == "operator")
             holders[CLIENT] = next(operators, "")
         return holders
 
@@ -242,9 +244,9 @@ def check_line(fault: Fault, *, clients: tuple[str, ...]) -> None:
     """
     line = fault.arguments["data"]
     is_client = fault.arguments.get("node") in clients
-    verb, _, rest = line.partition(" ")
+    verb, _, argument = line.partition(" ")
     if is_client and verb in OF_CLIENTS:
-        if verb in ("keep", "leave") and not strip_point(rest).isdecimal():
+        if verb in ("keep", "leave") and not strip_point(argument).isdecimal():
             raise commands.CommandError(commands.wrong_form(line, f"{verb} ID", commands.NOT_WHOLE))
         return
     commands.parse(line)

@@ -95,9 +95,9 @@ def store_frame(store: Store, before: Frozen = EMPTY) -> Frozen:
     """Build the frame of a store; unchanged parts are shared with the frame `before`.
     O(records).
     """
-    index = _index_frame(store, before.get("index", EMPTY))
-    pages = _pages_frame(store, before.get("pages", EMPTY))
-    keys = {readable(key): _key_frame(store, history) for key, history in store.index.items()}
+    index = _build_index_frame(store, before.get("index", EMPTY))
+    pages = _build_pages_frame(store, before.get("pages", EMPTY))
+    keys = {readable(key): _build_key_frame(store, history) for key, history in store.index.items()}
     frame = Frozen(
         revision=store.revision,
         compact_revision=store.compact_revision,
@@ -115,33 +115,37 @@ def written_frame(store: Store, before: Frozen) -> Frozen:
     records are read. A traced index must still have the events of this revision.
     """
     keys = list(dict.fromkeys(kv.key for _, kv in store.news))
-    key_frames = _written_keys(store, keys, before["keys"])
+    key_frames = _update_key_frames(store, keys, before["keys"])
     return before.evolve(
         revision=store.revision,
-        index=_written_index(store, keys, key_frames, before["index"]),
-        pages=_written_pages(store, before["pages"]),
+        index=_update_index_frame(store, keys, key_frames, before["index"]),
+        pages=_update_pages_frame(store, before["pages"]),
         keys=key_frames,
     )
 
 
-def _written_index(store: Store, keys: list[bytes], key_frames: Frozen, before: Frozen) -> Frozen:
+def _update_index_frame(
+    store: Store, keys: list[bytes], key_frames: Frozen, before: Frozen
+) -> Frozen:
     nodes = before["nodes"]
-    holders = [_holder(store.index.root, key) for key in keys]
+    holders = [_find_node_with_key(store.index.root, key) for key in keys]
     if store.index.events == []:  # the index is traced, and its shape has not changed
-        changed = {str(node.id): _node_frame(node, key_frames) for node in holders}
+        changed = {str(node.id): _build_node_frame(node, key_frames) for node in holders}
         return before.evolve(nodes=Frozen(nodes | changed))
     touched = {node.id for node in holders}
     if store.index.events is None:
         # Without events, a split shows in the keys of the nodes that took part in it.
         touched.update(node.id for node in store.index.nodes() if _is_reshaped(node, nodes))
     else:
-        touched.update(number for event in store.index.events for number in event.nodes)
-        touched.update(number for key in keys for number in store.index.path(key))
-    every = {
-        str(node.id): _node_frame(node, key_frames) if node.id in touched else nodes[str(node.id)]
+        touched.update(node_id for event in store.index.events for node_id in event.nodes)
+        touched.update(node_id for key in keys for node_id in store.index.path(key))
+    all_nodes = {
+        str(node.id): _build_node_frame(node, key_frames)
+        if node.id in touched
+        else nodes[str(node.id)]
         for node in store.index.nodes()
     }
-    return Frozen(root=str(store.index.root.id), nodes=Frozen(every))
+    return Frozen(root=str(store.index.root.id), nodes=Frozen(all_nodes))
 
 
 def _is_reshaped(node: Node[bytes, KeyIndex], before: Frozen) -> bool:
@@ -149,19 +153,19 @@ def _is_reshaped(node: Node[bytes, KeyIndex], before: Frozen) -> bool:
     return old is None or old["keys"] != tuple(map(readable, node.keys))
 
 
-def _holder(node: Node[bytes, KeyIndex], key: bytes) -> Node[bytes, KeyIndex]:
+def _find_node_with_key(node: Node[bytes, KeyIndex], key: bytes) -> Node[bytes, KeyIndex]:
     while key not in node.keys:
         node = node.children[bisect_left(node.keys, key)]
     return node
 
 
-def _written_pages(store: Store, before: Frozen) -> Frozen:
+def _update_pages_frame(store: Store, before: Frozen) -> Frozen:
     # The page that was the last one has a new neighbor if it was full.
     revisions = [Revision(store.revision, -1), *(revision for revision, _ in store.news)]
-    views = {view.id: view for each in revisions for view in store.backend.pages_to(each)}
+    views = {view.id: view for revision in revisions for view in store.backend.pages_to(revision)}
     pages = dict(before["pages"])
-    for number, view in views.items():
-        pages[str(number)] = shared(_page_frame(store, view), pages.get(str(number)))
+    for page_id, view in views.items():
+        pages[str(page_id)] = shared(_build_page_frame(store, view), pages.get(str(page_id)))
     root = str(store.backend.root.id)
     if len(pages) > len(before["pages"]):
         names = [root]
@@ -171,8 +175,8 @@ def _written_pages(store: Store, before: Frozen) -> Frozen:
     return before.evolve(root=root, pages=Frozen(pages))
 
 
-def _written_keys(store: Store, keys: list[bytes], before: Frozen) -> Frozen:
-    changed = {readable(key): _key_frame(store, store.index.get(key)) for key in keys}
+def _update_key_frames(store: Store, keys: list[bytes], before: Frozen) -> Frozen:
+    changed = {readable(key): _build_key_frame(store, store.index.get(key)) for key in keys}
     new = [name for name in changed if name not in before]
     frames = before | changed
     if not new:
@@ -198,12 +202,12 @@ def shared(new: Any, old: Any) -> Any:
     return new
 
 
-def _index_frame(store: Store, before: Frozen) -> Frozen:
-    nodes = Frozen({str(node.id): _node_frame(node) for node in store.index.nodes()})
+def _build_index_frame(store: Store, before: Frozen) -> Frozen:
+    nodes = Frozen({str(node.id): _build_node_frame(node) for node in store.index.nodes()})
     return shared(Frozen(root=str(store.index.root.id), nodes=nodes), before)  # type: ignore[no-any-return]  # shared returns the same type
 
 
-def _node_frame(node: Node[bytes, KeyIndex], key_frames: Frozen = EMPTY) -> Frozen:
+def _build_node_frame(node: Node[bytes, KeyIndex], key_frames: Frozen = EMPTY) -> Frozen:
     """Build the frame of a node. Generations that `key_frames` has are not formatted again."""
     names = tuple(map(readable, node.keys))
     generations = tuple(
@@ -214,14 +218,14 @@ def _node_frame(node: Node[bytes, KeyIndex], key_frames: Frozen = EMPTY) -> Froz
     return Frozen(keys=names, lives=generations, children=children)
 
 
-def _pages_frame(store: Store, before: Frozen) -> Frozen:
+def _build_pages_frame(store: Store, before: Frozen) -> Frozen:
     views = list(store.backend.pages())
     first = next(str(view.id) for view in views if view.kind == "leaf")
-    pages = Frozen({str(view.id): _page_frame(store, view) for view in views})
+    pages = Frozen({str(view.id): _build_page_frame(store, view) for view in views})
     return shared(Frozen(root=str(views[0].id), first=first, pages=pages), before)  # type: ignore[no-any-return]  # shared returns the same type
 
 
-def _page_frame(store: Store, view: PageView) -> Frozen:
+def _build_page_frame(store: Store, view: PageView) -> Frozen:
     records: tuple[RecordRow, ...] = ()
     if view.kind == "leaf":
         records = tuple(record_row(revision, store.backend.get(revision)) for revision in view.keys)
@@ -242,7 +246,7 @@ def record_row(revision: Revision, kv: KeyValue | None) -> RecordRow:
     return str(revision), readable(kv.key), readable(kv.value), not kv.version, kv.lease
 
 
-def _key_frame(store: Store, history: KeyIndex) -> Frozen:
+def _build_key_frame(store: Store, history: KeyIndex) -> Frozen:
     kv = store.get(history.key)
     value = readable(kv.value) if kv else None
     if kv is None:  # a deleted key has only the revision of its tombstone

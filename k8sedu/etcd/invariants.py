@@ -91,7 +91,9 @@ def no_revision_without_change(before: Frozen | None, now: Frozen) -> str:
     """Every new revision has a record; a request that changes nothing creates no revision."""
     if before is None:
         return ""
-    newest = [revision for revision, *_ in _records(now) if _main(revision) > before.revision]
+    newest = [
+        revision for revision, *_ in _iter_records(now) if _parse_main(revision) > before.revision
+    ]
     if bool(newest) == (now.revision > before.revision):
         return ""
     if newest:
@@ -103,8 +105,8 @@ def the_past_does_not_change(before: Frozen | None, now: Frozen) -> str:
     """Records never change; only a compaction at or after their revision removes them."""
     if before is None:
         return ""
-    old = {row[0]: row for row in _records(before)}  # by revision
-    new = {row[0]: row for row in _records(now)}
+    old = {row[0]: row for row in _iter_records(before)}  # by revision
+    new = {row[0]: row for row in _iter_records(now)}
     for revision, row in old.items():
         if revision in new and new[revision] != row:
             old_key, old_value = row[1:3]
@@ -112,7 +114,7 @@ def the_past_does_not_change(before: Frozen | None, now: Frozen) -> str:
             return (
                 f"the record {revision} was {old_key}={old_value} and is now {new_key}={new_value}."
             )
-        if revision not in new and _main(revision) > now.compact_revision:
+        if revision not in new and _parse_main(revision) > now.compact_revision:
             return (
                 f"the record {revision} is gone, but the store is only compacted up to"
                 f" {now.compact_revision}."
@@ -139,11 +141,12 @@ def index_and_store_agree(_: Frozen | None, now: Frozen) -> str:
     index.
     """
     stored = {
-        _short(revision): (key, is_tombstone) for revision, key, _, is_tombstone, _ in _records(now)
+        _shorten_revision(revision): (key, is_tombstone)
+        for revision, key, _, is_tombstone, _ in _iter_records(now)
     }
     indexed = {
         text.rstrip("t"): (key, text.endswith("t"))
-        for key, texts in _histories(now)
+        for key, texts in _iter_histories(now)
         for text in texts
     }
     for revision, entry in indexed.items():
@@ -151,32 +154,32 @@ def index_and_store_agree(_: Frozen | None, now: Frozen) -> str:
             key, is_tombstone = entry
             return (
                 f"the index has {key} at {revision}{'t' if is_tombstone else ''}, the store has"
-                f" {_told(stored.get(revision))} there."
+                f" {_describe_record(stored.get(revision))} there."
             )
     stray = next((revision for revision in stored if revision not in indexed), None)
     if stray is None:
         return ""
-    return f"the store has {_told(stored[stray])} at {stray}, which is not in the index."
+    return f"the store has {_describe_record(stored[stray])} at {stray}, which is not in the index."
 
 
 def index_is_in_order(_: Frozen | None, now: Frozen) -> str:
     """From left to right, the index contains all keys in order, each once."""
-    keys = _in_order(now.index, now.index.root)
+    keys = _iter_keys(now.index, now.index.root)
     for previous, key in pairwise(keys):
         # Unescaping is slow, so it only confirms a pair that looks out of order.
-        if previous.encode() >= key.encode() and _raw(previous) >= _raw(key):
+        if previous.encode() >= key.encode() and _unescape_key(previous) >= _unescape_key(key):
             return f"the key {key} comes after {previous} in the index."
     return ""
 
 
-def _raw(key: str) -> bytes:
+def _unescape_key(key: str) -> bytes:
     """Return the bytes of a key from a frame, where invalid UTF-8 is escaped."""
     return ESCAPED.sub(lambda match: bytes((int(match[1], 16),)), key.encode())
 
 
 def pages_are_in_order(_: Frozen | None, now: Frozen) -> str:
     """The revisions are in order within and across pages, as watches require."""
-    numbers = [_number(row[0]) for row in _records(now)]
+    numbers = [_parse_revision(row[0]) for row in _iter_records(now)]
     for previous, current in pairwise(numbers):
         if previous >= current:
             main, sub = current
@@ -187,7 +190,7 @@ def pages_are_in_order(_: Frozen | None, now: Frozen) -> str:
 def revisions_have_no_gaps_inside(_: Frozen | None, now: Frozen) -> str:
     """The records of a transaction after the compacted revision are numbered 0, 1, 2, …"""
     subs: dict[int, list[int]] = {}
-    for main, sub in (_number(row[0]) for row in _records(now)):
+    for main, sub in (_parse_revision(row[0]) for row in _iter_records(now)):
         subs.setdefault(main, []).append(sub)
     for main, numbers in subs.items():
         if main > now.compact_revision and numbers != list(range(len(numbers))):
@@ -202,12 +205,12 @@ def versions_count_puts(_: Frozen | None, now: Frozen) -> str:
     for key, entry in now["keys"].items():
         if entry.value is None:
             continue
-        life = [text for text in entry.lives[-1] if not text.endswith("t")]
+        puts = [text for text in entry.lives[-1] if not text.endswith("t")]
         # A compaction may have removed the first puts.
-        whole = bool(life) and _main(life[0]) == entry.create_revision
-        if entry.version < len(life) or (whole and entry.version != len(life)):
+        is_complete = bool(puts) and _parse_main(puts[0]) == entry.create_revision
+        if entry.version < len(puts) or (is_complete and entry.version != len(puts)):
             return (
-                f"{key} has version {entry.version}, but {plural(len(life), 'put')} since revision"
+                f"{key} has version {entry.version}, but {plural(len(puts), 'put')} since revision"
                 f" {entry.create_revision}."
             )
     return ""
@@ -222,11 +225,11 @@ def created_before_modified(_: Frozen | None, now: Frozen) -> str:
             continue
         in_order = 0 < entry.create_revision <= entry.mod_revision <= now.revision
         if not in_order or (entry.version == 1) != (entry.create_revision == entry.mod_revision):
-            made = (
+            description = (
                 f"created at {entry.create_revision}, modified at {entry.mod_revision}, version"
                 f" {entry.version}"
             )
-            return f"{key} is {made}, in a store at revision {now.revision}."
+            return f"{key} is {description}, in a store at revision {now.revision}."
     return ""
 
 
@@ -234,8 +237,8 @@ def the_compacted_past_is_gone(_: Frozen | None, now: Frozen) -> str:
     """Each key has at most one record at or before the compacted revision: the one that a read at
     that revision returns.
     """
-    for key, texts in _histories(now):
-        old = [text for text in texts if _main(text.rstrip("t")) <= now.compact_revision]
+    for key, texts in _iter_histories(now):
+        old = [text for text in texts if _parse_main(text.rstrip("t")) <= now.compact_revision]
         if len(old) > 1:
             return (
                 f"{key} still has {', '.join(old)}, but the store is compacted up to"
@@ -249,11 +252,11 @@ def leases_point_to_live_keys(_: Frozen | None, now: Frozen) -> str:
     lease.
     """
     listed = {(key, int(lease)) for lease, entry in now.leases.items() for key in entry["keys"]}
-    carried = {(key, lease) for key, *_, lease in now.kvs if lease}
-    if only_listed := listed - carried:
+    attached = {(key, lease) for key, *_, lease in now.kvs if lease}
+    if only_listed := listed - attached:
         key, lease = min(only_listed)
         return f"lease {lease} lists {key}, which is not attached to it."
-    if only_attached := carried - listed:
+    if only_attached := attached - listed:
         key, lease = min(only_attached)
         return f"{key} is attached to lease {lease}, which does not list it."
     return ""
@@ -440,14 +443,14 @@ def check_frame(
     """
     is_member = "store" in now
     store = now.store if is_member else now
-    old = before.store if is_member and before else before
+    previous_store = before.store if is_member and before else before
     for name in chosen(names):
         invariant = INVARIANTS[name]
         assert invariant.predicate is not None
         if invariant.scope == "member":
             message = invariant.predicate(None, now) if is_member else ""
         else:
-            message = invariant.predicate(old or None, store) if store else ""
+            message = invariant.predicate(previous_store or None, store) if store else ""
         if message:
             return Violation(name, message, now.get("id", ""))
     return None
@@ -466,21 +469,21 @@ def check(what: Store | Trace, *, names: Iterable[str] | None = None) -> Violati
     Raises:
         UnknownInvariantError: as in `check_frame`.
     """
-    wanted = chosen(names)
+    selected = chosen(names)
     if isinstance(what, Store):
-        return check_frame(store_frame(what), names=wanted)
+        return check_frame(store_frame(what), names=selected)
     before: dict[str, Frozen] = {}
     for step in what:
         if step.frame is None or (
             what.system == "etcd-store" and step.kind not in BETWEEN_REQUESTS
         ):
             continue
-        for member, frame in _pictures(step.frame):
+        for member, frame in _iter_stores(step.frame):
             previous = before.get(member)
             if frame is previous:
                 continue
-            fresh = step.kind in {"restart", "snapshot_installed"} and step.actor == member
-            violation = check_frame(frame, None if fresh else previous, names=wanted)
+            starts_over = step.kind in {"restart", "snapshot_installed"} and step.actor == member
+            violation = check_frame(frame, None if starts_over else previous, names=selected)
             if violation is not None:
                 return violation._replace(member=member, step=step.index)
             before[member] = frame
@@ -496,25 +499,27 @@ def chosen(names: Iterable[str] | None) -> tuple[str, ...]:
     k8sedu.etcd.invariants.UnknownInvariantError: the invariant 'revision_grows' is not known,
     expected one of revision_only_grows, …
     """
-    shown = tuple(name for name, invariant in INVARIANTS.items() if invariant.predicate is not None)
-    wanted = shown if names is None else tuple(names)
-    for name in wanted:
+    checkable = tuple(
+        name for name, invariant in INVARIANTS.items() if invariant.predicate is not None
+    )
+    selected = checkable if names is None else tuple(names)
+    for name in selected:
         if name not in INVARIANTS:
             raise UnknownInvariantError(
                 f"there is no invariant {name!r}, expected one of {next(iter(INVARIANTS))}, …"
             )
-        if name not in shown:
+        if name not in checkable:
             raise UnknownInvariantError(
                 f"the invariant {name!r} is checked while a cluster runs; it cannot be checked in"
                 " the frame of one store"
             )
-    return wanted
+    return selected
 
 
 # -- reading a frame -----------------------------------------------------------------------------
 
 
-def _pictures(frame: Frozen) -> Iterator[tuple[str, Frozen]]:
+def _iter_stores(frame: Frozen) -> Iterator[tuple[str, Frozen]]:
     """Return the stores in a step's frame: a single one, or one per member."""
     if "nodes" not in frame:
         yield "", frame
@@ -522,7 +527,7 @@ def _pictures(frame: Frozen) -> Iterator[tuple[str, Frozen]]:
     yield from ((name, member) for name, member in frame.nodes.items() if "store" in member)
 
 
-def _records(frame: Frozen) -> Iterator[tuple[str, str, str, bool, int]]:
+def _iter_records(frame: Frozen) -> Iterator[tuple[str, str, str, bool, int]]:
     """Yield the records along the links between the pages: (revision, key, value, is_tombstone,
     lease).
     """
@@ -533,41 +538,41 @@ def _records(frame: Frozen) -> Iterator[tuple[str, str, str, bool, int]]:
         page = pages[page]["next"]
 
 
-def _histories(frame: Frozen) -> Iterator[tuple[str, list[str]]]:
+def _iter_histories(frame: Frozen) -> Iterator[tuple[str, list[str]]]:
     """Yield each key of the index with all its revisions. A tombstone's revision ends in `t`."""
     for node in frame.index.nodes.values():
-        for key, lives in zip(node["keys"], node.lives, strict=True):
-            yield key, [text for life in lives for text in life]
+        for key, generations in zip(node["keys"], node.lives, strict=True):
+            yield key, [text for generation in generations for text in generation]
 
 
-def _in_order(index: Frozen, name: str) -> Iterator[str]:
+def _iter_keys(index: Frozen, name: str) -> Iterator[str]:
     """Yield the keys below a node from left to right."""
     node = index.nodes[name]
-    for place, key in enumerate(node["keys"]):
+    for position, key in enumerate(node["keys"]):
         if node.children:
-            yield from _in_order(index, node.children[place])
+            yield from _iter_keys(index, node.children[position])
         yield key
     if node.children:
-        yield from _in_order(index, node.children[-1])
+        yield from _iter_keys(index, node.children[-1])
 
 
 @lru_cache(maxsize=4_096)  # each check reads all revisions of a store again
-def _number(revision: str) -> tuple[int, int]:
+def _parse_revision(revision: str) -> tuple[int, int]:
     main, _, sub = revision.partition(".")
     return int(main), int(sub or 0)
 
 
 @lru_cache(maxsize=4_096)
-def _main(revision: str) -> int:
-    return _number(revision.rstrip("t"))[0]
+def _parse_main(revision: str) -> int:
+    return _parse_revision(revision.rstrip("t"))[0]
 
 
-def _short(revision: str) -> str:
+def _shorten_revision(revision: str) -> str:
     """Shorten a revision as in generations: `5.0` is `5`."""
     return revision.removesuffix(".0")
 
 
-def _told(record: tuple[str, bool] | None) -> str:
+def _describe_record(record: tuple[str, bool] | None) -> str:
     if record is None:
         return "nothing"
     key, is_tombstone = record

@@ -215,22 +215,24 @@ class Parameters(NamedTuple):
         """
         if not self.clients.operators and any(map(_needs_operator, self.faults)):
             return self._replace(clients=self.clients._replace(operators=1)).checked()
-        plain = READER.read_group(self)
-        check_limits(plain)
-        check_size(plain, MEMBERS_MAX, "members")
-        Release.parse(plain.release)
-        plain.config.checked()
-        plain.clients.checked()
-        clients = tuple(plain.client_names)
+        parsed = READER.read_group(self)
+        check_limits(parsed)
+        check_size(parsed, MEMBERS_MAX, "members")
+        Release.parse(parsed.release)
+        parsed.config.checked()
+        parsed.clients.checked()
+        clients = tuple(parsed.client_names)
         CLIENTS.check("the number of clients", len(clients))
-        if plain.clients.operators:
+        if parsed.clients.operators:
             clients += (CLIENT,)
-        members = plain.names
-        late = (fault for fault in plain.faults if fault.at_us > plain.duration_us)
-        check_faults(late, nodes=(*members, *clients), duration_us=plain.duration_us, system="etcd")
-        for fault in plain.faults:
+        members = parsed.names
+        late = (fault for fault in parsed.faults if fault.at_us > parsed.duration_us)
+        check_faults(
+            late, nodes=(*members, *clients), duration_us=parsed.duration_us, system="etcd"
+        )
+        for fault in parsed.faults:
             _check_fault(fault, members, clients)
-        return plain
+        return parsed
 
     def frozen(self) -> Frozen:
         """Convert to plain values, for the trace."""
@@ -252,7 +254,7 @@ def _check_fault(fault: Fault, members: tuple[str, ...], clients: tuple[str, ...
     check_faults(
         [fault], nodes=(*members, *clients, *ROLES), duration_us=fault.at_us, system="etcd"
     )
-    named = [name for name in fault.names("etcd") if name in clients]
+    named_clients = [name for name in fault.names("etcd") if name in clients]
     if fault.kind == "request":
         check_line(fault, clients=clients)
         verb, _, member = fault.arguments["data"].partition(" ")
@@ -261,9 +263,9 @@ def _check_fault(fault: Fault, members: tuple[str, ...], clients: tuple[str, ...
                 f"{fault.arguments['data']!r} names no member, expected one of"
                 f" {', '.join((*members, *ROLES))}"
             )
-    elif named and fault.kind not in OF_CLIENTS:
+    elif named_clients and fault.kind not in OF_CLIENTS:
         raise FaultError(
-            f"{fault.format('etcd')!r} names the client {named[0]!r}, expected a member:"
+            f"{fault.format('etcd')!r} names the client {named_clients[0]!r}, expected a member:"
             f" {', '.join(members)}"
         )
     elif fault.kind not in FAULTS.kinds:

@@ -57,7 +57,7 @@ class Release(NamedTuple):
     @property
     def checks_leadership(self) -> bool:
         """Whether a member makes sure that it still leads before it revokes a lease."""
-        return self._since(patch_of_3_5=13, patch_of_3_4=31)
+        return self._has_fix(patch_of_3_5=13, patch_of_3_4=31)
 
     @property
     def adds_with_a_member_down(self) -> bool:
@@ -67,12 +67,12 @@ class Release(NamedTuple):
     @property
     def keeps_tombstone(self) -> bool:
         """Whether compaction keeps a tombstone exactly at the compacted revision."""
-        return self._since(patch_of_3_5=16, patch_of_3_4=34)
+        return self._has_fix(patch_of_3_5=16, patch_of_3_4=34)
 
     @property
     def hashes_compacted(self) -> bool:
         """Whether HashKV is available for exactly the compacted revision."""
-        return self._since(patch_of_3_5=6, patch_of_3_4=22)
+        return self._has_fix(patch_of_3_5=6, patch_of_3_4=22)
 
     @property
     def refuses_negative_start(self) -> bool:
@@ -84,7 +84,7 @@ class Release(NamedTuple):
         """Whether the HashKV response contains its revision."""
         return self >= Release(3, 6, 0)
 
-    def _since(self, patch_of_3_5: int, patch_of_3_4: int) -> bool:
+    def _has_fix(self, patch_of_3_5: int, patch_of_3_4: int) -> bool:
         """Return whether this release has a fix that came out in 3.5 and was backported to 3.4."""
         return self >= Release(3, 5, patch_of_3_5) or (
             self[:2] == (3, 4) and self.patch >= patch_of_3_4

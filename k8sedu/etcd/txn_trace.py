@@ -110,18 +110,18 @@ def txn_account(store: Store, request: TxnRequest) -> Frozen:
 
 def asked(request: TxnRequest) -> Frozen:
     """Return the trace of a transaction before it runs."""
-    return Frozen(revision=None, after=None, error="", txn=_node(None, request))
+    return Frozen(revision=None, after=None, error="", txn=_trace_txn(None, request))
 
 
 def compared(store: Store, request: TxnRequest) -> Frozen:
     """Return the trace after the comparisons, before any operation."""
-    return Frozen(revision=store.revision, after=None, error="", txn=_node(store, request))
+    return Frozen(revision=store.revision, after=None, error="", txn=_trace_txn(store, request))
 
 
 def finished(account: Frozen, response: TxnResponse, *, revision: int) -> Frozen:
     """Return the trace after the operations, with their results and the new revision."""
     return account.evolve(
-        after=revision, txn=_answered(account["txn"], response, revision, count())
+        after=revision, txn=_add_branch_results(account["txn"], response, revision, count())
     )
 
 
@@ -151,22 +151,22 @@ def operations(node: Transaction) -> Iterator[Operation]:
 # -- parts -----------------------------------------------------------------------------------------
 
 
-def _node(store: Store | None, request: TxnRequest) -> Frozen:
+def _trace_txn(store: Store | None, request: TxnRequest) -> Frozen:
     """Return the trace of a transaction, with the results of its comparisons if a store is
     given.
     """
-    compare = tuple(_compare(store, comparison) for comparison in request.compare)
+    compare = tuple(_run_comparison(store, comparison) for comparison in request.compare)
     succeeded = None if store is None else all(row["holds"] for row in compare)
-    then = _branch(store if succeeded else None, request.success)
-    otherwise = _branch(store if succeeded is False else None, request.failure)
+    then = _trace_branch(store if succeeded else None, request.success)
+    otherwise = _trace_branch(store if succeeded is False else None, request.failure)
     return Frozen(succeeded=succeeded, compare=compare, then=then, otherwise=otherwise)
 
 
-def _branch(store: Store | None, branch: Sequence[Any]) -> tuple[Frozen, ...]:
-    return tuple(_operation(store, operation) for operation in branch)
+def _trace_branch(store: Store | None, branch: Sequence[Any]) -> tuple[Frozen, ...]:
+    return tuple(_trace_operation(store, operation) for operation in branch)
 
 
-def _compare(store: Store | None, compare: Compare) -> Frozen:
+def _run_comparison(store: Store | None, compare: Compare) -> Frozen:
     kvs = None if store is None else store.find(compare.key, compare.range_end)
     return trace_comparison(compare, kvs)
 
@@ -174,13 +174,13 @@ def _compare(store: Store | None, compare: Compare) -> Frozen:
 def trace_comparison(compare: Compare, kvs: list[KeyValue] | None) -> Frozen:
     """Return a `Comparison` with these keys; with None, one that has not run yet."""
     field = FIELDS[compare.target]
-    wanted = (
+    operand = (
         readable(to_bytes(compare.value))
         if compare.target == "VALUE"
         else str(getattr(compare, field))
     )
     actual = tuple(
-        (readable(kv.key), _met(getattr(kv, field)), kv.mod_revision) for kv in kvs or ()
+        (readable(kv.key), _format_field(getattr(kv, field)), kv.mod_revision) for kv in kvs or ()
     )
     result = None if kvs is None else holds(compare, kvs)
     return Frozen(
@@ -188,19 +188,19 @@ def trace_comparison(compare: Compare, kvs: list[KeyValue] | None) -> Frozen:
         key=readable(to_bytes(compare.key)),
         range_end=readable(to_bytes(compare.range_end)),
         sign=SIGNS[compare.result],
-        wanted=wanted,
+        wanted=operand,
         seen=actual,
         holds=result,
     )
 
 
-def _met(value: object) -> str:
+def _format_field(value: object) -> str:
     return readable(value) if isinstance(value, bytes) else str(value)
 
 
-def _operation(store: Store | None, operation: Any) -> Frozen:
+def _trace_operation(store: Store | None, operation: Any) -> Frozen:
     if isinstance(operation, TxnRequest):
-        return Frozen(verb="txn", text="txn", answer=None, inner=_node(store, operation))
+        return Frozen(verb="txn", text="txn", answer=None, inner=_trace_txn(store, operation))
     key = readable(to_bytes(operation.key))
     if isinstance(operation, PutRequest):
         lease = f" lease {operation.lease}" if operation.lease else ""
@@ -211,33 +211,41 @@ def _operation(store: Store | None, operation: Any) -> Frozen:
             inner=None,
         )
     verb = "get" if isinstance(operation, RangeRequest) else "delete"
-    return Frozen(verb=verb, text=f"{verb} {key}{_end(operation)}", answer=None, inner=None)
+    return Frozen(
+        verb=verb, text=f"{verb} {key}{_format_range_end(operation)}", answer=None, inner=None
+    )
 
 
-def _end(operation: Any) -> str:
+def _format_range_end(operation: Any) -> str:
     end = to_bytes(operation.range_end)
     if not end:
         return ""
     return " prefix" if end == prefix_end(to_bytes(operation.key)) else f" to {readable(end)}"
 
 
-def _answered(node: Frozen, response: TxnResponse, revision: int, subs: Iterator[int]) -> Frozen:
+def _add_branch_results(
+    node: Frozen, response: TxnResponse, revision: int, sub_revisions: Iterator[int]
+) -> Frozen:
     """Return the branch that ran, with its results; every change has the next sub-revision."""
     branch = "then" if node["succeeded"] else "otherwise"
     rows = tuple(
-        _row(row, result, revision, subs)
+        _add_operation_result(row, result, revision, sub_revisions)
         for row, result in zip(node[branch], response.responses, strict=True)
     )
     return node.evolve(**{branch: rows})
 
 
-def _row(row: Frozen, response: Any, revision: int, subs: Iterator[int]) -> Frozen:
+def _add_operation_result(
+    row: Frozen, response: Any, revision: int, sub_revisions: Iterator[int]
+) -> Frozen:
     if row["verb"] == "txn":
-        return row.evolve(inner=_answered(row["inner"], response, revision, subs))
+        return row.evolve(
+            inner=_add_branch_results(row["inner"], response, revision, sub_revisions)
+        )
     if row["verb"] == "put":
-        return row.evolve(answer=Frozen(revisions=(f"{revision}.{next(subs)}",)))
+        return row.evolve(answer=Frozen(revisions=(f"{revision}.{next(sub_revisions)}",)))
     if row["verb"] == "delete":
-        revisions = tuple(f"{revision}.{next(subs)}" for _ in range(response.deleted))
+        revisions = tuple(f"{revision}.{next(sub_revisions)}" for _ in range(response.deleted))
         return row.evolve(answer=Frozen(revisions=revisions))
     kvs = tuple((readable(kv.key), readable(kv.value), kv.mod_revision) for kv in response.kvs)
     return row.evolve(answer=Frozen(kvs=kvs, count=response.count))

@@ -33,7 +33,7 @@ _TREES = View(
 _TXN = View(animation=f"{_VIEWS}.txn.film:txn_film")
 
 
-def _applied_entry(step: Step) -> Hashable:
+def _identify_applied_entry(step: Step) -> Hashable:
     """Identify the log entry that a step applies, so that all members' steps count as one event."""
     detail = step.detail
     return (detail.get("index"), detail.get("request")) if "changed" in detail else None
@@ -70,8 +70,13 @@ def _find_outcome(steps: Sequence[Step], client: str) -> Step:
             requests.add(detail["request"])
         if "changed" in detail and detail.get("request") in requests and not awaits_reply:
             return step
-        is_own = step.actor == first.actor and detail.get("command", command) == command
-        if is_own and step.kind in {"client_reply", "client_gives_up", "answer", "refused"}:
+        is_same_request = step.actor == first.actor and detail.get("command", command) == command
+        if is_same_request and step.kind in {
+            "client_reply",
+            "client_gives_up",
+            "answer",
+            "refused",
+        }:
             return step
     return first
 
@@ -81,8 +86,8 @@ def _find_cause(steps: Sequence[Step], step: Step) -> Step:
     request = step.detail.get("request")
     if not request or "command" in step.detail:
         return step
-    same = (other for other in steps if other.detail.get("request") == request)
-    return next((other for other in same if "command" in other.detail), step)
+    related = (other for other in steps if other.detail.get("request") == request)
+    return next((other for other in related if "command" in other.detail), step)
 
 
 CLUSTER = Verbs(
@@ -104,7 +109,7 @@ CLUSTER = Verbs(
         **SHARED,
     },
     fork="k8sedu.etcd.sim:RERUNS.fork_script",
-    event_of=_applied_entry,
+    event_of=_identify_applied_entry,
     is_effect=_is_effect,
     facts_of=_list_facts,
     outcome_of=_find_outcome,

@@ -15,9 +15,9 @@ def caption(step: Step) -> Words:
     """
     detail = step.detail
     if "packet" in detail:
-        return _hop(step)
+        return _describe_hop(step)
     if step.kind == "crash":
-        return _crash(step)
+        return _describe_crash(step)
     if step.kind == "error":
         return Words(f"**Refused:** {detail.text}", f"**被拒绝：** {detail.text}")
     ports = ", ".join(detail.get("ports", ()))
@@ -40,7 +40,7 @@ def _describe_ports(ports: str) -> Words:
     )
 
 
-def _hop(step: Step) -> Words:
+def _describe_hop(step: Step) -> Words:
     detail = step.detail
     english, chinese = detail.says
     verdict = VERDICTS.get(step.kind)
@@ -52,13 +52,14 @@ def _hop(step: Step) -> Words:
         else Words("Packet", "数据包")
     )
     place = {"host": "eth0", "sender": detail.origin}.get(detail.place, detail.place)
-    here = PLACES.get(place, Words(f"at {place}", f"在 {place}"))
+    location = PLACES.get(place, Words(f"at {place}", f"在 {place}"))
     return Words(
-        f"**{subject.en} {here.en}:** {english}.", f"**{subject.zh}{here.zh}：** {chinese}。"
+        f"**{subject.en} {location.en}:** {english}.",
+        f"**{subject.zh}{location.zh}：** {chinese}。",
     )
 
 
-def _crash(step: Step) -> Words:
+def _describe_crash(step: Step) -> Words:
     address = step.detail.address
     wait_us = step.detail.restart_us
     english = f"**{step.actor} crashes** and releases its address {address} and its ports."

@@ -47,25 +47,25 @@ def growth_chart(
         theme=theme,
     )
     rows = growth(trace)
-    named = {
+    series = {
         "rules": (Words("rules", "规则"), "blue"),
         "conflicts": (Words("conflicts so far", "累计冲突"), "vermillion"),
         "rows": (Words("rows", "端口表行数"), "green"),
     }
     with charts.style(theme):
-        last_values = [int(rows[name].iloc[-1]) for name in named]
-        highest = rows[list(named)].to_numpy().max()
-        ends = charts.apart(last_values, gap=highest / 16)
-        for (name, (words, role)), end in zip(named.items(), ends, strict=True):
-            shade = colour(role, theme)
-            ax.plot(rows["containers"], rows[name], color=shade)
-            text = f"{rows[name].iloc[-1]} {words.in_(language)}"
+        last_values = [int(rows[name].iloc[-1]) for name in series]
+        highest = rows[list(series)].to_numpy().max()
+        label_ys = charts.apart(last_values, gap=highest / 16)
+        for (name, (label, role)), label_y in zip(series.items(), label_ys, strict=True):
+            color = colour(role, theme)
+            ax.plot(rows["containers"], rows[name], color=color)
+            text = f"{rows[name].iloc[-1]} {label.in_(language)}"
             ax.text(
                 rows["containers"].iloc[-1] * 1.02,
-                end,
+                label_y,
                 text,
                 va="center",
-                color=shade,
+                color=color,
                 clip_on=False,
             )
     ax.set_xlim(0, max(1, rows["containers"].max()))
@@ -146,17 +146,22 @@ def tenures(trace: Trace) -> Iterator[tuple[str, str, int, int]]:
     """Return (container, address, start in µs, end in µs) for every IP address that a container
     had.
     """
-    held: dict[str, tuple[str, int]] = {}
+    open_spans: dict[str, tuple[str, int]] = {}
     for step in pictured(trace):
         containers = step.expect_frame().containers
-        now = {name: state.address for name, state in containers.items() if state.address}
-        for name, (address, start_us) in list(held.items()):
-            if now.get(name) != address:
+        addresses = {name: state.address for name, state in containers.items() if state.address}
+        for name, (address, start_us) in list(open_spans.items()):
+            if addresses.get(name) != address:
                 yield name, address, start_us, step.time_us
-                del held[name]
-        held |= {name: (address, step.time_us) for name, address in now.items() if name not in held}
+                del open_spans[name]
+        open_spans |= {
+            name: (address, step.time_us)
+            for name, address in addresses.items()
+            if name not in open_spans
+        }
     yield from (
-        (name, address, start_us, trace.duration_us) for name, (address, start_us) in held.items()
+        (name, address, start_us, trace.duration_us)
+        for name, (address, start_us) in open_spans.items()
     )
 
 
@@ -164,13 +169,13 @@ def table(trace: Trace) -> pd.DataFrame:
     """Return a table with one row per step: time_us int64, kind, actor, and `text`, the output on a
     terminal.
     """
-    rows = [(step.time_us, step.kind, step.actor, _text(step)) for step in trace]
+    rows = [(step.time_us, step.kind, step.actor, _describe_step(step)) for step in trace]
     return pd.DataFrame(rows, columns=["time_us", "kind", "actor", "text"]).astype(
         {"time_us": "int64"}
     )
 
 
-def _text(step: Step) -> str:
+def _describe_step(step: Step) -> str:
     detail = step.detail
     if "packet" in detail:
         rule = f" [{detail.rule}]" if detail.rule else ""

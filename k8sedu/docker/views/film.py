@@ -50,17 +50,17 @@ def film(
     """
     steps = pictured(trace)
     frames = []
-    places: dict[str, int] = {}
-    lines: dict[str, int] = {}
+    container_slots: dict[str, int] = {}
+    table_slots: dict[str, int] = {}
     labels = label_containers(steps)
-    keys = {point.place for point in choose_host_steps(steps, caption)}
-    for place, step in enumerate(steps):
+    key_steps = {point.place for point in choose_host_steps(steps, caption)}
+    for index, step in enumerate(steps):
         frame = step.expect_frame()
-        places = kept(places, frame.containers)
-        lines = kept(lines, (row_key(row) for row in frame.rows))
+        container_slots = kept(container_slots, frame.containers)
+        table_slots = kept(table_slots, (row_key(row) for row in frame.rows))
         number = str(step.detail["packet"]) if "packet" in step.detail else None
         scene = host_scene(
-            frame, places, lines, caption=caption(step), packet=number, labels=labels
+            frame, container_slots, table_slots, caption=caption(step), packet=number, labels=labels
         )
         frames.append(
             Frame(
@@ -69,7 +69,7 @@ def film(
                 step.actor,
                 scene,
                 reached=step.index + 1,
-                is_key=place in keys,
+                is_key=index in key_steps,
             )
         )
     name = title or Words("One host, many ports", "一机多端口")
@@ -77,8 +77,8 @@ def film(
     return Document(
         title=name,
         frames=tuple(frames),
-        marks=_marks(trace),
-        jumps=_jumps(trace),
+        marks=_build_marks(trace),
+        jumps=_build_jumps(trace),
         legend=LEGEND,
         pace="step",
         end_us=trace[-1].time_us + STEP_US,
@@ -111,23 +111,23 @@ def kept(before: dict[str, int], names: Iterable[str]) -> dict[str, int]:
     >>> kept({"a": 0, "b": 1}, ["b", "c", "d"])
     {'b': 1, 'c': 0, 'd': 2}
     """
-    wanted = tuple(names)
-    places = {name: before[name] for name in wanted if name in before}
-    for name in wanted:
-        if name not in places:
-            taken = set(places.values())
-            places[name] = next(place for place in range(len(wanted)) if place not in taken)
-    return places
+    all_names = tuple(names)
+    slots = {name: before[name] for name in all_names if name in before}
+    for name in all_names:
+        if name not in slots:
+            occupied = set(slots.values())
+            slots[name] = next(slot for slot in range(len(all_names)) if slot not in occupied)
+    return slots
 
 
-def _marks(trace: Trace) -> tuple[Mark, ...]:
+def _build_marks(trace: Trace) -> tuple[Mark, ...]:
     return tuple(Mark(step.time_us, *_ICONS[step.kind]) for step in trace if step.kind in _ICONS)
 
 
-def _jumps(trace: Trace) -> tuple[Jump, ...]:
-    wanted = {"packet": Words("packet", "数据包"), "conflict": Words("conflict", "冲突")}
-    jumps = {kind: tuple(step.index for step in trace.where(kind)) for kind in wanted}
-    return tuple(Jump(wanted[kind], steps) for kind, steps in jumps.items() if steps)
+def _build_jumps(trace: Trace) -> tuple[Jump, ...]:
+    labels = {"packet": Words("packet", "数据包"), "conflict": Words("conflict", "冲突")}
+    jumps = {kind: tuple(step.index for step in trace.where(kind)) for kind in labels}
+    return tuple(Jump(labels[kind], steps) for kind, steps in jumps.items() if steps)
 
 
 LEGEND = (

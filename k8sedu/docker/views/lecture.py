@@ -58,29 +58,31 @@ def host_lecture(
     """Return a run of a Docker host as slides. Rare steps have no short sentence of their own;
     their slides use the beginning of the sentence from `caption`.
     """
-    asked = {step.detail.packet: step for step in steps if step.kind == "packet"}
+    first_hops = {step.detail.packet: step for step in steps if step.kind == "packet"}
     story = choose_host_steps(steps, caption)
-    places = _places((steps[point.place] for point in story), steps, asked)
+    shared_layout = _assign_rows((steps[point.place] for point in story), steps, first_hops)
     frames = []
     for point in story:
         step = steps[point.place]
-        own = places
-        if not _has_rows(step, places, asked):
-            own = _places([step], [step], asked)._replace(labels=places.labels)
-        scene = picture(tuple(_picture(step, own, asked)), own.labels.rewrite(point.full_caption))
+        layout = shared_layout
+        if not _has_rows(step, shared_layout, first_hops):
+            layout = _assign_rows([step], [step], first_hops)._replace(labels=shared_layout.labels)
+        scene = picture(
+            tuple(_draw_slide(step, layout, first_hops)), layout.labels.rewrite(point.full_caption)
+        )
         frames.append(Frame(step.time_us, moment(step), step.actor, scene, is_key=True))
     return lecture(title, frames)
 
 
 def choose_host_steps(steps: Sequence[Step], caption: Callable[[Step], Words]) -> list[Point]:
     """Return the steps to show: every command and fault, and what becomes of every packet."""
-    asked = {step.detail.packet: step for step in steps if step.kind == "packet"}
-    points = [Point(0, "opening", says(steps[0], asked, caption))]
-    for place, step in enumerate(steps[1:], start=1):
+    first_hops = {step.detail.packet: step for step in steps if step.kind == "packet"}
+    points = [Point(0, "opening", says(steps[0], first_hops, caption))]
+    for index, step in enumerate(steps[1:], start=1):
         kind = moment(step)
         if kind not in {"", "end"}:
             role: Role = "detail" if kind in DETAILS else "line"
-            points.append(Point(place, role, says(step, asked, caption), kind))
+            points.append(Point(index, role, says(step, first_hops, caption), kind))
     return choose_steps([*points, Point(len(steps) - 1, "ending", _describe_end(steps))])
 
 
@@ -91,7 +93,7 @@ def _describe_end(steps: Sequence[Step]) -> Words:
             "**In the end, nothing runs:** the host is down.",
             "**最终没有容器运行：**宿主机已失效。",
         )
-    running = sum(each.status == "running" for each in frame.containers.values())
+    running = sum(container.status == "running" for container in frame.containers.values())
     ports = len(frame.rows)
     return Words(
         f"**In the end, the host runs {plural(running, 'container')}** with {plural(ports, 'published port')}.",
@@ -99,12 +101,12 @@ def _describe_end(steps: Sequence[Step]) -> Words:
     )
 
 
-def _has_rows(step: Step, places: Places, asked: Mapping[int, Step]) -> bool:
+def _has_rows(step: Step, layout: Places, first_hops: Mapping[int, Step]) -> bool:
     """Return whether the container and the published port of a step are in the picture."""
-    port = _used_port(step, asked)
-    if port not in places.ports and any(row.host_port == port for row in step.expect_frame().rows):
+    port = _find_host_port(step, first_hops)
+    if port not in layout.ports and any(row.host_port == port for row in step.expect_frame().rows):
         return False
-    return not step.detail.get("container") or step.detail.container in places.containers
+    return not step.detail.get("container") or step.detail.container in layout.containers
 
 
 def moment(step: Step) -> str:
@@ -126,30 +128,32 @@ def moment(step: Step) -> str:
     return "inside" if step.detail.container else "leaves"
 
 
-def _port(text: str) -> int:
+def _parse_port(text: str) -> int:
     return int(text.rpartition(":")[2])
 
 
-def _used_port(step: Step, asked: Mapping[int, Step]) -> int:
+def _find_host_port(step: Step, first_hops: Mapping[int, Step]) -> int:
     """Return the host port that a step uses or requests, or 0."""
     if step.kind == "conflict":
         return int(step.detail.port)
     if "packet" in step.detail and step.detail.origin == "outside":
-        return _port(asked[step.detail.packet].detail.destination)
+        return _parse_port(first_hops[step.detail.packet].detail.destination)
     return 0
 
 
-def _places(chosen: Iterable[Step], steps: Sequence[Step], asked: Mapping[int, Step]) -> Places:
+def _assign_rows(
+    key_steps: Iterable[Step], steps: Sequence[Step], first_hops: Mapping[int, Step]
+) -> Places:
     """Choose the ports and containers that get a row, starting with those in the chosen steps."""
-    chosen = tuple(chosen)
-    ports = [port for step in chosen if (port := _used_port(step, asked))]
+    key_steps = tuple(key_steps)
+    ports = [port for step in key_steps if (port := _find_host_port(step, first_hops))]
     ports += [row.host_port for step in steps for row in step.expect_frame().rows]
-    known = {row.host_port for step in steps for row in step.expect_frame().rows}
-    names = [step.detail.container for step in chosen if step.detail.get("container")]
+    published = {row.host_port for step in steps for row in step.expect_frame().rows}
+    names = [step.detail.container for step in key_steps if step.detail.get("container")]
     names += [name for step in steps for name in step.expect_frame().containers]
-    shown = sorted([port for port in dict.fromkeys(ports) if port in known][:MOST_ROWS])
+    visible_ports = sorted([port for port in dict.fromkeys(ports) if port in published][:MOST_ROWS])
     visible_names = list(dict.fromkeys(names))[:MOST_ROWS]
-    port_rows = {port: row for row, port in enumerate(shown)}
+    port_rows = {port: row for row, port in enumerate(visible_ports)}
     container_rows = {name: row for row, name in enumerate(visible_names)}
     return Places(port_rows, container_rows, label_containers(steps))
 
@@ -162,21 +166,21 @@ def says(step: Step, asked: Mapping[int, Step], caption: Callable[[Step], Words]
     kind = moment(step)
     detail = step.detail
     if kind == "run":
-        return _started(step)
+        return _describe_start(step)
     if kind not in SENTENCES:
         return beginning(caption(step))
     english, chinese = SENTENCES[kind]
-    words = {
+    values = {
         **detail,
         "name": step.actor,
-        "port": _used_port(step, asked),
+        "port": _find_host_port(step, asked),
         "host": step.expect_frame().host.address,
         "container": detail.get("container") or "",
     }
-    return Words(english.format(**words), chinese.format(**words))
+    return Words(english.format(**values), chinese.format(**values))
 
 
-def _started(step: Step) -> Words:
+def _describe_start(step: Step) -> Words:
     ports = step.detail.get("ports", ())
     if not ports:
         return Words(
@@ -227,31 +231,33 @@ SENTENCES = {
 # -- the picture -----------------------------------------------------------------------------------
 
 
-def _picture(step: Step, places: Places, asked: Mapping[int, Step]) -> Iterator[Shape]:
+def _draw_slide(step: Step, layout: Places, first_hops: Mapping[int, Step]) -> Iterator[Shape]:
     frame = step.expect_frame()
     kind = moment(step)
     detail = step.detail
     host = frame.host.address
     yield from machine(Words(f"machine {host}", f"机器 {host}"), right=RIGHT)
     is_lit = kind in {"rewritten", "answered"}
-    port = _used_port(step, asked)
+    port = _find_host_port(step, first_hops)
     if "packet" in detail:
-        yield from _sender(asked[detail.packet], step)
+        yield from _draw_sender(first_hops[detail.packet], step)
     else:
         yield from client(Words("client", "客户端"))
     if kind in {"inside", "leaves"}:
-        yield from _unpublished(step, frame)
+        yield from _draw_container_rule(step, frame)
     else:
-        fits = port if is_lit or kind == "conflict" else 0
-        yield from rules(_rules(frame, places, fits), has_halo=kind in {"rewritten", "conflict"})
+        matching_port = port if is_lit or kind == "conflict" else 0
+        yield from rules(
+            _build_rules(frame, layout, matching_port), has_halo=kind in {"rewritten", "conflict"}
+        )
     reached = detail.get("container") if is_lit or kind == "inside" else None
-    yield from _containers(frame, places, {reached, step.actor if kind == "run" else None})
-    if kind == "conflict" and step.actor in places.containers:
-        refused = Program(places.labels[step.actor], (Words("refused", "被拒绝"),), is_dead=True)
-        yield from program(refused, *_spot(places, step.actor))
-    if is_lit and port in places.ports and detail.container in places.containers:
-        rule_y = row_y(places.ports[port], len(places.ports))
-        container_y, _ = _spot(places, detail.container)
+    yield from _draw_containers(frame, layout, {reached, step.actor if kind == "run" else None})
+    if kind == "conflict" and step.actor in layout.containers:
+        refused = Program(layout.labels[step.actor], (Words("refused", "被拒绝"),), is_dead=True)
+        yield from program(refused, *_locate_container(layout, step.actor))
+    if is_lit and port in layout.ports and detail.container in layout.containers:
+        rule_y = row_y(layout.ports[port], len(layout.ports))
+        container_y, _ = _locate_container(layout, detail.container)
         yield from _draw_arrows(rule_y, container_y, is_reply=kind == "answered")
 
 
@@ -269,31 +275,31 @@ def _draw_arrows(rule_y: float, container_y: float, *, is_reply: bool) -> Iterat
         yield way("way/out", rule_right, container_left)
 
 
-def _sender(first: Step, step: Step) -> Iterator[Shape]:
+def _draw_sender(first_hop: Step, step: Step) -> Iterator[Shape]:
     """Draw the sender of the packet, and the address on the packet as the sender sees it."""
-    is_back = step.kind == "answered"
-    ip, _, port = first.detail.destination.rpartition(":")
-    role = "green" if is_back else "orange"
-    way_ = Words(f"from {ip}", f"来自 {ip}") if is_back else Words(f"to {ip}", f"去往 {ip}")
-    origin = first.detail.origin
+    is_reply = step.kind == "answered"
+    ip, _, port = first_hop.detail.destination.rpartition(":")
+    role = "green" if is_reply else "orange"
+    direction = Words(f"from {ip}", f"来自 {ip}") if is_reply else Words(f"to {ip}", f"去往 {ip}")
+    origin = first_hop.detail.origin
     name = Words("client", "客户端") if origin == "outside" else Words(origin, origin)
-    card = (way_, Words(f"port {port}", f"端口 {port}"))
+    card = (direction, Words(f"port {port}", f"端口 {port}"))
     yield from client(name, card, role=role, icon="person" if origin == "outside" else "box")
     if step.kind in {"packet", "answered"}:
         box = (CLIENT_X - CARD_W / 2, CARD_Y - CARD_H / 2, CARD_W, CARD_H)
         yield halo_box("halo", box, role)
 
 
-def _rules(frame: Frozen, places: Places, matching_port: int) -> list[Rule | None]:
+def _build_rules(frame: Frozen, layout: Places, matching_port: int) -> list[Rule | None]:
     """Return the rule for the published port in each row, or None if the port is not published at
     this step.
     """
     rows = {row.host_port: row for row in frame.rows}
     return [
-        _build_rule(rows[port], places.labels, is_match=port == matching_port)
+        _build_rule(rows[port], layout.labels, is_match=port == matching_port)
         if port in rows
         else None
-        for port in places.ports
+        for port in layout.ports
     ]
 
 
@@ -308,7 +314,7 @@ def _build_rule(row: Frozen, labels: Labels, *, is_match: bool) -> Rule:
     )
 
 
-def _unpublished(step: Step, frame: Frozen) -> Iterator[Shape]:
+def _draw_container_rule(step: Step, frame: Frozen) -> Iterator[Shape]:
     """Draw the rule for a packet from a container: none if it goes to another container; otherwise,
     the rule that replaces the sender's address.
     """
@@ -326,19 +332,24 @@ def _unpublished(step: Step, frame: Frozen) -> Iterator[Shape]:
     yield from rules((rule,))
 
 
-def _spot(places: Places, name: str) -> tuple[float, float]:
+def _locate_container(layout: Places, name: str) -> tuple[float, float]:
     """Return the vertical center and the height of a container's row."""
-    count = len(places.containers)
-    return row_y(places.containers[name], count), min(112.0, 430 / count - 12)
+    count = len(layout.containers)
+    return row_y(layout.containers[name], count), min(112.0, 430 / count - 12)
 
 
-def _containers(frame: Frozen, places: Places, lit: set[str | None]) -> Iterator[Shape]:
-    for name in places.containers:
+def _draw_containers(
+    frame: Frozen, layout: Places, highlighted: set[str | None]
+) -> Iterator[Shape]:
+    for name in layout.containers:
         if name in frame.containers:
             container = frame.containers[name]
             is_up = container.status == "running"
             line: str | Words = container.address if is_up else Words("stopped", "已停止")
-            shown = Program(
-                places.labels[name], (line,), is_lit=is_up and name in lit, is_dead=not is_up
+            card = Program(
+                layout.labels[name],
+                (line,),
+                is_lit=is_up and name in highlighted,
+                is_dead=not is_up,
             )
-            yield from program(shown, *_spot(places, name))
+            yield from program(card, *_locate_container(layout, name))

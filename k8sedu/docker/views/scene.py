@@ -75,14 +75,17 @@ def host_scene(
     """
     labels = labels or label_names(frame.containers, NAME_ROOM, LETTERS, weight=600)
     boxes = container_boxes(places)
-    flight = frame.packets.get(packet) if packet else None
-    shapes = [*_house(frame, flight), *_table(frame, lines, places, boxes, flight)]
+    packet_state = frame.packets.get(packet) if packet else None
+    shapes = [
+        *_draw_fixed_parts(frame, packet_state),
+        *_draw_table(frame, lines, places, boxes, packet_state),
+    ]
     for name, box in boxes.items():
         if name in frame.containers:
-            shapes += _container(name, frame, box, places, flight, label=labels[name])
-    shapes += _hidden(frame, boxes)
-    shapes += _trail(flight, boxes)
-    shapes += _packet(flight, boxes, packet)
+            shapes += _draw_container(name, frame, box, places, packet_state, label=labels[name])
+    shapes += _draw_overflow_count(frame, boxes)
+    shapes += _draw_trail(packet_state, boxes)
+    shapes += _draw_packet(packet_state, boxes, packet)
     return Scene(
         shapes=tuple(shapes),
         caption=caption,
@@ -97,15 +100,15 @@ def container_boxes(places: Mapping[str, int]) -> dict[str, Box]:
     """Arrange the boxes of the containers: up to four in one column, and more in two columns of up
     to six.
     """
-    shown = {name: place for name, place in places.items() if place < CONTAINERS}
-    count = max(shown.values(), default=0) + 1
+    visible = {name: slot for name, slot in places.items() if slot < CONTAINERS}
+    count = max(visible.values(), default=0) + 1
     columns = 1 if count <= 4 else 2
-    per = 4 if count <= 4 else 6
+    per_column = 4 if count <= 4 else 6
     w = (SHELF.w - _COLUMN_GAP * (columns - 1)) / columns
-    h = (SHELF.h - _ROW_GAP * (per - 1)) / per
+    h = (SHELF.h - _ROW_GAP * (per_column - 1)) / per_column
     boxes = {}
-    for name, place in shown.items():
-        column, row = divmod(place, per)
+    for name, slot in visible.items():
+        column, row = divmod(slot, per_column)
         boxes[name] = Box(
             SHELF.x + (w + _COLUMN_GAP) * column, SHELF.y + (h + _ROW_GAP) * row, w, h
         )
@@ -132,26 +135,34 @@ def row_key(row: Frozen) -> str:
 # -- the fixed parts -------------------------------------------------------------------------------
 
 
-def _house(frame: Frozen, flight: Frozen | None) -> Iterator[Shape]:
+def _draw_fixed_parts(frame: Frozen, packet: Frozen | None) -> Iterator[Shape]:
     """Yield the fixed parts: client, host, network card, bridge, and boxes for the two special
     paths.
     """
-    here = flight.place if flight else ""
-    yield from _draw_client(is_here=here in {"outside", "network"})
-    state = Words(f"host {frame.host.address}", f"宿主机 {frame.host.address}")
+    packet_place = packet.place if packet else ""
+    yield from _draw_client(is_here=packet_place in {"outside", "network"})
+    title = Words(f"host {frame.host.address}", f"宿主机 {frame.host.address}")
     yield from named_box(
         Rect("host", *HOST, r=12, stroke="muted", dashed=not frame.up),
-        TextRow("name", state, 15, left=12, weight=600),
+        TextRow("name", title, 15, left=12, weight=600),
         size=LETTERS,
     )
-    yield from _plain("card", CARD, "eth0", frame.host.address, is_here=here in {"eth0", "INPUT"})
-    yield from _draw_bridge(frame.host.bridge, is_here=here == "docker0")
-    out = Words("outgoing: masquerade", "地址伪装，用于外出的数据包")
-    yield from _strip("masquerade", MASQUERADE, "POSTROUTING", out, is_here=here == "POSTROUTING")
-    inner = Words("forwarded by docker-proxy", "由 docker-proxy 转发")
+    yield from _draw_labeled_box(
+        "card", CARD, "eth0", frame.host.address, is_here=packet_place in {"eth0", "INPUT"}
+    )
+    yield from _draw_bridge(frame.host.bridge, is_here=packet_place == "docker0")
+    masquerade_text = Words("outgoing: masquerade", "地址伪装，用于外出的数据包")
+    yield from _draw_strip(
+        "masquerade",
+        MASQUERADE,
+        "POSTROUTING",
+        masquerade_text,
+        is_here=packet_place == "POSTROUTING",
+    )
+    proxy_text = Words("forwarded by docker-proxy", "由 docker-proxy 转发")
     programs = Words("programs on the host", "宿主机上的程序")
-    is_here = here in {"docker-proxy", "process"}
-    yield from _strip("proxy", PROXY, programs, inner, is_here=is_here)
+    is_here = packet_place in {"docker-proxy", "process"}
+    yield from _draw_strip("proxy", PROXY, programs, proxy_text, is_here=is_here)
 
 
 def _draw_client(*, is_here: bool) -> Iterator[Shape]:
@@ -176,23 +187,25 @@ def _draw_bridge(address: str, *, is_here: bool) -> Iterator[Shape]:
     return named_box(outline, title, subtitle, size=LETTERS)
 
 
-def _plain(name: str, box: Box, title: str, text: str, *, is_here: bool) -> Iterator[Shape]:
+def _draw_labeled_box(
+    name: str, box: Box, title: str, text: str, *, is_here: bool
+) -> Iterator[Shape]:
     title_row = TextRow("title", title, box.h / 2 - 10, weight=600)
     text_row = TextRow("text", fit(text, box.w - 4, LETTERS), box.h / 2 + 10, fill="muted")
-    return named_box(_rect(name, box, is_here=is_here), title_row, text_row, size=LETTERS)
+    return named_box(_draw_outline(name, box, is_here=is_here), title_row, text_row, size=LETTERS)
 
 
-def _rect(name: str, box: Box, *, is_here: bool) -> Rect:
+def _draw_outline(name: str, box: Box, *, is_here: bool) -> Rect:
     """Return the outline of a place. It is thick if the packet is there."""
     stroke, width = ("ink", 2.5) if is_here else ("line", 1.5)
     return Rect(name, *box, r=8, fill="card", stroke=stroke, width=width, layer=1)
 
 
-def _strip(
+def _draw_strip(
     name: str, box: Box, title: str | Words, text: Words, *, is_here: bool
 ) -> Iterator[Shape]:
     return named_box(
-        _rect(name, box, is_here=is_here),
+        _draw_outline(name, box, is_here=is_here),
         TextRow("title", title, 14, weight=600),
         TextRow("text", fit(text, box.w - 12, LETTERS), box.h - 13, fill="muted"),
         size=LETTERS,
@@ -202,12 +215,12 @@ def _strip(
 # -- the table -------------------------------------------------------------------------------------
 
 
-def _table(
+def _draw_table(
     frame: Frozen,
     lines: Mapping[str, int],
     places: Mapping[str, int],
     boxes: Mapping[str, Box],
-    flight: Frozen | None,
+    packet: Frozen | None,
 ) -> Iterator[Shape]:
     """Yield the port table with its counts, and a thin line from each row to its container."""
     counts = frame.counts
@@ -219,8 +232,8 @@ def _table(
     notes = [TextRow("title", title, -10, left=0, weight=600)]
     hidden = sum(lines[row_key(row)] >= ROWS for row in frame.rows)
     if hidden:
-        more = Words(f"and {plural(hidden, 'more row')}", f"还有 {hidden} 行")
-        notes.append(TextRow("more", more, TABLE.h - 12, fill="muted"))
+        overflow = Words(f"and {plural(hidden, 'more row')}", f"还有 {hidden} 行")
+        notes.append(TextRow("more", overflow, TABLE.h - 12, fill="muted"))
     if not frame.rows:
         empty = Words("nothing is published", "没有发布任何端口")
         notes.append(TextRow("empty", empty, 30, fill="muted"))
@@ -231,20 +244,22 @@ def _table(
         line = lines[row_key(row)]
         role = role_of(places[row.container])
         if line < ROWS:
-            used = (
-                flight is not None
-                and flight.place == "PREROUTING"
-                and flight.destination == f"{row.container_address}:{row.container_port}"
+            is_used = (
+                packet is not None
+                and packet.place == "PREROUTING"
+                and packet.destination == f"{row.container_address}:{row.container_port}"
             )
-            yield from _row(row, row_middle(line), role, is_used=used)
+            yield from _draw_row(row, row_middle(line), role, is_used=is_used)
             if row.container in boxes:
                 y = row_middle(line)
-                yield from _lead(row_key(row), y, boxes[row.container], role, is_used=used)
+                yield from _draw_connector(
+                    row_key(row), y, boxes[row.container], role, is_used=is_used
+                )
 
 
-def _row(row: Frozen, y: float, role: str, *, is_used: bool) -> Iterator[Shape]:
+def _draw_row(row: Frozen, y: float, role: str, *, is_used: bool) -> Iterator[Shape]:
     """Yield the shapes of one row of the port table."""
-    left, right = _row_texts(row)
+    left, right = _format_row(row)
     box = (TABLE.x + 4, y - 10, TABLE.w - 8, 20)
     stroke, width = ("ink", 2.5) if is_used else (role, 1)
     label = Words(f"row for port {row.host_port}", f"端口 {row.host_port} 的一行")
@@ -264,7 +279,7 @@ def _row(row: Frozen, y: float, role: str, *, is_used: bool) -> Iterator[Shape]:
     )
 
 
-def _row_texts(row: Frozen) -> tuple[str, str]:
+def _format_row(row: Frozen) -> tuple[str, str]:
     """Return the text at the left end and at the right end of a row. If a port is published on a
     single IP address, the target is shortened to make room for this address.
     """
@@ -292,7 +307,7 @@ def _row_details(row: Frozen) -> tuple[tuple[str | Words, str], ...]:
     )
 
 
-def _lead(key: str, y: float, box: Box, role: str, *, is_used: bool) -> Iterator[Shape]:
+def _draw_connector(key: str, y: float, box: Box, role: str, *, is_used: bool) -> Iterator[Shape]:
     """Yield the line from a row to its container, across the bridge."""
     row_right = TABLE.x + TABLE.w - 4
     bridge_right = BRIDGE.x + BRIDGE.w
@@ -312,59 +327,64 @@ def _lead(key: str, y: float, box: Box, role: str, *, is_used: bool) -> Iterator
 # -- containers ------------------------------------------------------------------------------------
 
 
-def _container(
+def _draw_container(
     name: str,
     frame: Frozen,
     box: Box,
     places: Mapping[str, int],
-    flight: Frozen | None,
+    packet: Frozen | None,
     *,
     label: str,
 ) -> Iterator[Shape]:
     state = frame.containers[name]
-    own = f"container/{name}"
+    shape_id = f"container/{name}"
     role = role_of(places[name])
-    running = state.status == "running"
-    here = flight is not None and flight.place == f"container {name}"
-    fill, usual_stroke = (f"tint:{role}", role) if running else ("card", "grey")
-    stroke, width = ("ink", 2.5) if here else (usual_stroke, 1.5)
+    is_running = state.status == "running"
+    has_packet = packet is not None and packet.place == f"container {name}"
+    fill, usual_stroke = (f"tint:{role}", role) if is_running else ("card", "grey")
+    stroke, width = ("ink", 2.5) if has_packet else (usual_stroke, 1.5)
     rect = Rect(
-        own,
+        shape_id,
         *box,
         r=8,
         fill=fill,
         stroke=stroke,
         width=width,
-        dashed=not running,
+        dashed=not is_running,
         layer=2,
         label=Words(f"container {name}", f"容器 {name}"),
         details=_container_details(name, state),
-        menu="container" if running else "stopped",
+        menu="container" if is_running else "stopped",
     )
     yield from named_box(rect, *_build_container_rows(label, state, box), size=LETTERS)
-    if not running:
+    if not is_running:
         corner = box.x + box.w - 16, box.y + 16
-        yield Icon(f"{own}/cross", *corner, "cross", size=14, fill="muted", layer=3)
+        yield Icon(f"{shape_id}/cross", *corner, "cross", size=14, fill="muted", layer=3)
 
 
 def _build_container_rows(label: str, state: Frozen, box: Box) -> list[TextRow]:
     """Return a container's name and address, and its ports if the box has room for a third line."""
-    running = state.status == "running"
-    tall = box.h >= 62
-    top = 18 if tall else box.h / 2 - 8
+    is_running = state.status == "running"
+    is_tall = box.h >= 62
+    top = 18 if is_tall else box.h / 2 - 8
     stopped = (
-        Words("stopped, no address", "已停止，没有地址") if tall else Words("stopped", "已停止")
+        Words("stopped, no address", "已停止，没有地址") if is_tall else Words("stopped", "已停止")
     )
     rows = [
         TextRow("name", label, top, left=10, weight=600),
         TextRow(
-            "address", state.address if running else stopped, top + (19 if tall else 16), left=10
+            "address",
+            state.address if is_running else stopped,
+            top + (19 if is_tall else 16),
+            left=10,
         ),
     ]
-    if tall:
+    if is_tall:
         listens = ", ".join(port.removesuffix("/tcp") for port in state.listens) or "–"
         text = fit(Words(f"listens on {listens}", f"监听 {listens}"), box.w - 24, LETTERS)
-        rows.append(TextRow("listens", text, top + 37, left=10, fill="ink" if running else "muted"))
+        rows.append(
+            TextRow("listens", text, top + 37, left=10, fill="ink" if is_running else "muted")
+        )
     return rows
 
 
@@ -380,38 +400,40 @@ def _container_details(name: str, state: Frozen) -> tuple[tuple[str | Words, str
     )
 
 
-def _hidden(frame: Frozen, boxes: Mapping[str, Box]) -> Iterator[Shape]:
+def _draw_overflow_count(frame: Frozen, boxes: Mapping[str, Box]) -> Iterator[Shape]:
     hidden = len(frame.containers) - sum(name in boxes for name in frame.containers)
     if hidden > 0:
-        more = Words(f"and {plural(hidden, 'more container')}", f"还有 {hidden} 个容器")
-        yield muted_right("shelf/more", SHELF.x + SHELF.w, SHELF.y - 10, more, size=LETTERS)
+        text = Words(f"and {plural(hidden, 'more container')}", f"还有 {hidden} 个容器")
+        yield muted_right("shelf/more", SHELF.x + SHELF.w, SHELF.y - 10, text, size=LETTERS)
 
 
 # -- the packet ------------------------------------------------------------------------------------
 
 
-def _packet(flight: Frozen | None, boxes: Mapping[str, Box], number: str | None) -> Iterator[Shape]:
+def _draw_packet(
+    packet: Frozen | None, boxes: Mapping[str, Box], number: str | None
+) -> Iterator[Shape]:
     """Yield the packet at its position, and its contents below."""
     box = Rect("packet", *PACKET, r=8, fill="card", stroke="line")
-    if flight is None:
+    if packet is None:
         idle = Words("no packet in transit", "没有数据包在途")
         row = TextRow("idle", idle, _ADDRESS_LINE_Y, left=14, fill="muted")
         yield from named_box(box, row, size=LETTERS)
         return
-    is_back = bool(flight.back)
-    is_lost = flight.kind in {"refused", "dropped"}
-    icon, role = ("plus", "green") if is_back else (None, "blue")
+    is_reply = bool(packet.back)
+    is_lost = packet.kind in {"refused", "dropped"}
+    icon, role = ("plus", "green") if is_reply else (None, "blue")
     if is_lost:
         icon = "cross"
         role = "vermillion"
-    x, y = where(flight, boxes)
+    x, y = where(packet, boxes)
     fill, text = ("paper", "") if icon else (role, "?")
     yield Token(
         f"token/{number}", x, y, text=text, icon=icon, fill=fill, stroke=role, r=12, layer=9
     )
-    yield from named_box(box, *_build_packet_rows(flight), size=LETTERS)
-    yield from _address("source", flight, PACKET.x + 122)
-    yield from _address("destination", flight, PACKET.x + 390)
+    yield from named_box(box, *_build_packet_rows(packet), size=LETTERS)
+    yield from _draw_address("source", packet, PACKET.x + 122)
+    yield from _draw_address("destination", packet, PACKET.x + 390)
 
 
 def _build_packet_rows(packet: Frozen) -> Iterator[TextRow]:
@@ -425,22 +447,22 @@ def _build_packet_rows(packet: Frozen) -> Iterator[TextRow]:
     yield TextRow("rule", rule or no_rule, _RULE_LINE_Y, left=84, fill="ink" if rule else "muted")
 
 
-def _trail(flight: Frozen | None, boxes: Mapping[str, Box]) -> Iterator[Shape]:
+def _draw_trail(packet: Frozen | None, boxes: Mapping[str, Box]) -> Iterator[Shape]:
     """Yield the path of the packet so far, behind all text. For a reply, no path is drawn."""
-    if flight is None or flight.back:
+    if packet is None or packet.back:
         return
-    spots = [where(flight.evolve(place=place), boxes) for place in flight.way]
-    for index, (start, end) in enumerate(pairwise(spots)):
+    points = [where(packet.evolve(place=place), boxes) for place in packet.way]
+    for index, (start, end) in enumerate(pairwise(points)):
         if start != end:
             yield Line(f"trail/{index}", *start, *end, stroke="blue", width=2.5, dashed=True)
 
 
-def _address(end: str, flight: Frozen, x: float) -> Iterator[Shape]:
+def _draw_address(end: str, packet: Frozen, x: float) -> Iterator[Shape]:
     """Yield one of the two addresses. If it was rewritten at this hop, an outline and a label mark
     it.
     """
-    text = flight[end]
-    changed = end in flight.changed
+    text = packet[end]
+    changed = end in packet.changed
     fill, stroke = ("tint:orange", "orange") if changed else ("paper", "line")
     yield Rect(f"packet/{end}/box", x, PACKET.y + 6, ADDRESS, 26, r=6, fill=fill, stroke=stroke)
     weight = 600 if changed else 400
