@@ -80,11 +80,11 @@ class Attempt:
             exec(compile(ast.Module(lines, []), "<lesson>", "exec"), self.names)
             lessons.step(task)
             posed = self._posed(task)
-            if not isinstance(posed._on, str):
+            if not isinstance(posed.subject, str):
                 posed.follow()
             exec(dedent(code), self.names)
             for line in typed:
-                posed._on.type(line)
+                posed.subject.type(line)
             posed.look()
             reply = card.text_of(posed.card.state.get("reply") or "")
             is_stopped = reply.startswith((tasks.STOPPED.in_().format(""), tasks.GONE.in_()))
@@ -208,7 +208,7 @@ def attempt(
     names: dict[str, Any] = {}
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(Progress, "is_on", False)
-    monkeypatch.setattr(tasks, "_namespace", lambda: names)
+    monkeypatch.setattr(tasks, "_find_user_namespace", lambda: names)
     for name in ("lesson", "language", "source"):  # `begin` sets them; this restores them
         monkeypatch.setattr(lessons._Current, name, getattr(lessons._Current, name))
     monkeypatch.setattr(lessons._Current, "steps", [])

@@ -93,7 +93,7 @@ class Kernel:
         self.shell.events.unregister("pre_run_cell", self._keep_names)
         after = dict(zip(self.code, self.names[1:], strict=True))
         steps = lessons._Current.steps
-        followed = {id(each._on) for each in steps if isinstance(each, Task)}
+        followed = {id(each.subject) for each in steps if isinstance(each, Task)}
         self.live = self.code.keys() - {each.id for each in self.lesson.sections}
         for section in (each for each in self.lesson.sections if each.id in self.code):
             used = free_names(ast.parse(section.code).body) | assigned_names(section.code)
@@ -193,7 +193,7 @@ class Student:
                 waiting.append(step_named(cell))
             # The lab or the code of a task may come after it.
             for task in [each for each in waiting if seen.issuperset(each.card.card["cells"])]:
-                if isinstance(task._on, str) or task._on._session is not None:
+                if isinstance(task.subject, str) or task.subject._session is not None:
                     waiting.remove(task)
                     self._work_on(task)
         expect(not waiting, "lesson", f"no lab is shown for {[each.id for each in waiting]}")
@@ -235,15 +235,15 @@ class Student:
     def _work_on(self, task: Task) -> None:
         expect(task.card.card["hints"], task.id, "there is no hint")
         expect(not PLACEHOLDER.search(task.name), task.id, "the instruction lacks a value")
-        if isinstance(task._on, str):
+        if isinstance(task.subject, str):
             self._edit_code(task)
         else:
-            self._act_in_lab(task, task._on)
+            self._act_in_lab(task, task.subject)
 
     def _edit_code(self, task: Task) -> None:
         cells = task.card.card["cells"]
-        setting = [each for each in cells if task._on in assigned_names(self.kernel.code[each])]
-        assert setting, f"{task.id}: no visible cell sets {task._on}"
+        setting = [each for each in cells if task.subject in assigned_names(self.kernel.code[each])]
+        assert setting, f"{task.id}: no visible cell sets {task.subject}"
         cell = setting[-1]
         if not task.card.card["text"]:
             points_up = re.search("cell above|` above|上面的?(单元格| `)", task.name)
@@ -255,7 +255,7 @@ class Student:
         self._submit(task, cell, wrong)
         expect_verdict(task, "open", "with the original code", has_point=False)
         # The original code has just run, so the solution need not repeat it.
-        self._submit(task, cell, f"{solution}\n{task._on};")
+        self._submit(task, cell, f"{solution}\n{task.subject};")
         expect_verdict(task, "right", "with the solution", has_point=True)
         self.left[cell] = (task.id, task.card.state["reply"])
         self.edits[cell] = f"{wrong}\n{solution}"

@@ -79,11 +79,12 @@ class Task:
         if not self._text.text("solution") or not self._text.text("done"):
             raise StepError(f"the task {self.name!r} needs the parts 'solution:' and 'done:'")
         hints = [html(item.whole) for item in self._text.under("hint")]
+        solution = html(self._text.text("solution"))
         advice = HOW_TO_RUN.in_() if isinstance(on, str) else ""
         content = {
             "text": html(self._text.body),
             "hints": hints,
-            "solution": html(self._text.text("solution")),
+            "solution": solution,
             "heading": heading_of("task", 0, 1),
             "advice": advice,
             "name": self.id,

@@ -343,6 +343,7 @@ def _draw_container(
     has_packet = packet is not None and packet.place == f"container {name}"
     fill, usual_stroke = (f"tint:{role}", role) if is_running else ("card", "grey")
     stroke, width = ("ink", 2.5) if has_packet else (usual_stroke, 1.5)
+    description = Words(f"container {name}", f"容器 {name}")
     rect = Rect(
         shape_id,
         *box,
@@ -352,7 +353,7 @@ def _draw_container(
         width=width,
         dashed=not is_running,
         layer=2,
-        label=Words(f"container {name}", f"容器 {name}"),
+        label=description,
         details=_container_details(name, state),
         menu="container" if is_running else "stopped",
     )
