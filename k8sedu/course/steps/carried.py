@@ -117,7 +117,7 @@ def _match_labels(
     return pairs
 
 
-def _is_first_clause(short: str, whole: str) -> bool:
+def _is_first_clause(short_label: str, full_label: str) -> bool:
     """Return whether a label is another one up to a comma, as "four" is of "four, because …"."""
-    clause = short.rstrip(".。")
-    return whole.startswith((f"{clause}, ", f"{clause}，"))
+    clause = short_label.rstrip(".。")
+    return full_label.startswith((f"{clause}, ", f"{clause}，"))

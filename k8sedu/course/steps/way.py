@@ -124,15 +124,15 @@ def _compute_share_done(lesson: Lesson, entry: Mapping[str, Any]) -> float:
     return len(done.intersection(required)) / max(1, len(required))
 
 
-def _is_finished(lesson: Lesson, done: Mapping[str, Any]) -> bool:
-    entry = done.get(lesson.name)
+def _is_finished(lesson: Lesson, progress: Mapping[str, Any]) -> bool:
+    entry = progress.get(lesson.name)
     return isinstance(entry, dict) and bool(entry.get("finished"))
 
 
 def show_next(progress: Progress) -> None:
     """Show the next lesson with the question that it answers."""
-    done = read(progress.folder) if progress.is_on else {}
-    path = path_of(done)
+    all_progress = read(progress.folder) if progress.is_on else {}
+    path = path_of(all_progress)
     lesson = after(progress.lesson, path)
     endings = (END, HOMEWORK, TOUR) if path == CORE else (END, TOUR)
     html = f"<p>{' '.join(ending.in_() for ending in endings)}</p>"
