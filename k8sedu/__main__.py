@@ -6,9 +6,8 @@ import os
 import sys
 
 if __name__ == "__main__" and not sys.flags.safe_path:
-    sys.path.append(
-        sys.path.pop(0)
-    )  # the current folder: a file random.py in it must not replace Python's random
+    # Search the current folder last: a file random.py in it must not replace Python's random.
+    sys.path.append(sys.path.pop(0))
 
 from k8sedu.host.interrupts import leaving
 

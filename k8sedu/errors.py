@@ -36,7 +36,9 @@ class ViolationWarning(UserWarning):
 def render_traceback(error: BaseException | None = None) -> list[str]:
     """Return the short report of a mistake, or IPython's own traceback after `%xmode Verbose`."""
     error = error or sys.exception() or sys.last_value
-    shell = getattr(sys.modules.get("IPython"), "get_ipython", lambda: None)()
+    # Importing IPython is slow, and if it is not loaded yet, no shell is running.
+    get_ipython = getattr(sys.modules.get("IPython"), "get_ipython", lambda: None)
+    shell = get_ipython()
     if error and shell and shell.InteractiveTB.mode == "Verbose":
         return [*shell.InteractiveTB.structured_traceback(type(error), error, error.__traceback__)]
     return report_mistake(error)
@@ -54,6 +56,7 @@ def report_mistake(error: BaseException | None) -> list[str]:
 
 
 def _users_lines(error: BaseException | None) -> Iterator[str]:
+    """Yield the lines of a traceback that belong neither to k8sedu nor to another library."""
     import linecache  # `import k8sedu` needs neither
     import traceback
 

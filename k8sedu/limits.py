@@ -41,6 +41,7 @@ class Limit:
     what: str
     """What is limited, as the documentation calls it."""
     most: int
+    """The largest allowed value."""
     unit: str
     advice: str = "use a smaller number"
 
@@ -230,5 +231,8 @@ def check_digits(text: str) -> None:
     Raises:
         LimitError: a number has too many digits.
     """
-    if len(text) > DIGITS.most and (found := re.search(rf"(?<!\w)\d{{{DIGITS.most + 1},}}", text)):
-        raise DIGITS.error(f"the number {found[0][:12]}… has {len(found[0]):,} digits")
+    if len(text) <= DIGITS.most:
+        return
+    if match := re.search(rf"(?<!\w)\d{{{DIGITS.most + 1},}}", text):
+        digits = match[0]
+        raise DIGITS.error(f"the number {digits[:12]}… has {len(digits):,} digits")

@@ -53,7 +53,9 @@ class SwitchCount(NamedTuple):
 
     name: str
     scratch: int
+    """Checks in the first pass, which fills an empty cell."""
     online: int
+    """Checks in the later passes."""
     placed: int
     cpu_percent: float
 
@@ -61,20 +63,19 @@ class SwitchCount(NamedTuple):
 def compaction_table(found: Sequence[Compaction]) -> str:
     """Format the results as text, one line each."""
     lines = [f"{'':<24}{'machines':>9}{'lowest':>8}{'highest':>9}{'of the cell':>13}"]
-    lines += [
-        f"{result.name:<24}{result.p90:>9}{result.lowest:>8}{result.highest:>9}{result.percent:>11.1f} %"
-        for result in found
-    ]
+    for result in found:
+        machine_counts = f"{result.p90:>9}{result.lowest:>8}{result.highest:>9}"
+        lines.append(f"{result.name:<24}{machine_counts}{result.percent:>11.1f} %")
     return "\n".join(lines)
 
 
 def switches_table(found: Sequence[SwitchCount]) -> str:
     """Format the counts as text, one line each."""
     lines = [f"{'':<26}{'from scratch':>14}{'later passes':>14}{'placed':>9}{'cpu placed':>12}"]
-    lines += [
-        f"{result.name:<26}{result.scratch:>14,}{result.online:>14,}{result.placed:>9,}{result.cpu_percent:>10.1f} %"
-        for result in found
-    ]
+    for result in found:
+        checks = f"{result.scratch:>14,}{result.online:>14,}"
+        packing = f"{result.placed:>9,}{result.cpu_percent:>10.1f} %"
+        lines.append(f"{result.name:<26}{checks}{packing}")
     return "\n".join(lines)
 
 
@@ -86,10 +87,12 @@ def as_json(
     assumptions: Any,
 ) -> str:
     """Return the results and their assumptions as JSON."""
-    rows = [
-        {**result._asdict(), **({"p90": result.p90} if isinstance(result, Compaction) else {})}
-        for result in found
-    ]
+    rows = []
+    for result in found:
+        row = result._asdict()
+        if isinstance(result, Compaction):
+            row["p90"] = result.p90
+        rows.append(row)
     report = {
         "experiment": experiment,
         "seed": seed,
@@ -106,5 +109,5 @@ def percentile(numbers: Sequence[int], percent: int) -> int:
     >>> percentile(range(1, 12), 90), percentile([4], 90)
     (10, 4)
     """
-    rank = -(-len(numbers) * percent // 100)
+    rank = -(-len(numbers) * percent // 100)  # a division that rounds up
     return sorted(numbers)[rank - 1]

@@ -33,11 +33,10 @@ def production_never_preempts_production(decision: Decision) -> str:
     if band_of(decision.task.priority) is not PRODUCTION:
         return ""
     hit = [victim.name for victim in decision.victims if band_of(victim.priority) is PRODUCTION]
-    return (
-        f"{decision.task.name} is production and preempts {', '.join(hit)}, which is production too"
-        if hit
-        else ""
-    )
+    if not hit:
+        return ""
+    victim_list = ", ".join(hit)
+    return f"{decision.task.name} is production and preempts {victim_list}, which is production too"
 
 
 def victims_have_lower_priority(decision: Decision) -> str:
@@ -50,11 +49,9 @@ def victims_have_lower_priority(decision: Decision) -> str:
         for candidate in decision.victims
         if candidate.priority >= decision.task.priority and candidate.job.alloc_set not in allocs
     ]
-    return (
-        f"{decision.task.name} preempts {', '.join(hit)}, whose priority is not lower"
-        if hit
-        else ""
-    )
+    if not hit:
+        return ""
+    return f"{decision.task.name} preempts {', '.join(hit)}, whose priority is not lower"
 
 
 # -- a cell ----------------------------------------------------------------------------------------
@@ -82,7 +79,8 @@ def hard_constraints_hold(cell: Cell) -> str:
     for task in cell.running():
         at = cell.number(cell.where(task) or "")
         for constraint in task.requirement.hard:
-            if bool(cell.attribute(constraint.key, constraint.value)[at]) != constraint.wanted:
+            has_attribute = bool(cell.attribute(constraint.key, constraint.value)[at])
+            if has_attribute != constraint.wanted:
                 return f"{task.name} runs on {cell.names[at]}, which is not {constraint}"
     return ""
 

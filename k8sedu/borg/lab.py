@@ -90,11 +90,12 @@ class Laboratory(Explorer):
         self.language = language
         self.history = History(plan, Plan.run)
         shown = list(moments(self.trace, shown_steps(self.trace), self._boards()))
-        # The small cell opens once all of its jobs have been considered.
+        # The small cell opens once all of its jobs have been considered. That is the second-to-last
+        # moment, because the last one only marks the end of the run.
         self._opening_us = shown[-2].time_us if plan.template else None
-        self._shown = tuple(self._with_opening(shown))
-        first = self._dressed(film_of(self._shown, is_live=True))
-        start = len(self._shown) - 2 if plan.template else None
+        self._moments = tuple(self._with_opening(shown))
+        first = self._dressed(film_of(self._moments, is_live=True))
+        start = len(self._moments) - 2 if plan.template else None
         super().__init__(replace(first, start=start), self._happen)
         self.has_new_start = bool(plan.template)
 
@@ -119,13 +120,14 @@ class Laboratory(Explorer):
 
     def trace_until(self, step: int) -> Trace:
         """Return the run as far as the film has shown it. A decision counts from its last stage."""
-        moment = self._shown[step]
+        moment = self._moments[step]
         is_open = moment.board.task is not None and moment.kind not in CLOSING
-        return replace(self.trace, steps=self.trace.steps[: moment.step + (not is_open)])
+        step_count = moment.step if is_open else moment.step + 1
+        return replace(self.trace, steps=self.trace.steps[:step_count])
 
     def draw_slides(self, start_us: int, end_us: int) -> Document:
         """Return a period of the run, with its version for slides."""
-        return film_of(self._shown[self.film.step_at(start_us) : self.film.step_at(end_us) + 1])
+        return film_of(self._moments[self.film.step_at(start_us) : self.film.step_at(end_us) + 1])
 
     def _happen(self, event: Event) -> Document | None:
         """Handle an action of the reader, and play on to its consequence."""
@@ -136,7 +138,7 @@ class Laboratory(Explorer):
             # A browser keeps its own playhead; a saved page needs the step to start at.
             return replace(self._dressed(self.film), start=None if self.is_watched else self.step)
         if wish == "follow":
-            return self._follow((event.shape or "").partition("/")[2], event.time_us)
+            return self._follow(_name_of_target(event), event.time_us)
         if wish == UNDO.id:
             return self._redrawn(0, event.time_us) if self.history.undo() else None
         if wish not in WISHES:
@@ -144,28 +146,38 @@ class Laboratory(Explorer):
         self.history.change(WISHES[wish](self, event))
         if wish in {"order", "preemption"}:
             return self._redrawn(0, event.time_us)
+        film = self._play_consequence(
+            event, job=self.plan.jobs[-1].name if wish == "submit" else ""
+        )
+        return replace(film, notice=dropped(_later(before, event.time_us)))
+
+    def _play_consequence(self, event: Event, *, job: str) -> Document:
+        """Redraw the film after an action, and set it to play until the action has had its effect.
+
+        `job` is the job that the action submitted, if any.
+        """
         film = self._redrawn(event.time_us + 1, event.time_us)
-        subject = self.plan.jobs[-1].name if wish == "submit" else ""
         first = self._before(event.time_us + 1)
-        until = consequence(self._shown, first, job=subject)
-        if (event.shape or "").startswith("machine/") and self._shown[until].kind in AFTERMATH:
+        until = consequence(self._moments, first, job=job)
+        if (event.shape or "").startswith("machine/") and self._moments[until].kind in AFTERMATH:
             film, until = self._summed_up(film, first, until)
-        return replace(film, plays=True, until=until, notice=dropped(_later(before, event.time_us)))
+        return replace(film, plays=True, until=until)
 
     def _summed_up(self, film: Document, first: int, last: int) -> tuple[Document, int]:
         """Add a summary after the consequence of a machine's change, and return its number."""
-        cause = next((each for each in self._shown[first:last] if each.kind in STATES), None)
+        cause = next((each for each in self._moments[first:last] if each.kind in STATES), None)
         if cause is None:
             return film, last
-        steps = self.trace.steps[cause.step : self._shown[last].step + 1]
+        steps = self.trace.steps[cause.step : self._moments[last].step + 1]
         summary = Aftermath(steps, self._boards()).moment()
-        rest = [*self._shown[first : last + 1], summary, *self._shown[last + 1 :]]
+        rest = [*self._moments[first : last + 1], summary, *self._moments[last + 1 :]]
         return replace(self._joined(first, rest), start=film.start), last + 1
 
     def _follow(self, task: str, now_us: int) -> Document:
         """Play on until a pending task is placed. If it never is, show why it waits now."""
-        if found := outcome_of(self._shown, task, now_us):
-            return replace(self._dressed(self.film), start=found[0], until=found[1], plays=True)
+        if found := outcome_of(self._moments, task, now_us):
+            start, until = found
+            return replace(self._dressed(self.film), start=start, until=until, plays=True)
         step = self.trace.at(now_us)
         frame = frame_of(step)
         if task not in frame.queue:
@@ -173,13 +185,13 @@ class Laboratory(Explorer):
         decision = Decision(self._boards(), frame, task, [step._replace(kind="follow")])
         asked = [each._replace(time_us=now_us) for each in decision.moments(is_slow=True)]
         kept = self._before(now_us + 1)
-        film = self._joined(kept, [*asked, *self._shown[kept:]])
+        film = self._joined(kept, [*asked, *self._moments[kept:]])
         return replace(film, start=kept, until=kept + len(asked) - 1, plays=True)
 
     def _redrawn(self, since_us: int, now_us: int) -> Document:
-        """Return the film with new frames from `since_us` on, standing at `now_us`."""
+        """Return the film with new frames from `since_us` on, paused at `now_us`."""
         # An action at the end prolongs the run, so its former last frame must go.
-        since_us = min(since_us, self._shown[-1].time_us)
+        since_us = min(since_us, self._moments[-1].time_us)
         kept = self._before(since_us)
         steps = shown_steps(self.trace)
         if kept:
@@ -197,19 +209,20 @@ class Laboratory(Explorer):
         opening = at_rest(self.trace.at(self._opening_us), self._boards())
         return [*shown[:place], opening._replace(time_us=self._opening_us), *shown[place:]]
 
-    def _joined(self, kept: int, rest: Moments) -> Document:
-        self._shown = (*self._shown[:kept], *rest)
-        return self._dressed(continued(self.film, film_of(rest, is_live=True), kept=kept))
+    def _joined(self, kept_count: int, rest: Moments) -> Document:
+        """Return the film with its first `kept_count` moments, followed by `rest`."""
+        self._moments = (*self._moments[:kept_count], *rest)
+        return self._dressed(continued(self.film, film_of(rest, is_live=True), kept=kept_count))
 
     def _before(self, time_us: int) -> int:
         """Return the number of frames before a time, without drawing any."""
-        return bisect_left(self._shown, time_us, key=lambda moment: moment.time_us)
+        return bisect_left(self._moments, time_us, key=lambda moment: moment.time_us)
 
     def _boards(self) -> CellBoards:
         return CellBoards(self.trace.parameters, is_live=True)
 
     def _dressed(self, film: Document) -> Document:
-        """Return a film with the current controls, at rest."""
+        """Return a paused film with the lab's title, menus and current controls."""
         return replace(
             film,
             title=TITLE,
@@ -267,12 +280,13 @@ def _controls(plan: Plan, draft: Draft) -> Iterator[Control]:
         (name, Words(name.replace("_", " "), scorer_words(name).zh)) for name in SCORERS
     )
     yield Choice("scorer", Words("score machines by", "从现在起的打分方式"), scorers, plan.scorer)
-    orders = (
+    orders = [
         ("round robin", Words("round robin", "轮转")),
         ("fifo", Words("first come", "先到先得")),
-        *([("blocking", Words("blocking", "队头阻塞"))] if plan.order == "blocking" else []),
-    )
-    yield Choice("order", Words("queue", "队列"), orders, plan.order)
+    ]
+    if plan.order == "blocking":
+        orders.append(("blocking", Words("blocking", "队头阻塞")))
+    yield Choice("order", Words("queue", "队列"), tuple(orders), plan.order)
     yield Toggle("preemption", Words("preemption", "抢占"), plan.preemption)
     yield UNDO
 
@@ -280,8 +294,13 @@ def _controls(plan: Plan, draft: Draft) -> Iterator[Control]:
 # -- actions ---------------------------------------------------------------------------------------
 
 
+def _name_of_target(event: Event) -> str:
+    """Return the name of what the reader clicked: "m2" for the shape "machine/m2"."""
+    return (event.shape or "").partition("/")[2]
+
+
 def _fault(laboratory: Laboratory, event: Event) -> Plan:
-    name = (event.shape or "").partition("/")[2]
+    name = _name_of_target(event)
     return laboratory.plan.with_fault(event.action or "", name, now_us=event.time_us)
 
 
@@ -291,9 +310,9 @@ def _scheduler(laboratory: Laboratory, event: Event) -> Plan:
     return laboratory.plan.with_scheduler(works=not works, now_us=event.time_us)
 
 
-def _setting(name: str, kind: Callable[[Any], Any]) -> Callable[[Laboratory, Event], Plan]:
+def _setting(name: str, convert: Callable[[Any], Any]) -> Callable[[Laboratory, Event], Plan]:
     """Return an action that changes a setting and restarts the run from the beginning."""
-    return lambda laboratory, event: laboratory.plan._replace(**{name: kind(event.value)})
+    return lambda laboratory, event: laboratory.plan._replace(**{name: convert(event.value)})
 
 
 WISHES: dict[str, Callable[[Laboratory, Event], Plan]] = {

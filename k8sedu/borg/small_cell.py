@@ -1,7 +1,7 @@
 """A cell that is small enough to read: five machines with a few large tasks.
 
 No task is tied to a machine. The jobs arrive in an order in which the scheduler itself fills the
-cell so that each machine has something else to say about the job `WEB`: no SSD, too few cores, too
+cell so that each machine gives a different result for the job `WEB`: no SSD, too few cores, too
 little memory, two victims, one victim.
 
 >>> [machine.name for machine in workload().machines], workload(web_priority=200).jobs[-1].name

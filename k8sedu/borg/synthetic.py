@@ -34,6 +34,9 @@ from k8sedu.trace import Frozen
 from k8sedu.workload.jobs import Machine
 from k8sedu.workload.resources import GIB, MIB, Resources
 
+_CPU_AND_MEMORY = (0, 1)
+"""The indexes of these two resources in `Resources`, and in the pairs of `Assumptions`."""
+
 
 class SyntheticCellError(K8sEduError, ValueError):
     """Raised for invalid assumptions: no machine, no job, too few tasks, or an invalid share."""
@@ -100,10 +103,11 @@ class SyntheticCell(NamedTuple):
         usage = {}
         for job in self.jobs:
             amounts = []
-            for row in range(2):
+            for row in _CPU_AND_MEMORY:
                 of_usage = _share_of_kind(assumed.prod_usage[row], is_prod=job.is_prod)
                 of_limits = _share_of_kind(assumed.prod_limits[row], is_prod=job.is_prod)
-                amounts.append(round(job.limit[row] * min(assumed.used * of_usage / of_limits, 1)))
+                used_fraction = min(assumed.used * of_usage / of_limits, 1)
+                amounts.append(round(job.limit[row] * used_fraction))
             usage[job.name] = Resources(*amounts)
         return usage
 
@@ -156,7 +160,8 @@ def make_cell(rng: Random, assumptions: Assumptions = Assumptions()) -> Syntheti
 
 
 def _machine(number: int, rng: Random, assumptions: Assumptions) -> Machine:
-    cores, gib, _ = rng.choices(assumptions.shapes, [share for *_, share in assumptions.shapes])[0]
+    shape_shares = [share for *_, share in assumptions.shapes]
+    cores, gib, _ = rng.choices(assumptions.shapes, shape_shares)[0]
     rack = number // assumptions.machines_per_rack
     attributes = Frozen(
         rack=f"r{rack}",
@@ -189,18 +194,17 @@ def _draft(number: int, tasks: int, rng: Random, assumptions: Assumptions) -> Bo
     cores = (
         rng.uniform(0.02, 0.09) if tiny else rng.choice(assumptions.cores) * rng.uniform(0.7, 1.4)
     )
-    ratio = rng.choices(assumptions.gib_per_core, [share for _, share in assumptions.gib_per_core])[
-        0
-    ][0] * rng.uniform(0.7, 1.4)
+    ratio_shares = [share for _, share in assumptions.gib_per_core]
+    typical_ratio, _ = rng.choices(assumptions.gib_per_core, ratio_shares)[0]
+    ratio = typical_ratio * rng.uniform(0.7, 1.4)
+    name = f"service-{number}" if prod else f"batch-{number}"
+    user = f"user-{rng.randint(1, assumptions.users)}"
+    limit = Resources(cpu_millicores=round(cores * 1000), memory_bytes=round(cores * ratio * GIB))
+    priority = rng.choice(PROD_PRIORITIES if prod else NON_PROD_PRIORITIES)
+    is_picky = rng.random() < assumptions.picky_share
+    constraints = (rng.choice(PICKY),) if is_picky else ()
     return BorgJob(
-        name=f"{'service' if prod else 'batch'}-{number}",
-        user=f"user-{rng.randint(1, assumptions.users)}",
-        limit=Resources(
-            cpu_millicores=round(cores * 1000), memory_bytes=round(cores * ratio * GIB)
-        ),
-        tasks=tasks,
-        priority=rng.choice(PROD_PRIORITIES if prod else NON_PROD_PRIORITIES),
-        hard=(rng.choice(PICKY),) if rng.random() < assumptions.picky_share else (),
+        name=name, user=user, limit=limit, tasks=tasks, priority=priority, hard=constraints
     )
 
 
@@ -210,13 +214,13 @@ def _scaled(
     """Scale the requests so that they use the desired share of the cell. This takes several rounds,
     because large requests are capped.
     """
-    have = [sum(machine.capacity[row] for machine in machines) for row in range(2)]
-    most = [min(machine.capacity[row] for machine in machines) * 9 // 10 for row in range(2)]
+    have = [sum(machine.capacity[row] for machine in machines) for row in _CPU_AND_MEMORY]
+    most = [min(machine.capacity[row] for machine in machines) * 9 // 10 for row in _CPU_AND_MEMORY]
     fills = (assumptions.cpu_fill, assumptions.memory_fill)
     kinds = {job.is_prod for job in drafts}
     for _ in range(ROUNDS):
         factors: dict[bool, list[float]] = {is_prod: [] for is_prod in kinds}
-        for row in range(2):
+        for row in _CPU_AND_MEMORY:
             for is_prod, share in _divide_limits(kinds, row, assumptions).items():
                 asked = sum(job.limit[row] * job.tasks for job in drafts if job.is_prod == is_prod)
                 factors[is_prod].append(share * fills[row] * have[row] / asked)
@@ -227,7 +231,7 @@ def _scaled(
 
 
 def _divide_limits(kinds: set[bool], row: int, assumptions: Assumptions) -> dict[bool, float]:
-    """Return the shares of prod (True) and non-prod in a resource. A kind that is alone has all."""
+    """Return the shares of prod (True) and non-prod in a resource; a single kind gets all of it."""
     prod = assumptions.prod_limits[row]
     weights = {True: prod * assumptions.prod_size, False: 1 - prod}
     total = sum(weights[is_prod] for is_prod in kinds)
@@ -242,8 +246,10 @@ def _request(limit: Resources, factors: list[float], most: list[int]) -> Resourc
     """Return a request scaled and rounded to ten millicores and one MiB, capped at nine tenths of
     the smallest machine.
     """
-    millicores = max(10, round(limit.cpu_millicores * factors[0], -1))
-    mib = max(1, round(limit.memory_bytes * factors[1] / MIB))
+    cpu_factor, memory_factor = factors
+    max_millicores, max_bytes = most
+    millicores = max(10, round(limit.cpu_millicores * cpu_factor, -1))
+    mib = max(1, round(limit.memory_bytes * memory_factor / MIB))
     return Resources(
-        cpu_millicores=min(int(millicores), most[0]), memory_bytes=min(mib * MIB, most[1])
+        cpu_millicores=min(int(millicores), max_millicores), memory_bytes=min(mib * MIB, max_bytes)
     )

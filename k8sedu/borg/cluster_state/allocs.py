@@ -31,7 +31,7 @@ class Allocs:
     """
 
     def __init__(self) -> None:
-        self._inside: dict[Task, dict[Task, None]] = {}
+        self._tasks_by_alloc: dict[Task, dict[Task, None]] = {}
         self._alloc_of: dict[Task, Task] = {}
 
     def __contains__(self, task: Task) -> bool:
@@ -40,22 +40,22 @@ class Allocs:
 
     def open(self, alloc: Task) -> None:
         """Add a new, empty alloc."""
-        self._inside[alloc] = {}
+        self._tasks_by_alloc[alloc] = {}
 
     def inside(self, alloc: Task) -> tuple[Task, ...]:
         """Return the tasks in an alloc; for a task that is not an alloc, the result is empty."""
-        return tuple(self._inside.get(alloc, ()))
+        return tuple(self._tasks_by_alloc.get(alloc, ()))
 
     def left(self, alloc: Task) -> tuple[int, ...]:
         """Return the free resources of an alloc. O(tasks inside)."""
         left = alloc.limit
-        for task in self._inside[alloc]:
+        for task in self._tasks_by_alloc[alloc]:
             left = tuple(map(sub, left, task.limit))
         return left
 
     def has_room(self, task: Task, alloc: Task) -> bool:
         """Return whether a task fits into the free resources of an alloc."""
-        return alloc in self._inside and all(map(ge, self.left(alloc), task.limit))
+        return alloc in self._tasks_by_alloc and all(map(ge, self.left(alloc), task.limit))
 
     def choose(self, task: Task) -> Task | None:
         """Return the alloc for a task whose job runs in an alloc set, or None if no alloc has room.
@@ -64,26 +64,29 @@ class Allocs:
         The alloc with the same index as the task comes first, so a server and its log saver run
         together.
         """
-        wanted = [alloc for alloc in self._inside if alloc.job.name == task.requirement.alloc_set]
+        wanted = [
+            alloc for alloc in self._tasks_by_alloc if alloc.job.name == task.requirement.alloc_set
+        ]
         wanted.sort(key=lambda alloc: (alloc.index != task.index, alloc.index))
         return next((alloc for alloc in wanted if self.has_room(task, alloc)), None)
 
     def put(self, task: Task, alloc: Task) -> None:
         """Record that a task starts in an alloc."""
-        self._inside[alloc][task] = None
+        self._tasks_by_alloc[alloc][task] = None
         self._alloc_of[task] = alloc
 
     def leave(self, task: Task) -> None:
         """Remove a task or an alloc. Nothing happens if the task did not run in an alloc."""
-        self._inside.pop(task, None)
+        self._tasks_by_alloc.pop(task, None)
         if task in self._alloc_of:
-            del self._inside[self._alloc_of.pop(task)][task]
+            alloc = self._alloc_of.pop(task)
+            del self._tasks_by_alloc[alloc][task]
 
     def check(self, where: Mapping[Task, int]) -> None:
         """Assert that the tasks in each alloc fit into its reservation and run on its machine.
         O(tasks).
         """
-        for alloc, tasks in self._inside.items():
+        for alloc, tasks in self._tasks_by_alloc.items():
             assert min(self.left(alloc)) >= 0, alloc
             assert all(
                 where[task] == where[alloc] and self._alloc_of[task] is alloc for task in tasks

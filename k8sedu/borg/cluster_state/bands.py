@@ -31,6 +31,7 @@ class Band(NamedTuple):
     lowest: int
     highest: int
     says: Words
+    """A description of the band's purpose."""
 
 
 HIGHEST = 2**31 - 1

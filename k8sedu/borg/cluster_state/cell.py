@@ -41,10 +41,10 @@ Truth: TypeAlias = NDArray[np.bool_]
 PORTS = 28_232
 """Number of ports on a machine: Linux's ephemeral range, 32768 to 60999."""
 
-BY_LIMIT, BY_RESERVATION = 0, 1
-"""The two levels that evict nothing: the first counts the limits of other tasks, the second their
-reservations.
-"""
+BY_LIMIT = 0
+"""The level that evicts nothing, and counts the limits of other tasks."""
+BY_RESERVATION = 1
+"""The level that evicts nothing, and counts the reservations of other tasks."""
 
 
 class CellError(K8sEduError, ValueError):
@@ -116,11 +116,11 @@ class Cell:
         self.attributes: dict[tuple[str, str], Truth] = {}
         self.domains = Domains(self.machines)
         self.allocs = Allocs()
-        self._on: list[dict[Task, None]] = [{} for _ in rows]
-        self._where: dict[Task, int] = {}
-        self._priorities: dict[int, int] = {}
+        self._tasks_by_machine: list[dict[Task, None]] = [{} for _ in rows]
+        self._machine_of: dict[Task, int] = {}
+        self._task_count_by_priority: dict[int, int] = {}
         self._reserved: dict[Task, Vector] = {}
-        self._shares: dict[tuple[int, Vector], Whole] = {}
+        self._share_cache: dict[tuple[int, Vector], Whole] = {}
         for number, machine in enumerate(self.machines):
             for key, value in machine.attributes.items():
                 self.attribute(key, str(value))[number] = True
@@ -131,7 +131,7 @@ class Cell:
 
     def __contains__(self, task: Task) -> bool:
         """Return whether the task is running."""
-        return task in self._where
+        return task in self._machine_of
 
     # -- running tasks -----------------------------------------------------------------------------
 
@@ -142,9 +142,10 @@ class Cell:
             CellError: see the class.
         """
         at = self.number(machine)
-        if task in self._where:
-            raise CellError(f"{task.name} already runs on {self.names[self._where[task]]}")
+        if task in self._machine_of:
+            raise CellError(f"{task.name} already runs on {self.names[self._machine_of[task]]}")
         limit, priority, *_ = task.requirement
+        # A quick comparison comes first, because the full check builds a sentence.
         if not self.up[at] or any(map(gt, limit, self.free_capacity.free(at, self.base(priority)))):
             lacking = self.lacking(task, at)
             if lacking:  # empty if the task does not request the overcommitted resource
@@ -162,7 +163,7 @@ class Cell:
             CellError: the machine is down, or the task is already in this cell.
         """
         at = self.number(machine)
-        if task in self._where or not self.up[at]:
+        if task in self._machine_of or not self.up[at]:
             raise CellError(
                 f"cannot add {task.name} to {self.names[at]}: the machine is down, or the task is"
                 " already running"
@@ -179,14 +180,18 @@ class Cell:
         Raises:
             CellError: the alloc is not running or has no room.
         """
-        if task in self._where or alloc not in self._where or not self.allocs.has_room(task, alloc):
+        if (
+            task in self._machine_of
+            or alloc not in self._machine_of
+            or not self.allocs.has_room(task, alloc)
+        ):
             raise CellError(
                 f"{task.name} cannot run in {alloc.name}: the task is already running, or the"
                 " alloc is not running or has no room"
             )
         self.allocs.put(task, alloc)
-        self._book(task, self._where[alloc])
-        self.free_capacity.touch(self._where[alloc])
+        self._book(task, self._machine_of[alloc])
+        self.free_capacity.touch(self._machine_of[alloc])
 
     def remove(self, task: Task) -> str:
         """Remove a task and return the name of its machine. O(levels).
@@ -194,16 +199,16 @@ class Cell:
         Raises:
             CellError: the task is not running, or it is an alloc that still contains tasks.
         """
-        at = self._where.get(task, -1)
+        at = self._machine_of.get(task, -1)
         if at < 0:
             raise CellError(f"cannot remove {task.name}, because it is not running")
         if self.allocs.inside(task):
             raise CellError(f"{task.name} is an alloc that still has tasks; remove them first")
         self.free_capacity.give(at, self._share_now(task))
-        del self._where[task]
+        del self._machine_of[task]
         self.allocs.leave(task)
         self._reserved.pop(task, None)
-        del self._on[at][task]
+        del self._tasks_by_machine[at][task]
         self.kinds[1 if is_prod(task.priority) else 0, at] -= 1
         self._tally(task.priority, -1)
         self.domains.count(task.job.spread_group, at, -1)
@@ -217,7 +222,7 @@ class Cell:
         Raises:
             CellError: the task is not running, or the reservation is negative.
         """
-        at = self._where.get(task, -1)
+        at = self._machine_of.get(task, -1)
         if at < 0 or min(reservation) < 0:
             raise CellError(
                 f"{task.name} cannot reserve {reservation}: the task is not running, or an amount"
@@ -231,7 +236,7 @@ class Cell:
     def lose(self, machine: str | int) -> tuple[Task, ...]:
         """Mark a machine as down; return the lost tasks in the order in which they were placed."""
         at = self.number(machine)
-        lost = tuple(self._on[at])
+        lost = tuple(self._tasks_by_machine[at])
         for task in reversed(lost):  # tasks in an alloc before the alloc itself
             self.remove(task)
         self.up[at] = False
@@ -251,11 +256,18 @@ class Cell:
         column = self.attribute(key, value)
         if bool(column[at]) != on:
             column[at] = on
-            for (other, either), whole in self.attributes.items():
-                if other == key and value in either.split("|")[1:] + either.split("|")[:-1]:
-                    whole[at] = any(self.attributes[key, part][at] for part in either.split("|"))
+            self._update_alternatives(at, key, value)
             self.free_capacity.touch(at)
             self.gains += 1
+
+    def _update_alternatives(self, index: int, key: str, value: str) -> None:
+        """Update a machine's entry in each column `A|B` that has `value` as an alternative."""
+        for (other_key, pattern), column in self.attributes.items():
+            if other_key != key or "|" not in pattern:
+                continue
+            alternatives = pattern.split("|")
+            if value in alternatives:
+                column[index] = any(self.attributes[key, part][index] for part in alternatives)
 
     # -- queries -----------------------------------------------------------------------------------
 
@@ -275,16 +287,16 @@ class Cell:
 
     def where(self, task: Task) -> str | None:
         """Return the machine of a task, or None."""
-        at = self._where.get(task)
+        at = self._machine_of.get(task)
         return None if at is None else self.names[at]
 
     def on(self, machine: str | int) -> tuple[Task, ...]:
         """Return the tasks on a machine in the order in which they were placed."""
-        return tuple(self._on[self.number(machine)])
+        return tuple(self._tasks_by_machine[self.number(machine)])
 
     def running(self) -> tuple[Task, ...]:
         """Return all running tasks, in the order in which they were placed."""
-        return tuple(self._where)
+        return tuple(self._machine_of)
 
     def reservation(self, task: Task) -> Vector:
         """Return the expected usage of a running task: its limit until there is an estimate."""
@@ -301,7 +313,7 @@ class Cell:
         wanted = Level(preempts_below(priority), is_prod(priority))
         if wanted not in self.levels:
             self.levels.append(wanted)
-            self._shares.clear()
+            self._share_cache.clear()
             self.free_capacity.add(self._new_plane(wanted))
         return self.levels.index(wanted)
 
@@ -324,8 +336,9 @@ class Cell:
         """
         if (key, value) not in self.attributes:
             column = np.zeros(len(self), dtype=bool)
-            for part in value.split("|") if "|" in value else ():
-                column |= self.attribute(key, part)
+            if "|" in value:
+                for part in value.split("|"):
+                    column |= self.attribute(key, part)
             self.attributes[key, value] = column
         return self.attributes[key, value]
 
@@ -346,8 +359,8 @@ class Cell:
 
     def _book(self, task: Task, at: int) -> None:
         """Record a running task, except for its resources."""
-        self._where[task] = at
-        self._on[at][task] = None
+        self._machine_of[task] = at
+        self._tasks_by_machine[at][task] = None
         self.kinds[1 if is_prod(task.requirement.priority) else 0, at] += 1
         self._tally(task.requirement.priority, 1)
         self.domains.count(task.job.spread_group, at, 1)
@@ -356,29 +369,34 @@ class Cell:
 
     def _tally(self, priority: int, change: int) -> None:
         """Count a new or removed task of this priority."""
-        left = self._priorities.get(priority, 0) + change
-        self._priorities[priority] = left
+        left = self._task_count_by_priority.get(priority, 0) + change
+        self._task_count_by_priority[priority] = left
+        # The minimum can change only when a priority gains its first task or loses its last.
         if left == 1 or not left:
             self.lowest = min(
-                (level for level, tasks in self._priorities.items() if tasks), default=HIGHEST
+                (level for level, tasks in self._task_count_by_priority.items() if tasks),
+                default=HIGHEST,
             )
 
     def _share(self, priority: int, limit: Vector, reservation: Vector | None = None) -> Whole:
         """Return (levels, resources): how much a task reduces the free capacity at each level."""
-        if reservation is None and (known := self._shares.get((priority, limit))) is not None:
+        if reservation is None and (known := self._share_cache.get((priority, limit))) is not None:
             return known
         expected = reservation or limit
         nothing = (0,) * len(COLUMNS)
-        planes = [
-            nothing if priority < level.threshold else limit if level.limits else expected
-            for level in self.levels
-        ]
+        planes: list[Vector] = []
+        for level in self.levels:
+            if priority < level.threshold:
+                planes.append(nothing)
+            else:
+                planes.append(limit if level.limits else expected)
         share: Whole = np.array(planes, dtype=np.int64)
         if reservation is None:
-            self._shares[priority, limit] = share
+            self._share_cache[priority, limit] = share
         return share
 
     def _share_now(self, task: Task) -> Whole:
+        """Return a running task's share. A task in an alloc has none: only the alloc counts."""
         if task in self.allocs:
             nothing: Whole = np.zeros((len(self.levels), len(COLUMNS)), dtype=np.int64)
             return nothing
@@ -388,20 +406,18 @@ class Cell:
         """Return the free capacity at a new level: the free capacity without evictions, plus the
         resources of all tasks that may be evicted.
         """
-        plane: Whole = self.free_capacity.columns[
-            BY_LIMIT if level.limits else BY_RESERVATION
-        ].copy()
-        for task, at in self._where.items():
+        base_level = BY_LIMIT if level.limits else BY_RESERVATION
+        plane: Whole = self.free_capacity.columns[base_level].copy()
+        for task, at in self._machine_of.items():
             if task.requirement.priority < level.threshold and task not in self.allocs:
-                plane[:, at] += np.array(
-                    task.limit if level.limits else self.reservation(task), dtype=np.int64
-                )
+                freed = task.limit if level.limits else self.reservation(task)
+                plane[:, at] += np.array(freed, dtype=np.int64)
         return plane
 
     def _plane(self, level: Level) -> Whole:
         """Compute the free capacity at one level from scratch."""
         free = self.capacity.T.tolist()
-        for task, at in self._where.items():
+        for task, at in self._machine_of.items():
             if task.priority >= level.threshold and task not in self.allocs:
                 held = task.limit if level.limits else self.reservation(task)
                 free[at] = list(map(sub, free[at], held))
@@ -411,15 +427,15 @@ class Cell:
         """Assert that all columns and counts match the running tasks. O(tasks × levels)."""
         for number, level in enumerate(self.levels):
             assert np.array_equal(self.free_capacity.columns[number], self._plane(level)), level
-        assert sorted(map(repr, self._where)) == sorted(
-            repr(task) for tasks in self._on for task in tasks
+        assert sorted(map(repr, self._machine_of)) == sorted(
+            repr(task) for tasks in self._tasks_by_machine for task in tasks
         )
-        for at, tasks in enumerate(self._on):
-            assert all(self._where[task] == at for task in tasks), self.names[at]
+        for at, tasks in enumerate(self._tasks_by_machine):
+            assert all(self._machine_of[task] == at for task in tasks), self.names[at]
             prod = sum(is_prod(task.priority) for task in tasks)
             assert self.kinds[:, at].tolist() == [len(tasks) - prod, prod], self.names[at]
             assert self.up[at] or not tasks, self.names[at]
-        assert self.lowest == min((task.priority for task in self._where), default=HIGHEST)
-        self.domains.check(self._where)
+        assert self.lowest == min((task.priority for task in self._machine_of), default=HIGHEST)
+        self.domains.check(self._machine_of)
         self.free_capacity.check()
-        self.allocs.check(self._where)
+        self.allocs.check(self._machine_of)

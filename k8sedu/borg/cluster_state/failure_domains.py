@@ -32,6 +32,8 @@ KEYS = ("zone", "power", "rack")
 class Domains:
     """The domains of each machine, and the number of tasks of each job in each domain.
 
+    In the methods, `at` is the index of a machine, and `where` selects machines by index.
+
     >>> from k8sedu.trace import Frozen
     >>> from k8sedu.workload.resources import Resources
     >>> racks = [
@@ -53,7 +55,7 @@ class Domains:
             names = {name: number for number, name in enumerate(dict.fromkeys(values))}
             if len(names) > 1:
                 self.columns.append(np.array([names[value] for value in values], dtype=np.int32))
-        self._rows: list[tuple[int, ...]] = list(
+        self._domains_of_machine: list[tuple[int, ...]] = list(
             zip(*(column.tolist() for column in self.columns), strict=True)
         )
         self._sizes = [int(column.max()) + 1 if len(column) else 0 for column in self.columns]
@@ -67,7 +69,7 @@ class Domains:
         counts = self._counts.get(job)
         if counts is None:
             counts = self._counts[job] = self._nobody()
-        for column, domain in zip(counts, self._rows[at], strict=True):
+        for column, domain in zip(counts, self._domains_of_machine[at], strict=True):
             column[domain] += change
 
     def crowd(self, job: str, at: int, *, tasks: int) -> float:
@@ -78,7 +80,10 @@ class Domains:
         if counts is None:
             return 0.0
         together = sum(
-            [column[domain] for column, domain in zip(counts, self._rows[at], strict=True)]
+            [
+                column[domain]
+                for column, domain in zip(counts, self._domains_of_machine[at], strict=True)
+            ]
         )
         return together / (tasks * len(counts))
 
@@ -96,7 +101,7 @@ class Domains:
         return np.asarray(together, dtype=np.int64) / (tasks * len(counts))
 
     def saturation(self, job: str, where: NDArray[np.int64] | int, *, tasks: int) -> Any:
-        """Return how full of a job the domains of one machine are, or a column for many machines.
+        """Return how saturated a machine's domains are with a job, or a column for many machines.
 
         A domain counts 0 without a task of the job, 0.5 with an even share of its tasks, and always
         less than 1. The result is the mean over the kinds of domains.
@@ -107,7 +112,7 @@ class Domains:
         total: Any = 0.0
         for kind, row in enumerate(counts):
             if isinstance(where, int):
-                present: Any = row[self._rows[where][kind]]
+                present: Any = row[self._domains_of_machine[where][kind]]
             else:
                 present = np.frombuffer(row, dtype=np.int32)[self.columns[kind][where]]
             even_share = math.ceil(tasks / len(row))
@@ -118,10 +123,12 @@ class Domains:
         """Assert that the counts match the tasks. O(tasks)."""
         fresh = {job: self._nobody() for job in self._counts}
         for task, at in where.items():
-            for row, domain in zip(fresh[task.job.spread_group], self._rows[at], strict=True):
+            for row, domain in zip(
+                fresh[task.job.spread_group], self._domains_of_machine[at], strict=True
+            ):
                 row[domain] += 1
         assert fresh == self._counts
 
     def _nobody(self) -> list[array[int]]:
         """Return the initial counts for a job that has no running tasks yet."""
-        return [array("i", bytes(4 * size)) for size in self._sizes]
+        return [array("i", bytes(4 * size)) for size in self._sizes]  # 4 zero bytes per count

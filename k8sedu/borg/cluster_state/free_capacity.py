@@ -24,7 +24,7 @@ Whole: TypeAlias = NDArray[np.int64]
 
 class FreeCapacity:
     """The free capacity as integers in (planes, resources, machines), and a version number for each
-    machine.
+    machine. In the methods, `at` is the index of a machine.
 
     >>> room = FreeCapacity(np.array([[[4000, 8000]]]))
     >>> room.take(1, np.array([[500]]))
@@ -32,7 +32,7 @@ class FreeCapacity:
     ([[7500]], [[[4000, 7500]]], [0, 1])
     """
 
-    __slots__ = ("_behind", "_columns", "_rows", "version", "versions")
+    __slots__ = ("_columns", "_rows", "_stale_machines", "version", "versions")
 
     def __init__(self, planes: Whole) -> None:
         self._columns: Whole = np.ascontiguousarray(planes, dtype=np.int64)
@@ -40,7 +40,8 @@ class FreeCapacity:
         self.versions = array("q", bytes(8 * len(self._rows)))
         self.version: Whole = np.frombuffer(self.versions, dtype=np.int64)
         """The version of each machine as a NumPy array, which shares its memory with `versions`."""
-        self._behind: dict[int, None] = {}
+        self._stale_machines: dict[int, None] = {}
+        """The machines whose rows have changed since the columns were last updated."""
 
     def row(self, at: int) -> list[list[int]]:
         """Return the free capacity of one machine: one list per plane, with one number per
@@ -61,7 +62,7 @@ class FreeCapacity:
         row = self._rows[at]
         row -= share
         self.versions[at] += 1
-        self._behind[at] = None
+        self._stale_machines[at] = None
 
     def give(self, at: int, share: Whole) -> None:
         """Increase the free capacity of a machine by `share`, an array of shape (planes,
@@ -70,19 +71,19 @@ class FreeCapacity:
         row = self._rows[at]
         row += share
         self.versions[at] += 1
-        self._behind[at] = None
+        self._stale_machines[at] = None
 
     def touch(self, at: int) -> None:
         """Increase the version of a machine, so that cached results for it are discarded."""
         self.versions[at] += 1
-        self._behind[at] = None
+        self._stale_machines[at] = None
 
     @property
     def columns(self) -> Whole:
         """The current free capacity, as an array of shape (planes, resources, machines). O(machines
         that have changed since the last read).
         """
-        if self._behind:
+        if self._stale_machines:
             self._catch_up()
         return self._columns
 
@@ -92,9 +93,9 @@ class FreeCapacity:
         self._rows = np.ascontiguousarray(self._columns.transpose(2, 0, 1))
 
     def _catch_up(self) -> None:
-        changed = list(self._behind)
+        changed = list(self._stale_machines)
         self._columns[:, :, changed] = self._rows[changed].transpose(1, 2, 0)
-        self._behind.clear()
+        self._stale_machines.clear()
 
     def check(self) -> None:
         """Assert that columns and rows agree. O(planes × machines)."""

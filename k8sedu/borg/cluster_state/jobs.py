@@ -142,7 +142,8 @@ class BorgJob(NamedTuple):
         if min(self.limit) < 0 or self.ports < 0 or any(min(own) < 0 for _, own in self.overrides):
             raise JobError(f"job {self.name!r} requests a negative amount, expected 0 or more")
         strays = [index for index, _ in self.overrides if not 0 <= index < self.tasks]
-        if strays or len(dict(self.overrides)) < len(self.overrides):
+        has_duplicates = len(dict(self.overrides)) < len(self.overrides)
+        if strays or has_duplicates:
             met = [index for index, _ in self.overrides]
             raise JobError(
                 f"job {self.name!r} overrides tasks {met}; the indexes must be from 0 to"

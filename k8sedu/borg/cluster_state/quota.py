@@ -115,14 +115,10 @@ class Quota:
         """Assert that no user's admitted jobs exceed their valid grants. O(jobs²)."""
         for job in self._jobs.values():
             granted = self.granted(job.user, job.priority, now_s=now_s)
-            assert (
-                job.priority == FREE_PRIORITY
-                or not any(granted)
-                or all(
-                    used <= have
-                    for used, have in zip(self.used(job.user, job.priority), granted, strict=True)
-                )
-            ), job.name
+            if job.priority == FREE_PRIORITY or not any(granted):
+                continue
+            usage = self.used(job.user, job.priority)
+            assert all(used <= have for used, have in zip(usage, granted, strict=True)), job.name
 
 
 def _sum(amounts: list[Vector]) -> Vector:

@@ -77,7 +77,7 @@ def kill(capacity: int, demands: Sequence[Demand]) -> tuple[str, ...]:
     rest = [demand for demand in demands if demand.wants <= demand.limit]
     total = sum(demand.wants for demand in rest)
     killed = list(over)
-    rest.reverse()
+    rest.reverse()  # the sort is stable, so the newest task of a priority stays first
     for demand in sorted(rest, key=lambda each: each.priority):
         if total <= capacity:
             break

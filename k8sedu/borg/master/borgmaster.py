@@ -98,6 +98,7 @@ class CellState:
     ) -> None:
         self.avoids_crashed_pairs = avoids_crashed_pairs
         self.books = Cluster(machines, overcommit=overcommit)
+        """The machines, and the record of which task runs on which."""
         self.jobs: dict[str, Job] = {}
         self.pending: dict[str, None] = {}
         """The pending tasks, starting with the one that has been pending the longest."""
@@ -162,7 +163,8 @@ class CellState:
         victims = tuple(victims)
         if task not in self.pending:
             where = self.books.where(task)
-            return (RUNS_ALREADY if where else NOT_PENDING).format(task=task, machine=where)
+            template = RUNS_ALREADY if where else NOT_PENDING
+            return template.format(task=task, machine=where)
         if machine not in self.books.machines or not self.books.is_up(machine):
             return MACHINE_DOWN.format(machine=machine)
         if (task, machine) in self.crashed:
@@ -178,14 +180,14 @@ class CellState:
         if self.books.overcommit and not is_prod(job.priority):
             return ""
         for placed in self.books.on(machine):
-            if placed.task not in victims and (
-                is_prod(placed.job.priority) or not self.books.overcommit
-            ):
+            if placed.task in victims:
+                continue
+            if is_prod(placed.job.priority) or not self.books.overcommit:
                 free = free.minus(placed.job.request)
         lacking = job.request.lacking(free)
-        return (
-            NO_ROOM.format(task=task, machine=machine, lack=too_little(lacking)) if lacking else ""
-        )
+        if not lacking:
+            return ""
+        return NO_ROOM.format(task=task, machine=machine, lack=too_little(lacking))
 
     def _stop_task(self, task: str, event: str) -> None:
         """Take a running task off its machine. Its life cycle decides whether it runs again."""
@@ -246,14 +248,16 @@ class CellState:
         ]
         placed = [[placement.task, placement.machine] for placement in self.books.placed()]
         down = [name for name in self.books.machines if not self.books.is_up(name)]
+        jobs = [job_as_json(job) for job in self.jobs.values()]
+        crashed = [list(pair) for pair in self.crashed]
         whole = {
             "machines": machines,
             "overcommit": self.books.overcommit,
-            "jobs": [job_as_json(job) for job in self.jobs.values()],
+            "jobs": jobs,
             "pending": list(self.pending),
             "placed": placed,
             "down": down,
-            "crashed": [list(pair) for pair in self.crashed],
+            "crashed": crashed,
             "changes": self.changes,
             "avoids": self.avoids_crashed_pairs,
         }
@@ -278,7 +282,8 @@ class CellState:
             self.books.lose(machine)
         self.pending = dict.fromkeys(whole["pending"])
         self.crashed = dict.fromkeys((task, machine) for task, machine in whole["crashed"])
-        self.changes, self.avoids_crashed_pairs = whole["changes"], whole["avoids"]
+        self.changes = whole["changes"]
+        self.avoids_crashed_pairs = whole["avoids"]
 
     def check(self) -> None:
         """Assert that the placements are consistent, and that pending tasks are not placed
@@ -304,16 +309,15 @@ CHANGES: dict[str, Callable[[CellState, Mapping[str, Any]], Outcome]] = {
 
 def job_as_json(job: Job) -> list[Any]:
     """Return a job as plain values, in the order of its fields."""
-    return [
-        (
-            list(value)
-            if isinstance(value, Resources)
-            else dict(value)
-            if isinstance(value, Frozen)
-            else value
-        )
-        for value in job
-    ]
+    return [_field_as_json(value) for value in job]
+
+
+def _field_as_json(value: object) -> object:
+    if isinstance(value, Resources):
+        return list(value)
+    if isinstance(value, Frozen):
+        return dict(value)
+    return value
 
 
 def job_from_json(values: list[Any]) -> Job:
@@ -324,10 +328,6 @@ def job_from_json(values: list[Any]) -> Job:
     True
     """
     fields = dict(zip(Job._fields, values, strict=True))
-    return Job(
-        **{
-            **fields,
-            "request": Resources(*fields["request"]),
-            "constraints": Frozen(fields["constraints"]),
-        }
-    )
+    fields["request"] = Resources(*fields["request"])
+    fields["constraints"] = Frozen(fields["constraints"])
+    return Job(**fields)

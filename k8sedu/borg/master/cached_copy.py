@@ -97,7 +97,10 @@ class CachedCopy:
         """
         if on == (machine in self.unreachable):
             return
-        self.unreachable.update({machine: None}) if on else self.unreachable.pop(machine)
+        if on:
+            self.unreachable[machine] = None
+        else:
+            del self.unreachable[machine]
         self._mark(UNREACHABLE, machine, on=on)
 
     def task(self, state: CellState, name: str) -> Task:
@@ -107,6 +110,7 @@ class CachedCopy:
         return self.tasks[name]
 
     def _new(self, state: CellState, name: str) -> Task:
+        """Create a task that avoids unreachable machines, and those on which it has crashed."""
         job_name, _, index = name.rpartition("/")
         job = self.extras.get(job_name) or BorgJob.of(state.jobs[job_name])
         plain = Requirement.of(job, int(index))
@@ -131,21 +135,19 @@ class CachedCopy:
         if waits and (name not in state.pending or self._has_crashed(state, task)):
             self.queue.remove(task)
         if self._has_crashed(state, task) and task not in self.cell:
-            del self.tasks[name]
+            del self.tasks[name]  # the next use creates it again, and excludes that machine
 
     def _has_crashed(self, state: CellState, task: Task) -> bool:
         """Return whether the task has crashed on a machine that its requirement does not exclude
         yet.
         """
-        known = [constraint for constraint in task.requirement.hard if constraint.key == "crashed"]
         bad = [machine for name, machine in state.crashed if name == task.name]
-        return bool(bad) and not (
-            known
-            and all(
-                self.cell.attribute("crashed", task.name)[self.cell.number(machine)]
-                for machine in bad
-            )
-        )
+        if not bad:
+            return False
+        if not any(constraint.key == CRASHED for constraint in task.requirement.hard):
+            return True
+        is_excluded = self.cell.attribute(CRASHED, task.name)
+        return not all(is_excluded[self.cell.number(machine)] for machine in bad)
 
     def _follow(self, state: CellState, machine: str) -> None:
         is_up = bool(self.cell.up[self.cell.number(machine)])

@@ -71,9 +71,9 @@ class Fauxmaster:
     def schedule_all_pending(self) -> Answer:
         """Run one pass over all pending tasks and apply its decisions to the Fauxmaster's state."""
         copy = CachedCopy(self.state, PendingQueue())
-        done = Scheduler(copy.cell, rng=Random(0), scorer=SCORERS[self.scorer]).schedule(
-            copy.queue
-        )  # a fixed seed: the same question always gets the same answer
+        # With a fixed seed, the same question always gets the same answer.
+        scheduler = Scheduler(copy.cell, rng=Random(0), scorer=SCORERS[self.scorer])
+        done = scheduler.schedule(copy.queue)
         placed = list[tuple[str, str]]()
         evicted = list[str]()
         for decision in done.placed:
@@ -93,6 +93,7 @@ class Fauxmaster:
         """Return how many tasks of this job would fit without evictions. The Fauxmaster's state
         does not change.
         """
+        # Priority 0 is the lowest, so these tasks cannot evict any.
         return len(self._asked(job._replace(tasks=most, priority=0)).placed)
 
     def would_evict(self, job: Job) -> tuple[str, ...]:
@@ -110,9 +111,8 @@ class Fauxmaster:
         """Assert that each borglet runs exactly the tasks that are placed on its machine."""
         self.state.check()
         for name, borglet in self.borglets.items():
-            assert sorted(borglet.running) == sorted(
-                placed.task for placed in self.state.books.on(name)
-            ), name
+            placed_tasks = [placed.task for placed in self.state.books.on(name)]
+            assert sorted(borglet.running) == sorted(placed_tasks), name
 
 
 def _free_name(name: str, state: CellState) -> str:

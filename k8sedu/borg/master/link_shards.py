@@ -81,14 +81,14 @@ class LinkShard:
     def __init__(self, name: str) -> None:
         self.name = name
         self.machines: tuple[str, ...] = ()
-        self._mine: dict[str, None] = {}
-        self._last: dict[str, Report] = {}
+        self._assigned_machines: dict[str, None] = {}
+        self._last_reports: dict[str, Report] = {}
 
     def take_over(self, machines: Iterable[str]) -> None:
         """Start polling these borglets, without any earlier reports."""
         self.machines = tuple(machines)
-        self._mine = dict.fromkeys(self.machines)
-        self._last.clear()
+        self._assigned_machines = dict.fromkeys(self.machines)
+        self._last_reports.clear()
 
     def receive(self, report: Report) -> Difference | None:
         """Return the difference between a borglet's report and its previous one.
@@ -96,20 +96,20 @@ class LinkShard:
         Raises:
             ShardError: the borglet belongs to a different shard.
         """
-        if report.machine not in self._mine:
+        if report.machine not in self._assigned_machines:
             raise ShardError(
                 f"{self.name} got a report from {report.machine}"
                 f"{choices(self.machines[:5], nothing='it is not responsible for any machine')}"
             )
-        changes = difference(self._last.get(report.machine), report)
-        self._last[report.machine] = report
+        changes = difference(self._last_reports.get(report.machine), report)
+        self._last_reports[report.machine] = report
         return changes
 
     def lose(self, machine: str) -> None:
         """Forget the last report of a borglet that did not answer. Its next report is forwarded in
         full.
         """
-        self._last.pop(machine, None)
+        self._last_reports.pop(machine, None)
 
 
 def share_out(
@@ -131,6 +131,7 @@ def share_out(
             f"got {plural(len(machines), 'borglet')} but no link shards; at least one is required"
         )
     count = len(shards)
+    # Deal the machines like cards; each election starts the deal one shard further on.
     return {
         shard: tuple(machines[(place - election) % count :: count])
         for place, shard in enumerate(shards)

@@ -75,5 +75,7 @@ class NameService:
         return self._range(f"/bns/{self.cell}/{user}/{job}/")
 
     def _range(self, prefix: str) -> dict[str, str]:
-        kvs = self.store.range(prefix, prefix[:-1] + chr(ord(prefix[-1]) + 1)).kvs
+        # Incrementing the last character gives the first key that no longer has the prefix.
+        range_end = prefix[:-1] + chr(ord(prefix[-1]) + 1)
+        kvs = self.store.range(prefix, range_end).kvs
         return {kv.key.decode(): kv.value.decode() for kv in kvs}

@@ -74,11 +74,18 @@ class Load(NamedTuple):
         return "link shards" if self.shard_ms > self.master_ms else "master"
 
 
+class _Traffic(NamedTuple):
+    """What one shard, or the master, reads in one round."""
+
+    messages: int
+    lines: int
+
+
 class _Count(NamedTuple):
     """Messages and lines that each shard and the master read in one round."""
 
-    shards: tuple[tuple[int, int], ...]
-    master: tuple[int, int]
+    shards: tuple[_Traffic, ...]
+    master: _Traffic
 
 
 def load(
@@ -131,24 +138,35 @@ def load(
         fleet,
         rounds=rounds,
         rng=Random(f"{seed}/polling"),
-        share=change_share,
+        change_share=change_share,
         differences=differences,
     )
-    mean = 1 / len(rest)
-    busiest = (
-        [max(count.shards, key=_work_us) for count in rest] if shards else [(0, 0)] * len(rest)
-    )
+    return _average_rounds(first, rest, shards=shards, machines=machines)
+
+
+def _average_rounds(first: _Count, later: list[_Count], *, shards: int, machines: int) -> Load:
+    """Return the mean load of the later rounds, with the duration of the first round."""
+    weight = 1 / len(later)
+    idle = _Traffic(messages=0, lines=0)
+    busiest = [max(count.shards, key=_work_us, default=idle) for count in later]
+    master = [count.master for count in later]
+    shard_lines = sum(traffic.lines for traffic in busiest) * weight
+    master_messages = sum(traffic.messages for traffic in master) * weight
+    master_lines = sum(traffic.lines for traffic in master) * weight
+    shard_us = sum(map(_work_us, busiest)) * weight
+    master_us = sum(map(_work_us, master)) * weight
+    first_us = max(map(_work_us, [*first.shards, first.master]))
     return Load(
         shards=shards,
         machines=machines,
         polls=float(machines),
-        report_lines=sum(_report_lines(count) for count in rest) * mean,
-        shard_lines=sum(lines for _, lines in busiest) * mean,
-        master_messages=sum(count.master[0] for count in rest) * mean,
-        master_lines=sum(count.master[1] for count in rest) * mean,
-        shard_ms=sum(map(_work_us, busiest)) * mean / 1_000,
-        master_ms=sum(_work_us(count.master) for count in rest) * mean / 1_000,
-        first_ms=max(map(_work_us, [*first.shards, first.master])) / 1_000,
+        report_lines=sum(map(_report_lines, later)) * weight,
+        shard_lines=shard_lines,
+        master_messages=master_messages,
+        master_lines=master_lines,
+        shard_ms=shard_us / 1_000,
+        master_ms=master_us / 1_000,
+        first_ms=first_us / 1_000,
     )
 
 
@@ -160,7 +178,8 @@ def loads(shards: Iterable[int] = (1, 5, 20), **more: Any) -> list[Load]:
 
 
 def _fleet(machines: int, tasks: int) -> dict[str, Borglet]:
-    fleet = {name: Borglet(name) for name in (f"m{number}" for number in range(1, machines + 1))}
+    names = [f"m{number}" for number in range(1, machines + 1)]
+    fleet = {name: Borglet(name) for name in names}
     for name, borglet in fleet.items():
         for index in range(tasks):
             borglet.start(f"{name}-{index}/0")
@@ -170,10 +189,9 @@ def _fleet(machines: int, tasks: int) -> dict[str, Borglet]:
 def _parts(shards: int, machines: list[str]) -> list[LinkShard]:
     parts = [LinkShard(f"s{number}") for number in range(1, shards + 1)]
     if parts:
-        for shard, part in zip(
-            parts, share_out(machines, [shard.name for shard in parts]).values(), strict=True
-        ):
-            shard.take_over(part)
+        machines_by_shard = share_out(machines, [shard.name for shard in parts])
+        for shard in parts:
+            shard.take_over(machines_by_shard[shard.name])
     return parts
 
 
@@ -183,20 +201,20 @@ def _rounds(
     *,
     rounds: int,
     rng: Random,
-    share: float,
+    change_share: float,
     differences: bool,
 ) -> Iterator[_Count]:
     yield _poll(parts, fleet, differences=differences)
     for number in range(rounds):
         for borglet in fleet.values():
-            _live(borglet, number, rng, share)
+            _live(borglet, number, rng, change_share)
         yield _poll(parts, fleet, differences=differences)
 
 
-def _live(borglet: Borglet, number: int, rng: Random, share: float) -> None:
+def _live(borglet: Borglet, number: int, rng: Random, change_share: float) -> None:
     """Replace some tasks with new ones between two rounds."""
     for index, task in enumerate(borglet.running):
-        if rng.random() < share:
+        if rng.random() < change_share:
             borglet.stop(task)
             borglet.start(f"{borglet.machine}-{number}-{index}/1")
 
@@ -204,25 +222,26 @@ def _live(borglet: Borglet, number: int, rng: Random, share: float) -> None:
 def _poll(parts: list[LinkShard], fleet: dict[str, Borglet], *, differences: bool) -> _Count:
     """Run one round and count the messages and lines that each shard and the master read."""
     if not parts:
-        return _Count((), (len(fleet), sum(borglet.report().items for borglet in fleet.values())))
+        report_lines = sum(borglet.report().items for borglet in fleet.values())
+        return _Count(shards=(), master=_Traffic(len(fleet), report_lines))
     read = []
     messages = 0
     lines = 0
     for shard in parts:
         reports = [fleet[machine].report() for machine in shard.machines]
-        read.append((len(reports), sum(report.items for report in reports)))
+        read.append(_Traffic(len(reports), sum(report.items for report in reports)))
         for report in reports:
             news = shard.receive(report)
-            if news is not None or not differences:
+            forwarded = news if differences else report
+            if forwarded is not None:
                 messages += 1
-                lines += report.items if news is None or not differences else news.items
-    return _Count(tuple(read), (messages, lines))
+                lines += forwarded.items
+    return _Count(tuple(read), _Traffic(messages, lines))
 
 
 def _report_lines(count: _Count) -> int:
-    return sum(lines for _, lines in count.shards) if count.shards else count.master[1]
+    return sum(shard.lines for shard in count.shards) if count.shards else count.master.lines
 
 
-def _work_us(read: tuple[int, int]) -> int:
-    messages, lines = read
-    return MESSAGE_US * messages + LINE_US * lines
+def _work_us(traffic: _Traffic) -> int:
+    return MESSAGE_US * traffic.messages + LINE_US * traffic.lines

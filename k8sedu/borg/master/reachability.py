@@ -57,7 +57,7 @@ class Reachability:
         """Unreachable machines that the master has not given up on yet, in the order in which they
         became unreachable.
         """
-        self._drained_ms: int | None = None
+        self._last_drain_ms: int | None = None
 
     def missed(self, machine: str) -> bool:
         """Count a missed poll; return True if it makes the machine unreachable."""
@@ -75,11 +75,11 @@ class Reachability:
 
     def due(self, *, now_ms: int) -> str | None:
         """Return the next machine to give up on, or None if it is too early or there is none."""
-        if not self.silent or (
-            self._drained_ms is not None and now_ms - self._drained_ms < self.drain_every_ms
-        ):
+        if not self.silent:
             return None
-        self._drained_ms = now_ms
+        if self._last_drain_ms is not None and now_ms - self._last_drain_ms < self.drain_every_ms:
+            return None
+        self._last_drain_ms = now_ms
         machine = next(iter(self.silent))
         del self.silent[machine]
         return machine
@@ -90,4 +90,4 @@ class Reachability:
         """
         self.counts = dict.fromkeys(machines, self.missed_max)
         self.silent.clear()
-        self._drained_ms = None
+        self._last_drain_ms = None

@@ -210,15 +210,18 @@ class Examiner:
         """
         free = self.cell.free_capacity.free(at, group.base)
         weights = self.weights
-        soft = sum(column[at] == wanted for column, wanted in group.soft) / max(len(group.soft), 1)
-        installed_share = sum(bool(column[at]) for column in group.packages) / max(
-            len(group.packages), 1
-        )
+        met_count = sum(column[at] == wanted for column, wanted in group.soft)
+        met_share = float(met_count / max(len(group.soft), 1))
+        installed_count = sum(bool(column[at]) for column in group.packages)
+        installed_share = installed_count / max(len(group.packages), 1)
+        has_other_kind = self.cell.kinds[group.other_kind, at] > 0
         needs_eviction = any(free[row] < amount for row, amount in group.requests)
+        fit = self._score_fit_one(group, free, self._inverse_by_machine[at])
+        eviction = -self._eviction_penalty(group, at) if needs_eviction else 0.0
         return {
-            "fit": self._score_fit_one(group, free, self._inverse_by_machine[at]),
-            "soft": weights.soft * float(soft),
+            "fit": fit,
+            "soft": weights.soft * met_share,
             "packages": weights.packages * installed_share,
-            "mix": weights.mix if self.cell.kinds[group.other_kind, at] > 0 else 0.0,
-            "eviction": -self._eviction_penalty(group, at) if needs_eviction else 0.0,
+            "mix": weights.mix if has_other_kind else 0.0,
+            "eviction": eviction,
         }

@@ -35,6 +35,7 @@ class ScoredMachine(NamedTuple):
     """The best machine for a task, and its score."""
 
     at: int
+    """The index of the machine in the cell."""
     score: float
 
 
