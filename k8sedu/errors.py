@@ -51,16 +51,18 @@ def report_mistake(error: BaseException | None) -> list[str]:
     ['K8sEduError: size is 0, expected 1 or more']
     """
     # The cause can be a mistake in a function that the user has given to a simulation.
-    places = dict.fromkeys([*_users_lines(error), *_users_lines(error and error.__cause__)])
-    return [*places, f"{type(error).__name__}: {error}", *getattr(error, "__notes__", ())]
+    user_lines = dict.fromkeys(
+        [*_format_user_lines(error), *_format_user_lines(error and error.__cause__)]
+    )
+    return [*user_lines, f"{type(error).__name__}: {error}", *getattr(error, "__notes__", ())]
 
 
-def _users_lines(error: BaseException | None) -> Iterator[str]:
+def _format_user_lines(error: BaseException | None) -> Iterator[str]:
     """Yield the lines of a traceback that belong neither to k8sedu nor to another library."""
     import linecache  # `import k8sedu` needs neither
     import traceback
 
-    for frame, number in traceback.walk_tb(error.__traceback__ if error else None):
+    for frame, line_number in traceback.walk_tb(error.__traceback__ if error else None):
         module = str(frame.f_globals.get("__name__"))
         code = frame.f_code
         is_installed = "site-packages" in code.co_filename or "dist-packages" in code.co_filename
@@ -68,8 +70,8 @@ def _users_lines(error: BaseException | None) -> Iterator[str]:
             continue
         file = "" if module == "__main__" else f"{code.co_filename}, "
         function = "" if code.co_name.startswith("<") else f", in {code.co_name}"
-        text = linecache.getline(code.co_filename, number).strip()
-        yield f"{file}line {number}{function}: {text}"
+        text = linecache.getline(code.co_filename, line_number).strip()
+        yield f"{file}line {line_number}{function}: {text}"
 
 
 def warn_user(

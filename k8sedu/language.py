@@ -29,7 +29,7 @@ LANGUAGES = ("en", "zh")
 _GAP = r"(?<=[\u4e00-\u9fff]) (?=[\u4e00-\u9fff])"
 """A space between two Chinese characters, which appears when a word replaces a name."""
 
-_chosen = "en"
+_current_language = "en"
 
 
 class LanguageError(K8sEduError, ValueError):
@@ -50,10 +50,10 @@ def language(code: str | None = None) -> str:
         ...
     k8sedu.language.LanguageError: unknown language 'fr', expected 'en' or 'zh'
     """
-    global _chosen
+    global _current_language
     if code is not None:
-        _chosen = known_language(code)
-    return _chosen
+        _current_language = known_language(code)
+    return _current_language
 
 
 @contextmanager
@@ -66,12 +66,12 @@ def speaking(code: str) -> Iterator[None]:
     >>> language()
     'en'
     """
-    before = language()
+    previous_code = language()
     language(code)
     try:
         yield
     finally:
-        language(before)
+        language(previous_code)
 
 
 def known_language(code: str) -> str:
@@ -104,8 +104,8 @@ class Words(NamedTuple):
 
     def in_(self, code: str | None = None) -> str:
         """Return the text in the given language, or in the chosen one."""
-        chosen = language() if code is None else known_language(code)
-        return self.zh if chosen == "zh" else self.en
+        language_code = language() if code is None else known_language(code)
+        return self.zh if language_code == "zh" else self.en
 
 
 COMMA = Words(", ", "，")
@@ -169,15 +169,15 @@ def say(en: str, zh: str, /, **values: object) -> Words:
     Words(en='n1 leads term 3', zh='n1 是任期 3 的领导者')
     """
     if Words not in map(type, values.values()):
-        return Words(en.format_map(values).rstrip(), _without_gaps(zh.format_map(values)))
+        return Words(en.format_map(values).rstrip(), _remove_gaps(zh.format_map(values)))
     pairs = {name: value for name, value in values.items() if isinstance(value, Words)}
     english = values | {name: pair.en for name, pair in pairs.items()}
     chinese = values | {name: pair.zh for name, pair in pairs.items()}
-    return Words(en.format_map(english).rstrip(), _without_gaps(zh.format_map(chinese)))
+    return Words(en.format_map(english).rstrip(), _remove_gaps(zh.format_map(chinese)))
 
 
 @lru_cache(maxsize=4_096)
-def _without_gaps(text: str) -> str:
+def _remove_gaps(text: str) -> str:
     return re.sub(_GAP, "", text)
 
 
@@ -187,10 +187,10 @@ def joined(names: Iterable[object]) -> Words:
     >>> joined(("n1", "n2", "n3"))
     Words(en='n1, n2 and n3', zh='n1、n2、n3')
     """
-    listed = [str(name) for name in names]
-    if len(listed) < 2:
-        return both("".join(listed))
-    return Words(f"{', '.join(listed[:-1])} and {listed[-1]}", "、".join(listed))
+    texts = [str(name) for name in names]
+    if len(texts) < 2:
+        return both("".join(texts))
+    return Words(f"{', '.join(texts[:-1])} and {texts[-1]}", "、".join(texts))
 
 
 def separated(parts: Iterable[str | Words], comma: Words = COMMA) -> Words:

@@ -32,10 +32,12 @@ def production_never_preempts_production(decision: Decision) -> str:
     """Check that a production task does not preempt other production tasks."""
     if band_of(decision.task.priority) is not PRODUCTION:
         return ""
-    hit = [victim.name for victim in decision.victims if band_of(victim.priority) is PRODUCTION]
-    if not hit:
+    wrong_victims = [
+        victim.name for victim in decision.victims if band_of(victim.priority) is PRODUCTION
+    ]
+    if not wrong_victims:
         return ""
-    victim_list = ", ".join(hit)
+    victim_list = ", ".join(wrong_victims)
     return f"{decision.task.name} is production and preempts {victim_list}, which is production too"
 
 
@@ -44,14 +46,14 @@ def victims_have_lower_priority(decision: Decision) -> str:
     with it, whatever their priority is.
     """
     allocs = {victim.job.name for victim in decision.victims if victim.job.is_alloc_set}
-    hit = [
-        candidate.name
-        for candidate in decision.victims
-        if candidate.priority >= decision.task.priority and candidate.job.alloc_set not in allocs
+    wrong_victims = [
+        victim.name
+        for victim in decision.victims
+        if victim.priority >= decision.task.priority and victim.job.alloc_set not in allocs
     ]
-    if not hit:
+    if not wrong_victims:
         return ""
-    return f"{decision.task.name} preempts {', '.join(hit)}, whose priority is not lower"
+    return f"{decision.task.name} preempts {', '.join(wrong_victims)}, whose priority is not lower"
 
 
 # -- a cell ----------------------------------------------------------------------------------------
@@ -61,15 +63,17 @@ def prod_is_within_limits(cell: Cell) -> str:
     """Check that the limits of the prod tasks on each machine fit into it. Prod tasks never depend
     on resources that other tasks are expected to leave unused.
     """
-    for at, name in enumerate(cell.names):
+    for machine, name in enumerate(cell.names):
         limits = [
-            task.limit for task in cell.on(at) if is_prod(task.priority) and task not in cell.allocs
+            task.limit
+            for task in cell.on(machine)
+            if is_prod(task.priority) and task not in cell.allocs
         ]
         for row, amounts in enumerate(zip(*limits, strict=True)):
-            if sum(amounts) > cell.capacity[row, at]:
+            if sum(amounts) > cell.capacity[row, machine]:
                 return (
                     f"the prod tasks on {name} may use {sum(amounts)} {COLUMNS[row]} of"
-                    f" {cell.capacity[row, at]}"
+                    f" {cell.capacity[row, machine]}"
                 )
     return ""
 
@@ -77,18 +81,20 @@ def prod_is_within_limits(cell: Cell) -> str:
 def hard_constraints_hold(cell: Cell) -> str:
     """Check that every task's machine meets its hard constraints."""
     for task in cell.running():
-        at = cell.number(cell.where(task) or "")
+        machine = cell.number(cell.where(task) or "")
         for constraint in task.requirement.hard:
-            has_attribute = bool(cell.attribute(constraint.key, constraint.value)[at])
+            has_attribute = bool(cell.attribute(constraint.key, constraint.value)[machine])
             if has_attribute != constraint.wanted:
-                return f"{task.name} runs on {cell.names[at]}, which is not {constraint}"
+                return f"{task.name} runs on {cell.names[machine]}, which is not {constraint}"
     return ""
 
 
 def failed_machines_run_no_tasks(cell: Cell) -> str:
     """Check that a machine that is down runs no tasks."""
-    hit = [cell.names[at] for at in np.flatnonzero(~cell.up).tolist() if cell.on(at)]
-    return f"{', '.join(hit)} is down and runs tasks" if hit else ""
+    busy_machines = [
+        cell.names[machine] for machine in np.flatnonzero(~cell.up).tolist() if cell.on(machine)
+    ]
+    return f"{', '.join(busy_machines)} is down and runs tasks" if busy_machines else ""
 
 
 def no_priority_inversion(cell: Cell, pending: Iterable[Task]) -> str:
@@ -98,9 +104,11 @@ def no_priority_inversion(cell: Cell, pending: Iterable[Task]) -> str:
     for task in pending:
         if task.requirement.alloc_set:
             continue
-        where = np.flatnonzero(check_feasibility(EquivalenceClass(cell, task.requirement)))
-        if len(where):
-            return f"{task.name} waits, but could run on {cell.names[int(where[0])]}"
+        feasible_machines = np.flatnonzero(
+            check_feasibility(EquivalenceClass(cell, task.requirement))
+        )
+        if len(feasible_machines):
+            return f"{task.name} waits, but could run on {cell.names[int(feasible_machines[0])]}"
     return ""
 
 
@@ -122,11 +130,11 @@ def check(cell: Cell, decisions: Iterable[Decision], pending: Iterable[Task]) ->
         BrokenPromiseError: a guarantee is broken; the message names it.
     """
     complaints = [
-        (name, predicate(decision))
+        (name, invariant(decision))
         for decision in decisions
-        for name, predicate in OF_A_DECISION.items()
+        for name, invariant in OF_A_DECISION.items()
     ]
-    complaints += [(name, holds(cell)) for name, holds in OF_A_CELL.items()]
+    complaints += [(name, invariant(cell)) for name, invariant in OF_A_CELL.items()]
     complaints.append(("no priority inversion", no_priority_inversion(cell, pending)))
     for name, sentence in complaints:
         if sentence:

@@ -89,14 +89,14 @@ class Laboratory(Explorer):
         self.draft = Draft(cores=4, tasks=1) if plan.template else Draft()
         self.language = language
         self.history = History(plan, Plan.run)
-        shown = list(moments(self.trace, shown_steps(self.trace), self._boards()))
+        run_moments = list(moments(self.trace, shown_steps(self.trace), self._make_boards()))
         # The small cell opens once all of its jobs have been considered. That is the second-to-last
         # moment, because the last one only marks the end of the run.
-        self._opening_us = shown[-2].time_us if plan.template else None
-        self._moments = tuple(self._with_opening(shown))
-        first = self._dressed(film_of(self._moments, is_live=True))
+        self._opening_us = run_moments[-2].time_us if plan.template else None
+        self._moments = tuple(self._insert_opening(run_moments))
+        first_film = self._add_controls(film_of(self._moments, is_live=True))
         start = len(self._moments) - 2 if plan.template else None
-        super().__init__(replace(first, start=start), self._happen)
+        super().__init__(replace(first_film, start=start), self._handle_event)
         self.has_new_start = bool(plan.template)
 
     @told
@@ -106,7 +106,7 @@ class Laboratory(Explorer):
         settings = self.plan.settings.evolve(protect_prod=False)  # the weights of that release
         self.history = History(Plan.new()._replace(settings=settings), Plan.run)
         self._opening_us = None
-        self.show(self._redrawn(0, 0))
+        self.show(self._redraw_film(0, 0))
 
     @property
     def plan(self) -> Plan:
@@ -121,114 +121,126 @@ class Laboratory(Explorer):
     def trace_until(self, step: int) -> Trace:
         """Return the run as far as the film has shown it. A decision counts from its last stage."""
         moment = self._moments[step]
-        is_open = moment.board.task is not None and moment.kind not in CLOSING
-        step_count = moment.step if is_open else moment.step + 1
+        is_undecided = moment.board.task is not None and moment.kind not in CLOSING
+        step_count = moment.step if is_undecided else moment.step + 1
         return replace(self.trace, steps=self.trace.steps[:step_count])
 
     def draw_slides(self, start_us: int, end_us: int) -> Document:
         """Return a period of the run, with its version for slides."""
         return film_of(self._moments[self.film.step_at(start_us) : self.film.step_at(end_us) + 1])
 
-    def _happen(self, event: Event) -> Document | None:
+    def _handle_event(self, event: Event) -> Document | None:
         """Handle an action of the reader, and play on to its consequence."""
-        wish = event.action or event.control or ""
-        before = self.plan
-        if wish in Draft._fields:
-            self.draft = self.draft._replace(**{wish: int(event.value or 0)})
+        action = event.action or event.control or ""
+        previous_plan = self.plan
+        if action in Draft._fields:
+            self.draft = self.draft._replace(**{action: int(event.value or 0)})
             # A browser keeps its own playhead; a saved page needs the step to start at.
-            return replace(self._dressed(self.film), start=None if self.is_watched else self.step)
-        if wish == "follow":
-            return self._follow(_name_of_target(event), event.time_us)
-        if wish == UNDO.id:
-            return self._redrawn(0, event.time_us) if self.history.undo() else None
-        if wish not in WISHES:
+            return replace(
+                self._add_controls(self.film), start=None if self.is_watched else self.step
+            )
+        if action == "follow":
+            return self._follow_task(_name_of_target(event), event.time_us)
+        if action == UNDO.id:
+            return self._redraw_film(0, event.time_us) if self.history.undo() else None
+        if action not in WISHES:
             return None
-        self.history.change(WISHES[wish](self, event))
-        if wish in {"order", "preemption"}:
-            return self._redrawn(0, event.time_us)
+        self.history.change(WISHES[action](self, event))
+        if action in {"order", "preemption"}:
+            return self._redraw_film(0, event.time_us)
         film = self._play_consequence(
-            event, job=self.plan.jobs[-1].name if wish == "submit" else ""
+            event, job=self.plan.jobs[-1].name if action == "submit" else ""
         )
-        return replace(film, notice=dropped(_later(before, event.time_us)))
+        return replace(film, notice=dropped(_count_later_actions(previous_plan, event.time_us)))
 
     def _play_consequence(self, event: Event, *, job: str) -> Document:
         """Redraw the film after an action, and set it to play until the action has had its effect.
 
         `job` is the job that the action submitted, if any.
         """
-        film = self._redrawn(event.time_us + 1, event.time_us)
-        first = self._before(event.time_us + 1)
+        film = self._redraw_film(event.time_us + 1, event.time_us)
+        first = self._count_frames_before(event.time_us + 1)
         until = consequence(self._moments, first, job=job)
         if (event.shape or "").startswith("machine/") and self._moments[until].kind in AFTERMATH:
-            film, until = self._summed_up(film, first, until)
+            film, until = self._insert_summary(film, first, until)
         return replace(film, plays=True, until=until)
 
-    def _summed_up(self, film: Document, first: int, last: int) -> tuple[Document, int]:
+    def _insert_summary(self, film: Document, first: int, last: int) -> tuple[Document, int]:
         """Add a summary after the consequence of a machine's change, and return its number."""
-        cause = next((each for each in self._moments[first:last] if each.kind in STATES), None)
+        cause = next(
+            (moment for moment in self._moments[first:last] if moment.kind in STATES), None
+        )
         if cause is None:
             return film, last
         steps = self.trace.steps[cause.step : self._moments[last].step + 1]
-        summary = Aftermath(steps, self._boards()).moment()
-        rest = [*self._moments[first : last + 1], summary, *self._moments[last + 1 :]]
-        return replace(self._joined(first, rest), start=film.start), last + 1
+        summary = Aftermath(steps, self._make_boards()).moment()
+        new_moments = [*self._moments[first : last + 1], summary, *self._moments[last + 1 :]]
+        return replace(self._splice_film(first, new_moments), start=film.start), last + 1
 
-    def _follow(self, task: str, now_us: int) -> Document:
+    def _follow_task(self, task: str, now_us: int) -> Document:
         """Play on until a pending task is placed. If it never is, show why it waits now."""
-        if found := outcome_of(self._moments, task, now_us):
-            start, until = found
-            return replace(self._dressed(self.film), start=start, until=until, plays=True)
+        if outcome_steps := outcome_of(self._moments, task, now_us):
+            start, until = outcome_steps
+            return replace(self._add_controls(self.film), start=start, until=until, plays=True)
         step = self.trace.at(now_us)
         frame = frame_of(step)
         if task not in frame.queue:
             raise K8sEduError(f"got the task {task!r}, expected one of those in the pending queue")
-        decision = Decision(self._boards(), frame, task, [step._replace(kind="follow")])
-        asked = [each._replace(time_us=now_us) for each in decision.moments(is_slow=True)]
-        kept = self._before(now_us + 1)
-        film = self._joined(kept, [*asked, *self._moments[kept:]])
-        return replace(film, start=kept, until=kept + len(asked) - 1, plays=True)
+        decision = Decision(self._make_boards(), frame, task, [step._replace(kind="follow")])
+        explanation = [moment._replace(time_us=now_us) for moment in decision.moments(is_slow=True)]
+        kept_count = self._count_frames_before(now_us + 1)
+        film = self._splice_film(kept_count, [*explanation, *self._moments[kept_count:]])
+        return replace(film, start=kept_count, until=kept_count + len(explanation) - 1, plays=True)
 
-    def _redrawn(self, since_us: int, now_us: int) -> Document:
+    def _redraw_film(self, since_us: int, now_us: int) -> Document:
         """Return the film with new frames from `since_us` on, paused at `now_us`."""
         # An action at the end prolongs the run, so its former last frame must go.
         since_us = min(since_us, self._moments[-1].time_us)
-        kept = self._before(since_us)
+        kept_count = self._count_frames_before(since_us)
         steps = shown_steps(self.trace)
-        if kept:
-            later = self.trace[self.trace.at(since_us - 1).index + 1 :]
-            steps = [step for step in later if step.kind not in DULL]
-        rest = list(moments(self.trace, steps, self._boards()))
-        film = self._joined(kept, rest if kept else self._with_opening(rest))
-        return replace(film, start=max(self._before(now_us + 1) - 1, 0))
+        if kept_count:
+            later_steps = self.trace[self.trace.at(since_us - 1).index + 1 :]
+            steps = [step for step in later_steps if step.kind not in DULL]
+        new_moments = list(moments(self.trace, steps, self._make_boards()))
+        film = self._splice_film(
+            kept_count, new_moments if kept_count else self._insert_opening(new_moments)
+        )
+        return replace(film, start=max(self._count_frames_before(now_us + 1) - 1, 0))
 
-    def _with_opening(self, shown: Moments) -> Moments:
+    def _insert_opening(self, run_moments: Moments) -> Moments:
         """Add the moment on which the lab opens to those of the whole run."""
         if self._opening_us is None:
-            return shown
-        place = bisect_right(shown, self._opening_us, key=lambda moment: moment.time_us)
-        opening = at_rest(self.trace.at(self._opening_us), self._boards())
-        return [*shown[:place], opening._replace(time_us=self._opening_us), *shown[place:]]
+            return run_moments
+        index = bisect_right(run_moments, self._opening_us, key=lambda moment: moment.time_us)
+        opening = at_rest(self.trace.at(self._opening_us), self._make_boards())
+        return [
+            *run_moments[:index],
+            opening._replace(time_us=self._opening_us),
+            *run_moments[index:],
+        ]
 
-    def _joined(self, kept_count: int, rest: Moments) -> Document:
-        """Return the film with its first `kept_count` moments, followed by `rest`."""
-        self._moments = (*self._moments[:kept_count], *rest)
-        return self._dressed(continued(self.film, film_of(rest, is_live=True), kept=kept_count))
+    def _splice_film(self, kept_count: int, new_moments: Moments) -> Document:
+        """Return the film with its first `kept_count` moments, followed by `new_moments`."""
+        self._moments = (*self._moments[:kept_count], *new_moments)
+        return self._add_controls(
+            continued(self.film, film_of(new_moments, is_live=True), kept=kept_count)
+        )
 
-    def _before(self, time_us: int) -> int:
+    def _count_frames_before(self, time_us: int) -> int:
         """Return the number of frames before a time, without drawing any."""
         return bisect_left(self._moments, time_us, key=lambda moment: moment.time_us)
 
-    def _boards(self) -> CellBoards:
+    def _make_boards(self) -> CellBoards:
         return CellBoards(self.trace.parameters, is_live=True)
 
-    def _dressed(self, film: Document) -> Document:
+    def _add_controls(self, film: Document) -> Document:
         """Return a paused film with the lab's title, menus and current controls."""
         return replace(
             film,
             title=TITLE,
             language=self.language,
             menus=MENUS,
-            controls=tuple(_controls(self.plan, self.draft)),
+            controls=tuple(_build_controls(self.plan, self.draft)),
             start=None,
             until=None,
             plays=False,
@@ -252,17 +264,17 @@ def continue_run(run: Trace, *, language: str | None = None) -> Laboratory:
     return laboratory
 
 
-def _later(plan: Plan, now_us: int) -> int:
+def _count_later_actions(plan: Plan, now_us: int) -> int:
     """Return the number of a plan's actions after a time."""
-    left = plan.until(now_us)
+    truncated_plan = plan.until(now_us)
     kinds = ("jobs", "faults", "scorers")
-    return sum(len(getattr(plan, kind)) - len(getattr(left, kind)) for kind in kinds)
+    return sum(len(getattr(plan, kind)) - len(getattr(truncated_plan, kind)) for kind in kinds)
 
 
 # -- controls --------------------------------------------------------------------------------------
 
 
-def _controls(plan: Plan, draft: Draft) -> Iterator[Control]:
+def _build_controls(plan: Plan, draft: Draft) -> Iterator[Control]:
     yield Choice("priority", Words("priority", "优先级"), BANDS, str(draft.priority))
     yield Button("submit", Words("Submit the job", "提交作业"))
     yield Slider(
@@ -299,33 +311,35 @@ def _name_of_target(event: Event) -> str:
     return (event.shape or "").partition("/")[2]
 
 
-def _fault(laboratory: Laboratory, event: Event) -> Plan:
+def _inject_fault(laboratory: Laboratory, event: Event) -> Plan:
     name = _name_of_target(event)
     return laboratory.plan.with_fault(event.action or "", name, now_us=event.time_us)
 
 
-def _scheduler(laboratory: Laboratory, event: Event) -> Plan:
+def _toggle_scheduler(laboratory: Laboratory, event: Event) -> Plan:
     frame = laboratory.trace.at(event.time_us).frame
-    works = frame is None or frame.more.scheduler.works
-    return laboratory.plan.with_scheduler(works=not works, now_us=event.time_us)
+    is_running = frame is None or frame.more.scheduler.works
+    return laboratory.plan.with_scheduler(works=not is_running, now_us=event.time_us)
 
 
-def _setting(name: str, convert: Callable[[Any], Any]) -> Callable[[Laboratory, Event], Plan]:
+def _make_setting_action(
+    name: str, convert: Callable[[Any], Any]
+) -> Callable[[Laboratory, Event], Plan]:
     """Return an action that changes a setting and restarts the run from the beginning."""
     return lambda laboratory, event: laboratory.plan._replace(**{name: convert(event.value)})
 
 
 WISHES: dict[str, Callable[[Laboratory, Event], Plan]] = {
-    **dict.fromkeys(("crash", "restart", "pause", "resume"), _fault),
+    **dict.fromkeys(("crash", "restart", "pause", "resume"), _inject_fault),
     "submit": lambda laboratory, event: laboratory.plan.with_job(
         laboratory.draft, now_us=event.time_us
     ),
     "kill_master": lambda laboratory, event: laboratory.plan.without_master(now_us=event.time_us),
-    "kill_scheduler": _scheduler,
+    "kill_scheduler": _toggle_scheduler,
     "scorer": lambda laboratory, event: laboratory.plan.with_scorer(
         str(event.value), now_us=event.time_us
     ),
-    "order": _setting("order", str),
-    "preemption": _setting("preemption", bool),
+    "order": _make_setting_action("order", str),
+    "preemption": _make_setting_action("preemption", bool),
 }
 """Action of the reader → function that returns the new plan."""

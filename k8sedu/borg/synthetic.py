@@ -99,14 +99,14 @@ class SyntheticCell(NamedTuple):
 
     def usage(self) -> dict[str, Resources]:
         """Return what one task of each job uses. No task uses more than its limit."""
-        assumed = self.assumptions
+        assumptions = self.assumptions
         usage = {}
         for job in self.jobs:
             amounts = []
             for row in _CPU_AND_MEMORY:
-                of_usage = _share_of_kind(assumed.prod_usage[row], is_prod=job.is_prod)
-                of_limits = _share_of_kind(assumed.prod_limits[row], is_prod=job.is_prod)
-                used_fraction = min(assumed.used * of_usage / of_limits, 1)
+                usage_share = _share_of_kind(assumptions.prod_usage[row], is_prod=job.is_prod)
+                limit_share = _share_of_kind(assumptions.prod_limits[row], is_prod=job.is_prod)
+                used_fraction = min(assumptions.used * usage_share / limit_share, 1)
                 amounts.append(round(job.limit[row] * used_fraction))
             usage[job.name] = Resources(*amounts)
         return usage
@@ -138,12 +138,12 @@ def make_cell(rng: Random, assumptions: Assumptions = Assumptions()) -> Syntheti
     """
     assumptions.check_limits()
     if assumptions.machines < 1 or not 1 <= assumptions.jobs <= assumptions.tasks:
-        met = (
+        counts = (
             f"{assumptions.machines} machines, {assumptions.jobs} jobs and {assumptions.tasks}"
             " tasks"
         )
         raise SyntheticCellError(
-            f"got {met}, expected at least one machine, one job, and one task per job"
+            f"got {counts}, expected at least one machine, one job, and one task per job"
         )
     shares = (*assumptions.prod_limits, *assumptions.prod_usage)
     if not all(0 < share < 1 for share in shares) or assumptions.used < 0:
@@ -151,15 +151,18 @@ def make_cell(rng: Random, assumptions: Assumptions = Assumptions()) -> Syntheti
             f"got prod_limits={assumptions.prod_limits}, prod_usage={assumptions.prod_usage} and"
             f" used={assumptions.used}, expected shares between 0 and 1"
         )
-    machines = tuple(_machine(number, rng, assumptions) for number in range(assumptions.machines))
-    sizes = _sizes(rng, assumptions)
+    machines = tuple(
+        _generate_machine(number, rng, assumptions) for number in range(assumptions.machines)
+    )
+    sizes = _draw_job_sizes(rng, assumptions)
     drafts = [
-        _draft(number, tasks, rng, assumptions) for number, tasks in enumerate(sizes, start=1)
+        _generate_unscaled_job(number, tasks, rng, assumptions)
+        for number, tasks in enumerate(sizes, start=1)
     ]
-    return SyntheticCell(machines, _scaled(machines, drafts, assumptions), assumptions)
+    return SyntheticCell(machines, _scale_jobs(machines, drafts, assumptions), assumptions)
 
 
-def _machine(number: int, rng: Random, assumptions: Assumptions) -> Machine:
+def _generate_machine(number: int, rng: Random, assumptions: Assumptions) -> Machine:
     shape_shares = [share for *_, share in assumptions.shapes]
     cores, gib, _ = rng.choices(assumptions.shapes, shape_shares)[0]
     rack = number // assumptions.machines_per_rack
@@ -174,33 +177,39 @@ def _machine(number: int, rng: Random, assumptions: Assumptions) -> Machine:
     )
 
 
-def _sizes(rng: Random, assumptions: Assumptions) -> list[int]:
+def _draw_job_sizes(rng: Random, assumptions: Assumptions) -> list[int]:
     """Return the number of tasks of each job: one each, and the rest divided with heavy-tailed
     weights.
     """
     weights = [(1 - rng.random()) ** -assumptions.unevenness for _ in range(assumptions.jobs)]
-    spare = assumptions.tasks - assumptions.jobs
-    whole = sum(weights)
-    sizes = [1 + int(spare * weight / whole) for weight in weights]
+    spare_tasks = assumptions.tasks - assumptions.jobs
+    total_weight = sum(weights)
+    sizes = [1 + int(spare_tasks * weight / total_weight) for weight in weights]
     for number in range(assumptions.tasks - sum(sizes)):
         sizes[number % len(sizes)] += 1
     return sizes
 
 
-def _draft(number: int, tasks: int, rng: Random, assumptions: Assumptions) -> BorgJob:
+def _generate_unscaled_job(
+    number: int, tasks: int, rng: Random, assumptions: Assumptions
+) -> BorgJob:
     """Return a job whose requests are not scaled yet."""
-    prod = rng.random() < assumptions.prod_share
-    tiny = not prod and rng.random() < assumptions.tiny_share
+    is_prod = rng.random() < assumptions.prod_share
+    is_tiny = not is_prod and rng.random() < assumptions.tiny_share
     cores = (
-        rng.uniform(0.02, 0.09) if tiny else rng.choice(assumptions.cores) * rng.uniform(0.7, 1.4)
+        rng.uniform(0.02, 0.09)
+        if is_tiny
+        else rng.choice(assumptions.cores) * rng.uniform(0.7, 1.4)
     )
     ratio_shares = [share for _, share in assumptions.gib_per_core]
     typical_ratio, _ = rng.choices(assumptions.gib_per_core, ratio_shares)[0]
-    ratio = typical_ratio * rng.uniform(0.7, 1.4)
-    name = f"service-{number}" if prod else f"batch-{number}"
+    gib_per_core = typical_ratio * rng.uniform(0.7, 1.4)
+    name = f"service-{number}" if is_prod else f"batch-{number}"
     user = f"user-{rng.randint(1, assumptions.users)}"
-    limit = Resources(cpu_millicores=round(cores * 1000), memory_bytes=round(cores * ratio * GIB))
-    priority = rng.choice(PROD_PRIORITIES if prod else NON_PROD_PRIORITIES)
+    limit = Resources(
+        cpu_millicores=round(cores * 1000), memory_bytes=round(cores * gib_per_core * GIB)
+    )
+    priority = rng.choice(PROD_PRIORITIES if is_prod else NON_PROD_PRIORITIES)
     is_picky = rng.random() < assumptions.picky_share
     constraints = (rng.choice(PICKY),) if is_picky else ()
     return BorgJob(
@@ -208,24 +217,29 @@ def _draft(number: int, tasks: int, rng: Random, assumptions: Assumptions) -> Bo
     )
 
 
-def _scaled(
+def _scale_jobs(
     machines: tuple[Machine, ...], drafts: list[BorgJob], assumptions: Assumptions
 ) -> tuple[BorgJob, ...]:
     """Scale the requests so that they use the desired share of the cell. This takes several rounds,
     because large requests are capped.
     """
-    have = [sum(machine.capacity[row] for machine in machines) for row in _CPU_AND_MEMORY]
-    most = [min(machine.capacity[row] for machine in machines) * 9 // 10 for row in _CPU_AND_MEMORY]
+    capacity = [sum(machine.capacity[row] for machine in machines) for row in _CPU_AND_MEMORY]
+    max_request = [
+        min(machine.capacity[row] for machine in machines) * 9 // 10 for row in _CPU_AND_MEMORY
+    ]
     fills = (assumptions.cpu_fill, assumptions.memory_fill)
     kinds = {job.is_prod for job in drafts}
     for _ in range(ROUNDS):
         factors: dict[bool, list[float]] = {is_prod: [] for is_prod in kinds}
         for row in _CPU_AND_MEMORY:
             for is_prod, share in _divide_limits(kinds, row, assumptions).items():
-                asked = sum(job.limit[row] * job.tasks for job in drafts if job.is_prod == is_prod)
-                factors[is_prod].append(share * fills[row] * have[row] / asked)
+                requested = sum(
+                    job.limit[row] * job.tasks for job in drafts if job.is_prod == is_prod
+                )
+                factors[is_prod].append(share * fills[row] * capacity[row] / requested)
         drafts = [
-            job._replace(limit=_request(job.limit, factors[job.is_prod], most)) for job in drafts
+            job._replace(limit=_scale_request(job.limit, factors[job.is_prod], max_request))
+            for job in drafts
         ]
     return tuple(job.checked() for job in drafts)
 
@@ -242,12 +256,12 @@ def _share_of_kind(prod_share: float, *, is_prod: bool) -> float:
     return prod_share if is_prod else 1 - prod_share
 
 
-def _request(limit: Resources, factors: list[float], most: list[int]) -> Resources:
+def _scale_request(limit: Resources, factors: list[float], max_request: list[int]) -> Resources:
     """Return a request scaled and rounded to ten millicores and one MiB, capped at nine tenths of
     the smallest machine.
     """
     cpu_factor, memory_factor = factors
-    max_millicores, max_bytes = most
+    max_millicores, max_bytes = max_request
     millicores = max(10, round(limit.cpu_millicores * cpu_factor, -1))
     mib = max(1, round(limit.memory_bytes * memory_factor / MIB))
     return Resources(

@@ -48,10 +48,10 @@ class Allocs:
 
     def left(self, alloc: Task) -> tuple[int, ...]:
         """Return the free resources of an alloc. O(tasks inside)."""
-        left = alloc.limit
+        free = alloc.limit
         for task in self._tasks_by_alloc[alloc]:
-            left = tuple(map(sub, left, task.limit))
-        return left
+            free = tuple(map(sub, free, task.limit))
+        return free
 
     def has_room(self, task: Task, alloc: Task) -> bool:
         """Return whether a task fits into the free resources of an alloc."""
@@ -64,11 +64,11 @@ class Allocs:
         The alloc with the same index as the task comes first, so a server and its log saver run
         together.
         """
-        wanted = [
+        candidates = [
             alloc for alloc in self._tasks_by_alloc if alloc.job.name == task.requirement.alloc_set
         ]
-        wanted.sort(key=lambda alloc: (alloc.index != task.index, alloc.index))
-        return next((alloc for alloc in wanted if self.has_room(task, alloc)), None)
+        candidates.sort(key=lambda alloc: (alloc.index != task.index, alloc.index))
+        return next((alloc for alloc in candidates if self.has_room(task, alloc)), None)
 
     def put(self, task: Task, alloc: Task) -> None:
         """Record that a task starts in an alloc."""

@@ -141,17 +141,19 @@ class Cell:
         Raises:
             CellError: see the class.
         """
-        at = self.number(machine)
+        index = self.number(machine)
         if task in self._machine_of:
             raise CellError(f"{task.name} already runs on {self.names[self._machine_of[task]]}")
         limit, priority, *_ = task.requirement
         # A quick comparison comes first, because the full check builds a sentence.
-        if not self.up[at] or any(map(gt, limit, self.free_capacity.free(at, self.base(priority)))):
-            lacking = self.lacking(task, at)
+        if not self.up[index] or any(
+            map(gt, limit, self.free_capacity.free(index, self.base(priority)))
+        ):
+            lacking = self.lacking(task, index)
             if lacking:  # empty if the task does not request the overcommitted resource
-                raise CellError(f"no room for {task.name} on {self.names[at]}: {lacking}")
-        self.free_capacity.take(at, self._share(priority, limit))
-        self._book(task, at)
+                raise CellError(f"no room for {task.name} on {self.names[index]}: {lacking}")
+        self.free_capacity.take(index, self._compute_share(priority, limit))
+        self._record_task(task, index)
         if task.job.is_alloc_set:
             self.allocs.open(task)
 
@@ -162,14 +164,14 @@ class Cell:
         Raises:
             CellError: the machine is down, or the task is already in this cell.
         """
-        at = self.number(machine)
-        if task in self._machine_of or not self.up[at]:
+        index = self.number(machine)
+        if task in self._machine_of or not self.up[index]:
             raise CellError(
-                f"cannot add {task.name} to {self.names[at]}: the machine is down, or the task is"
+                f"cannot add {task.name} to {self.names[index]}: the machine is down, or the task is"
                 " already running"
             )
-        self.free_capacity.take(at, self._share(task.priority, task.limit))
-        self._book(task, at)
+        self.free_capacity.take(index, self._compute_share(task.priority, task.limit))
+        self._record_task(task, index)
         if reservation is not None:
             self.reserve(task, reservation)
 
@@ -190,7 +192,7 @@ class Cell:
                 " alloc is not running or has no room"
             )
         self.allocs.put(task, alloc)
-        self._book(task, self._machine_of[alloc])
+        self._record_task(task, self._machine_of[alloc])
         self.free_capacity.touch(self._machine_of[alloc])
 
     def remove(self, task: Task) -> str:
@@ -199,21 +201,21 @@ class Cell:
         Raises:
             CellError: the task is not running, or it is an alloc that still contains tasks.
         """
-        at = self._machine_of.get(task, -1)
-        if at < 0:
+        index = self._machine_of.get(task, -1)
+        if index < 0:
             raise CellError(f"cannot remove {task.name}, because it is not running")
         if self.allocs.inside(task):
             raise CellError(f"{task.name} is an alloc that still has tasks; remove them first")
-        self.free_capacity.give(at, self._share_now(task))
+        self.free_capacity.give(index, self._current_share(task))
         del self._machine_of[task]
         self.allocs.leave(task)
         self._reserved.pop(task, None)
-        del self._tasks_by_machine[at][task]
-        self.kinds[1 if is_prod(task.priority) else 0, at] -= 1
-        self._tally(task.priority, -1)
-        self.domains.count(task.job.spread_group, at, -1)
+        del self._tasks_by_machine[index][task]
+        self.kinds[1 if is_prod(task.priority) else 0, index] -= 1
+        self._count_priority(task.priority, -1)
+        self.domains.count(task.job.spread_group, index, -1)
         self.gains += 1
-        return self.names[at]
+        return self.names[index]
 
     def reserve(self, task: Task, reservation: Vector) -> None:
         """Set the expected usage of a running task. Non-prod tasks may use the rest of its limit.
@@ -222,42 +224,42 @@ class Cell:
         Raises:
             CellError: the task is not running, or the reservation is negative.
         """
-        at = self._machine_of.get(task, -1)
-        if at < 0 or min(reservation) < 0:
+        index = self._machine_of.get(task, -1)
+        if index < 0 or min(reservation) < 0:
             raise CellError(
                 f"{task.name} cannot reserve {reservation}: the task is not running, or an amount"
                 " is negative"
             )
-        self.free_capacity.give(at, self._share_now(task))
+        self.free_capacity.give(index, self._current_share(task))
         self._reserved[task] = reservation
-        self.free_capacity.take(at, self._share_now(task))
+        self.free_capacity.take(index, self._current_share(task))
         self.gains += 1
 
     def lose(self, machine: str | int) -> tuple[Task, ...]:
         """Mark a machine as down; return the lost tasks in the order in which they were placed."""
-        at = self.number(machine)
-        lost = tuple(self._tasks_by_machine[at])
+        index = self.number(machine)
+        lost = tuple(self._tasks_by_machine[index])
         for task in reversed(lost):  # tasks in an alloc before the alloc itself
             self.remove(task)
-        self.up[at] = False
-        self.free_capacity.touch(at)
+        self.up[index] = False
+        self.free_capacity.touch(index)
         return lost
 
     def return_(self, machine: str | int) -> None:
         """Mark a machine as up and empty."""
-        at = self.number(machine)
-        self.up[at] = True
-        self.free_capacity.touch(at)
+        index = self.number(machine)
+        self.up[index] = True
+        self.free_capacity.touch(index)
         self.gains += 1
 
     def mark(self, machine: str | int, key: str, value: str, *, on: bool) -> None:
         """Set or remove an attribute of a machine."""
-        at = self.number(machine)
+        index = self.number(machine)
         column = self.attribute(key, value)
-        if bool(column[at]) != on:
-            column[at] = on
-            self._update_alternatives(at, key, value)
-            self.free_capacity.touch(at)
+        if bool(column[index]) != on:
+            column[index] = on
+            self._update_alternatives(index, key, value)
+            self.free_capacity.touch(index)
             self.gains += 1
 
     def _update_alternatives(self, index: int, key: str, value: str) -> None:
@@ -287,8 +289,8 @@ class Cell:
 
     def where(self, task: Task) -> str | None:
         """Return the machine of a task, or None."""
-        at = self._machine_of.get(task)
-        return None if at is None else self.names[at]
+        index = self._machine_of.get(task)
+        return None if index is None else self.names[index]
 
     def on(self, machine: str | int) -> tuple[Task, ...]:
         """Return the tasks on a machine in the order in which they were placed."""
@@ -310,23 +312,23 @@ class Cell:
         """Return the level of a task with this priority. The first call for a level creates it in
         O(tasks).
         """
-        wanted = Level(preempts_below(priority), is_prod(priority))
-        if wanted not in self.levels:
-            self.levels.append(wanted)
+        level = Level(preempts_below(priority), is_prod(priority))
+        if level not in self.levels:
+            self.levels.append(level)
             self._share_cache.clear()
-            self.free_capacity.add(self._new_plane(wanted))
-        return self.levels.index(wanted)
+            self.free_capacity.add(self._derive_plane(level))
+        return self.levels.index(level)
 
     def lacking(self, task: Task, machine: str | int) -> str:
         """Return why a task cannot run on a machine without evictions; "" if it can."""
-        at = self.number(machine)
-        if not self.up[at]:
+        index = self.number(machine)
+        if not self.up[index]:
             return "the machine is down"
-        free = self.free_capacity.free(at, self.base(task.priority))
+        free = self.free_capacity.free(index, self.base(task.priority))
         lacking = [
             name
-            for name, have, need in zip(COLUMNS, free, task.limit, strict=True)
-            if need and have < need
+            for name, available, requested in zip(COLUMNS, free, task.limit, strict=True)
+            if requested and available < requested
         ]
         return too_little(lacking) if lacking else ""
 
@@ -357,37 +359,43 @@ class Cell:
 
     # -- bookkeeping -------------------------------------------------------------------------------
 
-    def _book(self, task: Task, at: int) -> None:
+    def _record_task(self, task: Task, index: int) -> None:
         """Record a running task, except for its resources."""
-        self._machine_of[task] = at
-        self._tasks_by_machine[at][task] = None
-        self.kinds[1 if is_prod(task.requirement.priority) else 0, at] += 1
-        self._tally(task.requirement.priority, 1)
-        self.domains.count(task.job.spread_group, at, 1)
+        self._machine_of[task] = index
+        self._tasks_by_machine[index][task] = None
+        self.kinds[1 if is_prod(task.requirement.priority) else 0, index] += 1
+        self._count_priority(task.requirement.priority, 1)
+        self.domains.count(task.job.spread_group, index, 1)
         for package in task.requirement.packages:
-            self.package(package)[at] = True
+            self.package(package)[index] = True
 
-    def _tally(self, priority: int, change: int) -> None:
+    def _count_priority(self, priority: int, change: int) -> None:
         """Count a new or removed task of this priority."""
-        left = self._task_count_by_priority.get(priority, 0) + change
-        self._task_count_by_priority[priority] = left
+        count = self._task_count_by_priority.get(priority, 0) + change
+        self._task_count_by_priority[priority] = count
         # The minimum can change only when a priority gains its first task or loses its last.
-        if left == 1 or not left:
+        if count == 1 or not count:
             self.lowest = min(
-                (level for level, tasks in self._task_count_by_priority.items() if tasks),
+                (
+                    other_priority
+                    for other_priority, task_count in self._task_count_by_priority.items()
+                    if task_count
+                ),
                 default=HIGHEST,
             )
 
-    def _share(self, priority: int, limit: Vector, reservation: Vector | None = None) -> Whole:
+    def _compute_share(
+        self, priority: int, limit: Vector, reservation: Vector | None = None
+    ) -> Whole:
         """Return (levels, resources): how much a task reduces the free capacity at each level."""
-        if reservation is None and (known := self._share_cache.get((priority, limit))) is not None:
-            return known
+        if reservation is None and (cached := self._share_cache.get((priority, limit))) is not None:
+            return cached
         expected = reservation or limit
-        nothing = (0,) * len(COLUMNS)
+        zeros = (0,) * len(COLUMNS)
         planes: list[Vector] = []
         for level in self.levels:
             if priority < level.threshold:
-                planes.append(nothing)
+                planes.append(zeros)
             else:
                 planes.append(limit if level.limits else expected)
         share: Whole = np.array(planes, dtype=np.int64)
@@ -395,46 +403,50 @@ class Cell:
             self._share_cache[priority, limit] = share
         return share
 
-    def _share_now(self, task: Task) -> Whole:
+    def _current_share(self, task: Task) -> Whole:
         """Return a running task's share. A task in an alloc has none: only the alloc counts."""
         if task in self.allocs:
-            nothing: Whole = np.zeros((len(self.levels), len(COLUMNS)), dtype=np.int64)
-            return nothing
-        return self._share(task.priority, task.limit, self._reserved.get(task))
+            zeros: Whole = np.zeros((len(self.levels), len(COLUMNS)), dtype=np.int64)
+            return zeros
+        return self._compute_share(task.priority, task.limit, self._reserved.get(task))
 
-    def _new_plane(self, level: Level) -> Whole:
+    def _derive_plane(self, level: Level) -> Whole:
         """Return the free capacity at a new level: the free capacity without evictions, plus the
         resources of all tasks that may be evicted.
         """
         base_level = BY_LIMIT if level.limits else BY_RESERVATION
         plane: Whole = self.free_capacity.columns[base_level].copy()
-        for task, at in self._machine_of.items():
+        for task, index in self._machine_of.items():
             if task.requirement.priority < level.threshold and task not in self.allocs:
                 freed = task.limit if level.limits else self.reservation(task)
-                plane[:, at] += np.array(freed, dtype=np.int64)
+                plane[:, index] += np.array(freed, dtype=np.int64)
         return plane
 
-    def _plane(self, level: Level) -> Whole:
+    def _recompute_plane(self, level: Level) -> Whole:
         """Compute the free capacity at one level from scratch."""
         free = self.capacity.T.tolist()
-        for task, at in self._machine_of.items():
+        for task, index in self._machine_of.items():
             if task.priority >= level.threshold and task not in self.allocs:
-                held = task.limit if level.limits else self.reservation(task)
-                free[at] = list(map(sub, free[at], held))
+                occupied = task.limit if level.limits else self.reservation(task)
+                free[index] = list(map(sub, free[index], occupied))
         return np.array(free, dtype=np.int64).reshape(len(self), len(COLUMNS)).T
 
     def check(self) -> None:
         """Assert that all columns and counts match the running tasks. O(tasks × levels)."""
         for number, level in enumerate(self.levels):
-            assert np.array_equal(self.free_capacity.columns[number], self._plane(level)), level
+            assert np.array_equal(
+                self.free_capacity.columns[number], self._recompute_plane(level)
+            ), level
         assert sorted(map(repr, self._machine_of)) == sorted(
             repr(task) for tasks in self._tasks_by_machine for task in tasks
         )
-        for at, tasks in enumerate(self._tasks_by_machine):
-            assert all(self._machine_of[task] == at for task in tasks), self.names[at]
-            prod = sum(is_prod(task.priority) for task in tasks)
-            assert self.kinds[:, at].tolist() == [len(tasks) - prod, prod], self.names[at]
-            assert self.up[at] or not tasks, self.names[at]
+        for index, tasks in enumerate(self._tasks_by_machine):
+            assert all(self._machine_of[task] == index for task in tasks), self.names[index]
+            prod_count = sum(is_prod(task.priority) for task in tasks)
+            assert self.kinds[:, index].tolist() == [len(tasks) - prod_count, prod_count], (
+                self.names[index]
+            )
+            assert self.up[index] or not tasks, self.names[index]
         assert self.lowest == min((task.priority for task in self._machine_of), default=HIGHEST)
         self.domains.check(self._machine_of)
         self.free_capacity.check()

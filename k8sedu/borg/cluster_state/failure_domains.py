@@ -52,9 +52,11 @@ class Domains:
         """
         for key in KEYS:
             values = [str(machine.attributes.get(key, "")) for machine in machines]
-            names = {name: number for number, name in enumerate(dict.fromkeys(values))}
-            if len(names) > 1:
-                self.columns.append(np.array([names[value] for value in values], dtype=np.int32))
+            domain_numbers = {name: number for number, name in enumerate(dict.fromkeys(values))}
+            if len(domain_numbers) > 1:
+                self.columns.append(
+                    np.array([domain_numbers[value] for value in values], dtype=np.int32)
+                )
         self._domains_of_machine: list[tuple[int, ...]] = list(
             zip(*(column.tolist() for column in self.columns), strict=True)
         )
@@ -68,7 +70,7 @@ class Domains:
         """Count a task of the job that starts on this machine or leaves it. O(kinds of domains)."""
         counts = self._counts.get(job)
         if counts is None:
-            counts = self._counts[job] = self._nobody()
+            counts = self._counts[job] = self._make_zero_counts()
         for column, domain in zip(counts, self._domains_of_machine[at], strict=True):
             column[domain] += change
 
@@ -79,13 +81,13 @@ class Domains:
         counts = self._counts.get(job)
         if counts is None:
             return 0.0
-        together = sum(
+        colocated_tasks = sum(
             [
                 column[domain]
                 for column, domain in zip(counts, self._domains_of_machine[at], strict=True)
             ]
         )
-        return together / (tasks * len(counts))
+        return colocated_tasks / (tasks * len(counts))
 
     def crowds(
         self, job: str, where: NDArray[np.int64] | slice, *, tasks: int
@@ -94,11 +96,11 @@ class Domains:
         counts = self._counts.get(job)
         if counts is None:
             return 0.0
-        together = sum(
+        colocated_tasks = sum(
             np.frombuffer(row, dtype=np.int32)[column[where]]
             for row, column in zip(counts, self.columns, strict=True)
         )
-        return np.asarray(together, dtype=np.int64) / (tasks * len(counts))
+        return np.asarray(colocated_tasks, dtype=np.int64) / (tasks * len(counts))
 
     def saturation(self, job: str, where: NDArray[np.int64] | int, *, tasks: int) -> Any:
         """Return how saturated a machine's domains are with a job, or a column for many machines.
@@ -112,23 +114,23 @@ class Domains:
         total: Any = 0.0
         for kind, row in enumerate(counts):
             if isinstance(where, int):
-                present: Any = row[self._domains_of_machine[where][kind]]
+                task_count: Any = row[self._domains_of_machine[where][kind]]
             else:
-                present = np.frombuffer(row, dtype=np.int32)[self.columns[kind][where]]
+                task_count = np.frombuffer(row, dtype=np.int32)[self.columns[kind][where]]
             even_share = math.ceil(tasks / len(row))
-            total += present / (present + even_share)
+            total += task_count / (task_count + even_share)
         return total / len(counts)
 
     def check(self, where: Mapping[Task, int]) -> None:
         """Assert that the counts match the tasks. O(tasks)."""
-        fresh = {job: self._nobody() for job in self._counts}
-        for task, at in where.items():
+        recounted = {job: self._make_zero_counts() for job in self._counts}
+        for task, machine in where.items():
             for row, domain in zip(
-                fresh[task.job.spread_group], self._domains_of_machine[at], strict=True
+                recounted[task.job.spread_group], self._domains_of_machine[machine], strict=True
             ):
                 row[domain] += 1
-        assert fresh == self._counts
+        assert recounted == self._counts
 
-    def _nobody(self) -> list[array[int]]:
+    def _make_zero_counts(self) -> list[array[int]]:
         """Return the initial counts for a job that has no running tasks yet."""
         return [array("i", bytes(4 * size)) for size in self._sizes]  # 4 zero bytes per count

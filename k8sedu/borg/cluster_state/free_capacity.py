@@ -84,7 +84,7 @@ class FreeCapacity:
         that have changed since the last read).
         """
         if self._stale_machines:
-            self._catch_up()
+            self._update_columns()
         return self._columns
 
     def add(self, plane: Whole) -> None:
@@ -92,7 +92,7 @@ class FreeCapacity:
         self._columns = np.concatenate([self.columns, plane[None]])
         self._rows = np.ascontiguousarray(self._columns.transpose(2, 0, 1))
 
-    def _catch_up(self) -> None:
+    def _update_columns(self) -> None:
         changed = list(self._stale_machines)
         self._columns[:, :, changed] = self._rows[changed].transpose(1, 2, 0)
         self._stale_machines.clear()

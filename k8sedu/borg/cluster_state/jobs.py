@@ -121,13 +121,14 @@ class BorgJob(NamedTuple):
 
     def total(self) -> Vector:
         """Return the sum of all tasks' limits, which quota checks use."""
-        common = vector(self.limit, self.ports)
-        whole = [amount * (self.tasks - len(self.overrides)) for amount in common]
-        for _, own in self.overrides:
-            whole = [
-                mine + theirs for mine, theirs in zip(whole, vector(own, self.ports), strict=True)
+        default_limit = vector(self.limit, self.ports)
+        totals = [amount * (self.tasks - len(self.overrides)) for amount in default_limit]
+        for _, override in self.overrides:
+            totals = [
+                total + amount
+                for total, amount in zip(totals, vector(override, self.ports), strict=True)
             ]
-        return tuple(whole)
+        return tuple(totals)
 
     def checked(self) -> BorgJob:
         """Return the job if it is valid.
@@ -139,14 +140,18 @@ class BorgJob(NamedTuple):
         band_of(self.priority)
         if self.tasks < 1:
             raise JobError(f"job {self.name!r} has {self.tasks} tasks, expected at least 1")
-        if min(self.limit) < 0 or self.ports < 0 or any(min(own) < 0 for _, own in self.overrides):
+        if (
+            min(self.limit) < 0
+            or self.ports < 0
+            or any(min(override) < 0 for _, override in self.overrides)
+        ):
             raise JobError(f"job {self.name!r} requests a negative amount, expected 0 or more")
-        strays = [index for index, _ in self.overrides if not 0 <= index < self.tasks]
+        out_of_range = [index for index, _ in self.overrides if not 0 <= index < self.tasks]
         has_duplicates = len(dict(self.overrides)) < len(self.overrides)
-        if strays or has_duplicates:
-            met = [index for index, _ in self.overrides]
+        if out_of_range or has_duplicates:
+            indexes = [index for index, _ in self.overrides]
             raise JobError(
-                f"job {self.name!r} overrides tasks {met}; the indexes must be from 0 to"
+                f"job {self.name!r} overrides tasks {indexes}; the indexes must be from 0 to"
                 f" {self.tasks - 1} and unique"
             )
         return self
@@ -218,10 +223,10 @@ def tasks_of(job: BorgJob) -> list[Task]:
     """Return all tasks of a job. Identical tasks share one requirement object, so 200,000 of them
     fit into memory.
     """
-    alike = Requirement.of(job)
-    own = dict(job.overrides)
+    shared_requirement = Requirement.of(job)
+    overrides = dict(job.overrides)
     return [
-        Task(job, index, Requirement.of(job, index) if index in own else alike)
+        Task(job, index, Requirement.of(job, index) if index in overrides else shared_requirement)
         for index in range(job.tasks)
     ]
 

@@ -78,10 +78,12 @@ class Quota:
         if job.priority == FREE_PRIORITY:
             return ""
         granted = self.granted(job.user, job.priority, now_s=now_s)
-        left = tuple(map(sub, granted, self.used(job.user, job.priority)))
-        for name, ask, have, whole in zip(COLUMNS, job.total(), left, granted, strict=True):
-            if ask > have and ask:
-                amounts = {"resource": name, "ask": ask, "have": have, "whole": whole}
+        remaining = tuple(map(sub, granted, self.used(job.user, job.priority)))
+        for name, requested, available, total in zip(
+            COLUMNS, job.total(), remaining, granted, strict=True
+        ):
+            if requested > available and requested:
+                amounts = {"resource": name, "ask": requested, "have": available, "whole": total}
                 return OVER_QUOTA.format(
                     job=job.name, user=job.user, priority=job.priority, **amounts
                 )
@@ -99,11 +101,11 @@ class Quota:
             if (grant.user, grant.priority) == (user, priority)
             and grant.from_s <= now_s < grant.until_s
         )
-        return _sum([grant.amount for grant in valid])
+        return _sum_vectors([grant.amount for grant in valid])
 
     def used(self, user: str, priority: int) -> Vector:
         """Return the sum of the requests of a user's admitted jobs at a priority."""
-        return _sum(
+        return _sum_vectors(
             [
                 job.total()
                 for job in self._jobs.values()
@@ -118,11 +120,13 @@ class Quota:
             if job.priority == FREE_PRIORITY or not any(granted):
                 continue
             usage = self.used(job.user, job.priority)
-            assert all(used <= have for used, have in zip(usage, granted, strict=True)), job.name
+            assert all(used <= allowed for used, allowed in zip(usage, granted, strict=True)), (
+                job.name
+            )
 
 
-def _sum(amounts: list[Vector]) -> Vector:
-    whole: Vector = (0,) * len(COLUMNS)
+def _sum_vectors(amounts: list[Vector]) -> Vector:
+    total: Vector = (0,) * len(COLUMNS)
     for amount in amounts:
-        whole = tuple(map(add, whole, amount))
-    return whole
+        total = tuple(map(add, total, amount))
+    return total

@@ -45,7 +45,9 @@ def next_state(state: State, event: str) -> State:
         TransitionError: see the class.
     """
     if (state, event) not in TRANSITIONS:
-        possible = ", ".join(allowed for begin, allowed in TRANSITIONS if begin == state)
+        possible = ", ".join(
+            allowed_event for source_state, allowed_event in TRANSITIONS if source_state == state
+        )
         raise TransitionError(
             f"{event!r} cannot happen to a task that is {state or 'new'!r}; possible events:"
             f" {possible}"

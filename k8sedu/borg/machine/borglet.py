@@ -78,7 +78,7 @@ class Borglet:
     @property
     def running(self) -> tuple[str, ...]:
         """The running tasks, in the order of their starts."""
-        return tuple(task for task, known in self._tasks.items() if known.state == "running")
+        return tuple(task for task, status in self._tasks.items() if status.state == "running")
 
     def start(self, task: str, used: Resources = Resources()) -> None:  # noqa: B008  # a NamedTuple never changes
         """Start a task. Starting a running task does nothing, because the master may repeat an
@@ -95,8 +95,8 @@ class Borglet:
 
     def stop(self, task: str) -> bool:
         """Stop and forget a task, as the master ordered; return False if it is not running here."""
-        known = self._tasks.pop(task, None)
-        return known is not None and known.state == "running"
+        status = self._tasks.pop(task, None)
+        return status is not None and status.state == "running"
 
     def end(self, task: str, state: State) -> None:
         """Record that a task has finished its work or crashed.

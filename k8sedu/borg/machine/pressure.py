@@ -47,16 +47,16 @@ def throttle(capacity: int, demands: Sequence[Demand]) -> dict[str, int]:
     ... )
     {'web/0': 3000, 'batch/0': 500, 'batch/1': 500}
     """
-    given = dict.fromkeys([demand.task for demand in demands], 0)
-    left = capacity
-    for prod in (True, False):
-        same = [demand for demand in demands if is_prod(demand.priority) == prod]
-        wanted = sum(demand.wants for demand in same)
-        whole = min(left, wanted)
-        for demand in same:
-            given[demand.task] = demand.wants * whole // wanted if wanted else 0
-        left -= whole
-    return given
+    shares = dict.fromkeys([demand.task for demand in demands], 0)
+    remaining = capacity
+    for serves_prod in (True, False):
+        group = [demand for demand in demands if is_prod(demand.priority) == serves_prod]
+        group_demand = sum(demand.wants for demand in group)
+        group_share = min(remaining, group_demand)
+        for demand in group:
+            shares[demand.task] = demand.wants * group_share // group_demand if group_demand else 0
+        remaining -= group_share
+    return shares
 
 
 def kill(capacity: int, demands: Sequence[Demand]) -> tuple[str, ...]:
@@ -73,12 +73,12 @@ def kill(capacity: int, demands: Sequence[Demand]) -> tuple[str, ...]:
     >>> kill(10, [Demand("greedy/0", 200, 7, 6), *demands[1:]])
     ('greedy/0',)
     """
-    over = [demand.task for demand in demands if demand.wants > demand.limit]
-    rest = [demand for demand in demands if demand.wants <= demand.limit]
-    total = sum(demand.wants for demand in rest)
-    killed = list(over)
-    rest.reverse()  # the sort is stable, so the newest task of a priority stays first
-    for demand in sorted(rest, key=lambda each: each.priority):
+    over_limit = [demand.task for demand in demands if demand.wants > demand.limit]
+    within_limit = [demand for demand in demands if demand.wants <= demand.limit]
+    total = sum(demand.wants for demand in within_limit)
+    killed = list(over_limit)
+    within_limit.reverse()  # the sort is stable, so the newest task of a priority stays first
+    for demand in sorted(within_limit, key=lambda demand: demand.priority):
         if total <= capacity:
             break
         killed.append(demand.task)
@@ -100,5 +100,5 @@ def relieve(
         for name in NON_COMPRESSIBLE
         for task in kill(capacity.get(name, 0), demands.get(name, ()))
     )
-    living = [demand for demand in demands.get("cpu", ()) if demand.task not in killed]
-    return tuple(killed), throttle(capacity.get("cpu", 0), living)
+    survivors = [demand for demand in demands.get("cpu", ()) if demand.task not in killed]
+    return tuple(killed), throttle(capacity.get("cpu", 0), survivors)

@@ -63,8 +63,8 @@ def next_reservation(
     if age_s < how.startup_s:
         return limit
     return tuple(
-        most if row == PORTS_ROW else _next(most, now, used, how)
-        for row, (most, now, used) in enumerate(zip(limit, reservation, usage, strict=True))
+        maximum if row == PORTS_ROW else _next_amount(maximum, reserved, used, how)
+        for row, (maximum, reserved, used) in enumerate(zip(limit, reservation, usage, strict=True))
     )
 
 
@@ -79,11 +79,11 @@ def settled_reservation(limit: Vector, usage: Vector) -> Vector:
     return next_reservation(limit, usage, usage, age_s=Estimation().startup_s)
 
 
-def _next(limit: int, reservation: int, usage: int, how: Estimation) -> int:
-    goal = min(limit, usage + usage * how.margin_percent // 100)
-    if goal >= reservation:
-        return goal
-    step = (reservation - goal) * how.decay_percent // 100
+def _next_amount(limit: int, reservation: int, usage: int, estimation: Estimation) -> int:
+    target = min(limit, usage + usage * estimation.margin_percent // 100)
+    if target >= reservation:
+        return target
+    step = (reservation - target) * estimation.decay_percent // 100
     return reservation - max(step, 1)
 
 
@@ -93,4 +93,4 @@ def reclaimed(limit: Vector, reservation: Vector) -> Vector:
     >>> reclaimed((4000, 8, 0, 0, 0), (1500, 8, 0, 0, 0))
     (2500, 0, 0, 0, 0)
     """
-    return tuple(most - expected for most, expected in zip(limit, reservation, strict=True))
+    return tuple(maximum - expected for maximum, expected in zip(limit, reservation, strict=True))

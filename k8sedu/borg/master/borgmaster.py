@@ -125,17 +125,17 @@ class CellState:
             ChangeError: the line is not one of `CHANGES`.
         """
         fields = json.loads(line)
-        carry_out = CHANGES.get(fields.get("do"))
-        if carry_out is None:
+        handler = CHANGES.get(fields.get("do"))
+        if handler is None:
             raise ChangeError(
                 f"unknown change {fields.get('do')!r}, expected one of {', '.join(CHANGES)}"
             )
         self.changes += 1
-        return carry_out(self, fields)
+        return handler(self, fields)
 
     # -- the changes -------------------------------------------------------------------------------
 
-    def _submit(self, fields: Mapping[str, Any]) -> Outcome:
+    def _apply_submit(self, fields: Mapping[str, Any]) -> Outcome:
         job = job_from_json(fields["job"])
         if job.name in self.jobs:
             return Outcome(f"the job {job.name} is there already")
@@ -143,13 +143,13 @@ class CellState:
         self.pending.update(dict.fromkeys(job.task_names))
         return Outcome(tasks=job.task_names)
 
-    def _place(self, fields: Mapping[str, Any]) -> Outcome:
+    def _apply_place(self, fields: Mapping[str, Any]) -> Outcome:
         task = fields["task"]
         machine = fields["machine"]
         victims = tuple(fields.get("victims", ()))
-        refused = self.why_stale(task, machine, victims)
-        if refused:
-            return Outcome(refused)
+        refusal = self.why_stale(task, machine, victims)
+        if refusal:
+            return Outcome(refusal)
         for victim in victims:
             self._stop_task(victim, "evict")
         self.books.place(task, self.job_of(task), machine)
@@ -162,16 +162,18 @@ class CellState:
         """
         victims = tuple(victims)
         if task not in self.pending:
-            where = self.books.where(task)
-            template = RUNS_ALREADY if where else NOT_PENDING
-            return template.format(task=task, machine=where)
+            current_machine = self.books.where(task)
+            template = RUNS_ALREADY if current_machine else NOT_PENDING
+            return template.format(task=task, machine=current_machine)
         if machine not in self.books.machines or not self.books.is_up(machine):
             return MACHINE_DOWN.format(machine=machine)
         if (task, machine) in self.crashed:
             return CRASHED_BEFORE.format(task=task, machine=machine)
-        gone = next((victim for victim in victims if self.books.where(victim) != machine), None)
-        if gone is not None:
-            return VICTIM_GONE.format(task=gone, machine=machine)
+        missing_victim = next(
+            (victim for victim in victims if self.books.where(victim) != machine), None
+        )
+        if missing_victim is not None:
+            return VICTIM_GONE.format(task=missing_victim, machine=machine)
         return self._why_no_room(task, machine, victims)
 
     def _why_no_room(self, task: str, machine: str, victims: tuple[str, ...]) -> str:
@@ -196,13 +198,13 @@ class CellState:
         if next_state("running", event) == "pending":
             self.pending[task] = None
 
-    def _finish(self, fields: Mapping[str, Any]) -> Outcome:
-        done = tuple(task for task in dict.fromkeys(fields["tasks"]) if task in self.books)
-        for task in done:
+    def _apply_finish(self, fields: Mapping[str, Any]) -> Outcome:
+        finished = tuple(task for task in dict.fromkeys(fields["tasks"]) if task in self.books)
+        for task in finished:
             self._stop_task(task, "finish")
-        return Outcome(tasks=done)
+        return Outcome(tasks=finished)
 
-    def _fail(self, fields: Mapping[str, Any]) -> Outcome:
+    def _apply_fail(self, fields: Mapping[str, Any]) -> Outcome:
         task = fields["task"]
         machine = fields["machine"]
         if self.avoids_crashed_pairs:
@@ -212,7 +214,7 @@ class CellState:
             return Outcome(tasks=(task,))
         return Outcome()
 
-    def _lost(self, fields: Mapping[str, Any]) -> Outcome:
+    def _apply_lost(self, fields: Mapping[str, Any]) -> Outcome:
         """Handle tasks that a machine has lost because it was switched off and on between two
         polls.
         """
@@ -223,13 +225,13 @@ class CellState:
             self._stop_task(task, "lost")
         return Outcome(tasks=lost)
 
-    def _down(self, fields: Mapping[str, Any]) -> Outcome:
+    def _apply_machine_down(self, fields: Mapping[str, Any]) -> Outcome:
         lost = tuple(placed.task for placed in self.books.lose(fields["machine"]))
         for task in lost:
             self._stop_task(task, "lost")
         return Outcome(tasks=lost)
 
-    def _up(self, fields: Mapping[str, Any]) -> Outcome:
+    def _apply_machine_up(self, fields: Mapping[str, Any]) -> Outcome:
         self.books.return_(fields["machine"])
         return Outcome()
 
@@ -250,7 +252,7 @@ class CellState:
         down = [name for name in self.books.machines if not self.books.is_up(name)]
         jobs = [job_as_json(job) for job in self.jobs.values()]
         crashed = [list(pair) for pair in self.crashed]
-        whole = {
+        snapshot = {
             "machines": machines,
             "overcommit": self.books.overcommit,
             "jobs": jobs,
@@ -261,7 +263,7 @@ class CellState:
             "changes": self.changes,
             "avoids": self.avoids_crashed_pairs,
         }
-        return json.dumps(whole, separators=(",", ":"))
+        return json.dumps(snapshot, separators=(",", ":"))
 
     def load(self, text: str) -> None:
         """Replace the state with the one in a dump. An empty string stands for the initial state,
@@ -269,21 +271,21 @@ class CellState:
         """
         if not text:
             return
-        whole = json.loads(text)
+        snapshot = json.loads(text)
         machines = [
             Machine(name, Resources(*capacity), Frozen(attributes))
-            for name, capacity, attributes in whole["machines"]
+            for name, capacity, attributes in snapshot["machines"]
         ]
-        self.books = Cluster(machines, overcommit=whole["overcommit"])
-        self.jobs = {job.name: job for job in map(job_from_json, whole["jobs"])}
-        for task, machine in whole["placed"]:
+        self.books = Cluster(machines, overcommit=snapshot["overcommit"])
+        self.jobs = {job.name: job for job in map(job_from_json, snapshot["jobs"])}
+        for task, machine in snapshot["placed"]:
             self.books.place(task, self.job_of(task), machine)
-        for machine in whole["down"]:
+        for machine in snapshot["down"]:
             self.books.lose(machine)
-        self.pending = dict.fromkeys(whole["pending"])
-        self.crashed = dict.fromkeys((task, machine) for task, machine in whole["crashed"])
-        self.changes = whole["changes"]
-        self.avoids_crashed_pairs = whole["avoids"]
+        self.pending = dict.fromkeys(snapshot["pending"])
+        self.crashed = dict.fromkeys((task, machine) for task, machine in snapshot["crashed"])
+        self.changes = snapshot["changes"]
+        self.avoids_crashed_pairs = snapshot["avoids"]
 
     def check(self) -> None:
         """Assert that the placements are consistent, and that pending tasks are not placed
@@ -296,13 +298,13 @@ class CellState:
 
 
 CHANGES: dict[str, Callable[[CellState, Mapping[str, Any]], Outcome]] = {
-    "submit": CellState._submit,
-    "place": CellState._place,
-    "finish": CellState._finish,
-    "fail": CellState._fail,
-    "lost": CellState._lost,
-    "down": CellState._down,
-    "up": CellState._up,
+    "submit": CellState._apply_submit,
+    "place": CellState._apply_place,
+    "finish": CellState._apply_finish,
+    "fail": CellState._apply_fail,
+    "lost": CellState._apply_lost,
+    "down": CellState._apply_machine_down,
+    "up": CellState._apply_machine_up,
 }
 """Name of a change → the method that applies it."""
 

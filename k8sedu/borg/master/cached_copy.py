@@ -73,11 +73,11 @@ class CachedCopy:
         """
         touched = list(dict.fromkeys(tasks))
         for name in touched:
-            self._settle(state, name)
+            self._remove_if_outdated(state, name)
         for machine in machines:
-            self._follow(state, machine)
+            self._sync_machine(state, machine)
         for name in touched:
-            self._place(state, name)
+            self._sync_placement(state, name)
 
     def reserve(self, reservations: Mapping[str, Vector]) -> None:
         """Adopt the master's estimates of the usage of running tasks."""
@@ -101,69 +101,73 @@ class CachedCopy:
             self.unreachable[machine] = None
         else:
             del self.unreachable[machine]
-        self._mark(UNREACHABLE, machine, on=on)
+        self._set_attribute(UNREACHABLE, machine, on=on)
 
     def task(self, state: CellState, name: str) -> Task:
         """Return the task with this name; create it on first use."""
         if name not in self.tasks:
-            self.tasks[name] = self._new(state, name)
+            self.tasks[name] = self._create_task(state, name)
         return self.tasks[name]
 
-    def _new(self, state: CellState, name: str) -> Task:
+    def _create_task(self, state: CellState, name: str) -> Task:
         """Create a task that avoids unreachable machines, and those on which it has crashed."""
         job_name, _, index = name.rpartition("/")
         job = self.extras.get(job_name) or BorgJob.of(state.jobs[job_name])
-        plain = Requirement.of(job, int(index))
-        bad = [machine for task, machine in state.crashed if task == name]
-        crashes = [Constraint(CRASHED, name, wanted=False)] if bad else []
-        for machine in bad:
-            self._mark(crashes[0], machine, on=True)
-        return Task(job, int(index), plain._replace(hard=(*plain.hard, UNREACHABLE, *crashes)))
+        requirement = Requirement.of(job, int(index))
+        crash_machines = [machine for task, machine in state.crashed if task == name]
+        crash_constraints = [Constraint(CRASHED, name, wanted=False)] if crash_machines else []
+        for machine in crash_machines:
+            self._set_attribute(crash_constraints[0], machine, on=True)
+        return Task(
+            job,
+            int(index),
+            requirement._replace(hard=(*requirement.hard, UNREACHABLE, *crash_constraints)),
+        )
 
-    def _mark(self, constraint: Constraint, machine: str, *, on: bool) -> None:
+    def _set_attribute(self, constraint: Constraint, machine: str, *, on: bool) -> None:
         """Set or remove an attribute of a machine and invalidate its cached scores."""
         self.cell.mark(machine, constraint.key, constraint.value, on=on)
 
-    def _settle(self, state: CellState, name: str) -> None:
+    def _remove_if_outdated(self, state: CellState, name: str) -> None:
         """Remove a task from its machine or from the queue in the copy if the master no longer has
         it there.
         """
         task = self.task(state, name)
         if self.cell.where(task) not in {None, state.books.where(name)}:
             self.cell.remove(task)
-        waits = task in self.queue
-        if waits and (name not in state.pending or self._has_crashed(state, task)):
+        is_queued = task in self.queue
+        if is_queued and (name not in state.pending or self._has_new_crash(state, task)):
             self.queue.remove(task)
-        if self._has_crashed(state, task) and task not in self.cell:
+        if self._has_new_crash(state, task) and task not in self.cell:
             del self.tasks[name]  # the next use creates it again, and excludes that machine
 
-    def _has_crashed(self, state: CellState, task: Task) -> bool:
+    def _has_new_crash(self, state: CellState, task: Task) -> bool:
         """Return whether the task has crashed on a machine that its requirement does not exclude
         yet.
         """
-        bad = [machine for name, machine in state.crashed if name == task.name]
-        if not bad:
+        crash_machines = [machine for name, machine in state.crashed if name == task.name]
+        if not crash_machines:
             return False
         if not any(constraint.key == CRASHED for constraint in task.requirement.hard):
             return True
         is_excluded = self.cell.attribute(CRASHED, task.name)
-        return not all(is_excluded[self.cell.number(machine)] for machine in bad)
+        return not all(is_excluded[self.cell.number(machine)] for machine in crash_machines)
 
-    def _follow(self, state: CellState, machine: str) -> None:
+    def _sync_machine(self, state: CellState, machine: str) -> None:
         is_up = bool(self.cell.up[self.cell.number(machine)])
         if is_up and not state.books.is_up(machine):
             self.cell.lose(machine)
         elif not is_up and state.books.is_up(machine):
             self.cell.return_(machine)
 
-    def _place(self, state: CellState, name: str) -> None:
+    def _sync_placement(self, state: CellState, name: str) -> None:
         """Put a task in the same place as in the master's state: on a machine or in the queue."""
-        where = state.books.where(name)
-        if where is None and name not in state.pending:
+        machine = state.books.where(name)
+        if machine is None and name not in state.pending:
             self.tasks.pop(name, None)
             return
         task = self.task(state, name)
-        if where is not None and task not in self.cell:
-            self.cell.adopt(task, where, self.reservations.get(name))
-        elif where is None and task not in self.queue and task not in self.cell:
+        if machine is not None and task not in self.cell:
+            self.cell.adopt(task, machine, self.reservations.get(name))
+        elif machine is None and task not in self.queue and task not in self.cell:
             self.queue.add(task)

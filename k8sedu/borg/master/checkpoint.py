@@ -44,16 +44,16 @@ class Checkpoint(NamedTuple):
             )
         parameters = trace.parameters
         machines = [
-            Machine(name, _resources(machine.capacity), Frozen(machine.attributes))
+            Machine(name, _read_resources(machine.capacity), Frozen(machine.attributes))
             for name, machine in parameters.machines.items()
         ]
-        begin = CellState(
+        initial_state = CellState(
             machines,
             overcommit=parameters.reclamation,
             avoids_crashed_pairs=parameters.avoid_crashed_pairs,
         )
         steps = (step for step in trace if at_ms is None or step.time_ms <= at_ms)
-        return cls(begin.dump(), tuple(_changes(steps, parameters)))
+        return cls(initial_state.dump(), tuple(_to_log_lines(steps, parameters)))
 
     def replay(self, count: int | None = None) -> CellState:
         """Return the state after `count` changes; by default, after all. O(state + changes).
@@ -69,13 +69,15 @@ class Checkpoint(NamedTuple):
         return state
 
 
-def _changes(steps: Iterator[Step], parameters: Frozen) -> Iterator[str]:
+def _to_log_lines(steps: Iterator[Step], parameters: Frozen) -> Iterator[str]:
     """Yield the log lines that correspond to the steps of a run."""
     victims = list[str]()
     for step in steps:
         detail = step.detail
         if step.kind == "submit":
-            yield change("submit", job=job_as_json(_job(detail.job, parameters.jobs[detail.job])))
+            yield change(
+                "submit", job=job_as_json(_read_job(detail.job, parameters.jobs[detail.job]))
+            )
         elif step.kind == "preempt":
             victims.append(detail.task)
         elif step.kind == "place":
@@ -91,11 +93,11 @@ def _changes(steps: Iterator[Step], parameters: Frozen) -> Iterator[str]:
             yield change(step.kind.removeprefix("machine_"), machine=step.actor)
 
 
-def _job(name: str, fields: Frozen) -> Job:
+def _read_job(name: str, fields: Frozen) -> Job:
     return Job(
         name,
         fields.user,
-        request=_resources(fields.request),
+        request=_read_resources(fields.request),
         tasks=fields.tasks,
         priority=fields.priority,
         arrival_ms=fields.arrival_ms,
@@ -104,5 +106,5 @@ def _job(name: str, fields: Frozen) -> Job:
     )
 
 
-def _resources(named: Frozen) -> Resources:
-    return Resources(*(named.get(name, 0) for name in NAMES))
+def _read_resources(amounts: Frozen) -> Resources:
+    return Resources(*(amounts.get(name, 0) for name in NAMES))

@@ -73,10 +73,10 @@ class Fauxmaster:
         copy = CachedCopy(self.state, PendingQueue())
         # With a fixed seed, the same question always gets the same answer.
         scheduler = Scheduler(copy.cell, rng=Random(0), scorer=SCORERS[self.scorer])
-        done = scheduler.schedule(copy.queue)
+        scheduling_pass = scheduler.schedule(copy.queue)
         placed = list[tuple[str, str]]()
         evicted = list[str]()
-        for decision in done.placed:
+        for decision in scheduling_pass.placed:
             victims = [victim.name for victim in decision.victims]
             outcome = self.state.apply(
                 change("place", task=decision.task.name, machine=decision.machine, victims=victims)
@@ -87,25 +87,27 @@ class Fauxmaster:
             self.borglets[decision.machine].start(decision.task.name)
             placed.append((decision.task.name, decision.machine))
             evicted += victims
-        return Answer(tuple(placed), tuple(task.name for task in done.refused), tuple(evicted))
+        return Answer(
+            tuple(placed), tuple(task.name for task in scheduling_pass.refused), tuple(evicted)
+        )
 
     def how_many_fit(self, job: Job, *, most: int = 1_000) -> int:
         """Return how many tasks of this job would fit without evictions. The Fauxmaster's state
         does not change.
         """
         # Priority 0 is the lowest, so these tasks cannot evict any.
-        return len(self._asked(job._replace(tasks=most, priority=0)).placed)
+        return len(self._schedule_on_copy(job._replace(tasks=most, priority=0)).placed)
 
     def would_evict(self, job: Job) -> tuple[str, ...]:
         """Return the tasks that this job would evict. The Fauxmaster's state does not change."""
-        return self._asked(job).evicted
+        return self._schedule_on_copy(job).evicted
 
-    def _asked(self, job: Job) -> Answer:
+    def _schedule_on_copy(self, job: Job) -> Answer:
         """Schedule the job on a copy without other pending tasks, and return the result."""
-        other = Fauxmaster(Checkpoint(self.state.dump(), ()), scorer=self.scorer)
-        other.state.pending.clear()
-        other.submit(job._replace(name=_free_name(job.name, other.state)))
-        return other.schedule_all_pending()
+        copy = Fauxmaster(Checkpoint(self.state.dump(), ()), scorer=self.scorer)
+        copy.state.pending.clear()
+        copy.submit(job._replace(name=_choose_unused_name(job.name, copy.state)))
+        return copy.schedule_all_pending()
 
     def check(self) -> None:
         """Assert that each borglet runs exactly the tasks that are placed on its machine."""
@@ -115,7 +117,7 @@ class Fauxmaster:
             assert sorted(borglet.running) == sorted(placed_tasks), name
 
 
-def _free_name(name: str, state: CellState) -> str:
+def _choose_unused_name(name: str, state: CellState) -> str:
     while name in state.jobs:
         name += "-again"
     return name

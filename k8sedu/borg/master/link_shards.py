@@ -63,9 +63,9 @@ def difference(old: Report | None, new: Report) -> Difference | None:
         return Difference(new.machine, dict(new.tasks), whole=True)
     if old.tasks == new.tasks:
         return None
-    changed = {task: known for task, known in new.tasks.items() if old.tasks.get(task) != known}
-    gone = tuple(task for task in old.tasks if task not in new.tasks)
-    return Difference(new.machine, changed, gone)
+    changed = {task: status for task, status in new.tasks.items() if old.tasks.get(task) != status}
+    removed = tuple(task for task in old.tasks if task not in new.tasks)
+    return Difference(new.machine, changed, removed)
 
 
 class LinkShard:
@@ -133,6 +133,6 @@ def share_out(
     count = len(shards)
     # Deal the machines like cards; each election starts the deal one shard further on.
     return {
-        shard: tuple(machines[(place - election) % count :: count])
-        for place, shard in enumerate(shards)
+        shard: tuple(machines[(position - election) % count :: count])
+        for position, shard in enumerate(shards)
     }

@@ -65,16 +65,16 @@ class NameService:
             BnsError: no task with this name runs.
         """
         name = bns_name(self.cell, user, job, index)
-        places = self._range(name)
-        if name not in places:
+        addresses = self._read_prefix(name)
+        if name not in addresses:
             raise BnsError(f"no running task is named {name}")
-        return places[name]
+        return addresses[name]
 
     def tasks(self, user: str, job: str) -> dict[str, str]:
         """Return all tasks of a job: name → machine and port."""
-        return self._range(f"/bns/{self.cell}/{user}/{job}/")
+        return self._read_prefix(f"/bns/{self.cell}/{user}/{job}/")
 
-    def _range(self, prefix: str) -> dict[str, str]:
+    def _read_prefix(self, prefix: str) -> dict[str, str]:
         # Incrementing the last character gives the first key that no longer has the prefix.
         range_end = prefix[:-1] + chr(ord(prefix[-1]) + 1)
         kvs = self.store.range(prefix, range_end).kvs

@@ -81,7 +81,7 @@ class _Traffic(NamedTuple):
     lines: int
 
 
-class _Count(NamedTuple):
+class _Round(NamedTuple):
     """Messages and lines that each shard and the master read in one round."""
 
     shards: tuple[_Traffic, ...]
@@ -131,25 +131,25 @@ def load(
             f"got {machines} machines, {rounds} rounds and a change share of {change_share},"
             " expected at least 1 machine, at least 1 round, and a share from 0 to 1"
         )
-    fleet = _fleet(machines, tasks_per_machine)
-    parts = _parts(shards, list(fleet))
-    first, *rest = _rounds(
-        parts,
-        fleet,
+    borglets = _create_borglets(machines, tasks_per_machine)
+    link_shards = _create_shards(shards, list(borglets))
+    first_round, *later_rounds = _run_rounds(
+        link_shards,
+        borglets,
         rounds=rounds,
         rng=Random(f"{seed}/polling"),
         change_share=change_share,
         differences=differences,
     )
-    return _average_rounds(first, rest, shards=shards, machines=machines)
+    return _average_rounds(first_round, later_rounds, shards=shards, machines=machines)
 
 
-def _average_rounds(first: _Count, later: list[_Count], *, shards: int, machines: int) -> Load:
+def _average_rounds(first: _Round, later: list[_Round], *, shards: int, machines: int) -> Load:
     """Return the mean load of the later rounds, with the duration of the first round."""
     weight = 1 / len(later)
     idle = _Traffic(messages=0, lines=0)
-    busiest = [max(count.shards, key=_work_us, default=idle) for count in later]
-    master = [count.master for count in later]
+    busiest = [max(polling_round.shards, key=_work_us, default=idle) for polling_round in later]
+    master = [polling_round.master for polling_round in later]
     shard_lines = sum(traffic.lines for traffic in busiest) * weight
     master_messages = sum(traffic.messages for traffic in master) * weight
     master_lines = sum(traffic.lines for traffic in master) * weight
@@ -160,7 +160,7 @@ def _average_rounds(first: _Count, later: list[_Count], *, shards: int, machines
         shards=shards,
         machines=machines,
         polls=float(machines),
-        report_lines=sum(map(_report_lines, later)) * weight,
+        report_lines=sum(map(_count_report_lines, later)) * weight,
         shard_lines=shard_lines,
         master_messages=master_messages,
         master_lines=master_lines,
@@ -177,70 +177,76 @@ def loads(shards: Iterable[int] = (1, 5, 20), **more: Any) -> list[Load]:
     return [load(shards=count, **more) for count in shards]
 
 
-def _fleet(machines: int, tasks: int) -> dict[str, Borglet]:
+def _create_borglets(machines: int, tasks: int) -> dict[str, Borglet]:
     names = [f"m{number}" for number in range(1, machines + 1)]
-    fleet = {name: Borglet(name) for name in names}
-    for name, borglet in fleet.items():
+    borglets = {name: Borglet(name) for name in names}
+    for name, borglet in borglets.items():
         for index in range(tasks):
             borglet.start(f"{name}-{index}/0")
-    return fleet
+    return borglets
 
 
-def _parts(shards: int, machines: list[str]) -> list[LinkShard]:
-    parts = [LinkShard(f"s{number}") for number in range(1, shards + 1)]
-    if parts:
-        machines_by_shard = share_out(machines, [shard.name for shard in parts])
-        for shard in parts:
+def _create_shards(shards: int, machines: list[str]) -> list[LinkShard]:
+    link_shards = [LinkShard(f"s{number}") for number in range(1, shards + 1)]
+    if link_shards:
+        machines_by_shard = share_out(machines, [shard.name for shard in link_shards])
+        for shard in link_shards:
             shard.take_over(machines_by_shard[shard.name])
-    return parts
+    return link_shards
 
 
-def _rounds(
-    parts: list[LinkShard],
-    fleet: dict[str, Borglet],
+def _run_rounds(
+    link_shards: list[LinkShard],
+    borglets: dict[str, Borglet],
     *,
     rounds: int,
     rng: Random,
     change_share: float,
     differences: bool,
-) -> Iterator[_Count]:
-    yield _poll(parts, fleet, differences=differences)
-    for number in range(rounds):
-        for borglet in fleet.values():
-            _live(borglet, number, rng, change_share)
-        yield _poll(parts, fleet, differences=differences)
+) -> Iterator[_Round]:
+    yield _poll_once(link_shards, borglets, differences=differences)
+    for round_number in range(rounds):
+        for borglet in borglets.values():
+            _churn_tasks(borglet, round_number, rng, change_share)
+        yield _poll_once(link_shards, borglets, differences=differences)
 
 
-def _live(borglet: Borglet, number: int, rng: Random, change_share: float) -> None:
+def _churn_tasks(borglet: Borglet, round_number: int, rng: Random, change_share: float) -> None:
     """Replace some tasks with new ones between two rounds."""
     for index, task in enumerate(borglet.running):
         if rng.random() < change_share:
             borglet.stop(task)
-            borglet.start(f"{borglet.machine}-{number}-{index}/1")
+            borglet.start(f"{borglet.machine}-{round_number}-{index}/1")
 
 
-def _poll(parts: list[LinkShard], fleet: dict[str, Borglet], *, differences: bool) -> _Count:
+def _poll_once(
+    link_shards: list[LinkShard], borglets: dict[str, Borglet], *, differences: bool
+) -> _Round:
     """Run one round and count the messages and lines that each shard and the master read."""
-    if not parts:
-        report_lines = sum(borglet.report().items for borglet in fleet.values())
-        return _Count(shards=(), master=_Traffic(len(fleet), report_lines))
-    read = []
+    if not link_shards:
+        report_lines = sum(borglet.report().items for borglet in borglets.values())
+        return _Round(shards=(), master=_Traffic(len(borglets), report_lines))
+    shard_traffic = []
     messages = 0
     lines = 0
-    for shard in parts:
-        reports = [fleet[machine].report() for machine in shard.machines]
-        read.append(_Traffic(len(reports), sum(report.items for report in reports)))
+    for shard in link_shards:
+        reports = [borglets[machine].report() for machine in shard.machines]
+        shard_traffic.append(_Traffic(len(reports), sum(report.items for report in reports)))
         for report in reports:
-            news = shard.receive(report)
-            forwarded = news if differences else report
+            difference = shard.receive(report)
+            forwarded = difference if differences else report
             if forwarded is not None:
                 messages += 1
                 lines += forwarded.items
-    return _Count(tuple(read), _Traffic(messages, lines))
+    return _Round(tuple(shard_traffic), _Traffic(messages, lines))
 
 
-def _report_lines(count: _Count) -> int:
-    return sum(shard.lines for shard in count.shards) if count.shards else count.master.lines
+def _count_report_lines(polling_round: _Round) -> int:
+    return (
+        sum(shard.lines for shard in polling_round.shards)
+        if polling_round.shards
+        else polling_round.master.lines
+    )
 
 
 def _work_us(traffic: _Traffic) -> int:

@@ -181,25 +181,25 @@ class Examiner:
         score: float = self.weights.fit * self.scorer(before, after)
         return score
 
-    def _add_preferences_one(self, score: float, group: EquivalenceClass, at: int) -> float:
+    def _add_preferences_one(self, score: float, group: EquivalenceClass, machine: int) -> float:
         # The additions have the same order as for columns. A different order would round
         # differently, and could break a tie between two machines the other way.
         weights = self.weights
         if group.soft and weights.soft:
             for column, wanted in group.soft:
-                score += weights.soft / len(group.soft) if column[at] == wanted else 0.0
+                score += weights.soft / len(group.soft) if column[machine] == wanted else 0.0
         if group.packages and weights.packages:
             for column in group.packages:
-                score += weights.packages / len(group.packages) if column[at] else 0.0
+                score += weights.packages / len(group.packages) if column[machine] else 0.0
         if weights.mix:
-            score += weights.mix if self.cell.kinds[group.other_kind, at] > 0 else 0.0
+            score += weights.mix if self.cell.kinds[group.other_kind, machine] > 0 else 0.0
         return score
 
-    def _eviction_penalty(self, group: EquivalenceClass, at: int) -> float:
+    def _eviction_penalty(self, group: EquivalenceClass, machine: int) -> float:
         """Return the cost of the victims on one machine. A feasible machine always has enough
         victims.
         """
-        to_evict = victims(self.cell, group.requirement.priority, group.requirement.limit, at)
+        to_evict = victims(self.cell, group.requirement.priority, group.requirement.limit, machine)
         return self.weights.eviction * eviction_cost(to_evict or (), self.weights)
 
     # -- explanations ------------------------------------------------------------------------------

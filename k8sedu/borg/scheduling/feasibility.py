@@ -105,5 +105,5 @@ def reasons(cell: Cell, task: Task) -> dict[str, int]:
     to, in the order in which the reasons first appear. O(machines).
     """
     group = EquivalenceClass(cell, task.requirement)
-    per_machine = (why_not(group, at) for at in range(len(cell)))
+    per_machine = (why_not(group, machine) for machine in range(len(cell)))
     return dict(Counter(reason for reason in per_machine if reason))

@@ -33,8 +33,8 @@ def victims(
     >>> victims(cell, 300, (1000, 0, 0, 0, 0), "m1"), victims(cell, 300, (3000, 0, 0, 0, 0), "m1")
     ((Task(p0/0),), None)
     """
-    at = cell.number(machine)
-    free = cell.free_capacity.free(at, cell.base(task_priority))
+    index = cell.number(machine)
+    free = cell.free_capacity.free(index, cell.base(task_priority))
     # Free capacity can be negative, but that matters only for resources that the task requests.
     shortfall = {
         row: need - have
@@ -44,7 +44,7 @@ def victims(
     if not shortfall:
         return ()
     to_evict: list[Task] = []
-    for candidate in candidates(cell, task_priority, at):
+    for candidate in candidates(cell, task_priority, index):
         if not shortfall:
             break
         # A prod task is placed by the limits of the other tasks, and a non-prod task by their

@@ -157,11 +157,11 @@ class PendingQueue:
         """Put the kept tasks back at the front in their old order. The turns of the users do not
         change.
         """
-        kept: dict[tuple[int, str], list[Task]] = {}
+        kept_by_line: dict[tuple[int, str], list[Task]] = {}
         for task in self._kept:
             self._pending[task] = None
-            kept.setdefault((task.job.priority, self.line_of(task)), []).append(task)
-        for (priority, user), tasks in kept.items():
+            kept_by_line.setdefault((task.job.priority, self.line_of(task)), []).append(task)
+        for (priority, user), tasks in kept_by_line.items():
             self._ensure_line(priority, user).extendleft(reversed(tasks))
         self._kept.clear()
 

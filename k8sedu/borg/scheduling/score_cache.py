@@ -57,7 +57,7 @@ class Table:
         Return None if no machine is feasible.
         """
         if len(self.machines):
-            self._refresh()
+            self._rescore_changed()
         else:
             self.machines = self.examiner.all_machines
             self.versions = self.examiner.cell.free_capacity.version.copy()
@@ -85,14 +85,14 @@ class Table:
         )
         return int(np.count_nonzero(scores != OUT))
 
-    def _refresh(self) -> None:
+    def _rescore_changed(self) -> None:
         """Examine changed machines again."""
         version = self.examiner.cell.free_capacity.version[self.machines]
         changed = np.flatnonzero(self.versions != version)
         if len(changed) <= FEW:
             for position in changed.tolist():
-                at = int(self.machines[position])
-                self.scores[position] = self.examiner.examine_one(self.group, at)
+                machine = int(self.machines[position])
+                self.scores[position] = self.examiner.examine_one(self.group, machine)
         else:
             self.scores[changed] = self.examiner.examine(self.group, self.machines[changed])
         self.versions[changed] = version[changed]
@@ -131,7 +131,7 @@ class Sample(Table):
         # The sample grows before it is used up, so that its last tasks still have a choice. The
         # paper gives no threshold; the quarter is ours.
         if self.feasible_count <= self.enough // 4 and len(self.machines) < len(self.ring):
-            self._grow(job)
+            self._grow_sample(job)
         if self.searches % REFRESH == 0 or not self.feasible_count:
             self._refresh_all(job)
         self.searches += 1
@@ -142,31 +142,31 @@ class Sample(Table):
             if self.top < 0:
                 self.top = int(self.scores.argmax())
             position = self.top
-            at = self.machines.item(position)
-            penalty = self.examiner.spread_penalty(job, at)
+            machine = self.machines.item(position)
+            penalty = self.examiner.spread_penalty(job, machine)
             if (
-                self.versions.item(position) == current_versions[at]
+                self.versions.item(position) == current_versions[machine]
                 and self.spread_penalties.item(position) == penalty
             ):
-                return ScoredMachine(at, self.scores.item(position))
-            self._rescore(position, at, penalty)
+                return ScoredMachine(machine, self.scores.item(position))
+            self._rescore_one(position, machine, penalty)
         if len(self.machines) == len(self.ring) and self.gains == self.examiner.cell.gains:
             return None
         # The relaxation may cost a task the best machine, but never its only one. Try again with
         # the rest of the ring, and with machines that have gained free capacity.
         return self.best(job)
 
-    def _rescore(self, position: int, at: int, penalty: float) -> None:
+    def _rescore_one(self, position: int, machine: int, penalty: float) -> None:
         """Replace the outdated score of one machine."""
-        score = self.examiner.examine_one(self.group, at)
+        score = self.examiner.examine_one(self.group, machine)
         if score == OUT:
             self.feasible_count -= 1
         self.top = -1
         self.scores[position] = score - penalty
         self.spread_penalties[position] = penalty
-        self.versions[position] = self.examiner.cell.free_capacity.versions[at]
+        self.versions[position] = self.examiner.cell.free_capacity.versions[machine]
 
-    def _grow(self, job: BorgJob) -> None:
+    def _grow_sample(self, job: BorgJob) -> None:
         """Examine more machines of the ring until enough of them are feasible, or until all have
         been examined.
         """
@@ -192,7 +192,7 @@ class Sample(Table):
         # A penalty can change while its machine does not, so all penalties are replaced.
         self.scores += self.spread_penalties
         self.spread_penalties[:] = 0.0
-        self._refresh()
+        self._rescore_changed()
         self._apply_spread_penalties(job, slice(None))
         self.feasible_count = int(np.count_nonzero(self.scores != OUT))
 
