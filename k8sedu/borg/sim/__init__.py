@@ -65,17 +65,21 @@ READ_MANIFESTS = "k8sedu.kube.scheduler.sim.manifests:read_cell"
 
 @READER.serves(
     SETS_NODES,
-    Need("estimation", lambda _, given: given["reclamation"], "it needs reclamation=True"),
+    Need("estimation", lambda _, settings: settings["reclamation"], "it needs reclamation=True"),
     Need(
         "reclamation",
-        lambda run, given: run.duration_us >= given["estimation"].startup_s * 1_000_000,
+        lambda run, settings: run.duration_us >= settings["estimation"].startup_s * 1_000_000,
         "a new task keeps its whole reservation for 300 s (estimation.startup_s); use a longer"
         " duration",
     ),
-    Need("avoid_crashed_pairs", lambda _, given: given["crashes"], "no task is listed in crashes="),
+    Need(
+        "avoid_crashed_pairs",
+        lambda _, settings: settings["crashes"],
+        "no task is listed in crashes=",
+    ),
     Need(
         "ports",
-        lambda _, given: any("ports" in fields for fields in given["extras"].values()),
+        lambda _, settings: any("ports" in fields for fields in settings["extras"].values()),
         "no job asks for ports in extras=",
     ),
     Need("missed_max drain_every_ms", has_machine_fault, "no machine fails in the script"),
@@ -153,17 +157,14 @@ def simulate(
     check_run(cell, duration_ms=duration_ms)
     cell = freeze_workload(cell) if cell else make_default(seed, nodes)
     plan = planned(plan + planned(faults))
-    chosen = Settings(duration_ms=duration_ms, faults=plan, **settings).checked(cell)
-    call = Call(
-        partial(simulate, workload=cell, **settings), plan, duration_ms * 1_000, read_script
-    )
-    return call.attach_to(_record_run(cell, chosen, seed=seed, frames=frames))
+    checked_settings = Settings(duration_ms=duration_ms, faults=plan, **settings).checked(cell)
+    rerun = partial(simulate, workload=cell, **settings)
+    call = Call(rerun, plan, duration_ms * 1_000, read_script)
+    return call.attach_to(_record_run(cell, checked_settings, seed=seed, frames=frames))
 
 
 def _add_owners(extras: Mapping[str, Any], owners: Mapping[str, str]) -> dict[str, Any]:
-    """Each replica of a manifest is a job of its own, so its extras must name what it belongs
-    to.
-    """
+    """Add each job's owner to its extras, because every replica of a manifest is a separate job."""
     replicas = Counter(owners.values())
     completed = dict(extras)
     for job, owner in owners.items():
@@ -197,6 +198,7 @@ def call_of(run: Trace) -> Call:
 
 
 def _rebuild_call(run: Trace) -> Call:
+    # A run without `protect_prod` does not store that setting.
     stored = Frozen(protect_prod=False).evolve(**run.parameters)
     settings = {name: stored[name] for name in SETTINGS} | rebuild_settings(stored)
     again = partial(simulate, workload=rebuild_workload(stored), **settings)

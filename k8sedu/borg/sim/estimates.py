@@ -30,7 +30,7 @@ class Estimates:
         self.how = how
         self.reservations: dict[str, Vector] = {}
         self._usage: dict[str, Vector] = {}
-        self._since_s: dict[str, int] = {}
+        self._first_seen_s: dict[str, int] = {}
 
     def begin(self) -> None:
         """Discard all estimates, because there is a new master."""
@@ -55,11 +55,12 @@ class Estimates:
     def look(self, state: CellState, *, now_s: int) -> None:
         """Update every reservation by one step. O(tasks)."""
         running = {placed.task: placed.job for placed in state.books.placed()}
-        for task in [task for task in self._since_s if task not in running]:
-            for forgotten in (self._since_s, self.reservations, self._usage):
+        stopped_tasks = [task for task in self._first_seen_s if task not in running]
+        for task in stopped_tasks:
+            for forgotten in (self._first_seen_s, self.reservations, self._usage):
                 forgotten.pop(task, None)
         for task, job in running.items():
-            age_s = now_s - self._since_s.setdefault(task, now_s)
+            age_s = now_s - self._first_seen_s.setdefault(task, now_s)
             if task in self._usage:
                 limit = vector(job.request)
                 now = self.reservations.get(task, limit)

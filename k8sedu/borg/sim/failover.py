@@ -32,8 +32,11 @@ class Failover(NamedTuple):
     """The phases of one failover, in seconds."""
 
     silence_s: float
+    """From the crash to the last election timeout."""
     votes_s: float
+    """From that timeout until a replica is elected."""
     state_s: float
+    """The time that the winner needs to read its state."""
 
     @property
     def whole_s(self) -> float:
@@ -77,7 +80,7 @@ def failover(*, seed: int = 0, machines: int = 30, tasks: int = 300) -> Failover
         (at_us for kind, at_us in heard if kind == "election_timeout"), default=elected_us
     )
     return Failover(
-        (stood_us - SETTLE_US) / 1e6,
-        (elected_us - stood_us) / 1e6,
-        rebuild_us(machines + tasks) / 1e6,
+        silence_s=(stood_us - SETTLE_US) / 1e6,
+        votes_s=(elected_us - stood_us) / 1e6,
+        state_s=rebuild_us(machines + tasks) / 1e6,
     )

@@ -18,21 +18,23 @@ def picture(
 ) -> Frozen:
     """Return the state of all components that are specific to Borg."""
     state = masters.state
+    replicas = {name: _replica(masters, name) for name in masters.names}
+    shards = {
+        name: polls.counts.get(name, Frozen()).evolve(parts=shard.machines)
+        for name, shard in polls.shards.items()
+    }
+    borglets = {name: _borglet(machines, polls, name) for name in machines.borglets}
+    scheduler = Frozen(
+        behind=scheduler_process.behind,
+        scorer=scheduler_process.scorer,
+        works=scheduler_process.works,
+    )
     return Frozen(
-        replicas=Frozen({name: _replica(masters, name) for name in masters.names}),
+        replicas=Frozen(replicas),
         ready=masters.ready or "",
-        shards=Frozen(
-            {
-                name: polls.counts.get(name, Frozen()).evolve(parts=shard.machines)
-                for name, shard in polls.shards.items()
-            }
-        ),
-        borglets=Frozen({name: _borglet(machines, polls, name) for name in machines.borglets}),
-        scheduler=Frozen(
-            behind=scheduler_process.behind,
-            scorer=scheduler_process.scorer,
-            works=scheduler_process.works,
-        ),
+        shards=Frozen(shards),
+        borglets=Frozen(borglets),
+        scheduler=scheduler,
         crashed=tuple(state.crashed) if state is not None else (),
     )
 
@@ -40,9 +42,12 @@ def picture(
 def _replica(masters: Masters, name: str) -> Frozen:
     member = masters.group.members[name]
     node = member.node
-    role = (
-        "down" if not member.is_up else "candidate" if node.role == "pre_candidate" else node.role
-    )
+    if not member.is_up:
+        role = "down"
+    elif node.role == "pre_candidate":
+        role = "candidate"
+    else:
+        role = node.role
     return Frozen(
         role=role,
         term=node.term,

@@ -29,7 +29,7 @@ class Machines:
 
     Args:
         crashes: job → the machines on which its tasks crash, `crash_after_ms` after their start.
-        told: called with (kind, machine, detail) for every event on a machine.
+        on_event: called with (kind, machine, detail) for every event on a machine.
     """
 
     def __init__(
@@ -50,7 +50,8 @@ class Machines:
         self.crash_after_us = crash_after_ms * 1_000
         self.ordered: dict[str, str] = {}
         """Task whose start order is still in transit → the machine that will receive the order."""
-        self._lives: dict[tuple[str, str], int] = {}
+        self._start_counts: dict[tuple[str, str], int] = {}
+        """(machine, task) → the number of starts, so that a timer ends only the run that set it."""
 
     def answers(self, name: str) -> bool:
         """Return whether this machine answers polls."""
@@ -69,7 +70,11 @@ class Machines:
 
     def stop(self, task: str, machine: str) -> None:
         """Order a machine to stop a task."""
-        self._later(ORDER_US, lambda: self.answers(machine) and self.borglets[machine].stop(task))
+        self._later(ORDER_US, lambda: self._deliver_stop(task, machine))
+
+    def _deliver_stop(self, task: str, machine: str) -> None:
+        if self.answers(machine):
+            self.borglets[machine].stop(task)
 
     def _start(self, task: str, job: Job, machine: str, used: Resources) -> None:
         self.ordered.pop(task, None)
@@ -77,14 +82,14 @@ class Machines:
             return
         borglet = self.borglets[machine]
         borglet.start(task, used)
-        self._lives[machine, task] = life = self._lives.get((machine, task), 0) + 1
+        self._start_counts[machine, task] = life = self._start_counts.get((machine, task), 0) + 1
         if machine in self.crashes.get(job.name, ()):
             self._later(self.crash_after_us, lambda: self._end(task, machine, life, "failed"))
         elif job.duration_ms is not None:
             self._later(job.duration_ms * 1_000, lambda: self._end(task, machine, life, "finished"))
 
     def _end(self, task: str, machine: str, life: int, state: State) -> None:
-        if self._lives.get((machine, task)) == life and task in self.borglets[machine]:
+        if self._start_counts.get((machine, task)) == life and task in self.borglets[machine]:
             self.borglets[machine].end(task, state)
             self.told("task_ended", machine, {"task": task, "state": state})
 

@@ -9,7 +9,7 @@ Source: Verma et al., EuroSys 2015, section 3.1: a failover takes about 10 s, up
 large cell. The phases are our model: replicas wait 6 to 10 s for a silent leader (the paper gives
 only the total), votes take milliseconds, and the new master needs 4 s plus 0.24 ms for
 each machine and task, or about a minute for 10,000 machines with 200,000 tasks.
-Left out: lost messages; lessons 1 to 3 lose enough of them.
+Left out: lost messages, which lessons 1 to 3 cover.
 """
 
 from __future__ import annotations
@@ -71,9 +71,9 @@ class Masters:
     Args:
         env: the simulation environment, with times in microseconds.
         state: creates the initial state of the cell, once for each replica.
-        told: called with (kind, replica, detail) for elections and failures, and when a new master
-            is ready.
-        settled: called once for each change, when the first replica applies it.
+        on_event: called with (kind, replica, detail) for elections and failures, and when a new
+            master is ready.
+        on_commit: called once for each change, when the first replica applies it.
     """
 
     def __init__(
@@ -94,7 +94,8 @@ class Masters:
         self.group = Replicas(
             env, self.names, machine=state, seed=seed, config=config, tick_us=TICK_US, network=LAN
         )
-        self.group.on_event, self.group.on_applied = self._event, self._applied
+        self.group.on_event = self._event
+        self.group.on_applied = self._applied
         self.position = 0
         """Position of the last applied change in the log."""
         self.ready: str | None = None
@@ -102,6 +103,7 @@ class Masters:
         self.leading: dict[str, int] = {}
         """Replica that believes it is the leader → its term."""
         self.worked = False
+        """Whether there has been a master before. The first one has no state to read."""
 
     def start(self) -> None:
         """Start the replicas. The first one starts an election at once, so that a run begins with a
@@ -219,6 +221,7 @@ class Masters:
         self.env.timeout(wait_us).callbacks.append(lambda _: self._is_ready(name, term, objects))
 
     def _is_ready(self, name: str, term: int, objects: int) -> None:
+        """Make a replica the working master, unless it has lost its leadership in the meantime."""
         if self.is_up(name) and self.leading.get(name) == term:
             self.ready = name
             self.worked = True

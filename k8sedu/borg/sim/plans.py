@@ -14,7 +14,7 @@ from typing import NamedTuple
 from k8sedu.borg import small_cell
 from k8sedu.borg.sim import call_of, simulate
 from k8sedu.borg.sim.settings import MASTER, SCHEDULER
-from k8sedu.sim import faults as make
+from k8sedu.sim import faults as fault_builders
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen, Trace
@@ -27,7 +27,12 @@ FUTURE_MS = 14_000
 """
 
 USER = "you"
-KINDS = {"crash": make.crash, "restart": make.restart, "pause": make.pause, "resume": make.resume}
+KINDS = {
+    "crash": fault_builders.crash,
+    "restart": fault_builders.restart,
+    "pause": fault_builders.pause,
+    "resume": fault_builders.resume,
+}
 
 
 class Draft(NamedTuple):
@@ -100,25 +105,28 @@ class Plan(NamedTuple):
     @property
     def scorer(self) -> str:
         """The scorer at the end of the run."""
-        return self.scorers[-1][1] if self.scorers else str(self.settings.get("scorer", "hybrid"))
+        if not self.scorers:
+            return str(self.settings.get("scorer", "hybrid"))
+        _, last_scorer = self.scorers[-1]
+        return last_scorer
 
     def until(self, now_us: int) -> Plan:
         """Return the plan without the actions after `now_us`, and with at least `FUTURE_MS` left to
         run.
         """
-        return self._replace(
-            jobs=tuple(job for job in self.jobs if job.arrival_ms * 1_000 <= now_us),
-            faults=tuple(fault for fault in self.faults if fault.at_us <= now_us),
-            scorers=tuple(change for change in self.scorers if change[0] * 1_000 <= now_us),
-            duration_ms=max(self.duration_ms, now_us // 1_000 + FUTURE_MS),
-        )
+        jobs = tuple(job for job in self.jobs if job.arrival_ms * 1_000 <= now_us)
+        faults = tuple(fault for fault in self.faults if fault.at_us <= now_us)
+        scorers = tuple((at_ms, name) for at_ms, name in self.scorers if at_ms * 1_000 <= now_us)
+        duration_ms = max(self.duration_ms, now_us // 1_000 + FUTURE_MS)
+        return self._replace(jobs=jobs, faults=faults, scorers=scorers, duration_ms=duration_ms)
 
     def with_fault(self, kind: str, name: str, *, now_us: int) -> Plan:
         """Add a fault that affects a machine or replica now: "crash", "restart", "pause" or
         "resume".
         """
         now = self.until(now_us)
-        return now._replace(faults=(*now.faults, KINDS[kind](name, at_ms=(now_us + 1) / 1_000)))
+        fault = KINDS[kind](name, at_ms=(now_us + 1) / 1_000)
+        return now._replace(faults=(*now.faults, fault))
 
     def without_master(self, *, now_us: int) -> Plan:
         """Stop the current master now."""

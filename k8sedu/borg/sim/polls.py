@@ -31,7 +31,7 @@ class Polls:
         masters: the replicas and the log.
         machines: the borglets.
         watch: tracks which machines answer.
-        told: called with (kind, actor, detail) for each round and its results.
+        on_event: called with (kind, actor, detail) for each round and its results.
     """
 
     def __init__(
@@ -111,6 +111,9 @@ class Polls:
             self.masters.propose(change("down", machine=machine))
 
     def _ask(self, shard: LinkShard, silent: list[str]) -> tuple[Frozen, list[Difference]]:
+        """Poll the borglets of one shard, and return its counts and the differences that it
+        forwards. Machines that do not answer are appended to `silent`.
+        """
         lines = 0
         answered = 0
         news = list[Difference]()
@@ -120,23 +123,26 @@ class Polls:
                 shard.lose(machine)
                 silent.append(machine)
                 continue
-            answered = answered + 1
-            lines = lines + report.items
+            answered += 1
+            lines += report.items
             if self.watch.answered(machine):
                 self.heard(machine, "answers")
             difference = shard.receive(report)
-            news += [difference] if difference is not None else []
-        passed = {"passed_on": len(news), "passed_lines": _lines(news)}
-        return (
-            freeze(
-                {"machines": len(shard.machines), "answered": answered, "lines": lines, **passed}
-            ),
-            news,
-        )
+            if difference is not None:
+                news.append(difference)
+        counts = {
+            "machines": len(shard.machines),
+            "answered": answered,
+            "lines": lines,
+            "passed_on": len(news),
+            "passed_lines": _lines(news),
+        }
+        return freeze(counts), news
 
     # -- consequences of the reports ---------------------------------------------------------------
 
     def _conclude(self, state: CellState, news: Difference) -> None:
+        """Propose the log entries that follow from the changes on one machine."""
         machine = news.machine
         if not state.books.is_up(machine):
             self.masters.propose(change("up", machine=machine))

@@ -103,9 +103,11 @@ class SchedulerProcess:
         self.works = True
         self.fetched_us = 0
         self.examinations = 0
-        self._heard: dict[str, str] = {}
-        self._news: list[tuple[tuple[str, ...], tuple[str, ...]]] = []
-        self._said: dict[str, None] = {}
+        self._reachability_changes: dict[str, str] = {}
+        """Machine → "silent" or "answers", for the changes that the copy does not have yet."""
+        self._unfetched_changes: list[tuple[tuple[str, ...], tuple[str, ...]]] = []
+        """The tasks and the machines of each committed change that the copy does not have yet."""
+        self._reported_jobs: dict[str, None] = {}
         """Jobs already reported as waiting; a job is removed when one of its tasks is placed."""
 
     # -- input ---------------------------------------------------------------------------
@@ -114,18 +116,18 @@ class SchedulerProcess:
         """Mark tasks and machines that have changed in the master's state, to fetch them before the
         next pass.
         """
-        self._news.append((tasks, machines))
+        self._unfetched_changes.append((tasks, machines))
 
     def hear(self, machine: str, how: str) -> None:
         """Record that a machine is "silent" or "answers" again, to update the copy before the next
         pass.
         """
-        self._heard[machine] = how
+        self._reachability_changes[machine] = how
 
     def forget(self) -> None:
         """Discard the copy, because there is a new master or the scheduler has restarted."""
         self.copy = self.scheduler = None
-        self._news.clear()
+        self._unfetched_changes.clear()
 
     def use(self, scorer: str) -> None:
         """Use this scorer for all further decisions."""
@@ -136,7 +138,7 @@ class SchedulerProcess:
     @property
     def behind(self) -> int:
         """Number of changes that are missing in the copy."""
-        return len(self._news)
+        return len(self._unfetched_changes)
 
     def order(self) -> list[str]:
         """Return the pending tasks in the order of the next pass."""
@@ -154,45 +156,55 @@ class SchedulerProcess:
                 yield from self._pass()
 
     def _fetch(self, state: CellState) -> None:
-        now_us = int(self.env.now)
+        """Create the copy of the cell, or update it if an update is due."""
         if self.copy is None:
-            queue = (
-                PendingQueue()
-                if self.settings.order == "round robin"
-                else FifoQueue(blocking=self.settings.order == "blocking")
-            )
-            self.copy = CachedCopy(
-                state,
-                queue,
-                extras=self.extras,
-                ports=self.settings.ports or PORTS,
-                reservations=self.listener.reservations(),
-            )
-            self.fetched_us = now_us
-            self._hire()
-            self._follow()
-            self.listener.fetched(changes=0, pending=len(self.copy.queue))
-        elif (
-            self._news or self._heard
-        ) and now_us - self.fetched_us >= self.settings.fetch_every_ms * 1_000:
-            news = self._news
-            self._news = []
-            self.fetched_us = now_us
-            tasks = [task for touched, _ in news for task in touched]
-            machines = [machine for _, touched in news for machine in touched]
-            self.copy.refresh(state, tasks, machines)
-            if self.listener.has_frames:
-                self.copy.cell.check()
-            self._follow()
-            self.listener.fetched(changes=len(news), pending=len(self.copy.queue))
+            self._create_copy(state)
+        elif self._is_update_due():
+            self._update_copy(self.copy, state)
         if self.settings.reclamation:
+            assert self.copy is not None
             self.copy.reserve(self.listener.reservations())
+
+    def _create_copy(self, state: CellState) -> None:
+        if self.settings.order == "round robin":
+            queue = PendingQueue()
+        else:
+            queue = FifoQueue(blocking=self.settings.order == "blocking")
+        self.copy = CachedCopy(
+            state,
+            queue,
+            extras=self.extras,
+            ports=self.settings.ports or PORTS,
+            reservations=self.listener.reservations(),
+        )
+        self.fetched_us = int(self.env.now)
+        self._hire()
+        self._follow()
+        self.listener.fetched(changes=0, pending=len(self.copy.queue))
+
+    def _is_update_due(self) -> bool:
+        if not self._unfetched_changes and not self._reachability_changes:
+            return False
+        age_us = int(self.env.now) - self.fetched_us
+        return age_us >= self.settings.fetch_every_ms * 1_000
+
+    def _update_copy(self, copy: CachedCopy, state: CellState) -> None:
+        changes = self._unfetched_changes
+        self._unfetched_changes = []
+        self.fetched_us = int(self.env.now)
+        tasks = [task for changed_tasks, _ in changes for task in changed_tasks]
+        machines = [machine for _, changed_machines in changes for machine in changed_machines]
+        copy.refresh(state, tasks, machines)
+        if self.listener.has_frames:
+            copy.cell.check()
+        self._follow()
+        self.listener.fetched(changes=len(changes), pending=len(copy.queue))
 
     def _follow(self) -> None:
         assert self.copy is not None
-        for machine, how in self._heard.items():
+        for machine, how in self._reachability_changes.items():
             self.copy.say_unreachable(machine, on=how == "silent")
-        self._heard.clear()
+        self._reachability_changes.clear()
 
     def _hire(self) -> None:
         assert self.copy is not None
@@ -207,6 +219,7 @@ class SchedulerProcess:
             switches=self.settings.switches,
         )
         self.pictures = Examiner(self.copy.cell, scorer=scorer, weights=self.weights)
+        """A second examiner for the frames, so that their scores do not count as examinations."""
 
     def _pass(self) -> Generator[simpy.Event, Any, None]:
         copy = self.copy
@@ -216,6 +229,7 @@ class SchedulerProcess:
         decided = list[Decision]()
         for task in copy.queue.scan():
             yield self.env.timeout(self.settings.think_ms * 1_000)
+            # A failover, a new scorer or a crash during that time ends the pass.
             if self.copy is not copy or self.scheduler is not scheduler or not self.works:
                 return
             decision = scheduler.decide(task)
@@ -255,7 +269,7 @@ class SchedulerProcess:
         victims = [victim.name for victim in decision.victims]
         self.scheduler.apply(decision)
         self.copy.queue.extend(decision.victims)
-        self._said.pop(decision.task.job.name, None)
+        self._reported_jobs.pop(decision.task.job.name, None)
         return self.listener.assign(
             change(
                 "place",
@@ -272,8 +286,9 @@ class SchedulerProcess:
         """Report for each machine its score or why it is not feasible. A job that fits nowhere is
         reported only once, because its tasks are identical.
         """
-        waits = decision is None and task.job.name not in self._said
-        if not waits and not (decision is not None and self.listener.has_frames):
+        waits = decision is None and task.job.name not in self._reported_jobs
+        is_drawn = decision is not None and self.listener.has_frames
+        if not waits and not is_drawn:
             return
         verdicts = self._verdicts(task, with_scores=self.listener.has_frames)
         scored = [name for name, (_, score) in verdicts.items() if score is not None]
@@ -282,7 +297,7 @@ class SchedulerProcess:
             task.name, verdicts, decision.machine if decision else "", penalties
         )
         if waits:
-            self._said[task.job.name] = None
+            self._reported_jobs[task.job.name] = None
             self.listener.refused(
                 task.name, dict(reasons_of(reason for reason, _ in verdicts.values()))
             )
@@ -291,13 +306,16 @@ class SchedulerProcess:
         """Return what lowers the score of a feasible machine, as a `PenaltiesFrame`."""
         cell = self.pictures.cell
         victims = preemption.victims(cell, task.priority, task.limit, machine) or ()
+        spread = self.pictures.spread_penalty(task.job, cell.number(machine))
+        eviction = self.weights.eviction * eviction_cost(victims, self.weights)
         return Frozen(
-            spread=round(self.pictures.spread_penalty(task.job, cell.number(machine)), 4),
-            eviction=round(self.weights.eviction * eviction_cost(victims, self.weights), 4),
+            spread=round(spread, 4),
+            eviction=round(eviction, 4),
             victims=tuple(victim.name for victim in victims),
         )
 
     def _verdicts(self, task: Task, *, with_scores: bool) -> dict[str, tuple[str, float | None]]:
+        """Return for each machine why it is not feasible (or ""), and its score (or None)."""
         assert self.copy is not None
         assert self.scheduler is not None
         cell = self.copy.cell
@@ -307,11 +325,8 @@ class SchedulerProcess:
         for at, name in enumerate(cell.names):
             reason = _why_not(group, at)
             crowd = self.pictures.spread_penalty(task.job, at)
-            score = (
-                None
-                if reason or not with_scores or scores[at] == OUT
-                else round(scores[at] - crowd, 4)
-            )
+            has_score = not reason and with_scores and scores[at] != OUT
+            score = round(scores[at] - crowd, 4) if has_score else None
             if not reason and not self.settings.preemption and cell.lacking(task, at):
                 reason = cell.lacking(task, at)
                 score = None

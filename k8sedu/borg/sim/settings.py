@@ -48,7 +48,10 @@ class BorgRunError(K8sEduError, ValueError):
 def _read_scorer(name: str, pair: Any) -> tuple[int, str]:
     is_pair = isinstance(pair, tuple | list) and len(pair) == 2
     expect(is_pair, f"{name} is {pair!r}", "a time and a scorer")
-    return number()("from_ms", pair[0]), choice(SCORERS)("scorer", pair[1])
+    from_ms, scorer = pair
+    read_time = number()
+    read_name = choice(SCORERS)
+    return read_time("from_ms", from_ms), read_name("scorer", scorer)
 
 
 READER = Reader(
@@ -158,11 +161,13 @@ class Settings(NamedTuple):
         """Return the settings as plain values for a trace."""
         faults = tuple(fault.format() for fault in self.faults)
         quota = None if self.quota is None else [list(grant) for grant in self.quota]
-        values = {
-            name: dict(value._asdict())
-            for name, value in (("switches", self.switches), ("estimation", self.estimation))
+        stored = {
+            **self._asdict(),
+            "switches": self.switches._asdict(),
+            "estimation": self.estimation._asdict(),
+            "faults": faults,
+            "quota": quota,
         }
-        stored = {**self._asdict(), **values, "faults": faults, "quota": quota}
         if not self.protect_prod:
             del stored["protect_prod"]  # as in the runs up to 0.6.0, which can thus be continued
         return stored
@@ -170,15 +175,16 @@ class Settings(NamedTuple):
 
 def rebuild_settings(stored: Frozen) -> dict[str, Any]:
     """Return the settings that lose their classes when a run is saved."""
-    return {
-        "switches": Switches(**stored.switches),
-        "estimation": Estimation(**stored.estimation),
-        "quota": stored.quota and tuple(Grant(*grant) for grant in stored.quota),
-        "extras": {
-            job: {field: _rebuild_extra(field, value) for field, value in fields.items()}
-            for job, fields in stored.extras.items()
-        },
+    switches = Switches(**stored.switches)
+    estimation = Estimation(**stored.estimation)
+    quota = stored.quota
+    if quota:
+        quota = tuple(Grant(*grant) for grant in quota)
+    extras = {
+        job: {field: _rebuild_extra(field, value) for field, value in fields.items()}
+        for job, fields in stored.extras.items()
     }
+    return {"switches": switches, "estimation": estimation, "quota": quota, "extras": extras}
 
 
 def _rebuild_extra(field: str, value: Any) -> Any:
@@ -190,7 +196,7 @@ def _rebuild_extra(field: str, value: Any) -> Any:
 
 
 def read_script(script: OneOrMoreFaults, *, start_us: int = 0) -> tuple[Fault, ...]:
-    """Parse a script. An unknown fault is answered with those of Borg, not with all that exist."""
+    """Parse a script. The error for an unknown fault lists only the faults that Borg supports."""
     return read_faults(script, "borg", start_us=start_us)
 
 
@@ -222,10 +228,8 @@ def _check_faults(workload: Workload, faults: tuple[Fault, ...], duration_ms: in
     for fault in faults:
         names = fault.names()
         of_machine = fault.kind in OF_MACHINES and set(names) <= machines
-        of_replica = fault.kind in OF_REPLICAS and set(names) <= {
-            *REPLICAS,
-            *((MASTER, MASTERS, SCHEDULER) if len(names) == 1 else ()),
-        }
+        roles = (MASTER, MASTERS, SCHEDULER) if len(names) == 1 else ()
+        of_replica = fault.kind in OF_REPLICAS and set(names) <= {*REPLICAS, *roles}
         if not (of_machine or of_replica):
             raise BorgRunError(
                 f"invalid fault {fault.format()!r}: machines support 'crash', 'restart',"

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Generator, Mapping
+from functools import partial
 from typing import Any
 
 import simpy
@@ -58,6 +59,7 @@ class World:
         self.scribe = Scribe(
             recorder, Cluster(workload.machines, overcommit=settings.reclamation), actor=BORGMASTER
         )
+        """Records the steps of the schedule, and keeps its own copy of the placements."""
         self.jobs = {job.name: job for job in workload.jobs}
         self.machines = Machines(
             self.env,
@@ -86,13 +88,16 @@ class World:
         self.estimates = Estimates(settings.estimation)
         self.quota = Quota(list(settings.quota)) if settings.quota is not None else None
         self.failed_us: dict[str, int] = {}
+        """Machine → the time at which it last crashed or was cut off."""
         self.left: dict[str, int] = {}
         """Job → the number of its unfinished tasks, if there are quotas."""
         self.taken: dict[str, None] = {}
         """The accepted jobs."""
         self._verdicts: dict[str, tuple[dict[str, tuple[str, float | None]], str]] = {}
+        """Task → the verdict on each machine, and the chosen machine, until a step shows them."""
         self._penalties: dict[str, Frozen] = {}
         self._lost_master: str | None = None
+        """The replica that "crash master" stopped, and that "restart master" starts."""
 
     @property
     def now_us(self) -> int:
@@ -108,9 +113,9 @@ class World:
         for job in self.workload.jobs:
             self.env.process(self._arrive(job))
         for fault in self.settings.faults:
-            self._at(fault.at_us, lambda fault=fault: FAULTS[fault.kind](self, fault))  # type: ignore[misc]  # a default argument binds the loop's value
+            self._at(fault.at_us, partial(FAULTS[fault.kind], self, fault))
         for at_ms, scorer in self.settings.scorers:
-            self._at(at_ms * 1_000, lambda scorer=scorer: self._use(scorer))  # type: ignore[misc]  # as above
+            self._at(at_ms * 1_000, partial(self._use, scorer))
         self.env.run(until=self.settings.duration_ms * 1_000)
         self.note("end", "", {"examinations": self._examinations()})
 
@@ -133,16 +138,16 @@ class World:
         """Submit a user's job, and retry until a master has accepted the job."""
         yield self.opened
         yield self.env.timeout(max(0, job.arrival_ms * 1_000 - self.now_us))
+        if self.quota is not None:
+            why = self.quota.why_not(self._borg_job(job), now_s=self.now_us // 1_000_000)
+            if why:
+                self.note("refuse_job", job.user, {"job": job.name, "why": why})
+                return
         is_reported = False
-        if self.quota is not None and (
-            why := self.quota.why_not(self._borg_job(job), now_s=self.now_us // 1_000_000)
-        ):
-            self.note("refuse_job", job.user, {"job": job.name, "why": why})
-            return
-        while (
-            job.name not in self.taken
-        ):  # also retry if a master failed while it handled the request
-            if not self.masters.propose(change("submit", job=job_as_json(job))) and not is_reported:
+        # A proposal is not enough, because the master may fail before it is committed.
+        while job.name not in self.taken:
+            has_master = self.masters.propose(change("submit", job=job_as_json(job)))
+            if not has_master and not is_reported:
                 is_reported = True
                 self.note("no_master", job.user, {"job": job.name})
             yield self.env.timeout(RETRY_US)
@@ -217,11 +222,11 @@ class World:
     def _settle(self, applied: Applied) -> None:
         fields = json.loads(applied.line)
         machine = fields.get("machine")
-        victims = tuple(fields.get("victims", ()))
-        self.scheduler_process.touch(
-            (*applied.outcome.tasks, *((fields["task"], *victims) if "task" in fields else ())),
-            (machine,) if machine else (),
-        )
+        tasks = applied.outcome.tasks
+        if "task" in fields:
+            # The scheduler's copy must also undo an assignment that the master has rejected.
+            tasks = (*tasks, fields["task"], *fields.get("victims", ()))
+        self.scheduler_process.touch(tasks, (machine,) if machine else ())
         SETTLED[fields["do"]](self, fields, applied)
         if self.has_frames:
             self._check(applied.replica)
@@ -231,27 +236,24 @@ class World:
         state = self.masters.state_of(replica)
         state.check()
         self.scribe.cluster.check()
-        here, there = (
-            {placement.task: placement.machine for placement in books.placed()}
-            for books in (self.scribe.cluster, state.books)
-        )
+        here = {placed.task: placed.machine for placed in self.scribe.cluster.placed()}
+        there = {placed.task: placed.machine for placed in state.books.placed()}
         assert here == there, f"the bookkeeping differs from {replica}: {here} and {there}"
         assert sorted(self.scribe.queue) == sorted(state.pending), (
             f"the queue differs from {replica}"
         )
 
     def _submitted(self, fields: Mapping[str, Any], applied: Applied) -> None:
-        job = self.jobs[fields["job"][0]]
+        job_name, *_ = fields["job"]
+        job = self.jobs[job_name]
         if not applied.outcome.refused:
             self.taken[job.name] = None
             if self.quota is not None:
                 self.quota.admit(self._borg_job(job), now_s=self.now_us // 1_000_000)
                 self.left[job.name] = job.tasks
-            late = (
-                {"arrived_us": job.arrival_ms * 1_000}
-                if self.now_us - job.arrival_ms * 1_000 > RETRY_US
-                else {}
-            )
+            arrival_us = job.arrival_ms * 1_000
+            is_late = self.now_us - arrival_us > RETRY_US
+            late = {"arrived_us": arrival_us} if is_late else {}
             self._redraw()
             self.scribe.submit(self.now_us, job, **late)
 
@@ -267,10 +269,11 @@ class World:
                 {"task": task, "machine": machine, "why": applied.outcome.refused},
             )
             return
-        verdicts = self._verdicts.get(task)
-        for victim in applied.outcome.tasks[1:]:
-            if verdicts is not None:
-                self.scribe.consider(task, verdicts[0], chosen=verdicts[1])
+        _, *victims = applied.outcome.tasks
+        for victim in victims:
+            if task in self._verdicts:
+                verdicts, chosen = self._verdicts[task]
+                self.scribe.consider(task, verdicts, chosen=chosen)
             self._redraw(penalties)
             self.scribe.preempt(self.now_us, victim, by=task)
             self.machines.stop(victim, machine)
@@ -417,20 +420,18 @@ class World:
 
     def _examinations(self) -> int:
         scheduler = self.scheduler_process.scheduler
-        return self.scheduler_process.examinations + (
-            scheduler.examiner.examinations if scheduler else 0
-        )
+        # The process has added up those of its earlier schedulers.
+        current_count = scheduler.examiner.examinations if scheduler else 0
+        return self.scheduler_process.examinations + current_count
 
     def _redraw(self, penalties: Frozen = NO_PENALTIES) -> None:
         """Update the parts of the frame that are specific to Borg."""
         if self.has_frames:
             places = {task: place for place, task in enumerate(self.scheduler_process.order())}
-            self.scribe.queue.sort(
-                key=lambda task: places.get(task, -1)
-            )  # tasks with a decision but without a placement come first
-            self.scribe.more = picture(
-                self.masters, self.polls, self.machines, self.scheduler_process
-            ).evolve(penalties=penalties, estimates=self.estimates.frame())
+            # Tasks with a decision but without a placement come first.
+            self.scribe.queue.sort(key=lambda task: places.get(task, -1))
+            parts = picture(self.masters, self.polls, self.machines, self.scheduler_process)
+            self.scribe.more = parts.evolve(penalties=penalties, estimates=self.estimates.frame())
 
 
 FAULTS: dict[str, Callable[[World, Fault], None]] = {

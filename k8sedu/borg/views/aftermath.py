@@ -18,7 +18,10 @@ STATES = {
     "machine_reconnected": Words("is back", "已恢复"),
 }
 """Kind of a step that changes a machine → the machine's new state."""
-AND, SEMICOLON = Words(" and ", " 和 "), Words("; ", "；")
+AND = Words(" and ", " 和 ")
+SEMICOLON = Words("; ", "；")
+_MAX_CLAUSES = 2
+_MAX_NAMES_LENGTH = 24
 
 
 class Aftermath:
@@ -32,13 +35,16 @@ class Aftermath:
         self.lost = self._tasks("lost")
         placed = {step.detail.task: step.detail.machine for step in steps if step.kind == "place"}
         self.placed = {
-            task: machine
-            for task, machine in placed.items()
-            if task in self.frame.machines[machine].tasks
-            and (task in self.lost if self.lost else machine == self.machine)
+            task: machine for task, machine in placed.items() if self._is_consequence(task, machine)
         }
         """Task → its new machine: for the lost tasks, or else for those that the machine got."""
         self.waiting = [task for task in self.lost if task in self.frame.queue]
+
+    def _is_consequence(self, task: str, machine: str) -> bool:
+        """Return whether a placement still holds, and follows from the machine's change."""
+        if task not in self.frame.machines[machine].tasks:
+            return False
+        return task in self.lost if self.lost else machine == self.machine
 
     def moment(self) -> Moment:
         """Return the summary, with the cell as it is after the last step."""
@@ -67,17 +73,19 @@ class Aftermath:
         return sorted({each.task for each in preemptions if each.by in tasks})
 
     def _examined(self, task: str) -> Decision:
+        """Return the explanation of why a pending task waits after the last step."""
         asked = [self.steps[-1]._replace(kind="follow")]
         return Decision(self.boards, self.frame, task, asked, (self.machine, *self.placed.values()))
 
     def _board(self) -> Board:
-        """Return the cell with the new tasks lit. If a task still waits, the rows say why."""
+        """Return the cell with the new tasks highlighted. If a task waits, the rows say why."""
         first = (self.machine, *self.placed.values())
         board = self.boards.board(self.frame, self.steps[-1].time_us, first)
         waiting = self.waiting
         if self.placed and not self.lost:
             # The reader will ask why the machine did not go to the head of the queue.
-            waiting = [task.name for section in board.queue[:1] for task in section.tasks[:1]]
+            head_of_queue = board.queue[0].tasks[:1] if board.queue else ()
+            waiting = [task.name for task in head_of_queue]
         if waiting:
             *_, examined = self._examined(waiting[0]).moments()
             board = examined.board
@@ -94,6 +102,7 @@ class Aftermath:
         return Words(f"{name} {state.en}, {rest.en}", f"{name} {state.zh}，{rest.zh}")
 
     def _after_loss(self) -> tuple[Words, list[Words]]:
+        """Return the title and the caption's clauses if the machine has lost tasks."""
         who = _named(self.lost)
         need = inflected(len(self.lost), "needs", "need")
         rest = Words(f"so {who.en} {need} a new machine", f"{who.zh} 需要新的机器")
@@ -107,14 +116,19 @@ class Aftermath:
             stuck = Words(f"{who.en} {wait}: no machine is feasible", f"{who.zh} 没有可行的机器")
             later = Words(f"{who.en} {wait} for the scheduler", f"{who.zh} 在等待调度器")
             clauses.append(stuck if is_stuck else later)
-        return self._title(rest), clauses or [
-            Words("None of them waits any longer", "它们都已不再等待")
-        ]
+        if not clauses:
+            clauses.append(Words("None of them waits any longer", "它们都已不再等待"))
+        return self._title(rest), clauses
 
     def _moves(self) -> Iterator[Words]:
         """Yield where the lost tasks went, and whom they have preempted."""
-        is_few = len(self.placed) + bool(self.waiting) <= 2
-        for tasks in [[task] for task in self.placed] if is_few else [list(self.placed)]:
+        # Each move gets its own clause if there is room. The waiting tasks need one clause, too.
+        free_clauses = _MAX_CLAUSES - 1 if self.waiting else _MAX_CLAUSES
+        if len(self.placed) <= free_clauses:
+            groups = [[task] for task in self.placed]
+        else:
+            groups = [list(self.placed)]
+        for tasks in groups:
             who = _named(tasks)
             verb = inflected(len(tasks), "moves", "move")
             machines = dict.fromkeys(self.placed[task] for task in tasks)
@@ -126,6 +140,7 @@ class Aftermath:
             yield move
 
     def _without_loss(self) -> tuple[Words, list[Words]]:
+        """Return the title and the caption's clauses if the machine has lost no task."""
         count = len(self.frame.queue)
         rest = Words(
             f"{plural(count, 'task')} {inflected(count, 'is', 'are')} pending",
@@ -161,7 +176,7 @@ def _named(names: Sequence[str], noun: Words | None = None) -> Words:
     ('a/0 and b/0', '3 tasks')
     """
     listed = separated(names, AND)
-    if len(names) == 1 or (len(names) == 2 and len(listed.en) <= 24):
+    if len(names) == 1 or (len(names) == 2 and len(listed.en) <= _MAX_NAMES_LENGTH):
         return listed
     noun = noun or Words("task", "个任务")
     return Words(plural(len(names), noun.en), f"{len(names)} {noun.zh}")

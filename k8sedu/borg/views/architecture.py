@@ -35,6 +35,14 @@ from k8sedu.workload.views.points import (
 __all__ = ["architecture", "architecture_film", "architecture_scene", "still_shapes"]
 
 LEFT_OUT = frozenset({"become_candidate", "task_ended"})
+_MARKS = {
+    "machine_crash": ("cross", Words("machine fails", "机器故障")),
+    "master_lost": ("cross", Words("master lost", "主控丢失")),
+    "master_ready": ("flag", Words("master ready", "主控就绪")),
+    "checkpoint": ("snapshot", Words("checkpoint", "检查点")),
+    "reject_stale": ("alert", Words("stale assignment refused", "过时的分配被拒")),
+}
+"""Kind of step → the icon and the label of its mark on the timeline."""
 
 
 @animation
@@ -128,14 +136,7 @@ def _pictures(step: Step, layout: Layout) -> Iterator[Frame]:
 
 
 def _marks(steps: list[Step]) -> tuple[Mark, ...]:
-    icons = {
-        "machine_crash": ("cross", Words("machine fails", "机器故障")),
-        "master_lost": ("cross", Words("master lost", "主控丢失")),
-        "master_ready": ("flag", Words("master ready", "主控就绪")),
-        "checkpoint": ("snapshot", Words("checkpoint", "检查点")),
-        "reject_stale": ("alert", Words("stale assignment refused", "过时的分配被拒")),
-    }
-    return tuple(Mark(step.time_us, *icons[step.kind]) for step in steps if step.kind in icons)
+    return tuple(Mark(step.time_us, *_MARKS[step.kind]) for step in steps if step.kind in _MARKS)
 
 
 def _jumps(frames: list[Frame]) -> tuple[Jump, ...]:
@@ -144,15 +145,15 @@ def _jumps(frames: list[Frame]) -> tuple[Jump, ...]:
         "place": Words("placement", "放置"),
         "become_leader": Words("election", "选举"),
     }
-    steps_by_kind = {
-        kind: tuple(
-            number
-            for number, frame in enumerate(frames)
-            if frame.kind == kind and (not number or frames[number - 1].kind != kind)
-        )
-        for kind in wanted
-    }
+    steps_by_kind = {kind: tuple(_find_starts(frames, kind)) for kind in wanted}
     return tuple(Jump(wanted[kind], steps) for kind, steps in steps_by_kind.items() if steps)
+
+
+def _find_starts(frames: list[Frame], kind: str) -> Iterator[int]:
+    """Yield the index of the first frame in each series of frames of this kind."""
+    for index, frame in enumerate(frames):
+        if frame.kind == kind and (index == 0 or frames[index - 1].kind != kind):
+            yield index
 
 
 LEGEND = (

@@ -16,7 +16,8 @@ ABSENT = "–"
 def read_constraints(parameters: Frozen, job: str, kind: str = "hard") -> list[Constraint]:
     """Return the "hard" or "soft" constraints of a job. Its extras replace the workload's."""
     own = parameters.jobs[job].get("constraints", {}).items() if kind == "hard" else ()
-    return [Constraint(*fields) for fields in parameters.extras.get(job, {}).get(kind, own)]
+    extras = parameters.extras.get(job, {})
+    return [Constraint(*fields) for fields in extras.get(kind, own)]
 
 
 def is_met(rule: Constraint, attributes: Mapping[str, object]) -> bool:
@@ -26,7 +27,7 @@ def is_met(rule: Constraint, attributes: Mapping[str, object]) -> bool:
 
 
 def choose_attributes(parameters: Frozen) -> tuple[Attribute, ...]:
-    """Return those that a constraint tests, and then the domains over which a job is spread."""
+    """Return the attributes that a constraint tests, then the domains that a job is spread over."""
     return tuple(
         Attribute(key, _list_values(parameters, key))
         for key in dict.fromkeys(_find_keys(parameters))

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from k8sedu.borg.views.words import refusal_words, scorer_words, user_words
 from k8sedu.language import Words, plural, say
 from k8sedu.trace import Frozen, Step
-from k8sedu.workload.views.captions import caption as common
+from k8sedu.workload.views.captions import caption as common_caption
 
 Say = Callable[[Frozen, str], Words]
 
@@ -21,7 +21,7 @@ def caption(step: Step) -> Words:
     '**The master b1 is gone.** Tasks keep running, but polling stops, and no new tasks start.'
     """
     sentence = SENTENCES.get(step.kind)
-    return sentence(step.detail, step.actor) if sentence else common(step)
+    return sentence(step.detail, step.actor) if sentence else common_caption(step)
 
 
 def _count(number: int, one: str, many: str) -> str:
@@ -30,18 +30,20 @@ def _count(number: int, one: str, many: str) -> str:
 
 def _poll(detail: Frozen, actor: str) -> Words:
     asked = sum(shard.machines for shard in detail.shards.values())
-    read, passed = (
-        sum(shard[key] for shard in detail.shards.values()) for key in ("lines", "passed_lines")
-    )
+    read = sum(shard["lines"] for shard in detail.shards.values())
+    passed = sum(shard["passed_lines"] for shard in detail.shards.values())
     missed = ", ".join(detail.missed)
     silent_en = f" **{missed}** did not answer." if missed else ""
     silent_zh = f" **{missed}** 没有回答。" if missed else ""
-    return Words(
+    english = (
         f"**{actor} polls {plural(asked, 'borglet')}:** they report {plural(read, 'line')}, and"
-        f" the link shards forward what is new: {passed}.{silent_en}",
-        f"**{actor} 轮询 {asked} 个 Borglet：** 上报 {read} 行，链接分片（link shard）"
-        f"转发其中的新内容，共 {passed} 行。{silent_zh}",
+        f" the link shards forward what is new: {passed}.{silent_en}"
     )
+    chinese = (
+        f"**{actor} 轮询 {asked} 个 Borglet：** 上报 {read} 行，链接分片（link shard）"
+        f"转发其中的新内容，共 {passed} 行。{silent_zh}"
+    )
+    return Words(english, chinese)
 
 
 def _fetch(detail: Frozen, _: str) -> Words:
@@ -120,9 +122,8 @@ def _duplicate(detail: Frozen, actor: str) -> Words:
 
 
 def _ended(detail: Frozen, actor: str) -> Words:
-    how = {"finished": Words("finishes", "完成"), "failed": Words("has crashed", "崩溃")}[
-        detail.state
-    ]
+    verbs = {"finished": Words("finishes", "完成"), "failed": Words("has crashed", "崩溃")}
+    how = verbs[detail.state]
     return Words(
         f"**{detail.task} {how.en} on {actor}.** The master learns this from the next poll.",
         f"**{detail.task} 在 {actor} 上{how.zh}。** 主控要到下一次轮询才知道。",
@@ -146,17 +147,18 @@ def _leader(detail: Frozen, actor: str) -> Words:
 
 
 def _replica_down(detail: Frozen, actor: str) -> Words:
-    which_en, which_zh = ("the master", "主控") if detail.leader else ("a replica", "一个副本")
+    role = Words("the master", "主控") if detail.leader else Words("a replica", "一个副本")
     return Words(
-        f"**{actor}, {which_en}, fails.** Its disk survives.",
-        f"**{actor}（{which_zh}）失效，** 磁盘还在。",
+        f"**{actor}, {role.en}, fails.** Its disk survives.",
+        f"**{actor}（{role.zh}）失效，** 磁盘还在。",
     )
 
 
 def _replica_up(detail: Frozen, actor: str) -> Words:
+    changes = plural(detail.log, "change")
     return Words(
         f"**{actor} starts from its checkpoint:** a snapshot up to {detail.snapshot} and"
-        f" {plural(detail.log, 'change')}. The other replicas send it the rest.",
+        f" {changes}. The other replicas send it the rest.",
         f"**{actor} 从检查点（checkpoint）启动：** 到 {detail.snapshot} 的快照和 {detail.log}"
         " 条变更，其余由其他副本补上。",
     )

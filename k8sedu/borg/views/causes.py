@@ -64,7 +64,7 @@ def find_causes(parameters: Frozen, placement: Step) -> Causes:
 
 
 def merge_causes(placements: Sequence[Causes]) -> Causes:
-    """Return the causes of several tasks. One that holds only for some says for how many."""
+    """Return the causes of several tasks. A cause that holds for only some states their number."""
     clauses: dict[Cause, list[Words]] = {}
     for causes in placements:
         for kind, clause in causes.items():
@@ -132,6 +132,7 @@ class _Choice:
     def _compare(self, rival: str) -> Cause:
         lead = self.scores[self.chosen] - self.scores[rival]
         if lead <= 0:
+            # A rival with a higher score can lose only if it was not in the sample.
             return Cause.SAMPLE if lead else Cause.TIE
         if rival in self.penalties:
             own = self.penalties[self.chosen]

@@ -84,9 +84,12 @@ def pack(
     """
     cell = Cell(machines)
     scorer = SCORERS[policy.scorer]
-    (_, switches, weights) = policy
     scheduler = Scheduler(
-        cell, rng=stream(seed, "scheduler"), scorer=scorer, weights=weights, switches=switches
+        cell,
+        rng=stream(seed, "scheduler"),
+        scorer=scorer,
+        weights=policy.weights,
+        switches=policy.switches,
     )
     queue = PendingQueue(task for job in jobs for task in tasks_of(job))
     result = Pass(placed=[], refused=[])
@@ -145,11 +148,10 @@ def compact(
             )
     while high - low > 1:
         middle = (low + high) // 2
-        low, high = (
-            (low, middle)
-            if fits(order[:middle], softened, seed=seed, policy=policy, usage=usage)
-            else (middle, high)
-        )
+        if fits(order[:middle], softened, seed=seed, policy=policy, usage=usage):
+            high = middle
+        else:
+            low = middle
     return high
 
 
@@ -171,8 +173,6 @@ def _soften(job: BorgJob, machines: int) -> BorgJob:
     """Make the hard constraints of a job soft if it has more tasks than half of the machines, since
     the cell shrinks.
     """
-    return (
-        job._replace(hard=(), soft=(*job.soft, *job.hard))
-        if job.hard and 2 * job.tasks > machines
-        else job
-    )
+    if job.hard and 2 * job.tasks > machines:
+        return job._replace(hard=(), soft=(*job.soft, *job.hard))
+    return job

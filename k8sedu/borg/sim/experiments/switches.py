@@ -68,6 +68,7 @@ def switches(
 def _count(
     _block: Block, job: tuple[Switches, int, Assumptions], *, seed: int
 ) -> list[tuple[int, int, int, float]]:
+    """Run one setting, and return the fields of its `SwitchCount` as the only trial."""
     chosen, passes, assumptions = job
     made = make_cell(stream(seed, "cell"), assumptions)
     cell = Cell(made.machines)
@@ -97,7 +98,8 @@ def _end_some(cell: Cell, queue: PendingQueue, rng: Random) -> None:
 
 def _cpu_percent(cell: Cell, made: SyntheticCell) -> float:
     asked = sum(job.limit.cpu_millicores * job.tasks for job in made.jobs)
-    return round(100 * int(cell.used()[0].sum()) / asked, 2)
+    placed_millicores = int(cell.used()[0].sum())  # row 0 is the CPU
+    return round(100 * placed_millicores / asked, 2)
 
 
 def _words(idea: str) -> str:

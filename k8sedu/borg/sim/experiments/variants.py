@@ -51,9 +51,8 @@ def cells(parts: Sequence[int] = (2, 5, 10), **how: Any) -> list[Compaction]:
     """Compare one cell with several smaller ones that share the jobs, as in Figure 7."""
     for part in parts:
         REPETITIONS.check("the number of cells", part)
-    return run(
-        {"1 cell": ("shared", None), **{f"{part} cells": ("dealt", part) for part in parts}}, **how
-    )
+    split_variants = {f"{part} cells": ("dealt", part) for part in parts}
+    return run({"1 cell": ("shared", None), **split_variants}, **how)
 
 
 def bucketing(**how: Any) -> list[Compaction]:
@@ -97,14 +96,11 @@ def run(
         for trial in range(trials)
     }
     results = measure(_trial, jobs, trials=1, seed=seed, executor=executor, progress=progress)
-    return [
-        Compaction(
-            name,
-            assumptions.machines,
-            tuple(results[f"{name}/{trial}"][0] for trial in range(trials)),
-        )
-        for name in ways
-    ]
+    compactions = []
+    for name in ways:
+        needed = tuple(results[f"{name}/{trial}"][0] for trial in range(trials))
+        compactions.append(Compaction(name, assumptions.machines, needed))
+    return compactions
 
 
 def _trial(_block: Block, job: tuple[Way, int, Assumptions], *, seed: int) -> list[int]:
@@ -152,7 +148,10 @@ def _dealt(made: SyntheticCell, parts: int, seed: int) -> int:
 
 
 def _bucketed(made: SyntheticCell, _: None, seed: int) -> int:
-    most = [min(machine.capacity[row] for machine in made.machines) for row in range(2)]
+    most = [
+        min(machine.capacity.cpu_millicores for machine in made.machines),
+        min(machine.capacity.memory_bytes for machine in made.machines),
+    ]
     jobs = [bucketed(job, most) if job.is_prod else job for job in made.jobs]
     # A task does not use more because its limit was rounded up.
     return compact(made.machines, jobs, seed=seed, usage=made.usage())
@@ -176,8 +175,9 @@ def bucketed(job: BorgJob, most: Sequence[int]) -> BorgJob:
     {'cpu': 2000, 'memory': 8589934592}
     """
     cpu, memory, *others = job.limit
-    rounded = (min(_bucket(cpu, HALF_A_CORE), most[0]), min(_bucket(memory, GIB), most[1]))
-    return job._replace(limit=Resources(*rounded, *others))
+    rounded_cpu = min(_bucket(cpu, HALF_A_CORE), most[0])
+    rounded_memory = min(_bucket(memory, GIB), most[1])
+    return job._replace(limit=Resources(rounded_cpu, rounded_memory, *others))
 
 
 def _bucket(amount: int, smallest: int) -> int:
