@@ -172,17 +172,17 @@ def _add_owners(extras: Mapping[str, Any], owners: Mapping[str, str]) -> dict[st
     return completed
 
 
-def _record_run(workload: Workload, chosen: Settings, *, seed: int, frames: bool) -> Trace:
+def _record_run(workload: Workload, settings: Settings, *, seed: int, frames: bool) -> Trace:
     recorder = Recorder(
-        "borg", seed=seed, parameters=parameters_of(workload, **chosen.plain()), frames=frames
+        "borg", seed=seed, parameters=parameters_of(workload, **settings.plain()), frames=frames
     )
-    polls = round(chosen.duration_ms / chosen.poll_every_ms)
+    polls = round(settings.duration_ms / settings.poll_every_ms)
     # Each round of polls is a step, unless a fault leaves the cell without a master.
-    if polls > recorder.step_limit.most and not chosen.faults:
+    if polls > recorder.step_limit.most and not settings.faults:
         raise recorder.step_limit.error(f"the run would have about {polls:,} polls, each a step")
     with collector_asleep():
-        world = World(workload, chosen, recorder, seed=seed)
-        with recorder.running(chosen.duration_ms * 1_000, lambda: world.env.now):
+        world = World(workload, settings, recorder, seed=seed)
+        with recorder.running(settings.duration_ms * 1_000, lambda: world.env.now):
             world.run()
     return recorder.trace()
 
@@ -201,5 +201,5 @@ def _rebuild_call(run: Trace) -> Call:
     # A run without `protect_prod` does not store that setting.
     stored = Frozen(protect_prod=False).evolve(**run.parameters)
     settings = {name: stored[name] for name in SETTINGS} | rebuild_settings(stored)
-    again = partial(simulate, workload=rebuild_workload(stored), **settings)
-    return Call(again, planned(stored.faults), stored.duration_ms * 1_000)
+    rerun = partial(simulate, workload=rebuild_workload(stored), **settings)
+    return Call(rerun, planned(stored.faults), stored.duration_ms * 1_000)

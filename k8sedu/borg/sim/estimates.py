@@ -49,23 +49,23 @@ class Estimates:
     def hear(self, news: Iterable[Difference]) -> None:
         """Store the usage of tasks from new reports."""
         for difference in news:
-            for task, known in difference.changed.items():
-                self._usage[task] = vector(known.used)
+            for task, status in difference.changed.items():
+                self._usage[task] = vector(status.used)
 
     def look(self, state: CellState, *, now_s: int) -> None:
         """Update every reservation by one step. O(tasks)."""
         running = {placed.task: placed.job for placed in state.books.placed()}
         stopped_tasks = [task for task in self._first_seen_s if task not in running]
         for task in stopped_tasks:
-            for forgotten in (self._first_seen_s, self.reservations, self._usage):
-                forgotten.pop(task, None)
+            for table in (self._first_seen_s, self.reservations, self._usage):
+                table.pop(task, None)
         for task, job in running.items():
             age_s = now_s - self._first_seen_s.setdefault(task, now_s)
             if task in self._usage:
                 limit = vector(job.request)
-                now = self.reservations.get(task, limit)
+                reservation = self.reservations.get(task, limit)
                 self.reservations[task] = next_reservation(
-                    limit, now, self._usage[task], age_s=age_s, how=self.how
+                    limit, reservation, self._usage[task], age_s=age_s, how=self.how
                 )
 
 

@@ -61,26 +61,26 @@ def failover(*, seed: int = 0, machines: int = 30, tasks: int = 300) -> Failover
             " numbers of 0 or more"
         )
     env = simpy.Environment(initial_time=0)
-    heard = list[tuple[str, int]]()
+    events = list[tuple[str, int]]()
 
-    def told(kind: str, _actor: str, _detail: Mapping[str, Any]) -> None:
-        heard.append((kind, int(env.now)))
+    def record_event(kind: str, _actor: str, _detail: Mapping[str, Any]) -> None:
+        events.append((kind, int(env.now)))
 
     masters = Masters(
-        env, REPLICAS, lambda: CellState([]), seed=seed, told=told, settled=lambda _: None
+        env, REPLICAS, lambda: CellState([]), seed=seed, told=record_event, settled=lambda _: None
     )
     masters.start()
     env.run(until=SETTLE_US)
-    heard.clear()
+    events.clear()
     masters.crash(REPLICAS[0])
-    while not any(kind == "become_leader" for kind, _ in heard) and env.now < LONGEST_US:
+    while not any(kind == "become_leader" for kind, _ in events) and env.now < LONGEST_US:
         env.step()
     elected_us = int(env.now)
-    stood_us = max(
-        (at_us for kind, at_us in heard if kind == "election_timeout"), default=elected_us
+    last_timeout_us = max(
+        (at_us for kind, at_us in events if kind == "election_timeout"), default=elected_us
     )
     return Failover(
-        silence_s=(stood_us - SETTLE_US) / 1e6,
-        votes_s=(elected_us - stood_us) / 1e6,
+        silence_s=(last_timeout_us - SETTLE_US) / 1e6,
+        votes_s=(elected_us - last_timeout_us) / 1e6,
         state_s=rebuild_us(machines + tasks) / 1e6,
     )

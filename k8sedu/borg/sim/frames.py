@@ -18,12 +18,12 @@ def picture(
 ) -> Frozen:
     """Return the state of all components that are specific to Borg."""
     state = masters.state
-    replicas = {name: _replica(masters, name) for name in masters.names}
+    replicas = {name: _freeze_replica(masters, name) for name in masters.names}
     shards = {
         name: polls.counts.get(name, Frozen()).evolve(parts=shard.machines)
         for name, shard in polls.shards.items()
     }
-    borglets = {name: _borglet(machines, polls, name) for name in machines.borglets}
+    borglets = {name: _freeze_borglet(machines, polls, name) for name in machines.borglets}
     scheduler = Frozen(
         behind=scheduler_process.behind,
         scorer=scheduler_process.scorer,
@@ -39,7 +39,7 @@ def picture(
     )
 
 
-def _replica(masters: Masters, name: str) -> Frozen:
+def _freeze_replica(masters: Masters, name: str) -> Frozen:
     member = masters.group.members[name]
     node = member.node
     if not member.is_up:
@@ -58,7 +58,7 @@ def _replica(masters: Masters, name: str) -> Frozen:
     )
 
 
-def _borglet(machines: Machines, polls: Polls, name: str) -> Frozen:
+def _freeze_borglet(machines: Machines, polls: Polls, name: str) -> Frozen:
     running = machines.borglets[name].running
     missed = polls.watch.counts.get(name, 0)
     return Frozen(

@@ -66,30 +66,40 @@ class Machines:
     def start(self, task: str, job: Job, machine: str, used: Resources) -> None:
         """Order a machine to start a task."""
         self.ordered[task] = machine
-        self._later(ORDER_US, lambda: self._start(task, job, machine, used))
+        self._call_later(ORDER_US, lambda: self._deliver_start(task, job, machine, used))
 
     def stop(self, task: str, machine: str) -> None:
         """Order a machine to stop a task."""
-        self._later(ORDER_US, lambda: self._deliver_stop(task, machine))
+        self._call_later(ORDER_US, lambda: self._deliver_stop(task, machine))
 
     def _deliver_stop(self, task: str, machine: str) -> None:
         if self.answers(machine):
             self.borglets[machine].stop(task)
 
-    def _start(self, task: str, job: Job, machine: str, used: Resources) -> None:
+    def _deliver_start(self, task: str, job: Job, machine: str, used: Resources) -> None:
         self.ordered.pop(task, None)
         if not self.answers(machine):
             return
         borglet = self.borglets[machine]
         borglet.start(task, used)
-        self._start_counts[machine, task] = life = self._start_counts.get((machine, task), 0) + 1
+        self._start_counts[machine, task] = start_number = (
+            self._start_counts.get((machine, task), 0) + 1
+        )
         if machine in self.crashes.get(job.name, ()):
-            self._later(self.crash_after_us, lambda: self._end(task, machine, life, "failed"))
+            self._call_later(
+                self.crash_after_us, lambda: self._end_task(task, machine, start_number, "failed")
+            )
         elif job.duration_ms is not None:
-            self._later(job.duration_ms * 1_000, lambda: self._end(task, machine, life, "finished"))
+            self._call_later(
+                job.duration_ms * 1_000,
+                lambda: self._end_task(task, machine, start_number, "finished"),
+            )
 
-    def _end(self, task: str, machine: str, life: int, state: State) -> None:
-        if self._start_counts.get((machine, task)) == life and task in self.borglets[machine]:
+    def _end_task(self, task: str, machine: str, start_number: int, state: State) -> None:
+        if (
+            self._start_counts.get((machine, task)) == start_number
+            and task in self.borglets[machine]
+        ):
             self.borglets[machine].end(task, state)
             self.told("task_ended", machine, {"task": task, "state": state})
 
@@ -127,5 +137,5 @@ class Machines:
         )
         return True
 
-    def _later(self, delay_us: int, action: Callable[[], Any]) -> None:
+    def _call_later(self, delay_us: int, action: Callable[[], Any]) -> None:
         self.env.timeout(delay_us).callbacks.append(lambda _: action())

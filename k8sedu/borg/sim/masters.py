@@ -94,8 +94,8 @@ class Masters:
         self.group = Replicas(
             env, self.names, machine=state, seed=seed, config=config, tick_us=TICK_US, network=LAN
         )
-        self.group.on_event = self._event
-        self.group.on_applied = self._applied
+        self.group.on_event = self._handle_raft_event
+        self.group.on_applied = self._handle_applied_entry
         self.position = 0
         """Position of the last applied change in the log."""
         self.ready: str | None = None
@@ -147,7 +147,7 @@ class Masters:
             return False
         self.group.crash(name)
         self.told("replica_down", name, {"leader": name in self.leading})
-        self._stops_leading(name)
+        self._stop_leading(name)
         return True
 
     def restart(self, name: str) -> bool:
@@ -165,9 +165,9 @@ class Masters:
         """Divide the replicas into groups that cannot communicate. Replicas that are not listed
         form a group of their own.
         """
-        named = tuple(tuple(group) for group in groups)
-        self.group.partition(named)
-        self.told("partition", "", {"groups": named})
+        frozen_groups = tuple(tuple(group) for group in groups)
+        self.group.partition(frozen_groups)
+        self.told("partition", "", {"groups": frozen_groups})
 
     def heal(self) -> None:
         """Connect all replicas again."""
@@ -196,44 +196,46 @@ class Masters:
         replica has applied.
         """
         member = self.group.members[name]
-        kept = [
+        applied_entries = [
             entry for entry in member.storage.entries if entry.index <= member.node.last_applied
         ]
         return Checkpoint(
             member.storage.snapshot.data,
-            tuple(entry.data for entry in kept if entry.kind == "normal" and entry.data),
+            tuple(entry.data for entry in applied_entries if entry.kind == "normal" and entry.data),
         )
 
     # -- events of the replicas --------------------------------------------------------------------
 
-    def _event(self, name: str, kind: str, detail: Mapping[str, Any]) -> None:
+    def _handle_raft_event(self, name: str, kind: str, detail: Mapping[str, Any]) -> None:
         if kind == "become_leader":
-            self._begins_to_lead(name, detail["term"])
+            self._start_leading(name, detail["term"])
         elif kind == "become_follower":
-            self._stops_leading(name)
+            self._stop_leading(name)
         if kind in TOLD:
             self.told(kind, name, detail)
 
-    def _begins_to_lead(self, name: str, term: int) -> None:
+    def _start_leading(self, name: str, term: int) -> None:
         self.leading[name] = term
         objects = self.state_of(name).objects
         wait_us = rebuild_us(objects) if self.worked else 0
-        self.env.timeout(wait_us).callbacks.append(lambda _: self._is_ready(name, term, objects))
+        self.env.timeout(wait_us).callbacks.append(
+            lambda _: self._finish_rebuild(name, term, objects)
+        )
 
-    def _is_ready(self, name: str, term: int, objects: int) -> None:
+    def _finish_rebuild(self, name: str, term: int, objects: int) -> None:
         """Make a replica the working master, unless it has lost its leadership in the meantime."""
         if self.is_up(name) and self.leading.get(name) == term:
             self.ready = name
             self.worked = True
             self.told("master_ready", name, {"term": term, "objects": objects})
 
-    def _stops_leading(self, name: str) -> None:
+    def _stop_leading(self, name: str) -> None:
         self.leading.pop(name, None)
         if self.ready == name:
             self.ready = None
             self.told("master_lost", name, {})
 
-    def _applied(self, name: str, position: int, line: str, outcome: object) -> None:
+    def _handle_applied_entry(self, name: str, position: int, line: str, outcome: object) -> None:
         if position > self.position:
             self.position = position
             assert isinstance(outcome, Outcome)

@@ -71,8 +71,8 @@ class Plan(NamedTuple):
         """Return the plan that gives a run."""
         call = call_of(run)
         settings = dict(call.keywords)
-        own = {name: settings.pop(name) for name in cls._fields if name in settings}
-        plan = cls(seed=run.seed, faults=call.faults, settings=Frozen(settings), **own)
+        plan_fields = {name: settings.pop(name) for name in cls._fields if name in settings}
+        plan = cls(seed=run.seed, faults=call.faults, settings=Frozen(settings), **plan_fields)
         return plan._replace(duration_ms=run.parameters.duration_ms)
 
     @classmethod
@@ -83,10 +83,10 @@ class Plan(NamedTuple):
     @classmethod
     def new(cls, *, seed: int = 5, workload: Workload | None = None) -> Plan:
         """Return a plan without actions, for a generated workload or your own."""
-        made = workload or arrivals.make(
+        initial_workload = workload or arrivals.make(
             stream(seed, "workload"), arrivals.Mix(machines=6, jobs=10, users=3)
         )
-        return cls(made, seed=seed)
+        return cls(initial_workload, seed=seed)
 
     def run(self) -> Trace:
         """Run this plan."""
@@ -124,9 +124,9 @@ class Plan(NamedTuple):
         """Add a fault that affects a machine or replica now: "crash", "restart", "pause" or
         "resume".
         """
-        now = self.until(now_us)
+        plan = self.until(now_us)
         fault = KINDS[kind](name, at_ms=(now_us + 1) / 1_000)
-        return now._replace(faults=(*now.faults, fault))
+        return plan._replace(faults=(*plan.faults, fault))
 
     def without_master(self, *, now_us: int) -> Plan:
         """Stop the current master now."""
@@ -138,14 +138,14 @@ class Plan(NamedTuple):
 
     def with_scorer(self, scorer: str, *, now_us: int) -> Plan:
         """Use a different scorer from the next millisecond onward."""
-        now = self.until(now_us)
-        return now._replace(scorers=(*now.scorers, (now_us // 1_000 + 1, scorer)))
+        plan = self.until(now_us)
+        return plan._replace(scorers=(*plan.scorers, (now_us // 1_000 + 1, scorer)))
 
     def with_job(self, draft: Draft, *, now_us: int) -> Plan:
         """Submit the draft as `USER` in the next millisecond."""
-        now = self.until(now_us)
+        plan = self.until(now_us)
         request = Resources(cpu_millicores=1_000 * draft.cores, memory_bytes=draft.cores * GIB)
-        number = len(now.jobs) + 1
+        number = len(plan.jobs) + 1
         arrival_ms = now_us // 1_000 + 1
         job = Job(
             name=f"mine-{number}",
@@ -155,13 +155,15 @@ class Plan(NamedTuple):
             priority=draft.priority,
             arrival_ms=arrival_ms,
         )
-        if (like := self.template) is not None:
+        if (template := self.template) is not None:
             memory = (
-                like.request.memory_bytes * request.cpu_millicores // like.request.cpu_millicores
+                template.request.memory_bytes
+                * request.cpu_millicores
+                // template.request.cpu_millicores
             )
             job = job._replace(
-                name=like.name if number == 1 else f"{like.name}-{number}",
+                name=template.name if number == 1 else f"{template.name}-{number}",
                 request=request._replace(memory_bytes=memory),
-                constraints=like.constraints,
+                constraints=template.constraints,
             )
-        return now._replace(jobs=(*now.jobs, job))
+        return plan._replace(jobs=(*plan.jobs, job))

@@ -47,17 +47,19 @@ class Polls:
         """Link shard → its counts in the last round."""
         self.news: list[Difference] = []
         """The differences from the last round."""
-        self.heard: Callable[[str, str], None] = _ignore
+        self.heard: Callable[[str, str], None] = _ignore_reachability
         """Called with (machine, "answers" or "silent") when a machine stops or starts answering."""
 
     def deal(self) -> None:
         """Divide the borglets among the running replicas."""
-        names = [name for name in self.masters.names if self.masters.is_up(name)]
-        parts = (
-            share_out(list(self.machines.borglets), names, election=self.elections) if names else {}
+        running_replicas = [name for name in self.masters.names if self.masters.is_up(name)]
+        machines_by_shard = (
+            share_out(list(self.machines.borglets), running_replicas, election=self.elections)
+            if running_replicas
+            else {}
         )
         for name, shard in self.shards.items():
-            shard.take_over(parts.get(name, ()))
+            shard.take_over(machines_by_shard.get(name, ()))
 
     def begin(self) -> None:
         """Reset the state for a new master and divide the borglets again."""
@@ -77,28 +79,28 @@ class Polls:
             return
         self.rounds += 1
         counts = dict[str, Frozen]()
-        news = list[Difference]()
+        all_differences = list[Difference]()
         silent = list[str]()
         self.counts = counts
         for name, shard in self.shards.items():
             if shard.machines:
-                counts[name], differences = self._ask(shard, silent)
-                news += differences
+                counts[name], differences = self._poll_shard(shard, silent)
+                all_differences += differences
         missed = tuple(machine for machine in silent if state.books.is_up(machine))
         detail = {
             "round": self.rounds,
             "shards": Frozen(counts),
             "missed": missed,
-            "lines": _lines(news),
+            "lines": _count_lines(all_differences),
         }
         self.told("poll", self.masters.ready or "", detail)
         for machine in silent:
             if self.watch.missed(machine) and state.books.is_up(machine):
                 self.heard(machine, "silent")
                 self.told("unreachable", machine, {"missed": self.watch.missed_max})
-        self.news = news
-        for difference in news:
-            self._conclude(state, difference)
+        self.news = all_differences
+        for difference in all_differences:
+            self._handle_difference(state, difference)
 
     def give_up(self, now_ms: int) -> None:
         """Propose to mark the next unreachable machine as down, if the pause after the previous one
@@ -110,13 +112,13 @@ class Polls:
         ):
             self.masters.propose(change("down", machine=machine))
 
-    def _ask(self, shard: LinkShard, silent: list[str]) -> tuple[Frozen, list[Difference]]:
+    def _poll_shard(self, shard: LinkShard, silent: list[str]) -> tuple[Frozen, list[Difference]]:
         """Poll the borglets of one shard, and return its counts and the differences that it
         forwards. Machines that do not answer are appended to `silent`.
         """
         lines = 0
         answered = 0
-        news = list[Difference]()
+        differences = list[Difference]()
         for machine in shard.machines:
             report = self.machines.ask(machine)
             if report is None:
@@ -129,60 +131,68 @@ class Polls:
                 self.heard(machine, "answers")
             difference = shard.receive(report)
             if difference is not None:
-                news.append(difference)
+                differences.append(difference)
         counts = {
             "machines": len(shard.machines),
             "answered": answered,
             "lines": lines,
-            "passed_on": len(news),
-            "passed_lines": _lines(news),
+            "passed_on": len(differences),
+            "passed_lines": _count_lines(differences),
         }
-        return freeze(counts), news
+        return freeze(counts), differences
 
     # -- consequences of the reports ---------------------------------------------------------------
 
-    def _conclude(self, state: CellState, news: Difference) -> None:
+    def _handle_difference(self, state: CellState, difference: Difference) -> None:
         """Propose the log entries that follow from the changes on one machine."""
-        machine = news.machine
+        machine = difference.machine
         if not state.books.is_up(machine):
             self.masters.propose(change("up", machine=machine))
-        finished = [task for task, known in news.changed.items() if known.state == "finished"]
-        here = [task for task in finished if state.books.where(task) == machine]
-        if here:
-            self.masters.propose(change("finish", tasks=here, machine=machine))
-        self.machines.borglets[machine].forget(task for task in finished if task not in here)
-        for task, known in news.changed.items():
-            self._conclude_task(state, machine, task, known)
-        self._miss(state, news)
+        finished = [
+            task for task, status in difference.changed.items() if status.state == "finished"
+        ]
+        finished_here = [task for task in finished if state.books.where(task) == machine]
+        if finished_here:
+            self.masters.propose(change("finish", tasks=finished_here, machine=machine))
+        self.machines.borglets[machine].forget(
+            task for task in finished if task not in finished_here
+        )
+        for task, status in difference.changed.items():
+            self._handle_task_status(state, machine, task, status)
+        self._propose_lost_tasks(state, difference)
 
-    def _conclude_task(self, state: CellState, machine: str, task: str, known: Running) -> None:
-        if known.state == "failed":
+    def _handle_task_status(
+        self, state: CellState, machine: str, task: str, status: Running
+    ) -> None:
+        if status.state == "failed":
             self.masters.propose(change("fail", task=task, machine=machine))
-        elif known.state == "running" and state.books.where(task) != machine:
-            elsewhere = state.books.where(task)
+        elif status.state == "running" and state.books.where(task) != machine:
+            assigned_machine = state.books.where(task)
             if self.machines.borglets[machine].stop(task):
-                self.told("kill_duplicate", machine, {"task": task, "runs_on": elsewhere or ""})
+                self.told(
+                    "kill_duplicate", machine, {"task": task, "runs_on": assigned_machine or ""}
+                )
 
-    def _miss(self, state: CellState, news: Difference) -> None:
+    def _propose_lost_tasks(self, state: CellState, difference: Difference) -> None:
         """Propose to mark tasks as lost if their borglet no longer knows them. This happens if the
         machine was switched off and on between two polls.
         """
-        gone = news.gone
-        if news.whole:
-            ordered = self.machines.ordered
-            gone = tuple(
+        missing = difference.gone
+        if difference.whole:
+            starting = self.machines.ordered
+            missing = tuple(
                 placement.task
-                for placement in state.books.on(news.machine)
-                if placement.task not in news.changed and placement.task not in ordered
+                for placement in state.books.on(difference.machine)
+                if placement.task not in difference.changed and placement.task not in starting
             )
-        lost = [task for task in gone if state.books.where(task) == news.machine]
+        lost = [task for task in missing if state.books.where(task) == difference.machine]
         if lost:
-            self.masters.propose(change("lost", tasks=lost, machine=news.machine))
+            self.masters.propose(change("lost", tasks=lost, machine=difference.machine))
 
 
-def _lines(news: list[Difference]) -> int:
-    return sum(difference.items for difference in news)
+def _count_lines(differences: list[Difference]) -> int:
+    return sum(difference.items for difference in differences)
 
 
-def _ignore(_machine: str, _how: str) -> None:
+def _ignore_reachability(_machine: str, _status: str) -> None:
     """Do nothing; the default callback."""

@@ -133,7 +133,7 @@ class SchedulerProcess:
         """Use this scorer for all further decisions."""
         self.scorer = scorer
         if self.copy is not None:
-            self._hire()
+            self._create_scheduler()
 
     @property
     def behind(self) -> int:
@@ -152,10 +152,10 @@ class SchedulerProcess:
             yield self.env.timeout(self.settings.pass_every_ms * 1_000)
             state = self.listener.fresh_state()
             if self.works and state is not None:
-                self._fetch(state)
-                yield from self._pass()
+                self._fetch_changes(state)
+                yield from self._run_pass()
 
-    def _fetch(self, state: CellState) -> None:
+    def _fetch_changes(self, state: CellState) -> None:
         """Create the copy of the cell, or update it if an update is due."""
         if self.copy is None:
             self._create_copy(state)
@@ -178,8 +178,8 @@ class SchedulerProcess:
             reservations=self.listener.reservations(),
         )
         self.fetched_us = int(self.env.now)
-        self._hire()
-        self._follow()
+        self._create_scheduler()
+        self._apply_reachability()
         self.listener.fetched(changes=0, pending=len(self.copy.queue))
 
     def _is_update_due(self) -> bool:
@@ -197,16 +197,16 @@ class SchedulerProcess:
         copy.refresh(state, tasks, machines)
         if self.listener.has_frames:
             copy.cell.check()
-        self._follow()
+        self._apply_reachability()
         self.listener.fetched(changes=len(changes), pending=len(copy.queue))
 
-    def _follow(self) -> None:
+    def _apply_reachability(self) -> None:
         assert self.copy is not None
-        for machine, how in self._reachability_changes.items():
-            self.copy.say_unreachable(machine, on=how == "silent")
+        for machine, status in self._reachability_changes.items():
+            self.copy.say_unreachable(machine, on=status == "silent")
         self._reachability_changes.clear()
 
-    def _hire(self) -> None:
+    def _create_scheduler(self) -> None:
         assert self.copy is not None
         scorer = SCORERS[self.scorer]
         if self.scheduler is not None:
@@ -221,12 +221,12 @@ class SchedulerProcess:
         self.pictures = Examiner(self.copy.cell, scorer=scorer, weights=self.weights)
         """A second examiner for the frames, so that their scores do not count as examinations."""
 
-    def _pass(self) -> Generator[simpy.Event, Any, None]:
+    def _run_pass(self) -> Generator[simpy.Event, Any, None]:
         copy = self.copy
         scheduler = self.scheduler
         assert copy is not None
         assert scheduler is not None
-        decided = list[Decision]()
+        decisions = list[Decision]()
         for task in copy.queue.scan():
             yield self.env.timeout(self.settings.think_ms * 1_000)
             # A failover, a new scorer or a crash during that time ends the pass.
@@ -235,33 +235,35 @@ class SchedulerProcess:
             decision = scheduler.decide(task)
             if decision is not None and decision.victims and not self.settings.preemption:
                 decision = None
-            self._consider(task, decision)
+            self._report_verdicts(task, decision)
             if decision is None:
                 copy.queue.keep(task)
-            elif self._tell(decision):
-                decided.append(decision)
+            elif self._send_decision(decision):
+                decisions.append(decision)
             else:
                 copy.queue.keep(task)
                 return
         scheduler.forget()
         if self.listener.has_frames:
-            self._check(copy, decided)
+            self._check_invariants(copy, decisions)
 
-    def _check(self, copy: CachedCopy, decided: list[Decision]) -> None:
+    def _check_invariants(self, copy: CachedCopy, decisions: list[Decision]) -> None:
         """Check the guarantees after a full pass: preemption rules, production limits, no priority
         inversion.
         """
-        if decided:
+        if decisions:
             copy.cell.check()
-        complaints = [holds(decision) for decision in decided for holds in OF_A_DECISION.values()]
+        complaints = [
+            invariant(decision) for decision in decisions for invariant in OF_A_DECISION.values()
+        ]
         complaints += [prod_is_within_limits(copy.cell), failed_machines_run_no_tasks(copy.cell)]
         if self.settings.preemption and self.settings.order != "blocking":
             complaints.append(no_priority_inversion(copy.cell, copy.queue))
-        broken = next(filter(None, complaints), "")
-        if broken:
-            raise BrokenPromiseError(broken)
+        violation = next(filter(None, complaints), "")
+        if violation:
+            raise BrokenPromiseError(violation)
 
-    def _tell(self, decision: Decision) -> bool:
+    def _send_decision(self, decision: Decision) -> bool:
         """Send a decision to the master. The scheduler's copy treats the decision as accepted."""
         assert self.copy is not None
         assert self.scheduler is not None
@@ -282,21 +284,21 @@ class SchedulerProcess:
 
     # -- results -----------------------------------------------------------------------------------
 
-    def _consider(self, task: Task, decision: Decision | None) -> None:
+    def _report_verdicts(self, task: Task, decision: Decision | None) -> None:
         """Report for each machine its score or why it is not feasible. A job that fits nowhere is
         reported only once, because its tasks are identical.
         """
-        waits = decision is None and task.job.name not in self._reported_jobs
+        is_first_refusal = decision is None and task.job.name not in self._reported_jobs
         is_drawn = decision is not None and self.listener.has_frames
-        if not waits and not is_drawn:
+        if not is_first_refusal and not is_drawn:
             return
-        verdicts = self._verdicts(task, with_scores=self.listener.has_frames)
+        verdicts = self._compute_verdicts(task, with_scores=self.listener.has_frames)
         scored = [name for name, (_, score) in verdicts.items() if score is not None]
         penalties = Frozen({name: self._find_penalties(task, name) for name in scored})
         self.listener.considered(
             task.name, verdicts, decision.machine if decision else "", penalties
         )
-        if waits:
+        if is_first_refusal:
             self._reported_jobs[task.job.name] = None
             self.listener.refused(
                 task.name, dict(reasons_of(reason for reason, _ in verdicts.values()))
@@ -314,7 +316,9 @@ class SchedulerProcess:
             victims=tuple(victim.name for victim in victims),
         )
 
-    def _verdicts(self, task: Task, *, with_scores: bool) -> dict[str, tuple[str, float | None]]:
+    def _compute_verdicts(
+        self, task: Task, *, with_scores: bool
+    ) -> dict[str, tuple[str, float | None]]:
         """Return for each machine why it is not feasible (or ""), and its score (or None)."""
         assert self.copy is not None
         assert self.scheduler is not None
@@ -322,25 +326,25 @@ class SchedulerProcess:
         group = self.scheduler.group(task.requirement)
         verdicts: dict[str, tuple[str, float | None]] = {}
         scores = self.pictures.examine(group).tolist() if with_scores else []
-        for at, name in enumerate(cell.names):
-            reason = _why_not(group, at)
-            crowd = self.pictures.spread_penalty(task.job, at)
-            has_score = not reason and with_scores and scores[at] != OUT
-            score = round(scores[at] - crowd, 4) if has_score else None
-            if not reason and not self.settings.preemption and cell.lacking(task, at):
-                reason = cell.lacking(task, at)
+        for index, name in enumerate(cell.names):
+            reason = _explain_infeasible(group, index)
+            spread_penalty = self.pictures.spread_penalty(task.job, index)
+            has_score = not reason and with_scores and scores[index] != OUT
+            score = round(scores[index] - spread_penalty, 4) if has_score else None
+            if not reason and not self.settings.preemption and cell.lacking(task, index):
+                reason = cell.lacking(task, index)
                 score = None
             verdicts[name] = (reason, score)
         return verdicts
 
 
-def _why_not(group: EquivalenceClass, at: int) -> str:
+def _explain_infeasible(group: EquivalenceClass, index: int) -> str:
     """Return why a machine is not feasible. The two constraints that only the cached copy adds are
     described in words.
     """
-    constraint = unmet_constraint(group, at) if group.cell.up[at] else None
+    constraint = unmet_constraint(group, index) if group.cell.up[index] else None
     if constraint == UNREACHABLE:
         return reasons.UNREACHABLE
     if constraint is not None and constraint.key == CRASHED:
         return reasons.CRASHED_HERE
-    return why_not(group, at)
+    return why_not(group, index)

@@ -146,11 +146,11 @@ class Settings(NamedTuple):
         Raises:
             BorgRunError: an extra is not valid.
         """
-        known = {job.name: job for job in workload.jobs}
+        jobs_by_name = {job.name: job for job in workload.jobs}
         try:
             return {
-                name: BorgJob.of(known[name])._replace(**more).checked()
-                for name, more in self.extras.items()
+                name: BorgJob.of(jobs_by_name[name])._replace(**extra_fields).checked()
+                for name, extra_fields in self.extras.items()
             }
         except (ValueError, TypeError) as error:  # an unknown field is a TypeError from Python 3.13
             raise BorgRunError(
@@ -189,7 +189,7 @@ def rebuild_settings(stored: Frozen) -> dict[str, Any]:
 
 def _rebuild_extra(field: str, value: Any) -> Any:
     if field in {"hard", "soft"}:
-        return tuple(Constraint(*each) for each in value)
+        return tuple(Constraint(*fields) for fields in value)
     if field == "overrides":
         return tuple((index, Resources(*limit)) for index, limit in value)
     return Resources(*value) if field == "limit" else value
@@ -215,7 +215,7 @@ def _check_names(
             raise BorgRunError(
                 f"unknown job {name!r}, expected one of the workload's {plural(len(jobs), 'job')}"
             )
-    for name in (machine for bad in crashes.values() for machine in bad):
+    for name in (machine for crash_machines in crashes.values() for machine in crash_machines):
         if name not in machines:
             raise BorgRunError(
                 f"unknown machine {name!r} in crashes, expected one of the workload's"
@@ -227,10 +227,10 @@ def _check_faults(workload: Workload, faults: tuple[Fault, ...], duration_ms: in
     machines = {machine.name for machine in workload.machines}
     for fault in faults:
         names = fault.names()
-        of_machine = fault.kind in OF_MACHINES and set(names) <= machines
+        is_machine_fault = fault.kind in OF_MACHINES and set(names) <= machines
         roles = (MASTER, MASTERS, SCHEDULER) if len(names) == 1 else ()
-        of_replica = fault.kind in OF_REPLICAS and set(names) <= {*REPLICAS, *roles}
-        if not (of_machine or of_replica):
+        is_replica_fault = fault.kind in OF_REPLICAS and set(names) <= {*REPLICAS, *roles}
+        if not (is_machine_fault or is_replica_fault):
             raise BorgRunError(
                 f"invalid fault {fault.format()!r}: machines support 'crash', 'restart',"
                 f" 'pause' and 'resume'; {', '.join(REPLICAS)} support 'crash', 'restart',"

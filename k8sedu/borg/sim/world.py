@@ -64,11 +64,16 @@ class World:
         self.machines = Machines(
             self.env,
             [machine.name for machine in workload.machines],
-            told=self._machine,
+            told=self._handle_machine_event,
             crashes=settings.crashes,
         )
         self.masters = Masters(
-            self.env, REPLICAS, self._new_state, seed=seed, told=self._master, settled=self._settle
+            self.env,
+            REPLICAS,
+            self._new_state,
+            seed=seed,
+            told=self._handle_master_event,
+            settled=self._handle_commit,
         )
         self.watch = Reachability(
             missed_max=settings.missed_max, drain_every_ms=settings.drain_every_ms
@@ -108,20 +113,24 @@ class World:
         """Run the simulation to the end."""
         self.polls.deal()
         self.masters.start()
-        for process in (self.scheduler_process.run(), self._poll(), self._checkpoint()):
+        for process in (
+            self.scheduler_process.run(),
+            self._poll_periodically(),
+            self._checkpoint_periodically(),
+        ):
             self.env.process(process)
         for job in self.workload.jobs:
-            self.env.process(self._arrive(job))
+            self.env.process(self._submit_job(job))
         for fault in self.settings.faults:
-            self._at(fault.at_us, partial(FAULTS[fault.kind], self, fault))
+            self._call_later(fault.at_us, partial(FAULTS[fault.kind], self, fault))
         for at_ms, scorer in self.settings.scorers:
-            self._at(at_ms * 1_000, partial(self._use, scorer))
+            self._call_later(at_ms * 1_000, partial(self._switch_scorer, scorer))
         self.env.run(until=self.settings.duration_ms * 1_000)
-        self.note("end", "", {"examinations": self._examinations()})
+        self.note("end", "", {"examinations": self._count_examinations()})
 
     def note(self, kind: str, actor: str, detail: Mapping[str, Any]) -> None:
         """Record a step that is specific to Borg."""
-        self._redraw()
+        self._update_frame()
         self.scribe.note(self.now_us, kind, actor, detail)
 
     def _new_state(self) -> CellState:
@@ -134,14 +143,14 @@ class World:
 
     # -- processes --------------------------------------------------------------------
 
-    def _arrive(self, job: Job) -> Generator[simpy.Event, Any, None]:
+    def _submit_job(self, job: Job) -> Generator[simpy.Event, Any, None]:
         """Submit a user's job, and retry until a master has accepted the job."""
         yield self.opened
         yield self.env.timeout(max(0, job.arrival_ms * 1_000 - self.now_us))
         if self.quota is not None:
-            why = self.quota.why_not(self._borg_job(job), now_s=self.now_us // 1_000_000)
-            if why:
-                self.note("refuse_job", job.user, {"job": job.name, "why": why})
+            refusal = self.quota.why_not(self._to_borg_job(job), now_s=self.now_us // 1_000_000)
+            if refusal:
+                self.note("refuse_job", job.user, {"job": job.name, "why": refusal})
                 return
         is_reported = False
         # A proposal is not enough, because the master may fail before it is committed.
@@ -152,26 +161,26 @@ class World:
                 self.note("no_master", job.user, {"job": job.name})
             yield self.env.timeout(RETRY_US)
 
-    def _poll(self) -> Generator[simpy.Event, Any, None]:
+    def _poll_periodically(self) -> Generator[simpy.Event, Any, None]:
         while True:
             yield self.env.timeout(self.settings.poll_every_ms * 1_000)
             self.polls.round()
-            self._estimate()
+            self._update_estimates()
             self.polls.give_up(self.now_us // 1_000)
 
-    def _estimate(self) -> None:
+    def _update_estimates(self) -> None:
         """Update the usage estimates with the last round of polls."""
         state = self.masters.state
         if self.settings.reclamation and state is not None:
             self.estimates.hear(self.polls.news)
             self.estimates.look(state, now_s=self.now_us // 1_000_000)
 
-    def _checkpoint(self) -> Generator[simpy.Event, Any, None]:
+    def _checkpoint_periodically(self) -> Generator[simpy.Event, Any, None]:
         while True:
             yield self.env.timeout(self.settings.checkpoint_every_ms * 1_000)
             self.masters.compact()
 
-    def _use(self, scorer: str) -> None:
+    def _switch_scorer(self, scorer: str) -> None:
         self.scheduler_process.use(scorer)
         self.note("scorer", SCHEDULER, {"scorer": scorer})
 
@@ -204,22 +213,22 @@ class World:
     def refused(self, task: str, reasons: dict[str, int]) -> None:
         """Record that a task fits nowhere now."""
         if task in self.scribe.queue:
-            self._show(task)
-            self._redraw()
+            self._record_verdicts(task)
+            self._update_frame()
             self.scribe.refuse(self.now_us, task, reasons)
 
     def assign(self, line: str) -> bool:
         """Send a decision to the master."""
         return self.masters.propose(line)
 
-    def _show(self, task: str) -> None:
+    def _record_verdicts(self, task: str) -> None:
         if task in self._verdicts:
-            verdicts, chosen = self._verdicts.pop(task)
-            self.scribe.consider(task, verdicts, chosen=chosen)
+            verdicts, chosen_machine = self._verdicts.pop(task)
+            self.scribe.consider(task, verdicts, chosen=chosen_machine)
 
     # -- committed changes -------------------------------------------------------------------------
 
-    def _settle(self, applied: Applied) -> None:
+    def _handle_commit(self, applied: Applied) -> None:
         fields = json.loads(applied.line)
         machine = fields.get("machine")
         tasks = applied.outcome.tasks
@@ -229,35 +238,37 @@ class World:
         self.scheduler_process.touch(tasks, (machine,) if machine else ())
         SETTLED[fields["do"]](self, fields, applied)
         if self.has_frames:
-            self._check(applied.replica)
+            self._check_against_replica(applied.replica)
 
-    def _check(self, replica: str) -> None:
+    def _check_against_replica(self, replica: str) -> None:
         """Check the bookkeeping and the replica that applied the change, which must agree."""
         state = self.masters.state_of(replica)
         state.check()
         self.scribe.cluster.check()
-        here = {placed.task: placed.machine for placed in self.scribe.cluster.placed()}
-        there = {placed.task: placed.machine for placed in state.books.placed()}
-        assert here == there, f"the bookkeeping differs from {replica}: {here} and {there}"
+        recorded = {placed.task: placed.machine for placed in self.scribe.cluster.placed()}
+        replicated = {placed.task: placed.machine for placed in state.books.placed()}
+        assert recorded == replicated, (
+            f"the bookkeeping differs from {replica}: {recorded} and {replicated}"
+        )
         assert sorted(self.scribe.queue) == sorted(state.pending), (
             f"the queue differs from {replica}"
         )
 
-    def _submitted(self, fields: Mapping[str, Any], applied: Applied) -> None:
+    def _commit_submit(self, fields: Mapping[str, Any], applied: Applied) -> None:
         job_name, *_ = fields["job"]
         job = self.jobs[job_name]
         if not applied.outcome.refused:
             self.taken[job.name] = None
             if self.quota is not None:
-                self.quota.admit(self._borg_job(job), now_s=self.now_us // 1_000_000)
+                self.quota.admit(self._to_borg_job(job), now_s=self.now_us // 1_000_000)
                 self.left[job.name] = job.tasks
             arrival_us = job.arrival_ms * 1_000
             is_late = self.now_us - arrival_us > RETRY_US
-            late = {"arrived_us": arrival_us} if is_late else {}
-            self._redraw()
-            self.scribe.submit(self.now_us, job, **late)
+            detail = {"arrived_us": arrival_us} if is_late else {}
+            self._update_frame()
+            self.scribe.submit(self.now_us, job, **detail)
 
-    def _placed(self, fields: Mapping[str, Any], applied: Applied) -> None:
+    def _commit_place(self, fields: Mapping[str, Any], applied: Applied) -> None:
         task = fields["task"]
         machine = fields["machine"]
         penalties = self._penalties.pop(task, NO_PENALTIES)
@@ -272,69 +283,69 @@ class World:
         _, *victims = applied.outcome.tasks
         for victim in victims:
             if task in self._verdicts:
-                verdicts, chosen = self._verdicts[task]
-                self.scribe.consider(task, verdicts, chosen=chosen)
-            self._redraw(penalties)
+                verdicts, chosen_machine = self._verdicts[task]
+                self.scribe.consider(task, verdicts, chosen=chosen_machine)
+            self._update_frame(penalties)
             self.scribe.preempt(self.now_us, victim, by=task)
             self.machines.stop(victim, machine)
-        self._show(task)
-        self._redraw(penalties)
+        self._record_verdicts(task)
+        self._update_frame(penalties)
         job = self.jobs[task.rpartition("/")[0]]
         self.scribe.place(self.now_us, task, job, machine, score=fields["score"])
-        self.machines.start(task, job, machine, self._used(job))
+        self.machines.start(task, job, machine, self._draw_usage(job))
 
-    def _finished(self, fields: Mapping[str, Any], applied: Applied) -> None:
+    def _commit_finish(self, fields: Mapping[str, Any], applied: Applied) -> None:
         for task in applied.outcome.tasks:
-            self._redraw()
+            self._update_frame()
             self.scribe.finish(self.now_us, task)
-            self._ended(task.rpartition("/")[0])
+            self._count_finished_task(task.rpartition("/")[0])
         self.machines.borglets[fields["machine"]].forget(fields["tasks"])
 
-    def _ended(self, job: str) -> None:
+    def _count_finished_task(self, job: str) -> None:
         """Release the quota of a job when its last task has ended."""
         if self.quota is not None:
             self.left[job] -= 1
             if not self.left[job]:
                 self.quota.release(job)
 
-    def _borg_job(self, job: Job) -> BorgJob:
+    def _to_borg_job(self, job: Job) -> BorgJob:
         return self.scheduler_process.extras.get(job.name) or BorgJob.of(job)
 
-    def _failed(self, fields: Mapping[str, Any], applied: Applied) -> None:
+    def _commit_fail(self, fields: Mapping[str, Any], applied: Applied) -> None:
         self.machines.borglets[fields["machine"]].forget([fields["task"]])
         for task in applied.outcome.tasks:
-            self._redraw()
+            self._update_frame()
             self.scribe.fail(self.now_us, task)
 
-    def _lost(self, fields: Mapping[str, Any], applied: Applied) -> None:
+    def _commit_lost(self, fields: Mapping[str, Any], applied: Applied) -> None:
         for task in applied.outcome.tasks:
-            self._redraw()
+            self._update_frame()
             self.scribe.lose(
                 self.now_us, task, since_us=self.failed_us.get(fields["machine"], self.now_us)
             )
 
-    def _down(self, fields: Mapping[str, Any], _applied: Applied) -> None:
+    def _commit_machine_down(self, fields: Mapping[str, Any], _applied: Applied) -> None:
         machine = fields["machine"]
         if self.scribe.cluster.is_up(machine):
-            self._redraw()
+            self._update_frame()
             self.scribe.machine_down(
                 self.now_us, machine, since_us=self.failed_us.get(machine, self.now_us)
             )
 
-    def _up(self, fields: Mapping[str, Any], _applied: Applied) -> None:
+    def _commit_machine_up(self, fields: Mapping[str, Any], _applied: Applied) -> None:
         machine = fields["machine"]
         if not self.scribe.cluster.is_up(machine):
-            self._redraw()
+            self._update_frame()
             self.scribe.machine_up(self.now_us, machine)
 
-    def _used(self, job: Job) -> Resources:
+    def _draw_usage(self, job: Job) -> Resources:
         low, high = USED_PERCENT
         percent = stream(self.seed, "usage", job.name).randint(low, high)
         return Resources(*(amount * percent // 100 for amount in job.request))
 
     # -- events of other components ----------------------------------------------------------------
 
-    def _master(self, kind: str, actor: str, detail: Mapping[str, Any]) -> None:
+    def _handle_master_event(self, kind: str, actor: str, detail: Mapping[str, Any]) -> None:
         if (
             kind in {"replica_down", "replica_up"}
             and self.masters.ready is not None
@@ -349,38 +360,38 @@ class World:
             self.estimates.begin()
             self.polls.begin()
 
-    def _machine(self, kind: str, machine: str, detail: Mapping[str, Any]) -> None:
+    def _handle_machine_event(self, kind: str, machine: str, detail: Mapping[str, Any]) -> None:
         if kind in {"machine_crash", "machine_cut_off"}:
             self.failed_us[machine] = self.now_us
         self.note(kind, machine, detail)
 
     # -- faults ------------------------------------------------------------------------------------
 
-    def _at(self, time_us: int, action: Callable[[], object]) -> None:
-        def happen(_: simpy.Event) -> None:
+    def _call_later(self, delay_us: int, action: Callable[[], object]) -> None:
+        def callback(_: simpy.Event) -> None:
             action()
 
-        self.env.timeout(time_us).callbacks.append(happen)
+        self.env.timeout(delay_us).callbacks.append(callback)
 
-    def _stop(self, fault: Fault) -> None:
-        for name in self._meant(fault):
+    def _crash_targets(self, fault: Fault) -> None:
+        for name in self._resolve_targets(fault):
             if name == SCHEDULER:
-                self._scheduler(on=False)
+                self._switch_scheduler(on=False)
             elif name in REPLICAS:
                 self.masters.crash(name)
             else:
                 self.machines.crash(name)
 
-    def _start(self, fault: Fault) -> None:
-        for name in self._meant(fault):
+    def _restart_targets(self, fault: Fault) -> None:
+        for name in self._resolve_targets(fault):
             if name == SCHEDULER:
-                self._scheduler(on=True)
+                self._switch_scheduler(on=True)
             elif name in REPLICAS:
                 self.masters.restart(name)
             else:
                 self.machines.restart(name)
 
-    def _meant(self, fault: Fault) -> tuple[str, ...]:
+    def _resolve_targets(self, fault: Fault) -> tuple[str, ...]:
         """Return the machines or replicas that the name in a fault refers to."""
         name = fault.arguments.node
         if name == MASTERS:
@@ -391,65 +402,67 @@ class World:
             self._lost_master = self.masters.ready or next(iter(self.masters.leading), None)
         return (self._lost_master,) if self._lost_master else ()
 
-    def _scheduler(self, *, on: bool) -> None:
+    def _switch_scheduler(self, *, on: bool) -> None:
         if self.scheduler_process.works != on:
             self.scheduler_process.works = on
             self.scheduler_process.forget()
             self.note("scheduler_up" if on else "scheduler_down", SCHEDULER, {})
 
-    def _cut(self, fault: Fault) -> None:
+    def _disconnect_machine(self, fault: Fault) -> None:
         self.machines.reach(fault.arguments.node, on=False)
         if fault.arguments.get("until_us") is not None:
-            self._at(
+            self._call_later(
                 fault.arguments.until_us - self.now_us,
                 lambda: self.machines.reach(fault.arguments.node, on=True),
             )
 
-    def _connect(self, fault: Fault) -> None:
+    def _reconnect_machine(self, fault: Fault) -> None:
         self.machines.reach(fault.arguments.node, on=True)
 
-    def _partition(self, fault: Fault) -> None:
+    def _partition_replicas(self, fault: Fault) -> None:
         self.masters.partition(fault.arguments.groups)
         if fault.arguments.get("until_us") is not None:
-            self._at(fault.arguments.until_us - self.now_us, self.masters.heal)
+            self._call_later(fault.arguments.until_us - self.now_us, self.masters.heal)
 
-    def _heal(self, _fault: Fault) -> None:
+    def _heal_partition(self, _fault: Fault) -> None:
         self.masters.heal()
 
     # -- the trace ---------------------------------------------------------------------------------
 
-    def _examinations(self) -> int:
+    def _count_examinations(self) -> int:
         scheduler = self.scheduler_process.scheduler
         # The process has added up those of its earlier schedulers.
         current_count = scheduler.examiner.examinations if scheduler else 0
         return self.scheduler_process.examinations + current_count
 
-    def _redraw(self, penalties: Frozen = NO_PENALTIES) -> None:
+    def _update_frame(self, penalties: Frozen = NO_PENALTIES) -> None:
         """Update the parts of the frame that are specific to Borg."""
         if self.has_frames:
-            places = {task: place for place, task in enumerate(self.scheduler_process.order())}
+            positions = {
+                task: position for position, task in enumerate(self.scheduler_process.order())
+            }
             # Tasks with a decision but without a placement come first.
-            self.scribe.queue.sort(key=lambda task: places.get(task, -1))
+            self.scribe.queue.sort(key=lambda task: positions.get(task, -1))
             parts = picture(self.masters, self.polls, self.machines, self.scheduler_process)
             self.scribe.more = parts.evolve(penalties=penalties, estimates=self.estimates.frame())
 
 
 FAULTS: dict[str, Callable[[World, Fault], None]] = {
-    "crash": World._stop,
-    "restart": World._start,
-    "pause": World._cut,
-    "resume": World._connect,
-    "partition": World._partition,
-    "heal": World._heal,
+    "crash": World._crash_targets,
+    "restart": World._restart_targets,
+    "pause": World._disconnect_machine,
+    "resume": World._reconnect_machine,
+    "partition": World._partition_replicas,
+    "heal": World._heal_partition,
 }
 
 SETTLED: dict[str, Callable[[World, Mapping[str, Any], Applied], None]] = {
-    "submit": World._submitted,
-    "place": World._placed,
-    "finish": World._finished,
-    "fail": World._failed,
-    "lost": World._lost,
-    "down": World._down,
-    "up": World._up,
+    "submit": World._commit_submit,
+    "place": World._commit_place,
+    "finish": World._commit_finish,
+    "fail": World._commit_fail,
+    "lost": World._commit_lost,
+    "down": World._commit_machine_down,
+    "up": World._commit_machine_up,
 }
 """Kind of change → the method that handles it when it takes effect."""

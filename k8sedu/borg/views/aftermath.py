@@ -32,7 +32,7 @@ class Aftermath:
         self.boards = boards
         self.machine = steps[0].actor
         self.frame = frame_of(steps[-1])
-        self.lost = self._tasks("lost")
+        self.lost = self._find_tasks("lost")
         placed = {step.detail.task: step.detail.machine for step in steps if step.kind == "place"}
         self.placed = {
             task: machine for task, machine in placed.items() if self._is_consequence(task, machine)
@@ -49,10 +49,10 @@ class Aftermath:
     def moment(self) -> Moment:
         """Return the summary, with the cell as it is after the last step."""
         last = self.steps[-1]
-        title, clauses = self._after_loss() if self.lost else self._without_loss()
-        said = separated(clauses, SEMICOLON)
-        caption = Words(f"{said.en}.", f"{said.zh}。")
-        board = self._board()
+        title, clauses = self._describe_loss() if self.lost else self._describe_no_loss()
+        sentence = separated(clauses, SEMICOLON)
+        caption = Words(f"{sentence.en}.", f"{sentence.zh}。")
+        board = self._build_board()
         return Moment(
             last.time_us,
             kind="summary",
@@ -63,64 +63,72 @@ class Aftermath:
             step=last.index,
         )
 
-    def _tasks(self, kind: str) -> list[str]:
+    def _find_tasks(self, kind: str) -> list[str]:
         """Return the tasks that the steps of a kind on this machine are about."""
-        mine = (step for step in self.steps if step.kind == kind and step.actor == self.machine)
-        return list(dict.fromkeys(step.detail.task for step in mine))
+        matching_steps = (
+            step for step in self.steps if step.kind == kind and step.actor == self.machine
+        )
+        return list(dict.fromkeys(step.detail.task for step in matching_steps))
 
-    def _victims(self, tasks: Sequence[str]) -> list[str]:
+    def _find_victims(self, tasks: Sequence[str]) -> list[str]:
         preemptions = (step.detail for step in self.steps if step.kind == "preempt")
-        return sorted({each.task for each in preemptions if each.by in tasks})
+        return sorted({preemption.task for preemption in preemptions if preemption.by in tasks})
 
-    def _examined(self, task: str) -> Decision:
+    def _examine_task(self, task: str) -> Decision:
         """Return the explanation of why a pending task waits after the last step."""
-        asked = [self.steps[-1]._replace(kind="follow")]
-        return Decision(self.boards, self.frame, task, asked, (self.machine, *self.placed.values()))
+        steps = [self.steps[-1]._replace(kind="follow")]
+        return Decision(self.boards, self.frame, task, steps, (self.machine, *self.placed.values()))
 
-    def _board(self) -> Board:
+    def _build_board(self) -> Board:
         """Return the cell with the new tasks highlighted. If a task waits, the rows say why."""
-        first = (self.machine, *self.placed.values())
-        board = self.boards.board(self.frame, self.steps[-1].time_us, first)
+        key_machines = (self.machine, *self.placed.values())
+        board = self.boards.board(self.frame, self.steps[-1].time_us, key_machines)
         waiting = self.waiting
         if self.placed and not self.lost:
             # The reader will ask why the machine did not go to the head of the queue.
             head_of_queue = board.queue[0].tasks[:1] if board.queue else ()
             waiting = [task.name for task in head_of_queue]
         if waiting:
-            *_, examined = self._examined(waiting[0]).moments()
-            board = examined.board
+            *_, last_moment = self._examine_task(waiting[0]).moments()
+            board = last_moment.board
         rows = (
             row._replace(tasks=with_state(row.tasks, self.placed, "acting")) for row in board.rows
         )
-        victims = self._victims(list(self.placed))
+        victims = self._find_victims(list(self.placed))
         queue = self.boards.queue(self.frame.queue, acting=waiting, victims=victims)
         return board._replace(rows=tuple(rows), queue=queue)
 
-    def _title(self, rest: Words) -> Words:
+    def _build_title(self, consequence: Words) -> Words:
         name = self.machine
         state = STATES[self.steps[0].kind]
-        return Words(f"{name} {state.en}, {rest.en}", f"{name} {state.zh}，{rest.zh}")
+        return Words(f"{name} {state.en}, {consequence.en}", f"{name} {state.zh}，{consequence.zh}")
 
-    def _after_loss(self) -> tuple[Words, list[Words]]:
+    def _describe_loss(self) -> tuple[Words, list[Words]]:
         """Return the title and the caption's clauses if the machine has lost tasks."""
-        who = _named(self.lost)
+        task_names = _name_or_count(self.lost)
         need = inflected(len(self.lost), "needs", "need")
-        rest = Words(f"so {who.en} {need} a new machine", f"{who.zh} 需要新的机器")
+        consequence = Words(
+            f"so {task_names.en} {need} a new machine", f"{task_names.zh} 需要新的机器"
+        )
         if self.steps[0].kind == "machine_restart":
-            rest = Words(f"but has lost {who.en}", f"但丢失了 {who.zh}")
-        clauses = list(self._moves())
+            consequence = Words(f"but has lost {task_names.en}", f"但丢失了 {task_names.zh}")
+        clauses = list(self._describe_moves())
         if self.waiting:
-            who = _named(self.waiting)
+            task_names = _name_or_count(self.waiting)
             wait = inflected(len(self.waiting), "waits", "wait")
-            is_stuck = not any(self._examined(task).feasible for task in self.waiting)
-            stuck = Words(f"{who.en} {wait}: no machine is feasible", f"{who.zh} 没有可行的机器")
-            later = Words(f"{who.en} {wait} for the scheduler", f"{who.zh} 在等待调度器")
-            clauses.append(stuck if is_stuck else later)
+            is_stuck = not any(self._examine_task(task).feasible for task in self.waiting)
+            stuck = Words(
+                f"{task_names.en} {wait}: no machine is feasible", f"{task_names.zh} 没有可行的机器"
+            )
+            queued = Words(
+                f"{task_names.en} {wait} for the scheduler", f"{task_names.zh} 在等待调度器"
+            )
+            clauses.append(stuck if is_stuck else queued)
         if not clauses:
             clauses.append(Words("None of them waits any longer", "它们都已不再等待"))
-        return self._title(rest), clauses
+        return self._build_title(consequence), clauses
 
-    def _moves(self) -> Iterator[Words]:
+    def _describe_moves(self) -> Iterator[Words]:
         """Yield where the lost tasks went, and whom they have preempted."""
         # Each move gets its own clause if there is room. The waiting tasks need one clause, too.
         free_clauses = _MAX_CLAUSES - 1 if self.waiting else _MAX_CLAUSES
@@ -129,54 +137,66 @@ class Aftermath:
         else:
             groups = [list(self.placed)]
         for tasks in groups:
-            who = _named(tasks)
+            task_names = _name_or_count(tasks)
             verb = inflected(len(tasks), "moves", "move")
             machines = dict.fromkeys(self.placed[task] for task in tasks)
-            where = _named(list(machines), Words("machine", "台机器"))
-            move = Words(f"{who.en} {verb} to {where.en}", f"{who.zh} 移到 {where.zh}")
-            if victims := self._victims(tasks):
-                whom = _named(victims)
-                move = Words(f"{move.en}, preempting {whom.en}", f"{move.zh}，抢占了 {whom.zh}")
+            destination = _name_or_count(list(machines), Words("machine", "台机器"))
+            move = Words(
+                f"{task_names.en} {verb} to {destination.en}",
+                f"{task_names.zh} 移到 {destination.zh}",
+            )
+            if victims := self._find_victims(tasks):
+                victim_names = _name_or_count(victims)
+                move = Words(
+                    f"{move.en}, preempting {victim_names.en}",
+                    f"{move.zh}，抢占了 {victim_names.zh}",
+                )
             yield move
 
-    def _without_loss(self) -> tuple[Words, list[Words]]:
+    def _describe_no_loss(self) -> tuple[Words, list[Words]]:
         """Return the title and the caption's clauses if the machine has lost no task."""
         count = len(self.frame.queue)
-        rest = Words(
+        status = Words(
             f"{plural(count, 'task')} {inflected(count, 'is', 'are')} pending",
             f"有 {count} 个任务在等待",
         )
         if not count:
-            rest = Words("no task is pending", "没有任务在等待")
-        if killed := self._tasks("kill_duplicate"):
-            who = _named(killed)
+            status = Words("no task is pending", "没有任务在等待")
+        if killed := self._find_tasks("kill_duplicate"):
+            task_names = _name_or_count(killed)
             copy = inflected(len(killed), "copy", "copies")
-            rest = Words(
-                f"the master killed the old {copy} of {who.en}", f"主控杀掉了 {who.zh} 的旧实例"
+            status = Words(
+                f"the master killed the old {copy} of {task_names.en}",
+                f"主控杀掉了 {task_names.zh} 的旧实例",
             )
         if self.placed:
-            who = _named(list(self.placed))
-            first = next(iter(self.placed))
-            why = Words(
-                f"{first} got there first in the scan of the queue",
-                f"扫描队列时，{first} 最先得到它",
+            task_names = _name_or_count(list(self.placed))
+            first_task = next(iter(self.placed))
+            reason = Words(
+                f"{first_task} got there first in the scan of the queue",
+                f"扫描队列时，{first_task} 最先得到它",
             )
-            return self._title(Words(f"and gets {who.en}", f"得到了 {who.zh}")), [why, rest]
+            return self._build_title(
+                Words(f"and gets {task_names.en}", f"得到了 {task_names.zh}")
+            ), [reason, status]
         if self.frame.machines[self.machine].up:
-            why = Words("The scheduler may use it again", "调度器又可以使用它了")
-            return self._title(Words("but has no new task yet", "但还没有新任务")), [why, rest]
-        why = Words("The master had no task on it", "主控在它上面没有任务")
-        return self._title(Words("but no task is lost", "但没有任务丢失")), [why, rest]
+            reason = Words("The scheduler may use it again", "调度器又可以使用它了")
+            return self._build_title(Words("but has no new task yet", "但还没有新任务")), [
+                reason,
+                status,
+            ]
+        reason = Words("The master had no task on it", "主控在它上面没有任务")
+        return self._build_title(Words("but no task is lost", "但没有任务丢失")), [reason, status]
 
 
-def _named(names: Sequence[str], noun: Words | None = None) -> Words:
+def _name_or_count(names: Sequence[str], noun: Words | None = None) -> Words:
     """Return one or two names, or else their number.
 
-    >>> _named(["a/0", "b/0"]).en, _named(["a/0", "b/0", "c/0"]).en
+    >>> _name_or_count(["a/0", "b/0"]).en, _name_or_count(["a/0", "b/0", "c/0"]).en
     ('a/0 and b/0', '3 tasks')
     """
-    listed = separated(names, AND)
-    if len(names) == 1 or (len(names) == 2 and len(listed.en) <= _MAX_NAMES_LENGTH):
-        return listed
+    name_list = separated(names, AND)
+    if len(names) == 1 or (len(names) == 2 and len(name_list.en) <= _MAX_NAMES_LENGTH):
+        return name_list
     noun = noun or Words("task", "个任务")
     return Words(plural(len(names), noun.en), f"{len(names)} {noun.zh}")

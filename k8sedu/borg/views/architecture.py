@@ -84,14 +84,14 @@ def architecture_film(
             f"the run has no steps from {start_ms} to {end_us / 1000:g} ms; choose a time range"
             " within the run"
         )
-    first = frame_of(trace[0])
+    first_frame = frame_of(trace[0])
     tasks = (step.detail.task for step in trace.where("place"))
-    layout = Layout(list(first.more.replicas), list(first.machines), tasks)
-    keys = {point.place for point in choose_run_steps(steps, caption)}
+    layout = Layout(list(first_frame.more.replicas), list(first_frame.machines), tasks)
+    key_indexes = {point.place for point in choose_run_steps(steps, caption)}
     frames: list[Frame] = []
-    for place, step in enumerate(steps):
-        opening, *hops = _pictures(step, layout)
-        frames += [opening._replace(is_key=place in keys), *hops]
+    for index, step in enumerate(steps):
+        opening, *hops = _draw_step(step, layout)
+        frames += [opening._replace(is_key=index in key_indexes), *hops]
     more.setdefault(
         "title", Words("Borg: masters, link shards, borglets", "Borg：主控、链接分片与 Borglet")
     )
@@ -99,8 +99,8 @@ def architecture_film(
     more.setdefault("parts", PARTS)
     return Document(
         frames=tuple(frames),
-        marks=_marks(steps),
-        jumps=_jumps(frames),
+        marks=_build_marks(steps),
+        jumps=_build_jumps(frames),
         legend=LEGEND,
         pace="step",
         end_us=end_us + 1_000_000,
@@ -113,11 +113,11 @@ def architecture_film(
 architecture = player_of(architecture_film, "architecture")
 
 
-def _pictures(step: Step, layout: Layout) -> Iterator[Frame]:
+def _draw_step(step: Step, layout: Layout) -> Iterator[Frame]:
     """Yield the pictures of one step: one for each hop of its messages, or a single one."""
     frame = frame_of(step)
-    chapters = CHAPTERS.get(step.kind)
-    if chapters is None:
+    hops = CHAPTERS.get(step.kind)
+    if hops is None:
         yield Frame(
             step.time_us,
             step.kind,
@@ -125,28 +125,28 @@ def _pictures(step: Step, layout: Layout) -> Iterator[Frame]:
             architecture_scene(frame, layout, caption=caption(step)),
         )
         return
-    for chapter in chapters:
-        flying = tuple(messages(step, chapter, layout))
+    for hop in hops:
+        in_transit = tuple(messages(step, hop, layout))
         yield Frame(
             step.time_us,
             step.kind,
             step.actor,
-            architecture_scene(frame, layout, flying, caption=caption(step)),
+            architecture_scene(frame, layout, in_transit, caption=caption(step)),
         )
 
 
-def _marks(steps: list[Step]) -> tuple[Mark, ...]:
+def _build_marks(steps: list[Step]) -> tuple[Mark, ...]:
     return tuple(Mark(step.time_us, *_MARKS[step.kind]) for step in steps if step.kind in _MARKS)
 
 
-def _jumps(frames: list[Frame]) -> tuple[Jump, ...]:
-    wanted = {
+def _build_jumps(frames: list[Frame]) -> tuple[Jump, ...]:
+    labels = {
         "poll": Words("poll", "轮询"),
         "place": Words("placement", "放置"),
         "become_leader": Words("election", "选举"),
     }
-    steps_by_kind = {kind: tuple(_find_starts(frames, kind)) for kind in wanted}
-    return tuple(Jump(wanted[kind], steps) for kind, steps in steps_by_kind.items() if steps)
+    steps_by_kind = {kind: tuple(_find_starts(frames, kind)) for kind in labels}
+    return tuple(Jump(labels[kind], steps) for kind, steps in steps_by_kind.items() if steps)
 
 
 def _find_starts(frames: list[Frame], kind: str) -> Iterator[int]:

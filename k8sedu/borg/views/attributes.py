@@ -15,9 +15,11 @@ ABSENT = "–"
 
 def read_constraints(parameters: Frozen, job: str, kind: str = "hard") -> list[Constraint]:
     """Return the "hard" or "soft" constraints of a job. Its extras replace the workload's."""
-    own = parameters.jobs[job].get("constraints", {}).items() if kind == "hard" else ()
+    workload_constraints = (
+        parameters.jobs[job].get("constraints", {}).items() if kind == "hard" else ()
+    )
     extras = parameters.extras.get(job, {})
-    return [Constraint(*fields) for fields in extras.get(kind, own)]
+    return [Constraint(*fields) for fields in extras.get(kind, workload_constraints)]
 
 
 def is_met(rule: Constraint, attributes: Mapping[str, object]) -> bool:

@@ -20,34 +20,34 @@ def caption(step: Step) -> Words:
     >>> caption(Step(0, 0, "master_lost", "b1", Frozen(), None)).en
     '**The master b1 is gone.** Tasks keep running, but polling stops, and no new tasks start.'
     """
-    sentence = SENTENCES.get(step.kind)
-    return sentence(step.detail, step.actor) if sentence else common_caption(step)
+    describe = SENTENCES.get(step.kind)
+    return describe(step.detail, step.actor) if describe else common_caption(step)
 
 
-def _count(number: int, one: str, many: str) -> str:
-    return one if number == 1 else many.format(number)
+def _format_count(number: int, singular: str, plural_template: str) -> str:
+    return singular if number == 1 else plural_template.format(number)
 
 
-def _poll(detail: Frozen, actor: str) -> Words:
-    asked = sum(shard.machines for shard in detail.shards.values())
-    read = sum(shard["lines"] for shard in detail.shards.values())
-    passed = sum(shard["passed_lines"] for shard in detail.shards.values())
+def _describe_poll(detail: Frozen, actor: str) -> Words:
+    polled = sum(shard.machines for shard in detail.shards.values())
+    reported = sum(shard["lines"] for shard in detail.shards.values())
+    forwarded = sum(shard["passed_lines"] for shard in detail.shards.values())
     missed = ", ".join(detail.missed)
     silent_en = f" **{missed}** did not answer." if missed else ""
     silent_zh = f" **{missed}** 没有回答。" if missed else ""
     english = (
-        f"**{actor} polls {plural(asked, 'borglet')}:** they report {plural(read, 'line')}, and"
-        f" the link shards forward what is new: {passed}.{silent_en}"
+        f"**{actor} polls {plural(polled, 'borglet')}:** they report {plural(reported, 'line')}, and"
+        f" the link shards forward what is new: {forwarded}.{silent_en}"
     )
     chinese = (
-        f"**{actor} 轮询 {asked} 个 Borglet：** 上报 {read} 行，链接分片（link shard）"
-        f"转发其中的新内容，共 {passed} 行。{silent_zh}"
+        f"**{actor} 轮询 {polled} 个 Borglet：** 上报 {reported} 行，链接分片（link shard）"
+        f"转发其中的新内容，共 {forwarded} 行。{silent_zh}"
     )
     return Words(english, chinese)
 
 
-def _fetch(detail: Frozen, _: str) -> Words:
-    changes = _count(detail.changes, "one change", "{} changes")
+def _describe_fetch(detail: Frozen, _: str) -> Words:
+    changes = _format_count(detail.changes, "one change", "{} changes")
     return Words(
         f"**The scheduler fetches {changes}** and updates its copy;"
         f" {plural(detail.pending, 'task is', 'tasks are')} pending.",
@@ -55,16 +55,16 @@ def _fetch(detail: Frozen, _: str) -> Words:
     )
 
 
-def _reject(detail: Frozen, _: str) -> Words:
-    why = refusal_words(detail.why)
+def _describe_stale_assignment(detail: Frozen, _: str) -> Words:
+    reason = refusal_words(detail.why)
     return Words(
-        f"**The master rejects {detail.task} on {detail.machine}:** {why.en}. The scheduler's"
+        f"**The master rejects {detail.task} on {detail.machine}:** {reason.en}. The scheduler's"
         " copy was out of date.",
-        f"**主控拒绝把 {detail.task} 放到 {detail.machine}：** {why.zh}。调度器的缓存已经过时。",
+        f"**主控拒绝把 {detail.task} 放到 {detail.machine}：** {reason.zh}。调度器的缓存已经过时。",
     )
 
 
-def _refuse_job(detail: Frozen, actor: str) -> Words:
+def _describe_refused_job(detail: Frozen, actor: str) -> Words:
     return say(
         "**{user}'s job {job} is rejected:** {why}.",
         "**{user} 的作业 {job} 未被接纳：** {why}。",
@@ -74,33 +74,33 @@ def _refuse_job(detail: Frozen, actor: str) -> Words:
     )
 
 
-def _crash(detail: Frozen, actor: str) -> Words:
+def _describe_crash(detail: Frozen, actor: str) -> Words:
     lost = len(detail.tasks)
     return Words(
-        f"**{actor} fails** with {_count(lost, 'one task', '{} tasks')}. The master notices only"
+        f"**{actor} fails** with {_format_count(lost, 'one task', '{} tasks')}. The master notices only"
         " after several missed polls.",
         f"**{actor} 失效，** 上面有 {lost} 个任务。主控要在几次轮询失败后才会发现。",
     )
 
 
-def _cut(detail: Frozen, actor: str) -> Words:
+def _describe_cut_off(detail: Frozen, actor: str) -> Words:
     return Words(
         f"**{actor} is unreachable.** Its"
-        f" {_count(len(detail.tasks), 'task keeps', '{} tasks keep')} running, but the master"
+        f" {_format_count(len(detail.tasks), 'task keeps', '{} tasks keep')} running, but the master"
         " cannot see this.",
         f"**{actor} 联系不上。** 上面的 {len(detail.tasks)} 个任务照常运行，但主控看不到。",
     )
 
 
-def _reconnected(detail: Frozen, actor: str) -> Words:
+def _describe_reconnection(detail: Frozen, actor: str) -> Words:
     return Words(
         f"**{actor} is reachable again** and still runs"
-        f" {_count(len(detail.tasks), 'one task', '{} tasks')}.",
+        f" {_format_count(len(detail.tasks), 'one task', '{} tasks')}.",
         f"**{actor} 又联系上了，** 上面仍有 {len(detail.tasks)} 个任务在运行。",
     )
 
 
-def _unreachable(detail: Frozen, actor: str) -> Words:
+def _describe_unreachable(detail: Frozen, actor: str) -> Words:
     return Words(
         f"**{actor} has missed {plural(detail.missed, 'poll')} in a row:** the master marks it as"
         " unreachable and places no new tasks there.",
@@ -108,29 +108,29 @@ def _unreachable(detail: Frozen, actor: str) -> Words:
     )
 
 
-def _duplicate(detail: Frozen, actor: str) -> Words:
-    where_en = (
+def _describe_killed_duplicate(detail: Frozen, actor: str) -> Words:
+    reason_en = (
         f"it now runs on {detail.runs_on}"
         if detail.runs_on
         else "the master had already marked it as lost"
     )
-    where_zh = f"它现在在 {detail.runs_on} 上运行" if detail.runs_on else "它在这里已被放弃"
+    reason_zh = f"它现在在 {detail.runs_on} 上运行" if detail.runs_on else "它在这里已被放弃"
     return Words(
-        f"**{detail.task} is killed on {actor}:** {where_en}.",
-        f"**杀掉 {actor} 上重复的 {detail.task}：** {where_zh}。",
+        f"**{detail.task} is killed on {actor}:** {reason_en}.",
+        f"**杀掉 {actor} 上重复的 {detail.task}：** {reason_zh}。",
     )
 
 
-def _ended(detail: Frozen, actor: str) -> Words:
+def _describe_task_end(detail: Frozen, actor: str) -> Words:
     verbs = {"finished": Words("finishes", "完成"), "failed": Words("has crashed", "崩溃")}
-    how = verbs[detail.state]
+    verb = verbs[detail.state]
     return Words(
-        f"**{detail.task} {how.en} on {actor}.** The master learns this from the next poll.",
-        f"**{detail.task} 在 {actor} 上{how.zh}。** 主控要到下一次轮询才知道。",
+        f"**{detail.task} {verb.en} on {actor}.** The master learns this from the next poll.",
+        f"**{detail.task} 在 {actor} 上{verb.zh}。** 主控要到下一次轮询才知道。",
     )
 
 
-def _ready(detail: Frozen, actor: str) -> Words:
+def _describe_master_ready(detail: Frozen, actor: str) -> Words:
     return Words(
         f"**{actor} is the master** of term {detail.term}: it has read the cell's state and can"
         " accept jobs.",
@@ -138,7 +138,7 @@ def _ready(detail: Frozen, actor: str) -> Words:
     )
 
 
-def _leader(detail: Frozen, actor: str) -> Words:
+def _describe_election_win(detail: Frozen, actor: str) -> Words:
     return Words(
         f"**{actor} is elected** in term {detail.term}. It must read the cell's state before it can"
         " work.",
@@ -146,7 +146,7 @@ def _leader(detail: Frozen, actor: str) -> Words:
     )
 
 
-def _replica_down(detail: Frozen, actor: str) -> Words:
+def _describe_replica_down(detail: Frozen, actor: str) -> Words:
     role = Words("the master", "主控") if detail.leader else Words("a replica", "一个副本")
     return Words(
         f"**{actor}, {role.en}, fails.** Its disk survives.",
@@ -154,7 +154,7 @@ def _replica_down(detail: Frozen, actor: str) -> Words:
     )
 
 
-def _replica_up(detail: Frozen, actor: str) -> Words:
+def _describe_replica_up(detail: Frozen, actor: str) -> Words:
     changes = plural(detail.log, "change")
     return Words(
         f"**{actor} starts from its checkpoint:** a snapshot up to {detail.snapshot} and"
@@ -164,7 +164,7 @@ def _replica_up(detail: Frozen, actor: str) -> Words:
     )
 
 
-def _scorer(detail: Frozen, _: str) -> Words:
+def _describe_new_scorer(detail: Frozen, _: str) -> Words:
     return say(
         "**The scheduler now scores machines with {scorer}.**",
         "**从现在起用 {scorer} 规则给机器打分。**",
@@ -172,7 +172,7 @@ def _scorer(detail: Frozen, _: str) -> Words:
     )
 
 
-def _plain(english: str, chinese: str) -> Say:
+def _use_template(english: str, chinese: str) -> Say:
     """Return a function that inserts the actor and the details into a sentence."""
     return lambda detail, actor: Words(
         english.format(actor=actor, **detail), chinese.format(actor=actor, **detail)
@@ -180,34 +180,34 @@ def _plain(english: str, chinese: str) -> Say:
 
 
 SENTENCES: dict[str, Say] = {
-    "poll": _poll,
-    "fetch": _fetch,
-    "reject_stale": _reject,
-    "refuse_job": _refuse_job,
-    "machine_crash": _crash,
-    "machine_restart": _plain(
+    "poll": _describe_poll,
+    "fetch": _describe_fetch,
+    "reject_stale": _describe_stale_assignment,
+    "refuse_job": _describe_refused_job,
+    "machine_crash": _describe_crash,
+    "machine_restart": _use_template(
         "**{actor} is back up,** with no tasks.", "**{actor} 重新开机，** 上面没有任务。"
     ),
-    "machine_cut_off": _cut,
-    "machine_reconnected": _reconnected,
-    "unreachable": _unreachable,
-    "kill_duplicate": _duplicate,
-    "task_ended": _ended,
-    "election_timeout": _plain(
+    "machine_cut_off": _describe_cut_off,
+    "machine_reconnected": _describe_reconnection,
+    "unreachable": _describe_unreachable,
+    "kill_duplicate": _describe_killed_duplicate,
+    "task_ended": _describe_task_end,
+    "election_timeout": _use_template(
         "**{actor} receives no messages from a leader** and starts a PreVote.",
         "**{actor} 没有收到领导者的消息，** 于是发起预投票。",
     ),
-    "become_candidate": _plain(
+    "become_candidate": _use_template(
         "**{actor} stands for election** in term {term}.", "**{actor} 在任期 {term} 参选。**"
     ),
-    "grant_vote": _plain("**{actor} votes for {to}.**", "**{actor} 投票给 {to}。**"),
-    "become_leader": _leader,
-    "restore_snapshot": _plain(
+    "grant_vote": _use_template("**{actor} votes for {to}.**", "**{actor} 投票给 {to}。**"),
+    "become_leader": _describe_election_win,
+    "restore_snapshot": _use_template(
         "**{actor} receives a full snapshot** up to {index}.",
         "**{actor} 收到截至 {index} 的完整快照。**",
     ),
-    "master_ready": _ready,
-    "master_lost": _plain(
+    "master_ready": _describe_master_ready,
+    "master_lost": _use_template(
         "**The master {actor} is gone.** Tasks keep running, but polling stops, and no new tasks"
         " start.",
         "**主控 {actor} 不在了。** 任务照常运行，但轮询停止，也没有新任务启动。",
@@ -218,24 +218,24 @@ SENTENCES: dict[str, Say] = {
         user=user_words(actor),
         job=detail.job,
     ),
-    "replica_down": _replica_down,
-    "replica_up": _replica_up,
-    "partition": _plain(
+    "replica_down": _describe_replica_down,
+    "replica_up": _describe_replica_up,
+    "partition": _use_template(
         "**The network splits:** some replicas cannot reach the others.",
         "**网络分区：** 部分副本之间无法通信。",
     ),
-    "heal": _plain("**All replicas can reach each other again.**", "**所有副本又能互通。**"),
-    "checkpoint": _plain(
+    "heal": _use_template("**All replicas can reach each other again.**", "**所有副本又能互通。**"),
+    "checkpoint": _use_template(
         "**A checkpoint:** the state after {changes} changes replaces the log up to {index}.",
         "**检查点：** 用 {changes} 条变更之后的状态代替截至 {index} 的日志。",
     ),
-    "scheduler_down": _plain(
+    "scheduler_down": _use_template(
         "**The scheduler fails.** Everything else keeps working.", "**调度器失效。** 其余一切照常。"
     ),
-    "scheduler_up": _plain(
+    "scheduler_up": _use_template(
         "**The scheduler is back** and creates a new copy.", "**调度器恢复，** 重新建立缓存。"
     ),
-    "scorer": _scorer,
-    "end": _plain("**The run ends.**", "**运行结束。**"),
+    "scorer": _describe_new_scorer,
+    "end": _use_template("**The run ends.**", "**运行结束。**"),
 }
 """Kind of step → function that returns its caption."""

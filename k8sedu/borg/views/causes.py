@@ -125,28 +125,28 @@ class _Choice:
         rivals: dict[Cause, list[str]] = {}
         for name in self.scores:
             if name != self.chosen:
-                rivals.setdefault(self._compare(name), []).append(name)
+                rivals.setdefault(self._find_why_rival_lost(name), []).append(name)
         for cause, names in rivals.items():
-            yield cause, self._word_cause(cause, names)
+            yield cause, self._describe_cause(cause, names)
 
-    def _compare(self, rival: str) -> Cause:
+    def _find_why_rival_lost(self, rival: str) -> Cause:
         lead = self.scores[self.chosen] - self.scores[rival]
         if lead <= 0:
             # A rival with a higher score can lose only if it was not in the sample.
             return Cause.SAMPLE if lead else Cause.TIE
         if rival in self.penalties:
-            own = self.penalties[self.chosen]
-            other = self.penalties[rival]
-            if other.eviction > own.eviction:
+            winner = self.penalties[self.chosen]
+            loser = self.penalties[rival]
+            if loser.eviction > winner.eviction:
                 return Cause.VICTIMS
             # Spreading decides only if the rival would not have lost without it.
-            if other.spread > own.spread and other.spread - own.spread >= lead - ROUNDING:
+            if loser.spread > winner.spread and loser.spread - winner.spread >= lead - ROUNDING:
                 return Cause.SPREADING
         if len(self._list_preferences(self.chosen)) > len(self._list_preferences(rival)):
             return Cause.PREFERENCE
         return Cause.SCORER
 
-    def _word_cause(self, cause: Cause, rivals: list[str]) -> Words:
+    def _describe_cause(self, cause: Cause, rivals: list[str]) -> Words:
         match cause:
             case Cause.VICTIMS if self.penalties[self.chosen].victims:
                 return Words("victims elsewhere cost more", "在别处抢占的代价更高")
@@ -183,8 +183,11 @@ class _Choice:
             and name != self.task
         ]
         for key in KEYS:
-            taken = [machines[host].attributes.get(key) for host in hosts]
-            own = taken.count(machines[self.chosen].attributes.get(key))
-            if any(taken.count(machines[rival].attributes.get(key)) > own for rival in rivals):
+            occupied_domains = [machines[host].attributes.get(key) for host in hosts]
+            winner_count = occupied_domains.count(machines[self.chosen].attributes.get(key))
+            if any(
+                occupied_domains.count(machines[rival].attributes.get(key)) > winner_count
+                for rival in rivals
+            ):
                 return DOMAINS[key]
         return Words("machines", "机器")

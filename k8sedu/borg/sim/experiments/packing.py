@@ -131,20 +131,20 @@ def compact(
     Raises:
         CompactionError: see the class.
     """
-    softened = [_soften(job, len(machines)) for job in jobs]
-    order = _shuffled(machines, seed)
+    softened = [_soften_constraints(job, len(machines)) for job in jobs]
+    order = _shuffle_with_copies(machines, seed)
     low = 0
     high = len(machines)
     while not fits(order[:high], softened, seed=seed, policy=policy, usage=usage):
         low = high
         high = 2 * high
         if high > COPIES * len(machines):
-            met = (
+            problem = (
                 f"{plural(len(jobs), 'job does', 'jobs do')} not fit into {COPIES} copies of their"
                 f" {plural(len(machines), 'machine')}"
             )
             raise CompactionError(
-                f"{met}; use smaller tasks, or constraints that some machine meets"
+                f"{problem}; use smaller tasks, or constraints that some machine meets"
             )
     while high - low > 1:
         middle = (low + high) // 2
@@ -155,7 +155,7 @@ def compact(
     return high
 
 
-def _shuffled(machines: Sequence[Machine], seed: int) -> list[Machine]:
+def _shuffle_with_copies(machines: Sequence[Machine], seed: int) -> list[Machine]:
     """Return the machines in random order, followed by copies in different orders."""
     rng = stream(seed, "order")
     order = list[Machine]()
@@ -169,10 +169,10 @@ def _shuffled(machines: Sequence[Machine], seed: int) -> list[Machine]:
     return order
 
 
-def _soften(job: BorgJob, machines: int) -> BorgJob:
+def _soften_constraints(job: BorgJob, machine_count: int) -> BorgJob:
     """Make the hard constraints of a job soft if it has more tasks than half of the machines, since
     the cell shrinks.
     """
-    if job.hard and 2 * job.tasks > machines:
+    if job.hard and 2 * job.tasks > machine_count:
         return job._replace(hard=(), soft=(*job.soft, *job.hard))
     return job

@@ -37,8 +37,8 @@ def settings(enough: int = ALL_ON.enough) -> dict[str, Switches]:
     """Return the settings to compare: all off, only one on, only one off, all on."""
     off = ALL_OFF._replace(enough=enough)
     on = ALL_ON._replace(enough=enough)
-    only = {f"only {_words(idea)}": off._replace(**{idea: True}) for idea in IDEAS}
-    without = {f"without {_words(idea)}": on._replace(**{idea: False}) for idea in IDEAS}
+    only = {f"only {_format_idea(idea)}": off._replace(**{idea: True}) for idea in IDEAS}
+    without = {f"without {_format_idea(idea)}": on._replace(**{idea: False}) for idea in IDEAS}
     return {"all off": off, **only, **without, "all on": on}
 
 
@@ -60,32 +60,39 @@ def switches(
     check_numbers(seed=seed, enough=enough)
     REPETITIONS.check("passes", passes)
     assumptions.check_limits()  # before any worker starts
-    jobs = {name: (chosen, passes, assumptions) for name, chosen in settings(enough).items()}
-    counts = measure(_count, jobs, trials=1, seed=seed, executor=executor, progress=progress)
+    jobs = {name: (setting, passes, assumptions) for name, setting in settings(enough).items()}
+    counts = measure(_count_checks, jobs, trials=1, seed=seed, executor=executor, progress=progress)
     return [SwitchCount(name, *counts[name][0]) for name in jobs]
 
 
-def _count(
+def _count_checks(
     _block: Block, job: tuple[Switches, int, Assumptions], *, seed: int
 ) -> list[tuple[int, int, int, float]]:
     """Run one setting, and return the fields of its `SwitchCount` as the only trial."""
-    chosen, passes, assumptions = job
-    made = make_cell(stream(seed, "cell"), assumptions)
-    cell = Cell(made.machines)
-    queue = PendingQueue(task for job in made.jobs for task in tasks_of(job))
-    scheduler = Scheduler(cell, rng=stream(seed, "scheduler"), weights=PACKING, switches=chosen)
+    setting, passes, assumptions = job
+    synthetic = make_cell(stream(seed, "cell"), assumptions)
+    cell = Cell(synthetic.machines)
+    queue = PendingQueue(task for job in synthetic.jobs for task in tasks_of(job))
+    scheduler = Scheduler(cell, rng=stream(seed, "scheduler"), weights=PACKING, switches=setting)
     scheduler.schedule(queue)
-    scratch = scheduler.examiner.examinations
+    first_pass_checks = scheduler.examiner.examinations
     placed = len(cell.running())
-    cpu = _cpu_percent(cell, made)
-    churn = stream(seed, "churn")
+    cpu_percent = _placed_cpu_percent(cell, synthetic)
+    churn_rng = stream(seed, "churn")
     for _ in range(passes):
-        _end_some(cell, queue, churn)
+        _restart_random_tasks(cell, queue, churn_rng)
         scheduler.schedule(queue)
-    return [(scratch, scheduler.examiner.examinations - scratch, placed, cpu)]
+    return [
+        (
+            first_pass_checks,
+            scheduler.examiner.examinations - first_pass_checks,
+            placed,
+            cpu_percent,
+        )
+    ]
 
 
-def _end_some(cell: Cell, queue: PendingQueue, rng: Random) -> None:
+def _restart_random_tasks(cell: Cell, queue: PendingQueue, rng: Random) -> None:
     """End some tasks and put them back into the queue. They are chosen by name, so every setting
     ends the same tasks.
     """
@@ -96,11 +103,11 @@ def _end_some(cell: Cell, queue: PendingQueue, rng: Random) -> None:
         queue.add(task)
 
 
-def _cpu_percent(cell: Cell, made: SyntheticCell) -> float:
-    asked = sum(job.limit.cpu_millicores * job.tasks for job in made.jobs)
+def _placed_cpu_percent(cell: Cell, synthetic: SyntheticCell) -> float:
+    requested_millicores = sum(job.limit.cpu_millicores * job.tasks for job in synthetic.jobs)
     placed_millicores = int(cell.used()[0].sum())  # row 0 is the CPU
-    return round(100 * placed_millicores / asked, 2)
+    return round(100 * placed_millicores / requested_millicores, 2)
 
 
-def _words(idea: str) -> str:
+def _format_idea(idea: str) -> str:
     return idea.replace("_", " ")

@@ -91,11 +91,11 @@ def run(
     if trials < 1:
         raise CompactionError(f"trials is {trials}, expected at least 1")
     jobs = {
-        f"{name}/{trial}": (way, trial, assumptions)
-        for name, way in ways.items()
+        f"{name}/{trial}": (variant, trial, assumptions)
+        for name, variant in ways.items()
         for trial in range(trials)
     }
-    results = measure(_trial, jobs, trials=1, seed=seed, executor=executor, progress=progress)
+    results = measure(_run_trial, jobs, trials=1, seed=seed, executor=executor, progress=progress)
     compactions = []
     for name in ways:
         needed = tuple(results[f"{name}/{trial}"][0] for trial in range(trials))
@@ -103,66 +103,66 @@ def run(
     return compactions
 
 
-def _trial(_block: Block, job: tuple[Way, int, Assumptions], *, seed: int) -> list[int]:
+def _run_trial(_block: Block, job: tuple[Way, int, Assumptions], *, seed: int) -> list[int]:
     """Run one trial, possibly on a different computer. The cell is generated again from its seed,
     which is faster than sending it.
     """
     (name, argument), trial, assumptions = job
-    made = make_cell(stream(seed, "cell"), assumptions)
-    return [WAYS[name](made, argument, derive(seed, "trial", trial))]
+    cell = make_cell(stream(seed, "cell"), assumptions)
+    return [WAYS[name](cell, argument, derive(seed, "trial", trial))]
 
 
 # -- the variants ----------------------------------------------------------------------------------
 
 
-def _scored(made: SyntheticCell, scorer: str, seed: int) -> int:
-    return compact(made.machines, made.jobs, seed=seed, policy=Policy(scorer), usage=made.usage())
+def _compact_with_scorer(cell: SyntheticCell, scorer: str, seed: int) -> int:
+    return compact(cell.machines, cell.jobs, seed=seed, policy=Policy(scorer), usage=cell.usage())
 
 
-def _shared(made: SyntheticCell, _: None, seed: int) -> int:
-    return compact(made.machines, made.jobs, seed=seed, usage=made.usage())
+def _compact_shared_cell(cell: SyntheticCell, _: None, seed: int) -> int:
+    return compact(cell.machines, cell.jobs, seed=seed, usage=cell.usage())
 
 
-def _segregated(made: SyntheticCell, _: None, seed: int) -> int:
+def _compact_segregated_cells(cell: SyntheticCell, _: None, seed: int) -> int:
     """Return the total number of machines needed by two separate cells, one for prod and one for
     non-prod tasks.
     """
-    halves = [[job for job in made.jobs if job.is_prod == prod] for prod in (True, False)]
+    halves = [[job for job in cell.jobs if job.is_prod == is_prod] for is_prod in (True, False)]
     return sum(
-        compact(made.machines, half, seed=seed, usage=made.usage()) for half in halves if half
+        compact(cell.machines, half, seed=seed, usage=cell.usage()) for half in halves if half
     )
 
 
-def _dealt(made: SyntheticCell, parts: int, seed: int) -> int:
+def _compact_split_cells(cell: SyntheticCell, parts: int, seed: int) -> int:
     """Return the total number of machines that several small cells need. The jobs are divided in
     random order, and each small cell gets random machines of the original one.
     """
-    jobs = list(made.jobs)
+    jobs = list(cell.jobs)
     Random(derive(seed, "deal")).shuffle(jobs)
-    hands = [jobs[part::parts] for part in range(parts)]
+    job_groups = [jobs[part::parts] for part in range(parts)]
     return sum(
-        compact(made.machines, hand, seed=derive(seed, "part", part), usage=made.usage())
-        for part, hand in enumerate(hands)
-        if hand
+        compact(cell.machines, group, seed=derive(seed, "part", part), usage=cell.usage())
+        for part, group in enumerate(job_groups)
+        if group
     )
 
 
-def _bucketed(made: SyntheticCell, _: None, seed: int) -> int:
-    most = [
-        min(machine.capacity.cpu_millicores for machine in made.machines),
-        min(machine.capacity.memory_bytes for machine in made.machines),
+def _compact_with_buckets(cell: SyntheticCell, _: None, seed: int) -> int:
+    max_request = [
+        min(machine.capacity.cpu_millicores for machine in cell.machines),
+        min(machine.capacity.memory_bytes for machine in cell.machines),
     ]
-    jobs = [bucketed(job, most) if job.is_prod else job for job in made.jobs]
+    jobs = [bucketed(job, max_request) if job.is_prod else job for job in cell.jobs]
     # A task does not use more because its limit was rounded up.
-    return compact(made.machines, jobs, seed=seed, usage=made.usage())
+    return compact(cell.machines, jobs, seed=seed, usage=cell.usage())
 
 
 WAYS: dict[str, Callable[[SyntheticCell, Any, int], int]] = {
-    "scored": _scored,
-    "shared": _shared,
-    "segregated": _segregated,
-    "dealt": _dealt,
-    "bucketed": _bucketed,
+    "scored": _compact_with_scorer,
+    "shared": _compact_shared_cell,
+    "segregated": _compact_segregated_cells,
+    "dealt": _compact_split_cells,
+    "bucketed": _compact_with_buckets,
 }
 
 
@@ -175,12 +175,12 @@ def bucketed(job: BorgJob, most: Sequence[int]) -> BorgJob:
     {'cpu': 2000, 'memory': 8589934592}
     """
     cpu, memory, *others = job.limit
-    rounded_cpu = min(_bucket(cpu, HALF_A_CORE), most[0])
-    rounded_memory = min(_bucket(memory, GIB), most[1])
+    rounded_cpu = min(_round_up_to_bucket(cpu, HALF_A_CORE), most[0])
+    rounded_memory = min(_round_up_to_bucket(memory, GIB), most[1])
     return job._replace(limit=Resources(rounded_cpu, rounded_memory, *others))
 
 
-def _bucket(amount: int, smallest: int) -> int:
+def _round_up_to_bucket(amount: int, smallest: int) -> int:
     bucket = smallest
     while bucket < amount:
         bucket *= 2
