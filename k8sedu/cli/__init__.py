@@ -91,6 +91,7 @@ def _add_help(command: click.Command, path: str) -> None:
     command.short_help = summary.text
     # Click does not rewrap a paragraph that begins with \b.
     example = f"Example:\n\n\b\nk8sedu {path} {summary.arguments}".rstrip()
+    # A command can be looked up twice, and must not get its example twice.
     own_epilog = (command.epilog or "").removesuffix(example).rstrip()
     command.epilog = f"{own_epilog}\n\n{example}".lstrip()
     if isinstance(command, click.Group):
@@ -115,7 +116,7 @@ class Folder(click.Group):
             if group == self.path:
                 self.add_command(click.Command(name, short_help=summary.text))
 
-    def list_commands(self, ctx: click.Context) -> list[str]:  # noqa: ARG002 (click asks with it)
+    def list_commands(self, ctx: click.Context) -> list[str]:  # noqa: ARG002 (click's signature)
         """List the commands without importing them."""
         return list(self.commands)
 
@@ -128,7 +129,7 @@ class Folder(click.Group):
         _add_help(command, f"{self.path} {cmd_name}".lstrip())
         return command
 
-    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:  # noqa: ARG002 (click asks with it)
+    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:  # noqa: ARG002 (click's signature)
         """Write the list of commands without importing them."""
         width = max(map(len, self.commands))
         sections = {"Commands": tuple(self.commands)} if self.path else USES

@@ -14,7 +14,7 @@ import platform
 import shutil
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from itertools import groupby
 from pathlib import Path
 from typing import NamedTuple
@@ -69,11 +69,10 @@ def command(as_json: bool) -> None:
         for part in parts()
     ]
     ok = all(finding.fine for finding in findings)
-    click.echo(
-        json.dumps({"ok": ok, "parts": [finding._asdict() for finding in findings]})
-        if as_json
-        else report(findings)
-    )
+    if as_json:
+        click.echo(json.dumps({"ok": ok, "parts": [finding._asdict() for finding in findings]}))
+    else:
+        click.echo(report(findings))
     sys.exit(not ok)
 
 
@@ -95,14 +94,13 @@ def report(findings: list[Finding]) -> str:
       etcd               for comparing with it
           apt-get
     """
+    installed = [finding for finding in findings if finding.found]
+    required = [finding for finding in findings if not finding.fine]
+    optional = [finding for finding in findings if finding.fine and not finding.found]
     groups = {
-        "installed:": [
-            f"  {finding.name:<18} {finding.found}" for finding in findings if finding.found
-        ],
-        "missing, required:": _missing([finding for finding in findings if not finding.fine]),
-        "missing, optional:": _missing(
-            [finding for finding in findings if finding.fine and not finding.found]
-        ),
+        "installed:": [f"  {finding.name:<18} {finding.found}" for finding in installed],
+        "missing, required:": _missing(required),
+        "missing, optional:": _missing(optional),
     }
     return "\n".join(line for title, lines in groups.items() if lines for line in [title, *lines])
 
@@ -121,36 +119,44 @@ def _missing(findings: list[Finding]) -> list[str]:
 def parts() -> list[Part]:
     """Return all parts, required ones first, each with the remedy for this system."""
     trouble = sandbox_trouble()
-    return [
-        Part(
-            "Python", "everything; 3.11 or newer", "install a newer Python", python, required=True
-        ),
-        Part("k8sedu", "everything", "", lambda: __version__, required=True),
-        *(_package(name, use, for_packages(name), required=True) for name, use in REQUIRED.items()),
-        *(_package(name, use, for_extra(_extra_of(name))) for name, use in OPTIONAL.items()),
-        Part(
-            "widgets in Lab",
-            "live animations in JupyterLab",
-            "install anywidget into the environment that runs JupyterLab",
-            widget_extension,
-        ),
-        Part(
-            "Chromium",
-            "measuring and printing slides",
-            f"{for_program('chromium')}, or set K8SEDU_CHROMIUM to its path",
-            chromium,
-        ),
-        Part("Chinese font", "Chinese labels in charts", for_program("font"), chinese_font),
-        *(Part(name, use, for_program(name), program(name)) for name, use in PROGRAMS.items()),
-        Part(
-            "pip or uv",
-            "downloading NumPy for `page --live`",
-            "install uv from https://docs.astral.sh/uv/",
-            downloader,
-        ),
-        Part("bubblewrap", "the first choice of sandbox", for_program("bwrap"), program("bwrap")),
-        Part("sandbox", "grading homework", trouble, lambda: None if trouble else _sandbox()),
-    ]
+    sandbox = Part("sandbox", "grading homework", trouble, lambda: None if trouble else _sandbox())
+    return [*_list_required_parts(), *_list_optional_parts(), sandbox]
+
+
+def _list_required_parts() -> Iterator[Part]:
+    yield Part(
+        "Python", "everything; 3.11 or newer", "install a newer Python", python, required=True
+    )
+    yield Part("k8sedu", "everything", "", lambda: __version__, required=True)
+    for name, purpose in REQUIRED.items():
+        yield _package(name, purpose, for_packages(name), required=True)
+
+
+def _list_optional_parts() -> Iterator[Part]:
+    for name, purpose in OPTIONAL.items():
+        yield _package(name, purpose, for_extra(_extra_of(name)))
+    yield Part(
+        "widgets in Lab",
+        "live animations in JupyterLab",
+        "install anywidget into the environment that runs JupyterLab",
+        widget_extension,
+    )
+    yield Part(
+        "Chromium",
+        "measuring and printing slides",
+        f"{for_program('chromium')}, or set K8SEDU_CHROMIUM to its path",
+        chromium,
+    )
+    yield Part("Chinese font", "Chinese labels in charts", for_program("font"), chinese_font)
+    for name, purpose in PROGRAMS.items():
+        yield Part(name, purpose, for_program(name), program(name))
+    yield Part(
+        "pip or uv",
+        "downloading NumPy for `page --live`",
+        "install uv from https://docs.astral.sh/uv/",
+        downloader,
+    )
+    yield Part("bubblewrap", "the first choice of sandbox", for_program("bwrap"), program("bwrap"))
 
 
 REQUIRED = {
@@ -271,18 +277,14 @@ def widget_extension() -> str | None:
     """Return where JupyterLab finds the browser part of anywidget. Without it, widgets stay
     blank.
     """
-    places = [
-        Path(sys.prefix) / "share" / "jupyter",
-        *map(Path, filter(None, os.environ.get("JUPYTER_PATH", "").split(os.pathsep))),
-    ]
-    return next(
-        (
-            str(place)
-            for place in (place / "labextensions" / "anywidget" for place in places)
-            if place.is_dir()
-        ),
-        None,
-    )
+    jupyter_path = os.environ.get("JUPYTER_PATH", "").split(os.pathsep)
+    data_folders = [Path(sys.prefix) / "share" / "jupyter"]
+    data_folders += [Path(entry) for entry in jupyter_path if entry]
+    for folder in data_folders:
+        extension = folder / "labextensions" / "anywidget"
+        if extension.is_dir():
+            return str(extension)
+    return None
 
 
 def chinese_font() -> str | None:

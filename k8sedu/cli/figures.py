@@ -33,16 +33,16 @@ def command(names: tuple[str, ...], output: Path, check: bool, as_json: bool) ->
     from k8sedu.publishing import figures
 
     chosen = figures.chosen(names)
-    for name in () if check else chosen:
-        claim(output / name, FIGURE)
+    if not check:
+        for name in chosen:
+            claim(output / name, FIGURE)
     with tqdm(chosen.items(), unit="figure", disable=None, file=sys.stderr) as progress:
         outcomes = {
             name: figures.settle(output / name, draw, check=check) for name, draw in progress
         }
-    for line in (
-        [json.dumps(outcomes)]
-        if as_json
-        else [f"{output / name}: {outcome}" for name, outcome in outcomes.items()]
-    ):
-        click.echo(line)
+    if as_json:
+        click.echo(json.dumps(outcomes))
+    else:
+        for name, outcome in outcomes.items():
+            click.echo(f"{output / name}: {outcome}")
     sys.exit(check and any(outcome != "same" for outcome in outcomes.values()))

@@ -12,7 +12,7 @@ from k8sedu.cli.options import json_flag, no_open_option
 from k8sedu.cli.play import animation_options, duration_option, play_file
 
 JSON_FORMAT = 1
-"""It rises when a field of the JSON is removed or changes its meaning."""
+"""The version of the JSON output. It increases when a field is removed or changes its meaning."""
 FAILURES = ("fails", "likely fails")
 
 

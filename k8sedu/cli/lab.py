@@ -125,9 +125,9 @@ def open_jupyter(call: list[str], known: Known | None = None) -> int:
             name: os.pathsep.join(filter(None, [str(folder), os.environ.get(name)]))
             for name in ("JUPYTER_PATH", "JUPYTER_CONFIG_PATH")
         }
-        if (
-            snaps
-        ):  # Jupyter passes its address to the browser in a file, by default in a hidden folder
+        if snaps:
+            # Jupyter passes its address to the browser in a file. By default, that file is in a
+            # hidden folder, which a browser from a snap cannot read.
             variables["JUPYTER_RUNTIME_DIR"] = str(folder)
         return _run(call, os.environ | variables)
 
@@ -165,8 +165,10 @@ def jupyter_command(
         f"--ServerApp.root_dir={folder}",
         f"--LabApp.default_url=/lab/tree/{quote(first)}",
     ]
-    call += [] if browser else ["--no-browser"]
-    call += [] if port is None else [f"--port={port}"]
+    if not browser:
+        call.append("--no-browser")
+    if port is not None:
+        call.append(f"--port={port}")
     # In a container the only user is often root, and Jupyter would refuse to start. It is safe:
     # Jupyter listens only on this machine and asks for a token.
     return [*call, "--allow-root"] if is_root() else call

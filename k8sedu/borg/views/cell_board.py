@@ -109,11 +109,12 @@ class CellBoards:
         self, parameters: Frozen, *, colour: Meaning = "priority", is_live: bool = False
     ) -> None:
         self.parameters = parameters
-        self.resources = (*runs.resources_of(parameters), *(["ports"] if parameters.ports else []))
-        self._users = runs.user_colors(parameters.jobs) if colour == "user" else {}
+        ports = ["ports"] if parameters.ports else []
+        self.resources = (*runs.resources_of(parameters), *ports)
+        self._user_colors = runs.user_colors(parameters.jobs) if colour == "user" else {}
         self._is_live = is_live
         self._tasks: dict[str, Task] = {}
-        self._entries: dict[tuple[str, State], Task] = {}
+        self._queued_tasks: dict[tuple[str, State], Task] = {}
         self._owners = group_jobs(parameters)
         owners = dict.fromkeys(self._owners.values())
         self._letters = {owner: _spell_number(number) for number, owner in enumerate(owners)}
@@ -129,25 +130,31 @@ class CellBoards:
     def task(self, name: str, state: State = "") -> Task:
         """Return a task as it is drawn on a machine."""
         if name not in self._tasks:
-            job = self.job(name)
-            extras = self.parameters.extras.get(name.rpartition("/")[0], {})
-            request = runs.vector({**job.request, "ports": extras.get("ports", 0)}, self.resources)
-            band = band_of(job.priority).name
-            _, tag, role = BAND_LOOKS[band]
-            whose = Words(f"priority {job.priority}", f"优先级 {job.priority}")
-            about = separated((name, user_words(job.user), whose, needs(self.resources, request)))
-            owner = self._owners[name.rpartition("/")[0]]
-            self._tasks[name] = Task(
-                name,
-                request,
-                self._users.get(job.user, role),
-                tag,
-                about=about,
-                pattern=PATTERNS[band],
-                owner=owner,
-                letter=self._letters[owner],
-            )
+            self._tasks[name] = self._build_task(name)
         return self._tasks[name]._replace(state=state) if state else self._tasks[name]
+
+    def _build_task(self, name: str) -> Task:
+        job = self.job(name)
+        job_name = name.rpartition("/")[0]
+        extras = self.parameters.extras.get(job_name, {})
+        request = runs.vector({**job.request, "ports": extras.get("ports", 0)}, self.resources)
+        band = band_of(job.priority).name
+        _, tag, role = BAND_LOOKS[band]
+        priority = Words(f"priority {job.priority}", f"优先级 {job.priority}")
+        description = separated(
+            (name, user_words(job.user), priority, needs(self.resources, request))
+        )
+        owner = self._owners[job_name]
+        return Task(
+            name,
+            request,
+            self._user_colors.get(job.user, role),
+            tag,
+            about=description,
+            pattern=PATTERNS[band],
+            owner=owner,
+            letter=self._letters[owner],
+        )
 
     def needs(self, task: str) -> Words:
         """Return the requirements of a task in words."""
@@ -175,10 +182,13 @@ class CellBoards:
             tasks=sum(len(frame.machines[name].tasks) for name in busy if name not in names),
         )
         status, is_failing = _status(frame.more)
+        rows = tuple(self.row(frame, name) for name in names)
+        replicas = tuple(self._replicas(frame.more))
+        key = (*self._key, RECLAMATION_KEY) if self._has_estimates(frame) else self._key
         return Board(
             PLACING,
             self.resources,
-            tuple(self.row(frame, name) for name in names),
+            rows,
             hidden,
             first=important,
             queue=self.queue(frame.queue),
@@ -186,16 +196,19 @@ class CellBoards:
             clock_us=time_us,
             status=status,
             is_failing=is_failing,
-            replicas=tuple(self._replicas(frame.more)),
+            replicas=replicas,
             attributes=self._attributes,
-            key=(*self._key, RECLAMATION_KEY) if self._has_estimates(frame) else self._key,
+            key=key,
         )
 
     def row(self, frame: CellFrame, name: str) -> Row:
         """Return a machine. Its tasks go down in priority, so the first victims are at the end."""
         machine = frame.machines[name]
-        state = machine, frame.more.borglets[name], name
-        row = self._rows.get(state) or self._rows.setdefault(state, self._build_row(*state))
+        borglet = frame.more.borglets[name]
+        row = self._rows.get((machine, borglet, name))
+        if row is None:
+            row = self._build_row(machine, borglet, name)
+            self._rows[machine, borglet, name] = row
         if not self._has_estimates(frame):
             return row
         estimates = estimates_of(frame)
@@ -208,9 +221,10 @@ class CellBoards:
         )
 
     def _mark_loans(self, frame: CellFrame, row: Row) -> Iterator[Task]:
-        """Yield a row's tasks. What exceeds the machine comes out of their unreserved room.
+        """Yield a row's tasks, each with the part of its limit that it lends to other tasks.
 
-        Borg pools that room. The picture takes it from the highest priorities first.
+        If the limits exceed the machine's capacity, the excess comes out of unreserved resources.
+        Borg pools these resources, but the picture takes them from the highest priorities first.
         """
         excess = [max(row.used(place) - whole, 0) for place, whole in enumerate(row.capacity)]
         for task in row.tasks:
@@ -220,7 +234,7 @@ class CellBoards:
             yield task._replace(lent=lent) if any(lent) else task
 
     def _explain_order(self, queue: Sequence[str]) -> Words:
-        """Turns decide nothing unless several users wait."""
+        """Return the note on the queue's order. It mentions turns only if several users wait."""
         if self.parameters.order != "round robin":
             return ARRIVAL
         users = {self.job(task).user for task in queue}
@@ -242,7 +256,7 @@ class CellBoards:
         for band in BANDS:
             if self._is_live or band in present:
                 _, tag, role = BAND_LOOKS[band.name]
-                fill = "tint:grey" if self._users else f"tint:{role}"
+                fill = "tint:grey" if self._user_colors else f"tint:{role}"
                 entries.append(KeyEntry(tag, fill, PATTERNS[band.name]))
         return (tuple(entries),) if entries else ()
 
@@ -252,17 +266,19 @@ class CellBoards:
         menu = MACHINE_CUT if borglet.works else MACHINE_DOWN
         if borglet.answers:
             menu = MACHINE_UP
+        task_state: State = "" if borglet.works else "lost"
+        drawn_tasks = tuple(self.task(task, task_state) for task in tasks)
+        details = tuple((key, str(value)) for key, value in machine.attributes.items())
+        attributes = tuple(str(machine.attributes.get(key, ABSENT)) for key, _ in self._attributes)
         return Row(
             name,
             runs.vector(capacity, self.resources),
-            tuple(self.task(task, "" if borglet.works else "lost") for task in tasks),
+            drawn_tasks,
             verdict=_trouble(machine, borglet),
             is_down=not (borglet.answers and machine.up),
-            details=tuple((key, str(value)) for key, value in machine.attributes.items()),
+            details=details,
             menu=menu if self._is_live else None,
-            attributes=tuple(
-                str(machine.attributes.get(key, ABSENT)) for key, _ in self._attributes
-            ),
+            attributes=attributes,
         )
 
     def queue(
@@ -276,11 +292,11 @@ class CellBoards:
         for band, members in groupby(ordered, lambda name: band_of(self.job(name).priority)):
             group = list(members)
             tasks = tuple(self._enqueue(name, states.get(name, "")) for name in group)
-            priorities = dict.fromkeys(
-                str(self.job(name).priority) for name in (group[-1], group[0])
-            )
+            lowest = str(self.job(group[-1]).priority)
+            highest = str(self.job(group[0]).priority)
+            priorities = lowest if lowest == highest else f"{lowest}–{highest}"
             title, _, role = BAND_LOOKS[band.name]
-            aside = _label_priorities("–".join(priorities), title)
+            aside = _label_priorities(priorities, title)
             sections.append(Section(title, role, tasks, aside, has_users=True))
         return tuple(sections)
 
@@ -298,11 +314,13 @@ class CellBoards:
 
     def _enqueue(self, name: str, state: State) -> Task:
         """Return a task as it is drawn in the queue, with its user in place of its band."""
-        if (name, state) not in self._entries:
+        if (name, state) not in self._queued_tasks:
             user = user_words(self.job(name).user)
             menu = PENDING if self._is_live else None
-            self._entries[name, state] = self.task(name)._replace(state=state, tag=user, menu=menu)
-        return self._entries[name, state]
+            self._queued_tasks[name, state] = self.task(name)._replace(
+                state=state, tag=user, menu=menu
+            )
+        return self._queued_tasks[name, state]
 
 
 def replica_details(replica: ReplicaFrame) -> tuple[tuple[Words, str | Words], ...]:
@@ -353,7 +371,8 @@ def _trouble(machine: MachineFrame, borglet: BorgletFrame) -> Verdict | None:
         back = Words("back, but still recorded as down", "已恢复，但仍记录为宕机")
         return None if machine.up else Verdict("alert", (back,))
     if borglet.works:
-        return Verdict("alert", (Words("no response", "没有响应"), *([still] if count else [])))
+        silent = Words("no response", "没有响应")
+        return Verdict("alert", (silent, still) if count else (silent,))
     if machine.tasks:
         stale = Words("its tasks are still on record", "它的任务仍在记录中")
         return Verdict("alert", (CRASHED, stale))

@@ -22,6 +22,7 @@ from k8sedu.borg.views.layout import (
     SHARD_W,
     SHARD_Y,
     Layout,
+    Place,
 )
 from k8sedu.borg.views.messages import Flying, explain_message
 from k8sedu.borg.views.words import scorer_words
@@ -38,6 +39,17 @@ LETTERS = 14.0
 ROW = 21
 ROWS = 4
 TOP_LINE = 11.0
+_BOTTOM_LINE = HEIGHT - 11
+_MARGIN = 12
+"""The distance of a text from the edge of the picture, or of its box."""
+_SCHEDULER_TITLE_Y = 17
+_SCHEDULER_FIRST_ROW_Y = 38
+_MACHINE_TITLE_Y = 16
+_FIRST_TASK_Y = 30
+"""These four distances are measured from the top of the box."""
+_TASK_HEIGHT = 18
+_TASK_SPACING = 22
+_TASK_INSET = 6
 PARTS = Parts(
     {
         "replicas": "replica|row/replicas",
@@ -93,33 +105,32 @@ def _rows(layout: Layout) -> Iterator[Shape]:
             TOP_LINE,
         ),
         "shards": (Words("link shards", "链接分片"), SHARD_Y),
-        "machines": (Words("machines, each with a borglet", "机器，各有一个 Borglet"), HEIGHT - 11),
+        "machines": (
+            Words("machines, each with a borglet", "机器，各有一个 Borglet"),
+            _BOTTOM_LINE,
+        ),
     }
     for name, (text, y) in titles.items():
-        x = LEFT if name == "replicas" else 12.0
+        x = LEFT if name == "replicas" else float(_MARGIN)
         yield bold_text(f"row/{name}", x, y, text, size=LETTERS, halo="paper", layer=3)
     if layout.hidden > 0:
         more = Words(
             f"{plural(layout.hidden, 'more machine')} not shown",
             f"另有 {layout.hidden} 台机器未画出",
         )
+        right = layout.width - _MARGIN
         yield muted_right(
-            "row/hidden", layout.width - 12, HEIGHT - 11, more, size=LETTERS, halo="paper", layer=3
+            "row/hidden", right, _BOTTOM_LINE, more, size=LETTERS, halo="paper", layer=3
         )
 
 
 def _desk(frame: CellFrame) -> Iterator[Shape]:
     """Yield the scheduler with its copy, on a separate machine."""
     desk = frame.more.scheduler
-    behind = frame.more.scheduler.behind
-    rows = (
-        Words(f"pending: {len(frame.queue)}", f"等待：{len(frame.queue)}"),
-        say("scored by {scorer}", "打分：{scorer}", scorer=scorer_words(desk.scorer)),
-        (
-            Words(f"copy is {behind} behind", f"缓存落后 {behind} 条")
-            if behind
-            else Words("copy is up to date", "缓存是最新的")
-        ),
+    title = Words("scheduler", "调度器")
+    details = (
+        (Words("scored by", "打分方式"), scorer_words(desk.scorer)),
+        (Words("behind by", "落后"), str(desk.behind)),
     )
     box = Rect(
         "desk",
@@ -131,25 +142,28 @@ def _desk(frame: CellFrame) -> Iterator[Shape]:
         fill="card",
         stroke="purple" if desk.works else "grey",
         dashed=not desk.works,
-        label=Words("scheduler", "调度器"),
-        details=(
-            (Words("scored by", "打分方式"), scorer_words(desk.scorer)),
-            (Words("behind by", "落后"), str(behind)),
-        ),
+        label=title,
+        details=details,
     )
-    yield from named_box(
-        box,
-        TextRow("name", Words("scheduler", "调度器"), 17, left=12, weight=600),
-        *(
-            TextRow(str(number), text, 38 + ROW * number, left=12)
-            for number, text in enumerate(rows)
-        ),
-        size=LETTERS,
-    )
+    rows = [TextRow("name", title, _SCHEDULER_TITLE_Y, left=_MARGIN, weight=600)]
+    for number, text in enumerate(_describe_scheduler(frame)):
+        rows.append(TextRow(str(number), text, _SCHEDULER_FIRST_ROW_Y + ROW * number, left=_MARGIN))
+    yield from named_box(box, *rows, size=LETTERS)
     if not desk.works:
-        x = DESK_X + DESK_W - 18
-        y = DESK_Y + 17
-        yield Icon("desk/cross", x, y, "cross", size=16, fill="vermillion", layer=1)
+        cross_x = DESK_X + DESK_W - 18
+        cross_y = DESK_Y + _SCHEDULER_TITLE_Y
+        yield Icon("desk/cross", cross_x, cross_y, "cross", size=16, fill="vermillion", layer=1)
+
+
+def _describe_scheduler(frame: CellFrame) -> Iterator[Words]:
+    """Yield the lines in the scheduler's box."""
+    scheduler = frame.more.scheduler
+    yield Words(f"pending: {len(frame.queue)}", f"等待：{len(frame.queue)}")
+    yield say("scored by {scorer}", "打分：{scorer}", scorer=scorer_words(scheduler.scorer))
+    if scheduler.behind:
+        yield Words(f"copy is {scheduler.behind} behind", f"缓存落后 {scheduler.behind} 条")
+    else:
+        yield Words("copy is up to date", "缓存是最新的")
 
 
 def _links(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
@@ -166,7 +180,9 @@ def _links(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
         stroke="line",
         dashed=not up,
     )
-    for machine in more.shards[name]["parts"] if up else ():
+    if not up:
+        return
+    for machine in more.shards[name]["parts"]:
         if machine in layout.machines:
             target = layout.machine(machine)
             answers = more.borglets[machine].answers
@@ -186,62 +202,60 @@ def _replica(name: str, replica: ReplicaFrame, ready: str, layout: Layout) -> It
     works = name == ready
     role = term_role(replica.term)
     down = replica.role == "down"
-    yield Circle(
-        f"replica/{name}",
-        *place,
-        REPLICA_R,
-        fill=role if works else "card" if down else "paper",
-        stroke="grey" if down else role,
-        width=3.5 if replica.role == "candidate" else 2,
-        dashed=replica.role == "candidate" or replica.is_rebuilding,
-        layer=2,
-        label=Words(
-            f"replica {name}, {ROLES[replica.role].en}", f"副本 {name}，{ROLES[replica.role].zh}"
-        ),
-        details=replica_details(replica),
-    )
-    ink = f"on:{role}" if works else "muted" if down else "ink"
+    if works:
+        fill = role
+        ink = f"on:{role}"
+    elif down:
+        fill = "card"
+        ink = "muted"
+    else:
+        fill = "paper"
+        ink = "ink"
+    yield _draw_replica_circle(name, replica, place, fill)
+    name_y = place.y + 4 if works else place.y  # leaves room for the crown
     yield Label(
-        f"replica/{name}/name",
-        place.x,
-        place.y + (4 if works else 0),
-        name,
-        weight=600,
-        size=15,
-        fill=ink,
-        layer=3,
+        f"replica/{name}/name", place.x, name_y, name, weight=600, size=15, fill=ink, layer=3
     )
     if works:
-        yield Icon(
-            f"replica/{name}/crown", place.x, place.y - 15, "crown", size=14, fill=ink, layer=3
-        )
+        crown_y = place.y - 15
+        yield Icon(f"replica/{name}/crown", place.x, crown_y, "crown", size=14, fill=ink, layer=3)
     if down:
-        yield Icon(
-            f"replica/{name}/cross", place.x, place.y, "cross", size=30, fill="vermillion", layer=4
-        )
+        yield Icon(f"replica/{name}/cross", *place, "cross", size=30, fill="vermillion", layer=4)
+    yield from _draw_storage(name, replica, place)
+
+
+def _draw_replica_circle(name: str, replica: ReplicaFrame, center: Place, fill: str) -> Circle:
+    is_candidate = replica.role == "candidate"
+    stroke = "grey" if replica.role == "down" else term_role(replica.term)
+    role = ROLES[replica.role]
+    label = Words(f"replica {name}, {role.en}", f"副本 {name}，{role.zh}")
+    return Circle(
+        f"replica/{name}",
+        *center,
+        REPLICA_R,
+        fill=fill,
+        stroke=stroke,
+        width=3.5 if is_candidate else 2,
+        dashed=is_candidate or replica.is_rebuilding,
+        layer=2,
+        label=label,
+        details=replica_details(replica),
+    )
+
+
+def _draw_storage(name: str, replica: ReplicaFrame, center: Place) -> Iterator[Shape]:
+    """Yield the index of a replica's snapshot beside its circle, and that of its log below."""
+    right_edge = center.x + REPLICA_R
+    disk_x = right_edge + 11
+    snapshot_x = right_edge + 20
+    disk_y = center.y - 12
+    yield Icon(f"replica/{name}/disk", disk_x, disk_y, "disk", size=13, fill="muted", layer=2)
+    snapshot = str(replica.snapshot)
+    yield body_text(f"replica/{name}/snapshot", snapshot_x, disk_y, snapshot, size=LETTERS, layer=2)
     log = Words(f"log {replica.log}", f"日志 {replica.log}")
     text = Words("reading the state", "正在读取状态") if replica.is_rebuilding else log
-    beside = place.x + REPLICA_R
-    yield Icon(
-        f"replica/{name}/disk", beside + 11, place.y - 12, "disk", size=13, fill="muted", layer=2
-    )
-    yield body_text(
-        f"replica/{name}/snapshot",
-        beside + 20,
-        place.y - 12,
-        str(replica.snapshot),
-        size=LETTERS,
-        layer=2,
-    )
-    yield Label(
-        f"replica/{name}/log",
-        place.x,
-        place.y + REPLICA_R + 13,
-        text,
-        size=LETTERS,
-        halo="paper",
-        layer=3,
-    )
+    log_y = center.y + REPLICA_R + 13
+    yield Label(f"replica/{name}/log", center.x, log_y, text, size=LETTERS, halo="paper", layer=3)
 
 
 def _shard(name: str, shard: ShardFrame, replica: ReplicaFrame, layout: Layout) -> Iterator[Shape]:
@@ -250,10 +264,18 @@ def _shard(name: str, shard: ShardFrame, replica: ReplicaFrame, layout: Layout) 
     read = shard.get("lines", 0)
     passed = shard.get("passed_lines", 0)
     number = len(shard["parts"])
+    left = place.x - SHARD_W / 2
+    top = place.y - SHARD_H / 2
+    label = Words(f"link shard of {name}", f"{name} 的链接分片")
+    details = (
+        (Words("borglets", "Borglet 数"), str(number)),
+        (Words("lines read", "读入行数"), str(read)),
+        (Words("lines forwarded", "转发行数"), str(passed)),
+    )
     box = Rect(
         f"shard/{name}",
-        place.x - SHARD_W / 2,
-        place.y - SHARD_H / 2,
+        left,
+        top,
         SHARD_W,
         SHARD_H,
         r=6,
@@ -262,12 +284,8 @@ def _shard(name: str, shard: ShardFrame, replica: ReplicaFrame, layout: Layout) 
         dashed=not up,
         opacity=1.0 if up else 0.5,
         layer=2,
-        label=Words(f"link shard of {name}", f"{name} 的链接分片"),
-        details=(
-            (Words("borglets", "Borglet 数"), str(number)),
-            (Words("lines read", "读入行数"), str(read)),
-            (Words("lines forwarded", "转发行数"), str(passed)),
-        ),
+        label=label,
+        details=details,
     )
     count = Words(plural(number, "borglet"), f"{number} 个 Borglet")
     flow = Words(f"{read} in → {passed} out", f"读 {read} → 转 {passed}")
@@ -286,16 +304,14 @@ def _machine(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
     own = f"machine/{name}"
     x = layout.machine_x(name)
     w = layout.machine_w
-    shown = borglet.tasks[: ROWS if len(borglet.tasks) <= ROWS else ROWS - 1]
-    hidden = len(borglet.tasks) - len(shown)
-    rows = [TextRow("name", layout.labels[name], 16, left=10, weight=600, label=name)]
-    if borglet.missed:
-        text = Words(f"missed {borglet.missed}", f"错过 {borglet.missed}")
-        has_room = text_width(f"{layout.labels[name]} {text.en}", LETTERS) + 22 <= w
-        rows.append(TextRow("missed", text, 16 if has_room else -10, right=8 if has_room else 0))
-    if hidden > 0:
-        more = Words(f"and {hidden} more", f"还有 {hidden} 个")
-        rows.append(TextRow("more", more, MACHINE_H - 14, left=12, fill="muted"))
+    shown = borglet.tasks
+    if len(shown) > ROWS:
+        shown = shown[: ROWS - 1]  # the last row counts the others
+    hidden_count = len(borglet.tasks) - len(shown)
+    details = (
+        (Words("runs", "正在运行"), ", ".join(borglet.tasks) or "-"),
+        (Words("recorded", "账面"), ", ".join(machine.tasks) or "-"),
+    )
     box = Rect(
         own,
         x,
@@ -308,46 +324,72 @@ def _machine(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
         dashed=not borglet.answers,
         layer=1,
         label=Words(f"machine {name}", f"机器 {name}"),
-        details=(
-            (Words("runs", "正在运行"), ", ".join(borglet.tasks) or "-"),
-            (Words("recorded", "账面"), ", ".join(machine.tasks) or "-"),
-        ),
+        details=details,
     )
+    rows = _label_machine(name, layout, missed_polls=borglet.missed, hidden_tasks=hidden_count)
     yield from named_box(box, *rows, size=LETTERS)
-    for number, task in enumerate(shown):
-        place = (x + 6, MACHINE_Y + 30 + 22 * number, w - 12, 18)
-        is_new = task not in machine.tasks
-        fill, stroke = ("paper", "vermillion") if is_new else ("tint:blue", "blue")
-        yield from named_box(
-            Rect(
-                f"task/{task}@{name}",
-                *place,
-                r=3,
-                fill=fill,
-                stroke=stroke,
-                dashed=is_new,
-                label=task,
-                width=1,
-                layer=2,
-            ),
-            TextRow("name", layout.task_labels[task], left=6),
-            size=LETTERS,
-        )
+    for row, task in enumerate(shown):
+        yield from _draw_task(task, name, row, layout, is_recorded=task in machine.tasks)
     if not borglet.answers and not borglet.tasks:
-        at = x + w / 2, MACHINE_Y + MACHINE_H / 2 + 8
-        yield Icon(f"{own}/cross", *at, "cross", size=30, fill="muted", layer=3)
+        cross_x = x + w / 2
+        cross_y = MACHINE_Y + MACHINE_H / 2 + 8
+        yield Icon(f"{own}/cross", cross_x, cross_y, "cross", size=30, fill="muted", layer=3)
+
+
+def _label_machine(
+    name: str, layout: Layout, *, missed_polls: int, hidden_tasks: int
+) -> Iterator[TextRow]:
+    title = layout.labels[name]
+    yield TextRow("name", title, _MACHINE_TITLE_Y, left=10, weight=600, label=name)
+    if missed_polls:
+        text = Words(f"missed {missed_polls}", f"错过 {missed_polls}")
+        padded_width = text_width(f"{title} {text.en}", LETTERS) + 22
+        if padded_width <= layout.machine_w:
+            yield TextRow("missed", text, _MACHINE_TITLE_Y, right=8)
+        else:
+            yield TextRow("missed", text, -10, right=0)  # above the box
+    if hidden_tasks > 0:
+        text = Words(f"and {hidden_tasks} more", f"还有 {hidden_tasks} 个")
+        yield TextRow("more", text, MACHINE_H - 14, left=_MARGIN, fill="muted")
+
+
+def _draw_task(
+    task: str, machine: str, row: int, layout: Layout, *, is_recorded: bool
+) -> Iterator[Shape]:
+    """Yield a running task. It is dashed unless the master has recorded it on this machine."""
+    left = layout.machine_x(machine) + _TASK_INSET
+    top = MACHINE_Y + _FIRST_TASK_Y + _TASK_SPACING * row
+    width = layout.machine_w - 2 * _TASK_INSET
+    box = Rect(
+        f"task/{task}@{machine}",
+        left,
+        top,
+        width,
+        _TASK_HEIGHT,
+        r=3,
+        fill="tint:blue" if is_recorded else "paper",
+        stroke="blue" if is_recorded else "vermillion",
+        dashed=not is_recorded,
+        label=task,
+        width=1,
+        layer=2,
+    )
+    yield from named_box(box, TextRow("name", layout.task_labels[task], left=6), size=LETTERS)
 
 
 def _explain_messages(flying: Sequence[Flying], layout: Layout) -> Iterator[Shape]:
-    """Say what the sign on the messages means. Those of one picture are all of one kind."""
-    for message in flying[:1]:
-        own = f"message/{message.id.partition('/')[0]}/meaning"
-        yield muted_right(own, layout.width - 4, TOP_LINE, explain_message(message), size=LETTERS)
+    """Explain the symbol on the messages. All messages of one picture are of the same kind."""
+    if not flying:
+        return
+    message = flying[0]
+    kind = message.id.partition("/")[0]
+    meaning = explain_message(message)
+    yield muted_right(f"message/{kind}/meaning", layout.width - 4, TOP_LINE, meaning, size=LETTERS)
 
 
 def _messages(flying: Sequence[Flying]) -> Iterator[Shape]:
     for message in flying:
-        fill, stroke = ("paper", message.role) if message.hollow else (message.role, message.role)
+        fill = "paper" if message.hollow else message.role
         text = "" if message.gone else message.text
         text_fill = "ink" if message.hollow else f"on:{message.role}"
         yield Token(
@@ -357,7 +399,7 @@ def _messages(flying: Sequence[Flying]) -> Iterator[Shape]:
             text=text,
             r=12,
             fill=fill,
-            stroke=stroke,
+            stroke=message.role,
             text_fill=text_fill,
             opacity=0.35 if message.gone else 1.0,
             tail=0,

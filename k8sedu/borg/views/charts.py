@@ -92,13 +92,14 @@ def polling_chart(
                         va="bottom",
                         fontsize=charts.scale_pt(10),
                     )
+        # Two empty bars provide the entries of the legend.
         ax.bar(0, 0, color=colour("sky", theme), label=shard)
         ax.bar(0, 0, color=colour("orange", theme), label=master)
         ax.legend(loc="upper right")
         ax.set_yscale("log")
-        ax.set_ylim(
-            min(load.master_ms for load in loads) / 2 or 1, 3 * max(load.round_ms for load in loads)
-        )
+        shortest_ms = min(load.master_ms for load in loads)
+        longest_ms = max(load.round_ms for load in loads)
+        ax.set_ylim(shortest_ms / 2 or 1, 3 * longest_ms)  # a logarithmic axis cannot start at 0
         per_second = Words("/s", "/秒").in_(language)
         ax.set_xticks(
             range(len(loads)),
@@ -127,13 +128,8 @@ def _phases(trace: Trace, lost: Step) -> dict[str, float]:
         for step in reversed(before)
         if step.kind == "election_timeout" and step.actor == elected.actor
     )
-    moments = [
-        lost,
-        stood,
-        elected,
-        ready,
-        next((step for step in steps if step.index > ready.index and step.kind == "place"), None),
-    ]
+    placements = (step for step in steps if step.index > ready.index and step.kind == "place")
+    moments = [lost, stood, elected, ready, next(placements, None)]
     names = [name for name, _, _ in PHASES]
     return {
         name: (end.time_us - start.time_us) / 1_000_000
@@ -161,13 +157,15 @@ def recovery_timeline(
     rows = list(_list_failovers(traces))
     ax = charts.axes(
         ax,
-        title=_recovery_title([phases for *_, phases in rows]).in_(language),
+        title=_recovery_title([row.phases for row in rows]).in_(language),
         x=Words("seconds since the master was lost", "主控丢失后的秒数").in_(language),
         theme=theme,
     )
-    end_s = 1.12 * max([1.0, *(sum(phases.values()) for *_, phases in rows)])
+    totals_s = [sum(row.phases.values()) for row in rows]
+    end_s = 1.12 * max([1.0, *totals_s])  # leaves room for the label after the longest bar
     with charts.style(theme):
-        for number, (*_, phases) in enumerate(rows):
+        for number, row in enumerate(rows):
+            phases = row.phases
             start = 0.0
             for name, _, role in PHASES:
                 ax.barh(
@@ -183,7 +181,7 @@ def recovery_timeline(
         for _, words, role in PHASES:
             ax.barh(0, 0, color=colour(role, theme), label=words.in_(language))
         draw_legend_below(ax)
-        ax.set_yticks(range(len(rows)), [name for name, *_ in rows])
+        ax.set_yticks(range(len(rows)), [row.name for row in rows])
         ax.set_ylim(max(len(rows), 1) - 0.5, -0.7)
         ax.set_xlim(0, end_s)
     describe_axes(ax, tuple(map(_describe_failover, rows)), language)
@@ -227,7 +225,9 @@ def _describe_failover(row: _Failover) -> StateRow:
 
 
 def _align_incidents(rows: Sequence[_Failover]) -> Iterator[Incident]:
-    """Yield the incidents at their times since the loss, with their rows unless all have them."""
+    """Yield the incidents, timed from the loss of the master. An incident that only some rows have
+    names these rows.
+    """
     row_names: dict[Incident, list[str]] = {}
     for row in rows:
         for incident in incidents_of(row.run):
@@ -277,7 +277,7 @@ def head_of_line(
                     color=colour(ROLES[number % len(ROLES)], theme),
                     linewidth=2,
                 )
-                last_us = max(last_us, *mine) if mine else last_us
+                last_us = max([last_us, *mine])
                 rows.append(f"{name}: {user}")
         ax.set_yticks(range(len(rows)), rows)
         ax.set_ylim(len(rows) - 0.5, -0.5)

@@ -48,15 +48,15 @@ def compaction_chart(
     with the best and the worst trial.
     """
     trials = len(found[0].needed) if found else 0
+    title = Words("Machines needed for the same workload", "同样的工作需要多少台机器")
+    x_label = Words(
+        f"% of the original cell, {plural(trials, 'trial')}",
+        f"占原单元的比例（%），{trials} 次试验",
+    )
     ax = charts.axes(
         ax,
-        title=Words("Machines needed for the same workload", "同样的工作需要多少台机器").in_(
-            language
-        ),
-        x=Words(
-            f"% of the original cell, {plural(trials, 'trial')}",
-            f"占原单元的比例（%），{trials} 次试验",
-        ).in_(language),
+        title=title.in_(language),
+        x=x_label.in_(language),
         size=(7.6, 1.3 + 0.55 * len(found)),
         theme=theme,
     )
@@ -93,14 +93,12 @@ def switches_chart(
     """Draw the number of machine checks for each setting of the switches, from scratch and in later
     passes, on a logarithmic scale.
     """
+    title = Words("What each optimization saves: machine checks", "每项优化省下多少次机器检查")
+    x_label = Words("machine checks (feasibility and scoring)", "检查次数（可行性检查与打分）")
     ax = charts.axes(
         ax,
-        title=Words(
-            "What each optimization saves: machine checks", "每项优化省下多少次机器检查"
-        ).in_(language),
-        x=Words("machine checks (feasibility and scoring)", "检查次数（可行性检查与打分）").in_(
-            language
-        ),
+        title=title.in_(language),
+        x=x_label.in_(language),
         size=(7.6, 1.5 + 0.62 * len(found)),
         theme=theme,
     )

@@ -29,26 +29,47 @@ def consequence(shown: Sequence[Moment], first: int, *, job: str = "") -> int:
     """Return the number of the moment at which the action that begins at `first` has had its
     effect. If the action submits a `job`, that is the decision about its first task.
     """
-    later = range(min(first, len(shown) - 1), len(shown))
+    last = len(shown) - 1
+    first = min(first, last)
+    later = list(enumerate(shown[first:], start=first))
     if job:
-        outcomes = (n for n in later if shown[n].kind in {"place", "refuse"})
-        return next((n for n in outcomes if shown[n].actor == f"{job}/0"), later[-1])
-    cause = next((n for n in later if shown[n].kind in {*AWAITED, "scheduler_down"}), later[0])
-    awaited = AWAITED.get(shown[cause].kind, set())
-    is_machine = shown[cause].kind.startswith("machine")
-    effects = (n for n in later if n > cause and shown[n].kind in awaited)
-    effect = next(
-        (n for n in effects if not is_machine or shown[n].actor == shown[cause].actor), None
-    )
+        for index, moment in later:
+            if moment.kind in {"place", "refuse"} and moment.actor == f"{job}/0":
+                return index
+        return last
+    cause_kinds = {*AWAITED, "scheduler_down"}
+    cause = next((index for index, moment in later if moment.kind in cause_kinds), first)
+    effect = _find_effect(shown, cause)
     if effect is None:
         # If the cell stays stuck, the end of the run shows that nothing comes of the action.
-        return (
-            later[-1] if any(each.board.is_failing for each in shown[cause : cause + 2]) else cause
-        )
-    if not is_machine:
+        is_stuck = any(moment.board.is_failing for moment in shown[cause : cause + 2])
+        return last if is_stuck else cause
+    if not _is_machine_change(shown[cause]):
         return effect
-    soon = (n for n in later if 0 <= shown[n].time_us - shown[effect].time_us <= SETTLING_US)
-    return max([effect, *(n for n in soon if shown[n].kind in AFTERMATH)])
+    effect_us = shown[effect].time_us
+    reactions = [
+        index
+        for index, moment in later
+        if moment.kind in AFTERMATH and 0 <= moment.time_us - effect_us <= SETTLING_US
+    ]
+    return max([effect, *reactions])
+
+
+def _find_effect(moments: Sequence[Moment], cause_index: int) -> int | None:
+    """Return the index of the first moment that a cause leads to, or None if there is none."""
+    cause = moments[cause_index]
+    effect_kinds = AWAITED.get(cause.kind, set())
+    for index in range(cause_index + 1, len(moments)):
+        moment = moments[index]
+        if _is_machine_change(cause) and moment.actor != cause.actor:
+            continue
+        if moment.kind in effect_kinds:
+            return index
+    return None
+
+
+def _is_machine_change(moment: Moment) -> bool:
+    return moment.kind.startswith("machine")
 
 
 def outcome_of(shown: Sequence[Moment], task: str, now_us: int) -> tuple[int, int] | None:

@@ -58,29 +58,29 @@ class Decision:
         self.examination = Examination(boards, before, task)
         self.victims = [step.detail.task for step in steps[:-1]]
         self.chosen, self.verdicts = self._verdicts(before)
+        """The chosen machine (or ""), and machine → (why it is not feasible, its score)."""
         self.feasible = [name for name, (reason, _) in self.verdicts.items() if not reason]
         self._victims: dict[str, list[str] | None] = {self.chosen: self.victims}
         first = [*first, self.chosen, *runs.telling(self.verdicts)]
         rules = read_constraints(boards.parameters, task.rpartition("/")[0])
-        self.start = boards.board(before, steps[0].time_us, first)._replace(
+        tested_keys = tuple(rule.key for rule in rules)
+        idle_board = boards.board(before, steps[0].time_us, first)
+        self.start = idle_board._replace(
             terms=PREEMPTING if self.victims else PLACING,
             queue=boards.queue(before.queue, acting=[task]),
             task=boards.task(task),
             needs=boards.needs(task),
             stage=QUEUE,
-            tested=tuple(rule.key for rule in rules),
+            tested=tested_keys,
         )
+        """The board of the first stage."""
 
     def moments(self, *, is_slow: bool = False) -> Iterator[Moment]:
         """Yield the moments. If `is_slow`, the verdicts appear row by row."""
         yield self._moment("scan", self.start, *self._scanned())
         rows = tuple(map(self._checked, self.start.rows))
-        for place, row in enumerate(rows[:-1] if is_slow else ()):
-            partly = (*rows[: place + 1], *self.start.rows[place + 1 :])
-            board = self.start._replace(
-                rows=partly, stage=FILTER, first=(row.name, *self.start.first)
-            )
-            yield self._moment("check", board, *self._said(row))
+        if is_slow:
+            yield from self._reveal_verdicts(rows)
         hidden = runs.judged(self.start.hidden, self.verdicts, (row.name for row in rows))
         board = self.start._replace(rows=rows, hidden=hidden, stage=FILTER)
         if not self.chosen:
@@ -91,6 +91,15 @@ class Decision:
         yield self._moment("scoring", board, *self._ranked())
         for done, step in enumerate(self.steps, start=1):
             yield self._outcome(board, step, self.victims[:done])
+
+    def _reveal_verdicts(self, checked_rows: Sequence[Row]) -> Iterator[Moment]:
+        """Yield one moment per verdict, except for the last, which appears with the next moment."""
+        for count, row in enumerate(checked_rows[:-1], start=1):
+            rows = (*checked_rows[:count], *self.start.rows[count:])
+            board = self.start._replace(
+                rows=rows, stage=FILTER, first=(row.name, *self.start.first)
+            )
+            yield self._moment("check", board, *self._said(row))
 
     def _verdicts(self, before: CellFrame) -> tuple[str, runs.Verdicts]:
         last = self.steps[-1]
@@ -121,10 +130,11 @@ class Decision:
         return self._victims.get(name)
 
     def _checked(self, row: Row) -> Row:
-        return self.examination.checked(row, self.verdicts[row.name][0], self._victims_on(row.name))
+        reason, _ = self.verdicts[row.name]
+        return self.examination.checked(row, reason, self._victims_on(row.name))
 
     def _scored(self, row: Row) -> Row:
-        total = self.verdicts[row.name][1]
+        _, total = self.verdicts[row.name]
         if total is None:
             return row
         return row._replace(
@@ -194,21 +204,27 @@ class Decision:
     def _list_reasons(self, most: int) -> Words:
         counts = Counter(_cause(reason) for reason, _ in self.verdicts.values()).most_common()
         parts = [say("{why} ({n}×)", "{n} 台机器 {why}", why=why, n=n) for why, n in counts[:most]]
-        return separated([*parts, *([Words("and others", "等")] if counts[most:] else [])])
+        if len(counts) > most:
+            parts.append(Words("and others", "等"))
+        return separated(parts)
 
     def _band(self, task: str) -> Words:
-        return BAND_LOOKS[band_of(self.boards.job(task).priority).name][0]
+        band = band_of(self.boards.job(task).priority)
+        name, _, _ = BAND_LOOKS[band.name]
+        return name
+
+    def _score_of(self, machine: str) -> float:
+        _, score = self.verdicts[machine]
+        return score or 0.0
 
     def _scanned(self) -> tuple[Words, Words]:
         priority = self.examination.priority
         band = self._band(self.task)
         needs = both(self.start.needs)
-        return (
-            Words(f"{self.name} waits for a machine", f"{self.name} 在等待机器"),
-            Words(
-                f"Its priority is {priority} ({band.en}), and it {needs.en}.",
-                f"它的优先级是 {priority}（{band.zh}），{needs.zh}。",
-            ),
+        title = Words(f"{self.name} waits for a machine", f"{self.name} 在等待机器")
+        return title, Words(
+            f"Its priority is {priority} ({band.en}), and it {needs.en}.",
+            f"它的优先级是 {priority}（{band.zh}），{needs.zh}。",
         )
 
     def _said(self, row: Row) -> tuple[Words, Words]:
@@ -239,7 +255,7 @@ class Decision:
         )
 
     def _ranked(self) -> tuple[Words, Words]:
-        scores = {name: self.verdicts[name][1] or 0.0 for name in self.feasible}
+        scores = {name: self._score_of(name) for name in self.feasible}
         mine = scores.pop(self.chosen, 0.0)
         name = self.chosen
         title = Words(
@@ -262,11 +278,11 @@ class Decision:
                 f"{second} has the same score, so either will do.",
                 f"{second} 得分相同，任选其一即可。",
             )
-        if theirs > len(self.victims):
+        cost = len(self.victims)
+        if theirs > cost:
             return Words(
-                f"It costs {plural(len(self.victims), 'victim')}; the runner-up, {second}, would"
-                f" cost {theirs}.",
-                f"它需要 {len(self.victims)} 个牺牲者，而第二名 {second} 需要 {theirs} 个。",
+                f"It costs {plural(cost, 'victim')}; the runner-up, {second}, would cost {theirs}.",
+                f"它需要 {cost} 个牺牲者，而第二名 {second} 需要 {theirs} 个。",
             )
         if self._has_prod_victim(second) and not self._has_prod_victim(self.chosen):
             return Words(
@@ -286,7 +302,7 @@ class Decision:
         """Name the machine that would have won without spreading, if that is another one."""
         spread = self.examination.spread
         unspread = {
-            name: round((self.verdicts[name][1] or 0.0) + spread(name), 3)
+            name: round(self._score_of(name) + spread(name), 3)
             for name in (self.chosen, *self.feasible)
         }
         rival = max(unspread, key=unspread.__getitem__)
@@ -301,12 +317,10 @@ class Decision:
         machine = self.chosen
         theirs = self.boards.job(victim).priority
         mine = self.examination.priority
-        return (
-            Words(f"{victim} is preempted on {machine}", f"{victim} 在 {machine} 上被抢占"),
-            Words(
-                f"It has priority {theirs} and {self.name} has {mine}, so it goes back to the queue.",
-                f"它的优先级是 {theirs}，低于 {self.name} 的 {mine}，所以回到队列。",
-            ),
+        title = Words(f"{victim} is preempted on {machine}", f"{victim} 在 {machine} 上被抢占")
+        return title, Words(
+            f"It has priority {theirs} and {self.name} has {mine}, so it goes back to the queue.",
+            f"它的优先级是 {theirs}，低于 {self.name} 的 {mine}，所以回到队列。",
         )
 
     def _placed(self) -> tuple[Words, Words]:
@@ -329,7 +343,7 @@ class Decision:
             f"{title.en}, and {who} {inflected(count, 'makes', 'make')} room",
             f"{title.zh}，{count} 个任务为它让位",
         )
-        if any(self._victims_on(name) in ([], None) for name in self.feasible):
+        if any(not self._victims_on(name) for name in self.feasible):
             return title, Words(
                 f"{machine} was chosen although preemption lowers its score.",
                 f"尽管抢占会降低得分，{machine} 仍被选中。",

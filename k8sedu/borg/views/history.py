@@ -52,7 +52,7 @@ class RunHistory:
         self._parameters = trace.parameters
         self._steps = steps
         self._owners = group_jobs(trace.parameters)
-        self._end = frame_of(trace[-1])
+        self._last_frame = frame_of(trace[-1])
         self._departures: dict[str, Step] = {}
         self._groups = self._group_moves(list(self._follow_tasks()))
         self._causes = [self._collect_causes(group) for group in self._groups]
@@ -88,8 +88,10 @@ class RunHistory:
                 yield Move(step, self._departures.pop(task, None), tuple(victims.pop(task, ())))
 
     def _group_moves(self, moves: Sequence[Move]) -> list[list[Move]]:
-        alive = set(self._end.queue)
-        alive.update(task for machine in self._end.machines.values() for task in machine.tasks)
+        alive = set(self._last_frame.queue)
+        alive.update(
+            task for machine in self._last_frame.machines.values() for task in machine.tasks
+        )
         groups: dict[tuple[object, ...], list[Move]] = {}
         for move in moves:
             task = move.step.detail.task
@@ -112,7 +114,7 @@ class RunHistory:
         if len(jobs) > MOST_NAMES:
             count = sum(map(len, jobs.values()))
             return Words(f"{count} tasks", f"{count} 个任务")
-        return joined(f"{job} ×{len(own)}" if own[1:] else own[0] for job, own in jobs.items())
+        return joined(f"{job} ×{len(own)}" if len(own) > 1 else own[0] for job, own in jobs.items())
 
     def _read_priority(self, task: str) -> int:
         return int(self._parameters.jobs[task.rpartition("/")[0]].priority)
@@ -146,7 +148,7 @@ class RunHistory:
         rank = SUPERSEDED
         if victims or departures:
             rank = DISPLACEMENT
-        elif any(task in self._end.machines[name].tasks for task, name in places.items()):
+        elif any(task in self._last_frame.machines[name].tasks for task, name in places.items()):
             rank = PLACEMENT
         text = say("{who} {deed}", "{who} {deed}", who=who, deed=deed)
         why = separated(list(causes.values())[:MOST_CAUSES], SEMICOLON)
@@ -156,7 +158,7 @@ class RunHistory:
         """Yield the tasks that still wait after a failure. A victim is named by its preemptor."""
         groups: dict[tuple[str, str], list[Step]] = {}
         for task, step in self._departures.items():
-            if step.kind != "preempt" and task in self._end.queue:
+            if step.kind != "preempt" and task in self._last_frame.queue:
                 groups.setdefault((step.kind, step.detail.machine), []).append(step)
         for steps in groups.values():
             text = say(
@@ -176,7 +178,7 @@ class RunHistory:
                 text = say("job {job} is rejected", "作业 {job} 未被接纳", job=step.detail.job)
                 why = refusal_words(step.detail.why)
                 yield Event(step.time_us, DISPLACEMENT, _add_reason(text, why))
-            elif step.kind == "refuse" and step.detail.task in self._end.queue:
+            elif step.kind == "refuse" and step.detail.task in self._last_frame.queue:
                 last_tries[self._name_owner(step.detail.task)] = step
         if examined:
             last_tries.pop(self._name_owner(examined), None)
@@ -189,8 +191,8 @@ class RunHistory:
             yield Event(step.time_us, PLACEMENT, _add_reason(text, why))
 
 
-def _add_reason(text: Words, why: Words) -> Words:
-    return separated((text, why), Words(": ", "：")) if why.en else text
+def _add_reason(text: Words, explanation: Words) -> Words:
+    return separated((text, explanation), Words(": ", "：")) if explanation.en else text
 
 
 def _name_machines(machines: Iterable[str]) -> Words:
@@ -220,7 +222,9 @@ def _word_fault(step: Step, subject: str | Words) -> Words:
 
 
 def _summarize_faults(faults: Sequence[Step]) -> tuple[Words, ...]:
-    """Return all faults in one sentence: by name, counted by kind, and only counted."""
+    """Return three summaries of the faults, each shorter than the last: by name, by kind, and as a
+    total.
+    """
     named = Counter(_word_fault(step, step.actor) for step in faults)
     machine = Words("a machine", "机器")
     kinds = Counter(

@@ -15,8 +15,9 @@ from typing import NamedTuple
 from k8sedu.stage.layout.labels import label_names
 from k8sedu.workload.views.task_labels import label_replicas
 
-WIDTH, HEIGHT = 780.0, 350.0
-"""On a slide, the letters of this paper have 16 pt."""
+WIDTH = 780.0
+"""At this width, the picture's text is 16 pt on a slide."""
+HEIGHT = 350.0
 CROWDED_WIDTH = 904.0
 MOST_UNCROWDED = 8
 MACHINES = 12
@@ -34,6 +35,14 @@ DESK_H = 94.0
 LEFT = 164.0
 RIGHT = 768.0
 RIGHT_MARGIN = WIDTH - RIGHT
+_SIDE_MARGIN = 12
+_MACHINE_GAP = 8
+_MAX_MACHINE_W = 130.0
+_FONT_SIZE = 14
+_MIN_LABEL_W = 50
+_MAX_LABEL_W = 86
+_SLIDE_LABELS_W = 560
+"""The width that the labels of all machines share on a slide, at this picture's font size."""
 
 
 class Place(NamedTuple):
@@ -59,15 +68,21 @@ class Layout:
         }
         self.machines = machines[:MACHINES]
         self.hidden = len(machines) - len(self.machines)
-        self.machine_w = min(130.0, (self.width - 24) / max(len(self.machines), 1) - 8)
+        columns = max(len(self.machines), 1)
+        column_width = (self.width - 2 * _SIDE_MARGIN) / columns
+        self.machine_w = min(_MAX_MACHINE_W, column_width - _MACHINE_GAP)
         # The labels of the machines must also fit a slide, whose letters are twice as large.
-        room = min(self.machine_w - 16, 86, 560 / max(len(self.machines), 1) - 10)
-        self.labels = label_names(machines, max(room, 50), 14, weight=600)
-        self.task_labels = label_replicas(tasks, self.machine_w - 20, 14)
-        whole = (self.machine_w + 8) * len(self.machines) - 8
-        start = (self.width - whole) / 2
+        room_in_box = self.machine_w - 16
+        room_on_slide = _SLIDE_LABELS_W / columns - 10
+        label_width = max(min(room_in_box, _MAX_LABEL_W, room_on_slide), _MIN_LABEL_W)
+        self.labels = label_names(machines, label_width, _FONT_SIZE, weight=600)
+        task_label_width = self.machine_w - 20
+        self.task_labels = label_replicas(tasks, task_label_width, _FONT_SIZE)
+        machine_spacing = self.machine_w + _MACHINE_GAP
+        row_width = machine_spacing * len(self.machines) - _MACHINE_GAP
+        row_left = (self.width - row_width) / 2
         self._machine_x = {
-            name: start + (self.machine_w + 8) * number for number, name in enumerate(self.machines)
+            name: row_left + machine_spacing * number for number, name in enumerate(self.machines)
         }
 
     def replica(self, name: str) -> Place:

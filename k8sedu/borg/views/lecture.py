@@ -1,5 +1,4 @@
-"""Borg's architecture for a slide and a telephone: replicas, link shards and machines in three
-rows.
+"""Borg's architecture for a slide and a phone: replicas, link shards and machines in three rows.
 
 Left out: the log, the names of tasks, and messages in transit; the detailed film shows them.
 """
@@ -33,7 +32,8 @@ from k8sedu.workload.views.points import (
 
 LETTERS = 30.0
 MACHINES = 8
-LEFT, RIGHT = 310.0, 1240.0
+LEFT = 310.0
+RIGHT = 1240.0
 """The ends of the row of replicas, which has the scheduler on its left."""
 REPLICA_Y = 110.0
 RADIUS = 50.0
@@ -42,10 +42,17 @@ SHARD_H = 64.0
 MACHINE_Y = 390.0
 MACHINE_H = 110.0
 DESK = (40.0, 60.0, 230.0, 100.0)
+"""The x, y, width and height of the scheduler's box."""
+_MARGIN = 40
+_TITLE_Y = 22
+_FOOTER_Y = 536
+_SHARD_W = 140
+_MAX_MACHINE_W = 200
+_MACHINE_GAP = 16
 
 
 def architecture_lecture(title: str | Words, steps: Sequence[Step]) -> Document:
-    """Return the steps that the rule chooses as a film with large letters."""
+    """Return the key steps of a run as a film with large letters."""
     labels = Layout([], list(frame_of(steps[0]).machines)).labels
     frames = []
     for point in choose_run_steps(steps, _said):
@@ -59,7 +66,8 @@ def _said(step: Step) -> Words:
     if step.kind != "poll":
         return beginning(caption(step))
     shards = step.detail.shards.values()
-    read, passed = (sum(shard[key] for shard in shards) for key in ("lines", "passed_lines"))
+    read = sum(shard["lines"] for shard in shards)
+    passed = sum(shard["passed_lines"] for shard in shards)
     return Words(
         f"**Borglets report {plural(read, 'line')}; link shards forward {passed}.**",
         f"**Borglet 上报 {read} 行，链接分片转发 {passed} 行。**",
@@ -70,24 +78,26 @@ def _shapes(step: Step, labels: Labels) -> Iterator[Shape]:
     """Yield the cell after a step. The parts that act in it have a halo."""
     frame = frame_of(step)
     acting = {step.actor, step.detail.get("machine")}
-    machines = _centers(list(frame.machines)[:MACHINES], 40, WIDTH - 40)
-    yield from _scheduler(frame, acts=step.kind in {"fetch", "place", "scheduler_down"})
-    yield Label("row/replicas", (LEFT + RIGHT) / 2, 22, "Borgmaster", size=LETTERS, weight=600)
+    machines = _centers(list(frame.machines)[:MACHINES], _MARGIN, WIDTH - _MARGIN)
+    yield from _scheduler(frame, is_acting=step.kind in {"fetch", "place", "scheduler_down"})
+    yield Label(
+        "row/replicas", (LEFT + RIGHT) / 2, _TITLE_Y, "Borgmaster", size=LETTERS, weight=600
+    )
     shards = Words("link shards", "链接分片")
-    yield body_text("row/shards", 40, SHARD_Y + SHARD_H / 2, shards, size=LETTERS)
+    yield body_text("row/shards", _MARGIN, SHARD_Y + SHARD_H / 2, shards, size=LETTERS)
     replicas = _centers(list(frame.more.replicas), LEFT, RIGHT)
     for name, x in replicas.items():
-        yield from _replica(name, x, frame, acts=name in acting)
+        yield from _replica(name, x, frame, is_acting=name in acting)
         yield from _shard(name, x, frame, machines, is_polling=step.kind == "poll")
-    width = min(200, (WIDTH - 80) / len(machines) - 16)
+    width = min(_MAX_MACHINE_W, (WIDTH - 2 * _MARGIN) / len(machines) - _MACHINE_GAP)
     for name, x in machines.items():
-        yield from _machine(name, (x - width / 2, width), frame, labels, acts=name in acting)
+        yield from _machine(name, (x - width / 2, width), frame, labels, is_acting=name in acting)
     more = len(frame.machines) - len(machines)
     below = Words(
         "machines and their number of tasks" + (f"; {more} not shown" if more else ""),
         "机器及其任务数" + (f"；另有 {more} 台未画出" if more else ""),
     )
-    yield Label("row/machines", WIDTH / 2, 536, below, size=LETTERS, fill="muted")
+    yield Label("row/machines", WIDTH / 2, _FOOTER_Y, below, size=LETTERS, fill="muted")
 
 
 def _centers(names: Sequence[str], left: float, right: float) -> dict[str, float]:
@@ -96,36 +106,37 @@ def _centers(names: Sequence[str], left: float, right: float) -> dict[str, float
     return {name: left + step * (number + 0.5) for number, name in enumerate(names)}
 
 
-def _scheduler(frame: CellFrame, *, acts: bool) -> Iterator[Shape]:
+def _scheduler(frame: CellFrame, *, is_acting: bool) -> Iterator[Shape]:
     works = frame.more.scheduler.works
     pending = len(frame.queue)
-    if acts:
+    if is_acting:
         yield halo_box("halo/desk", DESK, "purple")
     stroke = "purple" if works else "grey"
-    yield from named_box(
-        Rect("desk", *DESK, r=12, fill="card", stroke=stroke, width=3, dashed=not works),
-        TextRow("name", Words("scheduler", "调度器"), 30, weight=600),
-        TextRow("pending", Words(f"{pending} pending", f"{pending} 个等待"), 70),
-        size=LETTERS,
-    )
+    box = Rect("desk", *DESK, r=12, fill="card", stroke=stroke, width=3, dashed=not works)
+    name_row = TextRow("name", Words("scheduler", "调度器"), 30, weight=600)
+    pending_row = TextRow("pending", Words(f"{pending} pending", f"{pending} 个等待"), 70)
+    yield from named_box(box, name_row, pending_row, size=LETTERS)
 
 
-def _replica(name: str, x: float, frame: CellFrame, *, acts: bool) -> Iterator[Shape]:
+def _replica(name: str, x: float, frame: CellFrame, *, is_acting: bool) -> Iterator[Shape]:
     replica = frame.more.replicas[name]
     leads = name == frame.more.ready
     is_down = replica.role == "down"
     own = f"replica/{name}"
     role = "grey" if is_down else term_role(replica.term)
     ink = f"on:{role}" if leads else "ink"
-    if acts:
+    if is_acting:
         yield halo(f"halo/{name}", x, REPLICA_Y, RADIUS, role)
     fill = role if leads else "paper"
     yield Circle(own, x, REPLICA_Y, RADIUS, fill=fill, stroke=role, width=4, dashed=is_down)
-    y = REPLICA_Y + (14 if leads or is_down else 0)
-    yield Label(f"{own}/name", x, y, name, size=LETTERS, weight=600, fill=ink, layer=1)
-    if leads or is_down:
-        sign, colour = ("crown", ink) if leads else ("cross", "bad")
-        yield Icon(f"{own}/{sign}", x, REPLICA_Y - 22, sign, size=30, fill=colour, layer=1)
+    has_icon = leads or is_down
+    name_y = REPLICA_Y + 14 if has_icon else REPLICA_Y
+    yield Label(f"{own}/name", x, name_y, name, size=LETTERS, weight=600, fill=ink, layer=1)
+    if has_icon:
+        icon = "crown" if leads else "cross"
+        color = ink if leads else "bad"
+        icon_y = REPLICA_Y - 22
+        yield Icon(f"{own}/{icon}", x, icon_y, icon, size=30, fill=color, layer=1)
 
 
 def _shard(
@@ -138,9 +149,12 @@ def _shard(
     stroke = "blue" if is_polling else "line"
     yield Line(f"link/{name}", x, REPLICA_Y + RADIUS, x, SHARD_Y, stroke=stroke, width=3)
     flow = f"{shard.get('lines', 0)}→{shard.get('passed_lines', 0)}"
-    box = Rect(f"shard/{name}", x - 70, SHARD_Y, 140, SHARD_H, r=10, fill="card", stroke="muted")
+    left = x - _SHARD_W / 2
+    box = Rect(f"shard/{name}", left, SHARD_Y, _SHARD_W, SHARD_H, r=10, fill="card", stroke="muted")
     yield from named_box(box, TextRow("flow", flow), size=LETTERS)
-    for machine in (part for part in shard["parts"] if part in machines):
+    for machine in shard["parts"]:
+        if machine not in machines:
+            continue
         answers = frame.more.borglets[machine].answers
         yield Line(
             f"link/{machine}",
@@ -155,24 +169,23 @@ def _shard(
 
 
 def _machine(
-    name: str, across: tuple[float, float], frame: CellFrame, labels: Labels, *, acts: bool
+    name: str, across: tuple[float, float], frame: CellFrame, labels: Labels, *, is_acting: bool
 ) -> Iterator[Shape]:
-    (left, width), borglet = across, frame.more.borglets[name]
+    left, width = across
+    borglet = frame.more.borglets[name]
     place = (left, MACHINE_Y, width, MACHINE_H)
     stroke = "muted" if borglet.answers else "bad"
-    if acts:
+    if is_acting:
         yield halo_box(f"halo/{name}", place, "blue" if borglet.answers else "bad")
-    yield from named_box(
-        Rect(
-            f"machine/{name}",
-            *place,
-            r=12,
-            fill="card",
-            stroke=stroke,
-            dashed=not borglet.answers,
-            label=name,
-        ),
-        TextRow("name", labels[name], 32, weight=600, label=name),
-        TextRow("tasks", str(len(borglet.tasks)) if borglet.works else "×", 78),
-        size=LETTERS,
+    box = Rect(
+        f"machine/{name}",
+        *place,
+        r=12,
+        fill="card",
+        stroke=stroke,
+        dashed=not borglet.answers,
+        label=name,
     )
+    name_row = TextRow("name", labels[name], 32, weight=600, label=name)
+    tasks_row = TextRow("tasks", str(len(borglet.tasks)) if borglet.works else "×", 78)
+    yield from named_box(box, name_row, tasks_row, size=LETTERS)

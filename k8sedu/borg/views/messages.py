@@ -10,6 +10,14 @@ from k8sedu.borg.views.layout import SHARD_H, SHARD_W, Layout, Place
 from k8sedu.language import Words
 from k8sedu.trace import Step
 
+_SPACING = 24
+"""The distance between messages that stand next to each other."""
+_CLEARANCE = 14
+"""The distance from the edge of a box to the center of a message."""
+_BELOW_REPLICA = 66
+_BESIDE_REPLICA = 44
+"""These two distances are measured from the center of the replica."""
+
 
 class Flying(NamedTuple):
     """A message at its current position."""
@@ -89,9 +97,10 @@ def _differences(
     passing = [name for name, part in shards.items() if part.get("passed_lines", 0)]
     for number, name in enumerate(passing):
         shard = layout.shard(name)
-        at = Place(shard.x + SHARD_W / 2 - 14, shard.y - SHARD_H / 2 - 13)
         if chapter == "pass on":
-            at = Place(master.x + 24 * (number - (len(passing) - 1) / 2), master.y + 66)
+            at = Place(master.x + _offset_in_row(number, len(passing)), master.y + _BELOW_REPLICA)
+        else:  # above the shard's right corner
+            at = Place(shard.x + SHARD_W / 2 - _CLEARANCE, shard.y - SHARD_H / 2 - 13)
         yield Flying(f"difference/{name}", *at, str(shards[name]["passed_lines"]), "orange")
 
 
@@ -106,7 +115,7 @@ def _question(
         yield Flying(
             id=f"poll/{machine}",
             x=target.x,
-            y=target.y - 14,
+            y=target.y - _CLEARANCE,
             text="?",
             role="blue",
             gone=not answers,
@@ -117,27 +126,31 @@ def _question(
 
 def _spread(shard: Place, number: int, count: int) -> Place:
     """Place messages next to each other below a link shard."""
-    return Place(shard.x + 24 * (number - (count - 1) / 2), shard.y + SHARD_H / 2 + 14)
+    return Place(shard.x + _offset_in_row(number, count), shard.y + SHARD_H / 2 + _CLEARANCE)
 
 
-def _beside(place: Place, sender: Place) -> Place:
+def _offset_in_row(number: int, count: int) -> float:
+    """Return the distance of one of `count` messages from the center of their row."""
+    return _SPACING * (number - (count - 1) / 2)
+
+
+def _beside(replica: Place, sender: Place) -> Place:
     """Return the position of a message at a replica, on the side from which it came."""
-    side = 0 if place == sender else 1 if sender.x > place.x else -1
-    return Place(place.x + 44 * side, place.y + (48 if side == 0 else 26))
+    if replica == sender:
+        return Place(replica.x, replica.y + 48)
+    direction = 1 if sender.x > replica.x else -1
+    return Place(replica.x + _BESIDE_REPLICA * direction, replica.y + 26)
 
 
 def _vote(step: Step, chapter: str, layout: Layout) -> Iterator[Flying]:
     voter = layout.replica(step.actor)
     candidate = layout.replicas.get(step.detail.to)
-    if candidate is not None:
-        at = voter if chapter == "vote" else _beside(candidate, voter)
-        yield Flying(
-            id=f"vote/{step.actor}",
-            x=at.x,
-            y=at.y + (66 if chapter == "vote" else 0),
-            text="+",
-            role="sky",
-        )
+    if candidate is None:
+        return
+    at = (
+        Place(voter.x, voter.y + _BELOW_REPLICA) if chapter == "vote" else _beside(candidate, voter)
+    )
+    yield Flying(f"vote/{step.actor}", *at, text="+", role="sky")
 
 
 def _line(step: Step, chapter: str, layout: Layout) -> Iterator[Flying]:
@@ -149,20 +162,20 @@ def _line(step: Step, chapter: str, layout: Layout) -> Iterator[Flying]:
     if chapter == "decide":
         yield Flying(
             id="assignment",
-            x=layout.desk.x + 14,
+            x=layout.desk.x + _CLEARANCE,
             y=layout.desk.y,
             text="A" if step.kind != "fetch" else "=",
             role="purple",
         )
     elif chapter == "write":
-        role = "purple" if step.kind in {"place", "reject_stale", "fetch"} else "green"
+        involves_scheduler = step.kind in {"place", "reject_stale", "fetch"}
         text = {"place": "A", "reject_stale": "A", "fetch": "="}.get(step.kind, "L")
         yield Flying(
-            id="assignment" if role == "purple" else "line",
-            x=master.x - 44,
+            id="assignment" if involves_scheduler else "line",
+            x=master.x - _BESIDE_REPLICA,
             y=master.y,
             text=text,
-            role=role,
+            role="purple" if involves_scheduler else "green",
             gone=step.kind == "reject_stale",
         )
     elif chapter == "copy":
@@ -172,7 +185,7 @@ def _line(step: Step, chapter: str, layout: Layout) -> Iterator[Flying]:
                 yield Flying(
                     id=f"copy/{name}" if name != more.ready else "line",
                     x=place.x,
-                    y=place.y + 66,
+                    y=place.y + _BELOW_REPLICA,
                     text="L",
                     role="green",
                 )
@@ -183,7 +196,7 @@ def _line(step: Step, chapter: str, layout: Layout) -> Iterator[Flying]:
             yield Flying(
                 id="assignment",
                 x=target.x,
-                y=target.y - 14,
+                y=target.y - _CLEARANCE,
                 text="×" if step.kind == "kill_duplicate" else "A",
                 role="purple",
             )

@@ -44,7 +44,7 @@ UNSEEN = frozenset({"task_ended", "election_timeout"})
 NOTICEABLE = 0.08
 """A poll is shown if the reservations have fallen by this share since the last such poll."""
 LONGEST_CAUSES = 72
-"""Letters of the last caption, which shares two lines of a slide with its title."""
+"""The maximum length of the last caption, which shares two lines of a slide with its title."""
 
 MARKS = {
     "master_lost": ("cross", Words("master lost", "主控丢失")),
@@ -132,11 +132,10 @@ play = player_of(film, "play")
 
 def film_of(shown: Moments, **more: Any) -> Document:
     """Return the film of moments of a Borg run; `more` has arguments for `decision_film`."""
+    marks = tuple(Mark(each.time_us, *MARKS[each.kind]) for each in shown if each.kind in MARKS)
     settings = {
         "title": TITLE,
-        "marks": tuple(
-            Mark(each.time_us, *MARKS[each.kind]) for each in shown if each.kind in MARKS
-        ),
+        "marks": marks,
         "jumps": jumps(shown, JUMPS),
         "end_us": shown[-1].time_us + 1_000_000,
         **more,
@@ -192,7 +191,9 @@ def decision_at(
     trace: Trace, steps: Sequence[Step], boards: CellBoards, first: Sequence[str] = ()
 ) -> Decision:
     """Return the decision that these steps record: its preemptions, then its outcome."""
-    before = trace[steps[0].index - 1].expect_frame().evolve(more=frame_of(steps[0]).more)
+    # The cell is that before the decision, but the penalties are recorded with its first step.
+    previous_frame = trace[steps[0].index - 1].expect_frame()
+    before = previous_frame.evolve(more=frame_of(steps[0]).more)
     return Decision(boards, cast("CellFrame", before), steps[-1].detail.task, steps, first)
 
 
@@ -254,7 +255,7 @@ def _show_estimates(board: Board) -> Board:
 def _describe_estimates(row: Row) -> Row:
     if row.verdict or not (row.reserved and row.tasks):
         return row
-    amounts = (row.used(0), row.reserved[0], row.usage[0])
+    amounts = (row.used(0), row.reserved[0], row.usage[0])  # resource 0 is the CPU
     limit, reserved, used = (number("cpu", round(cores, -1)) for cores in amounts)
     note = Words(
         f"limit {limit}, reservation {reserved}, usage {used} cores",
@@ -302,7 +303,7 @@ def _sentence(step: Step) -> Words:
 
 
 def _assign_roles(shown: Moments) -> Iterator[Moment]:
-    """Make details of the stages of one decision: a preemption, if there is one."""
+    """Give the role "detail" to the stages of one decision, preferably a preemption."""
     kinds = ("preempt", "refuse", "place")
     featured = next((each for kind in kinds for each in shown if each.kind == kind), shown[0])
     for each in shown:

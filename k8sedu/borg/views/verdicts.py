@@ -45,10 +45,10 @@ class Examination:
         verdict = self._rejected(row, reason) if reason else self._feasible(row, victims)
         if row.verdict is not None and reason not in {reasons.DOWN, reasons.UNREACHABLE}:
             # The master has not noticed the failure yet, so the scheduler still counts on it.
-            told = (*verdict.reasons, row.verdict.reasons[0])
-            verdict = verdict._replace(
-                reasons=told, brief=separated((verdict.brief or told[0], told[-1]))
-            )
+            failure = row.verdict.reasons[0]
+            all_reasons = (*verdict.reasons, failure)
+            brief = separated((verdict.brief or all_reasons[0], failure))
+            verdict = verdict._replace(reasons=all_reasons, brief=brief)
         return row._replace(verdict=verdict, tasks=with_state(row.tasks, victims or (), "exposed"))
 
     def victims(self, row: Row, score: float | None) -> list[str] | None:
@@ -67,8 +67,11 @@ class Examination:
             return None
         if self.frame.more.scheduler.scorer == "epvm":
             return None if self._counts_reservations and names else names
-        is_borne_out = score is None or abs(score + self._cost(names)) < -LOWEST_PACKING
-        return names if is_borne_out else None
+        if score is None:
+            return names
+        # With the wrong victims, what remains of the score is too large to come from packing.
+        packing_score = score + self._cost(names)
+        return names if abs(packing_score) < -LOWEST_PACKING else None
 
     def score(self, total: float, victims: Sequence[str] | None, machine: str = "") -> Score:
         """Return a score with its terms: spreading, the victims, and everything else."""
@@ -84,13 +87,16 @@ class Examination:
         if victims:
             terms.append((count, signed(-cost)))
         packing = total + cost + spread
-        about = Words(
+        # Unlike `-x`, `0 - x` never prints as "-0.00".
+        english = (
             f"packing {packing:+.4f} (fit and preferences), spreading {0 - spread:+.4f},"
-            f" {count.en} {0 - cost:+.2f}, score {total:+.4f}; the weights are the model's own",
-            f"装箱 {packing:+.4f}（匹配度与偏好），分散 {0 - spread:+.4f}，"
-            f"{count.zh} {0 - cost:+.2f}，得分 {total:+.4f}；权重由本模型设定",
+            f" {count.en} {0 - cost:+.2f}, score {total:+.4f}; the weights are the model's own"
         )
-        return Score(signed(total), tuple(terms) if terms[1:] else (), about)
+        chinese = (
+            f"装箱 {packing:+.4f}（匹配度与偏好），分散 {0 - spread:+.4f}，"
+            f"{count.zh} {0 - cost:+.2f}，得分 {total:+.4f}；权重由本模型设定"
+        )
+        return Score(signed(total), tuple(terms) if len(terms) > 1 else (), Words(english, chinese))
 
     def spread(self, machine: str) -> float:
         """Return what a machine has lost for the job's tasks in its failure domains."""
@@ -131,7 +137,9 @@ class Examination:
                 "check", (Words("feasible, it has room", "可行，资源足够"),), FEASIBLE, asks
             )
         bands = {band_of(self.boards.job(name).priority).name for name in victims}
-        band = BAND_LOOKS[bands.pop()][1] if len(bands) == 1 else Words("", "")
+        band = Words("", "")
+        if len(bands) == 1:
+            _, band, _ = BAND_LOOKS[bands.pop()]
         tasks = plural(len(victims), f"{band.en} task".lstrip())
         whole = Words(
             f"feasible, by preempting {tasks}", f"可行，需抢占 {len(victims)} 个{band.zh}任务"
@@ -214,4 +222,5 @@ def signed(score: float) -> str:
     ('+1.10', '−10.00', '−9999')
     """
     digits = 2 if abs(score) < 100 else 0
-    return f"{round(score, digits) + 0.0:+.{digits}f}".replace("-", "−")
+    rounded = round(score, digits) + 0.0  # the addition turns -0.0 into 0.0
+    return f"{rounded:+.{digits}f}".replace("-", "−")
