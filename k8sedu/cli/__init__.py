@@ -79,9 +79,9 @@ class InputFile(click.Path):
         """Return the path of the file."""
         if str(value) == "-" and ctx is not None:
             folder = ctx.with_resource(tempfile.TemporaryDirectory())
-            kept = Path(folder, "standard-input")
-            kept.write_bytes(sys.stdin.buffer.read())
-            value = kept
+            saved_input = Path(folder, "standard-input")
+            saved_input.write_bytes(sys.stdin.buffer.read())
+            value = saved_input
         return super().convert(value, param, ctx)
 
 

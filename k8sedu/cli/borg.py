@@ -38,10 +38,10 @@ def experiment() -> None:
     """Repeat the measurements of the Borg paper on a synthetic cell."""
 
 
-def _options(*more: Callable[..., Any]) -> Callable[[CommandT], CommandT]:
+def _add_shared_options(*extra_options: Callable[..., Any]) -> Callable[[CommandT], CommandT]:
     """Add the options that all experiments share."""
     return together(
-        *more,
+        *extra_options,
         click.option(
             "--machines",
             type=click.IntRange(min=10),
@@ -66,21 +66,21 @@ TRIALS = trials_option("Number of trials, each in a different order.", default=1
 
 
 @experiment.command()
-@_options(TRIALS)
+@_add_shared_options(TRIALS)
 def compaction(**options: Any) -> None:
     """Count the machines that E-PVM, best fit and the hybrid policy need."""
-    _compact("compaction", **options)
+    _run_compaction("compaction", **options)
 
 
 @experiment.command()
-@_options(TRIALS)
+@_add_shared_options(TRIALS)
 def segregation(**options: Any) -> None:
     """Compare one shared cell with separate cells for prod and non-prod."""
-    _compact("segregation", **options)
+    _run_compaction("segregation", **options)
 
 
 @experiment.command()
-@_options(
+@_add_shared_options(
     TRIALS,
     click.option(
         "--parts",
@@ -93,18 +93,18 @@ def segregation(**options: Any) -> None:
 )
 def cells(parts: tuple[int, ...], **options: Any) -> None:
     """Compare one large cell with several small ones."""
-    _compact("cells", parts, **options)
+    _run_compaction("cells", parts, **options)
 
 
 @experiment.command()
-@_options(TRIALS)
+@_add_shared_options(TRIALS)
 def bucketing(**options: Any) -> None:
     """Compare exact requests with requests rounded up to powers of two."""
-    _compact("bucketing", **options)
+    _run_compaction("bucketing", **options)
 
 
 @experiment.command()
-@_options(
+@_add_shared_options(
     click.option(
         "--passes",
         type=click.IntRange(min=0),
@@ -117,19 +117,21 @@ def switches(**options: Any) -> None:
     """Measure what score caching, equivalence classes and relaxed randomization save."""
     from k8sedu.borg.sim import experiments
 
-    _run("switches", experiments.FULL, experiments.switches_table, "switches_chart", **options)
+    _run_experiment(
+        "switches", experiments.FULL, experiments.switches_table, "switches_chart", **options
+    )
 
 
-def _compact(name: str, *arguments: Any, **options: Any) -> None:
+def _run_compaction(name: str, *arguments: Any, **options: Any) -> None:
     """Run an experiment that counts the machines a workload needs."""
     from k8sedu.borg.sim import experiments
     from k8sedu.borg.synthetic import Assumptions
 
     table = experiments.compaction_table
-    _run(name, Assumptions(), table, "compaction_chart", *arguments, **options)
+    _run_experiment(name, Assumptions(), table, "compaction_chart", *arguments, **options)
 
 
-def _run(
+def _run_experiment(
     name: str,
     assumptions: Assumptions,
     table: Callable[[Any], str],
@@ -148,13 +150,15 @@ def _run(
     with interruptible():
         from k8sedu.borg.sim import experiments
 
-        sized = _sized(assumptions, machines)
-        with _workers(workers) as executor:
+        scaled_assumptions = _scale_assumptions(assumptions, machines)
+        with _open_worker_pool(workers) as executor:
             result = getattr(experiments, name)(
-                *arguments, seed=seed, assumptions=sized, executor=executor, **options
+                *arguments, seed=seed, assumptions=scaled_assumptions, executor=executor, **options
             )
     output.show(
-        table(result), experiments.as_json(name, result, seed=seed, assumptions=sized), target
+        table(result),
+        experiments.as_json(name, result, seed=seed, assumptions=scaled_assumptions),
+        target,
     )
     if chart is not None:
         from k8sedu.borg import views
@@ -162,7 +166,7 @@ def _run(
         output.draw(getattr(views, chart_name)(result), chart)
 
 
-def _sized(assumptions: Assumptions, machines: int) -> Assumptions:
+def _scale_assumptions(assumptions: Assumptions, machines: int) -> Assumptions:
     """Return the assumptions for a cell of `machines` machines, with the usual two jobs and eight
     tasks per machine.
     """
@@ -170,7 +174,7 @@ def _sized(assumptions: Assumptions, machines: int) -> Assumptions:
 
 
 @contextmanager
-def _workers(count: int) -> Iterator[Executor | None]:
+def _open_worker_pool(count: int) -> Iterator[Executor | None]:
     """Yield a pool of `count` processes that ignore Ctrl-C, so that the parent process handles it,
     or None if one process is enough.
     """

@@ -99,27 +99,29 @@ def report(findings: list[Finding]) -> str:
     optional = [finding for finding in findings if finding.fine and not finding.found]
     groups = {
         "installed:": [f"  {finding.name:<18} {finding.found}" for finding in installed],
-        "missing, required:": _missing(required),
-        "missing, optional:": _missing(optional),
+        "missing, required:": _format_missing(required),
+        "missing, optional:": _format_missing(optional),
     }
     return "\n".join(line for title, lines in groups.items() if lines for line in [title, *lines])
 
 
-def _missing(findings: list[Finding]) -> list[str]:
+def _format_missing(findings: list[Finding]) -> list[str]:
     """Return a line for each part. Parts with the same remedy share one line for it, which can be
     copied whole.
     """
     lines = []
-    for remedy, alike in groupby(findings, key=lambda finding: finding.remedy):
-        lines += [f"  {finding.name:<18} for {finding.purpose}" for finding in alike]
+    for remedy, group in groupby(findings, key=lambda finding: finding.remedy):
+        lines += [f"  {finding.name:<18} for {finding.purpose}" for finding in group]
         lines.append(f"      {remedy}")
     return lines
 
 
 def parts() -> list[Part]:
     """Return all parts, required ones first, each with the remedy for this system."""
-    trouble = sandbox_trouble()
-    sandbox = Part("sandbox", "grading homework", trouble, lambda: None if trouble else _sandbox())
+    problem = sandbox_trouble()
+    sandbox = Part(
+        "sandbox", "grading homework", problem, lambda: None if problem else _describe_sandbox()
+    )
     return [*_list_required_parts(), *_list_optional_parts(), sandbox]
 
 
@@ -129,12 +131,12 @@ def _list_required_parts() -> Iterator[Part]:
     )
     yield Part("k8sedu", "everything", "", lambda: __version__, required=True)
     for name, purpose in REQUIRED.items():
-        yield _package(name, purpose, for_packages(name), required=True)
+        yield _make_package_part(name, purpose, for_packages(name), required=True)
 
 
 def _list_optional_parts() -> Iterator[Part]:
     for name, purpose in OPTIONAL.items():
-        yield _package(name, purpose, for_extra(_extra_of(name)))
+        yield _make_package_part(name, purpose, for_extra(_extra_of(name)))
     yield Part(
         "widgets in Lab",
         "live animations in JupyterLab",
@@ -223,7 +225,7 @@ def _extra_of(package: str) -> str:
     return next(extra for extra, packages in EXTRAS.items() if package in packages)
 
 
-def _package(name: str, purpose: str, remedy: str, *, required: bool = False) -> Part:
+def _make_package_part(name: str, purpose: str, remedy: str, *, required: bool = False) -> Part:
     return Part(name, purpose, remedy, lambda: version_of(name), required=required)
 
 
@@ -234,7 +236,7 @@ def python() -> str | None:
 
 def program(*names: str) -> Callable[[], str | None]:
     """Return a function that finds the first of these programs on the PATH."""
-    return lambda: next((place for name in names if (place := shutil.which(name))), None)
+    return lambda: next((path for name in names if (path := shutil.which(name))), None)
 
 
 def sandbox_trouble() -> str:
@@ -250,7 +252,7 @@ def sandbox_trouble() -> str:
     return ""
 
 
-def _sandbox() -> str:
+def _describe_sandbox() -> str:
     from k8sedu.homework import sandbox
 
     return f"{sandbox.chosen()} works"
@@ -293,14 +295,14 @@ def chinese_font() -> str | None:
     """
     if shutil.which("fc-list") is None:
         return _font_of_matplotlib() if version_of("matplotlib") else None
-    listed = subprocess.run(
+    families = subprocess.run(
         ["fc-list", ":lang=zh-cn", "family"],
         capture_output=True,
         encoding="utf-8",
         errors="replace",
         check=False,
     ).stdout
-    return next((line.split(",")[0] for line in sorted(listed.splitlines())), None)
+    return next((line.split(",")[0] for line in sorted(families.splitlines())), None)
 
 
 def _font_of_matplotlib() -> str | None:

@@ -32,11 +32,11 @@ def command(names: tuple[str, ...], output: Path, check: bool, as_json: bool) ->
     from k8sedu.outputs.kinds import FIGURE
     from k8sedu.publishing import figures
 
-    chosen = figures.chosen(names)
+    selected_figures = figures.chosen(names)
     if not check:
-        for name in chosen:
+        for name in selected_figures:
             claim(output / name, FIGURE)
-    with tqdm(chosen.items(), unit="figure", disable=None, file=sys.stderr) as progress:
+    with tqdm(selected_figures.items(), unit="figure", disable=None, file=sys.stderr) as progress:
         outcomes = {
             name: figures.settle(output / name, draw, check=check) for name, draw in progress
         }

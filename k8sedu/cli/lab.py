@@ -58,27 +58,31 @@ def command(sources: tuple[Path, ...], no_browser: bool, port: int | None, dry_r
 
     is_on_hub = bool(os.environ.get("JUPYTERHUB_SERVICE_PREFIX"))
     root = _hub_root() if is_on_hub else None
-    laid = copies.lay_out(Path.cwd())
-    known: Known = {}
-    kept = laid.kept
+    course_copy = copies.lay_out(Path.cwd())
+    added_lessons: Known = {}
+    edited_files = course_copy.kept
     if sources:
         from k8sedu.publishing import own_lessons
 
-        known, own_kept = own_lessons.add(sources, laid.folder)
-        kept += own_kept
-    first = next(iter(known), MAP)
-    click.echo(f"Lessons: {laid.folder}")
-    for name in kept:
+        added_lessons, edited_lessons = own_lessons.add(sources, course_copy.folder)
+        edited_files += edited_lessons
+    first_notebook = next(iter(added_lessons), MAP)
+    click.echo(f"Lessons: {course_copy.folder}")
+    for name in edited_files:
         click.echo(f"not updated, because you changed it: {name}")
-    if kept and {*known, *launch.known_lessons(copies.home())}.intersection(kept):
+    if edited_files and {*added_lessons, *launch.known_lessons(copies.home())}.intersection(
+        edited_files
+    ):
         click.echo("To get the new edition of a lesson, rename your copy and run this again.")
     if root is not None:
-        click.echo(_hub_link((laid.folder / first).relative_to(root)))
+        click.echo(_hub_link((course_copy.folder / first_notebook).relative_to(root)))
         if sources:
             click.echo("On a hub, start your own lessons with Run > Run All Cells.")
     elif not dry_run:
-        call = jupyter_command(laid.folder, browser=not no_browser, port=port, first=first)
-        sys.exit(open_jupyter(call, known))
+        command_line = jupyter_command(
+            course_copy.folder, browser=not no_browser, port=port, first=first_notebook
+        )
+        sys.exit(open_jupyter(command_line, added_lessons))
 
 
 def _hub_root() -> Path:
@@ -88,8 +92,10 @@ def _hub_root() -> Path:
         LabError: the current folder is not inside it.
     """
     # Jupyter sets the first variable in its terminals, and the hub may set the second one.
-    named = os.environ.get("JUPYTER_SERVER_ROOT") or os.environ.get("JUPYTERHUB_ROOT_DIR") or "~"
-    root = Path(named).expanduser().resolve()
+    configured_root = (
+        os.environ.get("JUPYTER_SERVER_ROOT") or os.environ.get("JUPYTERHUB_ROOT_DIR") or "~"
+    )
+    root = Path(configured_root).expanduser().resolve()
     if not Path.cwd().is_relative_to(root):
         raise LabError(f"this hub shows only the files in {root}; run k8sedu lab there")
     return root
@@ -117,27 +123,29 @@ def open_jupyter(call: list[str], known: Known | None = None) -> int:
     from k8sedu.markup.browser import SNAPS, folder_in_reach
     from k8sedu.web.pages import kernelspec
 
-    snaps = SNAPS.is_dir()
-    with folder_in_reach() if snaps else tempfile.TemporaryDirectory(prefix="k8sedu-") as folder:
+    has_snaps = SNAPS.is_dir()
+    with (
+        folder_in_reach() if has_snaps else tempfile.TemporaryDirectory(prefix="k8sedu-") as folder
+    ):
         kernelspec.write(Path(folder))
         launch.write(Path(folder), known or {})
         variables = {
             name: os.pathsep.join(filter(None, [str(folder), os.environ.get(name)]))
             for name in ("JUPYTER_PATH", "JUPYTER_CONFIG_PATH")
         }
-        if snaps:
+        if has_snaps:
             # Jupyter passes its address to the browser in a file. By default, that file is in a
             # hidden folder, which a browser from a snap cannot read.
             variables["JUPYTER_RUNTIME_DIR"] = str(folder)
-        return _run(call, os.environ | variables)
+        return _run_until_stopped(call, os.environ | variables)
 
 
-def _run(call: list[str], environment: dict[str, str]) -> int:
+def _run_until_stopped(command_line: list[str], environment: dict[str, str]) -> int:
     """Run a program until it exits or this command is stopped. Return its exit code."""
     signals: list[int] = []
     with (
         stop_handler(lambda number, _: signals.append(number)),
-        subprocess.Popen(call, env=environment) as process,
+        subprocess.Popen(command_line, env=environment) as process,
     ):
         while not signals:
             if (code := wait_for(process, GLANCE_S)) is not None:
@@ -157,7 +165,7 @@ def jupyter_command(
     if importlib.util.find_spec("jupyterlab") is None:
         raise LabError(f"JupyterLab is not installed; install it with: {for_extra('lab')}")
     # -P: a file random.py in the current folder does not replace Python's random.
-    call = [
+    command_line = [
         sys.executable,
         "-P",
         "-m",
@@ -166,9 +174,9 @@ def jupyter_command(
         f"--LabApp.default_url=/lab/tree/{quote(first)}",
     ]
     if not browser:
-        call.append("--no-browser")
+        command_line.append("--no-browser")
     if port is not None:
-        call.append(f"--port={port}")
+        command_line.append(f"--port={port}")
     # In a container the only user is often root, and Jupyter would refuse to start. It is safe:
     # Jupyter listens only on this machine and asks for a token.
-    return [*call, "--allow-root"] if is_root() else call
+    return [*command_line, "--allow-root"] if is_root() else command_line

@@ -29,8 +29,8 @@ def command(source: Path) -> None:
         language: claim(generate.notebook_path(lesson, language), LESSON)
         for language in lesson.languages
     }
-    built = {target: generate.build(lesson, language) for language, target in targets.items()}
-    for target, notebook in built.items():
+    notebooks = {target: generate.build(lesson, language) for language, target in targets.items()}
+    for target, notebook in notebooks.items():
         write_whole(target, notebook.text)
         for remark in notebook.remarks:
             note(remark)

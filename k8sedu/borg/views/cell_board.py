@@ -181,9 +181,9 @@ class CellBoards:
             down=sum(name not in names for name in silent),
             tasks=sum(len(frame.machines[name].tasks) for name in busy if name not in names),
         )
-        status, is_failing = _status(frame.more)
+        status, is_failing = _describe_status(frame.more)
         rows = tuple(self.row(frame, name) for name in names)
-        replicas = tuple(self._replicas(frame.more))
+        replicas = tuple(self._build_replicas(frame.more))
         key = (*self._key, RECLAMATION_KEY) if self._has_estimates(frame) else self._key
         return Board(
             PLACING,
@@ -216,8 +216,8 @@ class CellBoards:
         reserved = [self.reservation(frame, task) for task in machine.tasks]
         return row._replace(
             tasks=tuple(self._mark_loans(frame, row)),
-            reserved=self._add_up(reserved),
-            usage=self._add_up([runs.vector(usage, self.resources) for usage in measured]),
+            reserved=self._sum_amounts(reserved),
+            usage=self._sum_amounts([runs.vector(usage, self.resources) for usage in measured]),
         )
 
     def _mark_loans(self, frame: CellFrame, row: Row) -> Iterator[Task]:
@@ -226,11 +226,15 @@ class CellBoards:
         If the limits exceed the machine's capacity, the excess comes out of unreserved resources.
         Borg pools these resources, but the picture takes them from the highest priorities first.
         """
-        excess = [max(row.used(place) - whole, 0) for place, whole in enumerate(row.capacity)]
+        excess = [
+            max(row.used(resource) - capacity, 0) for resource, capacity in enumerate(row.capacity)
+        ]
         for task in row.tasks:
             amounts = zip(excess, task.request, self.reservation(frame, task.name), strict=True)
-            lent = tuple(min(lack, max(limit - reserved, 0)) for lack, limit, reserved in amounts)
-            excess = [lack - loan for lack, loan in zip(excess, lent, strict=True)]
+            lent = tuple(
+                min(shortfall, max(limit - reserved, 0)) for shortfall, limit, reserved in amounts
+            )
+            excess = [shortfall - loan for shortfall, loan in zip(excess, lent, strict=True)]
             yield task._replace(lent=lent) if any(lent) else task
 
     def _explain_order(self, queue: Sequence[str]) -> Words:
@@ -244,9 +248,9 @@ class CellBoards:
         # Runs that were saved up to 0.6.0 have none.
         return self.parameters.reclamation and hasattr(frame.more, "estimates")
 
-    def _add_up(self, amounts: Sequence[Amounts]) -> Amounts:
+    def _sum_amounts(self, amounts: Sequence[Amounts]) -> Amounts:
         return tuple(
-            sum(amount[place] for amount in amounts) for place in range(len(self.resources))
+            sum(amount[resource] for amount in amounts) for resource in range(len(self.resources))
         )
 
     def _build_key(self) -> Key:
@@ -274,7 +278,7 @@ class CellBoards:
             name,
             runs.vector(capacity, self.resources),
             drawn_tasks,
-            verdict=_trouble(machine, borglet),
+            verdict=_describe_machine_problem(machine, borglet),
             is_down=not (borglet.answers and machine.up),
             details=details,
             menu=menu if self._is_live else None,
@@ -291,28 +295,28 @@ class CellBoards:
         sections = []
         for band, members in groupby(ordered, lambda name: band_of(self.job(name).priority)):
             group = list(members)
-            tasks = tuple(self._enqueue(name, states.get(name, "")) for name in group)
+            tasks = tuple(self._build_queued_task(name, states.get(name, "")) for name in group)
             lowest = str(self.job(group[-1]).priority)
             highest = str(self.job(group[0]).priority)
             priorities = lowest if lowest == highest else f"{lowest}–{highest}"
             title, _, role = BAND_LOOKS[band.name]
-            aside = _label_priorities(priorities, title)
-            sections.append(Section(title, role, tasks, aside, has_users=True))
+            priority_label = _label_priorities(priorities, title)
+            sections.append(Section(title, role, tasks, priority_label, has_users=True))
         return tuple(sections)
 
-    def _replicas(self, more: BorgParts) -> Iterator[Replica]:
-        for name, replica in more.replicas.items():
-            role = Words("the master", "主控") if name == more.ready else ROLES[replica.role]
-            about = Words(f"replica {name}, {role.en}", f"副本 {name}，{role.zh}")
-            drawn = Replica(name, "follower", about, replica_details(replica))
-            if name == more.ready:
-                drawn = drawn._replace(state="master")
+    def _build_replicas(self, parts: BorgParts) -> Iterator[Replica]:
+        for name, replica in parts.replicas.items():
+            role = Words("the master", "主控") if name == parts.ready else ROLES[replica.role]
+            description = Words(f"replica {name}, {role.en}", f"副本 {name}，{role.zh}")
+            symbol = Replica(name, "follower", description, replica_details(replica))
+            if name == parts.ready:
+                symbol = symbol._replace(state="master")
             elif replica.role != "follower":
-                drawn = drawn._replace(state="down" if replica.role == "down" else "candidate")
+                symbol = symbol._replace(state="down" if replica.role == "down" else "candidate")
             menu = REPLICA_DOWN if replica.role == "down" else REPLICA_UP
-            yield drawn._replace(menu=menu if self._is_live else None)
+            yield symbol._replace(menu=menu if self._is_live else None)
 
-    def _enqueue(self, name: str, state: State) -> Task:
+    def _build_queued_task(self, name: str, state: State) -> Task:
         """Return a task as it is drawn in the queue, with its user in place of its band."""
         if (name, state) not in self._queued_tasks:
             user = user_words(self.job(name).user)
@@ -340,8 +344,8 @@ def _spell_number(number: int) -> str:
     >>> [_spell_number(number) for number in (0, 25, 26)]
     ['A', 'Z', 'AA']
     """
-    rounds, place = divmod(number, len(ascii_uppercase))
-    return (_spell_number(rounds - 1) if rounds else "") + ascii_uppercase[place]
+    rounds, letter_index = divmod(number, len(ascii_uppercase))
+    return (_spell_number(rounds - 1) if rounds else "") + ascii_uppercase[letter_index]
 
 
 @lru_cache(maxsize=64)
@@ -351,28 +355,28 @@ def _label_priorities(numbers: str, band: Words) -> str | Words:
     return next((text for text in wordings if has_room_beside(band, text)), numbers)
 
 
-def _status(more: BorgParts) -> tuple[Words, bool]:
+def _describe_status(parts: BorgParts) -> tuple[Words, bool]:
     """Return the state of the master and the scheduler, and whether it stops all scheduling."""
-    elected = [name for name, replica in more.replicas.items() if replica.is_rebuilding]
-    if not more.ready and elected:
+    elected = [name for name, replica in parts.replicas.items() if replica.is_rebuilding]
+    if not parts.ready and elected:
         return Words(f"{elected[0]} reads the state", f"{elected[0]} 正在读取状态"), True
-    if not more.ready:
+    if not parts.ready:
         return Words("no master", "没有主控"), True
-    if not more.scheduler.works:
+    if not parts.scheduler.works:
         return Words("scheduler is down", "调度器已停止"), True
-    return Words(f"Borgmaster: {more.ready}", f"主控：{more.ready}"), False
+    return Words(f"Borgmaster: {parts.ready}", f"主控：{parts.ready}"), False
 
 
-def _trouble(machine: MachineFrame, borglet: BorgletFrame) -> Verdict | None:
+def _describe_machine_problem(machine: MachineFrame, borglet: BorgletFrame) -> Verdict | None:
     """Return what is wrong with a machine, which the master may not know yet."""
     count = len(borglet.tasks)
-    still = Words(f"still runs {plural(count, 'task')}", f"仍在运行 {count} 个任务")
+    still_running = Words(f"still runs {plural(count, 'task')}", f"仍在运行 {count} 个任务")
     if borglet.answers:
-        back = Words("back, but still recorded as down", "已恢复，但仍记录为宕机")
-        return None if machine.up else Verdict("alert", (back,))
+        recovered = Words("back, but still recorded as down", "已恢复，但仍记录为宕机")
+        return None if machine.up else Verdict("alert", (recovered,))
     if borglet.works:
         silent = Words("no response", "没有响应")
-        return Verdict("alert", (silent, still) if count else (silent,))
+        return Verdict("alert", (silent, still_running) if count else (silent,))
     if machine.tasks:
         stale = Words("its tasks are still on record", "它的任务仍在记录中")
         return Verdict("alert", (CRASHED, stale))

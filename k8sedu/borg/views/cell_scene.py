@@ -80,24 +80,28 @@ def architecture_scene(
         flying: the messages in transit.
         caption: the caption of the step.
     """
-    shapes = (*still_shapes(frame, layout), *_messages(flying), *_explain_messages(flying, layout))
+    shapes = (
+        *still_shapes(frame, layout),
+        *_draw_messages(flying),
+        *_explain_messages(flying, layout),
+    )
     return Scene(shapes=shapes, caption=caption, width=layout.width, height=HEIGHT, card_width=0)
 
 
 def still_shapes(frame: CellFrame, layout: Layout) -> Iterator[Shape]:
     """Yield all shapes except messages."""
-    yield from _rows(layout)
-    yield from _desk(frame)
+    yield from _draw_row_labels(layout)
+    yield from _draw_scheduler(frame)
     for name in layout.replicas:
-        yield from _links(name, frame, layout)
+        yield from _draw_links(name, frame, layout)
     for name, replica in frame.more.replicas.items():
-        yield from _replica(name, replica, frame.more.ready, layout)
-        yield from _shard(name, frame.more.shards[name], replica, layout)
+        yield from _draw_replica(name, replica, frame.more.ready, layout)
+        yield from _draw_shard(name, frame.more.shards[name], replica, layout)
     for name in layout.machines:
-        yield from _machine(name, frame, layout)
+        yield from _draw_machine(name, frame, layout)
 
 
-def _rows(layout: Layout) -> Iterator[Shape]:
+def _draw_row_labels(layout: Layout) -> Iterator[Shape]:
     """Yield the labels of the rows on the left."""
     titles = {
         "replicas": (
@@ -114,23 +118,23 @@ def _rows(layout: Layout) -> Iterator[Shape]:
         x = LEFT if name == "replicas" else float(_MARGIN)
         yield bold_text(f"row/{name}", x, y, text, size=LETTERS, halo="paper", layer=3)
     if layout.hidden > 0:
-        more = Words(
+        note = Words(
             f"{plural(layout.hidden, 'more machine')} not shown",
             f"另有 {layout.hidden} 台机器未画出",
         )
         right = layout.width - _MARGIN
         yield muted_right(
-            "row/hidden", right, _BOTTOM_LINE, more, size=LETTERS, halo="paper", layer=3
+            "row/hidden", right, _BOTTOM_LINE, note, size=LETTERS, halo="paper", layer=3
         )
 
 
-def _desk(frame: CellFrame) -> Iterator[Shape]:
+def _draw_scheduler(frame: CellFrame) -> Iterator[Shape]:
     """Yield the scheduler with its copy, on a separate machine."""
-    desk = frame.more.scheduler
+    scheduler = frame.more.scheduler
     title = Words("scheduler", "调度器")
     details = (
-        (Words("scored by", "打分方式"), scorer_words(desk.scorer)),
-        (Words("behind by", "落后"), str(desk.behind)),
+        (Words("scored by", "打分方式"), scorer_words(scheduler.scorer)),
+        (Words("behind by", "落后"), str(scheduler.behind)),
     )
     box = Rect(
         "desk",
@@ -140,8 +144,8 @@ def _desk(frame: CellFrame) -> Iterator[Shape]:
         DESK_H,
         r=8,
         fill="card",
-        stroke="purple" if desk.works else "grey",
-        dashed=not desk.works,
+        stroke="purple" if scheduler.works else "grey",
+        dashed=not scheduler.works,
         label=title,
         details=details,
     )
@@ -149,7 +153,7 @@ def _desk(frame: CellFrame) -> Iterator[Shape]:
     for number, text in enumerate(_describe_scheduler(frame)):
         rows.append(TextRow(str(number), text, _SCHEDULER_FIRST_ROW_Y + ROW * number, left=_MARGIN))
     yield from named_box(box, *rows, size=LETTERS)
-    if not desk.works:
+    if not scheduler.works:
         cross_x = DESK_X + DESK_W - 18
         cross_y = DESK_Y + _SCHEDULER_TITLE_Y
         yield Icon("desk/cross", cross_x, cross_y, "cross", size=16, fill="vermillion", layer=1)
@@ -166,29 +170,29 @@ def _describe_scheduler(frame: CellFrame) -> Iterator[Words]:
         yield Words("copy is up to date", "缓存是最新的")
 
 
-def _links(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
+def _draw_links(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
     """Yield the lines from a replica to its link shard, and from the shard to its borglets."""
-    place = layout.replica(name)
-    more = frame.more
-    up = more.replicas[name].role != "down"
+    center = layout.replica(name)
+    parts = frame.more
+    is_up = parts.replicas[name].role != "down"
     yield Line(
         f"stem/{name}",
-        place.x,
-        place.y + REPLICA_R,
-        place.x,
+        center.x,
+        center.y + REPLICA_R,
+        center.x,
         SHARD_Y - SHARD_H / 2,
         stroke="line",
-        dashed=not up,
+        dashed=not is_up,
     )
-    if not up:
+    if not is_up:
         return
-    for machine in more.shards[name]["parts"]:
+    for machine in parts.shards[name]["parts"]:
         if machine in layout.machines:
             target = layout.machine(machine)
-            answers = more.borglets[machine].answers
+            answers = parts.borglets[machine].answers
             yield Line(
                 f"link/{machine}",
-                place.x,
+                center.x,
                 SHARD_Y + SHARD_H / 2,
                 target.x,
                 target.y,
@@ -197,31 +201,31 @@ def _links(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
             )
 
 
-def _replica(name: str, replica: ReplicaFrame, ready: str, layout: Layout) -> Iterator[Shape]:
-    place = layout.replica(name)
-    works = name == ready
-    role = term_role(replica.term)
-    down = replica.role == "down"
-    if works:
-        fill = role
-        ink = f"on:{role}"
-    elif down:
+def _draw_replica(name: str, replica: ReplicaFrame, master: str, layout: Layout) -> Iterator[Shape]:
+    center = layout.replica(name)
+    is_master = name == master
+    color = term_role(replica.term)
+    is_down = replica.role == "down"
+    if is_master:
+        fill = color
+        ink = f"on:{color}"
+    elif is_down:
         fill = "card"
         ink = "muted"
     else:
         fill = "paper"
         ink = "ink"
-    yield _draw_replica_circle(name, replica, place, fill)
-    name_y = place.y + 4 if works else place.y  # leaves room for the crown
+    yield _draw_replica_circle(name, replica, center, fill)
+    name_y = center.y + 4 if is_master else center.y  # leaves room for the crown
     yield Label(
-        f"replica/{name}/name", place.x, name_y, name, weight=600, size=15, fill=ink, layer=3
+        f"replica/{name}/name", center.x, name_y, name, weight=600, size=15, fill=ink, layer=3
     )
-    if works:
-        crown_y = place.y - 15
-        yield Icon(f"replica/{name}/crown", place.x, crown_y, "crown", size=14, fill=ink, layer=3)
-    if down:
-        yield Icon(f"replica/{name}/cross", *place, "cross", size=30, fill="vermillion", layer=4)
-    yield from _draw_storage(name, replica, place)
+    if is_master:
+        crown_y = center.y - 15
+        yield Icon(f"replica/{name}/crown", center.x, crown_y, "crown", size=14, fill=ink, layer=3)
+    if is_down:
+        yield Icon(f"replica/{name}/cross", *center, "cross", size=30, fill="vermillion", layer=4)
+    yield from _draw_storage(name, replica, center)
 
 
 def _draw_replica_circle(name: str, replica: ReplicaFrame, center: Place, fill: str) -> Circle:
@@ -258,19 +262,21 @@ def _draw_storage(name: str, replica: ReplicaFrame, center: Place) -> Iterator[S
     yield Label(f"replica/{name}/log", center.x, log_y, text, size=LETTERS, halo="paper", layer=3)
 
 
-def _shard(name: str, shard: ShardFrame, replica: ReplicaFrame, layout: Layout) -> Iterator[Shape]:
-    place = layout.shard(name)
-    up = replica.role != "down"
-    read = shard.get("lines", 0)
-    passed = shard.get("passed_lines", 0)
-    number = len(shard["parts"])
-    left = place.x - SHARD_W / 2
-    top = place.y - SHARD_H / 2
+def _draw_shard(
+    name: str, shard: ShardFrame, replica: ReplicaFrame, layout: Layout
+) -> Iterator[Shape]:
+    center = layout.shard(name)
+    is_up = replica.role != "down"
+    lines_read = shard.get("lines", 0)
+    lines_forwarded = shard.get("passed_lines", 0)
+    borglet_count = len(shard["parts"])
+    left = center.x - SHARD_W / 2
+    top = center.y - SHARD_H / 2
     label = Words(f"link shard of {name}", f"{name} 的链接分片")
     details = (
-        (Words("borglets", "Borglet 数"), str(number)),
-        (Words("lines read", "读入行数"), str(read)),
-        (Words("lines forwarded", "转发行数"), str(passed)),
+        (Words("borglets", "Borglet 数"), str(borglet_count)),
+        (Words("lines read", "读入行数"), str(lines_read)),
+        (Words("lines forwarded", "转发行数"), str(lines_forwarded)),
     )
     box = Rect(
         f"shard/{name}",
@@ -280,15 +286,17 @@ def _shard(name: str, shard: ShardFrame, replica: ReplicaFrame, layout: Layout) 
         SHARD_H,
         r=6,
         fill="card",
-        stroke="muted" if up else "grey",
-        dashed=not up,
-        opacity=1.0 if up else 0.5,
+        stroke="muted" if is_up else "grey",
+        dashed=not is_up,
+        opacity=1.0 if is_up else 0.5,
         layer=2,
         label=label,
         details=details,
     )
-    count = Words(plural(number, "borglet"), f"{number} 个 Borglet")
-    flow = Words(f"{read} in → {passed} out", f"读 {read} → 转 {passed}")
+    count = Words(plural(borglet_count, "borglet"), f"{borglet_count} 个 Borglet")
+    flow = Words(
+        f"{lines_read} in → {lines_forwarded} out", f"读 {lines_read} → 转 {lines_forwarded}"
+    )
     yield from named_box(
         box,
         TextRow("count", count, SHARD_H / 2 - 8),
@@ -297,26 +305,26 @@ def _shard(name: str, shard: ShardFrame, replica: ReplicaFrame, layout: Layout) 
     )
 
 
-def _machine(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
+def _draw_machine(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
     """Yield a machine with its running tasks as small boxes and the number of missed polls."""
     machine = frame.machines[name]
     borglet = frame.more.borglets[name]
-    own = f"machine/{name}"
+    shape_id = f"machine/{name}"
     x = layout.machine_x(name)
-    w = layout.machine_w
-    shown = borglet.tasks
-    if len(shown) > ROWS:
-        shown = shown[: ROWS - 1]  # the last row counts the others
-    hidden_count = len(borglet.tasks) - len(shown)
+    width = layout.machine_w
+    visible_tasks = borglet.tasks
+    if len(visible_tasks) > ROWS:
+        visible_tasks = visible_tasks[: ROWS - 1]  # the last row counts the others
+    hidden_count = len(borglet.tasks) - len(visible_tasks)
     details = (
         (Words("runs", "正在运行"), ", ".join(borglet.tasks) or "-"),
         (Words("recorded", "账面"), ", ".join(machine.tasks) or "-"),
     )
     box = Rect(
-        own,
+        shape_id,
         x,
         MACHINE_Y,
-        w,
+        width,
         MACHINE_H,
         r=8,
         fill="card",
@@ -328,12 +336,12 @@ def _machine(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
     )
     rows = _label_machine(name, layout, missed_polls=borglet.missed, hidden_tasks=hidden_count)
     yield from named_box(box, *rows, size=LETTERS)
-    for row, task in enumerate(shown):
+    for row, task in enumerate(visible_tasks):
         yield from _draw_task(task, name, row, layout, is_recorded=task in machine.tasks)
     if not borglet.answers and not borglet.tasks:
-        cross_x = x + w / 2
+        cross_x = x + width / 2
         cross_y = MACHINE_Y + MACHINE_H / 2 + 8
-        yield Icon(f"{own}/cross", cross_x, cross_y, "cross", size=30, fill="muted", layer=3)
+        yield Icon(f"{shape_id}/cross", cross_x, cross_y, "cross", size=30, fill="muted", layer=3)
 
 
 def _label_machine(
@@ -377,18 +385,18 @@ def _draw_task(
     yield from named_box(box, TextRow("name", layout.task_labels[task], left=6), size=LETTERS)
 
 
-def _explain_messages(flying: Sequence[Flying], layout: Layout) -> Iterator[Shape]:
+def _explain_messages(messages: Sequence[Flying], layout: Layout) -> Iterator[Shape]:
     """Explain the symbol on the messages. All messages of one picture are of the same kind."""
-    if not flying:
+    if not messages:
         return
-    message = flying[0]
+    message = messages[0]
     kind = message.id.partition("/")[0]
     meaning = explain_message(message)
     yield muted_right(f"message/{kind}/meaning", layout.width - 4, TOP_LINE, meaning, size=LETTERS)
 
 
-def _messages(flying: Sequence[Flying]) -> Iterator[Shape]:
-    for message in flying:
+def _draw_messages(messages: Sequence[Flying]) -> Iterator[Shape]:
+    for message in messages:
         fill = "paper" if message.hollow else message.role
         text = "" if message.gone else message.text
         text_fill = "ink" if message.hollow else f"on:{message.role}"

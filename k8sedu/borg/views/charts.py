@@ -76,12 +76,12 @@ def polling_chart(
         y=Words("time for one round (ms)", "一轮轮询的工作量（毫秒）").in_(language),
         theme=theme,
     )
-    shard = Words("busiest shard", "最忙的分片").in_(language)
-    master = Words("master", "主控").in_(language)
+    shard_label = Words("busiest shard", "最忙的分片").in_(language)
+    master_label = Words("master", "主控").in_(language)
     with charts.style(theme):
         for number, load in enumerate(loads):
-            pairs = ((-0.2, load.shard_ms, "sky"), (0.2, load.master_ms, "orange"))
-            for offset, height, role in pairs:
+            bars = ((-0.2, load.shard_ms, "sky"), (0.2, load.master_ms, "orange"))
+            for offset, height, role in bars:
                 if height:
                     ax.bar(number + offset, height, width=0.36, color=colour(role, theme))
                     ax.text(
@@ -93,8 +93,8 @@ def polling_chart(
                         fontsize=charts.scale_pt(10),
                     )
         # Two empty bars provide the entries of the legend.
-        ax.bar(0, 0, color=colour("sky", theme), label=shard)
-        ax.bar(0, 0, color=colour("orange", theme), label=master)
+        ax.bar(0, 0, color=colour("sky", theme), label=shard_label)
+        ax.bar(0, 0, color=colour("orange", theme), label=master_label)
         ax.legend(loc="upper right")
         ax.set_yscale("log")
         shortest_ms = min(load.master_ms for load in loads)
@@ -113,27 +113,27 @@ def failovers(trace: Trace) -> list[dict[str, float]]:
     """For each loss of a working master, return phase → duration in seconds. The names are those in
     `PHASES`. Phases that the run did not reach are missing.
     """
-    return [_phases(trace, lost) for lost in trace.where("master_lost")]
+    return [_measure_phases(trace, loss) for loss in trace.where("master_lost")]
 
 
-def _phases(trace: Trace, lost: Step) -> dict[str, float]:
-    steps = [step for step in trace if step.index > lost.index]
+def _measure_phases(trace: Trace, loss: Step) -> dict[str, float]:
+    steps = [step for step in trace if step.index > loss.index]
     ready = next((step for step in steps if step.kind == "master_ready"), None)
     if ready is None:
         return {}
-    before = [step for step in steps if step.index < ready.index]
-    elected = next(step for step in reversed(before) if step.kind == "become_leader")
-    stood = next(
+    election_steps = [step for step in steps if step.index < ready.index]
+    elected = next(step for step in reversed(election_steps) if step.kind == "become_leader")
+    timeout = next(
         step
-        for step in reversed(before)
+        for step in reversed(election_steps)
         if step.kind == "election_timeout" and step.actor == elected.actor
     )
     placements = (step for step in steps if step.index > ready.index and step.kind == "place")
-    moments = [lost, stood, elected, ready, next(placements, None)]
+    boundaries = [loss, timeout, elected, ready, next(placements, None)]
     names = [name for name, _, _ in PHASES]
     return {
         name: (end.time_us - start.time_us) / 1_000_000
-        for name, start, end in zip(names, moments, moments[1:], strict=False)
+        for name, start, end in zip(names, boundaries, boundaries[1:], strict=False)
         if start is not None and end is not None
     }
 
@@ -176,10 +176,12 @@ def recovery_timeline(
                     color=colour(role, theme),
                 )
                 start += phases.get(name, 0.0)
-            took = f"{start:.1f} s" if phases else NO_NEW_MASTER.in_(language)
-            ax.text(start + end_s / 80, number, took, va="center", fontsize=charts.scale_pt(10))
-        for _, words, role in PHASES:
-            ax.barh(0, 0, color=colour(role, theme), label=words.in_(language))
+            total_label = f"{start:.1f} s" if phases else NO_NEW_MASTER.in_(language)
+            ax.text(
+                start + end_s / 80, number, total_label, va="center", fontsize=charts.scale_pt(10)
+            )
+        for _, label, role in PHASES:
+            ax.barh(0, 0, color=colour(role, theme), label=label.in_(language))
         draw_legend_below(ax)
         ax.set_yticks(range(len(rows)), [row.name for row in rows])
         ax.set_ylim(max(len(rows), 1) - 0.5, -0.7)
@@ -189,14 +191,14 @@ def recovery_timeline(
     return ax
 
 
-def _recovery_title(found: Sequence[Mapping[str, float]]) -> Words:
+def _recovery_title(all_phases: Sequence[Mapping[str, float]]) -> Words:
     """Return a title that names the longest phase of these failovers."""
-    if not found:
+    if not all_phases:
         return Words("No master was lost", "没有丢失主控")
-    done = [phases for phases in found if phases]
-    if not done:
+    completed = [phases for phases in all_phases if phases]
+    if not completed:
         return Words("No new master was ready before the run ended", "运行结束前没有新的主控就绪")
-    longest = {max(phases, key=phases.__getitem__) for phases in done}
+    longest = {max(phases, key=phases.__getitem__) for phases in completed}
     if len(longest) > 1:
         return Words(
             "The longest phase differs between the failovers", "各次故障转移中最长的阶段不同"
@@ -207,9 +209,9 @@ def _recovery_title(found: Sequence[Mapping[str, float]]) -> Words:
 def _list_failovers(traces: Mapping[str, Trace]) -> Iterator[_Failover]:
     for name, run in traces.items():
         losses = run.where("master_lost")
-        for number, lost in enumerate(losses, start=1):
+        for number, loss in enumerate(losses, start=1):
             label = f"{name} #{number}" if len(losses) > 1 else name
-            yield _Failover(label, run, lost.time_us, _phases(run, lost))
+            yield _Failover(label, run, loss.time_us, _measure_phases(run, loss))
 
 
 def _describe_failover(row: _Failover) -> StateRow:
@@ -217,8 +219,8 @@ def _describe_failover(row: _Failover) -> StateRow:
         return StateRow(row.name, (Fact(NO_NEW_MASTER),))
     total = say("{t:.1f} s in all", "共 {t:.1f} 秒", t=sum(row.phases.values()))
     phases = (
-        say("{x} {t:.2f} s", "{x} {t:.2f} 秒", x=words, t=row.phases[name])
-        for name, words, _ in PHASES
+        say("{x} {t:.2f} s", "{x} {t:.2f} 秒", x=label, t=row.phases[name])
+        for name, label, _ in PHASES
         if name in row.phases
     )
     return StateRow(row.name, tuple(map(Fact, (total, *phases))))
@@ -265,30 +267,30 @@ def head_of_line(
             jobs = trace.parameters.jobs
             users = list(dict.fromkeys(job.user for job in jobs.values()))
             for number, user in enumerate(users):
-                mine = [
+                times_us = [
                     step.time_us
                     for step in trace.where("place")
                     if jobs[step.detail.task.rpartition("/")[0]].user == user
                 ]
                 ax.vlines(
-                    mine,
+                    times_us,
                     len(rows) - 0.34,
                     len(rows) + 0.34,
                     color=colour(ROLES[number % len(ROLES)], theme),
                     linewidth=2,
                 )
-                last_us = max([last_us, *mine])
+                last_us = max([last_us, *times_us])
                 rows.append(f"{name}: {user}")
         ax.set_yticks(range(len(rows)), rows)
         ax.set_ylim(len(rows) - 0.5, -0.5)
     charts.time_axis(ax, start_us=0, end_us=last_us * 1.05, unit="s", language=language)
     # An election before any fault is only the start of the cell, and explains nothing here.
-    found = dict.fromkeys(
-        each
+    incidents = dict.fromkeys(
+        incident
         for trace in traces.values()
-        for each in dropwhile(lambda one: one.what == "leader", incidents_of(trace))
+        for incident in dropwhile(lambda incident: incident.what == "leader", incidents_of(trace))
     )
-    mark(ax, found, theme=theme, language=language)
+    mark(ax, incidents, theme=theme, language=language)
     return ax
 
 
@@ -297,7 +299,7 @@ def polling_table(loads: Sequence[Load], *, language: str | None = None) -> pd.D
     round, and times in milliseconds.
     """
     rows = {
-        words.in_(language): [getattr(load, field) for load in loads] for words, field in COUNTS
+        label.in_(language): [getattr(load, field) for load in loads] for label, field in COUNTS
     }
     shards = [
         Words(f"{load.shards} shards", f"{load.shards} 个分片").in_(language) for load in loads
@@ -322,14 +324,14 @@ def table(trace: Trace) -> pd.DataFrame:
     actor str, task str, machine str, detail str.
     """
     return pd.DataFrame(
-        [_row(step) for step in trace],
+        [_to_table_row(step) for step in trace],
         columns=["time_ms", "kind", "actor", "task", "machine", "detail"],
     )
 
 
-def _row(step: Step) -> tuple[float, str, str, str, str, str]:
+def _to_table_row(step: Step) -> tuple[float, str, str, str, str, str]:
     detail = step.detail
-    rest = ", ".join(
+    other_details = ", ".join(
         f"{key}={value}"
         for key, value in detail.items()
         if key not in {"task", "machine", "shards"}
@@ -340,5 +342,5 @@ def _row(step: Step) -> tuple[float, str, str, str, str, str]:
         step.actor,
         detail.get("task", ""),
         detail.get("machine", ""),
-        rest,
+        other_details,
     )

@@ -102,16 +102,16 @@ def switches_chart(
         size=(7.6, 1.5 + 0.62 * len(found)),
         theme=theme,
     )
-    parts = (
+    series = (
         ("scratch", "blue", Words("from scratch", "从零开始"), -0.2),
         ("online", "orange", Words("later passes", "之后的各轮"), 0.2),
     )
     with charts.style(theme):
-        for name, shade, words, shift in parts:
-            counts = [getattr(result, name) for result in found]
+        for field, color, label, shift in series:
+            counts = [getattr(result, field) for result in found]
             rows = [row + shift for row in range(len(found))]
             ax.barh(
-                rows, counts, height=0.36, color=colour(shade, theme), label=words.in_(language)
+                rows, counts, height=0.36, color=colour(color, theme), label=label.in_(language)
             )
             for row, count in zip(rows, counts, strict=True):
                 ax.text(count * 1.1, row, f"{count:,}", va="center")
@@ -126,12 +126,12 @@ def switches_chart(
 
 def _name_rows(ax: Axes, names: Sequence[str], language: str | None, theme: Theme) -> None:
     with charts.style(theme):
-        ax.set_yticks(range(len(names)), [_words(name).in_(language) for name in names])
+        ax.set_yticks(range(len(names)), [_label_variant(name).in_(language) for name in names])
         ax.invert_yaxis()
         ax.tick_params(axis="y", length=0)
 
 
-def _words(name: str) -> Words:
+def _label_variant(name: str) -> Words:
     if name.endswith(" cells"):
         return Words(name, name.replace(" cells", " 个单元"))
     return NAMES.get(name, Words(name, name))

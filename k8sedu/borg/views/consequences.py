@@ -31,14 +31,14 @@ def consequence(shown: Sequence[Moment], first: int, *, job: str = "") -> int:
     """
     last = len(shown) - 1
     first = min(first, last)
-    later = list(enumerate(shown[first:], start=first))
+    later_moments = list(enumerate(shown[first:], start=first))
     if job:
-        for index, moment in later:
+        for index, moment in later_moments:
             if moment.kind in {"place", "refuse"} and moment.actor == f"{job}/0":
                 return index
         return last
     cause_kinds = {*AWAITED, "scheduler_down"}
-    cause = next((index for index, moment in later if moment.kind in cause_kinds), first)
+    cause = next((index for index, moment in later_moments if moment.kind in cause_kinds), first)
     effect = _find_effect(shown, cause)
     if effect is None:
         # If the cell stays stuck, the end of the run shows that nothing comes of the action.
@@ -49,7 +49,7 @@ def consequence(shown: Sequence[Moment], first: int, *, job: str = "") -> int:
     effect_us = shown[effect].time_us
     reactions = [
         index
-        for index, moment in later
+        for index, moment in later_moments
         if moment.kind in AFTERMATH and 0 <= moment.time_us - effect_us <= SETTLING_US
     ]
     return max([effect, *reactions])
@@ -74,9 +74,11 @@ def _is_machine_change(moment: Moment) -> bool:
 
 def outcome_of(shown: Sequence[Moment], task: str, now_us: int) -> tuple[int, int] | None:
     """Return the first and the last moment of the next decision that places a task, if any."""
-    first = bisect_right(shown, now_us - 1, key=lambda each: each.time_us)
+    first = bisect_right(shown, now_us - 1, key=lambda moment: moment.time_us)
     for last in range(first, len(shown)):
         if shown[last].kind == "place" and shown[last].actor == task:
-            mine = (n for n in range(first, last + 1) if shown[n].step == shown[last].step)
-            return next(mine), last
+            stages = (
+                index for index in range(first, last + 1) if shown[index].step == shown[last].step
+            )
+            return next(stages), last
     return None

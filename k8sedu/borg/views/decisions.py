@@ -57,7 +57,7 @@ class Decision:
         self.steps = steps
         self.examination = Examination(boards, before, task)
         self.victims = [step.detail.task for step in steps[:-1]]
-        self.chosen, self.verdicts = self._verdicts(before)
+        self.chosen, self.verdicts = self._read_verdicts(before)
         """The chosen machine (or ""), and machine → (why it is not feasible, its score)."""
         self.feasible = [name for name, (reason, _) in self.verdicts.items() if not reason]
         self._victims: dict[str, list[str] | None] = {self.chosen: self.victims}
@@ -77,20 +77,22 @@ class Decision:
 
     def moments(self, *, is_slow: bool = False) -> Iterator[Moment]:
         """Yield the moments. If `is_slow`, the verdicts appear row by row."""
-        yield self._moment("scan", self.start, *self._scanned())
-        rows = tuple(map(self._checked, self.start.rows))
+        yield self._make_moment("scan", self.start, *self._describe_scan())
+        rows = tuple(map(self._add_verdict, self.start.rows))
         if is_slow:
             yield from self._reveal_verdicts(rows)
         hidden = runs.judged(self.start.hidden, self.verdicts, (row.name for row in rows))
         board = self.start._replace(rows=rows, hidden=hidden, stage=FILTER)
         if not self.chosen:
-            yield self._waiting(board)
+            yield self._make_waiting_moment(board)
             return
-        yield self._moment("feasibility", board, *self._counted())
-        board = board._replace(rows=tuple(map(self._scored, rows)), stage=SCORE, chosen=self.chosen)
-        yield self._moment("scoring", board, *self._ranked())
-        for done, step in enumerate(self.steps, start=1):
-            yield self._outcome(board, step, self.victims[:done])
+        yield self._make_moment("feasibility", board, *self._describe_feasibility())
+        board = board._replace(
+            rows=tuple(map(self._add_score, rows)), stage=SCORE, chosen=self.chosen
+        )
+        yield self._make_moment("scoring", board, *self._describe_scoring())
+        for victim_count, step in enumerate(self.steps, start=1):
+            yield self._make_outcome_moment(board, step, self.victims[:victim_count])
 
     def _reveal_verdicts(self, checked_rows: Sequence[Row]) -> Iterator[Moment]:
         """Yield one moment per verdict, except for the last, which appears with the next moment."""
@@ -99,16 +101,16 @@ class Decision:
             board = self.start._replace(
                 rows=rows, stage=FILTER, first=(row.name, *self.start.first)
             )
-            yield self._moment("check", board, *self._said(row))
+            yield self._make_moment("check", board, *self._describe_verdict(row))
 
-    def _verdicts(self, before: CellFrame) -> tuple[str, runs.Verdicts]:
+    def _read_verdicts(self, before: CellFrame) -> tuple[str, runs.Verdicts]:
         last = self.steps[-1]
         recorded = frame_of(last).verdicts
         if last.kind in {"place", "refuse"} and recorded and recorded.task == self.task:
             return recorded.chosen, recorded.machines
         return "", {name: (self.examination.reason(name), None) for name in before.machines}
 
-    def _moment(self, kind: str, board: Board, title: Words, caption: Words) -> Moment:
+    def _make_moment(self, kind: str, board: Board, title: Words, caption: Words) -> Moment:
         step = self.steps[-1]
         return Moment(
             step.time_us,
@@ -129,11 +131,11 @@ class Decision:
             self._victims[name] = self.examination.victims(row, score)
         return self._victims.get(name)
 
-    def _checked(self, row: Row) -> Row:
+    def _add_verdict(self, row: Row) -> Row:
         reason, _ = self.verdicts[row.name]
         return self.examination.checked(row, reason, self._victims_on(row.name))
 
-    def _scored(self, row: Row) -> Row:
+    def _add_score(self, row: Row) -> Row:
         _, total = self.verdicts[row.name]
         if total is None:
             return row
@@ -141,24 +143,28 @@ class Decision:
             score=self.examination.score(total, self._victims_on(row.name), row.name)
         )
 
-    def _outcome(self, board: Board, step: Step, gone: Sequence[str]) -> Moment:
+    def _make_outcome_moment(self, board: Board, step: Step, evicted: Sequence[str]) -> Moment:
         """Return the moment in which a victim leaves, or the task lands."""
         frame = frame_of(step)
         landing = self.boards.row(frame, self.chosen)
-        others = [task for task in landing.tasks if task.name != self.task]
-        mine = [self.boards.task(self.task, "acting")] if step.kind == "place" else []
-        tasks = (*with_state(others, self.victims, "victim"), *mine)
+        other_tasks = [task for task in landing.tasks if task.name != self.task]
+        new_tasks = [self.boards.task(self.task, "acting")] if step.kind == "place" else []
+        tasks = (*with_state(other_tasks, self.victims, "victim"), *new_tasks)
         board = board._replace(
             stage=OUTCOME,
-            queue=self.boards.queue(frame.queue, acting=[self.task], victims=gone),
+            queue=self.boards.queue(frame.queue, acting=[self.task], victims=evicted),
             landing=landing._replace(tasks=tasks),
-            outcome=_returned(gone),
-            is_harmful=bool(gone),
+            outcome=_describe_victims(evicted),
+            is_harmful=bool(evicted),
         )
-        if not gone:
+        if not evicted:
             board = board._replace(rows=tuple(map(self._mark_taken, board.rows)))
-        said = self._placed() if step.kind == "place" else self._preempted(gone[-1])
-        return self._moment(step.kind, board, *said)
+        title_and_caption = (
+            self._describe_placement()
+            if step.kind == "place"
+            else self._describe_preemption(evicted[-1])
+        )
+        return self._make_moment(step.kind, board, *title_and_caption)
 
     def _mark_taken(self, row: Row) -> Row:
         """Return a row that no longer claims the room which the task has taken."""
@@ -167,7 +173,7 @@ class Decision:
         taken = Words("feasible, and the task has taken the room", "可行，资源已被该任务占用")
         return row._replace(verdict=row.verdict._replace(reasons=(taken,)))
 
-    def _waiting(self, board: Board) -> Moment:
+    def _make_waiting_moment(self, board: Board) -> Moment:
         note = Words(f"{self.name} stays in the queue", f"{self.name} 留在队列中")
         kind = "refuse" if self.steps[-1].kind == "refuse" else "follow"
         if self.feasible:
@@ -176,15 +182,15 @@ class Decision:
                 f"It fits on {plural(len(self.feasible), 'machine')}, but has not been placed.",
                 f"有 {len(self.feasible)} 台机器放得下它，但它还没有被放置。",
             )
-            return self._moment(kind, board._replace(outcome=note), title, caption)
-        why = self._list_reasons(3)
+            return self._make_moment(kind, board._replace(outcome=note), title, caption)
+        reasons = self._list_reasons(3)
         title = Words(
             f"{self.name} stays pending: no machine is feasible",
             f"{self.name} 继续等待：没有可行的机器",
         )
-        caption = Words(f"Reasons: {why.en}.", f"原因：{why.zh}。")
+        caption = Words(f"Reasons: {reasons.en}.", f"原因：{reasons.zh}。")
         board = board._replace(outcome=note, unscored=Words("nothing to score", "无需打分"))
-        return self._moment(kind, board, title, caption)
+        return self._make_moment(kind, board, title, caption)
 
     # -- titles and captions -----------------------------------------------------------------------
 
@@ -195,20 +201,27 @@ class Decision:
                 f"The scheduler has not placed {self.name} yet.", f"调度器还没有放置 {self.name}。"
             )
         for count in (3, 2, 1):
-            why = self._list_reasons(count)
-            sentence = Words(f"{self.name} waits: {why.en}.", f"{self.name} 在等待：{why.zh}。")
+            reasons = self._list_reasons(count)
+            sentence = Words(
+                f"{self.name} waits: {reasons.en}.", f"{self.name} 在等待：{reasons.zh}。"
+            )
             if len(sentence.en) <= letters:
                 break
         return sentence
 
-    def _list_reasons(self, most: int) -> Words:
-        counts = Counter(_cause(reason) for reason, _ in self.verdicts.values()).most_common()
-        parts = [say("{why} ({n}×)", "{n} 台机器 {why}", why=why, n=n) for why, n in counts[:most]]
-        if len(counts) > most:
+    def _list_reasons(self, max_reasons: int) -> Words:
+        counts = Counter(
+            _generalize_reason(reason) for reason, _ in self.verdicts.values()
+        ).most_common()
+        parts = [
+            say("{why} ({n}×)", "{n} 台机器 {why}", why=cause, n=count)
+            for cause, count in counts[:max_reasons]
+        ]
+        if len(counts) > max_reasons:
             parts.append(Words("and others", "等"))
         return separated(parts)
 
-    def _band(self, task: str) -> Words:
+    def _name_band(self, task: str) -> Words:
         band = band_of(self.boards.job(task).priority)
         name, _, _ = BAND_LOOKS[band.name]
         return name
@@ -217,9 +230,9 @@ class Decision:
         _, score = self.verdicts[machine]
         return score or 0.0
 
-    def _scanned(self) -> tuple[Words, Words]:
+    def _describe_scan(self) -> tuple[Words, Words]:
         priority = self.examination.priority
-        band = self._band(self.task)
+        band = self._name_band(self.task)
         needs = both(self.start.needs)
         title = Words(f"{self.name} waits for a machine", f"{self.name} 在等待机器")
         return title, Words(
@@ -227,16 +240,16 @@ class Decision:
             f"它的优先级是 {priority}（{band.zh}），{needs.zh}。",
         )
 
-    def _said(self, row: Row) -> tuple[Words, Words]:
+    def _describe_verdict(self, row: Row) -> tuple[Words, Words]:
         assert row.verdict is not None
         name = row.name
-        why = separated(row.verdict.reasons, Words("; ", "；"))
-        caption = Words(f"Verdict on {name}: {why.en}.", f"对 {name} 的结论：{why.zh}。")
+        reasons = separated(row.verdict.reasons, Words("; ", "；"))
+        caption = Words(f"Verdict on {name}: {reasons.en}.", f"对 {name} 的结论：{reasons.zh}。")
         if row.name in self.feasible:
             return Words(f"{name} can run {self.name}", f"{name} 可以运行 {self.name}"), caption
         return Words(f"{name} cannot run {self.name}", f"{name} 无法运行 {self.name}"), caption
 
-    def _counted(self) -> tuple[Words, Words]:
+    def _describe_feasibility(self) -> tuple[Words, Words]:
         count = len(self.feasible)
         machines = len(self.verdicts)
         verb = inflected(count, "is", "are")
@@ -254,44 +267,44 @@ class Decision:
             "可行的机器满足约束且资源足够；可被抢占的任务所占的资源也算在内。",
         )
 
-    def _ranked(self) -> tuple[Words, Words]:
+    def _describe_scoring(self) -> tuple[Words, Words]:
         scores = {name: self._score_of(name) for name in self.feasible}
-        mine = scores.pop(self.chosen, 0.0)
+        best = scores.pop(self.chosen, 0.0)
         name = self.chosen
         title = Words(
-            f"{name} wins with a score of {signed(mine)}", f"{name} 以 {signed(mine)} 分胜出"
+            f"{name} wins with a score of {signed(best)}", f"{name} 以 {signed(best)} 分胜出"
         )
         if not scores:
             return title, Words("No other machine is feasible.", "没有其他可行的机器。")
-        second = max(scores, key=scores.__getitem__)
-        return title, self._compared(mine, second, scores[second])
+        runner_up = max(scores, key=scores.__getitem__)
+        return title, self._compare_with_runner_up(best, runner_up, scores[runner_up])
 
-    def _compared(self, mine: float, second: str, score: float) -> Words:
-        theirs = len(self._victims_on(second) or ())
-        if score > mine:
+    def _compare_with_runner_up(self, winning_score: float, rival: str, score: float) -> Words:
+        rival_cost = len(self._victims_on(rival) or ())
+        if score > winning_score:
             return Words(
-                f"{second} would score higher, but the scheduler examines only a sample of machines.",
-                f"{second} 的得分本来更高，但调度器只抽查一部分机器。",
+                f"{rival} would score higher, but the scheduler examines only a sample of machines.",
+                f"{rival} 的得分本来更高，但调度器只抽查一部分机器。",
             )
-        if score == mine:
+        if score == winning_score:
             return Words(
-                f"{second} has the same score, so either will do.",
-                f"{second} 得分相同，任选其一即可。",
+                f"{rival} has the same score, so either will do.",
+                f"{rival} 得分相同，任选其一即可。",
             )
         cost = len(self.victims)
-        if theirs > cost:
+        if rival_cost > cost:
             return Words(
-                f"It costs {plural(cost, 'victim')}; the runner-up, {second}, would cost {theirs}.",
-                f"它需要 {cost} 个牺牲者，而第二名 {second} 需要 {theirs} 个。",
+                f"It costs {plural(cost, 'victim')}; the runner-up, {rival}, would cost {rival_cost}.",
+                f"它需要 {cost} 个牺牲者，而第二名 {rival} 需要 {rival_cost} 个。",
             )
-        if self._has_prod_victim(second) and not self._has_prod_victim(self.chosen):
+        if self._has_prod_victim(rival) and not self._has_prod_victim(self.chosen):
             return Words(
-                f"The runner-up, {second}, would lose a prod task, which costs more.",
-                f"第二名 {second} 需要抢占生产任务，代价更高。",
+                f"The runner-up, {rival}, would lose a prod task, which costs more.",
+                f"第二名 {rival} 需要抢占生产任务，代价更高。",
             )
         return self._explain_spreading() or Words(
-            f"Only feasible machines are scored; the runner-up, {second}, has {signed(score)}.",
-            f"只有可行的机器参与打分；第二名 {second} 得 {signed(score)} 分。",
+            f"Only feasible machines are scored; the runner-up, {rival}, has {signed(score)}.",
+            f"只有可行的机器参与打分；第二名 {rival} 得 {signed(score)} 分。",
         )
 
     def _has_prod_victim(self, machine: str) -> bool:
@@ -301,11 +314,11 @@ class Decision:
     def _explain_spreading(self) -> Words | None:
         """Name the machine that would have won without spreading, if that is another one."""
         spread = self.examination.spread
-        unspread = {
+        raw_scores = {
             name: round(self._score_of(name) + spread(name), 3)
             for name in (self.chosen, *self.feasible)
         }
-        rival = max(unspread, key=unspread.__getitem__)
+        rival = max(raw_scores, key=raw_scores.__getitem__)
         if spread(rival) <= spread(self.chosen):
             return None
         return Words(
@@ -313,22 +326,22 @@ class Decision:
             f"Borg 会分散作业：放在 {rival} 上，会有更多任务同时失效。",
         )
 
-    def _preempted(self, victim: str) -> tuple[Words, Words]:
+    def _describe_preemption(self, victim: str) -> tuple[Words, Words]:
         machine = self.chosen
-        theirs = self.boards.job(victim).priority
-        mine = self.examination.priority
+        victim_priority = self.boards.job(victim).priority
+        priority = self.examination.priority
         title = Words(f"{victim} is preempted on {machine}", f"{victim} 在 {machine} 上被抢占")
         return title, Words(
-            f"It has priority {theirs} and {self.name} has {mine}, so it goes back to the queue.",
-            f"它的优先级是 {theirs}，低于 {self.name} 的 {mine}，所以回到队列。",
+            f"It has priority {victim_priority} and {self.name} has {priority}, so it goes back to the queue.",
+            f"它的优先级是 {victim_priority}，低于 {self.name} 的 {priority}，所以回到队列。",
         )
 
-    def _placed(self) -> tuple[Words, Words]:
+    def _describe_placement(self) -> tuple[Words, Words]:
         machine = self.chosen
         count = len(self.victims)
         title = Words(f"{self.name} gets machine {machine}", f"{self.name} 被放到机器 {machine} 上")
-        before = self.boards.row(self.examination.frame, machine)
-        if not count and self.examination.needs_reclaimed(before):
+        row_before = self.boards.row(self.examination.frame, machine)
+        if not count and self.examination.needs_reclaimed(row_before):
             return title, Words(
                 "It runs in reclaimed resources: the other tasks reserve less than their limits.",
                 "它使用回收的资源：其他任务的预留量低于上限。",
@@ -338,9 +351,9 @@ class Decision:
                 f"{machine} is feasible and has room, so no task is preempted.",
                 f"{machine} 可行且资源足够，无需抢占任何任务。",
             )
-        who = self.victims[0] if count == 1 else f"{count} tasks"
+        evicted = self.victims[0] if count == 1 else f"{count} tasks"
         title = Words(
-            f"{title.en}, and {who} {inflected(count, 'makes', 'make')} room",
+            f"{title.en}, and {evicted} {inflected(count, 'makes', 'make')} room",
             f"{title.zh}，{count} 个任务为它让位",
         )
         if any(not self._victims_on(name) for name in self.feasible):
@@ -348,10 +361,12 @@ class Decision:
                 f"{machine} was chosen although preemption lowers its score.",
                 f"尽管抢占会降低得分，{machine} 仍被选中。",
             )
-        mine = self._band(self.task)
-        theirs = self._band(self.victims[-1])
-        rule = Words(f"{mine.en} may preempt {theirs.en}", f"{mine.zh}任务可以抢占{theirs.zh}任务")
-        if mine == theirs:
+        band = self._name_band(self.task)
+        victim_band = self._name_band(self.victims[-1])
+        rule = Words(
+            f"{band.en} may preempt {victim_band.en}", f"{band.zh}任务可以抢占{victim_band.zh}任务"
+        )
+        if band == victim_band:
             rule = Words("a higher priority may preempt a lower one", "高优先级可以抢占低优先级")
         return title, Words(
             f"No feasible machine had enough free room, and {rule.en}.",
@@ -359,14 +374,14 @@ class Decision:
         )
 
 
-def _cause(reason: str) -> Words:
+def _generalize_reason(reason: str) -> Words:
     """Return a reason as part of a sentence about several machines."""
     if values_of(UNMET, reason):
         return Words("constraint not met", "不满足约束")
     return reason_words(reason)
 
 
-def _returned(victims: Sequence[str]) -> Words:
+def _describe_victims(victims: Sequence[str]) -> Words:
     """Return the note beside the last stage."""
     if not victims:
         return Words("no preemption needed", "无需抢占")

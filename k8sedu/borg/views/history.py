@@ -60,7 +60,7 @@ class RunHistory:
     def tell(self, examined: str = "") -> History:
         """Return the events. The rows already say why the task `examined` waits."""
         faults = [step for step in self._steps if step.kind in SCRIPTED]
-        events = [Event(step.time_us, FAULT, _word_fault(step, step.actor)) for step in faults]
+        events = [Event(step.time_us, FAULT, _describe_fault(step, step.actor)) for step in faults]
         events += map(self._describe_moves, self._groups, self._causes)
         events += self._describe_losses()
         events += self._describe_refusals(examined)
@@ -114,7 +114,9 @@ class RunHistory:
         if len(jobs) > MOST_NAMES:
             count = sum(map(len, jobs.values()))
             return Words(f"{count} tasks", f"{count} 个任务")
-        return joined(f"{job} ×{len(own)}" if len(own) > 1 else own[0] for job, own in jobs.items())
+        return joined(
+            f"{job} ×{len(names)}" if len(names) > 1 else names[0] for job, names in jobs.items()
+        )
 
     def _read_priority(self, task: str) -> int:
         return int(self._parameters.jobs[task.rpartition("/")[0]].priority)
@@ -122,37 +124,43 @@ class RunHistory:
     def _collect_causes(self, moves: Sequence[Move]) -> Causes:
         causes = merge_causes([find_causes(self._parameters, move.step) for move in moves])
         if victims := [victim for move in moves for victim in move.victims]:
-            own = self._read_priority(moves[0].step.detail.task)
-            other = max(map(self._read_priority, victims))
-            causes[Cause.PRIORITY] = Words(f"priority {own} > {other}", f"优先级 {own} > {other}")
+            priority = self._read_priority(moves[0].step.detail.task)
+            victim_priority = max(map(self._read_priority, victims))
+            causes[Cause.PRIORITY] = Words(
+                f"priority {priority} > {victim_priority}", f"优先级 {priority} > {victim_priority}"
+            )
         return {kind: causes[kind] for kind in Cause if kind in causes}
 
     def _describe_moves(self, moves: Sequence[Move], causes: Causes) -> Event:
-        places = {move.step.detail.task: move.step.detail.machine for move in moves}
+        machine_by_task = {move.step.detail.task: move.step.detail.machine for move in moves}
         victims = [victim for move in moves for victim in move.victims]
         departures = [move.departure for move in moves if move.departure]
-        who = self._name_tasks(places)
-        where = _name_machines(places.values())
+        subject = self._name_tasks(machine_by_task)
+        destination = _name_machines(machine_by_task.values())
         if departures:
-            who = say("{who}, {how},", "{who} {how}后", who=who, how=_word_departures(departures))
-        verb = inflected(len(places), "goes", "go")
-        deed = say("{verb} to {where}", "放到 {where}", verb=verb, where=where)
+            subject = say(
+                "{who}, {how},", "{who} {how}后", who=subject, how=_describe_departures(departures)
+            )
+        verb = inflected(len(machine_by_task), "goes", "go")
+        action = say("{verb} to {where}", "放到 {where}", verb=verb, where=destination)
         if victims:
-            deed = say(
+            action = say(
                 "{verb} {whom} on {where}",
                 "在 {where} 上抢占 {whom}",
-                verb=inflected(len(places), "preempts", "preempt"),
+                verb=inflected(len(machine_by_task), "preempts", "preempt"),
                 whom=self._name_tasks(victims),
-                where=where,
+                where=destination,
             )
         rank = SUPERSEDED
         if victims or departures:
             rank = DISPLACEMENT
-        elif any(task in self._last_frame.machines[name].tasks for task, name in places.items()):
+        elif any(
+            task in self._last_frame.machines[name].tasks for task, name in machine_by_task.items()
+        ):
             rank = PLACEMENT
-        text = say("{who} {deed}", "{who} {deed}", who=who, deed=deed)
-        why = separated(list(causes.values())[:MOST_CAUSES], SEMICOLON)
-        return Event(moves[0].step.time_us, rank, _add_reason(text, why))
+        text = say("{who} {deed}", "{who} {deed}", who=subject, deed=action)
+        explanation = separated(list(causes.values())[:MOST_CAUSES], SEMICOLON)
+        return Event(moves[0].step.time_us, rank, _add_reason(text, explanation))
 
     def _describe_losses(self) -> Iterator[Event]:
         """Yield the tasks that still wait after a failure. A victim is named by its preemptor."""
@@ -165,7 +173,7 @@ class RunHistory:
                 "{who}, {how}, {verb} to the queue",
                 "{who} {how}，回到队列",
                 who=self._name_tasks(step.detail.task for step in steps),
-                how=_word_departures(steps),
+                how=_describe_departures(steps),
                 verb=inflected(len(steps), "returns", "return"),
             )
             yield Event(steps[0].time_us, DISPLACEMENT, text)
@@ -176,19 +184,19 @@ class RunHistory:
         for step in self._steps:
             if step.kind == "refuse_job":
                 text = say("job {job} is rejected", "作业 {job} 未被接纳", job=step.detail.job)
-                why = refusal_words(step.detail.why)
-                yield Event(step.time_us, DISPLACEMENT, _add_reason(text, why))
+                explanation = refusal_words(step.detail.why)
+                yield Event(step.time_us, DISPLACEMENT, _add_reason(text, explanation))
             elif step.kind == "refuse" and step.detail.task in self._last_frame.queue:
                 last_tries[self._name_owner(step.detail.task)] = step
         if examined:
             last_tries.pop(self._name_owner(examined), None)
         for step in last_tries.values():
             text = say("{task} fits nowhere", "{task} 没有可行的机器", task=step.detail.task)
-            why = separated(
+            explanation = separated(
                 say("{why} ({n}×)", "{n} 台机器 {why}", why=reason_words(reason), n=count)
                 for reason, count in step.detail.reasons.items()
             )
-            yield Event(step.time_us, PLACEMENT, _add_reason(text, why))
+            yield Event(step.time_us, PLACEMENT, _add_reason(text, explanation))
 
 
 def _add_reason(text: Words, explanation: Words) -> Words:
@@ -202,12 +210,12 @@ def _name_machines(machines: Iterable[str]) -> Words:
     return joined(names)
 
 
-def _word_departures(steps: Sequence[Step]) -> Words:
+def _describe_departures(steps: Sequence[Step]) -> Words:
     machines = _name_machines(step.detail.machine for step in steps)
     return say(*DEPARTURES[steps[0].kind], machine=machines)
 
 
-def _word_fault(step: Step, subject: str | Words) -> Words:
+def _describe_fault(step: Step, subject: str | Words) -> Words:
     if step.kind == NO_EFFECT:
         return say("“{line}” has no effect", "“{line}”没有效果", line=step.detail.line)
     if step.kind == "scorer":
@@ -225,14 +233,14 @@ def _summarize_faults(faults: Sequence[Step]) -> tuple[Words, ...]:
     """Return three summaries of the faults, each shorter than the last: by name, by kind, and as a
     total.
     """
-    named = Counter(_word_fault(step, step.actor) for step in faults)
+    by_name = Counter(_describe_fault(step, step.actor) for step in faults)
     machine = Words("a machine", "机器")
-    kinds = Counter(
-        _word_fault(step, machine if step.kind.startswith("machine") else step.actor)
+    by_kind = Counter(
+        _describe_fault(step, machine if step.kind.startswith("machine") else step.actor)
         for step in faults
     )
     total = Words(f"{plural(len(faults), 'step')} of the script", f"脚本中的 {len(faults)} 个操作")
-    return _list_counts(named), _list_counts(kinds), total
+    return _list_counts(by_name), _list_counts(by_kind), total
 
 
 def _list_counts(counts: Counter[Words]) -> Words:

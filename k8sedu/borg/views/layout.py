@@ -61,9 +61,9 @@ class Layout:
 
     def __init__(self, replicas: list[str], machines: list[str], tasks: Iterable[str] = ()) -> None:
         self.width = CROWDED_WIDTH if len(machines) > MOST_UNCROWDED else WIDTH
-        step = (self.width - RIGHT_MARGIN - LEFT) / max(len(replicas), 1)
+        replica_spacing = (self.width - RIGHT_MARGIN - LEFT) / max(len(replicas), 1)
         self.replicas = {
-            name: Place(LEFT + step * (number + 0.5), REPLICA_Y)
+            name: Place(LEFT + replica_spacing * (number + 0.5), REPLICA_Y)
             for number, name in enumerate(replicas)
         }
         self.machines = machines[:MACHINES]

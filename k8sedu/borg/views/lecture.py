@@ -55,58 +55,61 @@ def architecture_lecture(title: str | Words, steps: Sequence[Step]) -> Document:
     """Return the key steps of a run as a film with large letters."""
     labels = Layout([], list(frame_of(steps[0]).machines)).labels
     frames = []
-    for point in choose_run_steps(steps, _said):
+    for point in choose_run_steps(steps, _describe_step):
         step = steps[point.place]
-        scene = picture(list(_shapes(step, labels)), labels.rewrite(point.full_caption))
+        scene = picture(list(_draw_cell(step, labels)), labels.rewrite(point.full_caption))
         frames.append(Frame(step.time_us, step.kind, step.actor, scene, is_key=True))
     return lecture(title, frames)
 
 
-def _said(step: Step) -> Words:
+def _describe_step(step: Step) -> Words:
     if step.kind != "poll":
         return beginning(caption(step))
     shards = step.detail.shards.values()
-    read = sum(shard["lines"] for shard in shards)
-    passed = sum(shard["passed_lines"] for shard in shards)
+    reported = sum(shard["lines"] for shard in shards)
+    forwarded = sum(shard["passed_lines"] for shard in shards)
     return Words(
-        f"**Borglets report {plural(read, 'line')}; link shards forward {passed}.**",
-        f"**Borglet 上报 {read} 行，链接分片转发 {passed} 行。**",
+        f"**Borglets report {plural(reported, 'line')}; link shards forward {forwarded}.**",
+        f"**Borglet 上报 {reported} 行，链接分片转发 {forwarded} 行。**",
     )
 
 
-def _shapes(step: Step, labels: Labels) -> Iterator[Shape]:
+def _draw_cell(step: Step, labels: Labels) -> Iterator[Shape]:
     """Yield the cell after a step. The parts that act in it have a halo."""
     frame = frame_of(step)
     acting = {step.actor, step.detail.get("machine")}
-    machines = _centers(list(frame.machines)[:MACHINES], _MARGIN, WIDTH - _MARGIN)
-    yield from _scheduler(frame, is_acting=step.kind in {"fetch", "place", "scheduler_down"})
+    machines = _spread_evenly(list(frame.machines)[:MACHINES], _MARGIN, WIDTH - _MARGIN)
+    yield from _draw_scheduler(frame, is_acting=step.kind in {"fetch", "place", "scheduler_down"})
     yield Label(
         "row/replicas", (LEFT + RIGHT) / 2, _TITLE_Y, "Borgmaster", size=LETTERS, weight=600
     )
     shards = Words("link shards", "链接分片")
     yield body_text("row/shards", _MARGIN, SHARD_Y + SHARD_H / 2, shards, size=LETTERS)
-    replicas = _centers(list(frame.more.replicas), LEFT, RIGHT)
+    replicas = _spread_evenly(list(frame.more.replicas), LEFT, RIGHT)
     for name, x in replicas.items():
-        yield from _replica(name, x, frame, is_acting=name in acting)
-        yield from _shard(name, x, frame, machines, is_polling=step.kind == "poll")
+        yield from _draw_replica(name, x, frame, is_acting=name in acting)
+        yield from _draw_shard(name, x, frame, machines, is_polling=step.kind == "poll")
     width = min(_MAX_MACHINE_W, (WIDTH - 2 * _MARGIN) / len(machines) - _MACHINE_GAP)
     for name, x in machines.items():
-        yield from _machine(name, (x - width / 2, width), frame, labels, is_acting=name in acting)
-    more = len(frame.machines) - len(machines)
-    below = Words(
-        "machines and their number of tasks" + (f"; {more} not shown" if more else ""),
-        "机器及其任务数" + (f"；另有 {more} 台未画出" if more else ""),
+        yield from _draw_machine(
+            name, (x - width / 2, width), frame, labels, is_acting=name in acting
+        )
+    hidden_count = len(frame.machines) - len(machines)
+    footer = Words(
+        "machines and their number of tasks"
+        + (f"; {hidden_count} not shown" if hidden_count else ""),
+        "机器及其任务数" + (f"；另有 {hidden_count} 台未画出" if hidden_count else ""),
     )
-    yield Label("row/machines", WIDTH / 2, _FOOTER_Y, below, size=LETTERS, fill="muted")
+    yield Label("row/machines", WIDTH / 2, _FOOTER_Y, footer, size=LETTERS, fill="muted")
 
 
-def _centers(names: Sequence[str], left: float, right: float) -> dict[str, float]:
+def _spread_evenly(names: Sequence[str], left: float, right: float) -> dict[str, float]:
     """Return the centers of parts that share a row equally."""
-    step = (right - left) / len(names)
-    return {name: left + step * (number + 0.5) for number, name in enumerate(names)}
+    spacing = (right - left) / len(names)
+    return {name: left + spacing * (number + 0.5) for number, name in enumerate(names)}
 
 
-def _scheduler(frame: CellFrame, *, is_acting: bool) -> Iterator[Shape]:
+def _draw_scheduler(frame: CellFrame, *, is_acting: bool) -> Iterator[Shape]:
     works = frame.more.scheduler.works
     pending = len(frame.queue)
     if is_acting:
@@ -118,28 +121,28 @@ def _scheduler(frame: CellFrame, *, is_acting: bool) -> Iterator[Shape]:
     yield from named_box(box, name_row, pending_row, size=LETTERS)
 
 
-def _replica(name: str, x: float, frame: CellFrame, *, is_acting: bool) -> Iterator[Shape]:
+def _draw_replica(name: str, x: float, frame: CellFrame, *, is_acting: bool) -> Iterator[Shape]:
     replica = frame.more.replicas[name]
-    leads = name == frame.more.ready
+    is_master = name == frame.more.ready
     is_down = replica.role == "down"
-    own = f"replica/{name}"
+    shape_id = f"replica/{name}"
     role = "grey" if is_down else term_role(replica.term)
-    ink = f"on:{role}" if leads else "ink"
+    ink = f"on:{role}" if is_master else "ink"
     if is_acting:
         yield halo(f"halo/{name}", x, REPLICA_Y, RADIUS, role)
-    fill = role if leads else "paper"
-    yield Circle(own, x, REPLICA_Y, RADIUS, fill=fill, stroke=role, width=4, dashed=is_down)
-    has_icon = leads or is_down
+    fill = role if is_master else "paper"
+    yield Circle(shape_id, x, REPLICA_Y, RADIUS, fill=fill, stroke=role, width=4, dashed=is_down)
+    has_icon = is_master or is_down
     name_y = REPLICA_Y + 14 if has_icon else REPLICA_Y
-    yield Label(f"{own}/name", x, name_y, name, size=LETTERS, weight=600, fill=ink, layer=1)
+    yield Label(f"{shape_id}/name", x, name_y, name, size=LETTERS, weight=600, fill=ink, layer=1)
     if has_icon:
-        icon = "crown" if leads else "cross"
-        color = ink if leads else "bad"
+        icon = "crown" if is_master else "cross"
+        color = ink if is_master else "bad"
         icon_y = REPLICA_Y - 22
-        yield Icon(f"{own}/{icon}", x, icon_y, icon, size=30, fill=color, layer=1)
+        yield Icon(f"{shape_id}/{icon}", x, icon_y, icon, size=30, fill=color, layer=1)
 
 
-def _shard(
+def _draw_shard(
     name: str, x: float, frame: CellFrame, machines: dict[str, float], *, is_polling: bool
 ) -> Iterator[Shape]:
     """Yield a link shard with the lines that it has read and forwarded, and its connections."""
@@ -168,18 +171,18 @@ def _shard(
         )
 
 
-def _machine(
-    name: str, across: tuple[float, float], frame: CellFrame, labels: Labels, *, is_acting: bool
+def _draw_machine(
+    name: str, span: tuple[float, float], frame: CellFrame, labels: Labels, *, is_acting: bool
 ) -> Iterator[Shape]:
-    left, width = across
+    left, width = span
     borglet = frame.more.borglets[name]
-    place = (left, MACHINE_Y, width, MACHINE_H)
+    bounds = (left, MACHINE_Y, width, MACHINE_H)
     stroke = "muted" if borglet.answers else "bad"
     if is_acting:
-        yield halo_box(f"halo/{name}", place, "blue" if borglet.answers else "bad")
+        yield halo_box(f"halo/{name}", bounds, "blue" if borglet.answers else "bad")
     box = Rect(
         f"machine/{name}",
-        *place,
+        *bounds,
         r=12,
         fill="card",
         stroke=stroke,

@@ -64,54 +64,58 @@ def explain_message(message: Flying) -> Words:
 def messages(step: Step, chapter: str, layout: Layout) -> Iterator[Flying]:
     """Return the messages to draw in one picture of a step."""
     if step.kind == "poll":
-        yield from _poll(step, chapter, layout)
+        yield from _place_poll_messages(step, chapter, layout)
     elif step.kind == "grant_vote":
-        yield from _vote(step, chapter, layout)
+        yield from _place_vote(step, chapter, layout)
     else:
-        yield from _line(step, chapter, layout)
+        yield from _place_log_messages(step, chapter, layout)
 
 
-def _poll(step: Step, chapter: str, layout: Layout) -> Iterator[Flying]:
-    more = frame_of(step).more
-    master = more.ready or step.actor
-    for name, part in more.shards.items():
+def _place_poll_messages(step: Step, hop: str, layout: Layout) -> Iterator[Flying]:
+    parts = frame_of(step).more
+    master = parts.ready or step.actor
+    for name, shard_frame in parts.shards.items():
         shard = layout.shard(name)
-        mine = [machine for machine in part["parts"] if machine in layout.machines]
-        for number, machine in enumerate(mine):
-            yield from _question(
+        machines = [machine for machine in shard_frame["parts"] if machine in layout.machines]
+        for number, machine in enumerate(machines):
+            yield from _place_poll_or_report(
                 machine,
-                chapter,
-                _spread(shard, number, len(mine)),
+                hop,
+                _locate_below_shard(shard, number, len(machines)),
                 layout,
-                answers=more.borglets[machine].answers,
-                lines=1 + len(more.borglets[machine].tasks),
+                answers=parts.borglets[machine].answers,
+                lines=1 + len(parts.borglets[machine].tasks),
             )
-    if chapter in {"compare", "pass on"} and master in layout.replicas:
-        yield from _differences(more.shards, chapter, layout.replica(master), layout)
+    if hop in {"compare", "pass on"} and master in layout.replicas:
+        yield from _place_differences(parts.shards, hop, layout.replica(master), layout)
 
 
-def _differences(
-    shards: Mapping[str, ShardFrame], chapter: str, master: Place, layout: Layout
+def _place_differences(
+    shards: Mapping[str, ShardFrame], hop: str, master: Place, layout: Layout
 ) -> Iterator[Flying]:
     """Yield the differences, first at their link shards, then next to each other at the master."""
-    passing = [name for name, part in shards.items() if part.get("passed_lines", 0)]
-    for number, name in enumerate(passing):
+    forwarding_shards = [
+        name for name, shard_frame in shards.items() if shard_frame.get("passed_lines", 0)
+    ]
+    for number, name in enumerate(forwarding_shards):
         shard = layout.shard(name)
-        if chapter == "pass on":
-            at = Place(master.x + _offset_in_row(number, len(passing)), master.y + _BELOW_REPLICA)
+        if hop == "pass on":
+            position = Place(
+                master.x + _offset_in_row(number, len(forwarding_shards)), master.y + _BELOW_REPLICA
+            )
         else:  # above the shard's right corner
-            at = Place(shard.x + SHARD_W / 2 - _CLEARANCE, shard.y - SHARD_H / 2 - 13)
-        yield Flying(f"difference/{name}", *at, str(shards[name]["passed_lines"]), "orange")
+            position = Place(shard.x + SHARD_W / 2 - _CLEARANCE, shard.y - SHARD_H / 2 - 13)
+        yield Flying(f"difference/{name}", *position, str(shards[name]["passed_lines"]), "orange")
 
 
-def _question(
-    machine: str, chapter: str, at: Place, layout: Layout, *, answers: bool, lines: int
+def _place_poll_or_report(
+    machine: str, hop: str, position: Place, layout: Layout, *, answers: bool, lines: int
 ) -> Iterator[Flying]:
     """Yield a poll on its way to a borglet, or the report on its way to the link shard."""
     target = layout.machine(machine)
-    if chapter == "ask":
-        yield Flying(f"poll/{machine}", *at, "?", "blue")
-    elif chapter == "arrive":
+    if hop == "ask":
+        yield Flying(f"poll/{machine}", *position, "?", "blue")
+    elif hop == "arrive":
         yield Flying(
             id=f"poll/{machine}",
             x=target.x,
@@ -120,11 +124,11 @@ def _question(
             role="blue",
             gone=not answers,
         )
-    elif answers and chapter == "report":
-        yield Flying(f"poll/{machine}", *at, str(lines), "grey", hollow=True)
+    elif answers and hop == "report":
+        yield Flying(f"poll/{machine}", *position, str(lines), "grey", hollow=True)
 
 
-def _spread(shard: Place, number: int, count: int) -> Place:
+def _locate_below_shard(shard: Place, number: int, count: int) -> Place:
     """Place messages next to each other below a link shard."""
     return Place(shard.x + _offset_in_row(number, count), shard.y + SHARD_H / 2 + _CLEARANCE)
 
@@ -134,7 +138,7 @@ def _offset_in_row(number: int, count: int) -> float:
     return _SPACING * (number - (count - 1) / 2)
 
 
-def _beside(replica: Place, sender: Place) -> Place:
+def _locate_beside_replica(replica: Place, sender: Place) -> Place:
     """Return the position of a message at a replica, on the side from which it came."""
     if replica == sender:
         return Place(replica.x, replica.y + 48)
@@ -142,24 +146,26 @@ def _beside(replica: Place, sender: Place) -> Place:
     return Place(replica.x + _BESIDE_REPLICA * direction, replica.y + 26)
 
 
-def _vote(step: Step, chapter: str, layout: Layout) -> Iterator[Flying]:
+def _place_vote(step: Step, hop: str, layout: Layout) -> Iterator[Flying]:
     voter = layout.replica(step.actor)
     candidate = layout.replicas.get(step.detail.to)
     if candidate is None:
         return
-    at = (
-        Place(voter.x, voter.y + _BELOW_REPLICA) if chapter == "vote" else _beside(candidate, voter)
+    position = (
+        Place(voter.x, voter.y + _BELOW_REPLICA)
+        if hop == "vote"
+        else _locate_beside_replica(candidate, voter)
     )
-    yield Flying(f"vote/{step.actor}", *at, text="+", role="sky")
+    yield Flying(f"vote/{step.actor}", *position, text="+", role="sky")
 
 
-def _line(step: Step, chapter: str, layout: Layout) -> Iterator[Flying]:
+def _place_log_messages(step: Step, hop: str, layout: Layout) -> Iterator[Flying]:
     """Yield the messages of a decision: a log line, its copies, and the order to a borglet."""
-    more = frame_of(step).more
-    master = layout.replicas.get(more.ready)
+    parts = frame_of(step).more
+    master = layout.replicas.get(parts.ready)
     if master is None:
         return
-    if chapter == "decide":
+    if hop == "decide":
         yield Flying(
             id="assignment",
             x=layout.desk.x + _CLEARANCE,
@@ -167,7 +173,7 @@ def _line(step: Step, chapter: str, layout: Layout) -> Iterator[Flying]:
             text="A" if step.kind != "fetch" else "=",
             role="purple",
         )
-    elif chapter == "write":
+    elif hop == "write":
         involves_scheduler = step.kind in {"place", "reject_stale", "fetch"}
         text = {"place": "A", "reject_stale": "A", "fetch": "="}.get(step.kind, "L")
         yield Flying(
@@ -178,18 +184,18 @@ def _line(step: Step, chapter: str, layout: Layout) -> Iterator[Flying]:
             role="purple" if involves_scheduler else "green",
             gone=step.kind == "reject_stale",
         )
-    elif chapter == "copy":
-        for name, replica in more.replicas.items():
+    elif hop == "copy":
+        for name, replica in parts.replicas.items():
             if replica.role != "down":
-                place = layout.replica(name)
+                center = layout.replica(name)
                 yield Flying(
-                    id=f"copy/{name}" if name != more.ready else "line",
-                    x=place.x,
-                    y=place.y + _BELOW_REPLICA,
+                    id=f"copy/{name}" if name != parts.ready else "line",
+                    x=center.x,
+                    y=center.y + _BELOW_REPLICA,
                     text="L",
                     role="green",
                 )
-    elif chapter == "order":
+    elif hop == "order":
         machine = step.detail.get("machine", step.actor)
         if machine in layout.machines:
             target = layout.machine(machine)

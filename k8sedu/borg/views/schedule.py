@@ -119,12 +119,12 @@ def film(
     steps = shown_steps(trace)
     if trace.parameters.reclamation:
         steps = list(merge(steps, _find_reclaiming_polls(trace), key=lambda step: step.time_us))
-    shown = runs.select_moments(trace, moments(trace, steps, boards), only)
-    shown = list(_assign_roles(shown))
-    if shown[-1].kind == "end":
-        shown[-1] = _explain_end(trace, shown[-1], boards, RunHistory(trace, steps))
-    whole = film_of(shown, language=language, theme=theme, **more)
-    return cut_film(whole, start_ms=start_ms, end_ms=end_ms)
+    run_moments = runs.select_moments(trace, moments(trace, steps, boards), only)
+    run_moments = list(_assign_roles(run_moments))
+    if run_moments[-1].kind == "end":
+        run_moments[-1] = _explain_end(trace, run_moments[-1], boards, RunHistory(trace, steps))
+    whole_film = film_of(run_moments, language=language, theme=theme, **more)
+    return cut_film(whole_film, start_ms=start_ms, end_ms=end_ms)
 
 
 play = player_of(film, "play")
@@ -132,7 +132,9 @@ play = player_of(film, "play")
 
 def film_of(shown: Moments, **more: Any) -> Document:
     """Return the film of moments of a Borg run; `more` has arguments for `decision_film`."""
-    marks = tuple(Mark(each.time_us, *MARKS[each.kind]) for each in shown if each.kind in MARKS)
+    marks = tuple(
+        Mark(moment.time_us, *MARKS[moment.kind]) for moment in shown if moment.kind in MARKS
+    )
     settings = {
         "title": TITLE,
         "marks": marks,
@@ -148,20 +150,20 @@ def shown_steps(trace: Trace) -> list[Step]:
     the kinds in `DULL`.
     """
     steps = steps_with_lines(trace)
-    openers = {"master_ready", NO_EFFECT, *FAULTS}
-    first = next((place for place, step in enumerate(steps) if step.kind in openers), 0)
+    opening_kinds = {"master_ready", NO_EFFECT, *FAULTS}
+    first = next((index for index, step in enumerate(steps) if step.kind in opening_kinds), 0)
     return [step for step in steps[first:] if step.kind not in DULL]
 
 
 def _find_reclaiming_polls(trace: Trace) -> Iterator[Step]:
     """Yield the polls at which the reserved cores have fallen noticeably."""
-    shown: dict[str, int] = {}
+    last_shown: dict[str, int] = {}
     for step in trace.where("poll"):
         estimates = estimates_of(frame_of(step)).items()
         reserved = {task: estimate.reservation.get("cpu", 0) for task, estimate in estimates}
-        shown = {task: max(shown.get(task, 0), cores) for task, cores in reserved.items()}
-        if sum(reserved.values()) < (1 - NOTICEABLE) * sum(shown.values()):
-            shown = reserved
+        last_shown = {task: max(last_shown.get(task, 0), cores) for task, cores in reserved.items()}
+        if sum(reserved.values()) < (1 - NOTICEABLE) * sum(last_shown.values()):
+            last_shown = reserved
             yield step._replace(kind="reclaim")
 
 
@@ -177,13 +179,15 @@ def moments(trace: Trace, steps: Sequence[Step], boards: CellBoards) -> Iterator
             preemptions.append(step)
         elif step.kind in {"place", "refuse"} and frame_of(step).verdicts:
             decision = decision_at(trace, [*preemptions, step], boards)
-            is_hard = bool(preemptions) or step.kind == "refuse"
-            yield from decision.moments(is_slow=is_hard and step.detail.task.endswith("/0"))
+            is_instructive = bool(preemptions) or step.kind == "refuse"
+            yield from decision.moments(is_slow=is_instructive and step.detail.task.endswith("/0"))
             preemptions = []
         elif step.kind == "reclaim":
             yield _show_reclaiming(step, boards)
         elif step.kind not in UNSEEN:
-            yield from (_between(each, boards) for each in (*preemptions, step))
+            yield from (
+                _make_event_moment(other_step, boards) for other_step in (*preemptions, step)
+            )
             preemptions = []
 
 
@@ -208,13 +212,19 @@ def at_rest(step: Step, boards: CellBoards) -> Moment:
     )
     if not master:
         title = Words("The cell has no master", "单元没有主控")
-    why = Words(
+    explanation = Words(
         "Each box on a machine is a task. Click a task in the queue to see why it waits.",
         "机器上的每个方块是一个任务。点击队列中的任务，查看它为什么在等待。",
     )
     board = _show_borglets(boards.board(frame, step.time_us), frame)
     return Moment(
-        step.time_us, kind="rest", actor="", board=board, title=title, caption=why, step=step.index
+        step.time_us,
+        kind="rest",
+        actor="",
+        board=board,
+        title=title,
+        caption=explanation,
+        step=step.index,
     )
 
 
@@ -230,7 +240,7 @@ def _show_borglets(board: Board, frame: CellFrame) -> Board:
 
 def _show_reclaiming(step: Step, boards: CellBoards) -> Moment:
     title = Words("Reservations fall toward the usage", "预留量逐渐接近实际用量")
-    why = Words(
+    explanation = Words(
         "Borg reclaims the rest of each limit, but only for non-prod tasks.",
         "Borg 回收上限中剩余的部分，但只供非生产任务使用。",
     )
@@ -241,7 +251,7 @@ def _show_reclaiming(step: Step, boards: CellBoards) -> Moment:
         step.actor,
         board,
         title,
-        caption=why,
+        caption=explanation,
         step=step.index,
         role="detail",
     )
@@ -256,7 +266,7 @@ def _describe_estimates(row: Row) -> Row:
     if row.verdict or not (row.reserved and row.tasks):
         return row
     amounts = (row.used(0), row.reserved[0], row.usage[0])  # resource 0 is the CPU
-    limit, reserved, used = (number("cpu", round(cores, -1)) for cores in amounts)
+    limit, reserved, used = (number("cpu", round(millicores, -1)) for millicores in amounts)
     note = Words(
         f"limit {limit}, reservation {reserved}, usage {used} cores",
         f"上限 {limit} 核，预留 {reserved} 核，用量 {used} 核",
@@ -265,7 +275,7 @@ def _describe_estimates(row: Row) -> Row:
     return row._replace(verdict=Verdict("dot", (note,), brief))
 
 
-def _between(step: Step, boards: CellBoards) -> Moment:
+def _make_event_moment(step: Step, boards: CellBoards) -> Moment:
     """Return a step that is not a decision. The tasks that it adds to the queue stand out."""
     frame = frame_of(step)
     detail = step.detail
@@ -273,17 +283,17 @@ def _between(step: Step, boards: CellBoards) -> Moment:
     if not frame.more.ready:
         board = _show_borglets(board, frame)
     if step.kind == "submit":
-        new = [f"{detail.job}/{index}" for index in range(detail.tasks)]
-        board = board._replace(queue=boards.queue(frame.queue, acting=new))
+        new_tasks = [f"{detail.job}/{index}" for index in range(detail.tasks)]
+        board = board._replace(queue=boards.queue(frame.queue, acting=new_tasks))
     elif step.kind in {"lost", "fail", "preempt", "reject_stale"}:
         board = board._replace(queue=boards.queue(frame.queue, victims=[detail.task]))
-    title, sentence = runs.headed(_sentence(step), runs.census(frame, Words("task", "任务")))
+    title, sentence = runs.headed(_describe_step(step), runs.census(frame, Words("task", "任务")))
     return Moment(
         step.time_us, step.kind, step.actor, board, title, caption=sentence, step=step.index
     )
 
 
-def _sentence(step: Step) -> Words:
+def _describe_step(step: Step) -> Words:
     """Return the caption of a step."""
     frame = frame_of(step)
     name = step.actor
@@ -302,18 +312,24 @@ def _sentence(step: Step) -> Words:
     return Words(*(text.format(actor=step.actor, **step.detail) for text in SENTENCES[step.kind]))
 
 
-def _assign_roles(shown: Moments) -> Iterator[Moment]:
+def _assign_roles(run_moments: Moments) -> Iterator[Moment]:
     """Give the role "detail" to the stages of one decision, preferably a preemption."""
     kinds = ("preempt", "refuse", "place")
-    featured = next((each for kind in kinds for each in shown if each.kind == kind), shown[0])
-    for each in shown:
-        is_stage = each.step == featured.step and each.kind in {"scan", "feasibility", "scoring"}
-        yield each._replace(role="detail") if is_stage else each
+    featured = next(
+        (moment for kind in kinds for moment in run_moments if moment.kind == kind), run_moments[0]
+    )
+    for moment in run_moments:
+        is_stage = moment.step == featured.step and moment.kind in {
+            "scan",
+            "feasibility",
+            "scoring",
+        }
+        yield moment._replace(role="detail") if is_stage else moment
 
 
 def _explain_end(trace: Trace, end: Moment, boards: CellBoards, history: RunHistory) -> Moment:
     """Return the last moment, with the run's history. If a task still waits, the rows say why."""
-    title, why = describe_ending(list(trace))
+    title, explanation = describe_ending(list(trace))
     board = _show_estimates(end.board)
     task = ""
     if board.queue and not board.is_failing:
@@ -321,7 +337,9 @@ def _explain_end(trace: Trace, end: Moment, boards: CellBoards, history: RunHist
         decision = Decision(boards, frame_of(trace[-1]), task, [trace[-1]])
         *_, last = decision.moments()
         board = last.board._replace(outcome="")
-        why = decision.explain_waiting(LONGEST_CAUSES)
+        explanation = decision.explain_waiting(LONGEST_CAUSES)
     elif not board.is_failing:
-        why = history.name_causes() or why
-    return end._replace(board=board._replace(history=history.tell(task)), title=title, caption=why)
+        explanation = history.name_causes() or explanation
+    return end._replace(
+        board=board._replace(history=history.tell(task)), title=title, caption=explanation
+    )

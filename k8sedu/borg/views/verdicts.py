@@ -42,7 +42,11 @@ class Examination:
 
     def checked(self, row: Row, reason: str, victims: Sequence[str] | None) -> Row:
         """Return a row with its verdict; `reason` is empty for a feasible machine."""
-        verdict = self._rejected(row, reason) if reason else self._feasible(row, victims)
+        verdict = (
+            self._build_rejection(row, reason)
+            if reason
+            else self._build_feasible_verdict(row, victims)
+        )
         if row.verdict is not None and reason not in {reasons.DOWN, reasons.UNREACHABLE}:
             # The master has not noticed the failure yet, so the scheduler still counts on it.
             failure = row.verdict.reasons[0]
@@ -57,20 +61,23 @@ class Examination:
         """
         if score is not None and row.name in self.penalties:
             return list(self.penalties[row.name].victims)
-        short = self._short(row, row.tasks)
+        shortfall = self._compute_shortfall(row, row.tasks)
         names = []
-        for other in reversed(row.tasks):
-            if any(lack > 0 for lack in short.values()) and self._may_preempt(other):
-                names.append(other.name)
-                short = {place: lack - self._held_by(other)[place] for place, lack in short.items()}
-        if any(lack > 0 for lack in short.values()):
+        for running_task in reversed(row.tasks):
+            if any(lack > 0 for lack in shortfall.values()) and self._may_preempt(running_task):
+                names.append(running_task.name)
+                shortfall = {
+                    resource: lack - self._held_by(running_task)[resource]
+                    for resource, lack in shortfall.items()
+                }
+        if any(lack > 0 for lack in shortfall.values()):
             return None
         if self.frame.more.scheduler.scorer == "epvm":
             return None if self._counts_reservations and names else names
         if score is None:
             return names
         # With the wrong victims, what remains of the score is too large to come from packing.
-        packing_score = score + self._cost(names)
+        packing_score = score + self._estimate_eviction_cost(names)
         return names if abs(packing_score) < -LOWEST_PACKING else None
 
     def score(self, total: float, victims: Sequence[str] | None, machine: str = "") -> Score:
@@ -78,7 +85,7 @@ class Examination:
         if victims is None:
             return Score(signed(total), about=Words(f"score {total}", f"得分 {total}"))
         recorded = self.penalties.get(machine)
-        cost = recorded.eviction if recorded else self._cost(victims)
+        cost = recorded.eviction if recorded else self._estimate_eviction_cost(victims)
         spread = self.spread(machine)
         count = Words(plural(len(victims), "victim"), f"抢占 {len(victims)} 个")
         terms = [(PACKING, signed(round(total, 2) + cost + round(spread, 2)))]
@@ -105,8 +112,8 @@ class Examination:
     def needs_reclaimed(self, row: Row) -> bool:
         """Return whether the task fits beside the reservations of a machine, but not its limits."""
         return self._counts_reservations and any(
-            asked and asked + row.used(place) > row.capacity[place]
-            for place, asked in enumerate(self.task.request)
+            requested and requested + row.used(resource) > row.capacity[resource]
+            for resource, requested in enumerate(self.task.request)
         )
 
     def reason(self, name: str) -> str:
@@ -120,10 +127,13 @@ class Examination:
             if not is_met(rule, machine.attributes):
                 return reasons.UNMET.format(constraint=rule)
         row = self.boards.row(self.frame, name)
-        lacking = [self.boards.resources[place] for place in self._short(row, self._staying(row))]
+        lacking = [
+            self.boards.resources[resource]
+            for resource in self._compute_shortfall(row, self._list_staying_tasks(row))
+        ]
         return reasons.too_little(lacking) if lacking else ""
 
-    def _feasible(self, row: Row, victims: Sequence[str] | None) -> Verdict:
+    def _build_feasible_verdict(self, row: Row, victims: Sequence[str] | None) -> Verdict:
         if victims is None:
             return Verdict(
                 "check", (Words("feasible by the scheduler's data", "按调度器的数据可行"),)
@@ -132,46 +142,50 @@ class Examination:
             reclaimed = Words("feasible in reclaimed resources", "可行，使用回收的资源")
             return Verdict("check", (reclaimed,), FEASIBLE)
         if not victims:
-            asks = tuple((place, row.used(place)) for place, n in enumerate(self.task.request) if n)
+            used_amounts = tuple(
+                (resource, row.used(resource))
+                for resource, requested in enumerate(self.task.request)
+                if requested
+            )
             return Verdict(
-                "check", (Words("feasible, it has room", "可行，资源足够"),), FEASIBLE, asks
+                "check", (Words("feasible, it has room", "可行，资源足够"),), FEASIBLE, used_amounts
             )
         bands = {band_of(self.boards.job(name).priority).name for name in victims}
         band = Words("", "")
         if len(bands) == 1:
             _, band, _ = BAND_LOOKS[bands.pop()]
         tasks = plural(len(victims), f"{band.en} task".lstrip())
-        whole = Words(
+        full_text = Words(
             f"feasible, by preempting {tasks}", f"可行，需抢占 {len(victims)} 个{band.zh}任务"
         )
         brief = Words(
             f"feasible, {plural(len(victims), 'victim')}", f"可行，抢占 {len(victims)} 个"
         )
-        return Verdict("check", (whole,), brief)
+        return Verdict("check", (full_text,), brief)
 
-    def _rejected(self, row: Row, reason: str) -> Verdict:
+    def _build_rejection(self, row: Row, reason: str) -> Verdict:
         if unmet := values_of(reasons.UNMET, reason):
             rule = unmet["constraint"]
-            whole = Words(f"constraint not met: {rule}", f"不满足约束：{rule}")
-            return Verdict("cross", (whole,), Words(f"not {rule}", f"不满足 {rule}"))
+            full_text = Words(f"constraint not met: {rule}", f"不满足约束：{rule}")
+            return Verdict("cross", (full_text,), Words(f"not {rule}", f"不满足 {rule}"))
         lacking = reasons.lacking_resources(reason)
         if not lacking:
             return Verdict("cross", (reason_words(reason),))
-        staying = self._staying(row)
-        short = self._short(row, staying)
-        taken = {
-            place: sum(self._held_by(task)[place] for task in staying)
-            for place in short
-            if self.boards.resources[place] in lacking
+        staying = self._list_staying_tasks(row)
+        shortfall = self._compute_shortfall(row, staying)
+        held = {
+            resource: sum(self._held_by(task)[resource] for task in staying)
+            for resource in shortfall
+            if self.boards.resources[resource] in lacking
         }
-        if len(taken) < len(lacking):
-            said = reason_words(reason)
-            whole = say("{lack} in the scheduler's copy", "调度器的缓存中 {lack}", lack=said)
-            return Verdict("cross", (whole,), said)
-        verdict = shortage(self.boards.resources, self.task.request, row.capacity, taken)
-        return self._with_rule(verdict, row, staying)
+        if len(held) < len(lacking):
+            brief = reason_words(reason)
+            full_text = say("{lack} in the scheduler's copy", "调度器的缓存中 {lack}", lack=brief)
+            return Verdict("cross", (full_text,), brief)
+        verdict = shortage(self.boards.resources, self.task.request, row.capacity, held)
+        return self._add_preemption_rule(verdict, row, staying)
 
-    def _with_rule(self, verdict: Verdict, row: Row, staying: Sequence[Task]) -> Verdict:
+    def _add_preemption_rule(self, verdict: Verdict, row: Row, staying: Sequence[Task]) -> Verdict:
         """Add to a shortage why preemption does not help."""
         *others, last = verdict.reasons
         if len(staying) < len(row.tasks):
@@ -187,29 +201,31 @@ class Examination:
             return verdict._replace(reasons=(last, rule), brief=last)
         return verdict
 
-    def _held_by(self, other: Task) -> Amounts:
+    def _held_by(self, running_task: Task) -> Amounts:
         """Return what a running task holds: its limit for prod, and else its reservation."""
         if self._counts_reservations:
-            return self.boards.reservation(self.frame, other.name)
-        return other.request
+            return self.boards.reservation(self.frame, running_task.name)
+        return running_task.request
 
-    def _may_preempt(self, other: Task) -> bool:
-        is_allowed = may_preempt(self.priority, self.boards.job(other.name).priority)
+    def _may_preempt(self, running_task: Task) -> bool:
+        is_allowed = may_preempt(self.priority, self.boards.job(running_task.name).priority)
         return is_allowed and self.boards.parameters.preemption
 
-    def _staying(self, row: Row) -> list[Task]:
-        return [other for other in row.tasks if not self._may_preempt(other)]
+    def _list_staying_tasks(self, row: Row) -> list[Task]:
+        return [running_task for running_task in row.tasks if not self._may_preempt(running_task)]
 
-    def _short(self, row: Row, tasks: Sequence[Task]) -> dict[int, int]:
+    def _compute_shortfall(self, row: Row, tasks: Sequence[Task]) -> dict[int, int]:
         """Return how much of each resource is missing beside these tasks."""
         lacks = {
-            place: asked + sum(self._held_by(task)[place] for task in tasks) - row.capacity[place]
-            for place, asked in enumerate(self.task.request)
-            if asked
+            resource: requested
+            + sum(self._held_by(task)[resource] for task in tasks)
+            - row.capacity[resource]
+            for resource, requested in enumerate(self.task.request)
+            if requested
         }
-        return {place: lack for place, lack in lacks.items() if lack > 0}
+        return {resource: lack for resource, lack in lacks.items() if lack > 0}
 
-    def _cost(self, victims: Sequence[str]) -> float:
+    def _estimate_eviction_cost(self, victims: Sequence[str]) -> float:
         """Return the cost of victims in a run that does not record it."""
         thousandths = sum(1_000 + self.boards.job(name).priority for name in victims)
         return float(Weights().eviction * thousandths / 1_000)
