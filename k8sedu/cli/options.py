@@ -60,15 +60,14 @@ class Numbers(NumbersType):
             if len(piece) > 100:  # int() rejects thousands of digits
                 self.fail(f"got {piece[:20]!r}…, expected {self.expected}.", param, ctx)
             low, dash, high = (part.strip() for part in piece.partition("-"))
-            if (
-                not low.isdecimal()
-                or int(low) < self.lowest
-                or (dash and not (high.isdecimal() and int(low) <= int(high)))
-            ):
+            if not dash:
+                high = low
+            are_numbers = low.isdecimal() and high.isdecimal()
+            if not are_numbers or not self.lowest <= int(low) <= int(high):
                 self.fail(f"got {piece.strip()!r}, expected {self.expected}.", param, ctx)
-            if int(high or low) - int(low) >= MOST:
+            if int(high) - int(low) >= MOST:
                 self.fail(f"got {piece.strip()!r}, expected at most {MOST} numbers.", param, ctx)
-            numbers |= dict.fromkeys(range(int(low), int(high or low) + 1))
+            numbers |= dict.fromkeys(range(int(low), int(high) + 1))
         return tuple(numbers)
 
 

@@ -34,6 +34,7 @@ if TYPE_CHECKING:
 CommandT = TypeVar("CommandT", bound=Callable[..., Any])
 OUTPUTS = "k8sedu.outputs"
 FORCE = "k8sedu.force"
+"""The keys under which a running command keeps its `Outputs` and `--force` in `context.meta`."""
 
 
 class OutputOption(click.Option):
@@ -69,6 +70,7 @@ def _keep(context: click.Context, _parameter: click.Parameter, force: bool) -> N
 
 @contextmanager
 def _outputs() -> Iterator[None]:
+    """Create the command's `Outputs`, unless an outer decorator has, and print their notes last."""
     from k8sedu.outputs.claims import Outputs
 
     context = click.get_current_context()
@@ -92,7 +94,8 @@ def _origin(context: click.Context) -> list[str]:
         value = context.params.get(parameter.name or "")
         if not isinstance(parameter, click.Argument) or value is None:
             continue
-        for word in map(str, value if isinstance(value, tuple) else (value,)):
+        values = value if isinstance(value, tuple) else (value,)
+        for word in map(str, values):
             # A name such as `raft` or `canvas` stays a name if a folder happens to have it too.
             is_path = isinstance(parameter.type, click.Path) or os.path.isfile(word)  # noqa: PTH113  # never raises
             words.append(os.path.normcase(os.path.realpath(word)) if is_path else word)
@@ -121,7 +124,7 @@ def file_option(flag: str, name: str, kind: str, **settings: Any) -> Callable[[C
                 target = options[name]
                 if target not in (None, "-"):
                     place = claim(Path(target), getattr(output_kinds, kind))
-                    options[name] = type(target)(place)
+                    options[name] = type(target)(place)  # a str stays a str, and a Path a Path
                 return function(**options)
 
         option = click.option(flag, name, cls=OutputOption, **settings)

@@ -21,7 +21,7 @@ from k8sedu.cli.output import claim, outputs
 
 
 class _Notebook(click.Path):
-    """The path of a notebook that exists, though perhaps under today's number."""
+    """The path of an existing notebook. A renumbered lesson is also found under its old name."""
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Path:
         from k8sedu.course.lesson_list import current
@@ -65,9 +65,8 @@ def command(
     if is_live:
         for name in (NAME, KUBE):
             claim(target.parent / name, PYTHON)
-        scripts(
-            pyodide, compiling=True
-        )  # fail before the notebook runs if Pyodide is not available
+        # Fail before the notebook runs if Pyodide is not available.
+        scripts(pyodide, compiling=True)
     if saved:
         shown = as_saved(source)
     else:
@@ -85,7 +84,6 @@ def command(
     write_whole(target, page)
     for remark in remarks:
         click.echo(f"note: {remark}", err=True)
-    click.echo(
-        f"{target}: {len(page.encode()) // 1000}"
-        f" kB{''.join(f', which needs {name}' for name in asked(page))}"
-    )
+    size_kb = len(page.encode()) // 1000
+    dependencies = "".join(f", which needs {name}" for name in asked(page))
+    click.echo(f"{target}: {size_kb} kB{dependencies}")

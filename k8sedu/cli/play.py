@@ -241,7 +241,9 @@ def _choices(options: dict[str, Any]) -> Choices:
     given |= {name: False for name in ("title", "caption") if options[f"no_{name}"]}
     if options["caption"]:
         given["captions"] = dict(options["caption"])
-    choices = cast("Choices", given | ({"short": True} if options["short"] else {}))
+    if options["short"]:
+        given["short"] = True
+    choices = cast("Choices", given)
     options_of(choices)
     return choices
 
@@ -308,7 +310,13 @@ def _report(
     click.echo(json.dumps(summary) if as_json else line)
     if verdict and not as_json:
         click.echo(f"\n{verdict.text(options['language'])}")
-    for step in trace.where("answer") if trace.system == "kube" else ():
+    if trace.system == "kube":
+        _print_command_problems(trace, verdict)
+
+
+def _print_command_problems(trace: Trace, verdict: Verdict | None) -> None:
+    """Print the errors and warnings with which a cluster has answered the run's commands."""
+    for step in trace.where("answer"):
         command = trace[step.detail.because].detail.text
         if verdict and command.startswith("apply "):
             # The verdict has the rejected objects, with their lines.

@@ -98,10 +98,8 @@ def _list() -> None:
                 best = clock(known[name]) if name in known else ""
                 missing = missing_programs(task)
                 needs = NEEDS.in_().format(", ".join(missing)) if missing else ""
-                click.echo(
-                    f"  {name:24} {task.minutes:2} min {best:>6}  {task.title.in_()}"
-                    f" ({LEVELS[task.level].in_()}){needs}"
-                )
+                description = f"{task.title.in_()} ({LEVELS[task.level].in_()})"
+                click.echo(f"  {name:24} {task.minutes:2} min {best:>6}  {description}{needs}")
     click.echo()
     for program in _missing():
         click.echo(how_to_get(program).in_())

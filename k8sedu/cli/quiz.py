@@ -148,11 +148,12 @@ def _expect_no_fewer(paths: Iterable[Path], variants: int) -> None:
             f"{largest} has {plural(most, 'variant')}, but the new quiz has only {variants}; use"
             f" --variants {most} or another folder, or replace it with --force"
         )
-    for path in (path for path, count in counts.items() if count is None):
-        raise click.ClickException(
-            f"{path} may have more variants than the new quiz; use another folder, or replace it"
-            " with --force"
-        )
+    for path, count in counts.items():
+        if count is None:
+            raise click.ClickException(
+                f"{path} may have more variants than the new quiz; use another folder, or replace"
+                " it with --force"
+            )
 
 
 def _implied_generator(seed: int) -> int:

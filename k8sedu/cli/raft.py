@@ -145,18 +145,17 @@ def split(
 def _split_text(measured: Any) -> str:
     model = measured.model
     counted = measured.elections.mean_ms
-    rows = (
-        ("split votes, by formula", f"{model.split_probability:.2%}"),
-        (
-            "split votes, simulated",
-            f"{measured.rate:.2%} (± {measured.standard_error:.2%},"
-            f" {plural(measured.trials, 'first term')})",
-        ),
-        ("terms until a leader, by formula", f"{model.terms_mean:.2f}"),
-        ("crash to leader, by formula", f"{model.election_mean:.3f} timeout ranges"),
-        ("crash to leader, simulated", "-" if counted is None else f"{counted:.3f} timeout ranges"),
-    )
-    return "\n".join(f"{label:<34}{value}" for label, value in rows)
+    sample = plural(measured.trials, "first term")
+    simulated_rate = f"{measured.rate:.2%} (± {measured.standard_error:.2%}, {sample})"
+    simulated_time = "-" if counted is None else f"{counted:.3f} timeout ranges"
+    rows = {
+        "split votes, by formula": f"{model.split_probability:.2%}",
+        "split votes, simulated": simulated_rate,
+        "terms until a leader, by formula": f"{model.terms_mean:.2f}",
+        "crash to leader, by formula": f"{model.election_mean:.3f} timeout ranges",
+        "crash to leader, simulated": simulated_time,
+    }
+    return "\n".join(f"{label:<34}{value}" for label, value in rows.items())
 
 
 def _listed(text: str) -> list[str]:

@@ -108,19 +108,21 @@ def _run(exam: Situation, seed: int) -> Trace:
     return simulate(situation=exam, seed=seed, duration_ms=last_us // 1000 + AFTER_MS)
 
 
-def _write(name: str, path: Path, exam: Situation, run: Trace, options: dict[str, Any]) -> None:
+def _write(option: str, path: Path, exam: Situation, run: Trace, options: dict[str, Any]) -> None:
     from k8sedu import raft
     from k8sedu.host.files import write_whole
 
     look = {key: options[key] for key in ("language", "theme")}
-    if name == "animation":
+    if option == "animation":
         player = raft.views.play(run, **look)
-        (player.short() if options["short"] else player).save(path)
-    elif name == "scenario":
+        if options["short"]:
+            player = player.short()
+        player.save(path)
+    elif option == "scenario":
         write_whole(path, raft.scenario_of(run).format())
-    elif name == "lab":
+    elif option == "lab":
         write_whole(path, _notebook(exam, options["language"], options["seed"]))
-    elif name == "key":
+    elif option == "key":
         # Only its owner can enter a temporary folder, so nobody else can ever read the answers.
         with TemporaryDirectory(prefix="k8sedu-") as folder:
             draft = Path(folder, path.name)

@@ -296,6 +296,7 @@ def _run_workload(text: str, name: str, manager: str) -> Trace:
     reading = plain.parse(text.split("\n"), where=name)
     if reading.bad:
         raise PlayError(str(reading.bad[0]))
+    # Other lines are blanked, not removed, so that error messages have the right line numbers.
     shown = [
         line if line.strip().lower().startswith((*plain.PLAYED, "at ")) else ""
         for line in text.split("\n")
@@ -304,9 +305,8 @@ def _run_workload(text: str, name: str, manager: str) -> Trace:
         (line.split()[1] for line in shown if _NAMES_SYSTEM.fullmatch(line)), USUAL_MANAGER
     )
     shown = ["" if _NAMES_SYSTEM.fullmatch(line) else line for line in shown]
-    plan = scenario.parse(
-        "\n".join([*shown, "system workload"]), where=name
-    )  # every manager uses the same words
+    # All managers share the vocabulary of the system "workload".
+    plan = scenario.parse("\n".join([*shown, "system workload"]), where=name)
     return _managed(plan._replace(system=manager or manager_name), reading.workload)
 
 
@@ -324,10 +324,8 @@ def _managed(plan: Scenario, workload: Workload | None) -> Trace:
                 f"{plan.name} sets {name!r}, but only seed and duration can be set here{more}"
             )
         if type(value) is not int or (name == "duration_ms" and value < 1):
-            raise PlayError(
-                f"{plan.name}: {name} is {value!r}, expected a whole"
-                f" number{' of at least 1' if name == 'duration_ms' else ''}"
-            )
+            minimum = " of at least 1" if name == "duration_ms" else ""
+            raise PlayError(f"{plan.name}: {name} is {value!r}, expected a whole number{minimum}")
     return manager.simulate(
         workload,
         faults=list(managers.addressed(plan.faults, manager)),

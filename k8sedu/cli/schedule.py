@@ -112,11 +112,9 @@ def openb(
         from k8sedu.workload import packing, readers
 
         wanted = POLICIES if "all" in policies else tuple(dict.fromkeys(policies))
-        theirs = (
-            packing.published.parse(read_text(published), where=published.name)
-            if published
-            else None
-        )
+        theirs = None
+        if published:
+            theirs = packing.published.parse(read_text(published), where=published.name)
         reading = readers.openb(nodes, pods)
         _print_bad_rows(reading)
         _expect_jobs(reading, "Pod is left to pack")
@@ -128,9 +126,8 @@ def openb(
                 err=True,
             )
         if target != "-":
-            table = packing.views.allocation_table(
-                means, published=theirs, at=tuple(x for x in (100, load) if x <= load)
-            )
+            loads = (100, load) if load >= 100 else (load,)
+            table = packing.views.allocation_table(means, published=theirs, at=loads)
             click.echo(table.to_string())
         if chart:
             output.draw(
@@ -179,23 +176,23 @@ def _packing_json(curves: list[Curve], means: dict[str, Mean], reading: Reading)
             "load": mine[0].load,
             "seeds": [curve.seed for curve in mine],
             "deviation": mean.deviation,
-            "runs": [
-                {
-                    "seed": curve.seed,
-                    "placed": curve.placed,
-                    "refused": curve.refused,
-                    "fragmentation": round(curve.fragmentation, 4),
-                    "allocation": curve.allocation,
-                }
-                for curve in mine
-            ],
+            "runs": [_curve_as_json(curve) for curve in mine],
         }
     rows = {"rows": reading.rows, "bad_rows": len(reading.bad)}
-    return (
-        {**next(iter(policies.values())), **rows}
-        if len(policies) == 1
-        else {"policies": policies, **rows}
-    )
+    if len(policies) == 1:
+        (only_policy,) = policies.values()
+        return {**only_policy, **rows}
+    return {"policies": policies, **rows}
+
+
+def _curve_as_json(curve: Curve) -> dict[str, Any]:
+    return {
+        "seed": curve.seed,
+        "placed": curve.placed,
+        "refused": curve.refused,
+        "fragmentation": round(curve.fragmentation, 4),
+        "allocation": curve.allocation,
+    }
 
 
 @command.command()
@@ -265,15 +262,17 @@ def compare(
     the run.
     """
     with interruptible():
-        from k8sedu.course import managers as table
+        from k8sedu.course import managers as manager_table
         from k8sedu.workload import views
 
         reading = _workload((*files, *more), seed, faults, machines, jobs, squeeze_ms, duration_ms)
         _print_bad_rows(reading)
         wanted = (
-            table.USUAL if managers is None else tuple(name.strip() for name in managers.split(","))
+            manager_table.USUAL
+            if managers is None
+            else tuple(name.strip() for name in managers.split(","))
         )
-        runs = table.compare(
+        runs = manager_table.compare(
             reading.workload,
             managers=wanted,
             seed=seed,
@@ -282,9 +281,11 @@ def compare(
             workers=workers,
         )
         if target != "-":
-            click.echo(views.outcome_table(table.titled(runs, language)).to_string())
+            click.echo(views.outcome_table(manager_table.titled(runs, language)).to_string())
         if chart:
-            output.draw(views.comparison(table.titled(runs, language), language=language), chart)
+            output.draw(
+                views.comparison(manager_table.titled(runs, language), language=language), chart
+            )
     output.write(output.as_json(_comparison_json(runs, reading, seed, duration_ms)), target)
     sys.exit(1 if reading.bad else 0)
 
@@ -310,7 +311,9 @@ def _workload(
     workload = cut(reading.workload, machines=machines, jobs=jobs)
     notes = list(reading.notes)
     last_ms = max((job.arrival_ms for job in workload.jobs), default=0)
-    span_ms = squeeze_ms or (duration_ms * 2 // 3 if last_ms > duration_ms else 0)
+    span_ms = squeeze_ms
+    if not span_ms and last_ms > duration_ms:
+        span_ms = duration_ms * 2 // 3
     if span_ms and last_ms:
         workload = squeeze(workload, span_ms=span_ms)
         notes.append(
@@ -352,12 +355,10 @@ def _unplaceable(workload: Workload) -> list[str]:
     jobs = list(misfits(workload).values())
     if len(jobs) == len(workload.jobs):
         raise WorkloadError(f"{jobs[0]}; no job in the workload can run")
-    more = (
-        [f"{plural(len(jobs) - MISFITS_TOLD, 'more job')} cannot run either"]
-        if len(jobs) > MISFITS_TOLD
-        else []
-    )
-    return [*jobs[:MISFITS_TOLD], *more]
+    if len(jobs) <= MISFITS_TOLD:
+        return jobs
+    other_jobs = plural(len(jobs) - MISFITS_TOLD, "more job")
+    return [*jobs[:MISFITS_TOLD], f"{other_jobs} cannot run either"]
 
 
 def _comparison_json(

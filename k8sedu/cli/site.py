@@ -28,8 +28,7 @@ def _claim_files(folder: Path, *, is_live: bool, has_preview: bool) -> None:
     """Claim each file that a build may replace or delete. Shared files are named by their hash."""
     from k8sedu.outputs import kinds
     from k8sedu.publishing.website import build as site
-    from k8sedu.publishing.website import build_cache as kept
-    from k8sedu.publishing.website import hosting
+    from k8sedu.publishing.website import build_cache, hosting
     from k8sedu.web.live import bundle
 
     names = dict.fromkeys(site.pages_of(site.entries()), kinds.PAGE)
@@ -41,7 +40,7 @@ def _claim_files(folder: Path, *, is_live: bool, has_preview: bool) -> None:
         claim(folder / f"{name}.gz", kinds.compressed(kind))
     claim(folder / hosting.SITEMAP, kinds.SITEMAP)
     if has_preview:
-        is_known = hosting.PREVIEW in kept.Record(folder).pages
+        is_known = hosting.PREVIEW in build_cache.Record(folder).pages
         claim(folder / hosting.PREVIEW, kinds.Kind("a picture", lambda _: is_known))
 
 
@@ -117,4 +116,5 @@ def command(
         )
     for remark in remarks:
         click.echo(f"note: {remark}", err=True)
-    click.echo(f"{output / 'index.html'}: {plural(sum(1 for _ in output.rglob('*.html')), 'page')}")
+    page_count = sum(1 for _ in output.rglob("*.html"))
+    click.echo(f"{output / 'index.html'}: {plural(page_count, 'page')}")

@@ -107,7 +107,7 @@ def command(
     if options["saved"] and any(path.suffix.lower() == ".md" for path in paths):
         raise click.UsageError("the source of a lesson has no saved outputs; leave out --saved")
     outputs().reads(*paths, *map(Path, notebook))
-    name = "slides" if notebook[1:] else notebook[0]
+    name = "slides" if len(notebook) > 1 else notebook[0]
     options["output"] = claim(options["output"] or _page_for(name), PAGE)
     if watch:
         _watch(paths, name, options, as_json=as_json)
@@ -202,11 +202,12 @@ def _page_for(name: str) -> Path:
 
 
 def _list() -> str:
-    """Print the decks by name, with their titles in both languages."""
+    """Return a table of the decks by name, with their titles in both languages."""
     from k8sedu.slides import catalogue
 
     lectures = {lecture.name: f"{lecture.minutes} min" for lecture in catalogue.LECTURES}
-    return "\n".join(
-        f"{name:<24} {lectures.get(name, 'lesson'):<8} {title.en} · {title.zh}"
-        for name, title in catalogue.names().items()
-    )
+    lines = []
+    for name, title in catalogue.names().items():
+        length = lectures.get(name, "lesson")
+        lines.append(f"{name:<24} {length:<8} {title.en} · {title.zh}")
+    return "\n".join(lines)

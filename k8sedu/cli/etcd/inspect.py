@@ -11,14 +11,13 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 from pathlib import Path
-from typing import Any
 
 import click
 
 from k8sedu.cli import InputFile
 from k8sedu.cli.options import json_flag
 from k8sedu.etcd.disk.bolt import NoDatabase, PageUse
-from k8sedu.etcd.inspection import comparison as cluster
+from k8sedu.etcd.inspection import comparison
 from k8sedu.etcd.inspection.auth_and_alarms import guards_of
 from k8sedu.etcd.inspection.datadir import load, members_in
 from k8sedu.etcd.inspection.one_line import described, one_line
@@ -65,17 +64,18 @@ def command(directories: tuple[Path, ...], *, release: str, as_json: bool) -> No
         for directory in directories
         for member in members_in(directory)
     ]
-    broken = {name: sentence for name, sentence in cluster.check(members).items() if sentence}
+    broken = {name: sentence for name, sentence in comparison.check(members).items() if sentence}
     if as_json:
         shown = [member.to_json() for member in members]
         stretches = [
             {"first": first, "last": last, "terms": terms}
-            for first, last, terms in cluster.stretches(members)
+            for first, last, terms in comparison.stretches(members)
         ]
         several = {"members": shown, "logs": stretches, "broken": broken}
         click.echo(json.dumps(shown[0] if len(shown) == 1 else several, indent=2))
     else:
-        for line in _one(members[0]) if len(members) == 1 else _several(members):
+        lines = _one(members[0]) if len(members) == 1 else _several(members)
+        for line in lines:
             click.echo(line)
         for name, sentence in broken.items():
             click.echo(f"{name} is broken: {sentence}", err=True)
@@ -125,10 +125,9 @@ def _identity(member: Member) -> Iterator[str]:
     for peer in identity.peers:
         name = peer.name or "not started"
         here = ", this one" if peer.member_id == identity.member_id else ""
-        yield (
-            f"  {peer.member_id:>16x}  {name}{here}{', a learner' if peer.is_learner else ''} "
-            f" {' '.join(peer.client_urls)}".rstrip()
-        )
+        learner = ", a learner" if peer.is_learner else ""
+        urls = " ".join(peer.client_urls)
+        yield f"  {peer.member_id:>16x}  {name}{here}{learner}  {urls}".rstrip()
     for name, snapshot in member.snapshots.items():
         yield f"snapshot {name}: entry {snapshot.metadata.index}, term {snapshot.metadata.term}"
 
@@ -167,13 +166,17 @@ def _keys(member: Member) -> Iterator[str]:
     for key, lives, kv in rows:
         value = described(kv.value) if kv else "-"
         short = value if len(value) <= VALUE_SHOWN else value[: VALUE_SHOWN - 1] + "…"
-        version, lease = (kv.version, kv.lease or "") if kv else ("-", "")
+        version = kv.version if kv else "-"
+        lease = kv.lease if kv and kv.lease else ""
         yield f"{key:{width}}  {lives:{lives_width}}  {version:>5}  {lease:>5}  {short}".rstrip()
 
 
 def _lives(lives: Iterable[Sequence[str]]) -> str:
     text = " | ".join(" ".join(life) for life in lives if life)
-    return text if len(text) <= LIVES_SHOWN else "… " + text[-LIVES_SHOWN:].partition(" ")[2]
+    if len(text) <= LIVES_SHOWN:
+        return text
+    _, _, tail = text[-LIVES_SHOWN:].partition(" ")  # drops a revision that was cut in two
+    return f"… {tail}"
 
 
 def _leases(member: Member) -> Iterator[str]:
@@ -191,10 +194,9 @@ def _terms(member: Member) -> Iterator[str]:
         revisions.setdefault(point.term, []).append(point.revision)
     for term, (first, last) in member.terms().items():
         span = revisions.get(term)
-        yield (
-            f"{term:>4}  {f'{first} to {last}':18} "
-            f" {f'{span[0]} to {span[-1]}' if span else 'not known'}"
-        )
+        entry_range = f"{first} to {last}"
+        revision_range = f"{span[0]} to {span[-1]}" if span else "not known"
+        yield f"{term:>4}  {entry_range:18}  {revision_range}"
     if member.raft_term > member.last_term:
         yield (
             f"{member.raft_term:>4}  none                reached in elections; the log has no"
@@ -203,61 +205,67 @@ def _terms(member: Member) -> Iterator[str]:
 
 
 def _pages(member: Member) -> Iterator[str]:
-    """Print the pages of the file; adjacent pages with the same use and owner share a row."""
+    """Yield the pages of the file; adjacent pages with the same use and owner share a row."""
     bolt = member.bolt
     if isinstance(bolt, NoDatabase):
         yield "\nno database: a member of the model keeps its state in its snapshots"
         return
     uses = bolt.page_map()
     counts = Counter(use.use for use in uses)
-    yield (
-        f"\n{plural(len(uses), 'page')} of {bolt.page_bytes} bytes:"
-        f" {', '.join(f'{count} {use}' for use, count in counts.items())}"
-    )
+    count_list = ", ".join(f"{count} {use}" for use, count in counts.items())
+    yield f"\n{plural(len(uses), 'page')} of {bolt.page_bytes} bytes: {count_list}"
     for title, group in groupby(uses, _page_title):
         pages = list(group)
         first = pages[0].number
         last = pages[-1].number
         elements = sum(page.elements for page in pages)
-        yield (
-            f"{f'{first} to {last}' if first < last else first:>14} "
-            f" {title}{', ' + plural(elements, 'element') if elements else ''}"
-        )
+        page_range = f"{first} to {last}" if first < last else str(first)
+        element_count = f", {plural(elements, 'element')}" if elements else ""
+        yield f"{page_range:>14}  {title}{element_count}"
 
 
 def _page_title(page: PageUse) -> str:
-    owner = (
-        f" of {page.owner!r}"
-        if page.owner
-        else " of the root"
-        if page.use in ("leaf", "branch")
-        else ""
-    )
-    return f"{page.use}{owner}{f', a stale copy of a {page.stale} page' if page.stale else ''}"
+    if page.owner:
+        owner = f" of {page.owner!r}"
+    elif page.use in ("leaf", "branch"):
+        owner = " of the root"
+    else:
+        owner = ""
+    stale_note = f", a stale copy of a {page.stale} page" if page.stale else ""
+    return f"{page.use}{owner}{stale_note}"
+
+
+def _summarize_member(member: Member) -> dict[str, object]:
+    """Return a member's column in the comparison, by the titles of the rows."""
+    store = member.server.store
+    entries = member.log.entries
+    last_index = entries[-1].Index if entries else 0
+    return {
+        "revision": store.revision,
+        "current term": member.raft_term,
+        "last log term": member.last_term,
+        "last entry": last_index,
+        "committed": member.log.hard_state.commit,
+        "hash": f"{store.hash_kv().hash:08x}",
+    }
+
+
+def _format_row(title: str, cells: Iterable[object], width: int) -> str:
+    return f"{title:18}" + "".join(f"{cell:>{width}}" for cell in cells)
 
 
 def _several(members: Sequence[Member]) -> Iterator[str]:
     width = max(12, *(len(member.name) + 2 for member in members))
-    yield " " * 18 + "".join(f"{member.name:>{width}}" for member in members)
-    rows: dict[str, list[Any]] = {
-        "revision": [member.server.store.revision for member in members],
-        "current term": [member.raft_term for member in members],
-        "last log term": [member.last_term for member in members],
-        "last entry": [
-            member.log.entries[-1].Index if member.log.entries else 0 for member in members
-        ],
-        "committed": [member.log.hard_state.commit for member in members],
-        "hash": [f"{member.server.store.hash_kv().hash:08x}" for member in members],
-    }
-    for title, values in rows.items():
-        yield f"{title:18}" + "".join(f"{value:>{width}}" for value in values)
+    yield _format_row("", [member.name for member in members], width)
+    columns = [_summarize_member(member) for member in members]
+    for title in columns[0]:
+        yield _format_row(title, [column[title] for column in columns], width)
     yield "\nentries           term in each member's log"
-    for first, last, terms in cluster.stretches(members):
-        yield f"{f'{first} to {last}':18}" + "".join(
-            f"{'-' if term is None else term:>{width}}" for term in terms
-        )
+    for first, last, terms in comparison.stretches(members):
+        cells = ["-" if term is None else term for term in terms]
+        yield _format_row(f"{first} to {last}", cells, width)
     yield ""
-    yield from cluster.term_chart(members)
+    yield from comparison.term_chart(members)
     yield ""
-    for name, sentence in cluster.check(members).items():
+    for name, sentence in comparison.check(members).items():
         yield f"{'broken' if sentence else 'holds':8}{name.replace('_', ' ')}"

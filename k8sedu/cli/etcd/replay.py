@@ -40,9 +40,10 @@ def command(files: tuple[Path, ...]) -> None:
         with closing(_progress(files)) as replayed:
             for path, step in replayed:
                 steps += 1
-                if step.differs and not differing:
-                    _show(path, step)
-                differing += step.differs
+                if step.differs:
+                    if not differing:
+                        _show(path, step)
+                    differing += 1
     except TranscriptError as error:
         click.echo(f"Error: {error}", err=True)
         sys.exit(1)

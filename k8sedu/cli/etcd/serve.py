@@ -77,11 +77,8 @@ def command(
         LiveGroup(size, folder=data, release=release, policy=policy, told=told) as live,
         Gateway(live, host=host, port=port) as gateway,
     ):
-        click.echo(
-            f"listening on {gateway.url}"
-            + (f", data in {data}" if data else ", data in memory")
-            + _size(live)
-        )
+        storage = data or "memory"
+        click.echo(f"listening on {gateway.url}, data in {storage}{_size(live)}")
         sys.stdout.flush()
         is_ready.set()
         typed_lines(over, lambda line: _run_command(live, over, line.split()))
@@ -92,11 +89,10 @@ def command(
 def _size(live: LiveGroup) -> str:
     names = list(live.group.disks)
     leader = live.group.leader()
-    return (
-        f", members {' '.join(names)}" + (f", {leader.name} leads" if leader else "") + f"\n{HELP}"
-        if len(names) > 1
-        else ""
-    )
+    if len(names) <= 1:
+        return ""
+    leader_note = f", {leader.name} leads" if leader else ""
+    return f", members {' '.join(names)}{leader_note}\n{HELP}"
 
 
 def _print_event(name: str, kind: str, detail: dict[str, Any]) -> None:

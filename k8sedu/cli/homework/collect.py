@@ -73,12 +73,11 @@ def command(
     )
     for line in collection.told(listed.students):
         click.echo(escaped(line))
-    words = [
-        str(output),
-        *(["--students", str(students)] if students else []),
-        *(["--encoding", page] if (page := NAMED_PAGE.get()) else []),
-        "-o",
-        str(table_for(collection.assignment)),
-    ]
+    words = [str(output)]
+    if students:
+        words += ["--students", str(students)]
+    if encoding := NAMED_PAGE.get():
+        words += ["--encoding", encoding]
+    words += ["-o", str(table_for(collection.assignment))]
     typed = " ".join(f'"{word}"' if " " in word else word for word in words)
     click.echo(f"{output}: next, k8sedu homework grade {typed}")

@@ -138,7 +138,7 @@ def command(
 def _separate_unsettled(
     table: Path, store: Store, listed: Sequence[Student]
 ) -> tuple[list[Result], str]:
-    """Return the settled results, and the names of the other students. Print what settles those."""
+    """Return the settled results and the other students' names. Print how to settle the rest."""
     from k8sedu.homework.marking.downloads import find_ungraded_notebooks
     from k8sedu.homework.marking.unfinished import format_students
     from k8sedu.homework.reports.export import of_class
@@ -159,9 +159,8 @@ def _separate_unsettled(
     for line in lines:
         click.echo(line, err=True)
     unsettled = {*ungraded, *(grade.result.student for grade in grades if grade.result.unsettled)}
-    return [result for result in results if result.student not in unsettled], format_students(
-        unsettled
-    )
+    settled = [result for result in results if result.student not in unsettled]
+    return settled, format_students(unsettled)
 
 
 def _without_pending(
@@ -175,6 +174,7 @@ def _without_pending(
     results = export.with_later_deadlines(results, listed, zone_of(zone) if zone else None)
     pending = export.without_time(results, datetime.now(UTC))
     for result in pending:
+        # The slices are the date and the HH:MM of an ISO 8601 time.
         until = f"until {result.due[:10]} {result.due[11:16]}" if result.deadline else "at any time"
         click.echo(f"unchanged: {result.student!r} can submit {until}", err=True)
     return [result for result in results if result not in pending]
@@ -250,13 +250,11 @@ def _autograder(
     common = {student: result for result in autograder.shared(results) for student in result.group}
     for result in results:
         if result.group and result.points != common[result.student].points:
-            met = (
-                f"{result.student} has {result.points:g} {inflected(result.points, 'point')}, but"
-                f" the group has {common[result.student].points:g}"
-            )
+            member_points = f"{result.points:g} {inflected(result.points, 'point')}"
+            group_points = common[result.student].points
             click.echo(
-                f"change this mark in Gradescope: {met}; Gradescope accepts only one mark per"
-                " group",
+                f"change this mark in Gradescope: {result.student} has {member_points}, but the"
+                f" group has {group_points:g}; Gradescope accepts only one mark per group",
                 err=True,
             )
     count = len([result for result in autograder.shared(results) if result.status != "missing"])
@@ -331,9 +329,10 @@ def _filled(
                 f"left out: {result.student!r} has no row in {form.title()}'s table", err=True
             )
     if more := sheets.cut(sheet, results, to):
+        maximum = f"{to.possible:g} {inflected(to.possible, 'point')}"
         click.echo(
-            f"reduced to {to.possible:g} {inflected(to.possible, 'point')}, because Moodle accepts"
-            f" no more than the assignment's maximum: {', '.join(more)}",
+            f"reduced to {maximum}, because Moodle accepts no more than the assignment's maximum:"
+            f" {', '.join(more)}",
             err=True,
         )
     if count := sheets.count_replaced(sheet, results, to):
@@ -344,10 +343,9 @@ def _filled(
             " use `manual set`",
             err=True,
         )
-    click.echo(
-        f"{target}: {plural(len(graded), 'student')}, in the column {sheet.header[to.place]!r}"
-    )
-    _warn_of_name(form, sheet.header[to.place])
+    heading = sheet.header[to.place]
+    click.echo(f"{target}: {plural(len(graded), 'student')}, in the column {heading!r}")
+    _warn_of_name(form, heading)
     return True
 
 
@@ -386,13 +384,15 @@ def _table(
     from k8sedu.homework.reports import export
     from k8sedu.homework.tables.written_tables import write_table
 
-    forms = {
-        "canvas": lambda: export.canvas(results, listed, column=column),
-        "moodle": lambda: export.moodle(results, listed),
-        "blackboard": lambda: export.blackboard(results, listed, column=column),
-        "nbgrader": lambda: export.nbgrader(results, listed, name=export.name_in_nbgrader(store)),
-    }
-    text = forms[form]()
-    write_table(_claim_table(target, list(csv.reader(io.StringIO(text))), store), text)
+    if form == "canvas":
+        text = export.canvas(results, listed, column=column)
+    elif form == "moodle":
+        text = export.moodle(results, listed)
+    elif form == "blackboard":
+        text = export.blackboard(results, listed, column=column)
+    else:
+        text = export.nbgrader(results, listed, name=export.name_in_nbgrader(store))
+    rows = list(csv.reader(io.StringIO(text)))
+    write_table(_claim_table(target, rows, store), text)
     click.echo(f"{target}: {plural(len(results), 'student')}")
     _warn_of_name(form, column or store.assignment)

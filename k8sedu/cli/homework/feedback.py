@@ -78,7 +78,8 @@ def command(
         pages = feedback.write(
             loaded, results, output, language=language, reveal=reveal, editions=others
         )
-        click.echo(f"{output}: {plural(_number(pages, len(results), 'page'), 'page')}")
+        page_count = _number(pages, len(results), "page")
+        click.echo(f"{output}: {plural(page_count, 'page')}")
         return
     has_groups = has_group_column(store.class_list)
     returned = sending.addressed(platform, results, store.students(), has_groups=has_groups)
@@ -93,10 +94,8 @@ def command(
         reveal=reveal,
         editions=others,
     )
-    click.echo(
-        f"{target}: {plural(_number(written, len(returned.names), 'file'), 'file')} for"
-        f" {platform.title()}"
-    )
+    file_count = _number(written, len(returned.names), "file")
+    click.echo(f"{target}: {plural(file_count, 'file')} for {platform.title()}")
     if returned.left_out:
         what = "notebook" if platform == "canvas" else "folder with a participant or group id"
         met = (
@@ -107,5 +106,5 @@ def command(
 
 
 def _number(written: Iterable[Any], total: int, unit: str) -> int:
-    """Return the number of written pages, and show how many are complete."""
+    """Exhaust an iterator that writes one file per item, show the progress, and count the files."""
     return sum(1 for _ in counted(written, total, unit))

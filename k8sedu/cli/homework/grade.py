@@ -278,15 +278,18 @@ def _read_download(
         "editions",
         "older_asserts",
     )
+    student_ids = tuple(submission.student for submission in submissions)
+    all_groups = membership.merge_groups(groups, (submission.group for submission in submissions))
+    late_rule = choose_late_rule(store.facts, options, listed)
     policy = Policy(
         assignment=loaded.name,
         edition=loaded.edition,
         published_editions=tuple(published.notebooks),
-        students=tuple(submission.student for submission in submissions),
+        students=student_ids,
         class_list=listed,
         former_ids=former_ids,
-        groups=membership.merge_groups(groups, (submission.group for submission in submissions)),
-        late_rule=choose_late_rule(store.facts, options, listed),
+        groups=all_groups,
+        late_rule=late_rule,
         options={name: options[name] for name in saved_names},
     )
     settings = _choose_settings(options, loaded, owners)
@@ -479,6 +482,7 @@ def _save_assignment(store: Store, download: _Download) -> None:
 
     loaded = download.assignment
     is_whole = not (download.options["again"] or download.options["questions"])
+    # An edition is the first twelve digits of a notebook's digest.
     previous_edition = store.list_copies().get(KEPT, "")[:12]
     previous = editions.save_copy(store, loaded)
     # If only the most common edition has changed, each student still has the same one.
@@ -529,7 +533,8 @@ def _executor(address: str | None) -> Iterator[Executor | None]:
     try:
         client = cast("Any", Client)(address, timeout=CONNECTING_S)
     except (OSError, ValueError) as error:
-        met = f"no Dask scheduler responds at {address!r} ({str(error).splitlines()[0][:120]})"
+        first_line = str(error).splitlines()[0]
+        met = f"no Dask scheduler responds at {address!r} ({first_line[:120]})"
         raise click.ClickException(f"{met}; pass an address such as tcp://host:8786") from None
     with client:
         yield client.get_executor()

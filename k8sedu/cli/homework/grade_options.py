@@ -30,7 +30,7 @@ CLASS = "class"
 
 
 def reuse_options(store: Store, output: Path, typed: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the options, completed by those of earlier calls for this table, and print these."""
+    """Complete the options with those saved by earlier calls, and print which ones are reused."""
     context = click.get_current_context()
     saved = {
         name: value
@@ -97,16 +97,19 @@ def record_dates(
         is_extension = matter is Matter.EXTENSION
         dates = {identify_student(name, people): text for name, text in options[option]}
         for student, text in dates.items():
-            if text.strip().lower() in ("", CLASS if is_extension else NO_DEADLINE):
+            reset_word = CLASS if is_extension else NO_DEADLINE
+            if text.strip().lower() in ("", reset_word):
                 decisions.withdraw(facts, facts.decisions(matter, student), signature)
                 continue
             notebook = "" if is_extension else _find_timed_notebook(facts, student, download)
             date = read_own_date(student, text)
             decisions.set_date(facts, student, matter, date, signature, notebook=notebook)
     extended = {identify_student(name, people) for name, _ in options["extension"]}
-    if others := {member for student in extended for member in facts.team_of(student)} - extended:
+    teammates = {member for student in extended for member in facts.team_of(student)} - extended
+    if teammates:
         note(
-            f"an extension is personal, so it does not apply to {format_students(others)} in the same group"
+            f"an extension is personal, so it does not apply to {format_students(teammates)} in the"
+            " same group"
         )
     _note_early_deadlines(facts)
 

@@ -26,11 +26,8 @@ def _name_grader(_: click.Context, __: click.Parameter, name: str | None) -> str
     """Return the name of the grader: the given one, or the current user."""
     try:
         return name or getpass.getuser()
-    except (
-        OSError,
-        KeyError,
-        ImportError,
-    ):  # a container's user may have no name, and Windows has no user database
+    except (OSError, KeyError, ImportError):
+        # A container's user may have no name, and Windows has no user database.
         return ""
 
 
@@ -77,7 +74,8 @@ def open_results(
         raise click.ClickException(one_line(f"{problem}, or use --unfinished"))
     notes = [problem or unfinished.describe_stale_results(store, results, grades)]
     notes.append(belongings.describe_edited_notebook(store))
-    notes += unfinished.describe_ungraded(results) if with_answers else []
+    if with_answers:
+        notes += unfinished.describe_ungraded(results)
     for text in filter(None, notes):
         note(one_line(text))
     return store
@@ -251,4 +249,5 @@ def table_for(assignment: str) -> Path:
         return graded == assignment and table.is_file() and GRADES.has_form(table.read_bytes())
 
     endings = chain(("", "-grades"), (f"-grades-{number}" for number in count(2)))
-    return next(filter(is_free, (Path(f"{assignment}{ending}.csv") for ending in endings)))
+    candidates = (Path(f"{assignment}{ending}.csv") for ending in endings)
+    return next(filter(is_free, candidates))

@@ -74,7 +74,7 @@ def out(grades: Path, output: Path, anonymous: bool) -> None:
     for name, content in pictures.items():
         folder.mkdir(exist_ok=True)
         write_whole(folder / name, content)
-    if text.count("\n") == 1:
+    if text.count("\n") == 1:  # only the header
         click.echo(f"{output}: there are no answers to grade by hand")
         return
     click.echo(
@@ -119,9 +119,8 @@ def bring_in(grades: Path, filled: Path, students: Path | None, by: str) -> None
     )
 
 
-@command.command(
-    "set", context_settings={"ignore_unknown_options": True}
-)  # -2 is a number, not an option
+# Unknown options are passed on as arguments, because -2 is a number of points.
+@command.command("set", context_settings={"ignore_unknown_options": True})
 @grades_argument
 @click.argument("student")
 @click.argument("question")
@@ -161,11 +160,9 @@ def set_points(grades: Path, student: str, question: str, points: str, why: str,
         count = sum(result.points != before.get(result.student) for result in results)
         later = sum(result.status == "missing" for result in results)
         is_set = decisions.list_decisions(store.facts, WHOLE_CLASS, target.matter, target.id)
-        more = (
-            f"; those without a submission ({later}) get them when they submit"
-            if later and is_set
-            else ""
-        )
+        more = ""
+        if later and is_set:
+            more = f"; those without a submission ({later}) get them when they submit"
         click.echo(f"{grades}: points changed for {plural(count, 'student')}{more}")
 
 
@@ -292,7 +289,8 @@ def settle(
         before = _list_points(store)
         signature = decisions.Signature(why, by, store.now)
         doubts = _list_doubts(store)
-        for student in [find_student(grades, store, name) for name in students] or before:
+        student_ids = [find_student(grades, store, name) for name in students]
+        for student in student_ids or list(before):  # by default, the whole class
             if keep:
                 decisions.keep_outdated(store.facts, student, signature)
             if must_withdraw:
@@ -313,11 +311,11 @@ def _list_points(store: Store) -> dict[str, float]:
 
 
 def _print_outcome(grades: Path, store: Store, before: Mapping[str, float]) -> None:
-    changes = [
-        f"{student} ({before[student]:g} → {points:g})"
-        for student, points in _list_points(store).items()
-        if before.get(student, points) != points
-    ]
+    changes = []
+    for student, points in _list_points(store).items():
+        old_points = before.get(student, points)
+        if old_points != points:
+            changes.append(f"{student} ({old_points:g} → {points:g})")
     click.echo(f"changed points: {', '.join(changes) or 'none'}")
     _print_unsettled(grades, store)
 

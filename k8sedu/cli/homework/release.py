@@ -109,8 +109,9 @@ def command(
     wanted = [*(student.id for student in listed), *names] or [roster.EVERYONE]
     owners.expect_first_secret(secret, output)
     outputs().reads(*paths_of(loaded.notebook, path))
-    target = output.with_name(f"{output.name}.zip") if platform else None
-    target = target and claim(target, own_files.NOTEBOOKS_ARCHIVE)
+    target = None
+    if platform:
+        target = claim(output.with_name(f"{output.name}.zip"), own_files.NOTEBOOKS_ARCHIVE)
     _claim_notebooks(loaded, wanted, output)
     content = loaded.notebook.content
     part = claim(Path(loaded.notebook.name), own_files.PART, content) if questions else None
@@ -123,10 +124,8 @@ def command(
         )
     each = counted(wanted, len(wanted), "notebook")
     written = release.release(loaded, each, output, secret=seeds.secret_at(secret))
-    click.echo(
-        f"{output}: {plural(len(written), 'notebook')} of {loaded.name}, {loaded.points:g}"
-        f" {inflected(loaded.points, 'point')}, edition {loaded.edition}{_with_files(loaded)}"
-    )
+    notebooks = plural(len(written), "notebook")
+    click.echo(f"{output}: {notebooks} of {loaded.name}, {_describe_edition(loaded)}")
     if part:
         write_whole(part, content)
         note(f"created {part}, which has the solutions. Keep it: you need it to grade this part")
@@ -206,12 +205,14 @@ def _claim_notebooks(loaded: Assignment, students: list[str], folder: Path) -> N
         note(warning)
 
 
-def _with_files(loaded: Assignment) -> str:
-    """Return the names of the files that students get with the notebook."""
+def _describe_edition(homework: Assignment) -> str:
+    """Return the points, the edition, and the files that students get with the notebook."""
     from k8sedu.homework.assignment.beside import files_of
 
-    names = ", ".join(files_of(loaded.notebook))
-    return f", each with {names}" if names else ""
+    points = f"{homework.points:g} {inflected(homework.points, 'point')}"
+    names = ", ".join(files_of(homework.notebook))
+    files = f", each with {names}" if names else ""
+    return f"{points}, edition {homework.edition}{files}"
 
 
 def _all_faults(path: Path, count: int | None) -> list[str]:
@@ -226,6 +227,7 @@ def _all_faults(path: Path, count: int | None) -> list[str]:
     rest, invalid = assignment.without_wrong_tests(read)
     if list(assignment.faults(rest)):  # no valid question is left
         return list(invalid.values())
+    # Tests and faults both begin with the id of their question: "q1-name" and "q1: problem".
     questions = {name.partition("-")[0] for name in invalid}
     found = _faults(assignment.assemble(rest), path, count)
     return [
@@ -242,10 +244,8 @@ def _faults(loaded: Assignment, path: Path, count: int | None) -> list[str]:
     from k8sedu.homework.assignment.split import SplitError
     from k8sedu.homework.reports import mistakes, trial
 
-    click.echo(
-        f"{loaded.name}: {plural(len(loaded.questions), 'question')}, {loaded.points:g}"
-        f" {inflected(loaded.points, 'point')}, edition {loaded.edition}{_with_files(loaded)}"
-    )
+    question_count = plural(len(loaded.questions), "question")
+    click.echo(f"{loaded.name}: {question_count}, {_describe_edition(loaded)}")
     wrong = [*rehearse(loaded), *_picture_faults(loaded)]
     if free := [one.id for one in loaded.questions if not (one.tests or one.manual)]:
         click.echo(f"note: no test and no person awards points for {', '.join(free)}")
@@ -287,8 +287,9 @@ def _picture_faults(loaded: Assignment) -> list[str]:
     from k8sedu.homework.reports.release import draw_pictures
 
     blank: dict[str, list[dict[str, object]]] = {"cells": [{} for _ in loaded.notebook.cells]}
+    student, seed = REFERENCE
     try:
-        draw_pictures(loaded, blank, student=REFERENCE[0], seed=REFERENCE[1])
+        draw_pictures(loaded, blank, student=student, seed=seed)
     except AssignmentError as error:
         return [str(error)]
     return []
@@ -330,8 +331,10 @@ def _public_faults(loaded: Assignment) -> list[str]:
     from k8sedu.homework.reports import variants
 
     original = variants.original_of(loaded)
+    if not original:
+        return []
     solved = []
-    for question, earned, most in variants.public_points(loaded, original) if original else ():
+    for question, earned, most in variants.public_points(loaded, original):
         click.echo(
             f"{question}: the public solution earns at most {earned:g} of {most:g}"
             f" {inflected(most, 'point')}"
@@ -345,7 +348,7 @@ def _public_faults(loaded: Assignment) -> list[str]:
 
 def _expect_no_faults(path: Path, wrong: list[str]) -> None:
     """Raise an error if the assignment has faults. It lists all of them."""
-    if wrong[1:]:
+    if len(wrong) > 1:
         raise click.ClickException(
             "\n- ".join([f"{path.name} has {plural(len(wrong), 'problem')}:", *wrong])
         )

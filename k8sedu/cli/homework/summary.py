@@ -55,7 +55,8 @@ def print_summary(
     )
     students: dict[str, list[str]] = {}  # flag → students
     for result in found.results:
-        for flag in (*result.flags, *(result.notes if result.status == "refused" else ())):
+        refusals = result.notes if result.status == "refused" else ()
+        for flag in (*result.flags, *refusals):
             students.setdefault(flag, []).append(with_name(result.student, listed))
     for flag, names in students.items():
         click.echo(one_line(f"look at {_shortened(names)}: {flag}"))
@@ -82,17 +83,15 @@ def _print_changed(output: Path, results: Sequence[Result], runs: Collection[str
     """
     from k8sedu.homework.remarks import Kind, kind_of
 
-    changed = [
-        f"{result.student} ({result.change.before:g} → {result.change.after:g})"
-        for result in results
-        if result.change and result.change.at in runs
-    ]
+    changed = []
+    for result in results:
+        change = result.change
+        if change and change.at in runs:
+            changed.append(f"{result.student} ({change.before:g} → {change.after:g})")
     if changed:
-        more = (
-            f". The columns `change` and `changed` in {output.name} list all changes"
-            if changed[CHANGED_MOST:]
-            else ""
-        )
+        more = ""
+        if len(changed) > CHANGED_MOST:
+            more = f". The columns `change` and `changed` in {output.name} list all changes"
         click.echo(f"changed points: {_shortened(changed, CHANGED_MOST)}{more}")
     given = [
         result.student
@@ -160,9 +159,8 @@ def _print_unknown_times(graded: Graded, policy: LatePolicy) -> None:
     graded_only = [
         result for result in graded.results if not result.submitted and result.status == "graded"
     ]
-    unknown = [
-        result.student for result in graded_only if sender(result.sent).platform != "Canvas"
-    ]  # Canvas marks late submissions in their file names
+    # Canvas marks late submissions in their file names.
+    unknown = [result.student for result in graded_only if sender(result.sent).platform != "Canvas"]
     if unknown and policy.due and policy.per_day:
         met = (
             f"the time of {plural(len(unknown), 'submission')} is unknown"
@@ -184,15 +182,16 @@ def _check_failures(graded: Graded) -> None:
     failed = [result for result in tried if result.status == "failed"]
     if failed:
         why = next((flag for result in failed for flag in result.flags), "the grader failed")
-        is_none = len(failed) == len(tried) > 1
-        met = f"{'none' if is_none else len(failed)} of {plural(len(tried), 'submission')}"
-        could = "could" if is_none else "could not"
-        raise click.ClickException(
-            f"{met} {could} be graded: {why}. Run the same command to try"
-            f" {inflected(len(failed), 'it', 'them')} again"
-        )
+        submissions = plural(len(tried), "submission")
+        if len(failed) == len(tried) > 1:
+            problem = f"none of {submissions} could be graded"
+        else:
+            problem = f"{len(failed)} of {submissions} could not be graded"
+        pronoun = inflected(len(failed), "it", "them")
+        raise click.ClickException(f"{problem}: {why}. Run the same command to try {pronoun} again")
 
 
 def _shortened(names: Sequence[str], most: int = 3) -> str:
     """Join the first names and add how many more there are."""
-    return ", ".join(names[:most]) + (f" and {len(names) - most} more" if names[most:] else "")
+    first_names = ", ".join(names[:most])
+    return f"{first_names} and {len(names) - most} more" if len(names) > most else first_names
